@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Does anything notice when a rule of the replication is broken? Plants each fault of Checkpoint.Trials/Mutants/mutants.txt, one at a time, in a copy of the sources, and runs the transcripts
 # (Checkpoint.Tests/Transcripts) with it; what they miss is for the simulation. Prints what found each, and which transcripts pass with the fault that they name.
-# usage: Checkpoint.Trials/mutants.sh [--schedules N] [--only NAME]     (500 schedules of each kind; a build, some seconds for each fault, and up to a minute for those that transcripts miss)
+# usage: Checkpoint.Trials/mutants.sh [--schedules N] [--only NAME]     (500 schedules of each kind; a build, about a second for each fault, and up to a minute for those that transcripts miss)
 #        Checkpoint.Trials/mutants.sh --harness [--only NAME]           (a build, and 1 to 10 minutes for each fault)
 #   --harness  the faults of harness.txt, which sit in what transcripts and simulation do not contain: ./checkpoint faults has to find them, on real hosts and clients
-# Ends with 1 when there is such a fault or transcript. Everything it writes is in .build/mutants.
+# Ends with 1 when there is such a fault or transcript. Everything it writes is in .build/mutants; results/NAME.said there has what the hosts said with that fault.
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 schedules=500 only="" harness=0 texts=only
@@ -12,10 +12,23 @@ read_options schedules harness "$@"
 tree=$PWD/.build/mutants/tree
 results=$PWD/.build/mutants/results
 
-# NAME of the fault, or none: the transcripts that fail
-transcripts() {
-  { CHECKPOINT_MUTANT=$1 dotnet test "$tests" --filter FullyQualifiedName~Tests.Transcripts 2>&1 || true; } |
-    sed -n 's/^  Failed .*name: "\(.*\)") \[.*\]$/\1/p' | sort >"$results/$1"
+# The transcripts as a program of their own, without the other tests and all that these need. By its name it sees the insides of the product.
+build_player() {
+  mkdir "$tree/Player"
+  cat >"$tree/Player/Player.csproj" <<'SOURCE'
+<Project Sdk="Microsoft.NET.Sdk">
+  <PropertyGroup>
+    <OutputType>Exe</OutputType>
+    <AssemblyName>Checkpoint.Tests</AssemblyName>
+  </PropertyGroup>
+  <ItemGroup>
+    <Compile Include="../Checkpoint.Tests/Transcripts/*.cs" Exclude="../Checkpoint.Tests/Transcripts/*Tests.cs" />
+    <ProjectReference Include="../Checkpoint.Simulation/Checkpoint.Simulation.csproj" />
+  </ItemGroup>
+</Project>
+SOURCE
+  echo 'Checkpoint.Tests.Transcripts.MutantPlayer.Play(args[0], args[1], args[2..], name => Checkpoint.Protocol.Mutant.Planted = name);' >"$tree/Player/Program.cs"
+  env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet build "$tree/Player" -c Release -v quiet -nologo -p:RunAnalyzers=false "-clp:ErrorsOnly;NoSummary"
 }
 
 simulated() { # NAME
@@ -36,22 +49,21 @@ namespace Checkpoint.Protocol;
 
 public static class Mutant
 {
-    private static readonly string? Planted = System.Environment.GetEnvironmentVariable("CHECKPOINT_MUTANT");
+    public static string? Planted { get; set; } = System.Environment.GetEnvironmentVariable("CHECKPOINT_MUTANT");
 
     public static bool Is(string name) => name == Planted;
 }
 SOURCE
 [ "$harness" = 0 ] || . Checkpoint.Trials/Mutants/harness.sh
 echo "building $(wc -l <"$results.names") faults ..."
-env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet build "$tree/Checkpoint.Tests" -c Release -v quiet -nologo -p:RunAnalyzers=false "-clp:ErrorsOnly;NoSummary"
-tests=$tree/Checkpoint.Tests/bin/Release/net10.0/Checkpoint.Tests.dll
+build_player
 
-transcripts none
-[ ! -s "$results/none" ] || { echo "mutants.sh: without any fault these fail:"; cat "$results/none"; exit 1; }
+[ -z "$only" ] || grep -qx -- "$only" "$results.names" || { echo "mutants.sh: no fault is called $only" >&2; exit 2; }
 [ -z "$only" ] || echo "$only" >"$results.names"
-export -f transcripts
-export tests results
-xargs -P "$(nproc)" -I{} bash -c 'transcripts {}' <"$results.names"
+mapfile -t names <"$results.names"
+# "none" comes last, so it also shows that no fault has left anything behind in the process.
+"$tree/Player/bin/Release/net10.0/Checkpoint.Tests" "$tree/Checkpoint.Tests/Transcripts" "$results" "${names[@]}" none
+[ ! -s "$results/none" ] || { echo "mutants.sh: without any fault these fail:"; cat "$results/none"; exit 1; }
 
 missed=0 idle=0
 while read -r name; do
