@@ -78,7 +78,9 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
         {
             if (entry.Body is LogBody.Content content)
                 context.Options.ContentFault?.Invoke(ContentStep.TakeIn, replica.Name, content.Op);
+            var before = replica.PendingGrowth;
             replica.TakeIn(entry);
+            CountHoles(entry, replica.PendingGrowth - before);
         }
         catch (Exception e) when (e is not BrokenOrderException)
         {
@@ -110,6 +112,13 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
     public void Count(LogEntry entry)
     {
         BytesUsed += entry.Bytes * 2; // In the log, and soon in the table.
+        _isStale = true;
+    }
+
+    /// <summary>What an update adds beyond its own bytes: the zeros between a section's end and a write behind it.</summary>
+    private void CountHoles(LogEntry entry, long growth)
+    {
+        BytesUsed += Math.Max(0, growth - entry.Bytes);
         _isStale = true;
     }
 
@@ -200,10 +209,12 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
             || replica.IsSetAside || ContentWork.Of(content.Op) <= context.Options.StepWorkMax)
             return false;
         var update = replica.Table!.Begin(content.Op, entry.Sequence, entry.Time);
+        var before = replica.Table.BytesUsed;
         replica.Job = new ApplyJob(replica, update, context.Options.SliceWork, failure =>
         {
             if (failure is not null)
                 SetAside(replica, entry.Sequence, SetAsideText.Of(failure));
+            CountHoles(entry, replica.Table.BytesUsed - before); // A long vector was not taken in.
             if (!TakeEffect(replica, entry, failure is null ? update : null))
                 GoOn(replica);
         });

@@ -27,21 +27,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>Schedules that once broke a promise. Each named what was wrong; the rule that it taught stands in the code it names.</summary>
-    [Theory(DisplayName = "A schedule that once broke a promise keeps it")]
-    [InlineData(2UL, "a host that was left out and does not know it says 'does not exist' without a lease (Queries, Changes)")]
-    [InlineData(14UL, "a host that has just been left out answers reads with 'does not exist' (HostMachine.EndAll)")]
-    [InlineData(16UL, "a newcomer that never adopted the view which had it is not taken in again (ViewProposer.IsNewcomer)")]
-    [InlineData(77UL, "a new orderer answers 'moved' to what came before it was in place (Updates.OnHandOverStable)")]
-    [InlineData(80UL, "two drained hosts hand an orderer to each other for ever (Drain)")]
-    [InlineData(226UL, "the echo of an executed change is answered 'moved', so it is executed again (ChangeExecutor.OnChange)")]
-    [InlineData(306UL, "a checkpoint is live on another host just after its deletion was answered (Controls.Delete)")]
-    [InlineData(445UL, "a change that was executed is said to have found nothing (ChangeExecutor.OnChange)")]
-    [InlineData(1376UL, "nobody asks whether a host of the row before the newest is dead, so its view never serves (ViewKeeper.Mattering)")]
-    [InlineData(10106UL, "a clock offset that does not follow drift takes requests for late (Peer.MeasureClock)")]
-    [InlineData(204143UL, "each mark puts off the sending again of a lost update, so a write is not stable before its deadline (Orderer.Send)")]
+    /// <summary>Seeds drift with each change of the code, so faults of the product become transcripts (docs/RELIABILITY.md). These were faults of the checker.</summary>
+    [Theory(DisplayName = "A schedule that the checker once judged wrongly passes")]
     [InlineData(60_202_149UL, "what a host creates after the newest row has left it out is taken for safe (SimChecker.OnCreated)", ScheduleKind.Sliced)]
-    public void Regression(ulong seed, string wrong, ScheduleKind kind = ScheduleKind.Faulty)
+    public void Regression(ulong seed, string wrong, ScheduleKind kind)
     {
         var schedule = new SimSchedule(seed, SimProfile.Of(kind, seed) with { FaultTime = FaultTimeOfRegressions });
         schedule.Run();
@@ -60,9 +49,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(200_000UL, ContentStep.TakeIn)]
     public void More_throwing(ulong first, ContentStep poison) => Throw(first, 125, poison);
 
-    [Theory(DisplayName = "A schedule in which content cannot be worked on, and which once broke a promise, keeps it")]
+    [Theory(DisplayName = "A schedule in which content cannot be worked on, and which the checker once judged wrongly, passes")]
     [InlineData(1_007UL, ContentStep.Apply, "what a host holds that no application opened the checkpoint at is not asked for (SimChecker.IsHeld)")]
-    [InlineData(200_303UL, ContentStep.TakeIn, "the last piece of a filling brings back a table that is behind the log (Replica.SetAside)")]
     [InlineData(100_857UL, ContentStep.Apply, "a copy without content is taken for one that a write has to reach (SimChecker.CheckNotAlone)")]
     public void Throwing_regression(ulong seed, ContentStep poison, string wrong)
     {

@@ -19,6 +19,9 @@ namespace Checkpoint.Tests.Transcripts;
 ///   hold a                             that host's answers to roll calls wait until "deliver"
 ///   restart                            the entity's run dies, and the next call or view begins another one
 ///   late ROW                           a row that was deleted is in the journal again: its writer was late
+///   late creation                      the next one ends in TIMEOUT, and comes to the replicas at "deliver"
+///   attach r at a                      a program of a lost host comes back, as r    end p     it is gone, and no close comes
+///   openers                            who has it open
 ///   wait 300                           milliseconds
 /// </code>
 /// </summary>
@@ -41,6 +44,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private ReplicaAgentProtocol.ViewServing _view = new(0, []);
     private ulong _number;
     private int _incarnations;
+    private bool _isCreationLate;
     private long _blockBegan;
 
     public IReadOnlyList<string> Run(IEnumerable<string> lines)
@@ -82,6 +86,26 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             case ["again", ..]:
                 Send(line, _calls[line["again ".Length..]]);
                 break;
+            case ["attach", var program, "at", var host]:
+                Begin(program, host);
+                Ask(line, new CheckpointProtocol.Open(Name, ++_number, Deadline, _programs[program].Opener, null, false, _replicas.Single()), program);
+                break;
+            case ["openers"]:
+                Send(line, new CheckpointProtocol.Describe(Name, ++_number, Deadline));
+                break;
+            default:
+                Happen(words, line);
+                break;
+        }
+    }
+
+    private void Happen(string[] words, string line)
+    {
+        switch (words)
+        {
+            case ["end", var program]:
+                _programs.Remove(program);
+                break;
             case ["hold", var host]:
                 _holding.Add(host);
                 break;
@@ -94,6 +118,9 @@ internal sealed class EntityLanguage : ITranscriptLanguage
                 foreach (var run in _runs.Values.ToArray())
                     run.End();
                 _runs.Clear();
+                break;
+            case ["late", "creation"]:
+                _isCreationLate = true;
                 break;
             case ["late", var row]:
                 var sequence = long.Parse(row, CultureInfo.InvariantCulture);
@@ -156,13 +183,17 @@ internal sealed class EntityLanguage : ITranscriptLanguage
 
     private void Answered(string line, CheckpointCommand command, CheckpointReply reply)
     {
-        Say($"{line}: {reply.Status}");
+        Say($"{line}: {OutcomeOf(reply)}");
         var program = _programs.FirstOrDefault(open => SessionOf(open.Key) == command.Asker);
         if (reply is CheckpointProtocol.Opened opened)
             _programs[program.Key] = program.Value with { Incarnation = opened.Incarnation };
         else if ((command is CheckpointProtocol.Open && program.Value?.Incarnation == default(IncarnationId)) || (command is CheckpointProtocol.Close && reply.Status == AisStatus.Ok))
             _programs.Remove(program.Key ?? "");
     }
+
+    private static string OutcomeOf(CheckpointReply reply) => reply is CheckpointProtocol.Described described
+        ? string.Join(", ", described.Openers.Select(opener => $"{(char)opener.Session.Value.ToByteArray()[0]} at {NameOf(opener.Host)}").Order(StringComparer.Ordinal))
+        : reply.Status.ToString();
 
     private void CarryOut(EntityRun run, EntityEffect effect)
     {
@@ -210,6 +241,13 @@ internal sealed class EntityLanguage : ITranscriptLanguage
         if (command is ReplicaAgentProtocol.GetLive)
             return new ReplicaAgentProtocol.Live(command.Number, AisStatus.Ok, null, _view.ViewNumber, _view.Hosts, [.. _replicas.Order()]);
         var control = (ReplicaAgentProtocol.Control)command;
+        if (control.Body is ControlBody.Create && _isCreationLate)
+        {
+            _isCreationLate = false;
+            _held.Add(() => Do(command));
+            return new ReplicaAgentProtocol.Done(command.Number, AisStatus.Timeout, "it is late");
+        }
+
         if (control.Body is ControlBody.Create)
             _replicas.Add(control.Incarnation);
         else if (control.Body is ControlBody.Delete)

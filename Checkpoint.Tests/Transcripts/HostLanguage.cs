@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text;
 using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
@@ -13,35 +13,39 @@ namespace Checkpoint.Tests.Transcripts;
 /// <code>
 ///   hosts a b c                  they start, and 2 s pass          start d       one more, or a new run of one that ended
 ///   create x at a [async] [collocated]    a checkpoint, synchronous and on all hosts unless told      delete x at a
+///   create x at a narrow         of 2 sections, not 100; wide: of sections of 1 MiB, not 4 KiB
 ///   open x at a                  a collocated checkpoint has a replica there from then on
 ///   write x/s TEXT at a          read x/s x/t at a      remove x/s at a      expire x/s in 300 at a
 ///   vector x/s x/t at a          writes "new" to both, in one update of many elements, and does not wait for it
+///   vector x/s x/t of 159 with TEXT at a      the same with so many elements: one for each later section, the rest for the first
+///   vector x/s of 159 from 2 at a             "new" at that offset
+///   patch x/s x/t from 2 with TEXT at a       one element for each, at that offset      fill x/s with 1000 at a: so many bytes
+///   corrupt x/s at a             list x corrupted at a             status x at a            how many sections and bytes
+///   100 times CALL               all at once, and nobody waits; equal answers in a row take one line
 ///   own x/s at a                 an ephemeral section              owner x/s at a           whose it is, and for how long at least
 ///   list x at a                  its sections                      synchronize x at a
 ///   track x at a      track x after 4 at a: by who was told that much elsewhere
 ///   move x to b                  declare a dead at b
 ///   kill a     its process ends, and the others' kernel says so    fail a        its machine ends, and nobody says so
 ///   stop a     go a                                                leave a       it hands everything over and retires
-///   reset a    its connections end, and it takes others
+///   reset a    its connections end, and it takes others            drain a       it hands everything over and stays
+///   reboot a   its machine is back, and tells who asks that the process is gone
+///   slow a by 5                  its clock loses so many percent   throw Apply at a         that work on content throws there
 ///   cut a b [from c]     heal    no message passes between them    journal away [a]  journal back
 ///   lose KIND [from a] [to b]    such messages are lost; hold: they wait; copy: they arrive, and a copy waits
 ///   deliver                      nothing is lost or held any more, and what waited arrives; deliver KIND: only that arrives
 ///   wait 300                     milliseconds                      show          views, orderers and sections of all hosts
 /// </code>
 /// </summary>
-internal sealed class HostLanguage : ITranscriptLanguage
+internal sealed partial class HostLanguage : ITranscriptLanguage
 {
     private const long Millisecond = TranscriptTime.Millisecond;
-
-    /// <summary>For each section. Two of them are too much for one step.</summary>
-    private const int ElementsOfVector = 100;
-
-    private static readonly CreationAttributes Attributes = new(CreationFlags.WriteAllReplicas, 1 << 16, 0, 100, 1 << 12, 64);
 
     private readonly TranscriptHosts _hosts = new();
     private readonly Dictionary<string, IncarnationId> _checkpoints = [];
     private readonly Dictionary<ulong, string> _calls = [];
     private readonly List<string> _said = [];
+    private (string Line, int Index, int Times) _last;
     private ulong _number;
     private long _blockBegan;
 
@@ -50,6 +54,7 @@ internal sealed class HostLanguage : ITranscriptLanguage
     public IReadOnlyList<string> Run(IEnumerable<string> lines)
     {
         _said.Clear();
+        _last = default;
         _blockBegan = _hosts.Time;
         foreach (var line in lines)
             Run(line.Split(' ', StringSplitOptions.RemoveEmptyEntries), line);
@@ -83,6 +88,25 @@ internal sealed class HostLanguage : ITranscriptLanguage
             case ["reset", var name]:
                 _hosts.Reset(_hosts.Running(name));
                 break;
+            case ["reboot", var name]:
+                _hosts.All.Last(host => host.Name == name).IsNear = true;
+                break;
+            case ["slow", var name, "by", var percent]:
+                _hosts.Running(name).Slow = (_hosts.Time, Number(percent));
+                break;
+            case ["throw", var step, "at", var name]:
+                _hosts.Running(name).Throws = Enum.Parse<ContentStep>(step);
+                break;
+            default:
+                RunBetweenHosts(words, line);
+                break;
+        }
+    }
+
+    private void RunBetweenHosts(string[] words, string line)
+    {
+        switch (words)
+        {
             case ["cut", .. var apart]:
                 Cut(apart);
                 break;
@@ -118,75 +142,15 @@ internal sealed class HostLanguage : ITranscriptLanguage
                 foreach (var host in _hosts.Alive)
                     _said.Add($"{host}: {StateOf(host)}");
                 break;
+            case [var count, "times", .. var call]:
+                for (var made = 0; made < Number(count); made++)
+                    Call(call, string.Join(' ', call), waits: false);
+                break;
             default:
-                Call(words, line);
+                Call(words, line, waits: words[0] != "vector");
                 break;
         }
     }
-
-    private void Call(string[] words, string line)
-    {
-        var (at, command) = words switch
-        {
-            ["create", var name, "at", var host, .. var kind] => (host, Creation(name, host, kind)),
-            ["open", var name, "at", var host] => (host, Control(name, new ControlBody.AddReplica(_hosts.Running(host).Id))),
-            ["delete", var name, "at", var host] => (host, Control(name, new ControlBody.Delete())),
-            ["move", var name, "to", var host] => (host, Control(name, new ControlBody.SetActive(_hosts.Running(host).Id))),
-            ["write", var section, var text, "at", var host] => (host, Change(section, host, id => new ContentOp.Set(id, Encoding.ASCII.GetBytes(text), AisTime.End))),
-            ["own", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.CreateSection(id, AisTime.End, default) { Owner = SectionOwner.Asker })),
-            ["expire", var section, "in", var time, "at", var host] => (host, Change(section, host, id => new ContentOp.SetExpiration(id, _hosts.Wall + (Number(time) * Millisecond)))),
-            ["remove", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.DeleteSection(id))),
-            ["read", .. var sections, "at", var host] => (host, Reading(sections)),
-            ["list", var name, "at", var host] => (host, Query(Find(name), new QueryBody.List(SectionsChosen.Any, 0))),
-            ["synchronize", var name, "at", var host] => (host, Query(Find(name), new QueryBody.Synchronize())),
-            ["owner", var section, "at", var host] => (host, Query(Of(section).Checkpoint, new QueryBody.FindOwner(Of(section).Section))),
-            ["vector", .. var sections, "at", var host] => (host, Change(sections[0], host, _ => Vector(sections))),
-            ["track", var name, "at", var host] => (host, new Track(++_number, Find(name))),
-            ["track", var name, "after", var position, "at", var host] => (host, new TrackFrom(++_number, Find(name), Number(position))),
-            ["leave", var host] => (host, new DrainHost(++_number, _hosts.Time + (1_000 * Millisecond))),
-            ["declare", var dead, "dead", "at", var host] => (host, (ICommand)new DeclareDead(++_number, [_hosts.All.Last(one => one.Name == dead).Id])),
-            _ => throw new FormatException($"'{line}' is no command"),
-        };
-        _calls.Add(command.Number, line);
-        _hosts.Step(_hosts.Running(at), new MachineInput.Local(command, this));
-        for (var waited = words[0] == "vector" ? 50 : 0; waited < 50 && _calls.ContainsKey(command.Number); waited++)
-            _hosts.Pass(Millisecond);
-    }
-
-    private static long Number(string word) => long.Parse(word, CultureInfo.InvariantCulture);
-
-    private long Deadline => _hosts.Time + (2_000 * Millisecond);
-
-    private ICommand Creation(string name, string host, string[] kind)
-    {
-        var id = new IncarnationId(new Guid(_checkpoints.Count + 1, 0, 0, new byte[8]));
-        _checkpoints[name] = id;
-        var flags = kind.Contains("async") ? CreationFlags.WriteActiveReplica : CreationFlags.WriteAllReplicas;
-        var attributes = Attributes with { Flags = flags | (kind.Contains("collocated") ? CreationFlags.Collocated : 0) };
-        return Control(name, new ControlBody.Create(IncarnationState.Of(id, new CheckpointName(name), attributes, _hosts.Running(host).Id, _hosts.Wall)));
-    }
-
-    private Control Control(string name, ControlBody body) => new(++_number, Find(name), body, Deadline);
-
-    private ICommand Change(string section, string host, Func<SectionId, ContentOp> op)
-    {
-        var (checkpoint, id) = Of(section);
-        return new Change(++_number, checkpoint, new SessionId(new Guid(host[0], 0, 0, new byte[8])), 7, op(id), Deadline);
-    }
-
-    /// <summary>More elements than one step takes: first those of the first section, then those of the second.</summary>
-    private ContentOp Vector(string[] sections) =>
-        new ContentOp.Write([.. sections.SelectMany(section => Enumerable.Repeat(new WriteElement(Of(section).Section, 0, "new"u8.ToArray()), ElementsOfVector))]);
-
-    private ICommand Reading(string[] sections) =>
-        Query(Of(sections[0]).Checkpoint, new QueryBody.Read([.. sections.Select(section => new ReadElement(Of(section).Section, 0, ReadElement.Whole))]));
-
-    private Query Query(IncarnationId checkpoint, QueryBody body) => new(++_number, checkpoint, body, Deadline);
-
-    private (IncarnationId Checkpoint, SectionId Section) Of(string path) =>
-        path.Split('/') is [var name, var section] ? (Find(name), new SectionId(section)) : throw new FormatException($"'{path}' is no CHECKPOINT/SECTION");
-
-    private IncarnationId Find(string name) => _checkpoints.TryGetValue(name, out var id) ? id : throw new FormatException($"no checkpoint {name} was created");
 
     /// <summary>"HOST" from all others, or "HOST... from HOST..."</summary>
     private void Cut(string[] apart)
@@ -248,6 +212,7 @@ internal sealed class HostLanguage : ITranscriptLanguage
         QueryAnswer { Result: QueryResult.Read read } => string.Join(" ", read.Data.Select(data => Encoding.ASCII.GetString(data.Span))),
         QueryAnswer { Result: QueryResult.Listed listed } => string.Join(" ", listed.Ids.Select(id => id.ToString()).Order(StringComparer.Ordinal).DefaultIfEmpty("nothing")),
         QueryAnswer { Result: QueryResult.OwnerFound found } => $"{(char)found.Owner.Session.Value.ToByteArray()[0]}'s for {found.Lease / Millisecond} ms",
+        QueryAnswer { Result: QueryResult.Described { Descriptor: var status } } => $"{status.SectionCount} sections, {status.MemoryUsed} bytes",
         Tracked { Missed: null } tracked => $"Ok, from {tracked.Position} on; what was missed this host cannot tell",
         Tracked tracked => $"Ok, from {tracked.Position} on; missed: {string.Join(", ", tracked.Missed.OrderBy(one => one.Position).Select(one => $"{one.Position} {one.Change.Id} {one.Change.Kind}").DefaultIfEmpty("nothing"))}",
         _ => reply.Status.ToString(),
@@ -265,6 +230,8 @@ internal sealed class HostLanguage : ITranscriptLanguage
 
     private static string ContentOf(Replica replica)
     {
+        if (replica.IsSetAside)
+            return " set aside";
         if (replica.Table is not { } table)
             return " without content";
         var sections = table.Select(SectionsChosen.Any, 0).OrderBy(id => id.ToString(), StringComparer.Ordinal).Select(id => $" {id}={Encoding.ASCII.GetString(table.Find(id)!.Read(ByteRange.Of(0, ReadElement.Whole)).Span)}");
@@ -273,5 +240,16 @@ internal sealed class HostLanguage : ITranscriptLanguage
 
     private static string Names(IEnumerable<HostId> hosts) => string.Join(" ", hosts.Select(host => host.Address.Split(':')[0]));
 
-    private void Say(string text) => _said.Add($"{(_hosts.Time - _blockBegan) / Millisecond,5} ms  {text}");
+    private void Say(string text)
+    {
+        var line = $"{(_hosts.Time - _blockBegan) / Millisecond,5} ms  {text}";
+        if (line == _last.Line && _last.Index == _said.Count - 1)
+        {
+            _said[^1] = $"{line} ({++_last.Times} times)";
+            return;
+        }
+
+        _last = (line, _said.Count, 1);
+        _said.Add(line);
+    }
 }

@@ -2,11 +2,12 @@ namespace Checkpoint.Tests.Transcripts;
 
 /// <summary>
 /// A text file: what the rule is, then blocks, apart by empty lines, of commands (<see cref="HostLanguage"/>; <see cref="EntityLanguage"/>
-/// where the first one is "entity"), a line ----, and what came of them.
+/// where the first one is "entity", <see cref="MapLanguage"/> where it is "map"), a line ----, and what came of them.
 /// </summary>
 internal sealed class Transcript
 {
     private const string Divider = "----";
+    private const string FaultLine = "# Fails with the fault ";
 
     private readonly List<string> _head = [];
     private readonly List<(IReadOnlyList<string> Commands, IReadOnlyList<string> Said)> _blocks = [];
@@ -14,6 +15,9 @@ internal sealed class Transcript
     private Transcript()
     {
     }
+
+    /// <summary>The planted faults with which it says that it fails.</summary>
+    public IEnumerable<string> Faults => _head.Where(line => line.StartsWith(FaultLine, StringComparison.Ordinal)).Select(line => line[FaultLine.Length..].TrimEnd('.'));
 
     /// <exception cref="FormatException">A block has no divider.</exception>
     public static Transcript Parse(string text)
@@ -42,7 +46,12 @@ internal sealed class Transcript
     {
         var played = new Transcript();
         played._head.AddRange(_head);
-        ITranscriptLanguage language = _blocks[0].Commands[0].StartsWith("entity ", StringComparison.Ordinal) ? new EntityLanguage() : new HostLanguage();
+        ITranscriptLanguage language = _blocks[0].Commands[0].Split(' ')[0] switch
+        {
+            "entity" => new EntityLanguage(),
+            "map" => new MapLanguage(),
+            _ => new HostLanguage(),
+        };
         foreach (var (commands, _) in _blocks)
             played._blocks.Add((commands, language.Run(commands)));
         return played;

@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 
@@ -12,7 +13,7 @@ internal sealed class TranscriptHost(string name, int run, MachineOptions option
 
     public HostId Id { get; } = new($"{name}:1", run);
 
-    public HostMachine Machine { get; } = new(new HostId($"{name}:1", run), options, (ulong)(name[0] * 1000 + run));
+    public HostMachine Machine => field ??= new(Id, options with { ContentFault = Work }, (ulong)(Name[0] * 1000 + Run));
 
     /// <summary>Its process is there, running or stopped.</summary>
     public bool IsAlive { get; set; } = true;
@@ -25,5 +26,19 @@ internal sealed class TranscriptHost(string name, int run, MachineOptions option
     /// <summary>What happened to it while it was stopped.</summary>
     public Queue<Action> Waiting { get; } = new();
 
+    /// <summary>The work on content that throws here.</summary>
+    public ContentStep? Throws { get; set; }
+
+    /// <summary>From when on its monotonic clock loses how much.</summary>
+    public (long Since, long Percent) Slow { get; set; }
+
+    public long ClockAt(long time) => time - ((time - Slow.Since) * Slow.Percent / 100);
+
     public override string ToString() => Name;
+
+    private void Work(ContentStep step, CheckpointName checkpoint, ContentOp? op)
+    {
+        if (step == Throws)
+            throw new InvalidOperationException("the transcript says so");
+    }
 }

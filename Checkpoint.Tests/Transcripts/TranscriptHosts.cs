@@ -124,7 +124,7 @@ internal sealed class TranscriptHosts
     {
         if (!host.IsAlive)
             return;
-        if (!host.IsStopped && Time >= host.Machine.NextTickAt)
+        if (!host.IsStopped && host.ClockAt(Time) >= host.Machine.NextTickAt)
             Step(host, MachineInput.Tick.Instance);
         At(Options.TickInterval, () => Tick(host));
     }
@@ -142,7 +142,7 @@ internal sealed class TranscriptHosts
     private void Take(TranscriptHost host, MachineInput input)
     {
         _outputs.Clear();
-        host.Machine.Step(input, Time, Wall, _outputs);
+        host.Machine.Step(input, host.ClockAt(Time), Wall, _outputs);
         foreach (var output in _outputs.ToArray())
             CarryOut(host, output);
     }

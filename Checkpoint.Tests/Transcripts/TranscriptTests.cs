@@ -23,4 +23,17 @@ public sealed class TranscriptTests
         else
             Assert.Equal(text, played);
     }
+
+    [Fact(DisplayName = "Every transcript names a fault with which it fails, and only such as ./test.sh --mutants plants")]
+    public void Faults()
+    {
+        var planted = Repository.Read("Checkpoint.Trials/Mutants/mutants.txt").Split("\n\n").Select(entry => entry.Split(' ')[0]).ToHashSet();
+
+        Assert.All(Directory.GetFiles(Repository.PathOf(Folder), "*.txt"), file =>
+        {
+            var named = Transcript.Parse(File.ReadAllText(file)).Faults.ToArray();
+            Assert.NotEmpty(named);
+            Assert.Empty(named.Except(planted));
+        });
+    }
 }

@@ -1,0 +1,102 @@
+using System.Globalization;
+using System.Text;
+using Checkpoint.Actors.Replication;
+using Checkpoint.Protocol;
+using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
+
+namespace Checkpoint.Tests.Transcripts;
+
+/// <content>What a host is asked for.</content>
+internal sealed partial class HostLanguage
+{
+    /// <summary>For each section. Two of them are too much for one step.</summary>
+    private const int ElementsOfVector = 100;
+
+    private static readonly CreationAttributes Attributes = new(CreationFlags.WriteAllReplicas, 1 << 16, 0, 100, 1 << 12, 64);
+
+    private void Call(string[] words, string line, bool waits)
+    {
+        var (at, command) = words switch
+        {
+            ["create", var name, "at", var host, .. var kind] => (host, Creation(name, host, kind)),
+            ["open", var name, "at", var host] => (host, Control(name, new ControlBody.AddReplica(_hosts.Running(host).Id))),
+            ["delete", var name, "at", var host] => (host, Control(name, new ControlBody.Delete())),
+            ["move", var name, "to", var host] => (host, Control(name, new ControlBody.SetActive(_hosts.Running(host).Id))),
+            ["write", var section, var text, "at", var host] => (host, Change(section, host, id => new ContentOp.Set(id, Encoding.ASCII.GetBytes(text), AisTime.End))),
+            ["own", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.CreateSection(id, AisTime.End, default) { Owner = SectionOwner.Asker })),
+            ["expire", var section, "in", var time, "at", var host] => (host, Change(section, host, id => new ContentOp.SetExpiration(id, _hosts.Wall + (Number(time) * Millisecond)))),
+            ["remove", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.DeleteSection(id))),
+            ["read", .. var sections, "at", var host] => (host, Reading(sections)),
+            ["list", var name, "at", var host] => (host, Query(Find(name), new QueryBody.List(SectionsChosen.Any, 0))),
+            ["synchronize", var name, "at", var host] => (host, Query(Find(name), new QueryBody.Synchronize())),
+            ["owner", var section, "at", var host] => (host, Query(Of(section).Checkpoint, new QueryBody.FindOwner(Of(section).Section))),
+            ["list", var name, "corrupted", "at", var host] => (host, Query(Find(name), new QueryBody.List(SectionsChosen.Corrupted, 0))),
+            ["status", var name, "at", var host] => (host, Query(Find(name), new QueryBody.Describe())),
+            ["corrupt", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.Corrupt(id))),
+            ["fill", var section, "with", var bytes, "at", var host] => (host, Change(section, host, id => new ContentOp.Set(id, new byte[Number(bytes)], AisTime.End))),
+            ["patch", .. var sections, "from", var offset, "with", var text, "at", var host] => (host, Writing(sections, Number(offset), text, host)),
+            ["vector", .. var sections, "of", var count, "with", var text, "at", var host] => (host, Writing(Padded(sections, count), 0, text, host)),
+            ["vector", .. var sections, "of", var count, "from", var offset, "at", var host] => (host, Writing(Padded(sections, count), Number(offset), "new", host)),
+            ["vector", .. var sections, "at", var host] => (host, Writing([.. sections.SelectMany(one => Enumerable.Repeat(one, ElementsOfVector))], 0, "new", host)),
+            ["track", var name, "at", var host] => (host, new Track(++_number, Find(name))),
+            ["track", var name, "after", var position, "at", var host] => (host, new TrackFrom(++_number, Find(name), Number(position))),
+            ["leave" or "drain", var host] => (host, new DrainHost(++_number, _hosts.Time + (1_000 * Millisecond))),
+            ["declare", var dead, "dead", "at", var host] => (host, (ICommand)new DeclareDead(++_number, [_hosts.All.Last(one => one.Name == dead).Id])),
+            _ => throw new FormatException($"'{line}' is no command"),
+        };
+        _calls.Add(command.Number, line);
+        _hosts.Step(_hosts.Running(at), new MachineInput.Local(ByClockOf(_hosts.Running(at), command), this));
+        for (var waited = 0; waits && waited < 50 && _calls.ContainsKey(command.Number); waited++)
+            _hosts.Pass(Millisecond);
+    }
+
+    private static ICommand ByClockOf(TranscriptHost host, ICommand command) => command switch
+    {
+        Change change => change with { Deadline = host.ClockAt(change.Deadline) },
+        Query query => query with { Deadline = host.ClockAt(query.Deadline) },
+        Control control => control with { Deadline = host.ClockAt(control.Deadline) },
+        DrainHost drain => drain with { Deadline = host.ClockAt(drain.Deadline) },
+        _ => command,
+    };
+
+    private static long Number(string word) => long.Parse(word, CultureInfo.InvariantCulture);
+
+    private long Deadline => _hosts.Time + (2_000 * Millisecond);
+
+    private ICommand Creation(string name, string host, string[] kind)
+    {
+        var id = new IncarnationId(new Guid(_checkpoints.Count + 1, 0, 0, new byte[8]));
+        _checkpoints[name] = id;
+        var flags = kind.Contains("async") ? CreationFlags.WriteActiveReplica : CreationFlags.WriteAllReplicas;
+        var attributes = Attributes with
+        {
+            Flags = flags | (kind.Contains("collocated") ? CreationFlags.Collocated : 0),
+            MaxSections = kind.Contains("narrow") ? 2 : Attributes.MaxSections,
+            MaxSectionSize = kind.Contains("wide") ? 1 << 20 : Attributes.MaxSectionSize,
+        };
+        return Control(name, new ControlBody.Create(IncarnationState.Of(id, new CheckpointName(name), attributes, _hosts.Running(host).Id, _hosts.Wall)));
+    }
+
+    private Control Control(string name, ControlBody body) => new(++_number, Find(name), body, Deadline);
+
+    private ICommand Change(string section, string host, Func<SectionId, ContentOp> op)
+    {
+        var (checkpoint, id) = Of(section);
+        return new Change(++_number, checkpoint, new SessionId(new Guid(host[0], 0, 0, new byte[8])), 7, op(id), Deadline);
+    }
+
+    private static string[] Padded(string[] sections, string count) => [.. Enumerable.Repeat(sections[0], (int)Number(count) - sections.Length), .. sections];
+
+    private ICommand Writing(string[] sections, long offset, string text, string host) =>
+        Change(sections[0], host, _ => new ContentOp.Write([.. sections.Select(section => new WriteElement(Of(section).Section, offset, Encoding.ASCII.GetBytes(text)))]));
+
+    private ICommand Reading(string[] sections) =>
+        Query(Of(sections[0]).Checkpoint, new QueryBody.Read([.. sections.Select(section => new ReadElement(Of(section).Section, 0, ReadElement.Whole))]));
+
+    private Query Query(IncarnationId checkpoint, QueryBody body) => new(++_number, checkpoint, body, Deadline);
+
+    private (IncarnationId Checkpoint, SectionId Section) Of(string path) =>
+        path.Split('/') is [var name, var section] ? (Find(name), new SectionId(section)) : throw new FormatException($"'{path}' is no CHECKPOINT/SECTION");
+
+    private IncarnationId Find(string name) => _checkpoints.TryGetValue(name, out var id) ? id : throw new FormatException($"no checkpoint {name} was created");
+}
