@@ -17,7 +17,7 @@ public sealed class SimChecker(SimWorld world)
 
     public List<SimCheckpoint> Checkpoints { get; } = [];
 
-    /// <summary>Reads of what a host shows are among them.</summary>
+    /// <summary>Reads of what a host shows, and those at its gate, are among them.</summary>
     public int Answers { get; private set; }
 
     public int WritesOk { get; private set; }
@@ -26,6 +26,9 @@ public sealed class SimChecker(SimWorld world)
 
     /// <summary>Reads of what a host shows.</summary>
     public int ReadsShown { get; set; }
+
+    /// <summary>Reads that a host answered between two steps.</summary>
+    public int ReadsAtGate { get; set; }
 
     /// <summary>Copies that hosts have set aside.</summary>
     public int SetAside { get; private set; }

@@ -15,6 +15,7 @@ public sealed class SimClient
     private readonly SessionId _session;
     private readonly Dictionary<ulong, (ReplicaAgentProtocol.ICommand Command, Action<ReplicaAgentProtocol.IReply> Answered)> _open = [];
     private readonly WireWriter _answer = new();
+    private readonly ReadRequest.Element[] _elements = new ReadRequest.Element[SimCheckpoint.SectionCount];
     private ulong _number;
 
     public SimClient(SimWorld world, SimHost host)
@@ -66,8 +67,7 @@ public sealed class SimClient
     private SimOperation? WriteInPlace(SimCheckpoint checkpoint, ulong id, int[] sections, ContentOp.Write write)
     {
         WriteRequest.Element[] elements = [.. write.Elements.Select(element => new WriteRequest.Element(element.Id.Bytes, element.Offset, element.Data))];
-        if (!_host.Runs || _open.Count > 0
-            || !_host.Machine.TryWrite(checkpoint.Incarnation, elements, isOverwrite: false, _host.ClockAt(_world.Time), _world.Wall))
+        if (!_host.Runs || _open.Count > 0 || !_host.Gate.TryWrite(checkpoint.Incarnation, elements, isOverwrite: false, Second))
             return null;
         var operation = Begin(id, checkpoint, write, sections);
         _world.Checker.OnWrittenInPlace(operation, new LogBody.Content(write, _session, id, id));
@@ -77,6 +77,7 @@ public sealed class SimClient
     public SimOperation Read(SimCheckpoint checkpoint)
     {
         var operation = Begin(NewId(), checkpoint, null, [0, 1, 2]);
+        ReadAtGate(checkpoint, operation.Sections);
         Ask(
             number => new ReplicaAgentProtocol.Query(
                 number,
@@ -96,17 +97,39 @@ public sealed class SimClient
                 var id = SimCheckpoint.Section(section);
                 if (_host.Shown!.TryRead(checkpoint.Incarnation, id, _host.ClockAt(_world.Time)) is { } data)
                 {
-                    var operation = new SimOperation(_world.NextReadId(), _host, checkpoint, null, [section], checkpoint.AnsweredFloor, _world.Time);
-                    _world.Checker.OnRead(operation, new ReplicaAgentProtocol.QueryAnswer(0, new QueryResult.Read([data])));
+                    Judge(checkpoint, [section], [data]);
                     _world.Checker.ReadsShown++;
                 }
-                else if (_host.Runs)
+                else
                 {
-                    _answer.Clear();
-                    _host.Machine.TryRead(checkpoint.Incarnation, [new(id.Bytes, 0, ReadElement.Whole)], _answer, 100);
+                    ReadAtGate(checkpoint, [section]);
                 }
             }
     }
+
+    /// <summary>As the gateway does it: between two steps, where the host may answer by itself.</summary>
+    private void ReadAtGate(SimCheckpoint checkpoint, ReadOnlySpan<int> sections)
+    {
+        for (var index = 0; index < sections.Length; index++)
+            _elements[index] = new ReadRequest.Element(SimCheckpoint.Section(sections[index]).Bytes, 0, ReadElement.Whole);
+        _answer.Clear();
+        if (!_host.Runs || !_host.Gate.TryRead(checkpoint.Incarnation, _elements.AsSpan(0, sections.Length), _answer, 100))
+            return;
+        var (rest, data) = (_answer.Written, new ReadOnlyMemory<byte>[sections.Length]);
+        for (var index = 0; index < data.Length; index++)
+        {
+            data[index] = rest.Slice(sizeof(int), BinaryPrimitives.ReadInt32LittleEndian(rest.Span));
+            rest = rest[(sizeof(int) + data[index].Length)..];
+        }
+
+        Judge(checkpoint, [.. sections], data);
+        _world.Checker.ReadsAtGate++;
+    }
+
+    /// <summary>A read that was asked for and answered at this moment.</summary>
+    private void Judge(SimCheckpoint checkpoint, int[] sections, ReadOnlyMemory<byte>[] data) => _world.Checker.OnRead(
+        new SimOperation(_world.NextReadId(), _host, checkpoint, null, sections, checkpoint.AnsweredFloor, _world.Time),
+        new ReplicaAgentProtocol.QueryAnswer(0, new QueryResult.Read(data)));
 
     public SimCheckpoint Create(CreationFlags flags)
     {

@@ -12,11 +12,13 @@ public sealed class SimHost
     private readonly long _clockBase;
     private readonly double _clockRate;
 
-    public SimHost(HostId id, int slot, MachineOptions options, ulong seed, SimShown? shown, long startedAt, long clockBase, double clockRate)
+    public SimHost(HostId id, int slot, MachineOptions options, ulong seed, SimShown? shown, SimWorld world, long clockBase, double clockRate)
     {
         (Id, Slot, Shown) = (id, slot, shown);
-        (_startedAt, _clockBase, _clockRate) = (startedAt, clockBase, clockRate);
+        (_startedAt, _clockBase, _clockRate) = (world.Time, clockBase, clockRate);
         Machine = new HostMachine(id, options, seed, clocks: Clocks, shown: shown?.Sections);
+        Clock = new HostClock(this, world);
+        Gate = new MachineGate(Machine, Clock);
     }
 
     public HostId Id { get; }
@@ -24,7 +26,14 @@ public sealed class SimHost
     /// <summary>Which address.</summary>
     public int Slot { get; }
 
+    /// <summary>For those who judge. Whatever drives it goes through <see cref="Gate"/>.</summary>
     public HostMachine Machine { get; }
+
+    /// <summary>The seed decides which reads and writes of clients come between which steps.</summary>
+    public MachineGate Gate { get; }
+
+    /// <summary>Its timestamps are nanoseconds.</summary>
+    public TimeProvider Clock { get; }
 
     /// <summary>By how much its clock is ahead of those of others, as heartbeats say.</summary>
     public HostClocks Clocks { get; } = new();
@@ -53,4 +62,13 @@ public sealed class SimHost
 
     /// <summary>This process's monotonic clock.</summary>
     public long ClockAt(long time) => _clockBase + (long)((time - _startedAt) * _clockRate);
+
+    private sealed class HostClock(SimHost host, SimWorld world) : TimeProvider
+    {
+        public override long TimestampFrequency => AisTime.NanosecondsPerSecond;
+
+        public override long GetTimestamp() => host.ClockAt(world.Time);
+
+        public override DateTimeOffset GetUtcNow() => new(DateTime.UnixEpoch.Ticks + (world.Wall / TimeSpan.NanosecondsPerTick), TimeSpan.Zero);
+    }
 }

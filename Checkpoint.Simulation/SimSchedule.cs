@@ -44,7 +44,7 @@ public sealed class SimSchedule
     public SimWorld World { get; }
 
     /// <summary>What hosts and entities have answered to programs.</summary>
-    public int Calls => World.Checker.Answers - World.Checker.ReadsShown + World.Names.Judge.Answers;
+    public int Calls => World.Checker.Answers - World.Checker.ReadsShown - World.Checker.ReadsAtGate + World.Names.Judge.Answers;
 
     /// <summary>Faults that happened.</summary>
     public int Faults { get; private set; }

@@ -77,7 +77,8 @@ public sealed partial class SimWorld
     /// <summary>Those of operations that write are odd, and drawn.</summary>
     public ulong NextReadId() => _lastReadId += 2;
 
-    public long Wall => Time + (1_700_000_000 * Second);
+    /// <summary>Nanoseconds since 1970, as fine as a clock of .NET tells them.</summary>
+    public long Wall => Time - (Time % TimeSpan.NanosecondsPerTick) + (1_700_000_000 * Second);
 
     /// <summary>Every process that ever ran.</summary>
     public List<SimHost> Hosts { get; } = [];
@@ -169,7 +170,7 @@ public sealed partial class SimWorld
     {
         Trace?.Add($"{Time / 1000,10} {host.Id} <- {input}");
         var outputs = _outputs.TryPop(out var spare) ? spare : [];
-        host.Machine.Step(input, host.ClockAt(Time), Wall, outputs);
+        host.Gate.Step(input, outputs);
         foreach (var output in outputs)
             if (output is MachineOutput.Send send)
                 Transmit(host, send);
@@ -233,7 +234,7 @@ public sealed partial class SimWorld
             ContentFault = (step, _, op) => Throw(host, step, op),
             ArrivalPatience = Profile.ArrivalPatience,
         };
-        host = new SimHost(id, slot, options, Random.Next(), Profile.Programs > 0 ? null : new SimShown(), Time, Random.Between(1, 1000) * Second, rate);
+        host = new SimHost(id, slot, options, Random.Next(), Profile.Programs > 0 ? null : new SimShown(), this, Random.Between(1, 1000) * Second, rate);
         Trace?.Add($"{Time / 1000,10} {id} starts");
         host.Tick = () => Tick(host);
         Hosts.Add(host);

@@ -22,7 +22,7 @@ internal sealed class SimNode
     {
         (World, Host) = (world, host);
         _questions = new EntityQuestions<Action<CheckpointReply>>(new SessionId(world.Random.Guid()));
-        _terms = new RollCallTerms(new SimClock(() => Now));
+        _terms = new RollCallTerms(host.Clock);
         Sweep();
     }
 
@@ -169,12 +169,5 @@ internal sealed class SimNode
             _armedFor = AisTime.End;
             Round();
         }));
-    }
-
-    private sealed class SimClock(Func<long> now) : TimeProvider
-    {
-        public override long TimestampFrequency => 1_000_000_000;
-
-        public override long GetTimestamp() => now();
     }
 }
