@@ -39,6 +39,9 @@ public sealed record CheckpointState(CheckpointName? Name, long Term, ImmutableD
         }
     }
 
+    /// <summary>The incarnation that counts this opener; null when none does.</summary>
+    public CheckpointLife? OpenedBy(OpenerKey opener) => Lives.Values.FirstOrDefault(life => life.Openers.ContainsKey(opener));
+
     /// <exception cref="InvalidOperationException">No rule applies the event: the journal was written by somebody else.</exception>
     public CheckpointState Apply(IEvent e) => e switch
     {

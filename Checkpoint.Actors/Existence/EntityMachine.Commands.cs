@@ -90,7 +90,7 @@ internal sealed partial class EntityMachine
             Refuse(AisStatus.TryAgain, "this open was closed before it came here");
         else if (!_view.Hosts.Contains(open.Opener.Host))
             Refuse(AisStatus.TryAgain, $"{open.Opener.Host} is not in view {_view.ViewNumber}");
-        else if (State.Lives.Values.FirstOrDefault(life => life.Openers.ContainsKey(key)) is { } joined)
+        else if (State.OpenedBy(key) is { } joined)
             Opened(joined.Id, open.Opener); // Asked again: the first answer was lost on its way.
         else
             switch (Vacated(open).Decide(open))
@@ -169,11 +169,10 @@ internal sealed partial class EntityMachine
             reason);
 
     /// <summary>
-    /// An open that is refused stays in flight until the next roll call: the run before this one may have answered it, and its caller takes the first answer.
+    /// An open in flight stays so until the next roll call, whatever this run answers: the run before this one may have answered it, and its caller takes the first answer.
     /// </summary>
     private void Opened(IncarnationId incarnation, CheckpointProtocol.Opener opener)
     {
-        _inFlight.Remove(OpenerKey.Of(opener));
         Answer(n => new CheckpointProtocol.Opened(n, incarnation, State.Lives[incarnation].Attributes));
         if (!_view.Hosts.Contains(opener.Host))
             Lost(opener.Host); // The view changed while it was opened.

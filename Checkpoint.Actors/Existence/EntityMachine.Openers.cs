@@ -9,7 +9,7 @@ namespace Checkpoint.Actors.Existence;
 
 /// <summary>
 /// What lives, and who has it open: the start, changes of view, the roll call, and what is due when nobody has it open any more.
-/// Opens in flight hold back whatever time alone would delete; they end in an Open, in a Close, or in the next roll call.
+/// Opens in flight hold back whatever time alone would delete; they end in a Close, or in the roll call that says what they have opened.
 /// </summary>
 internal sealed partial class EntityMachine
 {
@@ -200,20 +200,26 @@ internal sealed partial class EntityMachine
     private IEnumerable<Wait?> TakeAnswer()
     {
         var (present, gone) = _answers.Dequeue();
+        gone = gone.Union(present.Opens.Where(IsCountedElsewhere).Select(open => OpenerKey.Of(open.Opener)));
         foreach (var wait in Depart(opener => gone.Contains(OpenerKey.Of(opener)), _now))
             yield return wait;
         Join(present);
         yield return Record(State.DecideReopened().Events, AisStatus.TryAgain);
     }
 
+    /// <summary>Two runs have answered its open, with two incarnations. Its host knows which answer it took.</summary>
+    private bool IsCountedElsewhere(SessionRegistryProtocol.OpenPresent open) =>
+        open.Incarnation != default && State.OpenedBy(OpenerKey.Of(open.Opener)) is { } life && life.Id != open.Incarnation;
+
     private void Join(SessionRegistryProtocol.Present present)
     {
-        foreach (var (key, _) in _inFlight.Where(open => open.Value == present.Host).ToList())
+        var before = _inFlight.Where(open => open.Value == present.Host).Select(open => open.Key).ToHashSet();
+        foreach (var key in before)
             _inFlight.Remove(key);
         foreach (var (incarnation, opener) in present.Opens)
         {
             var key = OpenerKey.Of(opener);
-            if (opener.Host != present.Host || _closed.Contains(key) || State.Lives.Values.Any(life => life.Openers.ContainsKey(key)))
+            if (opener.Host != present.Host || _closed.Contains(key) || (State.OpenedBy(key) is not null && !before.Contains(key)))
                 continue;
             if (incarnation == default)
                 _inFlight[key] = present.Host;

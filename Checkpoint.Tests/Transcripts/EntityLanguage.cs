@@ -185,7 +185,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     {
         Say($"{line}: {OutcomeOf(reply)}");
         var program = _programs.FirstOrDefault(open => SessionOf(open.Key) == command.Asker);
-        if (reply is CheckpointProtocol.Opened opened)
+        if (reply is CheckpointProtocol.Opened opened && program.Value.Incarnation == default)
             _programs[program.Key] = program.Value with { Incarnation = opened.Incarnation };
         else if ((command is CheckpointProtocol.Open && program.Value?.Incarnation == default(IncarnationId)) || (command is CheckpointProtocol.Close && reply.Status == AisStatus.Ok))
             _programs.Remove(program.Key ?? "");
