@@ -25,15 +25,21 @@ public sealed class SeedHellos(ActorSystem system, IReadOnlyList<Address> seeds,
     /// <summary>What else differs, of one of the seeds; null when nothing does.</summary>
     public string? Warning { get; private set; }
 
+    /// <summary>What this host says in its answers only. No question has it, so nobody compares it.</summary>
+    public IReadOnlyList<HostLimit> Told { get; init; } = [];
+
     /// <summary>Answers others from now on, and asks all seeds until each has named its cluster.</summary>
     /// <returns>Completes when each seed has been asked once: what answers at all has answered.</returns>
     public async Task AskAsync(CancellationToken stop)
     {
         var own = await ownAsync(stop);
-        var answer = own with { IsAnswer = true };
+        var answer = own with { IsAnswer = true, Limits = [.. own.Limits, .. Told] };
         system.ActorOf(Props.Create(() => new HelloActor(answer)), Name);
         await Task.WhenAll(seeds.Select(seed => AskFirstAsync(seed, own, stop)));
     }
+
+    /// <summary>Who answers hellos there.</summary>
+    internal static ActorSelection At(ActorSystem system, Address host) => system.ActorSelection($"{host}/user/{Name}");
 
     private async Task AskFirstAsync(Address seed, HostHello own, CancellationToken stop)
     {
@@ -61,7 +67,7 @@ public sealed class SeedHellos(ActorSystem system, IReadOnlyList<Address> seeds,
         HostHello theirs;
         try
         {
-            theirs = await system.ActorSelection($"{seed}/user/{Name}").Ask<HostHello>(own, AnswerPatience, stop);
+            theirs = await At(system, seed).Ask<HostHello>(own, AnswerPatience, stop);
         }
         catch (AskTimeoutException)
         {

@@ -108,7 +108,9 @@ public sealed class HttpEndpoint : IDisposable
         try
         {
             var (request, refusal) = Receive(connection, since);
-            var answer = refusal ?? (request!.Method is "GET" or "HEAD" ? Answer(request) : new HttpAnswer(405, "only GET and HEAD\n"));
+            var answer = refusal ?? (request!.Method is "GET" or "HEAD"
+                ? Answer(request with { At = (IPEndPoint?)connection.LocalEndPoint })
+                : new HttpAnswer(405, "only GET and HEAD\n"));
             Send(connection, answer.Encode(withBody: request?.Method != "HEAD"), since);
             connection.Shutdown(SocketShutdown.Send);
             Drain(connection, since);

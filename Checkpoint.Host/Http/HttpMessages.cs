@@ -1,4 +1,7 @@
+using System.Net;
 using System.Text;
+using System.Text.Json;
+using System.Web;
 
 namespace Checkpoint.Host.Http;
 
@@ -6,16 +9,35 @@ namespace Checkpoint.Host.Http;
 /// <param name="Path">Without its query.</param>
 public sealed record HttpRequest(string Method, string Path)
 {
+    /// <value>What follows the question mark.</value>
+    public string Query { get; init; } = "";
+
+    /// <value>The header; several are joined by commas, and so equal no name.</value>
+    public string? Host { get; init; }
+
+    /// <value>The header, which a browser sends for a page from elsewhere.</value>
+    public string? Origin { get; init; }
+
+    /// <value>The address of this machine that was connected to.</value>
+    public IPEndPoint? At { get; init; }
+
+    /// <returns>Empty when the query has none of that name.</returns>
+    public string Parameter(string name) => HttpUtility.ParseQueryString(Query)[name] ?? "";
+
     /// <param name="head">All before the empty line.</param>
     /// <returns>Null when it is no request of HTTP 1.</returns>
     public static HttpRequest? Parse(ReadOnlySpan<byte> head)
     {
-        var end = head.IndexOf("\r\n"u8);
-        var line = end < 0 ? head : head[..end];
-        if (!Ascii.IsValid(line))
+        var lines = Encoding.Latin1.GetString(head).Split("\r\n");
+        if (!Ascii.IsValid(lines[0]) || lines[0].Split(' ') is not [{ Length: > 0 } method, ['/', ..] target, "HTTP/1.0" or "HTTP/1.1"])
             return null;
-        var words = Encoding.ASCII.GetString(line).Split(' ');
-        return words is [{ Length: > 0 } method, ['/', ..] target, "HTTP/1.0" or "HTTP/1.1"] ? new HttpRequest(method, target.Split('?')[0]) : null;
+        var parts = target.Split('?', 2);
+        return new HttpRequest(method, parts[0]) { Query = parts.ElementAtOrDefault(1) ?? "", Host = Header("Host:"), Origin = Header("Origin:") };
+
+        string? Header(string name) =>
+            lines.Skip(1).Where(line => line.StartsWith(name, StringComparison.OrdinalIgnoreCase)).Select(line => line[name.Length..].Trim()).ToList() is [_, ..] values
+                ? string.Join(", ", values)
+                : null;
     }
 }
 
@@ -23,6 +45,11 @@ public sealed record HttpRequest(string Method, string Path)
 /// <param name="SecurityPolicy">What a browser may do with it, as Content-Security-Policy has it: by default nothing but show it.</param>
 public sealed record HttpAnswer(int Code, string Body, string ContentType = "text/plain; charset=utf-8", string SecurityPolicy = "default-src 'none'")
 {
+    /// <value>The other origin whose page may read it; null: none.</value>
+    public string? ReadableBy { get; init; }
+
+    public static HttpAnswer Json(object body) => new(200, JsonSerializer.Serialize(body, JsonSerializerOptions.Web), "application/json");
+
     /// <summary>The whole answer; the connection ends with it.</summary>
     /// <param name="withBody">False for HEAD.</param>
     public byte[] Encode(bool withBody)
@@ -31,6 +58,8 @@ public sealed record HttpAnswer(int Code, string Body, string ContentType = "tex
         var head = Encoding.ASCII.GetBytes(string.Concat(
             $"HTTP/1.1 {Code} {Reason}\r\nContent-Type: {ContentType}\r\nContent-Length: {body.Length}\r\n{(Code == 405 ? "Allow: GET, HEAD\r\n" : "")}",
             $"Content-Security-Policy: {SecurityPolicy}\r\nX-Content-Type-Options: nosniff\r\nReferrer-Policy: no-referrer\r\n",
+            ReadableBy is null ? "" : $"Access-Control-Allow-Origin: {ReadableBy}\r\n",
+            Code == 401 ? "WWW-Authenticate: Checkpoint-Proof\r\n" : "",
             "Cache-Control: no-store\r\nConnection: close\r\n\r\n"));
         return withBody ? [.. head, .. body] : head;
     }
@@ -39,6 +68,8 @@ public sealed record HttpAnswer(int Code, string Body, string ContentType = "tex
     {
         200 => "OK",
         400 => "Bad Request",
+        401 => "Unauthorized",
+        403 => "Forbidden",
         404 => "Not Found",
         405 => "Method Not Allowed",
         431 => "Request Header Fields Too Large",

@@ -4,15 +4,18 @@ using System.Text;
 namespace Checkpoint.Host.Http;
 
 /// <summary>
-/// The live page, for people: one file with its style and script inside, which asks this host's <c>/metrics</c> and <c>/readyz</c> and nobody else. Its policy lets a
-/// browser run that script only, so that nothing which reaches the page by a figure's label could do more than be read.
+/// The live page, for people: the files of Page/ as one answer, with style and script inside. It asks the cluster's hosts and nobody else. Its policy lets a
+/// browser run that script only, so that nothing which reaches the page by a name or a label could do more than be read.
 /// </summary>
 public static class LivePage
 {
-    private const string Resource = "LivePage.html";
+    /// <summary>The last one starts the page.</summary>
+    private static readonly string[] Scripts = ["readings.js", "plots.js", "figures.js", "cluster.js", "content.js", "rhythm.js"];
 
     /// <summary>Made when somebody asks for it.</summary>
-    private static readonly Lazy<HttpAnswer> Made = new(() => Of(Text()));
+    private static readonly Lazy<HttpAnswer> Made = new(() => Of(Text("page.html")
+        .Replace("<style>", $"<style>\n{Text("page.css")}", StringComparison.Ordinal)
+        .Replace("<script>", $"<script>\n{string.Join('\n', Scripts.Select(Text))}", StringComparison.Ordinal)));
 
     public static HttpAnswer Answer => Made.Value;
 
@@ -20,7 +23,7 @@ public static class LivePage
         200,
         page,
         "text/html; charset=utf-8",
-        $"default-src 'none'; script-src {HashOf(page, "script")}; style-src {HashOf(page, "style")}; img-src data:; connect-src 'self'; "
+        $"default-src 'none'; script-src {HashOf(page, "script")}; style-src {HashOf(page, "style")}; img-src data:; connect-src 'self' http:; " // Hosts join while it is open.
             + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'");
 
     private static string HashOf(string page, string element)
@@ -30,10 +33,10 @@ public static class LivePage
         return $"'sha256-{Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(content)))}'";
     }
 
-    private static string Text()
+    private static string Text(string file)
     {
-        using var stream = typeof(LivePage).Assembly.GetManifestResourceStream(Resource)
-            ?? throw new InvalidOperationException($"{Resource} is not in the assembly");
+        using var stream = typeof(LivePage).Assembly.GetManifestResourceStream($"Page/{file}")
+            ?? throw new InvalidOperationException($"{file} is not in the assembly");
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }

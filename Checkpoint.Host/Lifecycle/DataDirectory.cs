@@ -8,6 +8,9 @@ namespace Checkpoint.Host.Lifecycle;
 /// </summary>
 public sealed class DataDirectory : IDisposable
 {
+    /// <summary>The live page's secret on a host that has no <c>secret-file</c>.</summary>
+    public const string PageSecretName = "page-secret";
+
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
         | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
 
@@ -33,7 +36,7 @@ public sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Names that nothing else in the directory may have.</summary>
-    public static IReadOnlyList<string> OwnFiles { get; } = [LockName, ReadyName, ReadyDraftName, PidName, FaultsName];
+    public static IReadOnlyList<string> OwnFiles { get; } = [LockName, ReadyName, ReadyDraftName, PidName, FaultsName, PageSecretName];
 
     /// <summary>Whether a host has taken it. One that wants it at this very moment tries again.</summary>
     public static bool IsTaken(string path)

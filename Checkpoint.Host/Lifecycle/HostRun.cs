@@ -64,7 +64,10 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
             await WarmUpAsync(plugin, address, waiting.Token);
         await Within("played a checkpoint's life through", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting.Token);
 
-        var hellos = new SeedHellos(system, [.. configuration.Seeds.Where(seed => !seed.Equals(self.Address))], stop => HostHellos.OwnAsync(system, configuration, clock, stop), clock);
+        var hellos = new SeedHellos(system, [.. configuration.Seeds.Where(seed => !seed.Equals(self.Address))], stop => HostHellos.OwnAsync(system, configuration, clock, stop), clock)
+        {
+            Told = state.Http is { } http ? [Http.PageOrigins.Told(http)] : [],
+        };
         var asked = hellos.AskAsync(waiting.Token);
         var joining = Joining.Start(system, clock);
         var shown = ShowSections();

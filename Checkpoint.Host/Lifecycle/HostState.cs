@@ -22,6 +22,12 @@ public sealed class HostState(TimeProvider clock)
     private volatile string? _leaving;
     private volatile bool _isOpen;
 
+    /// <value>Null until the service's actors run.</value>
+    public CheckpointNode? Node => _node;
+
+    /// <value>Where it answers HTTP, known before its first actor system; null: nowhere.</value>
+    public System.Net.IPEndPoint? Http { get; set; }
+
     /// <summary>An actor system begins its start.</summary>
     public void Begins() => (_node, _isOpen, _leaving) = (null, false, null);
 

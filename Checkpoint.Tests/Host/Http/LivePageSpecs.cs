@@ -20,7 +20,8 @@ public sealed class LivePageSpecs
         {
             "/" => LivePage.Answer,
             "/metrics" => new HttpAnswer(200, PrometheusText.Of(HostMetrics.All, HostMetricsTests.Reading())),
-            _ => reason.Length == 0 ? new HttpAnswer(200, "ready\n") : new HttpAnswer(503, reason),
+            "/readyz" => reason.Length == 0 ? new HttpAnswer(200, "ready\n") : new HttpAnswer(503, reason),
+            _ => new HttpAnswer(503, "it knows no cluster\n"),
         };
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = SessionServerSpecs.Chromium() });

@@ -10,7 +10,7 @@ namespace Checkpoint.Tests.Host.Http;
 /// <summary>What can be said of the page without a browser.</summary>
 public sealed partial class LivePageTests
 {
-    private static readonly HttpAnswer Page = new HostPages(new HostState(TimeProvider.System)).Answer(new HttpRequest("GET", "/"));
+    private static readonly HttpAnswer Page = new HostPages(new HostState(TimeProvider.System), new ContentGuard(Processes.TestSecret.File)).Answer(new HttpRequest("GET", "/"));
 
     [Fact(DisplayName = "A host has its live page at /, before it has joined too")]
     public void Is_served()
@@ -20,13 +20,13 @@ public sealed partial class LivePageTests
         Assert.EndsWith("</html>\n", Page.Body, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A browser is told to run the page's own script and style, to ask this host only, and to show the page in no other")]
+    [Fact(DisplayName = "A browser is told to run the page's own script and style, to load nothing else, and to show the page in no other")]
     public void Policy()
     {
         var head = Encoding.ASCII.GetString(Page.Encode(withBody: false));
 
         Assert.Contains(
-            $"\r\nContent-Security-Policy: default-src 'none'; script-src {HashOf(Script())}; style-src {HashOf(Style())}; img-src data:; connect-src 'self'; "
+            $"\r\nContent-Security-Policy: default-src 'none'; script-src {HashOf(Script())}; style-src {HashOf(Style())}; img-src data:; connect-src 'self' http:; "
                 + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'\r\n",
             head,
             StringComparison.Ordinal);

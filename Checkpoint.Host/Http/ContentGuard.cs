@@ -1,0 +1,37 @@
+using System.Buffers;
+using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Checkpoint.Transport.Secrets;
+
+namespace Checkpoint.Host.Http;
+
+/// <summary>
+/// Who may see names and bytes of users. The endpoint is plain HTTP, so they never leave the machine by it, and the secret is never sent. A request proves it:
+/// <code>
+///   proof = HMAC-SHA256(secret, "P " | Host header | " " | uid of this run of the host)
+/// </code>
+/// So a program that takes the port of a dead host gets nothing from an open page that another host, or the next run, would accept.
+/// </summary>
+/// <param name="secretFile">It is made when it is not there.</param>
+public sealed class ContentGuard(string secretFile)
+{
+    /// <param name="isOfCluster">The request's origin is the page of one of the cluster's hosts.</param>
+    /// <returns>Null when it may.</returns>
+    /// <exception cref="IOException">See <see cref="SecretFile.ReadOrMake"/>.</exception>
+    public HttpAnswer? Refusal(HttpRequest request, bool isOfCluster, long uid)
+    {
+        if (request.At is not { } at || !IPAddress.IsLoopback(at.Address))
+            return new HttpAnswer(403, "names and bytes are shown on a host's loopback address only\n");
+        if (request.Host != at.ToString() && request.Host != $"localhost:{at.Port}")
+            return new HttpAnswer(403, $"names and bytes are shown at http://{at} only: a tunnel needs that port at both ends\n");
+        if (request.Origin is { } origin && origin != $"http://{request.Host}" && !isOfCluster)
+            return new HttpAnswer(403, "names and bytes are shown to the pages of this cluster's hosts only\n");
+
+        var proof = new byte[HMACSHA256.HashSizeInBytes];
+        var isWhole = Convert.FromHexString(request.Parameter("proof"), proof, out _, out var length) == OperationStatus.Done && length == proof.Length;
+        var text = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"P {request.Host} {uid}"));
+        return SecretFile.ReadOrMake(secretFile).IsProof(proof, text) && isWhole ? null : new HttpAnswer(401, $"names and bytes need the secret in {secretFile}\n");
+    }
+}

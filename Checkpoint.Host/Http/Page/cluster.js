@@ -1,0 +1,108 @@
+// The cluster: each host is asked what it sees, and the page goes on at another one when its own is silent.
+
+const FRESH = 3 * PERIOD; // So old an answer still counts.
+const TAKEOVERS_MAX = 8;
+
+let source = location.origin; // The host whose figures are shown.
+let cluster = null;           // What that host last said at /cluster.
+const reports = new Map();    // By origin: { at, said, isAsked }.
+
+const saidBy = origin => Date.now() - reports.get(origin)?.at < FRESH ? reports.get(origin).said : null;
+
+/** The host that the page came from is asked by the address that brought it: that may be a tunnel. */
+const originOf = host => host.address === reports.get(location.origin)?.said?.address ? location.origin : host.page;
+
+/** Each host by itself: one that hangs holds up no other. */
+function askHosts() {
+  for (const origin of new Set([source, ...(cluster?.hosts.map(originOf).filter(Boolean) ?? [])])) askHost(origin);
+}
+
+async function askHost(origin) {
+  if (!reports.has(origin)) reports.set(origin, {});
+  const report = reports.get(origin);
+  if (report.isAsked) return;
+  report.isAsked = true;
+  const answer = await ask(`${origin}/cluster`);
+  report.isAsked = false;
+  report.at = answer.ok ? Date.now() : 0;
+  if (answer.ok) report.said = JSON.parse(answer.text);
+  cluster = saidBy(source) ?? cluster;
+  if (cluster) showCluster();
+}
+
+/** One that serves, else any that answers. */
+function anotherHost() {
+  const others = cluster?.hosts.filter(host => originOf(host) !== source && saidBy(originOf(host))) ?? [];
+  return others.find(host => saidBy(originOf(host)).serving) ?? others[0];
+}
+
+function goTo(host) {
+  if (originOf(host) === source) return;
+  source = originOf(host);
+  cluster = saidBy(source) ?? cluster;
+  readings.length = 0; // Each host counts for itself.
+  tracks.clear();
+  if (silences.length) silences.at(-1)[1] ??= Date.now();
+  $("page").dataset.figures = "old";
+  delete $("page").dataset.state;
+  showSource();
+  showCluster();
+  tell(Date.now(), `The page goes on at ${host.name}.`);
+}
+
+function showSource() {
+  put($("host"), new URL(source).host);
+  for (const link of document.querySelectorAll("footer a")) link.href = source + link.pathname;
+}
+
+/** [class, words] */
+function stateOf(host) {
+  const said = saidBy(originOf(host));
+  if (said) return said.serving ? ["up", "serves"] : ["down", "does not serve"];
+  if (!host.inView) return ["down", "missing"];
+  if (!saidBy(source)) return ["unknown", "not known"];
+  return host.linked ? ["up", "heard; this page does not reach it"] : ["down", "not heard"];
+}
+
+/** Up when each end that answers the page says so. */
+function linkOf(one, other) {
+  const words = [[one, other], [other, one]].flatMap(([from, to]) => saidBy(originOf(from))?.hosts.some(host => host.address === to.address && host.linked) ?? []);
+  return !words.length ? "unknown" : words.every(Boolean) ? "up" : "down";
+}
+
+function showCluster() {
+  const hosts = cluster.hosts;
+  rows($("nodes"), "node", hosts.map(host => host.address), (address, row) => {
+    const at = hosts.findIndex(host => host.address === address), host = hosts[at], [state, words] = stateOf(host), button = row.querySelector("button");
+    const cut = state === "up" ? hosts.filter(other => other !== host && other.inView && linkOf(host, other) === "down") : [];
+    button.disabled = !saidBy(originOf(host));
+    button.setAttribute("aria-pressed", originOf(host) === source);
+    button.onclick = () => goTo(host);
+    row.querySelector("[data-is=state]").className = state;
+    return { place: `${at + 1}`, name: host.name, state: words + (cut.length ? `; no link to ${cut.map(other => other.name).join(", ")}` : ""), address };
+  });
+  drawCluster(hosts);
+  showTimeLine(cluster.takeovers.slice(-TAKEOVERS_MAX).reverse());
+}
+
+/** Hosts on a circle, by their places in the list, and a line between each two. */
+function drawCluster(hosts) {
+  const radius = hosts.length > 1 ? 38 : 0, turn = 2 * Math.PI / hosts.length;
+  const points = hosts.map((_, at) => [50 + radius * Math.sin(at * turn), 50 - radius * Math.cos(at * turn)]);
+  const links = hosts.flatMap((one, at) => hosts.slice(0, at).map((other, to) => shape("path", { class: linkOf(one, other), d: `M${points[at]}L${points[to]}` })));
+  $("mesh").replaceChildren(...links, ...hosts.flatMap((host, at) => {
+    const [x, y] = points[at], label = shape("text", { x, y });
+    label.textContent = at + 1;
+    return [shape("circle", { class: stateOf(host)[0], cx: x, cy: y, r: 9, "stroke-width": originOf(host) === source ? 3.5 : 1.5 }), label];
+  }));
+}
+
+function showTimeLine(takeovers) {
+  const longest = Math.max(1, ...takeovers.map(takeover => takeover.served));
+  rows($("time-line"), "takeover", [...takeovers.keys()], (at, row) => {
+    const takeover = takeovers[at], [decided, served] = row.querySelector(".bar").children;
+    decided.style.width = `${100 * takeover.decided / longest}%`;
+    served.style.width = `${100 * (takeover.served - takeover.decided) / longest}%`;
+    return { at: moment(takeover.at), what: `View ${takeover.view} without ${takeover.without}:`, decided: seconds(takeover.decided / 1000), served: seconds(takeover.served / 1000) };
+  });
+}

@@ -1,0 +1,130 @@
+// Checkpoints, sections, bytes and changes, for who knows the secret. It stays in this tab, as a key that no script can read again.
+
+const REST = 10; // The page rests so many times as long as the host took: long lists are asked for less often.
+
+let key = null;
+let chosen = {}; // { checkpoint, position, section, offset }
+let round = 0, nextRound; // What comes for an earlier round is not shown.
+
+class Refusal extends Error {
+  constructor({ status, text }) {
+    super(sentence(text.trim() || "the host does not answer"));
+    this.status = status;
+  }
+}
+
+const fromHex = digits => Uint8Array.from(digits.match(/../g) ?? [], pair => parseInt(pair, 16));
+const toHex = data => [...data].map(one => one.toString(16).padStart(2, "0"));
+
+/** A name could lead to another program than the host: only the one that brought the page is trusted. */
+const isOnLoopback = () => isSecureContext && (source === location.origin || /^(127(\.\d+){3}|\[::1\])$/.test(new URL(source).hostname));
+
+/** As ContentGuard has it. */
+async function proof() {
+  const text = new TextEncoder().encode(`P ${new URL(source).host} ${reports.get(source).said.uid}`);
+  return key ? toHex(new Uint8Array(await crypto.subtle.sign("HMAC", key, text))).join("") : "";
+}
+
+async function askContent(what, parameters) {
+  const mine = round, answer = await ask(`${source}/content/${what}?${new URLSearchParams({ ...parameters, proof: await proof() })}`);
+  if (!answer.ok || mine !== round) throw new Refusal(answer);
+  return JSON.parse(answer.text);
+}
+
+async function browse() {
+  clearTimeout(nextRound);
+  const mine = ++round, began = Date.now();
+  try {
+    if (!isOnLoopback()) {
+      const { hostname, port } = new URL(source);
+      throw new Refusal({ status: 403, text: `names and bytes do not cross the network in plain HTTP. Type ssh -L ${port}:127.0.0.1:${port} ${hostname}, and open 127.0.0.1:${port}` });
+    }
+    if (reports.get(source)?.said) await showChosen();
+  } catch (refusal) {
+    if (!(refusal instanceof Refusal)) throw refusal;
+    if (mine === round) showRefusal(refusal);
+  } finally {
+    if (mine === round) nextRound = setTimeout(browse, Math.min(REST * PERIOD, Math.max(PERIOD, REST * (Date.now() - began))));
+  }
+}
+
+async function showChosen() {
+  showList("checkpoint", await askContent("checkpoints", { filter: $("checkpoint-filter").value }), chooseCheckpoint,
+    row => ({ note: row.unlinked ? "unlinked" : "", more: number(row.sections) }));
+  const wasAtLock = $("lock").contains(document.activeElement);
+  [$("lock").hidden, $("browser").hidden] = [true, false];
+  if (wasAtLock) $("checkpoint-filter").focus();
+  const { checkpoint, section, offset } = chosen;
+  if (checkpoint) {
+    showChanges(await askContent("changes", { checkpoint, after: chosen.position ?? "" }));
+    showList("section", await askContent("sections", { checkpoint, filter: $("section-filter").value }), chooseSection,
+      row => ({ note: row.corrupted ? "corrupted" : "", more: moment(row.updated) }));
+    $("sections-part").hidden = $("changes-part").hidden = false;
+  }
+  if (section !== undefined) showBytes(await askContent("bytes", { checkpoint, section, offset }));
+  put($("refusal"), "");
+}
+
+function showRefusal({ status, message }) {
+  put($("refusal"), status === 401 && key ? `That is not this host's secret. ${message}` : message);
+  if (status === 401 || status === 403) [$("lock").hidden, $("browser").hidden] = [status === 403, true];
+  if (status === 404) $("bytes-part").hidden = true;
+}
+
+function showList(what, { count, rows: found }, choose, columns) {
+  const byId = new Map(found.map((one, at) => [one.id ?? at, one]));
+  rows($(`${what}-rows`), "item", [...byId.keys()], (id, row) => {
+    const one = byId.get(id), button = row.querySelector("button");
+    button.disabled = one.id === null;
+    button.setAttribute("aria-pressed", id === chosen[what]);
+    button.onclick = () => choose(one);
+    return { name: one.name, size: bytes(one.bytes), ...columns(one) };
+  });
+  put($(`${what}-count`), count > found.length ? `The first ${found.length} of ${counted(count, what)}.` : `${counted(count, what)}.`);
+}
+
+function chooseCheckpoint({ id, name }) {
+  chosen = { checkpoint: id };
+  $("sections-part").hidden = $("changes-part").hidden = $("bytes-part").hidden = true;
+  $("section-filter").value = "";
+  $("changes").replaceChildren();
+  put($("checkpoint-name"), name);
+  browse();
+}
+
+function chooseSection({ id, name }) {
+  Object.assign(chosen, { section: id, offset: 0 });
+  $("bytes-part").hidden = true;
+  put($("section-name"), name);
+  browse();
+}
+
+function showChanges({ position, gap, rows: changes }) {
+  if (chosen.position === undefined) tell(Date.now(), `Watching from update ${position} on.`, $("changes"));
+  else if (gap) tell(Date.now(), "More has changed than is listed.", $("changes"));
+  for (const change of changes) tell(Date.now(), `${change.name}: ${change.kind.replace(/\B[A-Z]/g, " $&").toLowerCase()}, update ${change.position}`, $("changes"));
+  chosen.position = position;
+}
+
+function showBytes({ size, offset, step, data }) {
+  $("bytes-part").hidden = false;
+  const all = fromHex(data), width = $("dump").clientWidth > 560 ? 16 : 8, lines = [];
+  for (let at = 0; at < all.length; at += width) {
+    const some = all.subarray(at, at + width), text = String.fromCharCode(...some.map(one => one >= 32 && one < 127 ? one : 46));
+    lines.push(`${(offset + at).toString(16).padStart(6, "0")} ${toHex(some).join(" ").padEnd(3 * width)}${text}`);
+  }
+  put($("dump"), lines.join("\n"));
+  put($("range"), size ? `${number(offset)} to ${number(offset + all.length)} of ${counted(size, "byte")}` : "It is empty.");
+  for (const [button, to] of [[$("earlier"), offset - step], [$("later"), offset + step]]) {
+    button.disabled = to < 0 || to >= size;
+    button.onclick = () => { chosen.offset = to; browse(); };
+  }
+}
+
+$("lock").onsubmit = async event => {
+  event.preventDefault();
+  key = await crypto.subtle.importKey("raw", fromHex($("secret").value.trim()), { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
+  $("secret").value = "";
+  browse();
+};
+$("checkpoint-filter").oninput = $("section-filter").oninput = browse;

@@ -1,0 +1,181 @@
+// --- what happened ---
+
+function tell(at, text, list = $("events")) {
+  const item = document.createElement("li"), time = document.createElement("time"), words = document.createElement("span");
+  [time.textContent, words.textContent] = [clock(at), text];
+  item.append(time, words);
+  list.prepend(item);
+  if (list.children.length > EVENTS_MAX) list.lastChild.remove();
+}
+
+function compare(now, before) {
+  const view = value(now, "checkpoint_view_number") || views.latest, hosts = value(now, "checkpoint_view_hosts"); // 0: it is in none yet.
+  if (view !== (views.latest ?? view)) {
+    views.push([now.at, view]);
+    tell(now.at, `View ${view} of ${counted(hosts, "host")}.`);
+  }
+  views.latest = view;
+
+  const were = sums(before, "checkpoint_link_up", "host");
+  for (const [host, up] of sums(now, "checkpoint_link_up", "host"))
+    if (up !== (were.get(host) ?? 0)) tell(now.at, `The link to ${host} is ${up ? "up" : "down"}.`);
+  const away = value(now, "checkpoint_journal_away"), was = value(before, "checkpoint_journal_away");
+  if (away !== undefined && was !== undefined && away !== was) tell(now.at, away ? "The journal is away." : "The journal is back.");
+}
+
+function say(state, word, why) {
+  const isNew = $("page").dataset.state !== state;
+  if (isNew || (state !== "away" && $("why").textContent !== why)) tell(Date.now(), state === "ready" ? "Ready." : `${word}. ${why}`);
+  put($("word"), word);
+  put($("why"), why);
+  if (!isNew) return;
+  $("page").dataset.state = state;
+  document.title = `${word}: Checkpoint host ${new URL(source).host}`; // Title and icon tell the hosts' tabs apart.
+  const colour = { ready: "seagreen", unready: "orange", away: "crimson" }[state];
+  $("icon").href = `data:image/svg+xml,<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="${colour}"/></svg>`;
+}
+
+// --- the parts of the page ---
+
+function record(now, before) {
+  const calls = rates(now, before, "checkpoint_call_seconds_count", "call");
+  note("calls", now.at, [...calls.values()].reduce((sum, rate) => sum + rate, 0));
+  const codes = rates(now, before, "checkpoint_call_seconds_count", "code");
+  note("faults", now.at, FAULTS.reduce((sum, code) => sum + (codes.get(code) ?? 0), 0));
+  for (const [kind, rate] of calls) note(`${kind} rate`, now.at, rate);
+  for (const [code, count] of growth(now, before, "checkpoint_call_seconds_count", "code")) note(`${code} count`, now.at, count);
+  for (const [kind, spread] of spreads(now, before, "checkpoint_call_seconds", "call")) noteTimes(kind, now.at, spread);
+  noteTimes("round", now.at, spreads(now, before, "checkpoint_replication_round_seconds").get(""));
+  noteTimes("heartbeat", now.at, spreads(now, before, "checkpoint_heartbeat_gap_seconds").get(""));
+  noteTimes("journal", now.at, spreads(now, before, "checkpoint_journal_write_seconds").get(""));
+  for (const [host, spread] of spreads(now, before, "checkpoint_heartbeat_gap_seconds", "host")) {
+    const beats = spread.at(-1)[1];
+    note(`${host} beats`, now.at, beats);
+    note(`${host} gap`, now.at, spread.find(([, count]) => count === beats && count > 0)?.[0]);
+  }
+}
+
+function noteTimes(name, at, spread) {
+  note(`${name} p50`, at, quantile(spread, .5));
+  note(`${name} p99`, at, quantile(spread, .99));
+}
+
+function showHead(now, ago) {
+  const unheard = value(now, "checkpoint_view_hosts_unheard"), hosts = value(now, "checkpoint_view_hosts"), missing = sums(now, "checkpoint_host_missing", "host").size;
+  const used = value(now, "checkpoint_memory_used_bytes"), limit = value(now, "checkpoint_memory_limit_bytes");
+  const spread = spreads(now, ago, "checkpoint_call_seconds").get("");
+  put($("view"), number(value(now, "checkpoint_view_number")));
+  put($("hosts"), hosts === undefined ? NONE : `${hosts}, ${unheard ? `${unheard} not heard` : "all heard"}${missing ? `; ${missing} missing` : ""}`);
+  $("hosts").className = unheard || missing ? "bad" : "";
+  put($("rate"), `${number(rates(now, ago, "checkpoint_call_seconds_count").get("") ?? 0)} /s`);
+  put($("p50"), seconds(quantile(spread, .5)));
+  put($("p99"), seconds(quantile(spread, .99)));
+  put($("clients"), number(value(now, "checkpoint_clients")));
+  put($("share"), limit ? `${Math.round(100 * used / limit)} %` : NONE);
+}
+
+function showLine() {
+  const peak = peakOf(track("calls")), power = 10 ** Math.floor(Math.log10(peak || 1));
+  const top = Math.max(2, [1, 2, 3, 4, 5, 6, 8, 10].find(step => step * power >= peak) * power), height = upTo(top);
+  put($("line-top"), number(top));
+  put($("line-middle"), number(top / 2));
+  draw($("line").firstElementChild, { fill: area(track("calls"), height), calls: line(track("calls"), height), faults: peakOf(track("faults")) ? line(track("faults"), height) : "" });
+  const isClear = ([at], index) => index === views.length - 1 || across(views[index + 1][0]) - across(at) > 50;
+  $("marks").replaceChildren(...views.filter(isClear).map(([at, view]) => {
+    const mark = document.createElement("span");
+    mark.textContent = `view ${view}`;
+    mark.style.left = `${Math.min(94, Math.max(12, across(at) / 3))}%`;
+    return mark;
+  }));
+}
+
+function showCalls(now, ago) {
+  const lately = rates(now, ago, "checkpoint_call_seconds_count", "call"), spread = spreads(now, ago, "checkpoint_call_seconds", "call");
+  const isBusy = kind => peakOf(track(`${kind} rate`)) > 0, words = kind => kind.replaceAll("_", " ");
+  rows($("kinds"), "kind", [...lately.keys()].filter(isBusy), (kind, row) => {
+    const points = track(`${kind} rate`), peak = peakOf(points), [rate, time] = row.querySelectorAll("svg");
+    draw(rate, { fill: area(points, upTo(peak)), calls: line(points, upTo(peak)) });
+    draw(time, times(kind));
+    return { name: words(kind), rate: `${number(lately.get(kind))} /s`, peak: number(peak), p50: seconds(quantile(spread.get(kind), .5)), p99: seconds(quantile(spread.get(kind), .99)) };
+  });
+  $("calls").hidden = !$("kinds").children.length;
+  const idle = [...lately.keys()].filter(kind => !isBusy(kind)).map(words);
+  put($("idle"), idle.length ? `Not called lately: ${idle.join(", ")}.` : lately.size ? "" : "No program has called yet.");
+}
+
+function showCodes(now) {
+  const totals = sums(now, "checkpoint_call_seconds_count", "code");
+  const codes = [...totals.keys()].filter(code => code !== "OK").sort();
+  rows($("codes"), "code", codes, (code, row) => {
+    const points = track(`${code} count`);
+    draw(row.querySelector("svg"), { codes: line(points, upTo(Math.max(4, peakOf(points)))) });
+    row.className = FAULTS.includes(code) ? "bad" : "";
+    return { name: FAULTS.includes(code) ? `${code}: failed` : code, lately: number(points.reduce((sum, [, count]) => sum + count, 0)), total: number(totals.get(code)) };
+  });
+  $("codes-table").hidden = !codes.length;
+  $("fine").hidden = codes.length > 0;
+}
+
+function showSpreads(now, ago) {
+  const names = { round: ["update on all hosts", "checkpoint_replication_round_seconds"], heartbeat: ["between heartbeats", "checkpoint_heartbeat_gap_seconds"], journal: ["journal writes", "checkpoint_journal_write_seconds"] };
+  rows($("spreads"), "spread", Object.keys(names), (key, row) => {
+    const spread = spreads(now, ago, names[key][1]).get("");
+    draw(row.querySelector("svg"), times(key));
+    return { name: names[key][0], p50: seconds(quantile(spread, .5)), p99: seconds(quantile(spread, .99)) };
+  });
+  const away = value(now, "checkpoint_journal_away");
+  put($("journal"), away ? "The journal is away: creates, unlinks and changes of view wait. See to its database or disk." : away === 0 ? "The journal answers." : "");
+  $("journal").className = away ? "bad" : "quiet";
+}
+
+function showContent(now, ago) {
+  const used = value(now, "checkpoint_memory_used_bytes"), limit = value(now, "checkpoint_memory_limit_bytes"), isFull = used > .8 * limit;
+  put($("memory"), `Sections and logs: ${bytes(used)} of ${bytes(limit)}${isFull ? ". Creates and growing writes will soon be refused: delete what nobody needs, or raise memory-max on all hosts" : ""}`);
+  $("used").style.width = `${limit ? 100 * used / limit : 0}%`;
+  $("bar").classList.toggle("full", isFull);
+  const aside = value(now, "checkpoint_checkpoints_set_aside");
+  const facts = {
+    checkpoints: number(value(now, "checkpoint_checkpoints")), "ordered here": number(value(now, "checkpoint_checkpoints_ordered")), "set aside": number(aside),
+    sections: number(value(now, "checkpoint_sections")), "memory of the process": bytes(value(now, "process_resident_memory_bytes")),
+    "processors busy": (rates(now, ago, "process_cpu_seconds_total").get("") ?? 0).toFixed(2),
+  };
+  rows($("content"), "fact", Object.keys(facts), name => ({ name, figure: facts[name] }));
+  $("content").children[2].className = aside ? "bad" : "";
+}
+
+function showLinks(now, ago) {
+  const of = name => sums(now, name, "host"), up = of("checkpoint_link_up"), queued = of("checkpoint_link_queued_bytes"), trips = of("checkpoint_link_round_trip_seconds");
+  const sent = rates(now, ago, "checkpoint_link_sent_bytes_total", "host"), received = rates(now, ago, "checkpoint_link_received_bytes_total", "host");
+  const isHeard = host => track(`${host} beats`).at(-1)?.[1] !== 0; // The connection to a host that is paused stays up.
+  const isWell = host => up.get(host) === 1 && isHeard(host), hosts = [...up.keys()].sort();
+  rows($("peers"), "peer", hosts, (host, row) => {
+    row.querySelector("[data-is=state]").className = isWell(host) ? "up" : "down";
+    return {
+      name: host, state: !up.get(host) ? "down" : isHeard(host) ? "up" : "up, not heard", sent: bytes(sent.get(host), "/s"), received: bytes(received.get(host), "/s"),
+      trip: seconds(trips.get(host)), queued: bytes(queued.get(host)), gap: seconds(peakOf(track(`${host} gap`)) || null),
+    };
+  });
+  put($("alone"), value(now, "checkpoint_view_hosts") === undefined ? "Not known yet." : "There is no other host.");
+  $("alone").hidden = hosts.length > 0;
+  $("links").hidden = !hosts.length;
+  showWeb(hosts.map((host, at) => ({ row: $("peers").children[at], isWell: isWell(host), traffic: (sent.get(host) ?? 0) + (received.get(host) ?? 0) })));
+}
+
+/** This host on the left, a line to each other one. */
+function showWeb(peers) {
+  const height = $("peers").clientHeight, middle = height / 2;
+  $("web").setAttribute("viewBox", `0 0 72 ${height || 1}`);
+  $("web").replaceChildren(...peers.flatMap(({ row, isWell, traffic }) => {
+    const y = row.offsetTop - $("peers").offsetTop + row.clientHeight / 2, state = isWell ? "up" : "down";
+    return [
+      shape("path", { class: state, d: `M12,${middle}C40,${middle} 30,${y} 56,${y}`, "stroke-width": isWell ? 1 + Math.log10(1 + traffic / 1024) : 1.5 }),
+      shape("circle", { class: state, cx: 56, cy: y, r: 5 }),
+    ];
+  }), shape("circle", { class: "own", cx: 12, cy: middle, r: 9 }));
+}
+
+function showTakeovers(now) {
+  const counts = sums(now, "checkpoint_takeover_seconds_count", "phase"), spent = sums(now, "checkpoint_takeover_seconds_sum", "phase");
+  const count = counts.get("start") ?? 0, mean = phase => seconds(spent.get(phase) / counts.get(phase));
+  put($("takeovers"), count ? `${counted(count, "takeover")} since the host started; on average ${mean("decide")} until the new view was decided, and ${mean("start")} until it served.` : "No takeover since the host started.");
+}

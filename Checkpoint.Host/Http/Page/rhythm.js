@@ -1,0 +1,79 @@
+// --- the rhythm ---
+
+const readings = [];
+
+function forget() {
+  const old = Date.now() - minutes() * MINUTE;
+  for (const points of [...tracks.values(), views]) while (points.length && points[0][0] < old) points.shift();
+  while (silences.length && (silences[0][1] ?? Infinity) < old) silences.shift();
+}
+
+const why = (reason, unheard) => `${sentence(reason)}${unheard ? " Start again what is not heard, and do not stop this host: it may be the last that has the content. If the others are gone for good, ./checkpoint status there says what to do." : ""}`;
+
+function answered(text, ready) {
+  const now = parse(text);
+  if (silences.length && silences.at(-1)[1] === null) {
+    silences.at(-1)[1] = now.at;
+    tell(now.at, `It answers again, after ${seconds((now.at - silences.at(-1)[0]) / 1000)}.`);
+  }
+  while (readings.length && now.at - readings[0].at > 2 * READINGS_MAX * PERIOD) readings.shift(); // The page slept.
+  const before = readings.at(-1), isWhole = now.series.has("checkpoint_serving"); // Else it starts, or its agent is silent.
+  if (before && value(now, "process_cpu_seconds_total") < value(before, "process_cpu_seconds_total")) {
+    readings.length = 0; // Its counters began at zero.
+    tell(now.at, "The host has been started anew.");
+  } else if (before && isWhole) {
+    record(now, before);
+    compare(now, before);
+  }
+  if (isWhole) readings.push(now); else readings.length = 0; // What comes next is compared with nothing.
+  if (readings.length > READINGS_MAX) readings.shift();
+  if (ready.ok) say("ready", "Ready", "It serves, and holds every checkpoint of its view.");
+  else say("unready", "Not ready", why(ready.text.trim(), value(now, "checkpoint_view_hosts_unheard")));
+  if (isWhole) put($("age"), `Figures of ${clock(now.at)}.`);
+  put($("missed"), "");
+  $("page").dataset.figures = readings.length > 1 ? "new" : "old";
+  if (readings.length > 1)
+    for (const show of [showHead, showCalls, showCodes, showSpreads, showContent, showLinks, showTakeovers]) show(now, readings[0]);
+}
+
+function silent() {
+  const now = Date.now();
+  if (!silences.length || silences.at(-1)[1] !== null) silences.push([readings.at(-1)?.at ?? now, null]);
+  const since = silences.at(-1)[0];
+  for (const points of tracks.values()) if (points.at(-1)?.[1] !== null) points.push([now, null]);
+  $("page").dataset.figures = "old";
+  say("away", "No answer", `Nothing has come since ${clock(since)}. The page asks on; what it shows is from then.`);
+  put($("missed"), `Silent for ${Math.round((now - since) / 1000)} s.`); // Beside the status, or a screen reader would say it each second.
+  const other = anotherHost();
+  if (other) goTo(other);
+}
+
+/** Status 0: nothing came. */
+async function ask(address) {
+  try {
+    const answer = await fetch(address, { cache: "no-store", signal: AbortSignal.timeout(PATIENCE) });
+    return { ok: answer.ok, status: answer.status, text: await answer.text() };
+  } catch {
+    return { ok: false, status: 0, text: "" };
+  }
+}
+
+async function look() {
+  const began = Date.now(), asked = source;
+  const [metrics, ready] = await Promise.all([ask(`${asked}/metrics`), ask(`${asked}/readyz`)]);
+  try {
+    if (asked !== source) return;
+    forget();
+    if (metrics.ok && ready.status) answered(metrics.text, ready); else silent();
+    showLine();
+    for (const node of document.querySelectorAll(".span")) put(node, minutes() === 1 ? "1 minute" : `${minutes()} minutes`);
+  } finally {
+    setTimeout(look, Math.max(PAUSE_MIN, PERIOD - (Date.now() - began))); // Whatever was wrong with one look, there is a next one.
+  }
+}
+
+showSource();
+look();
+askHosts();
+setInterval(askHosts, PERIOD);
+browse();
