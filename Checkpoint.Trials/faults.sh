@@ -5,12 +5,14 @@
 # third is left; an active program is killed; a host's clock is wrong; the journal's disk is full. The next thing fails as soon as the service is back, while others
 # still last and hosts still start. Every call is recorded; when each kind of fault has had its turn a checker decides whether one order of the calls explains all
 # answers (linearizability). TIMEOUT means done once or never, every other failure not done.
+# Beside that, with a few calls a second: asynchronous checkpoints, retention, iterations, races for the last free sections, and at rest the count of openers and
+# the bytes of all hosts (S2, S3, S9, S13, S17, S15, S18 of docs/PROPERTIES.md). The line "also judged" says how much of each.
 # usage: ./checkpoint faults [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network]
 #        (10 minutes, all kinds, a random seed, 3 hosts)
 #   --each N   until there were N faults of each kind, however long that takes
 #   --kinds    only these, as the last line names them: --kinds "kill,two at once"
-#   --network  as on several machines: mutual TLS; a PostgreSQL server as journal, which ends or hangs; a network between the hosts that is cut, cut one way, slow, and
-#              resets connections (root)
+#   --network  as on several machines: mutual TLS; a PostgreSQL server as journal, which ends or hangs; a network between the hosts that is cut, cut one way, slow,
+#              resets connections, and damages bytes (root, iproute2, nftables)
 # Prints a line for each fault and for each window of calls, the few calls that contradict one another if any do, and one line for all. Exit code 0 when there was none, 1 when there was,
 # or one that could not be decided, or anything else was wrong (a host ended as none should, a client was not served again, two leaders had one number), or the run
 # broke off. Everything it writes is in .run/faults.
@@ -21,6 +23,7 @@ read_options "minutes each nodes" network "$@"
 if [ "$network" = 1 ]; then
   [ "$(id -u)" = 0 ] || { echo "faults.sh: --network needs root" >&2; exit 2; }
   command -v ip >/dev/null || { echo "faults.sh: apt-get install iproute2" >&2; exit 2; }
+  command -v nft >/dev/null || { echo "faults.sh: apt-get install nftables" >&2; exit 2; }
   . Checkpoint.Trials/postgresql.sh
 fi
 build_all Faults/caller.c

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Checkpoint.Client;
 using Checkpoint.Trials.Histories;
+using Checkpoint.Trials.Promises;
 using Checkpoint.Trials.Restarts;
 
 namespace Checkpoint.Trials.Faults;
@@ -28,6 +29,8 @@ public sealed class FaultTrial
     private readonly string _checkpoint;
     private readonly Leaders _leaders;
     private readonly Follower _follower;
+    private readonly PromiseWatch _promises;
+    private readonly LinkFaults _links;
     private readonly FaultPlan _plan;
     private readonly List<ICallingClient> _clients = [];
     private Task _judging = Task.CompletedTask;
@@ -40,6 +43,8 @@ public sealed class FaultTrial
         _checkpoint = string.Create(CultureInfo.InvariantCulture, $"safCkpt=faults-{options.Seed}");
         _leaders = new Leaders(Wrong);
         _follower = new Follower(_checkpoint, Wrong);
+        _promises = new PromiseWatch(_hosts, Wrong);
+        _links = new LinkFaults(_hosts, _random);
         _plan = new FaultPlan(Kinds(), _random);
     }
 
@@ -54,7 +59,9 @@ public sealed class FaultTrial
             for (var window = 1; _options.Each > 0 ? _plan.Fewest < _options.Each : since.Elapsed < _options.Duration; window++)
                 await WindowAsync(window, cancel);
             await _judging;
-            _output.WriteLine($"{_leaders.Turns} turns of active programs; two at once for {_leaders.LongestOverlap.TotalMilliseconds:0} ms at most; {_follower.Told} changes followed");
+            await _promises.EndAsync(cancel);
+            _output.WriteLine($"{_leaders.Turns} turns of active programs; two at once for {_leaders.LongestOverlap.TotalMilliseconds:0} ms at most; {_follower.Told} changes followed"
+                + (_options.HasNetwork ? $"; {_links.DamagedPackets} packets damaged" : ""));
         }
         catch (Exception fault) when (fault is TrialException or CheckpointException or OperationCanceledException)
         {
@@ -65,6 +72,7 @@ public sealed class FaultTrial
             try
             {
                 await _keeper.DisposeAsync();
+                await _promises.DisposeAsync();
                 await _leaders.DisposeAsync();
                 await _follower.DisposeAsync();
                 foreach (var client in _clients)
@@ -77,6 +85,7 @@ public sealed class FaultTrial
             }
         }
 
+        _output.WriteLine($"also judged: {_promises}");
         return _report;
     }
 
@@ -85,7 +94,7 @@ public sealed class FaultTrial
     {
         var journal = new JournalFaults(_options.Journal, _keeper, _random);
         List<FaultKind> kinds = [.. new ProcessFaults(_keeper, _random).Kinds, new ClockFaults(_random).Kind, new ProgramFaults(_hosts, _random, Wrong).Kind];
-        kinds.AddRange(_options.HasNetwork ? [.. new LinkFaults(_hosts, _random).Kinds, .. journal.OfServer] : journal.OfFile);
+        kinds.AddRange(_options.HasNetwork ? [.. _links.Kinds, .. journal.OfServer] : journal.OfFile);
         kinds.RemoveAll(kind => kind.Takes >= _hosts.Count);
         return _options.Kinds.Count == 0
             ? kinds
@@ -101,6 +110,7 @@ public sealed class FaultTrial
         await ConnectAsync(cancel);
         await _leaders.StartAsync(_hosts, _options.Seed, cancel);
         await _follower.StartAsync(_hosts, cancel);
+        await _promises.StartAsync([.. _clients.OfType<RemoteClient>().Select(remote => remote.Client)], cancel);
     }
 
     private async Task ConnectAsync(CancellationToken cancel)
@@ -125,6 +135,7 @@ public sealed class FaultTrial
             await recorder.CallAsync(_clients[0], create);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var work = Task.WhenAll(_clients.Select((client, i) => WorkAsync(client, new CallPlan(window, i, client.OnlyReads, new Random(_random.Next())), _random.Next(), recorder, over.Token)));
+        var watched = _promises.WorkAsync(window, over.Token);
         Task led;
         try
         {
@@ -140,11 +151,22 @@ public sealed class FaultTrial
         }
 
         await work; // Not when the run breaks off: somebody may wait for an answer that never comes.
+        var rest = RestAsync(watched, cancel);
         await Task.WhenAll([.. _clients.Select(client => ReadAsync(client, window, recorder)), led, _follower.CompareAsync(window)]);
+        var compared = await rest;
         await _judging;
-        _judging = Task.Run(() => Judge(window, back.Elapsed, recorder), cancel);
+        _judging = Task.Run(() => Judge(window, back.Elapsed, compared, recorder), cancel);
         foreach (var delete in CallPlan.DeleteAll(window))
             await _clients[0].CallAsync(delete); // Only makes room.
+    }
+
+    /// <returns>How long it took to compare the hosts and count the openers.</returns>
+    private async Task<TimeSpan> RestAsync(Task watched, CancellationToken cancel)
+    {
+        var took = Stopwatch.StartNew();
+        await watched;
+        await _promises.AtRestAsync(_checkpoint, cancel);
+        return took.Elapsed;
     }
 
     /// <summary>Every client is served again, and sees the same as all others.</summary>
@@ -169,14 +191,14 @@ public sealed class FaultTrial
         }
     }
 
-    private void Judge(int window, TimeSpan back, Recorder recorder)
+    private void Judge(int window, TimeSpan back, TimeSpan compared, Recorder recorder)
     {
         var took = Stopwatch.StartNew();
         var operations = recorder.Operations();
         var verdict = HistoryChecker.Check(operations);
         _report.Add(recorder.Statuses, verdict.Answer, recorder.Service.Longest);
         var statuses = recorder.Statuses.CountBy(status => status).OrderBy(status => status.Key);
-        _output.WriteLine($"window {window}: whole {Seconds(back)} after the last fault, no service for {Seconds(recorder.Service.Longest)} at most; "
+        _output.WriteLine($"window {window}: whole {Seconds(back)} after the last fault, compared in {Seconds(compared)}, no service for {Seconds(recorder.Service.Longest)} at most; "
             + $"{operations.Count} calls ({FaultReport.TextOf(statuses)}) {verdict.Answer.ToString().ToUpperInvariant()} in {Seconds(took.Elapsed)}");
         if (verdict.Answer == Answer.Linearizable)
             return;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using Checkpoint.Client;
+using Checkpoint.Trials.Promises;
 
 namespace Checkpoint.Trials.Faults;
 
@@ -9,8 +10,6 @@ namespace Checkpoint.Trials.Faults;
 /// <param name="fault">Is told of a copy that stays different.</param>
 public sealed class Follower(string checkpoint, Action<string> fault) : IAsyncDisposable
 {
-    private const int BytesShown = 24;
-
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -92,8 +91,8 @@ public sealed class Follower(string checkpoint, Action<string> fault) : IAsyncDi
             foreach (var section in sections)
             {
                 var (now, copy) = (await handle.TryReadSectionAsync(section), _copy.GetValueOrDefault(section));
-                if (now is null ? copy is not null : copy is null || !now.Data.Span.SequenceEqual(copy))
-                    return $"{section} is {Text(now?.Data.ToArray())}, and the copy {Text(copy)}";
+                if (Judges.Copy(section.ToString(), now?.Data.ToArray(), copy) is { } difference)
+                    return difference;
             }
 
             return null;
@@ -103,6 +102,4 @@ public sealed class Follower(string checkpoint, Action<string> fault) : IAsyncDi
             return e.Message;
         }
     }
-
-    private static string Text(byte[]? data) => data is null ? "not there" : $"{data.Length} bytes, {Convert.ToHexStringLower(data.AsSpan(0, Math.Min(data.Length, BytesShown)))}";
 }

@@ -6,6 +6,9 @@ namespace Checkpoint.Trials.Faults;
 /// <summary>The network between the hosts fails, in the namespaces of <see cref="PartitionNetwork"/>. Clients reach every host all the while.</summary>
 public sealed class LinkFaults(IReadOnlyList<TrialHost> hosts, Random random)
 {
+    /// <summary>The shortest record of TLS, whose first five bytes are its head.</summary>
+    private const int RecordBytesMin = 22;
+
     /// <summary>Some are over before anybody is left out: connections hang half-open, and go on.</summary>
     private static readonly (TimeSpan Min, TimeSpan Max) Length = (TimeSpan.FromSeconds(0.2), TimeSpan.FromSeconds(4));
 
@@ -18,7 +21,11 @@ public sealed class LinkFaults(IReadOnlyList<TrialHost> hosts, Random random)
         new("cut one way", FaultPart.Network, hosts.Count - 1, _ => Cut(isOneWay: true)),
         new("slow", FaultPart.Network, 1, Slow),
         new("reset", FaultPart.Network, 1, Reset),
+        new("damaged", FaultPart.Network, 1, Damage),
     ];
+
+    /// <summary>By the kernel's count.</summary>
+    public long DamagedPackets { get; private set; }
 
     /// <summary>Nobody knows whom it costs the cluster.</summary>
     private Fault Cut(bool isOneWay)
@@ -61,6 +68,21 @@ public sealed class LinkFaults(IReadOnlyList<TrialHost> hosts, Random random)
                 await Task.Delay(pause, TimeProvider.System, cancel);
                 await PartitionNetwork.ResetAsync(NumberOf(host), cancel);
             }
+        })
+        {
+            Hosts = [host], MaySilence = true,
+        };
+    }
+
+    /// <summary>It has struck when the first packet is damaged.</summary>
+    private Fault Damage(IReadOnlyList<TrialHost> whole)
+    {
+        var (host, length, percent, offset) = (whole[random.Next(whole.Count)], AnyLength(), random.Next(1, 21), 2 * random.Next(RecordBytesMin / 2));
+        var text = string.Create(CultureInfo.InvariantCulture, $"{percent} % of the packets of {host.Name} damaged at byte {offset} for {Text(length)}");
+        return new Fault(text, cancel => PacketDamage.BeginAsync(NumberOf(host), percent, offset, cancel), async cancel =>
+        {
+            await Task.Delay(length, TimeProvider.System, cancel);
+            DamagedPackets += await PacketDamage.EndAsync(NumberOf(host), cancel);
         })
         {
             Hosts = [host], MaySilence = true,

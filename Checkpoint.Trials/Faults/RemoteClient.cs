@@ -21,6 +21,9 @@ public sealed class RemoteClient : ICallingClient
 
     public string Name { get; }
 
+    /// <summary>For calls on other checkpoints, which are not recorded.</summary>
+    public ICheckpointClient Client => _client;
+
     public static async Task<RemoteClient> StartAsync(string name, IReadOnlyList<TrialHost> hosts, string checkpoint, CancellationToken cancel)
     {
         var options = hosts[0].ClientOptions with

@@ -35,18 +35,20 @@ public static class PartitionNetwork
     /// <summary>All TCP connections of a host, those of its clients too, whatever was on its way.</summary>
     public static Task ResetAsync(int host, CancellationToken cancel) => InsideAsync(host, ["ss", "--kill", "--tcp"], cancel);
 
+    /// <returns>What the command has printed.</returns>
+    public static Task<string> InsideAsync(int host, string[] command, CancellationToken cancel) => IpAsync(["netns", "exec", NameOf(host), .. command], cancel);
+
     private static string NameOf(int host) => string.Create(CultureInfo.InvariantCulture, $"ckpt-cut{host}");
 
     private static string AddressOf(int host) => string.Create(CultureInfo.InvariantCulture, $"10.78.0.1{host}");
 
-    private static Task InsideAsync(int host, string[] command, CancellationToken cancel) => IpAsync(["netns", "exec", NameOf(host), .. command], cancel);
-
-    private static async Task IpAsync(string[] arguments, CancellationToken cancel)
+    private static async Task<string> IpAsync(string[] arguments, CancellationToken cancel)
     {
         using var ip = Process.Start(new ProcessStartInfo("ip", arguments) { RedirectStandardOutput = true })!;
-        await ip.StandardOutput.ReadToEndAsync(cancel); // ss tells what it has reset.
+        var printed = await ip.StandardOutput.ReadToEndAsync(cancel);
         await ip.WaitForExitAsync(cancel);
         if (ip.ExitCode != 0)
             throw new TrialException($"ip {string.Join(' ', arguments)} ended with {ip.ExitCode}");
+        return printed;
     }
 }
