@@ -14,6 +14,8 @@ internal sealed partial class ConnectionState
             OnAnswerToCall(call, answer, effects);
         else if (pending.Handle is { } handle && handle.OwnRequest == answer.Id && handle.Phase != HandlePhase.Gone)
             OnAnswerToOwn(handle, pending.Command, answer, now, effects);
+        else if (pending is { Call: null, Handle: null } && answer.Status is AisStatus.TryAgain or AisStatus.Timeout)
+            _toGiveBackAgain.Enqueue(pending.Command); // Nobody else knows of it: it would stay open for as long as the session lasts.
         else
             GiveBack(answer, now, effects);
 
@@ -102,8 +104,12 @@ internal sealed partial class ConnectionState
             SessionProtocol.IterationOpened opened => new SessionProtocol.IterationFinalize(opened.Iteration),
             _ => null,
         };
-        if (release is null)
-            return;
+        if (release is not null)
+            SendRelease(release, effects);
+    }
+
+    private void SendRelease(SessionProtocol.Command release, List<ConnectionEffect> effects)
+    {
         _pending.Add(++_lastRequest, new PendingRequest(release, null, null));
         effects.Add(new ConnectionEffect.Send(new SessionProtocol.Request(_lastRequest, ConnectionTimes.OwnRequestTimeout, release)));
     }

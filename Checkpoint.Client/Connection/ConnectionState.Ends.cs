@@ -18,6 +18,7 @@ internal sealed partial class ConnectionState
             else if (pending.Call is { } call)
                 Executed(call, Refusal(AisStatus.Timeout, $"{why}; it may have been done"));
         _pending.Clear();
+        _toGiveBackAgain.Clear();
 
         // The session's end closes them, if the host has not. Attached again they would take the place of another program that comes back, and close that.
         foreach (var closed in _handles.All.Where(handle => handle.MayBeClosed).ToList())

@@ -19,6 +19,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
     private readonly HandleTable _handles = new();
     private readonly DeadlineTable<Call> _deadlines = new();
     private readonly Dictionary<ulong, PendingRequest> _pending = [];
+    private readonly Queue<SessionProtocol.Command> _toGiveBackAgain = new();
     private Queue<Call> _ready = new();
     private List<Call> _toAskAgain = [];
     private Phase _phase = Phase.Joining;
@@ -216,6 +217,8 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
             _nextBeat = now + Math.Min(_welcome!.HeartbeatInterval, SilenceMax / 3);
         }
 
+        while (_phase == Phase.Connected && _pending.Count < OutstandingMax && _toGiveBackAgain.TryDequeue(out var release))
+            SendRelease(release, effects);
         Flush(now, effects);
     }
 

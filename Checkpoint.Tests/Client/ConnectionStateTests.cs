@@ -363,6 +363,27 @@ public sealed class ConnectionStateTests
         Assert.Equal(new SessionProtocol.Close(41), Assert.Single(_script.TakeRequests()).Command);
     }
 
+    [Theory(DisplayName = "The close of an abandoned open is made again when it fails, in its own session only:")]
+    [InlineData(AisStatus.TryAgain)]
+    [InlineData(AisStatus.Timeout)]
+    public void Late_open_is_given_back_again(AisStatus failure)
+    {
+        _script.Welcome();
+        _script.Cancel(_script.Submit(new SessionProtocol.Open(ConnectionScript.Name, OpenFlags.Read, null)));
+        _script.AnswerOpened(Assert.Single(_script.TakeRequests()), remote: 41);
+
+        _script.Answer(Assert.Single(_script.TakeRequests()), failure);
+        _script.Pass(0.1);
+
+        var again = Assert.Single(_script.TakeRequests());
+        Assert.Equal(new SessionProtocol.Close(41), again.Command);
+        _script.Answer(again, failure);
+        _script.Lose();
+        _script.Welcome();
+        _script.Pass(0.1);
+        Assert.Empty(_script.TakeRequests());
+    }
+
     [Fact(DisplayName = "More unanswered calls than allowed end in TRY_AGAIN with the limit in the reason")]
     public void Bounded()
     {
