@@ -6,13 +6,17 @@ namespace Checkpoint.Simulation;
 
 /// <summary>
 /// Every session of a schedule, and the judge of who owns what: one owner at a time, none deleted while its session lives and its host is in the view, none
-/// left after its end.
+/// left after its end, and none taken away within the lease that its session was told.
 /// </summary>
 public sealed class SimOwners(SimWorld world)
 {
     private readonly List<SimSession> _sessions = [];
     private readonly Dictionary<(IncarnationId Incarnation, SectionId Section), SectionOwner> _owners = [];
     private readonly Dictionary<(IncarnationId Incarnation, SectionId Section), SectionOwner> _last = [];
+    private readonly Dictionary<SimHost, long> _promisedUntil = [];
+
+    /// <summary>Hosts that were left out, and whose sessions have lost a section for it.</summary>
+    private readonly HashSet<SimHost> _deposed = [];
 
     /// <summary>Ephemeral sections that came about.</summary>
     public int Created { get; private set; }
@@ -30,6 +34,14 @@ public sealed class SimOwners(SimWorld world)
     {
         if (output is MachineOutput.Reply { Caller: SimSession session } && session.Host == host)
             session.OnOutput(output);
+    }
+
+    /// <summary>A session is told for how long it owns a section at least. It takes a tenth off for the drift of clocks, as the client does.</summary>
+    public void OnConfirmed(SimSession session, QueryResult.OwnerFound found)
+    {
+        if (_deposed.Contains(session.Host))
+            Fail("lease", $"{found.Owner} is confirmed after its host has lost its sections");
+        _promisedUntil[session.Host] = Math.Max(_promisedUntil.GetValueOrDefault(session.Host), world.Time + (found.Lease * 9 / 10));
     }
 
     /// <summary>The first time that an update is applied anywhere.</summary>
@@ -77,11 +89,19 @@ public sealed class SimOwners(SimWorld world)
         if (!_owners.Remove((incarnation, id), out var owner))
             Fail("deleted twice", $"{id} by {entry}");
         else if (!world.Journal.Row(entry.View).Contains(owner.Host))
-            Deleted = (Deleted.OfSessions, Deleted.OfHosts + 1);
+            OnDeposed(SessionOf(owner).Host);
         else if (SessionOf(owner).IsEnded)
             Deleted = (Deleted.OfSessions + 1, Deleted.OfHosts);
         else
             Fail("deleted too early", $"{owner} lives, and {entry} deletes {id}");
+    }
+
+    private void OnDeposed(SimHost host)
+    {
+        Deleted = (Deleted.OfSessions, Deleted.OfHosts + 1);
+        _deposed.Add(host);
+        if (host is { IsAlive: true, IsRetired: false } && world.Time < _promisedUntil.GetValueOrDefault(host))
+            Fail("lease", $"a session of {host.Id} loses a section that was promised until {_promisedUntil[host] / Millisecond} ms");
     }
 
     private SimSession SessionOf(SectionOwner owner) => _sessions.Single(session => session.Id == owner.Session);

@@ -35,6 +35,8 @@ public sealed class SimSession(SimWorld world, SimHost host)
             End();
         else if (_asked.Count < 2)
             Create();
+        if (!IsEnded && Created is [.., var (checkpoint, section)])
+            Ask(new ReplicaAgentProtocol.Query(++_number, checkpoint.Incarnation, new QueryBody.FindOwner(section), Now.After(250 * Millisecond)));
         world.At(world.Random.Between(5, 120) * Millisecond, Run);
     }
 
@@ -54,6 +56,11 @@ public sealed class SimSession(SimWorld world, SimHost host)
         {
             if (reply.Message.Status == AisStatus.Ok)
                 Created.Add(created);
+        }
+        else if (reply.Message is ReplicaAgentProtocol.QueryAnswer answer)
+        {
+            if (answer.Result is QueryResult.OwnerFound found && found.Owner.Session == Id)
+                world.Owners.OnConfirmed(this, found);
         }
         else if (_owned.Answered(reply.Message, Now))
         {

@@ -142,10 +142,15 @@ internal sealed partial class EntityMachine
             return;
         }
 
-        foreach (var (key, _) in _inFlight.Where(open => !view.Hosts.Contains(open.Value)).ToList())
+        LoseAbsentHosts();
+    }
+
+    private void LoseAbsentHosts()
+    {
+        foreach (var (key, _) in _inFlight.Where(open => !_view.Hosts.Contains(open.Value)).ToList())
             _inFlight.Remove(key);
         foreach (var host in State.Lives.Values.SelectMany(life => life.Openers.Values).Select(opener => opener.Host).ToHashSet())
-            if (!view.Hosts.Contains(host))
+            if (!_view.Hosts.Contains(host))
                 Lost(host);
     }
 
@@ -227,6 +232,8 @@ internal sealed partial class EntityMachine
                 State = State.Join(incarnation, opener);
         }
 
+        if (!_view.Hosts.Contains(present.Host))
+            LoseAbsentHosts(); // Its answer has outlived it, and no roll call asks it again.
         if (_inFlight.Count > 0)
             RequestRecheck();
     }

@@ -261,6 +261,8 @@ public sealed partial class HostMachine
         _changes.Tick();
         if (_recovery.IsStarted)
             _requests.Retry();
+        else
+            _queries.ConfirmOwners();
         if (_requests.Sweep())
             _queries.Forget();
         _drain.Tick();

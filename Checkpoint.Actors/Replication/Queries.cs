@@ -134,7 +134,10 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
     {
         query.IsWorkedOn = false;
         if (!recovery.IsStarted)
-            requests.Hold(query);
+        {
+            if (!TryConfirmOwner(query))
+                requests.Hold(query);
+        }
         else if (replicas.Find(query.Incarnation) is not { } replica)
         {
             if (keeper.HasLease)
@@ -152,6 +155,27 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             requests.Send(query, replica.OrdererHost, context.Options.Resend + TravelTime(query));
         else
             requests.Hold(query);
+    }
+
+    /// <summary>Before the view's START: for who asked when this host had no lease of the view yet.</summary>
+    public void ConfirmOwners()
+    {
+        foreach (var query in requests.Held.OfType<QueryRequest>().ToArray())
+            TryConfirmOwner(query);
+    }
+
+    /// <summary>
+    /// A view that leaves out a silent host starts a whole lease later, and no active program can wait that long. Nor need it: only a view without this host
+    /// takes the sections of its sessions away, and that one waits for the lease. Any other deletion that is stable is in this full replica's log.
+    /// </summary>
+    private bool TryConfirmOwner(QueryRequest query)
+    {
+        if (query.Body is not QueryBody.FindOwner asked || !keeper.HasLease
+            || replicas.Find(query.Incarnation) is not { IsFull: true, Table: { } table } replica || IsTouched(replica, asked)
+            || table.Find(asked.Id)?.Owner is not { } owner || owner.Host != context.Self)
+            return false;
+        query.Answer(new QueryResult.OwnerFound(owner));
+        return true;
     }
 
     private void ServeStable(QueryRequest query, Replica replica)

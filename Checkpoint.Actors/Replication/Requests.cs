@@ -25,6 +25,8 @@ internal sealed class Requests(MachineContext context)
 
     public bool IsEmpty => _open.Count == 0;
 
+    public IEnumerable<HostRequest> Held => _held.Where(request => request.Stage == RequestStage.Held);
+
     /// <summary>In no order.</summary>
     public IReadOnlyList<HostRequest> Open => _open;
 

@@ -133,10 +133,10 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
 
     private string WhyOver(Claim last)
     {
-        var ago = $"when it was asked last, {Calls.Clock.GetElapsedTime(last.AskedAt).TotalSeconds:0.00} s ago";
+        var ago = $"{Calls.Clock.GetElapsedTime(last.AskedAt).TotalSeconds:0.00} s ago";
         return last.Lease > TimeSpan.Zero
-            ? $"its host was sure of the cluster for {last.Lease.TotalSeconds:0.00} s more {ago}"
-            : $"its host was not sure of the cluster {ago}";
+            ? $"its host has not renewed the lease of {last.Lease.TotalSeconds:0.00} s that it gave {ago}"
+            : $"its host had no lease {ago}";
     }
 
     /// <returns>The work when it has ended; null when this program was not the active one any more by then.</returns>

@@ -154,8 +154,8 @@ public sealed class CheckpointClientTests : IAsyncLifetime
     }
 
     [Theory(DisplayName = "Who loses its turn since its host says nothing is told for how long that was sure of the cluster, and how long ago it said so")]
-    [InlineData(500, @"^its host was sure of the cluster for 0\.45 s more when it was asked last, \d+\.\d\d s ago$")]
-    [InlineData(0, @"^its host was not sure of the cluster when it was asked last, \d+\.\d\d s ago$")]
+    [InlineData(500, @"^its host has not renewed the lease of 0\.45 s that it gave \d+\.\d\d s ago$")]
+    [InlineData(0, @"^its host had no lease \d+\.\d\d s ago$")]
     public async Task Loses_its_turn(int leaseMs, string expected)
     {
         using var cancel = new CancellationTokenSource();
