@@ -10,7 +10,7 @@ public static class ClusterPage
     public static HttpAnswer Answer(NodeServices node, ReplicaAgentProtocol.AgentFigures agent, IReadOnlyList<HostHello> hellos)
     {
         var missing = node.Counters.Missing;
-        var addresses = agent.ViewHosts.Append(node.Self).Concat(missing.Select(row => row.Host)).Select(host => host.Address).Distinct().Order(StringComparer.Ordinal);
+        var addresses = agent.ViewHosts.Append(node.Self).Concat(missing.Select(row => row.Host)).Select(host => host.Address).Distinct().OrderBy(NameOf, StringComparer.Ordinal);
         return HttpAnswer.Json(new
         {
             node.Self.Address,
