@@ -77,7 +77,8 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
             readiness.Withdraw();
             return Task.FromResult(Akka.Done.Instance);
         });
-        owner.Orders.Lead(shutdown, new HostReload(system, owner.Load, log, FaultControlOf(configuration.Node.Faults, directory, system)).Run);
+        var reload = new HostReload(system, owner.Load, log, FaultControlOf(configuration.Node.Faults, directory, system));
+        owner.Orders.Lead(shutdown, _manager is { } manager ? () => manager.Reload(reload.Run) : reload.Run);
 
         var run = new HostRun(system, configuration, _state, clock);
         try

@@ -15,6 +15,8 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
     private readonly Lock _gate = new();
     private ITimer? _beats;
     private bool _hasFailed;
+    private bool _isReady;
+    private bool _isStopping;
 
     /// <returns>Null when nobody wants to be told.</returns>
     /// <param name="variable">The environment.</param>
@@ -34,11 +36,27 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
     public void Ready()
     {
         Send($"READY=1\n{Status()}");
+        lock (_gate)
+            _isReady = true;
         if (watchdog is { } time)
             _beats = clock.CreateTimer(_ => Beat(), null, time / 4, time / 4);
     }
 
-    public void Stopping(string why) => Send($"STOPPING=1\nSTATUS=leaving: {OneLine(why)}");
+    /// <summary>Runs a reload, and tells of its beginning and its end. Not while the host starts or leaves: the word for the end is that it is ready.</summary>
+    public void Reload(Action reload)
+    {
+        var isTold = SendWhileReady("RELOADING=1");
+        reload();
+        if (isTold)
+            SendWhileReady("READY=1");
+    }
+
+    public void Stopping(string why)
+    {
+        lock (_gate)
+            _isStopping = true;
+        Send($"STOPPING=1\nSTATUS=leaving: {OneLine(why)}");
+    }
 
     public void Dispose() => _beats?.Dispose();
 
@@ -55,6 +73,17 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
     private string Status() => $"STATUS={OneLine(state.WhyNotReady() is { } reason ? $"not ready: {reason}" : state.Summary())}";
 
     private static string OneLine(string text) => text.ReplaceLineEndings(" ");
+
+    private bool SendWhileReady(string message)
+    {
+        lock (_gate)
+        {
+            if (!_isReady || _isStopping)
+                return false;
+            Send(message);
+            return true;
+        }
+    }
 
     private void Send(string message)
     {

@@ -30,6 +30,25 @@ public sealed class ServiceManagerTests
         Assert.Equal("STOPPING=1\nSTATUS=leaving: one two", Encoding.UTF8.GetString(buffer, 0, manager.Receive(buffer)));
     }
 
+    [Fact(DisplayName = "A reload is told with its end, but makes no host ready that starts or leaves")]
+    public void Reloading()
+    {
+        var name = $"ckpt-{Guid.NewGuid():N}";
+        using var manager = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        manager.Bind(new UnixDomainSocketEndPoint($"\0{name}"));
+        using var told = Of(("NOTIFY_SOCKET", $"@{name}"))!;
+
+        told.Reload(told.Ready);
+        told.Reload(() => { });
+        told.Reload(() => told.Stopping("meanwhile"));
+        told.Reload(() => { });
+
+        var (buffer, heard) = (new byte[256], new List<string>());
+        while (manager.Available > 0)
+            heard.Add(Encoding.UTF8.GetString(buffer, 0, manager.Receive(buffer)).Split('\n')[0]);
+        Assert.Equal(["READY=1", "RELOADING=1", "READY=1", "RELOADING=1", "STOPPING=1"], heard);
+    }
+
     [Fact(DisplayName = "A manager that cannot be reached costs one warning")]
     public void Nobody_there()
     {
