@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Event;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Host.Configuration;
@@ -45,21 +46,22 @@ command.SetAction(async (parsed, _) =>
         }
 
         HostConfiguration Load() => HostConfiguration.Load(file, settings);
+        var configuration = Load();
+        StandardLines.Use(configuration.Options.Log.Format);
         var owner = new HostOwner(
             orders,
             Load,
             options => LineLog.Open(options, StandardLines.Output, TimeProvider.System),
-            line => StandardLines.Output.Write(line, urgent: true),
+            line => StandardLines.Output.Write(LineFormat.Ready(line, configuration.Options.NodeName, TimeProvider.System.GetUtcNow(), StandardLines.Output.Format), urgent: true),
             (why, _) => ProcessEnd.Abort(why),
             Environment.GetEnvironmentVariable);
-        var configuration = Load();
-        using var export = MetricExport.Start(configuration.Options.Otlp, configuration.Options.NodeName, why => StandardLines.Error.Write($"checkpointd: {why}", urgent: true));
+        using var export = MetricExport.Start(configuration.Options.Otlp, configuration.Options.NodeName, why => StandardLines.Complain($"checkpointd: {why}", LogLevel.WarningLevel));
         return (await new HostLife(configuration, owner, TimeProvider.System).RunAsync()).ExitCode;
     }
     catch (ConfigurationFaultsException e)
     {
         foreach (var line in e.Faults.Select(fault => $"  {fault}").Prepend($"checkpointd: {e.Faults.Count} fault(s) in the configuration:"))
-            StandardLines.Error.Write(line, urgent: true);
+            StandardLines.Complain(line);
         StandardLines.Error.Flush(StandardLines.Patience);
         return ExitCode.BadConfiguration;
     }

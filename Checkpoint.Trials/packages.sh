@@ -51,6 +51,7 @@ echo "== install"
 check "dpkg installs all four" "dpkg -i /srv/packages/*.deb"
 check "the host serves when dpkg returns" "systemctl is-active checkpointd; checkpoint status | tee /dev/stderr | grep serving"
 check "systemd shows what it says" "systemctl status checkpointd --no-pager | tee /dev/stderr | grep 'Status: .*view'"
+soon "journald has lines without a time of their own" "$said | grep '^INFO .* is started'"
 check "the unit is enabled" "systemctl is-enabled checkpointd"
 check "systemd finds nothing wrong with it" "found=\$(systemd-analyze verify checkpointd.service 2>&1); echo \"\$found\"; [ -z \"\$found\" ]"
 check "the configuration is good" "checkpoint config check /etc/checkpoint/node.conf"
@@ -74,7 +75,8 @@ END
 )"
 
 echo "== the unit"
-check "reload: the same process serves on" "before=\$($(unit MainPID)); systemctl reload checkpointd; systemctl is-active checkpointd; [ \$before = \$($(unit MainPID)) ]"
+check "reload: the same process serves on" "before=\$($(unit MainPID)); systemctl reload checkpointd; [ \$before = \$($(unit MainPID)) ]"
+soon "the reload ends" "$said | grep SIGHUP && [ \$($(unit ActiveState)) = active ]"
 check "kill -9" "$(unit MainPID) >/srv/before; kill -KILL \$($(unit MainPID))"
 soon "it is back by itself" "[ \$($(unit MainPID)) != \$(cat /srv/before) ] && systemctl is-active -q checkpointd"
 check "it hangs (SIGSTOP)" "$(unit MainPID) >/srv/before; kill -STOP \$($(unit MainPID))"
@@ -82,7 +84,7 @@ soon "the watchdog has ended it, and it is back" "[ \$($(unit MainPID)) != \$(ca
 check "the journal says why" "$said | grep -i 'watchdog timeout'"
 check "stop ends with 0" "systemctl stop checkpointd; [ \$($(unit Result)) = success ]; [ \$($(unit ExecMainStatus)) = 0 ]; ! systemctl is-active checkpointd"
 check "a wrong configuration ends with 2 and a reason" "cp /etc/checkpoint/node.conf /srv/node.conf; echo 'checkpoint.nodename = x' >>/etc/checkpoint/node.conf
-  ! systemctl start checkpointd; [ \$($(unit ExecMainStatus)) = 2 ]; $said | grep 'did you mean checkpoint.node-name'"
+  ! systemctl start checkpointd; [ \$($(unit ExecMainStatus)) = 2 ]; $said -p err | grep 'did you mean checkpoint.node-name'"
 check "systemd does not try it again" "sleep 3; systemctl is-failed checkpointd; cp /srv/node.conf /etc/checkpoint/node.conf; systemctl start checkpointd"
 
 echo "== upgrade"

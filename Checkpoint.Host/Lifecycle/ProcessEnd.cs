@@ -22,7 +22,7 @@ public static class ProcessEnd
     /// <summary>One line on standard error, tried for a bounded time.</summary>
     public static void Say(string line)
     {
-        StandardLines.Error.Write(line.ReplaceLineEndings(" ; "), urgent: true);
+        StandardLines.Complain(line.ReplaceLineEndings(" ; "));
         StandardLines.Error.Flush(StandardLines.Patience);
     }
 

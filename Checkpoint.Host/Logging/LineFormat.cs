@@ -1,77 +1,82 @@
-using System.Diagnostics.CodeAnalysis;
+using System.Buffers;
 using System.Globalization;
 using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using Akka.Event;
 
 namespace Checkpoint.Host.Logging;
 
 /// <summary>
-/// One event, one line: <c>2026-01-31T12:00:00.000Z WARN  node1 Checkpoint.Actors.Views.ViewJournal /user/checkpoint/views: text | exception</c>.
-/// Control characters become spaces (line ends <c> ; </c>), so that no name or message can begin a line of its own.
+/// One event, one line:
+/// <code>
+///   plain     2026-01-31T12:00:00.000Z WARN  node1 Checkpoint.Actors.Views.ViewJournal /user/checkpoint/views: text | exception
+///   systemd   &lt;4&gt;WARN  node1 Checkpoint.Actors.Views.ViewJournal /user/checkpoint/views: text | exception
+///   json      {"Timestamp":"...","EventId":0,"LogLevel":"Warning","Category":"...","Message":"text","Exception":"...","State":{"Node":"node1","Source":"..."}}
+/// </code>
+/// Control characters become spaces (line ends <c> ; </c>), or JSON's escapes, so that no name or message can begin a line of its own.
 /// </summary>
 public static class LineFormat
 {
-    /// <summary>The first characters of every line of the log.</summary>
-    public const int TimeChars = 24;
-
-    private const int LineCharsMax = 8 * 1024;
-
-    public static string Format(LogEvent logged, string nodeName)
+    public static string Format(LogLine line, LogFormat format) => format switch
     {
-        var line = new StringBuilder(256)
-            .Append(Time(logged.Timestamp))
-            .Append(' ').Append(Level(logged))
-            .Append(' ').Append(nodeName)
-            .Append(' ').Append(Class(logged.LogClass))
-            .Append(' ').Append(Source(logged.LogSource)).Append(": ")
-            .Append(logged.Message);
-        if (logged.Cause is { } cause)
-            line.Append(" | ").Append(cause);
-
-        return OneLine(line);
-    }
-
-    /// <summary>A line about the log itself, which no node's name is known to.</summary>
-    public static string Own(DateTimeOffset now, string text) =>
-        OneLine(new StringBuilder(Time(now.UtcDateTime)).Append(" WARN  - ").Append(typeof(LineFormat).Namespace).Append(" -: ").Append(text));
-
-    /// <summary>Akka's own, by name or because it has none.</summary>
-    public static bool IsAkkas(Type? type) => !HasName(type) || type.FullName!.StartsWith("Akka.", StringComparison.Ordinal);
-
-    public static string Time(DateTime time) => time.ToUniversalTime().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
-
-    private static string Level(LogEvent logged) => logged.LogLevel() switch
-    {
-        LogLevel.DebugLevel => "DEBUG",
-        LogLevel.InfoLevel => "INFO ",
-        LogLevel.WarningLevel => "WARN ",
-        _ => "ERROR",
+        LogFormat.Json => Json(line),
+        LogFormat.Systemd => Priority(line.Level) + Text(line),
+        _ => $"{Time(line.Time)} {Text(line)}",
     };
 
-    /// <summary>Akka gives a class of its own to sources that have none.</summary>
-    private static string Class(Type? type) => HasName(type) ? type.FullName ?? type.Name : "-";
-
-    private static bool HasName([NotNullWhen(true)] Type? type) => type is not null && !type.Name.StartsWith("Dummy", StringComparison.Ordinal);
-
-    /// <summary>The actor's path without the system's address, which is the same in every line of a host.</summary>
-    private static string Source(string? source)
+    /// <summary>Scripts look for the word <c>ready</c> at the beginning of a line, so as text it has nothing before it that they would see.</summary>
+    public static string Ready(string text, string nodeName, DateTimeOffset now, LogFormat format) => format switch
     {
-        if (source is null)
-            return "-";
+        LogFormat.Json => Json(new LogLine(now.UtcDateTime, LogLevel.InfoLevel, nodeName, "Checkpoint.Host", LogLine.Unknown, text)),
+        LogFormat.Systemd => Priority(LogLevel.InfoLevel) + text,
+        _ => text,
+    };
 
-        var slash = source.IndexOf("://", StringComparison.Ordinal) is var scheme and >= 0 ? source.IndexOf('/', scheme + 3) : -1;
-        return (slash >= 0 ? source[slash..].TrimEnd(']') : source).Replace(' ', '_');
-    }
+    /// <summary>A plain line without its time.</summary>
+    public static string Text(LogLine line) => OneLine(LogLine.Cut(
+        $"{NamesOf(line.Level).Plain} {line.Node} {line.Category} {line.Source}: {line.Message}{(line.Exception is null ? "" : " | ")}{line.Exception}")) + line.Remark;
 
-    private static string OneLine(StringBuilder line)
+    /// <summary>As sd-daemon(3) has it; journald takes it off.</summary>
+    public static string Priority(LogLevel level) => NamesOf(level).Systemd;
+
+    private static string Time(DateTime time) => time.ToUniversalTime().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    private static (string Plain, string Systemd, string Json) NamesOf(LogLevel level) => level switch
     {
-        if (line.Length > LineCharsMax)
+        LogLevel.DebugLevel => ("DEBUG", "<7>", "Debug"),
+        LogLevel.InfoLevel => ("INFO ", "<6>", "Information"),
+        LogLevel.WarningLevel => ("WARN ", "<4>", "Warning"),
+        _ => ("ERROR", "<3>", "Error"),
+    };
+
+    /// <summary>The fields of Microsoft.Extensions.Logging's JSON console formatter. Akka's events have no ids.</summary>
+    private static string Json(LogLine line)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(bytes, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping })) // It is not put into HTML.
         {
-            line.Length = LineCharsMax;
-            line.Append(" ...");
+            json.WriteStartObject();
+            json.WriteString("Timestamp", Time(line.Time));
+            json.WriteNumber("EventId", 0);
+            json.WriteString("LogLevel", NamesOf(line.Level).Json);
+            json.WriteString("Category", line.Category);
+            json.WriteString("Message", line.Message + line.Remark);
+            if (line.Exception is not null)
+                json.WriteString("Exception", line.Exception);
+            json.WriteStartObject("State");
+            json.WriteString("Node", line.Node);
+            json.WriteString("Source", line.Source);
+            json.WriteEndObject();
+            json.WriteEndObject();
         }
 
-        line.Replace("\r\n", " ; ").Replace("\n", " ; ");
+        return Encoding.UTF8.GetString(bytes.WrittenSpan);
+    }
+
+    private static string OneLine(string text)
+    {
+        var line = new StringBuilder(text).Replace("\r\n", " ; ").Replace("\n", " ; ");
         for (var at = 0; at < line.Length; at++)
         {
             if (char.IsControl(line[at]))

@@ -50,9 +50,10 @@ public sealed class LineLog : IHostLog
 
         _fileLines = new LineQueue($"the log file {path}", _file, clock)
         {
-            Told = text => _output.Write(LineFormat.Own(clock.GetUtcNow(), text), urgent: true),
+            Format = output.Format == LogFormat.Systemd ? LogFormat.Plain : output.Format, // Nobody adds the time to a file's lines.
+            Told = text => _output.Write(LogLine.Own(clock.GetUtcNow(), text), urgent: true),
         };
-        _output.Told = text => _fileLines.Write(LineFormat.Own(clock.GetUtcNow(), text), urgent: true);
+        _output.Told = text => _fileLines.Write(LogLine.Own(clock.GetUtcNow(), text), urgent: true);
     }
 
     public string NodeName { get; }
@@ -61,10 +62,10 @@ public sealed class LineLog : IHostLog
 
     public Setup Setup => new LineLogSetup(this);
 
-    public void Write(LogEvent logged) => Write(LineFormat.Format(logged, NodeName));
+    public void Write(LogEvent logged) => Write(LogLine.Of(logged, NodeName));
 
-    /// <param name="urgent">See <see cref="LineQueue.Write"/>.</param>
-    public void Write(string line, bool urgent = false)
+    /// <param name="urgent">See <see cref="LineQueue.Write(string, bool)"/>.</param>
+    public void Write(LogLine line, bool urgent = false)
     {
         _output.Write(line, urgent);
         _fileLines?.Write(line, urgent);

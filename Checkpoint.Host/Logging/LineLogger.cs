@@ -39,12 +39,13 @@ public sealed class LineLogger : ReceiveActor, IWithTimers, IRequiresMessageQueu
 
     private void OnEvent(LogEvent logged)
     {
-        var line = LineFormat.Format(logged, _log.NodeName);
-        if (!Ordinary.Any(text => line.Contains(text, StringComparison.Ordinal)) && _repeated.Admits(logged, line))
+        var line = LogLine.Of(logged, _log.NodeName);
+        var said = LineFormat.Text(line);
+        if (!Ordinary.Any(text => said.Contains(text, StringComparison.Ordinal)) && _repeated.Admits(line))
             _log.Write(line, urgent: logged.LogLevel() >= LogLevel.ErrorLevel);
     }
 
-    private void Say(IEnumerable<string> lines)
+    private void Say(IEnumerable<LogLine> lines)
     {
         foreach (var line in lines)
             _log.Write(line);
@@ -59,6 +60,6 @@ public sealed class LineLogger : ReceiveActor, IWithTimers, IRequiresMessageQueu
 /// <summary>The same lines before the logger has started and after it has stopped. Akka makes it before any setup is known, so it names no node.</summary>
 public sealed class LineStdoutLogger : MinimalLogger
 {
-    protected override void Log(object message) =>
-        StandardLines.Output.Write(message is LogEvent logged ? LineFormat.Format(logged, "-") : message.ToString() ?? "", urgent: true);
+    protected override void Log(object message) => StandardLines.Output.Write(
+        message is LogEvent logged ? LogLine.Of(logged, LogLine.Unknown) : LogLine.Own(TimeProvider.System.GetUtcNow(), message.ToString() ?? ""), urgent: true);
 }

@@ -44,6 +44,12 @@ public sealed class LineQueue : IDisposable
     /// <summary>Is told when lines begin to be lost, and when they no longer are. Must not block.</summary>
     public Action<string>? Told { get; set; }
 
+    /// <summary>Of the log's lines, and of those about lost ones. Set before the first of them.</summary>
+    public LogFormat Format { get; set; }
+
+    /// <inheritdoc cref="Write(string, bool)"/>
+    public void Write(LogLine line, bool urgent = false) => Write(LineFormat.Format(line, Format), urgent);
+
     /// <summary>Never blocks and never fails.</summary>
     /// <param name="urgent">It is one of the last lines to be given up.</param>
     public void Write(string line, bool urgent = false)
@@ -129,7 +135,7 @@ public sealed class LineQueue : IDisposable
                 return null;
             _isWriting = true;
             _chars -= line?.Length ?? 0;
-            var notice = _lost == 0 ? "" : LineFormat.Own(_clock.GetUtcNow(), $"{_lost} lines were lost here: {_whyLost}") + "\n";
+            var notice = _lost == 0 ? "" : LineFormat.Format(LogLine.Own(_clock.GetUtcNow(), $"{_lost} lines were lost here: {_whyLost}"), Format) + "\n";
             return (hasLine ? $"{notice}{line}\n" : notice, _lost, hasLine);
         }
     }

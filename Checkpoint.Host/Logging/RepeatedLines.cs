@@ -25,14 +25,13 @@ public sealed partial class RepeatedLines(TimeProvider clock)
     private readonly Dictionary<string, Kind> _kinds = [];
 
     /// <returns>Whether the line is written; if not, it is counted.</returns>
-    public bool Admits(LogEvent logged, string line)
+    public bool Admits(LogLine line)
     {
-        var isAkkas = LineFormat.IsAkkas(logged.LogClass);
-        if (logged.LogLevel() < (isAkkas ? LogLevel.InfoLevel : LogLevel.WarningLevel))
+        if (line.Level < (line.IsAkkas ? LogLevel.InfoLevel : LogLevel.WarningLevel))
             return true;
 
         var kind = KindOf(line);
-        if (kind.Written < (isAkkas ? AkkaAtOnce : OursAtOnce))
+        if (kind.Written < (line.IsAkkas ? AkkaAtOnce : OursAtOnce))
         {
             kind.Written++;
             return true;
@@ -43,7 +42,7 @@ public sealed partial class RepeatedLines(TimeProvider clock)
     }
 
     /// <returns>The counts whose minute is over.</returns>
-    public IEnumerable<string> Due()
+    public IEnumerable<LogLine> Due()
     {
         foreach (var (key, kind) in _kinds.Where(entry => clock.GetElapsedTime(entry.Value.Since) >= Interval).ToList())
         {
@@ -61,30 +60,29 @@ public sealed partial class RepeatedLines(TimeProvider clock)
     }
 
     /// <returns>The counts as they are: the log ends.</returns>
-    public IEnumerable<string> All() => _kinds.Values.Where(kind => kind.Held > 0).Select(Count);
+    public IEnumerable<LogLine> All() => _kinds.Values.Where(kind => kind.Held > 0).Select(Count);
 
-    private Kind KindOf(string line)
+    private Kind KindOf(LogLine line)
     {
-        var key = KeyOf(line);
+        var key = KeyOf(LineFormat.Text(line));
         if (!_kinds.ContainsKey(key) && _kinds.Count >= KindsMax)
             key = "";
         if (!_kinds.TryGetValue(key, out var kind))
-            _kinds[key] = kind = new Kind(clock.GetTimestamp());
+            _kinds[key] = kind = new Kind(clock.GetTimestamp(), line);
         return kind;
     }
 
-    private static string KeyOf(string line) =>
-        LoneNumber().Replace(line.Length > LineFormat.TimeChars + KindCharsMax ? line.Substring(LineFormat.TimeChars, KindCharsMax) : line[LineFormat.TimeChars..], "#");
+    private static string KeyOf(string text) => LoneNumber().Replace(text.Length > KindCharsMax ? text[..KindCharsMax] : text, "#");
 
-    private string Count(Kind kind) => Line(kind, $"{kind.Held} more like this in {clock.GetElapsedTime(kind.Since).TotalSeconds:0} s");
+    private LogLine Count(Kind kind) => Line(kind, $"{kind.Held} more like this in {clock.GetElapsedTime(kind.Since).TotalSeconds:0} s");
 
-    private string Line(Kind kind, string what) => $"{LineFormat.Time(clock.GetUtcNow().UtcDateTime)}{kind.Last[LineFormat.TimeChars..]} ({what})";
+    private LogLine Line(Kind kind, string what) => kind.Last with { Time = clock.GetUtcNow().UtcDateTime, Remark = $" ({what})" };
 
     /// <summary>Not a part of a name, an address or a fraction; also the number at the end of an actor's name.</summary>
     [GeneratedRegex(@"(?<![\w.:%-])\d+(?![\w.:-])|(?<=-)\d+(?=[/:])", RegexOptions.CultureInvariant)]
     private static partial Regex LoneNumber();
 
-    private sealed class Kind(long since)
+    private sealed class Kind(long since, LogLine first)
     {
         public long Since { get; private set; } = since;
 
@@ -94,7 +92,7 @@ public sealed partial class RepeatedLines(TimeProvider clock)
 
         public long HeldBefore { get; private set; }
 
-        public string Last { get; set; } = "";
+        public LogLine Last { get; set; } = first;
 
         public void Begin(long now)
         {

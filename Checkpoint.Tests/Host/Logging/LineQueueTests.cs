@@ -19,6 +19,21 @@ public sealed class LineQueueTests : IDisposable
         _queue.Dispose();
     }
 
+    [Theory(DisplayName = "The line about lost lines has the format of the others")]
+    [InlineData(LogFormat.Systemd, "^<4>WARN .*: 1 lines were lost here: full$")]
+    [InlineData(LogFormat.Json, "^{.*,\"Message\":\"1 lines were lost here: full\",.*}$")]
+    public void Lost_in_format(LogFormat format, string expected)
+    {
+        (_queue.Format, _target.Refusal) = (format, "full");
+        _queue.Write("one");
+        Assert.True(_queue.Flush(Patience));
+        _target.Refusal = null;
+        _queue.Write("two");
+        Assert.True(_queue.Flush(Patience));
+
+        Assert.Matches(expected, _target.Lines[0]);
+    }
+
     [Fact(DisplayName = "What a target refuses is lost and counted, and said before the first line that it takes again")]
     public void Refusing()
     {

@@ -16,7 +16,7 @@ public sealed class LineTests : IDisposable
         var logged = new Warning(
             new InvalidOperationException("broken"), "akka://checkpoint/user/checkpoint/agent", typeof(LineTests), "name \"a\r\nb\u0007c\"\n2026 ERROR forged");
 
-        var line = LineFormat.Format(logged, "node1");
+        var line = LineFormat.Format(LogLine.Of(logged, "node1"), LogFormat.Plain);
 
         Assert.Matches(
             @"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z WARN  node1 Checkpoint\.Tests\.Host\.Logging\.LineTests /user/checkpoint/agent: "
@@ -25,7 +25,7 @@ public sealed class LineTests : IDisposable
 
     [Fact(DisplayName = "A line has a limit")]
     public void Long_line() =>
-        Assert.InRange(LineFormat.Format(new Info("s", typeof(LineTests), new string('x', 1_000_000)), "n").Length, 8_000, 8_300);
+        Assert.InRange(LineFormat.Format(LogLine.Of(new Info("s", typeof(LineTests), new string('x', 1_000_000)), "n"), LogFormat.Plain).Length, 8_000, 8_300);
 
     [Fact(DisplayName = "A full log file is begun again, and the log never takes more than twice the limit")]
     public void Rotation()

@@ -22,7 +22,7 @@ public sealed class RepeatedLinesTests
             if (second < 600)
                 Log(new Warning($"{Writer}{second}/endpointWriter", typeof(Akka.Cluster.Member), $"[{second}] no answer from 127.0.0.1:7552"));
             _clock.Advance(TimeSpan.FromSeconds(1));
-            _written.AddRange(_lines.Due());
+            _written.AddRange(_lines.Due().Select(Plain));
         }
 
         Assert.Equal(12, _written.Count);
@@ -60,10 +60,12 @@ public sealed class RepeatedLinesTests
         Assert.Equal(RepeatedLines.KindsMax + 1, _written.Count);
     }
 
+    private static string Plain(LogLine line) => LineFormat.Format(line, LogFormat.Plain);
+
     private void Log(LogEvent logged)
     {
-        var line = LineFormat.Format(logged, "n1");
-        if (_lines.Admits(logged, line))
-            _written.Add(line);
+        var line = LogLine.Of(logged, "n1");
+        if (_lines.Admits(line))
+            _written.Add(Plain(line));
     }
 }
