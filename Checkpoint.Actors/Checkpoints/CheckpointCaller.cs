@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Checkpoints;
@@ -92,7 +93,8 @@ internal sealed class CheckpointCaller : ReceiveActor
 
     private void OnReply(CheckpointReply reply)
     {
-        if (_questions.Answered(reply, Monotonic) is { } answer)
+        var from = Sender.Path.Address.HasGlobalScope ? HostIds.Of(Sender.Path.Address) : _node.Self.Address;
+        if (!_questions.IsStale(reply, from, _view.Hosts) && _questions.Answered(reply, Monotonic) is { } answer)
             answer.Asker.Tell(answer.Reply, Self);
         Arm();
     }

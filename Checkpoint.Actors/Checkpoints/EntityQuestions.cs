@@ -110,6 +110,17 @@ internal sealed class EntityQuestions<TAsker>(SessionId ownId)
         return null;
     }
 
+    /// <summary>
+    /// Is it the word of a former home, which the present one may decide otherwise? That has got a copy of the question, and the journal tells it neither of a
+    /// refusal nor of an open. Such an answer counts as lost.
+    /// </summary>
+    /// <param name="from">The address of the host that answers.</param>
+    /// <param name="hosts">Of the view by which copies are sent.</param>
+    public bool IsStale(CheckpointReply reply, string from, IEnumerable<HostId> hosts) =>
+        reply is CheckpointProtocol.Opened or CheckpointProtocol.Refused { Status: not AisStatus.TryAgain }
+        && _open.TryGetValue(reply.Number, out var question) && question.CopiesOut + question.Refusals > 1
+        && CheckpointHome.Of(question.Command.Name, hosts) is { } home && home.Address != from;
+
     /// <returns>The answer as its asker knows it, or null: nobody waits for it, or it will be asked again.</returns>
     public (TAsker Asker, CheckpointReply Reply)? Answered(CheckpointReply reply, long now)
     {

@@ -132,8 +132,9 @@ internal sealed partial class EntityMachine
     {
         if (view.ViewNumber <= _view.ViewNumber)
             return;
+        var hasMissedOne = _view.ViewNumber > 0 && view.ViewNumber > _view.ViewNumber + 1; // The name may have been at home elsewhere in it.
         _view = view;
-        if (CheckpointHome.Of(Name!, view.Hosts) != _self)
+        if (hasMissedOne || CheckpointHome.Of(Name!, view.Hosts) != _self)
         {
             // Another run may have begun there. This one answers nobody any more who asks again: they ask there as well, and are answered as if it had died.
             if (_commands.Current is { IsRepeated: true })

@@ -15,7 +15,7 @@ namespace Checkpoint.Actors.Existence;
 ///   Starting: term journaled -> agent says what lives -> every host of the view answers the roll call -> Ready
 ///   Ready:    a new view is compared with (agent, roll call) while the work goes on
 ///   Dormant, Ready without incarnations --linger--> Ended
-///   any --a view in which the name's home is another host, or this host leaves--> Moving: finishes the piece under way --> Ended
+///   any --a view in which the name's home is another host, a view that it has missed, or this host leaves--> Moving: finishes the piece under way --> Ended
 /// </code>
 /// It does one piece of work at a time. Each is written down from its first line to its last: where it waits for the journal, the agent or other hosts it
 /// yields a <see cref="Wait"/>, and goes on in the next line when that is over.

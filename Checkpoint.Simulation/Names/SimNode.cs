@@ -119,7 +119,7 @@ internal sealed class SimNode
     {
         if (CheckpointHome.Of(command.Name, _view.Hosts) is not { } home)
         {
-            World.At(Millisecond, () => Do(() => OnReply(new CheckpointProtocol.Refused(command.Number, AisStatus.TryAgain, "no view serves"))));
+            World.At(Millisecond, () => Do(() => OnReply(Host, new CheckpointProtocol.Refused(command.Number, AisStatus.TryAgain, "no view serves"))));
             return;
         }
 
@@ -127,7 +127,7 @@ internal sealed class SimNode
         World.Transmit(Host, home, target =>
         {
             var node = World.Names.Of(target);
-            node.Take(command with { Deadline = Remaining.From(remaining, node.Now) }, reply => World.Transmit(target, Host.Id, _ => OnReply(reply)));
+            node.Take(command with { Deadline = Remaining.From(remaining, node.Now) }, reply => World.Transmit(target, Host.Id, _ => OnReply(target, reply)));
         });
     }
 
@@ -145,9 +145,9 @@ internal sealed class SimNode
         entity.Tell(new EntityInput.Asked(command, caller));
     }
 
-    private void OnReply(CheckpointReply reply)
+    private void OnReply(SimHost from, CheckpointReply reply)
     {
-        if (_questions.Answered(reply, Now) is { } answer)
+        if (!_questions.IsStale(reply, from.Id.Address, _view.Hosts) && _questions.Answered(reply, Now) is { } answer)
             answer.Asker(answer.Reply);
         Arm();
     }

@@ -12,6 +12,7 @@ namespace Checkpoint.Tests.Transcripts;
 /// the name's entity where the name is at home, which begins if there is none; the journal, the agents and the other hosts' registries answer within milliseconds.
 /// <code>
 ///   entity a b c                       a view of these hosts          view a b       another one; programs on hosts that it has not are gone
+///   view a b unseen                    the same, but it never serves where the entity has run so far
 ///   open p at a [create [RETENTION]]   a program opens it; milliseconds from the last close until it goes, 0 without it
 ///   close p      unlink p              a program that opened it asks  again unlink p that call once more, as one whose answer was lost
 ///   begin p at a                       its session knows of an open that has not come to the entity; open p at a sends it
@@ -60,8 +61,11 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     {
         switch (words)
         {
+            case ["view", .. var hosts, "unseen"]:
+                See([.. hosts.Select(IdOf)], isTold: false);
+                break;
             case ["entity" or "view", .. var hosts]:
-                See([.. hosts.Select(IdOf)]);
+                See([.. hosts.Select(IdOf)], isTold: true);
                 break;
             case ["begin", var program, "at", var host]:
                 Begin(program, host);
@@ -146,13 +150,13 @@ internal sealed class EntityLanguage : ITranscriptLanguage
         _ => throw new FormatException("create [RETENTION]"),
     };
 
-    private void See(HostId[] hosts)
+    private void See(HostId[] hosts, bool isTold)
     {
         _view = new(_view.ViewNumber + 1, hosts);
         foreach (var (program, open) in _programs.ToArray())
             if (!hosts.Contains(open.Opener.Host))
                 _programs.Remove(program);
-        foreach (var run in _runs.Values.ToArray())
+        foreach (var run in isTold ? _runs.Values.ToArray() : [])
             run.Tell(new EntityInput.InView(_view));
         Say($"the name is at home at {NameOf(CheckpointHome.Of(Name, hosts)!)}");
     }

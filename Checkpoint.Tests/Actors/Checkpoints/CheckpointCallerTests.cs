@@ -40,6 +40,23 @@ public sealed class CheckpointCallerTests : TestKit
         Assert.Equal(lost, await _region.ExpectMsgAsync<Unlink>(Patience));
     }
 
+    [Fact(DisplayName = "A refusal by a name's former home does not count when the next one has been asked: that may do it")]
+    public async Task Former_home()
+    {
+        var name = Enumerable.Range(0, 99).Select(i => new CheckpointName($"safCkpt=c{i}")).First(name => CheckpointHome.Of(name, [A, B]) == B);
+        await SettleAsync(); // It listens now.
+        Sys.EventStream.Publish(new ReplicaAgentProtocol.ViewServing(1, [A]));
+        _caller.Tell(Unlink() with { Name = name }, TestActor);
+        var question = await _region.ExpectMsgAsync<Unlink>(Patience);
+        Sys.EventStream.Publish(new ReplicaAgentProtocol.ViewServing(2, [A, B]));
+        await _elsewhere.ExpectMsgAsync<Unlink>(Patience);
+
+        _region.Reply(new Refused(question.Number, AisStatus.NotExist, "it was not there yet"));
+        _elsewhere.Reply(new Done(question.Number));
+
+        await ExpectMsgAsync<Done>(Patience);
+    }
+
     [Fact(DisplayName = "A host that leaves asks the next homes of what was at home on it, also when another view comes on its way")]
     public async Task Leave()
     {
