@@ -259,7 +259,9 @@ internal sealed partial class EntityMachine
         }
 
         yield return Record(Compare(live), AisStatus.TryAgain);
-        if (!State.IsAbsent)
+        if (State.IsAbsent)
+            _inFlight.Clear(); // No roll call would end them, and nothing is left that an earlier run could have given them.
+        else
             CallRoll();
     }
 
