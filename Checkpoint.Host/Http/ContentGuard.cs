@@ -12,7 +12,8 @@ namespace Checkpoint.Host.Http;
 /// <code>
 ///   proof = HMAC-SHA256(secret, "P " | Host header | " " | uid of this run of the host)
 /// </code>
-/// So a program that takes the port of a dead host gets nothing from an open page that another host, or the next run, would accept.
+/// A page proves it for one run at each address. So who takes the port of a dead host gets nothing that another host, or the next run, would accept. Who takes
+/// the port of a tunnel that has ended gets a proof for the host behind it, and can use it on that host's machine only.
 /// </summary>
 /// <param name="secretFile">It is made when it is not there.</param>
 public sealed class ContentGuard(string secretFile)
@@ -24,7 +25,7 @@ public sealed class ContentGuard(string secretFile)
     {
         if (request.At is not { } at || !IPAddress.IsLoopback(at.Address))
             return new HttpAnswer(403, "names and bytes are shown on a host's loopback address only\n");
-        if (request.Host != at.ToString() && request.Host != $"localhost:{at.Port}")
+        if (request.Host != at.ToString()) // Not localhost either: another user may listen at its other address.
             return new HttpAnswer(403, $"names and bytes are shown at http://{at} only: a tunnel needs that port at both ends\n");
         if (request.Origin is { } origin && origin != $"http://{request.Host}" && !isOfCluster)
             return new HttpAnswer(403, "names and bytes are shown to the pages of this cluster's hosts only\n");

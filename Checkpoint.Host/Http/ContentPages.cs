@@ -70,7 +70,9 @@ public sealed class ContentPages(CheckpointNode node)
 
     private HttpAnswer Sections(IncarnationId incarnation, string filter)
     {
-        var (count, first) = FirstOf(Read<QueryResult.Listed>(incarnation, new QueryBody.List(SectionsChosen.Any, 0)).Ids, NameOf, filter);
+        if (node.Services.Memory.IsNearlyOver)
+            return new HttpAnswer(503, "the host has no memory for a list now\n");
+        var (count, first) = FirstOf(Read<QueryResult.Listed>(incarnation, new QueryBody.List(SectionsChosen.Any, 0)).Ids, id => id.ToString(), filter);
         return HttpAnswer.Json(new
         {
             Count = count,

@@ -1,33 +1,39 @@
 // Checkpoints, sections, bytes and changes, for who knows the secret. It stays in this tab, as a key that no script can read again.
 
 const REST = 10; // The page rests so many times as long as the host took: long lists are asked for less often.
+const FOLLOWED_MAX = 2000; // Sections. Writes wait while the host walks through them, so more are listed only when somebody asks.
+const TYPING = 300;        // Milliseconds after the last key.
 
+const runs = new Map(); // By origin: the uid of the host that was asked there.
 let key = null;
-let chosen = {}; // { checkpoint, position, section, offset }
+let chosen = {}; // { checkpoint, sections, isListed, position, section, offset }
 let round = 0, nextRound; // What comes for an earlier round is not shown.
 
 class Refusal extends Error {
-  constructor({ status, text }) {
+  constructor({ status, text }, what) {
     super(sentence(text.trim() || "the host does not answer"));
-    this.status = status;
+    Object.assign(this, { status, what });
   }
 }
 
 const fromHex = digits => Uint8Array.from(digits.match(/../g) ?? [], pair => parseInt(pair, 16));
 const toHex = data => [...data].map(one => one.toString(16).padStart(2, "0"));
 
-/** A name could lead to another program than the host: only the one that brought the page is trusted. */
-const isOnLoopback = () => isSecureContext && (source === location.origin || /^(127(\.\d+){3}|\[::1\])$/.test(new URL(source).hostname));
+/** A name could lead to another program than the host, localhost too. */
+const isOnLoopback = () => isSecureContext && /^(127(\.\d+){3}|\[::1\])$/.test(new URL(source).hostname);
 
 /** As ContentGuard has it. */
 async function proof() {
-  const text = new TextEncoder().encode(`P ${new URL(source).host} ${reports.get(source).said.uid}`);
+  const { uid } = reports.get(source).said;
+  if ((runs.get(source) ?? uid) !== uid) key = null; // Another process answers there now: the operator decides anew.
+  runs.set(source, uid);
+  const text = new TextEncoder().encode(`P ${new URL(source).host} ${uid}`);
   return key ? toHex(new Uint8Array(await crypto.subtle.sign("HMAC", key, text))).join("") : "";
 }
 
 async function askContent(what, parameters) {
   const mine = round, answer = await ask(`${source}/content/${what}?${new URLSearchParams({ ...parameters, proof: await proof() })}`);
-  if (!answer.ok || mine !== round) throw new Refusal(answer);
+  if (!answer.ok || mine !== round) throw new Refusal(answer, what);
   return JSON.parse(answer.text);
 }
 
@@ -37,7 +43,8 @@ async function browse() {
   try {
     if (!isOnLoopback()) {
       const { hostname, port } = new URL(source);
-      throw new Refusal({ status: 403, text: `names and bytes do not cross the network in plain HTTP. Type ssh -L ${port}:127.0.0.1:${port} ${hostname}, and open 127.0.0.1:${port}` });
+      const tunnel = hostname === "localhost" ? "" : ` after ssh -L ${port}:127.0.0.1:${port} ${hostname}; checkpoint.http.endpoint must have the address 0.0.0.0 for that`;
+      throw new Refusal({ status: 403, text: `names and bytes are shown on a host's loopback address only. Open 127.0.0.1:${port}${tunnel}` });
     }
     if (reports.get(source)?.said) await showChosen();
   } catch (refusal) {
@@ -49,26 +56,33 @@ async function browse() {
 }
 
 async function showChosen() {
-  showList("checkpoint", await askContent("checkpoints", { filter: $("checkpoint-filter").value }), chooseCheckpoint,
-    row => ({ note: row.unlinked ? "unlinked" : "", more: number(row.sections) }));
+  const all = await askContent("checkpoints", { filter: $("checkpoint-filter").value });
+  showList("checkpoint", all, chooseCheckpoint, row => ({ note: row.unlinked ? "unlinked" : "", more: number(row.sections) }));
   const wasAtLock = $("lock").contains(document.activeElement);
   [$("lock").hidden, $("browser").hidden] = [true, false];
   if (wasAtLock) $("checkpoint-filter").focus();
   const { checkpoint, section, offset } = chosen;
-  if (checkpoint) {
+  chosen.sections = all.rows.find(row => row.id === checkpoint)?.sections ?? chosen.sections;
+  $("again").hidden = !(chosen.sections > FOLLOWED_MAX);
+  if (checkpoint && !(chosen.isListed && chosen.sections > FOLLOWED_MAX)) {
     showChanges(await askContent("changes", { checkpoint, after: chosen.position ?? "" }));
     showList("section", await askContent("sections", { checkpoint, filter: $("section-filter").value }), chooseSection,
       row => ({ note: row.corrupted ? "corrupted" : "", more: moment(row.updated) }));
-    $("sections-part").hidden = $("changes-part").hidden = false;
+    [$("sections-part").hidden, chosen.isListed] = [false, true];
   }
   if (section !== undefined) showBytes(await askContent("bytes", { checkpoint, section, offset }));
   put($("refusal"), "");
 }
 
-function showRefusal({ status, message }) {
+function showRefusal({ status, message, what }) {
   put($("refusal"), status === 401 && key ? `That is not this host's secret. ${message}` : message);
   if (status === 401 || status === 403) [$("lock").hidden, $("browser").hidden] = [status === 403, true];
-  if (status === 404) $("bytes-part").hidden = true;
+  if (status !== 404) return;
+  $("bytes-part").hidden = true;
+  if (what !== "bytes") $("sections-part").hidden = true;
+  if (what !== "changes") return;
+  chosen = {};
+  tell(Date.now(), "The checkpoint is gone.", $("changes"));
 }
 
 function showList(what, { count, rows: found }, choose, columns) {
@@ -83,8 +97,8 @@ function showList(what, { count, rows: found }, choose, columns) {
   put($(`${what}-count`), count > found.length ? `The first ${found.length} of ${counted(count, what)}.` : `${counted(count, what)}.`);
 }
 
-function chooseCheckpoint({ id, name }) {
-  chosen = { checkpoint: id };
+function chooseCheckpoint({ id, name, sections }) {
+  chosen = { checkpoint: id, sections };
   $("sections-part").hidden = $("changes-part").hidden = $("bytes-part").hidden = true;
   $("section-filter").value = "";
   $("changes").replaceChildren();
@@ -102,8 +116,8 @@ function chooseSection({ id, name }) {
 function showChanges({ position, gap, rows: changes }) {
   if (chosen.position === undefined) tell(Date.now(), `Watching from update ${position} on.`, $("changes"));
   else if (gap) tell(Date.now(), "More has changed than is listed.", $("changes"));
-  for (const change of changes) tell(Date.now(), `${change.name}: ${change.kind.replace(/\B[A-Z]/g, " $&").toLowerCase()}, update ${change.position}`, $("changes"));
-  chosen.position = position;
+  for (const change of changes) tell(Date.now(), `${change.name}: ${{ Deleted: "deleted", Expired: "expired", OwnerEnded: "its owner has ended" }[change.kind] ?? "changed"}, update ${change.position}`, $("changes"));
+  [$("changes-part").hidden, chosen.position] = [false, position];
 }
 
 function showBytes({ size, offset, step, data }) {
@@ -127,4 +141,12 @@ $("lock").onsubmit = async event => {
   $("secret").value = "";
   browse();
 };
-$("checkpoint-filter").oninput = $("section-filter").oninput = browse;
+
+function browseSoon() {
+  clearTimeout(nextRound);
+  round++;
+  nextRound = setTimeout(browse, TYPING);
+}
+
+$("checkpoint-filter").oninput = browseSoon;
+$("section-filter").oninput = $("look-again").onclick = () => { chosen.isListed = false; browseSoon(); };

@@ -48,10 +48,11 @@ public sealed class ClusterPageSpecs
         await ShowsAsync(page, "#events", "The page goes on at node");
         await ShowsAsync(page, "#nodes", "node1 missing");
         await ShowsAsync(page, "#time-line", "without node1: decided after");
-        await ShowsAsync(page, "#changes", "call-77: ");
+        await ShowsAsync(page, "#changes", "call-77: changed");
         await ShowsAsync(page, "#dump", "42 6f 62");
         await ShowsAsync(page, "#hosts", "2, all heard; 1 missing");
         await LooksRightAsync(page, "open");
+        await LargeAsync(page, client);
 
         Assert.Empty(faults);
         Assert.All(asked, address => Assert.Contains(new Uri(address).GetLeftPart(UriPartial.Authority), origins));
@@ -79,6 +80,33 @@ public sealed class ClusterPageSpecs
         await ShowsAsync(page, "#dump", "000000 41 6c 69 63 65 00");
         await EnterAsync(page, "#later");
         await ShowsAsync(page, "#dump", "000100 62 65 68 69 6e 64 behind");
+    }
+
+    /// <summary>A large checkpoint is listed when somebody asks, and one that is gone leaves the page.</summary>
+    private static async Task LargeAsync(IPage page, CheckpointClient client)
+    {
+        await using (var large = await client.OpenOrCreateAsync("safCkpt=large", new CheckpointAttributes { MaxSections = 3000 }))
+        {
+            await Parallel.ForAsync(0, 2001, new ParallelOptions { MaxDegreeOfParallelism = 32 }, async (number, _) => await large.CreateSectionAsync($"s{number}", new byte[1]));
+            await ShowsAsync(page, "#checkpoint-rows", "2,001");
+            await page.ClickAsync("button:text-is('safCkpt=large')");
+            await ShowsAsync(page, "#section-count", "of 2,001 sections");
+            foreach (var count in (string[])["2,002", "2,003"]) // A whole round lies between the two.
+            {
+                await large.CreateSectionAsync(count, new byte[1]);
+                await ShowsAsync(page, "#checkpoint-rows", count);
+            }
+
+            Assert.Equal("The first 100 of 2,001 sections.", await page.TextContentAsync("#section-count"));
+            await page.ClickAsync("#look-again");
+            await ShowsAsync(page, "#section-count", "of 2,003 sections");
+            await client.UnlinkAsync("safCkpt=large");
+        }
+
+        await ShowsAsync(page, "#checkpoint-count", "2 checkpoints.");
+        await page.ClickAsync("#look-again");
+        await ShowsAsync(page, "#changes", "The checkpoint is gone.");
+        Assert.True(await page.IsHiddenAsync("#sections-part"));
     }
 
     private static async Task RefusesAsync(string origin, string uid, IncarnationId calls)

@@ -19,7 +19,8 @@ public sealed class ContentGuardTests : IDisposable
 
     [Theory(DisplayName = "Names and bytes need the loopback address, the host's own name, no foreign origin, and a proof for this port and this run")]
     [InlineData(null, Own, $"Host: {Own}", $"P {Own} 7")]
-    [InlineData(null, Own, "host: localhost:4713\r\norigin: http://localhost:4713", "P localhost:4713 7")]
+    [InlineData(null, Own, $"host: {Own}\r\norigin: http://{Own}", $"P {Own} 7")]
+    [InlineData(403, Own, "Host: localhost:4713", "P localhost:4713 7")]
     [InlineData(401, Own, $"Host: {Own}", $"P {Own} 6")]
     [InlineData(401, Own, $"Host: {Own}", "P 127.0.0.1:4714 7")]
     [InlineData(403, Own, "Host: 127.0.0.1:4714", "P 127.0.0.1:4714 7")]
