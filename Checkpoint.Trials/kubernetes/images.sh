@@ -1,19 +1,15 @@
 #!/usr/bin/env bash
-# Sourced by ../kubernetes.sh: makes the files of $images. Debian's image is made of Debian's packages, and that of a pod's network from nothing.
-if [ ! -f "$folder/image.tar" ]; then
-  rm -rf "$folder/making"
-  debootstrap --variant=minbase bookworm "$folder/making" ${MIRROR:+"$MIRROR"} >"$run/debootstrap.log"
-  tar -C "$folder/making" -cf "$folder/image.part" .
-  rm -rf "$folder/making"
-  mv "$folder/image.part" "$folder/image.tar"
-fi
-podman image exists docker.io/library/debian:12-slim || podman import --quiet "$folder/image.tar" docker.io/library/debian:12-slim >/dev/null
+# Sourced by ../kubernetes.sh: makes the files of $images. A host's image is made of Debian's packages, and that of a pod's network from nothing.
+[ -f "$folder/root.tar" ] || packaging/container/root.sh "$folder" >"$run/debootstrap.log"
 
 if [ -z "$packages" ]; then
   packages=$run/packages
   DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 packaging/deb.sh "$packages"
 fi
-podman build --quiet --isolation chroot --tag checkpointd --file packaging/container/Containerfile "$packages" >"$run/podman.log"
+mkdir "$run/context"
+cp "$folder/root.tar" "$packages"/*.deb "$run/context"
+podman build --quiet --isolation chroot --tag checkpointd --file packaging/container/Containerfile "$run/context" >"$run/podman.log"
+rm -r "$run/context"
 podman save --quiet --output "$run/checkpointd.tar" checkpointd
 
 # All that it has to do is to be there, and to end.
