@@ -51,7 +51,7 @@ public sealed class TrialHost : IAsyncDisposable
     /// <value>Null while it runs.</value>
     public int? ExitCode => _process is { HasExited: true } ended ? ended.ExitCode : null;
 
-    /// <summary>It has become ready, and has not been started anew since.</summary>
+    /// <summary>It has become ready, has not been started anew since, and has not gone seconds without serving.</summary>
     public bool IsReady => File.Exists(Path.Combine(DataDirectory, "ready"));
 
     /// <summary>What all its runs have printed.</summary>

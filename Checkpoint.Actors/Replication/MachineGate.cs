@@ -54,6 +54,21 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
         }
     }
 
+    /// <summary>Whether this host serves at this moment; not while a step holds up writes. Unlike a question to the agent, it does not end the agent's rest.</summary>
+    public bool IsServing()
+    {
+        if (!_gate.TryEnter(WritePatienceMilliseconds))
+            return false;
+        try
+        {
+            return _isWhole && machine.Serves.IsServing && machine.HasLeaseAt(clock.GetTimestamp());
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
     /// <summary>Reads what this host may answer by itself at this moment, without waiting for anything but the gate. Makes no object.</summary>
     /// <param name="to">Gets the answer to each element, as its u32 length and its bytes.</param>
     /// <param name="bytesMax">Longer answers are the agent's.</param>

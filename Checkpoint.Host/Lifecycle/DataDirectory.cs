@@ -4,7 +4,8 @@ namespace Checkpoint.Host.Lifecycle;
 
 /// <summary>
 /// A host's own directory while it runs: locked, with its pid and, once it is ready, its ready line. A supervisor or a test
-/// watches for <c>ready</c>; it appears whole (by a rename) and goes when the host begins to leave.
+/// watches for <c>ready</c>; it appears whole (by a rename) and goes when the host begins to leave. While the host does not serve, the file is called
+/// <c>not-serving</c>: so a host with neither starts or leaves.
 /// </summary>
 public sealed class DataDirectory : IDisposable
 {
@@ -22,6 +23,7 @@ public sealed class DataDirectory : IDisposable
     private const string LockName = "lock";
     private const string ReadyName = "ready";
     private const string ReadyDraftName = "ready.new";
+    private const string NotServingName = "not-serving";
     private const string PidName = "checkpointd.pid";
     private const string FaultsName = "faults.conf";
 
@@ -36,7 +38,7 @@ public sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Names that nothing else in the directory may have.</summary>
-    public static IReadOnlyList<string> OwnFiles { get; } = [LockName, ReadyName, ReadyDraftName, PidName, FaultsName, PageSecretName];
+    public static IReadOnlyList<string> OwnFiles { get; } = [LockName, ReadyName, ReadyDraftName, NotServingName, PidName, FaultsName, PageSecretName];
 
     /// <summary>Whether a host has taken it. One that wants it at this very moment tries again.</summary>
     public static bool IsTaken(string path)
@@ -61,6 +63,8 @@ public sealed class DataDirectory : IDisposable
     public string ReadyFile => System.IO.Path.Combine(Path, ReadyName);
 
     private string NewReadyFile => System.IO.Path.Combine(Path, ReadyDraftName);
+
+    private string NotServingFile => System.IO.Path.Combine(Path, NotServingName);
 
     public string PidFile => System.IO.Path.Combine(Path, PidName);
 
@@ -96,6 +100,7 @@ public sealed class DataDirectory : IDisposable
         try
         {
             File.Delete(directory.ReadyFile); // Of a run that was killed.
+            File.Delete(directory.NotServingFile);
             File.WriteAllText(directory.PidFile, Environment.ProcessId.ToString(CultureInfo.InvariantCulture) + "\n");
             return directory;
         }
@@ -117,6 +122,19 @@ public sealed class DataDirectory : IDisposable
                 return;
             File.WriteAllText(NewReadyFile, line + "\n");
             File.Move(NewReadyFile, ReadyFile, overwrite: true);
+            File.Delete(NotServingFile);
+        }
+    }
+
+    /// <summary>Until the next <see cref="AnnounceReady"/>.</summary>
+    /// <exception cref="IOException">The file stays: the file system takes no changes.</exception>
+    /// <exception cref="UnauthorizedAccessException">The same.</exception>
+    public void SuspendReady()
+    {
+        lock (_gate)
+        {
+            if (File.Exists(ReadyFile))
+                File.Move(ReadyFile, NotServingFile, overwrite: true);
         }
     }
 
@@ -129,6 +147,7 @@ public sealed class DataDirectory : IDisposable
             _isWithdrawn = true;
             File.Delete(ReadyFile);
             File.Delete(NewReadyFile);
+            File.Delete(NotServingFile);
         }
     }
 

@@ -38,6 +38,20 @@ public sealed class PacemakerAgentTests : IDisposable
         Assert.Equal((1, why), await CallAsync("host", "start"));
     }
 
+    [Theory(DisplayName = "A host that has started is healthy while it answers, though it does not serve; one that hangs fails, whether it served or not")]
+    [InlineData("not-serving", 6, 0, "")]
+    [InlineData("not-serving", 3, 1, "the host has not answered for 30 s")]
+    [InlineData("ready", 3, 1, "the host has not answered for 30 s")]
+    public async Task Waiting_or_hung(string file, int status, int exitCode, string reason)
+    {
+        Write("checkpoint", $"exit {status}");
+        await CallAsync("host", "start");
+        await File.WriteAllTextAsync(Path.Combine(_directory, file), "");
+        await File.AppendAllTextAsync(Path.Combine(_directory, "lib/heartbeat/ocf-shellfuncs"), "\nsleep() { fail_at=0; }\n"); // Its patience is over at once.
+
+        Assert.Equal((exitCode, reason), await CallAsync("host", "monitor"));
+    }
+
     [Fact(DisplayName = "A program that waits for its turn stays promoted for a minute; one that has ended has failed")]
     public async Task Active()
     {

@@ -1,5 +1,6 @@
 using Checkpoint.Client;
 using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Cluster;
 using CliExit = Checkpoint.Cli.ExitCode;
 using HostExit = Checkpoint.Host.Lifecycle.ExitCode;
 
@@ -22,8 +23,10 @@ public sealed class ForceSpecs
         hosts[1].Pause(); // Their ports still take connections, so this machine's kernel knows nothing of a death.
         hosts[2].Pause();
         await UntilAsync(["status"], CliExit.NotServing);
+        await Eventually.TrueAsync("the file ready is withdrawn", () => Task.FromResult(!File.Exists(Path.Combine(cluster.DataDirectory(0), "ready"))));
         Assert.Contains("nothing was done", (await RunAsync("force", "node2", "node3")).Error, StringComparison.Ordinal);
         await UntilAsync(["force", "node2", "node3", "--yes"], CliExit.Ok); // Refused as long as they count as heard.
+        await cluster.ReadyFileAsync(0);
 
         await using (var client = await ConnectAsync())
         await using (var checkpoint = await client.OpenAsync("safCkpt=force"))

@@ -34,7 +34,7 @@ public sealed class HostComparison(IReadOnlyList<TrialHost> hosts, Action<string
     private static async Task<HostCopy> CopyAsync(TrialHost host, string checkpoint, CancellationToken cancel)
     {
         if (!host.IsReady)
-            throw new CheckpointException(AisStatus.TryAgain, $"{host.Name} is not filled yet");
+            throw new CheckpointException(AisStatus.TryAgain, $"{host.Name} is not filled yet, or does not serve");
         var options = new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = host.Socket, ClientName = "trial-copy", ConnectTimeout = FaultOptions.CallTimeout };
         await using var client = await CheckpointClient.ConnectAsync(options, cancel);
         var handle = await client.OpenAsync(checkpoint, OpenFlags.Read, cancel); // Is closed with the client.
