@@ -20,6 +20,7 @@
 #include "handle_table.h"
 #include "message.h"
 #include "profile.h"
+#include "reason.h"
 #include "shown.h"
 
 struct call;
@@ -104,6 +105,7 @@ struct client {
     /* CHECKPOINT_DEBUG: what a code has no room for is printed; the end of a session once, until there is another. */
     bool explains;
     bool loss_is_told;
+    struct reason reason;
     bool was_welcomed;
     /* The thread has to clear up after a lost connection. */
     bool was_lost;

@@ -95,6 +95,8 @@ static bool take_message(struct client *client, struct frame_message *message)
     bool is_answer;
     if (message->is_lost && type != MESSAGE_ANSWER && type != MESSAGE_CHANGED)
         return false; /* None of the others is so large. */
+    if (client->explains && !message->is_lost)
+        reason_note(client, type, reader);
     if (client->link == LINK_GREETING && type != MESSAGE_FAREWELL)
         return take_greeting(client, type, &reader);
     switch (type) {
@@ -168,6 +170,7 @@ bool inbox_receive(struct client *client)
         pthread_mutex_lock(&client->lock);
         bool useful = take_messages(client);
         pthread_mutex_unlock(&client->lock);
+        reason_tell(client);
         if (!useful)
             return false;
         if ((size_t)received < size)

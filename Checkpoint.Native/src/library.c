@@ -42,9 +42,11 @@ static void explain(struct client *client, SaAisErrorT error)
         return;
     pthread_mutex_lock(&client->lock);
     int reason = client->connect_error;
+    char said[REASON_BYTES];
+    strcpy(said, client->reason.text[0] != '\0' ? client->reason.text : "the host did not welcome this program");
     pthread_mutex_unlock(&client->lock);
     char text[128];
-    const char *why = reason != 0 ? strerror_r(reason, text, sizeof text) : "the host did not welcome this program";
+    const char *why = reason != 0 ? strerror_r(reason, text, sizeof text) : said;
     fprintf(stderr, "libSaCkpt: %s: %s (Initialize answers %d)\n", client->socket_path, why, (int)error);
 }
 

@@ -57,12 +57,12 @@ public sealed class RefusalTests
         listener.Listen();
         var serving = SayFarewellAsync(listener, new Farewell(AisStatus.Unavailable, "no member"));
 
-        var lines = await RunAsync(path, "absent", major, minor);
+        var run = await NativeRun.OfAsync(NativeBuild.PathOf("refusals"), ["absent", major, minor], path, Patience, ShortLimit, ("CHECKPOINT_DEBUG", "1"));
 
         listener.Dispose();
         await serving;
         Directory.Delete(directory, recursive: true);
-        Assert.Equal([$"saCkptInitialize {code}"], lines);
+        Assert.Equal((0, $"saCkptInitialize {code}\n", $"libSaCkpt: {path}: no member (Initialize answers {code})\n"), (run.ExitCode, run.Out, run.Error));
     }
 
     [Fact(DisplayName = "What crosses the farewell of a host that restarts was not done: it is asked once more, in its time, and a change does not end in TIMEOUT")]
@@ -199,6 +199,19 @@ public sealed class RefusalTests
         Directory.Delete(directory, recursive: true);
         Assert.Equal("saCkptActiveReplicaSet 5\nsaCkptCheckpointUnlink 6\nsaCkptFinalize 1\n", run.Out);
         Assert.Equal($"libSaCkpt: {path}: No such file or directory{LostHost(6)}", run.Error);
+    }
+
+    [Theory(DisplayName = "CHECKPOINT_DEBUG says why a host answers TRY_AGAIN, in one line however often it does; without it nothing is said")]
+    [InlineData("1")]
+    [InlineData("")]
+    public async Task A_host_that_does_not_serve(string debug)
+    {
+        await using var host = new FakeGateway(
+            request => [request.Command is Open ? Answered(request) : new Answer(request.Id, AisStatus.TryAgain, "no view\nserves")]);
+
+        var run = await NativeRun.OfAsync(NativeBuild.PathOf("refusals"), ["gone"], host.Path, Patience, ShortLimit, ("CHECKPOINT_DEBUG", debug));
+
+        Assert.Equal(debug.Length == 0 ? "" : $"libSaCkpt: {host.Path}: no view?serves (the host answers 6)\n", run.Error);
     }
 
     [Fact(DisplayName = "A socket path that no kernel takes answers LIBRARY, too")]
