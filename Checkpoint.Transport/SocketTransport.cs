@@ -130,7 +130,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
             socket.Dispose();
             var why = limit.IsCancellationRequested ? $"no connection within {_options.Connections.HandshakeTimeout.TotalSeconds:0.#} s" : Told(e);
             Say($"connecting to {host}:{port} failed: {why}");
-            throw new InvalidAssociationException($"{host}:{port}: {why}");
+            throw new InvalidAssociationException($"{host}:{port}: {why}"); // By this form a host's log knows that it has been said.
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Dispatch;
 using Akka.Event;
@@ -5,7 +6,7 @@ using Akka.Event;
 namespace Checkpoint.Host.Logging;
 
 /// <summary>Akka's logger of a host: every log event becomes one line of the host's <see cref="LineLog"/>, but for what repeats itself.</summary>
-public sealed class LineLogger : ReceiveActor, IWithTimers, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
+public sealed partial class LineLogger : ReceiveActor, IWithTimers, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
     /// <summary>What Akka says of healthy clusters, and reads like a fault.</summary>
     private static readonly string[] Ordinary =
@@ -15,6 +16,7 @@ public sealed class LineLogger : ReceiveActor, IWithTimers, IRequiresMessageQueu
         // A host has ended, and its connections with it. Our own lines say which host is missing, and how long the others were without it.
         "Akka.Remote.EndpointDisassociatedException",
         "UID is now quarantined",
+        "Removing receive buffers for [",
     ];
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(5);
@@ -41,9 +43,16 @@ public sealed class LineLogger : ReceiveActor, IWithTimers, IRequiresMessageQueu
     {
         var line = LogLine.Of(logged, _log.NodeName);
         var said = LineFormat.Text(line);
-        if (!Ordinary.Any(text => said.Contains(text, StringComparison.Ordinal)) && _repeated.Admits(line))
+        if (!Ordinary.Any(text => said.Contains(text, StringComparison.Ordinal)) && !ConnectingFailedAgain().IsMatch(said) && _repeated.Admits(line))
             _log.Write(line, urgent: logged.LogLevel() >= LogLevel.ErrorLevel);
     }
+
+    /// <summary>
+    /// Akka's two repetitions of the transport's "connecting to HOST:PORT failed: why". Only then does the cause begin with the peer's "HOST:PORT: ";
+    /// a line with any other cause stays.
+    /// </summary>
+    [GeneratedRegex(@"(AssociationError \S+ -> \S+@(?<peer>\S+): Error|Tried to associate with unreachable remote address \S+@(?<peer>\S+)\]\. [^\[]*Reason:) \[\k<peer>: ")]
+    private static partial Regex ConnectingFailedAgain();
 
     private void Say(IEnumerable<LogLine> lines)
     {
