@@ -38,12 +38,14 @@ public static class ExportCommand
 
         // It has the programs that are active, and nothing else: they end with their processes, and a copy would name the dead.
         var ephemeral = rows.Where(row => row.Name.Equals(ActiveNames.Checkpoint)).Sum(row => row.Sections);
+        rows.RemoveAll(row => row.Name.Equals(ActiveNames.Checkpoint));
         List<ExportedCheckpoint> exported = [];
         try
         {
-            using var writer = new ExportWriter(path);
+            using var progress = new SectionProgress(invocation.Terminal, rows.Count);
+            using var writer = new ExportWriter(path) { Progress = progress };
             var exporter = new CheckpointExporter(link, writer);
-            foreach (var row in rows.Where(row => !row.Name.Equals(ActiveNames.Checkpoint)))
+            foreach (var row in rows)
                 if (await exporter.RunAsync(row.Name, cancel) is { } checkpoint)
                     exported.Add(checkpoint);
             writer.Finish(replaces);

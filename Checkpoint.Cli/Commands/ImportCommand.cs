@@ -30,8 +30,8 @@ public static class ImportCommand
         var replaced = await ReplacedAsync(link, plan, replaces, cancel);
         var kept = $"{path}.replaced";
         if (replaced.Count > 0)
-            await KeepAsync(link, replaced, kept, cancel);
-        var importer = new CheckpointImporter(link, replaced, kept, invocation.Terminal.Error);
+            await KeepAsync(link, replaced, kept, invocation.Terminal, cancel);
+        var importer = new CheckpointImporter(link, replaced, kept, invocation.Terminal);
         try
         {
             await importer.RunAsync(file, plan, cancel);
@@ -47,13 +47,14 @@ public static class ImportCommand
     }
 
     /// <summary>Whether their successors can be made is known when they are gone.</summary>
-    private static async Task KeepAsync(HostLink link, IReadOnlySet<CheckpointName> replaced, string kept, CancellationToken cancel)
+    private static async Task KeepAsync(HostLink link, IReadOnlySet<CheckpointName> replaced, string kept, Terminal terminal, CancellationToken cancel)
     {
         if (File.Exists(kept))
             throw new CliFailure(ExitCode.LocalFile, $"{kept} exists, with what an earlier --replace has deleted; nothing was changed", "move it away first");
         try
         {
-            using var writer = new ExportWriter(kept);
+            using var progress = new SectionProgress(terminal, replaced.Count);
+            using var writer = new ExportWriter(kept) { Progress = progress };
             var exporter = new CheckpointExporter(link, writer);
             foreach (var name in replaced)
                 await exporter.RunAsync(name, cancel);

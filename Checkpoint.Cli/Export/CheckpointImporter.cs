@@ -9,7 +9,7 @@ namespace Checkpoint.Cli.Export;
 /// </summary>
 /// <param name="replaced">Those that exist: each is deleted as its successor is made.</param>
 /// <param name="kept">The export file that they are in.</param>
-public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointName> replaced, string kept, TextWriter notes)
+public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointName> replaced, string kept, Terminal terminal)
 {
     /// <summary>Creates on their way at a time; their bytes are those of a read.</summary>
     private const int SectionsMax = 256;
@@ -44,6 +44,7 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
     private async Task MakeAllAsync(Stream file, IReadOnlyList<PlannedCheckpoint> plan, CancellationToken cancel)
     {
         using var reader = new ExportReader(file);
+        using var progress = new SectionProgress(terminal, plan.Count);
         HashSet<SectionId> stale = [];
         foreach (var record in reader.Records())
         {
@@ -51,6 +52,7 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
             {
                 case ExportRecord.Checkpoint checkpoint:
                     await WriteAsync(cancel);
+                    progress.BeginCheckpoint();
                     stale = plan[_made.Count].Changed;
                     await MakeAsync(checkpoint, cancel);
                     break;
@@ -59,6 +61,7 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
                     break;
                 case ExportRecord.Section section when !stale.Contains(section.Id):
                     await AddAsync(section, cancel);
+                    progress.AddSection(section.Data.Length);
                     break;
             }
         }
@@ -138,11 +141,11 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
             }
             catch (Exception fault) when (fault is CheckpointException or CliFailure)
             {
-                notes.WriteLine($"checkpoint: note: {checkpoint.Name} may be there in part: delete it with 'checkpoint unlink'");
+                terminal.Error.WriteLine($"checkpoint: note: {checkpoint.Name} may be there in part: delete it with 'checkpoint unlink'");
             }
         }
 
         if (_deleted.Count > 0)
-            notes.WriteLine($"checkpoint: note: what --replace has deleted is in {kept}: 'checkpoint import' makes it again: {string.Join(", ", _deleted)}");
+            terminal.Error.WriteLine($"checkpoint: note: what --replace has deleted is in {kept}: 'checkpoint import' makes it again: {string.Join(", ", _deleted)}");
     }
 }

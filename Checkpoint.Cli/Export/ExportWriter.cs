@@ -34,12 +34,16 @@ public sealed class ExportWriter : IDisposable
         PutBody();
     }
 
+    /// <summary>Is told what is written.</summary>
+    public SectionProgress? Progress { get; init; }
+
     public void Checkpoint(CheckpointName name, CreationAttributes attributes, long retention)
     {
         _body.Name(name);
         _body.Attributes(attributes);
         _body.I64(retention);
         Record(ExportFormat.Checkpoint, default);
+        Progress?.BeginCheckpoint();
     }
 
     public void Section(SectionId id, long expirationTime, ReadOnlySpan<byte> data)
@@ -47,6 +51,7 @@ public sealed class ExportWriter : IDisposable
         _body.Section(id);
         _body.I64(expirationTime);
         Record(ExportFormat.Section, data);
+        Progress?.AddSection(data.Length);
     }
 
     public void Changed(IReadOnlyCollection<SectionId> ids)

@@ -47,6 +47,19 @@ public sealed class ExportTests : IDisposable
         Assert.StartsWith("checkpoint: note: words was read in parts", run.Error);
     }
 
+    [Fact(DisplayName = "On a terminal a line says how far it is, and is gone at the end")]
+    public async Task Progress()
+    {
+        await using var host = Host(2, new SessionProtocol.Changed(7, 5, []));
+        var error = new StringWriter();
+        var terminal = new Terminal(Stream.Null, error, Stream.Null, false, errorIsTerminal: true, _ => null, TimeProvider.System);
+
+        Assert.Equal(ExitCode.Ok, await new CommandTree(terminal).RunAsync(["export", _file.Path, "--socket", host.Path], CancellationToken.None));
+
+        Assert.StartsWith("\r\e[K[1/1] 0 sections, 0 B ...", error.ToString(), StringComparison.Ordinal);
+        Assert.EndsWith("...\r\e[K", error.ToString(), StringComparison.Ordinal);
+    }
+
     /// <summary>A host with one synchronous checkpoint, which tells <paramref name="update"/> before it answers that order to track.</summary>
     private static FakeGateway Host(int question, SessionProtocol.IMessage update)
     {
