@@ -39,7 +39,7 @@ public sealed class SimOwners(SimWorld world)
     /// <summary>A session is told for how long it owns a section at least. It takes a tenth off for the drift of clocks, as the client does.</summary>
     public void OnConfirmed(SimSession session, QueryResult.OwnerFound found)
     {
-        if (_deposed.Contains(session.Host))
+        if (found.Lease > 0 && _deposed.Contains(session.Host)) // An answer that was long on its way promises no time.
             Fail("lease", $"{found.Owner} is confirmed after its host has lost its sections");
         _promisedUntil[session.Host] = Math.Max(_promisedUntil.GetValueOrDefault(session.Host), world.Time + (found.Lease * 9 / 10));
     }
