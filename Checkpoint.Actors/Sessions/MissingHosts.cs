@@ -21,6 +21,9 @@ public sealed class MissingHosts
     /// <summary>Who is missing longest comes first.</summary>
     public IReadOnlyList<SessionProtocol.MissingRow> Rows => [.. _rows.Values.OrderBy(row => row.Since)];
 
+    /// <summary>A host that starts may still see the cluster remove one of these.</summary>
+    public IReadOnlyCollection<HostId> Forgotten => _forgotten;
+
     /// <summary>
     /// It counts from the first word: a host first falls silent, and is removed later. Who has never met it has its name from the others. Above the limit the oldest
     /// makes room.

@@ -16,18 +16,18 @@ internal static class MissingNews
     /// <summary>"Who is missing?" Answered by <see cref="Of"/>.</summary>
     public static HostHello Question(NodeServices node) => new(false, node.Self, node.NodeName, Guid.Empty, []);
 
-    public static HostHello Of(NodeServices node, IEnumerable<SessionProtocol.MissingRow> rows) => Question(node) with
+    public static HostHello Of(NodeServices node, IEnumerable<SessionProtocol.MissingRow> rows, params IEnumerable<HostId> forgotten) => Question(node) with
     {
         IsAnswer = true,
-        Limits = [.. rows.Select(row => new HostLimit(Missing, string.Create(CultureInfo.InvariantCulture, $"{row.Host.Address} {row.Host.Uid} {row.Since} {row.HasLeft} {row.NodeName}")))],
+        Limits =
+        [
+            .. rows.Select(row => new HostLimit(Missing, string.Create(CultureInfo.InvariantCulture, $"{row.Host.Address} {row.Host.Uid} {row.Since} {row.HasLeft} {row.NodeName}"))),
+            .. forgotten.Select(host => new HostLimit(Forgotten, string.Create(CultureInfo.InvariantCulture, $"{host.Address} {host.Uid}"))),
+        ],
     };
 
     /// <summary>This run of a host is gone for good: nobody misses it.</summary>
-    public static HostHello Forget(NodeServices node, HostId host) => Question(node) with
-    {
-        IsAnswer = true,
-        Limits = [new HostLimit(Forgotten, string.Create(CultureInfo.InvariantCulture, $"{host.Address} {host.Uid}"))],
-    };
+    public static HostHello Forget(NodeServices node, HostId host) => Of(node, [], host);
 
     public static IEnumerable<SessionProtocol.MissingRow> MissingIn(HostHello news)
     {

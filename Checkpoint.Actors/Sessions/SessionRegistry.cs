@@ -28,6 +28,7 @@ public sealed class SessionRegistry : ReceiveActor
 
     /// <summary>Members that were there before this host: they know who is missing.</summary>
     private readonly HashSet<HostId> _older = [];
+    private readonly HashSet<UniqueAddress> _leaving = []; // Such a member may be downed before it is removed.
 
     private string? _closedBecause;
     private bool _leavesForGood;
@@ -49,8 +50,9 @@ public sealed class SessionRegistry : ReceiveActor
         Receive<ReplicaAgentProtocol.AgentStatus>(status => _viewNumber = status.Serving ? Math.Max(_viewNumber, status.ViewNumber) : _viewNumber);
         Receive<ReplicaAgentProtocol.LeftOut>(left => (_closedBecause, _leavesForGood) = (left.Reason, true));
         Receive<ClusterEvent.MemberUp>(up => Introduce(up.Member));
+        Receive<ClusterEvent.MemberLeft>(leaves => _leaving.Add(leaves.Member.UniqueAddress));
         Receive<ClusterEvent.ReachableMember>(back => Find(back.Member));
-        Receive<ClusterEvent.UnreachableMember>(silent => Lose(silent.Member, hasLeft: silent.Member.Status == MemberStatus.Exiting));
+        Receive<ClusterEvent.UnreachableMember>(silent => Lose(silent.Member, silent.Member.Status));
         Receive<ClusterEvent.MemberRemoved>(OnRemoved);
         Receive<NodeProtocol.Introduction>(OnIntroduction);
         Receive<HostHello>(OnMissingNews);
@@ -75,7 +77,7 @@ public sealed class SessionRegistry : ReceiveActor
         if (Context.System.Settings.ProviderClass.Contains("Cluster", StringComparison.Ordinal))
             Cluster.Get(Context.System).Subscribe(
                 Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberUp), typeof(ClusterEvent.MemberRemoved),
-                typeof(ClusterEvent.IReachabilityEvent));
+                typeof(ClusterEvent.MemberLeft), typeof(ClusterEvent.IReachabilityEvent));
         _node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0), Self);
     }
 
@@ -183,17 +185,19 @@ public sealed class SessionRegistry : ReceiveActor
 
     private void OnRemoved(ClusterEvent.MemberRemoved gone)
     {
-        Lose(gone.Member, hasLeft: gone.PreviousStatus == MemberStatus.Exiting);
+        Lose(gone.Member, gone.PreviousStatus);
+        _leaving.Remove(gone.Member.UniqueAddress);
         _nodeNames.Remove(MemberHost.Of(gone.Member.UniqueAddress));
         _older.Remove(MemberHost.Of(gone.Member.UniqueAddress));
     }
 
     /// <summary>To a host that leaves, all others are removed at its end.</summary>
-    private void Lose(Member member, bool hasLeft)
+    private void Lose(Member member, MemberStatus last)
     {
         var host = MemberHost.Of(member.UniqueAddress);
         if (_closedBecause is not null || !IsOther(member))
             return;
+        var hasLeft = last == MemberStatus.Exiting || _leaving.Contains(member.UniqueAddress);
         Lose(new SessionProtocol.MissingRow(_nodeNames.GetValueOrDefault(host, host.Address), host, AisTime.Now(_node.Clock), hasLeft));
         _node.Counters.Missing = _missing.Rows;
     }
@@ -210,7 +214,8 @@ public sealed class SessionRegistry : ReceiveActor
 
     private void Find(Member member)
     {
-        _missing.Find(MemberHost.Of(member.UniqueAddress));
+        if (member.Status == MemberStatus.Up) // One that goes is called reachable again when nobody watches it any more.
+            _missing.Find(MemberHost.Of(member.UniqueAddress));
         _node.Counters.Missing = _missing.Rows;
     }
 
@@ -227,7 +232,7 @@ public sealed class SessionRegistry : ReceiveActor
     private void OnMissingNews(HostHello news)
     {
         if (!news.IsAnswer)
-            Sender.Tell(MissingNews.Of(_node, _missing.Rows));
+            Sender.Tell(MissingNews.Of(_node, _missing.Rows, _missing.Forgotten));
         foreach (var row in MissingNews.MissingIn(news).Where(row => !_nodeNames.Any(there => there.Key.Address == row.Host.Address || there.Value == row.NodeName)))
             Lose(row);
         foreach (var host in MissingNews.ForgottenIn(news))
