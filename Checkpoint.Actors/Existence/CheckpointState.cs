@@ -111,18 +111,15 @@ public sealed record CheckpointState(CheckpointName? Name, long Term, ImmutableD
 
     /// <summary>
     /// A client that re-attaches is counted already, as an opener of its lost host that waits for it. Which of several such openers it was
-    /// nobody can tell and nobody needs to: one with the same rights makes way, so that the openers stay as many as there are.
+    /// nobody can tell: one with the same rights makes way, so that the openers stay as many as there are.
     /// </summary>
-    public CheckpointState WithoutPlaceOf(IncarnationId incarnation, CheckpointProtocol.Opener opener, Func<HostId, bool> isLost)
-    {
-        if (!Lives.TryGetValue(incarnation, out var life))
-            return this;
-        var place = life.Openers.Values
-            .Where(waiting => isLost(waiting.Host) && (waiting.Flags & ~OpenFlags.Create) == (opener.Flags & ~OpenFlags.Create))
-            .OrderBy(waiting => waiting.Handle)
-            .FirstOrDefault();
-        return place is null ? this : With(life with { Openers = life.Openers.Remove(OpenerKey.Of(place)) });
-    }
+    /// <returns>Null when none waits.</returns>
+    public CheckpointProtocol.Opener? PlaceOf(CheckpointProtocol.Open open, Func<HostId, bool> isLost) =>
+        open.Reattach is { } incarnation && Lives.TryGetValue(incarnation, out var life)
+            ? life.Openers.Values
+                .Where(waiting => isLost(waiting.Host) && (waiting.Flags & ~OpenFlags.Create) == (open.Opener.Flags & ~OpenFlags.Create))
+                .MinBy(waiting => waiting.Handle)
+            : null;
 
     /// <param name="isDone">
     /// False where a copy has to be looked at: an open joins what it created, and a close takes out an opener that a roll call brought back.

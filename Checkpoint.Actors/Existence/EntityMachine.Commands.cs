@@ -109,7 +109,7 @@ internal sealed partial class EntityMachine
 
     /// <summary>The state without the lost opener whose place a re-attaching client takes.</summary>
     private CheckpointState Vacated(CheckpointProtocol.Open open) =>
-        open.Reattach is { } incarnation ? State.WithoutPlaceOf(incarnation, open.Opener, _lostAt.ContainsKey) : State;
+        State.PlaceOf(open, _lostAt.ContainsKey) is { } place ? State.Leave(opener => opener == place, _lostAt[place.Host]) : State;
 
     /// <summary>
     /// Journal, then replicas, then the reply. What did not reach the replicas is deleted again, in the same order. A name without history has no start of
@@ -150,6 +150,8 @@ internal sealed partial class EntityMachine
         }
 
         yield return Record(join.StopRetention ? [new OpenedFirst(join.Life.Id)] : [], AisStatus.TryAgain);
+        if (State.PlaceOf(open, _lostAt.ContainsKey) is { } taken)
+            Await(join.Life.Id, _lostAt[taken.Host]); // It may be the place of another one, who is still on the way.
         State = Vacated(open).Join(join.Life.Id, open.Opener);
         Opened(join.Life.Id, open.Opener);
     }

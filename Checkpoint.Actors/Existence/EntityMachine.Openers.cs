@@ -17,8 +17,8 @@ internal sealed partial class EntityMachine
     private readonly Dictionary<HostId, long> _lostAt = [];
 
     /// <summary>
-    /// Open in the journal when this run began, at this time. Who had it open on a host that was lost with the last run is known to nobody, and has as long to
-    /// come back as the openers of other lost hosts.
+    /// Somebody who is not counted may come back to these, and has as long from this time as the openers of lost hosts: one whose host was lost with the last run,
+    /// or one whose place another has taken.
     /// </summary>
     private readonly Dictionary<IncarnationId, long> _awaitedSince = [];
     private readonly Queue<(SessionRegistryProtocol.Present Present, ImmutableHashSet<OpenerKey> Gone)> _answers = [];
@@ -81,10 +81,8 @@ internal sealed partial class EntityMachine
         yield return Record(Compare(live), AisStatus.TryAgain);
         SendErrands(again: false);
         if (!State.IsAbsent) // Else no opener can be of interest.
-        {
-            CallRoll();
-            yield return new Wait.Openers();
-        }
+            foreach (var wait in HearEveryHost())
+                yield return wait;
 
         // Every host has answered: now retention may run and what nobody has open may go.
         yield return Record(State.DecideReopened().Events, AisStatus.TryAgain);
@@ -92,12 +90,26 @@ internal sealed partial class EntityMachine
         foreach (var life in State.Lives.Values)
         {
             if (life.ClosedAt is null)
-                _awaitedSince.TryAdd(life.Id, _now);
+                Await(life.Id, _now);
             if (life.Unlinked)
                 _errands.MarkUnlinked(life.Id);
             if (life.RetentionDuration != life.Attributes.RetentionDuration)
                 _errands.SetRetention(life.Id);
         }
+    }
+
+    /// <summary>
+    /// Hosts do not answer a run that another one has followed, and before its first view a run cannot tell that it has missed one. So after a long silence it
+    /// writes a row that changes nothing: the journal refuses that of an older run, which ends it.
+    /// </summary>
+    private IEnumerable<Wait?> HearEveryHost()
+    {
+        CallRoll();
+        yield return new Wait.Openers(After(_options.AgentPatience));
+        if (_rollCall!.IsComplete)
+            yield break;
+        yield return Record([State.Forget(_now).Keep()], AisStatus.TryAgain);
+        yield return new Wait.Openers(AisTime.End);
     }
 
     private Wait.Answer AskWhatLives() => Ask(n => new ReplicaAgentProtocol.GetLive(n, Name!), After(_options.AgentPatience));
@@ -265,12 +277,16 @@ internal sealed partial class EntityMachine
             CallRoll();
     }
 
+    private void Await(IncarnationId incarnation, long since) => _awaitedSince[incarnation] = Math.Max(since, _awaitedSince.GetValueOrDefault(incarnation, since));
+
     private IEnumerable<Wait?> CloseOrphans()
     {
         if (HoldsBack())
             yield break;
-        yield return Record(State.DecideOrphans(id => _awaitedSince.TryGetValue(id, out var time) ? time : null).Events, AisStatus.TryAgain);
-        _awaitedSince.Clear();
+        var over = _awaitedSince.Where(awaited => After(_options.ReattachGrace, awaited.Value) <= _now).ToDictionary();
+        yield return Record(State.DecideOrphans(id => over.TryGetValue(id, out var time) ? time : null).Events, AisStatus.TryAgain);
+        foreach (var incarnation in over.Keys)
+            _awaitedSince.Remove(incarnation);
     }
 
     /// <summary>

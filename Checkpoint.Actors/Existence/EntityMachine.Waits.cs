@@ -112,8 +112,8 @@ internal sealed partial class EntityMachine
         /// <summary>Or until somebody asks for something, or the entity moves.</summary>
         public sealed record Deletion(long ToSequence) : Wait(AisTime.End);
 
-        /// <summary>Until every host of the view has answered.</summary>
-        public sealed record Openers() : Wait(AisTime.End);
+        /// <summary>Or until every host of the view has answered.</summary>
+        public sealed record Openers(long Until) : Wait(Until);
 
         public sealed record Pause(long Until) : Wait(Until);
     }

@@ -44,6 +44,9 @@ public sealed record MachineOptions
     /// <summary>What a new view waits beyond <see cref="Lease"/>, in percent: the drift that clocks may have against each other. Equal on all hosts.</summary>
     public int LeaseMarginPercent { get; init; } = 10;
 
+    /// <summary>After so long by this host's clock, a lease that another host can renew no more is over.</summary>
+    public long LeaseWithMargin => Lease * (100 + LeaseMarginPercent) / 100;
+
     /// <summary>How long "everything is stable up to here" may wait for an update to travel with.</summary>
     public long MarkDelay { get; init; } = 5 * Millisecond;
 

@@ -142,8 +142,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             return false;
         if (_majorityAt == long.MinValue)
             _majorityAt = context.Now;
-        var wait = context.Options.Lease * (100 + context.Options.LeaseMarginPercent) / 100;
-        if (!isAnyLeft || context.Now >= _majorityAt + wait)
+        if (!isAnyLeft || context.Now >= _majorityAt + context.Options.LeaseWithMargin)
             MayServeSince = context.Now;
         return MayServeSince is not null;
     }

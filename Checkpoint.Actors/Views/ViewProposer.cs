@@ -9,6 +9,7 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
     private List<HostId> _wanted = [];
     private long _wantedSince;
     private long? _outsideSince;
+    private (long Row, long Since) _allDead;
     private long _readAt = long.MinValue;
 
     /// <summary>The view has all members and no others, and all of them are heard: until a heartbeat is missing there is nothing to propose, probe or read.</summary>
@@ -71,7 +72,7 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
     /// </summary>
     private void ProposeFirst()
     {
-        if (keeper.Latest is { } row && !row.Hosts.All(heartbeats.IsDead))
+        if (keeper.Latest is { } row && !IsOver(row))
             return;
         if (keeper.Up.Contains(context.Self))
             _outsideSince = null;
@@ -80,6 +81,19 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
         var rank = keeper.Up.Count(host => host.CompareTo(context.Self) < 0 && heartbeats.IsHeard(host));
         if (IsDue([context.Self], rank * 4 * context.Options.ProposeStagger, leavesOut: false))
             journal.Append(keeper.NextRow([context.Self]));
+    }
+
+    /// <summary>
+    /// Its hosts are dead, and no lease of the view before it is left. They may have died before they had waited that out, and the next row will not name those
+    /// whom they left out. These are too few to renew a lease.
+    /// </summary>
+    private bool IsOver(View row)
+    {
+        if (!row.Hosts.All(heartbeats.IsDead))
+            return false;
+        if (_allDead.Row != row.Number)
+            _allDead = (row.Number, context.Now);
+        return row.Previous.All(heartbeats.IsDead) || context.Now >= _allDead.Since + context.Options.LeaseWithMargin;
     }
 
     /// <summary>One that has adopted no view: it holds nothing, even if an earlier row had it and it never heard of that.</summary>

@@ -18,6 +18,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   begin p at a                       its session knows of an open that has not come to the entity; open p at a sends it
 ///   joined q as p                      an earlier run has answered that open: q has what p has, and takes no other answer
 ///   hold a                             that host's answers to roll calls wait until "deliver"
+///   silent a                           that host's agent answers nothing until "deliver"
 ///   restart                            the entity's run dies, and the next call or view begins another one
 ///   late ROW                           a row that was deleted is in the journal again: its writer was late
 ///   late creation                      the next one ends in TIMEOUT, and comes to the replicas at "deliver"
@@ -40,6 +41,8 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private readonly Dictionary<string, SessionRegistryProtocol.OpenPresent> _programs = [];
     private readonly Dictionary<string, CheckpointCommand> _calls = [];
     private readonly HashSet<string> _holding = [];
+    private readonly HashSet<string> _silent = [];
+    private readonly Dictionary<HostId, RollCallTerms> _terms = [];
     private readonly List<Action> _held = [];
     private readonly List<string> _said = [];
     private ReplicaAgentProtocol.ViewServing _view = new(0, []);
@@ -113,7 +116,11 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             case ["hold", var host]:
                 _holding.Add(host);
                 break;
+            case ["silent", var host]:
+                _silent.Add(host);
+                break;
             case ["deliver"]:
+                _silent.Clear();
                 _holding.Clear();
                 _held.ForEach(arrive => arrive());
                 _held.Clear();
@@ -206,7 +213,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             case EntityEffect.Reply { Caller: Action<CheckpointReply> caller } reply:
                 caller((CheckpointReply)reply.Message);
                 break;
-            case EntityEffect.ToAgent ask:
+            case EntityEffect.ToAgent ask when !_silent.Contains(NameOf(run.Host)):
                 _time.At(Millisecond, () => run.Tell(new EntityInput.FromAgent(Do(ask.Command))));
                 break;
             case EntityEffect.CallRoll call when _view.Hosts.Contains(call.Host):
@@ -263,6 +270,9 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     /// <summary>What that host says is as of now, whenever it arrives.</summary>
     private void CallRoll(EntityRun run, EntityEffect.CallRoll call)
     {
+        _terms.TryAdd(call.Host, new RollCallTerms(TimeProvider.System));
+        if (!_terms[call.Host].Accept(Name, call.Call.Term))
+            return;
         var present = new EntityInput.FromSessions(new SessionRegistryProtocol.Present(
             Name, call.Call.Term, call.Call.Number, call.Host, _view.ViewNumber, [.. _programs.Values.Where(open => open.Opener.Host == call.Host)]));
         if (_holding.Contains(NameOf(call.Host)))
