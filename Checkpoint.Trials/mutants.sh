@@ -3,7 +3,7 @@
 # (Checkpoint.Tests/Transcripts) with it; what they miss is for the simulation. Prints what found each, and which transcripts pass with the fault that they name.
 # usage: Checkpoint.Trials/mutants.sh [--schedules N] [--only NAME]     (500 schedules of each kind; a build, about a second for each fault, and up to a minute for those that transcripts miss)
 #        Checkpoint.Trials/mutants.sh --harness [--only NAME]           (a build, and 1 to 10 minutes for each fault)
-#   --harness  the faults of harness.txt, which sit in what transcripts and simulation do not contain: ./checkpoint faults has to find them, on real hosts and clients
+#   --harness  the faults of harness.txt, which sit in what transcripts and simulation do not contain: ./checkpoint faults has to find them, on real hosts and clients (one needs its --network)
 # Ends with 1 when there is such a fault or transcript. Everything it writes is in .build/mutants; results/NAME.said there has what the hosts said with that fault.
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 

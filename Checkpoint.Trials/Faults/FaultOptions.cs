@@ -20,6 +20,9 @@ public sealed record FaultOptions(TimeSpan Duration, int Seed, IReadOnlyList<Tri
     /// <summary>Above what a change of hosts takes, so that most calls have an outcome.</summary>
     public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>Of the last C program of each host. Its call outlasts the host's restart, so the library could make it twice.</summary>
+    public static readonly TimeSpan PatientCallTimeout = TimeSpan.FromSeconds(20);
+
     /// <summary>Between two calls of a client at most: hosts and clients share the machine.</summary>
     public static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(10);
 

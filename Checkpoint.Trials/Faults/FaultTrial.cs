@@ -125,7 +125,10 @@ public sealed class FaultTrial
 
         foreach (var host in _hosts)
             for (var i = 1; i <= FaultOptions.NativeClientsAHost; i++)
-                _clients.Add(NativeClient.Start(string.Create(CultureInfo.InvariantCulture, $"c-{host.Name}-{i}"), host, _options.Caller, _checkpoint, onlyReads: i == 1));
+            {
+                var timeout = i == FaultOptions.NativeClientsAHost ? FaultOptions.PatientCallTimeout : FaultOptions.CallTimeout;
+                _clients.Add(NativeClient.Start(string.Create(CultureInfo.InvariantCulture, $"c-{host.Name}-{i}"), host, _options.Caller, _checkpoint, timeout, onlyReads: i == 1));
+            }
     }
 
     private async Task WindowAsync(int window, CancellationToken cancel)

@@ -18,11 +18,11 @@ public sealed class NativeClient : ICallingClient
 
     public bool OnlyReads { get; private init; }
 
-    public static NativeClient Start(string name, TrialHost host, string program, string checkpoint, bool onlyReads)
+    public static NativeClient Start(string name, TrialHost host, string program, string checkpoint, TimeSpan timeout, bool onlyReads)
     {
         var start = new ProcessStartInfo(program, [checkpoint]) { RedirectStandardInput = true, RedirectStandardOutput = true };
         start.Environment["CHECKPOINT_SOCKET"] = host.Socket;
-        start.Environment["CHECKPOINT_TIMEOUT_MS"] = FaultOptions.CallTimeout.TotalMilliseconds.ToString(CultureInfo.InvariantCulture);
+        start.Environment["CHECKPOINT_TIMEOUT_MS"] = timeout.TotalMilliseconds.ToString(CultureInfo.InvariantCulture);
         return new NativeClient(name, Process.Start(start)!) { OnlyReads = onlyReads };
     }
 
