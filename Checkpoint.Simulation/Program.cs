@@ -15,7 +15,7 @@ try
         : Enum.TryParse<ScheduleKind>(One("--kind"), ignoreCase: true, out var kind) && Enum.IsDefined(kind) ? [kind] : throw new FormatException($"--kind {One("--kind")}?");
     var (count, first) = (Number("--schedules"), Number("--seed"));
     var transcript = args.Contains("--transcript") ? One("--transcript") : null;
-    var isClean = true;
+    var (isClean, done, start) = (true, 0L, Stopwatch.GetTimestamp());
     foreach (var each in kinds)
     {
         var (began, processor) = (Stopwatch.GetTimestamp(), Environment.CpuUsage.TotalTime);
@@ -25,8 +25,11 @@ try
             Console.WriteLine($"BROKEN {violation}");
         Console.WriteLine(run.Summary(Stopwatch.GetElapsedTime(began), Environment.CpuUsage.TotalTime - processor));
         isClean &= !run.Violations.Any();
+        done += run.Done;
     }
 
+    if (kinds.Length > 1)
+        Console.WriteLine($"all: {done} schedules, {done / Stopwatch.GetElapsedTime(start).TotalMinutes:0} a minute, {(isClean ? "none" : "some")} broken");
     return isClean ? 0 : 1;
 }
 catch (FormatException wrong)

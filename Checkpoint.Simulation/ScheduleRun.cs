@@ -18,6 +18,9 @@ public sealed class ScheduleRun(ScheduleKind kind, ulong first, int count)
     /// <summary>By seed: what was broken.</summary>
     public IEnumerable<string> Violations => _violations.OrderBy(entry => entry.Key).Select(entry => $"{kind} {entry.Key}: {entry.Value}");
 
+    /// <summary>Schedules that have run.</summary>
+    public int Done => _figures.Count;
+
     /// <summary>A file to which every step of every schedule is added; null: none. For one schedule, or a few on one thread.</summary>
     public string? Transcript { get; init; }
 
@@ -34,7 +37,7 @@ public sealed class ScheduleRun(ScheduleKind kind, ulong first, int count)
     /// <summary>Medians, so that a few rich schedules do not hide that most are poor.</summary>
     public string Summary(TimeSpan took, TimeSpan processor)
     {
-        var done = _figures.Count;
+        var done = Done;
         return $"""
             {kind}: {done} schedules from seed {first}, {_violations.Count} broken
               median of a schedule: {Median(figures => figures.Calls)} calls, {Median(figures => figures.Faults)} faults, {Median(figures => figures.Views)} changes of view

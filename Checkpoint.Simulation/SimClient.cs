@@ -38,7 +38,7 @@ public sealed class SimClient
             ReadShown();
         if (!_host.IsPaused && _open.Count < 6)
             Act();
-        _world.At(_world.Random.Between(2, 60) * Millisecond, Run);
+        _world.At(_world.Random.Between(2, _world.Profile.CallIntervalMax / Millisecond) * Millisecond, Run);
     }
 
     public void OnOutput(MachineOutput output)

@@ -33,6 +33,9 @@ public sealed record SimProfile
     /// <summary>Mean time between two faults.</summary>
     public long FaultInterval { get; init; } = 400 * Millisecond;
 
+    /// <summary>A client waits at most so long between two calls. Busy ones make calls meet each other; slow ones let faults meet hosts at rest.</summary>
+    public long CallIntervalMax { get; init; } = 60 * Millisecond;
+
     public double Crashes { get; init; }
 
     public double Cuts { get; init; }
@@ -113,6 +116,7 @@ public sealed record SimProfile
             JournalOutages = random.Chance(0.3) ? 0.7 : 0,
             Drains = random.Chance(0.3) ? 0.5 : 0,
             KernelKnows = random.Chance(0.6),
+            CallIntervalMax = random.Pick([60, 150, 250, 400]) * Millisecond,
         };
     }
 }

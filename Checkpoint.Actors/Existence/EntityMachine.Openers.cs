@@ -126,7 +126,8 @@ internal sealed partial class EntityMachine
     private IReadOnlyList<IEvent> Compare(ReplicaAgentProtocol.Live live)
     {
         _errands.DeleteAgain(live.Incarnations);
-        return State.DecideLive(live.Incarnations, _errands.BeingDeleted).Events;
+        var isSame = live.Incarnations.Count == State.Lives.Count && live.Incarnations.All(State.Lives.ContainsKey); // As before nearly every command.
+        return isSame ? [] : State.DecideLive(live.Incarnations, _errands.BeingDeleted).Events;
     }
 
     private void Take(ReplicaAgentProtocol.ViewServing view)

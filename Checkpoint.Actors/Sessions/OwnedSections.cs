@@ -36,6 +36,8 @@ internal sealed class OwnedSections
     /// <summary>Asks what may be asked now.</summary>
     public void Proceed(SessionId session, Func<ulong> number, SessionNow now, List<SessionEffect> effects)
     {
+        if (_waiting.Count == 0)
+            return;
         foreach (var (incarnation, (_, attempts)) in _waiting.Where(entry => entry.Value.At <= now.Monotonic).ToList())
         {
             var asked = number();

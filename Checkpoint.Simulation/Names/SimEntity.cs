@@ -168,9 +168,9 @@ internal sealed class SimEntity
 
     private void Arm()
     {
-        if (!IsRunning || _machine.NextDue >= _armedFor)
+        if (!IsRunning || (_machine.NextDue is var due && due >= _armedFor))
             return;
-        var due = _armedFor = _machine.NextDue;
+        _armedFor = due;
         World.At(Math.Max(Millisecond, due - _node.Now), () => _node.Do(() =>
         {
             if (_armedFor != due)

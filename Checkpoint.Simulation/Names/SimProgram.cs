@@ -58,7 +58,7 @@ internal sealed class SimProgram
     {
         if (!IsAlive || !_world.IsFaulty)
             return;
-        if (_world.Random.Chance(0.04))
+        if (_world.Random.Chance(0.033))
             End();
         else if (_place is not null)
             Act(_world.Random.Pick(SimNames.All));
@@ -70,16 +70,17 @@ internal sealed class SimProgram
         (SessionProtocol.Open, CheckpointProtocol.Open) or (SessionProtocol.Attach, CheckpointProtocol.Open) or (SessionProtocol.Unlink, CheckpointProtocol.Unlink)
         or (SessionProtocol.SetRetention, CheckpointProtocol.SetRetention));
 
-    /// <summary>Its host is over, or out of the view: nobody knows what became of what it asked for.</summary>
+    /// <summary>Its host is over, or out of the view. Nobody knows what became of what it asked for, but that a farewell with TRY_AGAIN calls it not done.</summary>
     public void OnHostLost()
     {
+        var outcome = Host is { IsLeftOut: true } && _place!.LeftOut() == AisStatus.TryAgain ? AisStatus.TryAgain : AisStatus.Timeout;
         _place = null;
         _world.Names.Judge.OnMoving(this);
         _lost.AddRange(Handles.Where(handle => !_closing.Contains(handle.Key)).Select(handle => handle.Value));
         Handles.Clear();
         _closing.Clear();
         foreach (var call in _calls.Values.ToArray())
-            _world.Names.Judge.OnAnswered(call, AisStatus.Timeout, null);
+            _world.Names.Judge.OnAnswered(call, outcome, null);
         _calls.Clear();
         SeekHost();
     }
@@ -171,11 +172,13 @@ internal sealed class SimProgram
         private readonly SessionId _id;
         private readonly SessionState _session;
         private readonly List<SessionEffect> _effects = [];
+        private readonly Action _tick;
         private bool _isTicking;
 
         public Place(SimProgram program, SimNode node)
         {
             (_program, Node) = (program, node);
+            _tick = () => node.Do(Tick);
             _id = new SessionId(node.World.Random.Guid());
             var budgets = new TransitBudgets(SessionOptions.Defaults.NodeInFlightBytesMax, TimeProvider.System);
             _session = new SessionState(_id, node.Host.Id, Rules, SessionOptions.Defaults, new SessionRoom(budgets, Memory, SessionOptions.Defaults, _ => { }));
@@ -189,15 +192,31 @@ internal sealed class SimProgram
 
         public void End() => Step(() => _session.End(Now, _effects));
 
+        /// <returns>What the session says in its farewell.</returns>
+        public AisStatus LeftOut()
+        {
+            List<SessionEffect> effects = [];
+            _session.LeftOut("left out", effects);
+            return effects.OfType<SessionEffect.ToClient>().Select(said => said.Message).OfType<SessionProtocol.Farewell>().Single().Status;
+        }
+
         private void Step(Action step) => Node.Do(() =>
         {
             step();
+            PerformAll();
+        });
+
+        private void PerformAll()
+        {
             var effects = _effects.ToArray();
             _effects.Clear();
             foreach (var effect in effects)
                 Perform(effect);
-            Tick();
-        });
+            if (_isTicking || !_session.NeedsTicks)
+                return;
+            _isTicking = true;
+            Node.World.At(20 * Millisecond, _tick);
+        }
 
         private void Perform(SessionEffect effect)
         {
@@ -221,14 +240,9 @@ internal sealed class SimProgram
 
         private void Tick()
         {
-            if (_isTicking || !_session.NeedsTicks)
-                return;
-            _isTicking = true;
-            Node.World.At(20 * Millisecond, () => Node.Do(() =>
-            {
-                _isTicking = false;
-                Step(() => _session.Tick(Now, _effects));
-            }));
+            _isTicking = false;
+            _session.Tick(Now, _effects);
+            PerformAll();
         }
     }
 }

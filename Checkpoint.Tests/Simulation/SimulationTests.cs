@@ -13,9 +13,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
     /// <summary>Schedules of one whole run; Checkpoint.Trials/schedules.sh runs any number of them.</summary>
     private const int SchedulesOfLongRuns = 600;
 
-    /// <summary>Their seeds were found when schedules were longer.</summary>
-    private const long FaultTimeOfRegressions = 3 * SimProfile.Second;
-
     [Fact(DisplayName = "Without faults every call is answered Ok and all hosts hold the same")]
     public void Calm()
     {
@@ -32,7 +29,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(60_202_149UL, "what a host creates after the newest row has left it out is taken for safe (SimChecker.OnCreated)", ScheduleKind.Sliced)]
     public void Regression(ulong seed, string wrong, ScheduleKind kind)
     {
-        var schedule = new SimSchedule(seed, SimProfile.Of(kind, seed) with { FaultTime = FaultTimeOfRegressions });
+        var schedule = new SimSchedule(seed, AsFound(SimProfile.Of(kind, seed)));
         schedule.Run();
         Assert.True(schedule.World.Checker.Answers > 0, wrong);
     }
@@ -54,10 +51,13 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(100_857UL, ContentStep.Apply, "a copy without content is taken for one that a write has to reach (SimChecker.CheckNotAlone)")]
     public void Throwing_regression(ulong seed, ContentStep poison, string wrong)
     {
-        var schedule = new SimSchedule(seed, ProfileOf(seed, poison) with { FaultTime = FaultTimeOfRegressions });
+        var schedule = new SimSchedule(seed, AsFound(ProfileOf(seed, poison)));
         schedule.Run();
         Assert.True(schedule.World.Checker.SetAside > 0, wrong);
     }
+
+    /// <summary>The seeds of regressions were found when schedules were longer, and all clients busy.</summary>
+    private static SimProfile AsFound(SimProfile profile) => profile with { FaultTime = 3 * SimProfile.Second, CallIntervalMax = SimProfile.Calm.CallIntervalMax };
 
     private static SimProfile ProfileOf(ulong seed, ContentStep poison) => SimProfile.Of(ScheduleKind.Faulty, seed).Throwing(seed, poison);
 
