@@ -117,7 +117,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
         output.WriteLine($"{count} schedules from seed {first}: {answers} answers, {writes} writes acknowledged, {inPlace} of them in place, {shown} reads of what is shown");
         Assert.True(failures.Count == 0, string.Join(Environment.NewLine, failures));
-        Assert.True(count < SchedulesOfQuickRuns || inPlace > count, $"only {inPlace} writes in place");
+        Assert.True(count < SchedulesOfQuickRuns || inPlace > count / 2, $"only {inPlace} writes in place");
         Assert.True(count < SchedulesOfQuickRuns || shown > count, $"only {shown} reads of what is shown");
     }
 }
