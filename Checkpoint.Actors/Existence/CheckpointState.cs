@@ -111,14 +111,14 @@ public sealed record CheckpointState(CheckpointName? Name, long Term, ImmutableD
 
     /// <summary>
     /// A client that re-attaches is counted already, as an opener of its lost host that waits for it. Which of several such openers it was
-    /// nobody can tell: one with the same rights makes way, so that the openers stay as many as there are.
+    /// nobody can tell: one with the same rights makes way, so that the openers stay as many as there are. It is the one whose time ends first.
     /// </summary>
     /// <returns>Null when none waits.</returns>
-    public CheckpointProtocol.Opener? PlaceOf(CheckpointProtocol.Open open, Func<HostId, bool> isLost) =>
+    public CheckpointProtocol.Opener? PlaceOf(CheckpointProtocol.Open open, IReadOnlyDictionary<HostId, long> lostAt) =>
         open.Reattach is { } incarnation && Lives.TryGetValue(incarnation, out var life)
             ? life.Openers.Values
-                .Where(waiting => isLost(waiting.Host) && (waiting.Flags & ~OpenFlags.Create) == (open.Opener.Flags & ~OpenFlags.Create))
-                .MinBy(waiting => waiting.Handle)
+                .Where(waiting => lostAt.ContainsKey(waiting.Host) && (waiting.Flags & ~OpenFlags.Create) == (open.Opener.Flags & ~OpenFlags.Create))
+                .MinBy(waiting => (lostAt[waiting.Host], waiting.Handle))
             : null;
 
     /// <param name="isDone">

@@ -109,7 +109,7 @@ internal sealed partial class EntityMachine
 
     /// <summary>The state without the lost opener whose place a re-attaching client takes.</summary>
     private CheckpointState Vacated(CheckpointProtocol.Open open) =>
-        State.PlaceOf(open, _lostAt.ContainsKey) is { } place ? State.Leave(opener => opener == place, _lostAt[place.Host]) : State;
+        State.PlaceOf(open, _lostAt) is { } place ? State.Leave(opener => opener == place, _lostAt[place.Host]) : State;
 
     /// <summary>
     /// Journal, then replicas, then the reply. What did not reach the replicas is deleted again, in the same order. A name without history has no start of
@@ -150,7 +150,7 @@ internal sealed partial class EntityMachine
         }
 
         yield return Record(join.StopRetention ? [new OpenedFirst(join.Life.Id)] : [], AisStatus.TryAgain);
-        if (State.PlaceOf(open, _lostAt.ContainsKey) is { } taken)
+        if (_undercounted.Contains(join.Life.Id) && State.PlaceOf(open, _lostAt) is { } taken)
             Await(join.Life.Id, _lostAt[taken.Host]); // It may be the place of another one, who is still on the way.
         State = Vacated(open).Join(join.Life.Id, open.Opener);
         Opened(join.Life.Id, open.Opener);
@@ -185,6 +185,8 @@ internal sealed partial class EntityMachine
         var key = OpenerKey.Of(close.Opener);
         _inFlight.Remove(key);
         _closed.Add(key);
+        if (close.Incarnation == default && State.OpenedBy(key) is { } life)
+            _undercounted.Add(life.Id); // An open is taken back. If it was one that re-attached, it has used up its place, and comes again.
         foreach (var wait in Depart(CheckpointRules.Leaves(close), _now, close.Origin))
             yield return wait;
         Done();

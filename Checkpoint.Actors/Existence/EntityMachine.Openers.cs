@@ -21,6 +21,9 @@ internal sealed partial class EntityMachine
     /// or one whose place another has taken.
     /// </summary>
     private readonly Dictionary<IncarnationId, long> _awaitedSince = [];
+
+    /// <summary>Somebody may come back to these, however late, for whom no place is kept.</summary>
+    private readonly HashSet<IncarnationId> _undercounted = [];
     private readonly Queue<(SessionRegistryProtocol.Present Present, ImmutableHashSet<OpenerKey> Gone)> _answers = [];
     private readonly ClosedOpeners _closed = new();
 
@@ -89,6 +92,7 @@ internal sealed partial class EntityMachine
         Phase = EntityPhase.Ready;
         foreach (var life in State.Lives.Values)
         {
+            _undercounted.Add(life.Id);
             if (life.ClosedAt is null)
                 Await(life.Id, _now);
             if (life.Unlinked)
@@ -105,11 +109,13 @@ internal sealed partial class EntityMachine
     private IEnumerable<Wait?> HearEveryHost()
     {
         CallRoll();
-        yield return new Wait.Openers(After(_options.AgentPatience));
-        if (_rollCall!.IsComplete)
-            yield break;
-        yield return Record([State.Forget(_now).Keep()], AisStatus.TryAgain);
-        yield return new Wait.Openers(AisTime.End);
+        for (var patience = _options.AgentPatience; ; patience *= 2)
+        {
+            yield return new Wait.Openers(After(patience));
+            if (_rollCall!.IsComplete)
+                yield break;
+            yield return Record([State.Forget(_now).Keep()], AisStatus.TryAgain);
+        }
     }
 
     private Wait.Answer AskWhatLives() => Ask(n => new ReplicaAgentProtocol.GetLive(n, Name!), After(_options.AgentPatience));
@@ -174,6 +180,7 @@ internal sealed partial class EntityMachine
     private IEnumerable<Wait?> CloseLost(HostId host)
     {
         _lostAt.Remove(host, out var time);
+        _undercounted.UnionWith(State.Lives.Values.Where(life => life.HasOpenerOn(host)).Select(life => life.Id));
         return Depart(opener => opener.Host == host, time);
     }
 
@@ -279,6 +286,12 @@ internal sealed partial class EntityMachine
     }
 
     private void Await(IncarnationId incarnation, long since) => _awaitedSince[incarnation] = Math.Max(since, _awaitedSince.GetValueOrDefault(incarnation, since));
+
+    private void AwaitNobody(IncarnationId incarnation)
+    {
+        _awaitedSince.Remove(incarnation);
+        _undercounted.Remove(incarnation);
+    }
 
     private IEnumerable<Wait?> CloseOrphans()
     {

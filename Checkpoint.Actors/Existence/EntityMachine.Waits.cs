@@ -39,11 +39,11 @@ internal sealed partial class EntityMachine
             {
                 case Deleted { Reason: DeletionReason.Lost } lost:
                     _errands.Forget(lost.Incarnation);
-                    _awaitedSince.Remove(lost.Incarnation);
+                    AwaitNobody(lost.Incarnation);
                     break;
                 case Deleted deleted:
                     _errands.Delete(deleted.Incarnation);
-                    _awaitedSince.Remove(deleted.Incarnation);
+                    AwaitNobody(deleted.Incarnation);
                     break;
                 case Unlinked unlinked:
                     _errands.MarkUnlinked(unlinked.Incarnation);
