@@ -36,4 +36,18 @@ public sealed class TranscriptTests
             Assert.Empty(named.Except(planted));
         });
     }
+
+    [Theory(DisplayName = "The line that a mutant changes is in its file, once")]
+    [InlineData("mutants.txt", "Checkpoint.Actors/")]
+    [InlineData("harness.txt", "")]
+    public void Plantable(string list, string folder)
+    {
+        var mutants = Repository.Read($"Checkpoint.Trials/Mutants/{list}").Split("\n\n")
+            .Select(entry => entry.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !line.StartsWith('#')).ToArray())
+            .Where(lines => lines.Length > 0)
+            .ToArray();
+
+        Assert.NotEmpty(mutants);
+        Assert.All(mutants, lines => Assert.Single(Repository.Read(folder + lines[1]).Split('\n'), line => line.Contains(lines[2]["- ".Length..], StringComparison.Ordinal)));
+    }
 }
