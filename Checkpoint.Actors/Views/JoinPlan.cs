@@ -23,10 +23,13 @@ public sealed class JoinPlan(long patience)
             return Ask(advice);
         }
 
-        var isStranded = advice.Founds ? status is not MemberStatus.Up : advice.Heard.Count == 0;
+        var isStranded = advice.Founds ? status is not MemberStatus.Up : advice.Heard.Count == 0 || MayBeUnknown(advice, status.Value);
         _strandedSince = isStranded ? _strandedSince ?? now : null;
         return _strandedSince is { } since && now - since >= patience ? JoinStep.BeginAnew : JoinStep.Nothing;
     }
+
+    /// <summary>Who let it in may have died before it told the others. They ignore the gossip of a stranger, and Akka asks nobody again once it is welcome.</summary>
+    private bool MayBeUnknown(JoinAdvice advice, MemberStatus status) => status is MemberStatus.Joining && _asked?.All(advice.Hosts.Contains) == false;
 
     /// <summary>
     /// Only hosts that speak are asked: Akka asks an address, and where a host of the view was a host of another cluster may be by now. Akka goes on asking

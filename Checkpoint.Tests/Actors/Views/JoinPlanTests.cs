@@ -51,6 +51,17 @@ public sealed class JoinPlanTests
         Assert.Equal(JoinStep.BeginAnew, _plan.Decide(Advice(A), MemberStatus.Joining, 12 + Patience));
     }
 
+    [Theory(DisplayName = "A host that is still joining long after one that it asked has gone begins anew: the others may never have heard of it")]
+    [InlineData(MemberStatus.Joining, JoinStep.BeginAnew)]
+    [InlineData(MemberStatus.Up, JoinStep.Nothing)]
+    public void Welcomed_by_the_dead(MemberStatus later, JoinStep step)
+    {
+        Assert.Equal(JoinStep.Join, _plan.Decide(Heard(A, B), null, 0));
+        Assert.Equal(JoinStep.Nothing, _plan.Decide(Heard(A, B), MemberStatus.Joining, 1));
+        Assert.Equal(JoinStep.Nothing, _plan.Decide(Heard(B), MemberStatus.Joining, 100));
+        Assert.Equal(step, _plan.Decide(Heard(B), later, 100 + Patience));
+    }
+
     [Fact(DisplayName = "Who is the view itself, but is held in a cluster that is over, begins anew; as a full member it goes on")]
     public void Founder()
     {
