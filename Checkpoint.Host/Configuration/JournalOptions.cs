@@ -1,3 +1,5 @@
+using System.Data.Common;
+using System.Text;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Host.Journal;
 using Microsoft.Data.Sqlite;
@@ -18,6 +20,12 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
     /// itself stands behind this, and counts.
     /// </summary>
     private const string Before = "GSS Encryption Mode=Disable;";
+
+    /// <summary>
+    /// A host whose machine hangs or loses its power in a transaction would keep its locks until TCP gives up, after hours. Nobody could write the view that it
+    /// was writing, and each host that starts would wait for the whole table. A living host needs milliseconds between two statements, a second for its first ones.
+    /// </summary>
+    private const string EndSilentTransactions = "-c idle_in_transaction_session_timeout=5s";
 
     /// <summary>How long the last row of a name stays that has no checkpoint any more.</summary>
     /// <value>1 h to 30 d.</value>
@@ -68,6 +76,17 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
         }
 
         PostgreSqlRules.Check(reader, connectionString);
-        return Before + connectionString;
+        return reader.IsFaulty("journal.connection-string") ? "" : WithServerOptions(Before + connectionString);
+    }
+
+    /// <summary>The operator's own options stand behind ours, and count. Npgsql takes them from the environment where the string has none.</summary>
+    private static string WithServerOptions(string connectionString)
+    {
+        var own = new DbConnectionStringBuilder { ConnectionString = connectionString }.TryGetValue("Options", out var options)
+            ? options
+            : Environment.GetEnvironmentVariable("PGOPTIONS");
+        var text = new StringBuilder(connectionString);
+        DbConnectionStringBuilder.AppendKeyValuePair(text, "Options", $"{EndSilentTransactions} {own}".TrimEnd());
+        return text.ToString();
     }
 }

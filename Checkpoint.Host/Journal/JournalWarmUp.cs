@@ -1,11 +1,13 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Checkpoint.Host.Configuration;
 
 namespace Checkpoint.Host.Journal;
 
 /// <summary>
 /// Uses a journal plugin instance once: recovery, a write, and the deletion of earlier rows. The first use costs one to five
-/// seconds (tables, compiled queries), which no client should wait for. Leaves one row for each host address.
+/// seconds (tables, compiled queries), which no client should wait for. Leaves one row for each host address, and on PostgreSQL
+/// the <see cref="PostgreSqlFence"/>.
 /// </summary>
 public static class JournalWarmUp
 {
@@ -30,6 +32,8 @@ public static class JournalWarmUp
             try
             {
                 await done.Task.WaitAsync(oneTry, clock, cancel);
+                if (system.Settings.Config.GetString($"{pluginId}.provider-name") == JournalOptions.PostgreSqlProvider)
+                    await PostgreSqlFence.InstallAsync(system.Settings.Config.GetString($"{pluginId}.connection-string"), cancel);
                 return;
             }
             catch (TimeoutException) when (!done.Task.IsCompleted)

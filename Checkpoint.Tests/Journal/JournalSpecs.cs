@@ -16,7 +16,7 @@ namespace Checkpoint.Tests.Journal;
 public abstract partial class JournalSpecs(Config config) : TestKit(config)
 {
     private protected const string Checkpoints = "akka.persistence.journal.sql";
-    private const string Views = "akka.persistence.journal.views";
+    private protected const string Views = "akka.persistence.journal.views";
     private const int Others = 60;
 
     private protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -40,6 +40,23 @@ public abstract partial class JournalSpecs(Config config) : TestKit(config)
         await ExpectTerminatedAsync(late, Patience);
 
         await WriterAsync("fence", plugin, "a");
+    }
+
+    [Fact(DisplayName = "A writer that is late by several rows is fenced too, though their numbers are free again")]
+    public async Task Late_by_several_rows()
+    {
+        var late = Sys.ActorOf(NameWriter.Props("late", TestActor));
+        await ExpectMsgAsync<NameWriter.Recovered>(Patience);
+        var other = Sys.ActorOf(NameWriter.Props("late", TestActor));
+        await ExpectMsgAsync<NameWriter.Recovered>(Patience);
+        other.Tell(NameWriter.ComeAndGo.Instance);
+        await ExpectMsgAsync<NameWriter.Done>(Patience);
+
+        await WatchAsync(late);
+        late.Tell(NameWriter.Come.Instance);
+        await ExpectTerminatedAsync(late, Patience);
+        Sys.ActorOf(NameWriter.Props("late", TestActor));
+        Assert.Equal(new NameWriter.Recovered("", 4), await ExpectMsgAsync<NameWriter.Recovered>(Patience));
     }
 
     [Fact(DisplayName = "Events of writers that take turns (A, B, A) all come back: nothing acknowledged is filtered out")]
@@ -103,7 +120,7 @@ public abstract partial class JournalSpecs(Config config) : TestKit(config)
         Assert.InRange(await RowsAsync("warm-up-%"), 2, 4);
     }
 
-    private Task WarmUpAsync(string plugin) =>
+    private protected Task WarmUpAsync(string plugin) =>
         JournalWarmUp.RunAsync(Sys, plugin, "127.0.0.1:1", Patience, TimeProvider.System, Assert.Fail, CancellationToken.None).WaitAsync(Patience);
 
     protected abstract Task<long> RowsAsync(string persistenceIdLike);
@@ -163,23 +180,6 @@ public sealed class SqliteJournalSpecs : JournalSpecs
         Assert.Equal("a", (await ExpectMsgAsync<Writer.Persisted>(Patience)).Text);
     }
 
-    [Fact(DisplayName = "A writer that is late by several rows is fenced too, though their numbers are free again")]
-    public async Task Late_by_several_rows()
-    {
-        var late = Sys.ActorOf(NameWriter.Props("late", TestActor));
-        await ExpectMsgAsync<NameWriter.Recovered>(Patience);
-        var other = Sys.ActorOf(NameWriter.Props("late", TestActor));
-        await ExpectMsgAsync<NameWriter.Recovered>(Patience);
-        other.Tell(NameWriter.ComeAndGo.Instance);
-        await ExpectMsgAsync<NameWriter.Done>(Patience);
-
-        await WatchAsync(late);
-        late.Tell(NameWriter.Come.Instance);
-        await ExpectTerminatedAsync(late, Patience);
-        Sys.ActorOf(NameWriter.Props("late", TestActor));
-        Assert.Equal(new NameWriter.Recovered("", 4), await ExpectMsgAsync<NameWriter.Recovered>(Patience));
-    }
-
     [Fact(DisplayName = "Akka.Persistence.Sql, which earlier hosts have, and this journal read each other's rows and fence each other")]
     public async Task Earlier_hosts()
     {
@@ -217,8 +217,13 @@ public sealed class SqliteJournalSpecs : JournalSpecs
 }
 
 /// <summary>One server for the class; each test has a database of its own in it.</summary>
-public sealed partial class PostgreSqlJournalSpecs(PostgreSqlServer server) : JournalSpecs(Prepared(server)), IClassFixture<PostgreSqlServer>
+public sealed partial class PostgreSqlJournalSpecs(PostgreSqlServer server) : JournalSpecs(Prepared(server)), IClassFixture<PostgreSqlServer>, IAsyncLifetime
 {
+    /// <summary>As a host does before all else: the table gets its trigger.</summary>
+    public Task InitializeAsync() => WarmUpAsync(Views);
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
     protected override bool IsFence(Exception cause) => cause is PostgresException { SqlState: PostgresErrorCodes.UniqueViolation };
 
     protected override async Task<long> RowsAsync(string persistenceIdLike)

@@ -84,6 +84,17 @@ public sealed class PostgreSqlStringTests
         Assert.Equal(expected, new NpgsqlConnectionStringBuilder(host.Options.Journal.ConnectionString).GssEncryptionMode);
     }
 
+    [Theory(DisplayName = "The server is told to end a silent transaction; the string's own options stand behind that, and count")]
+    [InlineData("", "")]
+    [InlineData(";options='-c search_path=ckpt'", " -c search_path=ckpt")]
+    [InlineData(";Options=-c idle_in_transaction_session_timeout=2s;", " -c idle_in_transaction_session_timeout=2s")]
+    public void Options(string more, string behind)
+    {
+        var host = HostConfiguration.From(NodeText.Parse(NodeText.Right + TextOf($"Host=db;Database=d{more}")));
+
+        Assert.Equal($"-c idle_in_transaction_session_timeout=5s{behind}", new NpgsqlConnectionStringBuilder(host.Options.Journal.ConnectionString).Options);
+    }
+
     private static List<string> FaultsOf(string text) => NodeText.FaultsWith(TextOf(text));
 
     private static string TextOf(string text) => $"checkpoint.journal.kind = postgresql\ncheckpoint.journal.file = \"\"\n{Key} = \"{text}\"";
