@@ -65,6 +65,17 @@ public sealed class BrokenObservationTests
         Tells(fault, Judges.Same([right, wrong]), Judges.Same([right, right with { Host = "b" }]));
     }
 
+    [Fact(DisplayName = "L1: a client that is still refused long after the last fault is rejected, one that is refused at first is not")]
+    public void Unserved() => Tells("not served 31 s", Judges.Refused("c", AisStatus.TryAgain, TimeSpan.FromSeconds(31)), Judges.Refused("c", AisStatus.TryAgain, TimeSpan.FromSeconds(3)));
+
+    /// <summary>A turn is its fencing number, and from which millisecond to which it lasts.</summary>
+    [Theory(DisplayName = "A leader twice is rejected, its neighbour is not:")]
+    [InlineData("at once for 1.0 s", "1:0-2000 2:1000-3000", "1:0-1100 2:1000-3000")]
+    [InlineData("at once for 0.6 s", "1:0-3000 2:1000-1600", "1:0-3000 2:1000-1100")]
+    [InlineData("had the fencing number 1", "1:0-1000 1:2000-3000", "1:0-1000 2:2000-3000")]
+    [InlineData("1 came after 2", "2:0-1000 1:2000-3000", "2:0-1000 3:2000-3000")]
+    public void Leader_twice(string fault, string broken, string kept) => Tells(fault, VerdictOfTurns(broken), VerdictOfTurns(kept));
+
     [Fact(DisplayName = "A verdict reaches the trial with its property, and what was never judged shows as 0")]
     public void Told()
     {
@@ -98,6 +109,17 @@ public sealed class BrokenObservationTests
         }
 
         return null;
+    }
+
+    private static string? VerdictOfTurns(string turns)
+    {
+        var judge = new TurnJudge();
+        return turns.Split(' ')
+            .Select(turn => Array.ConvertAll(turn.Split(':', '-'), int.Parse))
+            .SelectMany(turn => new[] { (Fencing: turn[0], At: turn[1], Begins: true), (Fencing: turn[0], At: turn[2], Begins: false) })
+            .OrderBy(step => step.At)
+            .Select(step => step.Begins ? judge.Begin(step.Fencing, TimeSpan.FromMilliseconds(step.At)) : judge.End(step.Fencing, TimeSpan.FromMilliseconds(step.At)))
+            .FirstOrDefault(fault => fault is not null);
     }
 
     private static byte[] SectionOf(string writes)

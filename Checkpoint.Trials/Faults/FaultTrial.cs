@@ -13,8 +13,6 @@ namespace Checkpoint.Trials.Faults;
 /// </summary>
 public sealed class FaultTrial
 {
-    private static readonly TimeSpan ServedPatience = TimeSpan.FromSeconds(30);
-
     private static readonly CheckpointAttributes Attributes = new()
     {
         Retention = TimeSpan.FromMinutes(10), MaxSections = 4096, MaxSectionSize = LargeSection.Bytes, MaxSectionIdSize = 32,
@@ -177,9 +175,9 @@ public sealed class FaultTrial
     {
         foreach (var read in CallPlan.ReadAll(window))
             for (var since = Stopwatch.StartNew(); await recorder.CallAsync(client, read) is not (AisStatus.Ok or AisStatus.NotExist) and var status;)
-                if (since.Elapsed > ServedPatience)
+                if (Judges.Refused(client.Name, status, since.Elapsed) is { } unserved)
                 {
-                    Wrong($"{client.Name} is not served {Seconds(since.Elapsed)} after the fault: {status}");
+                    Wrong(unserved);
                     return;
                 }
     }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Checkpoint.Client;
+using Checkpoint.Trials.Promises;
 
 namespace Checkpoint.Trials.Faults;
 
@@ -14,24 +15,20 @@ public sealed class Leaders(Action<string> fault) : IAsyncDisposable
     /// <summary>Some are longer than a host that stands still keeps its client.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(4);
 
-    /// <summary>By so much a timer may be late here on a busy machine, which tells a program that its turn is over.</summary>
-    private static readonly TimeSpan OverlapMax = TimeSpan.FromSeconds(0.5);
-
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly List<CheckpointClient> _clients = [];
     private readonly CancellationTokenSource _over = new();
     private readonly Lock _gate = new();
-    private readonly HashSet<long> _fencings = [];
-    private readonly Dictionary<long, long> _active = [];
+    private readonly TurnJudge _judge = new();
+    private readonly Stopwatch _since = Stopwatch.StartNew();
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _work = Task.CompletedTask;
-    private long _highestEnded = long.MinValue;
 
-    public int Turns { get; private set; }
+    public int Turns => _judge.Turns;
 
-    /// <summary>For how long two took themselves for active at most: one of them had not been told yet that it is not any more.</summary>
-    public TimeSpan LongestOverlap { get; private set; }
+    /// <inheritdoc cref="TurnJudge.LongestOverlap"/>
+    public TimeSpan LongestOverlap => _judge.LongestOverlap;
 
     public async Task StartAsync(IReadOnlyList<TrialHost> hosts, int seed, CancellationToken cancel)
     {
@@ -85,12 +82,8 @@ public sealed class Leaders(Action<string> fault) : IAsyncDisposable
     {
         lock (_gate)
         {
-            if (!_fencings.Add(fencing))
-                fault($"two active programs had the fencing number {fencing}");
-            if (fencing < _highestEnded)
-                fault($"fencing number {fencing} came after {_highestEnded}");
-            Turns++;
-            _active[fencing] = Stopwatch.GetTimestamp();
+            if (_judge.Begin(fencing, _since.Elapsed) is { } wrong)
+                fault(wrong);
             _next.SetResult();
             _next = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
@@ -99,17 +92,7 @@ public sealed class Leaders(Action<string> fault) : IAsyncDisposable
     private void End(long fencing)
     {
         lock (_gate)
-        {
-            _active.Remove(fencing, out var mine);
-            _highestEnded = Math.Max(_highestEnded, fencing);
-            foreach (var began in _active.Values)
-            {
-                var overlap = Stopwatch.GetElapsedTime(Math.Max(mine, began));
-                if (overlap > OverlapMax)
-                    fault(string.Create(CultureInfo.InvariantCulture, $"two programs were active at once for {overlap.TotalSeconds:0.0} s"));
-                if (overlap > LongestOverlap)
-                    LongestOverlap = overlap;
-            }
-        }
+            if (_judge.End(fencing, _since.Elapsed) is { } wrong)
+                fault(wrong);
     }
 }

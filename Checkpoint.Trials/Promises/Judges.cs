@@ -13,6 +13,13 @@ public static class Judges
     /// <summary>Several times <c>reattach-grace</c>, which begins anew whenever a starved machine costs a host its place.</summary>
     private static readonly TimeSpan RetentionPatience = TimeSpan.FromMinutes(2);
 
+    private static readonly TimeSpan ServedPatience = TimeSpan.FromSeconds(30);
+
+    /// <summary>L1, of a call that was not served.</summary>
+    /// <param name="calm">For how long the client has asked since all hosts serve again.</param>
+    public static string? Refused(string client, AisStatus status, TimeSpan calm) =>
+        calm > ServedPatience ? $"{client} is not served {calm.TotalSeconds:0} s after the fault: {status}" : null;
+
     /// <summary>S9. Whether it was closed does not matter: a program that has lost its connection is no opener until it is attached again.</summary>
     /// <param name="unused">From the start of the last call that had it open until it was known to be gone.</param>
     public static string? Gone(string name, TimeSpan retention, TimeSpan unused) =>
