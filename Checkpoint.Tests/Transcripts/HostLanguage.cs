@@ -33,6 +33,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   slow a by 5                  its clock loses so many percent   throw Apply at a         that work on content throws there
 ///   cut a b [from c]     heal    no message passes between them    journal away [a]  journal back
 ///   lose KIND [from a] [to b]    such messages are lost; hold: they wait; copy: they arrive, and a copy waits
+///   lose one KIND ...            only the next one is lost
 ///   deliver                      nothing is lost or held any more, and what waited arrives; deliver KIND: only that arrives
 ///   wait 300                     milliseconds                      show          views, orderers and sections of all hosts
 /// </code>
@@ -119,6 +120,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
             case ["journal", "back"]:
                 _hosts.WithoutJournal.Clear();
                 break;
+            case ["lose", "one", .. var which]:
+                Treat(which, TranscriptHosts.Fate.IsLost, count: 1);
+                break;
             case ["lose", .. var which]:
                 Treat(which, TranscriptHosts.Fate.IsLost);
                 break;
@@ -162,7 +166,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
     }
 
     /// <summary>"KIND [from HOST] [to HOST]"; KIND is the name of a <see cref="HostMessage"/>.</summary>
-    private void Treat(string[] words, TranscriptHosts.Fate fate)
+    private void Treat(string[] words, TranscriptHosts.Fate fate, long count = long.MaxValue)
     {
         var (kind, from, to) = words switch
         {
@@ -176,7 +180,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
             throw new FormatException($"no message between hosts is called {kind}");
         var before = _hosts.FateOf;
         _hosts.FateOf = (sender, receiver, message) =>
-            message.GetType().Name == kind && (from.Length == 0 || from == sender.Name) && (to.Length == 0 || to == receiver.Name)
+            message.GetType().Name == kind && (from.Length == 0 || from == sender.Name) && (to.Length == 0 || to == receiver.Name) && count-- > 0
                 ? fate
                 : before(sender, receiver, message);
     }
