@@ -142,6 +142,12 @@ static SaAisErrorT read_answer(struct exchange *exchange, const struct client *c
     return client_error(client, exchange->answer.status);
 }
 
+/* Of a request that was lost: its node has left the cluster, and the others may do it all the same. A call without a limit never answers TIMEOUT (OPN-45). */
+static bool hides_a_change(SaAisErrorT error, const struct request *request, int64_t deadline)
+{
+    return error == SA_AIS_ERR_UNAVAILABLE && (!request->repeatable || (request->changes && deadline != DEADLINE_NEVER));
+}
+
 /* One attempt. *again: another one is allowed, after a pause if the answer was TRY_AGAIN. */
 static SaAisErrorT attempt(
     struct exchange *exchange, const struct target *target, struct request *request, int64_t deadline, int64_t limit, bool *again)
@@ -174,8 +180,8 @@ static SaAisErrorT attempt(
         return SA_AIS_ERR_TRY_AGAIN;
     case CALL_LOST:
         error = standing_of(target);
-        if (error == SA_AIS_ERR_UNAVAILABLE && !request->repeatable)
-            return SA_AIS_ERR_TIMEOUT; /* The node has left the cluster, and the others may do it all the same. */
+        if (hides_a_change(error, request, deadline))
+            return SA_AIS_ERR_TIMEOUT;
         if (error != SA_AIS_OK)
             return error;
         *again = request->repeatable;
@@ -208,5 +214,5 @@ SaAisErrorT exchange_perform(struct exchange *exchange, const struct target *tar
             pause_until(client, until);
     }
     pthread_mutex_unlock(&client->lock);
-    return error == SA_AIS_ERR_TRY_AGAIN && is_unknown ? SA_AIS_ERR_TIMEOUT : error;
+    return is_unknown && (error == SA_AIS_ERR_TRY_AGAIN || hides_a_change(error, request, deadline)) ? SA_AIS_ERR_TIMEOUT : error;
 }

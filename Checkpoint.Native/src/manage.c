@@ -3,9 +3,9 @@
 #include "name.h"
 
 /* A command of a handle and nothing else, with an answer without a result. */
-static SaAisErrorT perform_plain(struct handle_call *call, bool repeatable)
+static SaAisErrorT perform_plain(struct handle_call *call)
 {
-    call->request.repeatable = repeatable;
+    call->request.repeatable = true;
     return handle_call_perform(call, call->client->default_limit);
 }
 
@@ -37,7 +37,7 @@ SaAisErrorT ckpt_close(SaCkptCheckpointHandleT handle)
     pthread_mutex_lock(&call.client->lock);
     call.checkpoint->closing++;
     pthread_mutex_unlock(&call.client->lock);
-    error = perform_plain(&call, true);
+    error = perform_plain(&call);
     return handle_call_end(&call, retire(&call, error));
 }
 
@@ -81,7 +81,8 @@ SaAisErrorT ckpt_retention_duration_set(SaCkptCheckpointHandleT handle, SaTimeT 
     if (error != SA_AIS_OK)
         return error;
     wire_put_i64(&call.request.fixed, duration);
-    return handle_call_end(&call, perform_plain(&call, true));
+    call.request.changes = true;
+    return handle_call_end(&call, perform_plain(&call));
 }
 
 SaAisErrorT ckpt_active_replica_set(SaCkptCheckpointHandleT handle)
@@ -92,7 +93,8 @@ SaAisErrorT ckpt_active_replica_set(SaCkptCheckpointHandleT handle)
         error = handle_call_request(&call, COMMAND_SET_ACTIVE, 0);
     if (error != SA_AIS_OK)
         return error;
-    return handle_call_end(&call, perform_plain(&call, true));
+    call.request.changes = true;
+    return handle_call_end(&call, perform_plain(&call));
 }
 
 SaAisErrorT ckpt_status_get(SaCkptCheckpointHandleT handle, struct status *status)
@@ -103,7 +105,7 @@ SaAisErrorT ckpt_status_get(SaCkptCheckpointHandleT handle, struct status *statu
         error = handle_call_request(&call, COMMAND_GET_STATUS, 0);
     if (error != SA_AIS_OK)
         return error;
-    error = perform_plain(&call, true);
+    error = perform_plain(&call);
     if (error == SA_AIS_OK && !result_status(&call.exchange.answer, status))
         error = SA_AIS_ERR_LIBRARY;
     return handle_call_end(&call, error);

@@ -60,6 +60,7 @@ static bool build(
         return false;
     /* A lost connection closes what it opened, so asking again does not leave a second reference. */
     request->repeatable = true;
+    request->changes = (flags & SA_CKPT_CHECKPOINT_CREATE) != 0;
     request_put_section(request, name->bytes, name->length);
     wire_put_u32(&request->fixed, flags);
     wire_put_u8(&request->fixed, from != NULL ? 1 : 0);

@@ -31,6 +31,7 @@ static bool init(struct request *request, enum command command, size_t fixed, si
     request->segment_count = 0;
     request->length = 0;
     request->repeatable = false;
+    request->changes = false;
     request->has_handle = false;
     message_put_request(&request->fixed, command);
     return true;

@@ -38,6 +38,8 @@ struct request {
     size_t length;
     /* Sent twice it does what it does once: it may be asked again over a new connection. */
     bool repeatable;
+    /* It is repeatable, and yet a change: a creation, say. Where it is lost, it may have been done. */
+    bool changes;
     bool has_handle;
     void *heap;
     uint8_t fixed_inline[REQUEST_FIXED];

@@ -147,6 +147,22 @@ static void restart(void) {
     TELL(saCkptFinalize(library));
 }
 
+/* The node leaves the cluster while one call is on its way: create, open, retain or activate. */
+static void cross(const char *call) {
+    SaCkptCheckpointCreationAttributesT attributes = {SA_CKPT_WR_ALL_REPLICAS, 8192, SA_TIME_ONE_MINUTE, 8, 1024, 32};
+    OK(initialize("2", "2"));
+    SaCkptCheckpointHandleT h = open_demo();
+    if (strcmp(call, "create") == 0)
+        TELL(saCkptCheckpointOpen(library, &name, &attributes, SA_CKPT_CHECKPOINT_READ | SA_CKPT_CHECKPOINT_CREATE, 5 * SA_TIME_ONE_SECOND, &h));
+    else if (strcmp(call, "open") == 0)
+        TELL(saCkptCheckpointOpen(library, &name, NULL, SA_CKPT_CHECKPOINT_READ, 5 * SA_TIME_ONE_SECOND, &h));
+    else if (strcmp(call, "retain") == 0)
+        TELL(saCkptCheckpointRetentionDurationSet(h, SA_TIME_ONE_SECOND));
+    else
+        TELL(saCkptActiveReplicaSet(h));
+    OK(saCkptFinalize(library));
+}
+
 /* The host says that its node has left the cluster, and is back at once: what was opened before stays lost, a new library handle is served. */
 static void come_back(void) {
     SaSelectionObjectT fd;
@@ -247,6 +263,8 @@ int main(int argc, char **argv) {
         tell("saCkptInitialize(", initialize(argv[2], argv[3]));
     else if (argc == 2 && strcmp(argv[1], "restart") == 0)
         restart();
+    else if (argc == 3 && strcmp(argv[1], "cross") == 0)
+        cross(argv[2]);
     else if (argc == 2 && strcmp(argv[1], "return") == 0)
         come_back();
     else if (argc == 2 && strcmp(argv[1], "gone") == 0)

@@ -104,6 +104,33 @@ public sealed class RefusalTests
         Assert.Equal(["saCkptSectionCreate 5", "saCkptCheckpointClose 31", "saCkptFinalize 1"], lines);
     }
 
+    [Theory(DisplayName = "So does a change that may be repeated; an open that creates nothing ends in UNAVAILABLE:")]
+    [InlineData("create", "saCkptCheckpointOpen 5")]
+    [InlineData("retain", "saCkptCheckpointRetentionDurationSet 5")]
+    [InlineData("activate", "saCkptActiveReplicaSet 5")]
+    [InlineData("open", "saCkptCheckpointOpen 31")]
+    public async Task A_repeatable_call_that_crosses_the_end(string call, string answer)
+    {
+        var requests = 0;
+        await using var host = new FakeGateway(request => ++requests > 1 ? [new Farewell(AisStatus.Unavailable, "the node has left the cluster"), null] : [Answered(request)]);
+
+        Assert.Equal([answer], await RunAsync(host.Path, "cross", call));
+    }
+
+    [Fact(DisplayName = "So does a creation that was lost with one connection, when the node leaves the cluster at its next try")]
+    public async Task A_creation_that_was_lost_before_the_end()
+    {
+        var requests = 0;
+        await using var host = new FakeGateway(request => request.Command is not Open ? [Answered(request)] : ++requests switch
+        {
+            1 => [Answered(request)],
+            2 => null,
+            _ => [new Answer(request.Id, AisStatus.Unavailable, "the node has left the cluster")],
+        });
+
+        Assert.Equal(["saCkptCheckpointOpen 5"], await RunAsync(host.Path, "cross", "create"));
+    }
+
     [Fact(DisplayName = "A node that left the cluster and is back: the old handles stay UNAVAILABLE, after Finalize and Initialize all is served")]
     public async Task A_node_that_comes_back()
     {
