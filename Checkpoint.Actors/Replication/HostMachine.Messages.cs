@@ -16,7 +16,7 @@ public sealed partial class HostMachine
                 OnBeat(from, beat);
                 return;
             case HostMessage.Row row:
-                _keeper.OnRow(row.Latest);
+                _keeper.OnRowTold(from, row);
                 return;
             case HostMessage.ChangeAnswer answer:
                 _changes.OnAnswer(answer); // A fact of an earlier view is a fact still.
@@ -63,7 +63,7 @@ public sealed partial class HostMachine
         {
             _journal.WantRead();
         }
-        else if (beat.View == _keeper.Number && beat.View > 0)
+        else if (beat.View == _keeper.Number && beat.View > 0 && !_keeper.IsRetired) // Who has retired counts as dead, and the dead renew no lease.
         {
             (peer.Credit, peer.Received) = (beat.Credit, Math.Max(peer.Received, beat.Received));
             _context.Send(from, new HostMessage.BeatAck(beat.View, beat.SentAt, _context.Wall));

@@ -42,6 +42,9 @@ internal sealed class Peer(HostId host)
     /// <summary>The newest view that it said it has adopted.</summary>
     public long View { get; set; }
 
+    /// <summary>The newest row that it said it knows while it was in no view.</summary>
+    public long RowKnownOutside { get; set; }
+
     /// <summary>Its last heartbeat said that its start is over, and that it is full for every checkpoint.</summary>
     public bool HasArrived { get; set; }
 
@@ -68,6 +71,9 @@ internal sealed class Peer(HostId host)
 
     /// <summary>Between the wall clocks.</summary>
     public ClockSkew Skew { get; } = new();
+
+    /// <summary>It answers no heartbeat of an older view than <paramref name="view"/> any more, so it renews no lease of one.</summary>
+    public bool HasGoneOnTo(long view) => View >= view || RowKnownOutside >= view;
 
     /// <summary>A heartbeat came.</summary>
     public void Hear(long now)

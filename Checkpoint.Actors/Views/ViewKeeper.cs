@@ -108,6 +108,21 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             Leave(row);
     }
 
+    /// <summary>
+    /// A newcomer that was left out before it had adopted any view does not end, and its heartbeats go on saying view 0. So it answers with the row:
+    /// it can never adopt the view before that one, and <see cref="MayServe"/> need not wait for it.
+    /// </summary>
+    public void OnRowTold(HostId from, HostMessage.Row told)
+    {
+        OnRow(told.Latest);
+        if (Latest is not { } row || row.Number != told.Latest.Number || row.Cluster != told.Latest.Cluster)
+            return;
+        if (told.View == 0)
+            heartbeats.Of(from).RowKnownOutside = row.Number;
+        else if (Current is null && row.Previous.Contains(context.Self))
+            context.Send(from, new HostMessage.Row(0, row));
+    }
+
     /// <summary>A row of another journal, which no host of this cluster can have written.</summary>
     private bool IsForeign(View row)
     {
@@ -119,7 +134,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         return true;
     }
 
-    /// <summary>Enough hosts of the row before have come over, and no host that did not can hold a lease any more.</summary>
+    /// <summary>Enough hosts of the row before have gone on from it, and no host that did not can hold a lease any more.</summary>
     public bool MayServe()
     {
         if (Current is not { } view || IsLeftOut || IsRetired)
@@ -133,7 +148,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             if (heartbeats.IsDead(host))
                 continue;
             alive++;
-            if (host == context.Self || heartbeats.Of(host).View >= view.Number)
+            if (host == context.Self || heartbeats.Of(host).HasGoneOnTo(view.Number))
                 adopted++;
             isAnyLeft |= !view.Contains(host);
         }

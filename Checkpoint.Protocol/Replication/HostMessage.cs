@@ -36,7 +36,7 @@ public abstract record HostMessage(long View)
     /// <param name="Wall">The wall clock of the host that answers, as it answers: nanoseconds since 1970 UTC.</param>
     public sealed record BeatAck(long View, long SentAt, long Wall) : HostMessage(View);
 
-    /// <summary>The newest row that the sender knows: told to all when adopted, and to whoever speaks of an older view.</summary>
+    /// <summary>The newest row that the sender knows: told to all when adopted, and to whoever speaks of an older view. A newcomer that it leaves out answers with it, in view 0.</summary>
     public sealed record Row(long View, View Latest) : HostMessage(View);
 
     // ---- START ----
