@@ -4,17 +4,21 @@ namespace Checkpoint.Actors.Diagnostics;
 
 /// <summary>
 /// Gives back what a start or a time of load has left behind, once a host has had next to nothing to do for a while: the collector and malloc keep free memory,
-/// and without load nothing makes them look at it. One thread tells it of the time.
+/// and without load nothing makes them look at it. At rest it also has young objects collected early. One thread tells it of the time.
 /// </summary>
 /// <param name="allocated">Bytes that the process has allocated so far.</param>
 /// <param name="giveBack">Called on the thread that tells of the time.</param>
-public sealed class IdleMemory(Func<long> allocated, Action giveBack)
+/// <param name="collectYoung">The same.</param>
+public sealed class IdleMemory(Func<long> allocated, Action giveBack, Action collectYoung)
 {
     /// <summary>Of so much time at most a tenth may have gone into work. Nanoseconds.</summary>
     public const long Period = 20 * AisTime.NanosecondsPerSecond;
 
-    /// <summary>Allocated since the last time: less is not worth a collection. A host at rest takes some minutes for it.</summary>
+    /// <summary>Allocated since the last time: less is not worth a collection. A host at rest takes about a minute for it.</summary>
     public const long BytesMin = 16L * 1024 * 1024;
+
+    /// <summary>The room for young objects is made for load. At rest they are collected after so many bytes, and the rest of that room is never touched.</summary>
+    public const long YoungBytesMax = 1024 * 1024;
 
     /// <summary>A larger heap would take too long to move: the other hosts must not miss heartbeats. For one of 12 MiB all stood still for 0.03 to 0.08 s.</summary>
     private const long HeapBytesMax = 64L * 1024 * 1024;
@@ -23,9 +27,13 @@ public sealed class IdleMemory(Func<long> allocated, Action giveBack)
     private long _beganAt = long.MinValue;
     private long _busy;
     private long _allocated;
+    private long _allocatedAtYoung;
 
     /// <summary>Of this process. It stands still for the collection, which another thread begins.</summary>
-    public static IdleMemory OfProcess() => new(() => GC.GetTotalAllocatedBytes(), () => ThreadPool.UnsafeQueueUserWorkItem(static _ => Collect(), null));
+    public static IdleMemory OfProcess() => new(
+        () => GC.GetTotalAllocatedBytes(),
+        () => ThreadPool.UnsafeQueueUserWorkItem(static _ => Collect(), null),
+        () => ThreadPool.UnsafeQueueUserWorkItem(static _ => GC.Collect(0, GCCollectionMode.Forced, blocking: false), null));
 
     /// <param name="now">Monotonic nanoseconds.</param>
     /// <param name="wasAtRest">Nothing was under way since the last time.</param>
@@ -36,6 +44,12 @@ public sealed class IdleMemory(Func<long> allocated, Action giveBack)
         if (!wasAtRest)
             _busy += now - _now;
         _now = now;
+        if (wasAtRest && allocated() is var total && total - _allocatedAtYoung >= YoungBytesMax)
+        {
+            _allocatedAtYoung = total;
+            collectYoung();
+        }
+
         if (now - _beganAt < Period)
             return;
         var isIdle = _busy <= Period / 10;
