@@ -8,8 +8,7 @@ using static Checkpoint.Actors.Existence.CheckpointEvents;
 namespace Checkpoint.Actors.Existence;
 
 /// <summary>
-/// What lives, and who has it open: the start, changes of view, the roll call, and what is due when nobody has it open any more.
-/// Opens in flight hold back whatever time alone would delete; they end in a Close, or in the roll call that says what they have opened.
+/// What lives, and who has it open: the start, changes of view, and the roll call.
 /// </summary>
 internal sealed partial class EntityMachine
 {
@@ -284,68 +283,6 @@ internal sealed partial class EntityMachine
         else
             CallRoll();
     }
-
-    private void Await(IncarnationId incarnation, long since) => _awaitedSince[incarnation] = Math.Max(since, _awaitedSince.GetValueOrDefault(incarnation, since));
-
-    private void AwaitNobody(IncarnationId incarnation)
-    {
-        _awaitedSince.Remove(incarnation);
-        _undercounted.Remove(incarnation);
-    }
-
-    private IEnumerable<Wait?> CloseOrphans()
-    {
-        if (HoldsBack())
-            yield break;
-        var over = _awaitedSince.Where(awaited => After(_options.ReattachGrace, awaited.Value) <= _now).ToDictionary();
-        yield return Record(State.DecideOrphans(id => over.TryGetValue(id, out var time) ? time : null).Events, AisStatus.TryAgain);
-        foreach (var incarnation in over.Keys)
-            _awaitedSince.Remove(incarnation);
-    }
-
-    /// <summary>
-    /// What somebody may come back to is only unlinked for the time being: its name is free, and it stays until <see cref="CloseOrphans"/>. Nor does the journal say
-    /// that it is closed: a later run would not wait for anybody, and end its retention.
-    /// </summary>
-    private IReadOnlyList<IEvent> Spared(IReadOnlyList<IEvent> rows) => [.. rows.SelectMany(row => row switch
-    {
-        Deleted deleted when _awaitedSince.ContainsKey(deleted.Incarnation) => Hidden(State.Lives[deleted.Incarnation], deleted),
-        ClosedLast closed when _awaitedSince.ContainsKey(closed.Incarnation) => [],
-        _ => [row],
-    })];
-
-    private static IEnumerable<IEvent> Hidden(CheckpointLife life, Deleted deleted)
-    {
-        if (life.ClosedAt is not null)
-            yield return new OpenedFirst(life.Id);
-        if (!life.Unlinked)
-            yield return new Unlinked(life.Id, deleted.Reason == DeletionReason.Unlinked ? deleted.By : null); // A close is looked at again, an unlink is not.
-    }
-
-    private IEnumerable<Wait?> EndRetentions()
-    {
-        if (HoldsBack())
-            yield break;
-        yield return AskWhatLives();
-        if (Live() is not { } live)
-        {
-            _heldBackUntil = After(_options.RetryInterval);
-            yield break;
-        }
-
-        yield return Record(Compare(live), AisStatus.TryAgain);
-        yield return Record(RetentionEnds(), AisStatus.TryAgain);
-    }
-
-    /// <summary>Who opens may be on the way here.</summary>
-    private bool HoldsBack()
-    {
-        if (_inFlight.Count > 0)
-            _heldBackUntil = After(_options.RetryInterval);
-        return _inFlight.Count > 0;
-    }
-
-    private IReadOnlyList<IEvent> RetentionEnds() => _inFlight.Count > 0 ? [] : Spared(State.DecideRetentionEnds(_now).Events);
 
     /// <summary>Callers gave these up; they must not keep others out of the queue.</summary>
     private void RefuseExpired() => _commands.RefuseExpired(_now, "the deadline passed before every host of the view had answered");

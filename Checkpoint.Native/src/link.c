@@ -3,12 +3,10 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include "async.h"
@@ -16,6 +14,7 @@
 #include "calls.h"
 #include "checkpoint.h"
 #include "deadline.h"
+#include "greeting.h"
 #include "inbox.h"
 #include "outbox.h"
 
@@ -109,47 +108,12 @@ static void clear_up(struct client *client)
     pthread_cond_broadcast(&client->changed);
 }
 
-/* Negative: errno. */
-static int open_socket(const char *path)
-{
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    if (strlen(path) >= sizeof address.sun_path)
-        return -ENAMETOOLONG;
-    strcpy(address.sun_path, path);
-    int number = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (number < 0)
-        return -errno;
-    /* A local connect is done at once; with EAGAIN the host has too many waiting: later. */
-    if (connect(number, (struct sockaddr *)&address, sizeof address) == 0)
-        return number;
-    int error = errno;
-    close(number);
-    return -error;
-}
-
 /* With the lock. */
 static void note_outcome(struct client *client, int error)
 {
     if (error != client->connect_error)
         client->connect_error_since = error == 0 ? 0 : deadline_now();
     client->connect_error = error;
-}
-
-static void greet(struct client *client)
-{
-    uint8_t preamble[FRAME_PREAMBLE_BYTES];
-    uint8_t message[CLIENT_NAME_MAX + 32];
-    char name[CLIENT_NAME_MAX + 1];
-    const SaVersionT *version = &client->requested;
-    const uint8_t requested[3] = {version->releaseCode, version->majorVersion, version->minorVersion};
-    struct wire_writer writer;
-
-    snprintf(name, sizeof name, "%.100s[%ld]", program_invocation_short_name, (long)getpid());
-    wire_writer_init(&writer, message, sizeof message);
-    message_put_hello(&writer, name, requested, (uint8_t)client->rules.profile);
-    frame_put_preamble(preamble);
-    outbox_post_raw(client, preamble, sizeof preamble);
-    outbox_post(client, message, wire_written(&writer));
 }
 
 /* The program may have closed them by number, under a thread that sleeps, or have something else there by now. */
@@ -208,13 +172,13 @@ static void connect_again(struct client *client, struct attempts *attempts)
     attempts->not_before = deadline_after(attempts->pause);
     attempts->pause = attempts->pause * 2 > BACKOFF_MOST ? BACKOFF_MOST : attempts->pause * 2;
     pthread_mutex_unlock(&client->lock);
-    int number = open_socket(client->socket_path);
+    int number = greeting_connect(client->socket_path);
     pthread_mutex_lock(&client->lock);
     note_outcome(client, number < 0 ? -number : 0);
     if (descriptor_take_high(&client->socket, number)) {
         client->link = LINK_GREETING;
         client->shown.is_expected = true;
-        greet(client);
+        greeting_post(client);
     }
     client_tell_loss(client);
 }
