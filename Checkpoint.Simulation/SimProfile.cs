@@ -78,10 +78,13 @@ public sealed record SimProfile
     /// <summary>A dead process on the same machine is known to be dead.</summary>
     public bool KernelKnows { get; init; } = true;
 
+    /// <summary>Asynchronous updates gather although calls are as far apart as they are here.</summary>
+    public bool Gathers { get; init; }
+
     /// <summary>That of a schedule in a long run: the seed says all.</summary>
     public static SimProfile Of(ScheduleKind kind, ulong seed)
     {
-        var drawn = Draw(new SimRandom(seed ^ 0xC0FFEE));
+        var drawn = Draw(new SimRandom(seed ^ 0xC0FFEE)) with { Gathers = seed % 3 == 0 };
         return kind switch
         {
             ScheduleKind.Faulty => drawn,

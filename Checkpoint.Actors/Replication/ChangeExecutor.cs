@@ -24,9 +24,17 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
 
     /// <summary>
     /// Must the change wait until the orderer has done with what it works on? A long vector waits until everything before it is applied, and
-    /// what comes after it waits for it: nobody needs a head of so many sections.
+    /// what comes after it waits for it: nobody needs a head of so many sections. Where it must, updates that have gathered leave.
     /// </summary>
     public static bool MustWait(Replica replica, ContentOp op)
+    {
+        if (!IsHeldUp(replica, op))
+            return false;
+        replica.Orderer?.SendGathered();
+        return true;
+    }
+
+    private static bool IsHeldUp(Replica replica, ContentOp op)
     {
         if (replica.Job is { HoldsOrder: true } || replica.Pending!.IsOpaque || replica.Orderer?.DeleteOrphans() == false)
             return true;

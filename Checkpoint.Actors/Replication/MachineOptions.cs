@@ -97,6 +97,12 @@ public sealed record MachineOptions
     /// <summary>Messages with updates on their way to one host for one incarnation before later updates gather.</summary>
     public int RoundsMax { get; init; } = 2;
 
+    /// <summary>In a stream of asynchronous updates one message leaves for each host in this time; the updates in between gather (<see cref="Gathering"/>).</summary>
+    public long GatherInterval { get; init; } = Millisecond / 2;
+
+    /// <summary>So many asynchronous updates in a row are a burst and no stream yet: each leaves at once.</summary>
+    public int GatherAfter { get; init; } = 16;
+
     /// <summary>Bytes of entries in one message, unless one entry alone is larger.</summary>
     public long RoundBytesMax { get; init; } = 1024 * 1024;
 

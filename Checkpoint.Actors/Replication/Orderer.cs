@@ -17,6 +17,7 @@ internal sealed class Orderer
     private readonly Replicas _replicas;
     private readonly Replica _replica;
     private readonly View _view;
+    private readonly Gathering _gathering;
     private (long From, LogEntry[] Entries) _batch = (0, []);
     private long _markDueAt = long.MaxValue;
     private long _fetchAt = long.MinValue;
@@ -33,6 +34,7 @@ internal sealed class Orderer
             if (full.Host != context.Self)
                 Peers.Add(new OrdererPeer(full.Host, true, full.LogEnd) { MarkSent = markKnown, MarkAcked = markKnown });
         MayHaveOrphans = replica.Log.End > 0;
+        _gathering = new Gathering(context);
         Fills = new OrdererFills(context, replicas, replica, this, view.Number);
         Aside = new OrdererAside(context, replicas, replica, this);
     }
@@ -106,9 +108,17 @@ internal sealed class Orderer
         if (body is LogBody.Full full)
             Fills.Count(full.Host);
         _replicas.Busy.Add(_replica);
+        if (_replica.IsSynchronous || body is not LogBody.Content || !_gathering.TryAdd(entry))
+            SendGathered();
+        return entry;
+    }
+
+    /// <summary>To be called when somebody begins to wait for the mark. Else what has gathered leaves with the next tick at the latest.</summary>
+    public void SendGathered()
+    {
+        _gathering.Clear();
         foreach (var peer in Peers)
             SendEntries(peer);
-        return entry;
     }
 
     /// <summary>Applies what is stable by now. Apart from <see cref="Order"/>, so that a caller can be put on the list of waiters in between.</summary>
@@ -179,6 +189,7 @@ internal sealed class Orderer
         }
 
         var isMarkDue = _context.Now >= _markDueAt;
+        _gathering.Clear(); // Its time is over.
         foreach (var peer in Peers)
         {
             if (peer.Acked < peer.Sent && _context.Now >= peer.ResendAt)
@@ -258,7 +269,7 @@ internal sealed class Orderer
     {
         if (peer.Fill is { IsAccepted: false } || !IsCurrent)
             return;
-        while (peer.Sent < _replica.Log.End && peer.Rounds.Count < _context.Options.RoundsMax)
+        while (peer.Sent < _replica.Log.End - _gathering.Count && peer.Rounds.Count < _context.Options.RoundsMax)
         {
             var entries = Batch(peer.Sent + 1);
             peer.Sent += entries.Length;

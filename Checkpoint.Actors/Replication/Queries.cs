@@ -128,6 +128,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         requests.Put(query, RequestStage.Taken);
         replica.WaitingReads.Add(query);
         _waiting.Add(replica);
+        replica.Orderer?.SendGathered();
     }
 
     public void Serve(QueryRequest query)

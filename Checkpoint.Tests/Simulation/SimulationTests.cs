@@ -56,8 +56,9 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.True(schedule.World.Checker.SetAside > 0, wrong);
     }
 
-    /// <summary>The seeds of regressions were found when schedules were longer, and all clients busy.</summary>
-    private static SimProfile AsFound(SimProfile profile) => profile with { FaultTime = 3 * SimProfile.Second, CallIntervalMax = SimProfile.Calm.CallIntervalMax };
+    /// <summary>The seeds of regressions were found when schedules were longer, all clients busy, and no update gathered.</summary>
+    private static SimProfile AsFound(SimProfile profile) =>
+        profile with { FaultTime = 3 * SimProfile.Second, CallIntervalMax = SimProfile.Calm.CallIntervalMax, Gathers = false };
 
     private static SimProfile ProfileOf(ulong seed, ContentStep poison) => SimProfile.Of(ScheduleKind.Faulty, seed).Throwing(seed, poison);
 

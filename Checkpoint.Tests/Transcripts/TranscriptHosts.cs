@@ -21,6 +21,8 @@ internal sealed class TranscriptHosts
         IncarnationsMax = 100,
         JournalPatience = 5_000 * Millisecond,
         ArrivalPatience = 0,
+        GatherAfter = 2,
+        GatherInterval = 20 * Millisecond,
         TombstoneTime = 10_000 * Millisecond,
     };
 
