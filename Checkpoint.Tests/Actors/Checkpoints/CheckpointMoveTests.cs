@@ -28,7 +28,7 @@ public sealed class CheckpointMoveTests : TestKit
     {
         _memory = new MemoryWatch(() => (_percent, 100), () => { });
         (_a, _b) = (Region(A), Region(B));
-        Sys.ActorOf(LostCommands.Props(_a.Path));
+        EntityTestKit.StartLostCommands(this, _a.Path);
     }
 
     [Fact(DisplayName = "Hosts that know different views refuse what is not at home on them; nobody passes a command on, and no view means no home")]

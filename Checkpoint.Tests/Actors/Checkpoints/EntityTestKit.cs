@@ -54,6 +54,16 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
         return registry;
     }
 
+    /// <summary>Returns when it listens: a dead letter that comes before its start is answered by nobody.</summary>
+    internal static IActorRef StartLostCommands(TestKitBase kit, ActorPath region)
+    {
+        var lostCommands = kit.Sys.ActorOf(LostCommands.Props(region));
+        var asker = kit.CreateTestProbe();
+        asker.Send(lostCommands, new Identify(null));
+        asker.ExpectMsg<ActorIdentity>(Patience);
+        return lostCommands;
+    }
+
     private TestProbe NewRegion()
     {
         var region = CreateTestProbe("region");
@@ -66,7 +76,7 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
     {
         foreach (var host in new[] { Some.A, Some.B, Some.C })
             Registry(host);
-        _lostCommands ??= Sys.ActorOf(LostCommands.Props(Region.Ref.Path));
+        _lostCommands ??= StartLostCommands(this, Region.Ref.Path);
         var node = new NodeServices(home ?? Some.A, "node", new FaultyClock(Clock, Faults)) { Agent = Agent.Ref, ProvesUnwritten = failure => failure is UnwrittenException };
         Entity = Region.ChildActorOf(CheckpointActor.Props(
             CheckpointEntityId.Of(Some.Name),
