@@ -205,6 +205,7 @@ internal sealed class Controls(
 
         requests.Put(control, RequestStage.Taken);
         replica.Waiters.Enqueue(new(replica.Log.End, control, ContentResult.Ok, context.Now));
+        replica.Orderer?.SendGathered();
         return true;
     }
 }
