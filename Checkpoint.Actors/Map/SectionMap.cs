@@ -38,6 +38,7 @@ public sealed class SectionMap : ReceiveActor
         _pending = new PendingBuckets(pool);
         Receive<SectionMapProtocol.PagesChanged>(OnPagesChanged);
         Receive<SectionMapProtocol.Dropped>(OnDropped);
+        Receive<SectionMapProtocol.Batch>(OnBatch);
         Receive<Flush>(OnFlush);
         Receive<UpdateSuccess>(OnUpdateSuccess);
         Receive<ModifyFailure>(OnModifyFailure);
@@ -48,6 +49,15 @@ public sealed class SectionMap : ReceiveActor
         Akka.Actor.Props.Create(() => new SectionMap(replicator, pool, options, clock));
 
     protected override void PostStop() => _flushTimer?.Dispose();
+
+    private void OnBatch(SectionMapProtocol.Batch batch)
+    {
+        foreach (var message in batch.Messages)
+            if (message is SectionMapProtocol.Dropped dropped)
+                OnDropped(dropped);
+            else
+                OnPagesChanged((SectionMapProtocol.PagesChanged)message);
+    }
 
     private void OnPagesChanged(SectionMapProtocol.PagesChanged changed)
     {

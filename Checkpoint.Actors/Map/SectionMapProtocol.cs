@@ -15,6 +15,9 @@ public static class SectionMapProtocol
     /// <summary>The incarnation is gone from this host: its parts leave the map and are refused from now on.</summary>
     public sealed record Dropped(IncarnationId Incarnation);
 
+    /// <summary><see cref="PagesChanged"/> and <see cref="Dropped"/>, in order. A message for each update would cost more than its work does.</summary>
+    public sealed record Batch(IReadOnlyList<object> Messages);
+
     /// <param name="Bytes">The page as it now is, immutable and shared with the table; null when it no longer exists.</param>
     public sealed record PageChange(PageKey Key, ReadOnlyMemory<byte>? Bytes);
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
@@ -68,8 +69,8 @@ public sealed partial class ReplicaAgent
     private void TellMap(long now)
     {
         _toldMapAt = now;
-        foreach (var message in _toMap)
-            _neighbours.Map.Tell(message, Self);
+        if (_toMap.Count > 0)
+            _neighbours.Map.Tell(new SectionMapProtocol.Batch([.. _toMap]), Self);
         _toMap.Clear();
     }
 

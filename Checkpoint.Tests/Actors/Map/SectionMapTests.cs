@@ -39,6 +39,18 @@ public sealed class SectionMapTests
             && await cluster.DescribeAsync(0) == await cluster.DescribeAsync(1));
     }
 
+    [Fact(DisplayName = "The messages of a batch count in their order")]
+    public async Task Batch_in_order()
+    {
+        await using var cluster = await StartAsync(1, new BucketPool(1));
+
+        cluster.TellAll(new SectionMapProtocol.Batch(
+            [Changed(First, 1, ("s", [1])), new SectionMapProtocol.Dropped(First), Changed(Second, 1, ("t", [1])), Changed(Second, 2, ("t", [2]))]));
+
+        await cluster.UntilAsync("it holds update 2", async () => await StampsAsync(cluster, Second) is [2]);
+        Assert.Equal([null], await StampsAsync(cluster, First));
+    }
+
     [Fact(DisplayName = "A newcomer's first pages replace what gossip had brought of an older state, and it goes on from there")]
     public void First_message_is_whole()
     {

@@ -31,7 +31,11 @@ public sealed class ReplicaAgentTests
 
         Assert.Equal([7], await a.ReadAsync(checkpoint, Section));
         foreach (var host in new[] { a, b })
-            Assert.Equal(checkpoint, (await host.Map.OfAsync<SectionMapProtocol.PagesChanged>(_ => true)).Incarnation);
+        {
+            var batch = await host.Map.OfAsync<SectionMapProtocol.Batch>(batch => batch.Messages.OfType<SectionMapProtocol.PagesChanged>().Any());
+            Assert.Equal(checkpoint, batch.Messages.OfType<SectionMapProtocol.PagesChanged>().First().Incarnation);
+        }
+
         var figures = await b.AskAsync<AgentFigures>((number, _) => new GetAgentFigures(number));
         Assert.Equal((true, 1, 0, 1L), (figures.Serving, figures.Checkpoints, figures.Ordered, figures.Sections));
         var link = Assert.Single(figures.Links).Row;
