@@ -10,9 +10,20 @@ public static class NativeHeap
 {
     private const int ArenaMax = -8; // M_ARENA_MAX of malloc.h
     private const int Arenas = 2;
+    private const int MappedFrom = -3; // M_MMAP_THRESHOLD
 
-    /// <summary>Bounds the arenas to come. Threads of the runtime seldom allocate here at the same time. Nothing happens where libc has no such call.</summary>
-    public static void Bound() => Call("mallopt", static entry => Marshal.GetDelegateForFunctionPointer<MallocOption>(entry)(ArenaMax, Arenas));
+    /// <summary>The compiler takes its working memory in blocks of this size.</summary>
+    private const int MappedBytesMin = 64 * 1024;
+
+    /// <summary>
+    /// Bounds the arenas to come: threads of the runtime seldom allocate here at the same time. Large blocks get mappings of their own, which go back to
+    /// the kernel when they are freed. Nothing happens where libc has no such call.
+    /// </summary>
+    public static void Bound()
+    {
+        Call("mallopt", static entry => Marshal.GetDelegateForFunctionPointer<MallocOption>(entry)(ArenaMax, Arenas));
+        Call("mallopt", static entry => Marshal.GetDelegateForFunctionPointer<MallocOption>(entry)(MappedFrom, MappedBytesMin));
+    }
 
     /// <summary>Gives back what is free.</summary>
     public static void GiveBack() => Call("malloc_trim", static entry => Marshal.GetDelegateForFunctionPointer<MallocTrim>(entry)(0));

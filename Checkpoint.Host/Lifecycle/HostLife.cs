@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Internal;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
@@ -120,7 +121,11 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
             var config = ConfigurationFactory.ParseString($"{SocketTransport.Section}.connections-max = {connections}").WithFallback(configuration.Akka);
             var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), log.Setup,
                 new InboundRules(PeerRules.Allows));
-            return ActorSystem.Create(HostConfiguration.SystemName, setup);
+
+            // ActorSystem.Create does the same, but first looks for an App.config, which it then ignores. The libraries for that would stay: 4 MiB.
+            var system = new ActorSystemImpl(HostConfiguration.SystemName, config, setup);
+            system.Start();
+            return system;
         }
         catch (Exception e) when (Innermost(e) is Akka.Configuration.ConfigurationException or FormatException or TypeLoadException)
         {
