@@ -27,7 +27,10 @@ public sealed class CheckpointClient : ICheckpointClient
             options.WaitingCallsMax,
             options.AnswerBytesMax,
             options.Clock,
-            OnConnectionChanged);
+            OnConnectionChanged)
+        {
+            BusyPoll = options.BusyPoll,
+        };
         var connection = new ClientConnection(setup);
         Calls = new CallDoor(connection, setup, options.CallTimeout);
         if (join is not null)

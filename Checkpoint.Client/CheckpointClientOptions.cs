@@ -58,6 +58,13 @@ public sealed record CheckpointClientOptions
     /// <value>At least 200 ms, at most 1 minute. A client that stalls for longer than this (a debugger, a long collection) moves needlessly.</value>
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMilliseconds(1500);
 
+    /// <summary>
+    /// While answers come in a row over a host's local socket, the client's thread looks for the next one for so long before it blocks. Other threads get
+    /// the core meanwhile. Calls are then quicker, and that thread seems busy under a steady load.
+    /// </summary>
+    /// <value>At most 1 ms; zero: it always blocks at once.</value>
+    public TimeSpan BusyPoll { get; init; } = TimeSpan.FromMicroseconds(300);
+
     /// <summary>Calls that wait at most, on top of those that the host takes at a time; past it they end in TRY_AGAIN at once.</summary>
     /// <value>1 to 1,000,000.</value>
     public int WaitingCallsMax { get; init; } = 16_384;
@@ -114,6 +121,7 @@ public sealed record CheckpointClientOptions
         foreach (var fault in Range(nameof(ConnectTimeout), ConnectTimeout, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(10))
             .Concat(Range(nameof(CallTimeout), CallTimeout, TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10)))
             .Concat(Range(nameof(JoinTimeout), JoinTimeout, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1)))
+            .Concat(Range(nameof(BusyPoll), BusyPoll, TimeSpan.Zero, Checkpoint.Transport.Links.BusyPoll.WindowMax))
             .Concat(Range(nameof(SilenceMax), SilenceMax, TimeSpan.FromMilliseconds(200), TimeSpan.FromMinutes(1))))
             yield return fault;
         if (WaitingCallsMax is < 1 or > 1_000_000)

@@ -40,10 +40,11 @@ internal static class Epoll
         _ = epoll_ctl(events, ControlDelete, descriptor, ref MemoryMarshal.GetReference(unused));
     }
 
+    /// <param name="blocks">Until something happens; else it only looks.</param>
     /// <returns>How many events were put into <paramref name="happened"/>.</returns>
-    public static int Wait(SafeFileHandle events, Span<byte> happened, int countMax)
+    public static int Wait(SafeFileHandle events, Span<byte> happened, int countMax, bool blocks)
     {
-        var count = epoll_wait(events, ref MemoryMarshal.GetReference(happened), countMax, Timeout.Infinite);
+        var count = epoll_wait(events, ref MemoryMarshal.GetReference(happened), countMax, blocks ? Timeout.Infinite : 0);
         if (count >= 0)
             return count;
         return Marshal.GetLastPInvokeError() == Interrupted

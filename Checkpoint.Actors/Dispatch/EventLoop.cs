@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using Akka.Actor;
+using Checkpoint.Actors.Replication;
+using Checkpoint.Transport.Links;
 using Microsoft.Win32.SafeHandles;
 
 namespace Checkpoint.Actors.Dispatch;
@@ -26,15 +28,18 @@ public sealed class EventLoop : IExtension, IDisposable
     private readonly Dictionary<ulong, Watched> _watched = [];
     private readonly SafeFileHandle _events = Epoll.Create();
     private readonly SafeFileHandle _wakeUp = Epoll.CreateWakeUp();
+    private readonly BusyPoll _poll;
     private readonly Thread _thread;
     private ulong _lastId;
     private volatile bool _isStopping;
 
+    /// <param name="busyPoll">The window of its <see cref="BusyPoll"/>.</param>
     /// <exception cref="IOException">No descriptor is left.</exception>
     /// <exception cref="OutOfMemoryException">No thread is left.</exception>
     /// <exception cref="ThreadStartException">The same.</exception>
-    public EventLoop()
+    public EventLoop(TimeSpan busyPoll)
     {
+        _poll = new BusyPoll(busyPoll);
         _thread = new Thread(Run, StackBytes) { IsBackground = true, Name = "inputs" };
         try
         {
@@ -95,10 +100,13 @@ public sealed class EventLoop : IExtension, IDisposable
     private void Run()
     {
         InputThread.Begin();
-        Span<byte> happened = stackalloc byte[EventsMax * Epoll.EventBytes];
+        var happened = new byte[EventsMax * Epoll.EventBytes];
+        var count = 0;
+        var look = () => (count = Epoll.Wait(_events, happened, EventsMax, blocks: false)) > 0;
         while (!_isStopping)
         {
-            var count = Epoll.Wait(_events, happened, EventsMax);
+            if (!_poll.Finds(look))
+                count = Epoll.Wait(_events, happened, EventsMax, blocks: true);
             for (var index = 0; index < count; index++)
                 if (Find(Epoll.IdOf(happened, index)) is { } watched)
                     watched.Readable(watched);
@@ -134,7 +142,7 @@ public sealed class EventLoop : IExtension, IDisposable
     {
         public override EventLoop CreateExtension(ExtendedActorSystem system)
         {
-            var loop = new EventLoop();
+            var loop = new EventLoop(AgentOptions.From(system.Settings.Config).BusyPoll);
             _ = system.WhenTerminated.ContinueWith(_ => loop.Dispose(), TaskScheduler.Default);
             return loop;
         }

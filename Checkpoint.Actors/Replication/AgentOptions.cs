@@ -13,6 +13,9 @@ namespace Checkpoint.Actors.Replication;
 public sealed record AgentOptions(
     TimeSpan Tick, TimeSpan ParcelTimeout, TimeSpan ProbeTimeout, TimeSpan JournalTimeout, TimeSpan RemoveStrangerAfter, int LinkPort)
 {
+    /// <summary>The window in which the event loop looks for input before it blocks. 0 to 1 ms.</summary>
+    public TimeSpan BusyPoll { get; init; }
+
     /// <summary>The process is the host's alone: it may stand still for a moment to give back memory.</summary>
     public bool OwnsProcess { get; init; } = true;
 
@@ -28,7 +31,10 @@ public sealed record AgentOptions(
             Time("agent.probe-timeout", 10, 5_000),
             Time("views.journal-timeout", 100, 60_000),
             Time("views.remove-stranger-after", 1_000, 600_000),
-            reader.Number("link.port", 0, ushort.MaxValue));
+            reader.Number("link.port", 0, ushort.MaxValue))
+        {
+            BusyPoll = reader.Duration("agent.busy-poll", TimeSpan.Zero, Transport.Links.BusyPoll.WindowMax),
+        };
 
         TimeSpan Time(string key, int minMilliseconds, int maxMilliseconds) =>
             reader.Duration(key, TimeSpan.FromMilliseconds(minMilliseconds), TimeSpan.FromMilliseconds(maxMilliseconds));

@@ -29,6 +29,9 @@ internal sealed class ClientConnection
         _state = new ConnectionState(setup.Times, setup.WaitingCallsMax);
     }
 
+    /// <inheritdoc cref="ConnectionSetup.BusyPoll"/>
+    public TimeSpan BusyPoll => _setup.BusyPoll;
+
     /// <summary>The status of the last refusal (Ok: nobody refused), and why there is no connection.</summary>
     public (AisStatus Refusal, string Why) Trouble
     {

@@ -12,6 +12,9 @@ internal sealed record ConnectionSetup(
     TimeProvider Clock,
     Action<ConnectionChangedEventArgs> Told)
 {
+    /// <summary>See <see cref="CheckpointClientOptions.BusyPoll"/>.</summary>
+    public TimeSpan BusyPoll { get; init; }
+
     /// <summary>Nanoseconds of the monotonic clock.</summary>
     public long Now() => AisTime.FromTimeSpan(Clock.GetElapsedTime(0));
 }

@@ -96,7 +96,11 @@ internal sealed class SocketLink : ISessionLink
         string why;
         try
         {
-            while (_greeting.Reader.Read() is { } arrival)
+            // Not over the network: an answer takes longer there, and TLS may hold bytes of which the socket knows nothing.
+            var poll = new BusyPoll(_greeting.Socket.AddressFamily == AddressFamily.Unix ? _connection.BusyPoll : TimeSpan.Zero);
+            var look = () => _greeting.Socket.Poll(0, SelectMode.SelectRead);
+            Action waits = () => poll.Finds(look);
+            while (_greeting.Reader.Read(waits: waits) is { } arrival)
                 _connection.Received(this, arrival.Message ?? throw new WireFormatException("an answer is above the client's AnswerBytesMax"));
             why = "its host ended the connection";
         }

@@ -42,6 +42,7 @@ internal static class CheckpointClientSection
         [nameof(CheckpointClientOptions.CallTimeout)] = (options, entry) => options with { CallTimeout = Time(entry) },
         [nameof(CheckpointClientOptions.JoinTimeout)] = (options, entry) => options with { JoinTimeout = Time(entry) },
         [nameof(CheckpointClientOptions.SilenceMax)] = (options, entry) => options with { SilenceMax = Time(entry) },
+        [nameof(CheckpointClientOptions.BusyPoll)] = (options, entry) => options with { BusyPoll = Time(entry) },
         [nameof(CheckpointClientOptions.WaitingCallsMax)] = (options, entry) => options with { WaitingCallsMax = (int)Number(entry, int.MaxValue) },
         [nameof(CheckpointClientOptions.AnswerBytesMax)] = (options, entry) => options with { AnswerBytesMax = Number(entry, long.MaxValue) },
     };

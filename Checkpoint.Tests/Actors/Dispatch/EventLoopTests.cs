@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Checkpoint.Actors.Dispatch;
+using Checkpoint.Transport.Links;
 
 namespace Checkpoint.Tests.Actors.Dispatch;
 
@@ -7,7 +8,7 @@ public sealed class EventLoopTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    private readonly EventLoop _events = new();
+    private readonly EventLoop _events = new(BusyPoll.WindowMax);
     private readonly List<Socket> _sockets = [];
 
     public void Dispose()
@@ -71,6 +72,22 @@ public sealed class EventLoopTests : IDisposable
         Assert.Equal([1, 2, 3], read);
     }
 
+    [Fact(DisplayName = "Inputs in a row, for which it polls, are all read, and each is answered before it looks for the next")]
+    public void Polled()
+    {
+        var (near, far) = Pair();
+        var echo = new Echo(near);
+        _events.Add(near.SafeHandle, _ => echo.Read());
+        far.ReceiveTimeout = (int)Patience.TotalMilliseconds;
+
+        var answer = new byte[1];
+        for (var number = 0; number < 2_000; number++)
+        {
+            far.Send([(byte)number]);
+            Assert.Equal((1, (byte)number), (far.Receive(answer), answer[0]));
+        }
+    }
+
     [Fact(DisplayName = "After its end it takes nothing more")]
     public void Ended()
     {
@@ -89,6 +106,19 @@ public sealed class EventLoopTests : IDisposable
         var near = listener.Accept();
         _sockets.AddRange([near, far]);
         return (near, far);
+    }
+
+    private sealed class Echo(Socket socket) : IOutlet
+    {
+        private readonly byte[] _read = new byte[1];
+
+        public void Read()
+        {
+            socket.Receive(_read);
+            InputThread.Flush(this);
+        }
+
+        public void Flush() => socket.Send(_read);
     }
 
     private sealed class Outlet : IOutlet

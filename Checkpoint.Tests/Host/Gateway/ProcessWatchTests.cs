@@ -9,7 +9,7 @@ public sealed class ProcessWatchTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    private readonly EventLoop _events = new();
+    private readonly EventLoop _events = new(TimeSpan.Zero);
     private readonly List<Process> _sleepers = [];
 
     public void Dispose()
