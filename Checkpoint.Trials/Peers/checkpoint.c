@@ -18,9 +18,10 @@ static void *connect_one(const char *address, const char *name, enum durability 
         service_give_up(0, "out of memory");
     setenv("CHECKPOINT_SOCKET", address, 1);
     service_begin(); /* A connection of its own. */
-    if (client == 0)
+    unsigned sections = (unsigned)(CONTENT_BYTES_MAX / bytes);
+    if (client == 0) /* With one section at most there would be the default section alone. */
         c->h = service_create(name, durability == ALL_REPLICAS ? SA_CKPT_WR_ALL_REPLICAS : SA_CKPT_WR_ACTIVE_REPLICA | SA_CKPT_CHECKPOINT_COLLOCATED,
-                              (unsigned)(CONTENT_BYTES_MAX / bytes), bytes);
+                              sections < 2 ? 2 : sections, bytes);
     else
         c->h = service_open(name);
     if (client == 0 && durability == ONE_REPLICA)

@@ -1,18 +1,23 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.TestKit.Xunit2;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Dispatch;
+using Checkpoint.Actors.Replication;
 
 namespace Checkpoint.Tests.Actors.Dispatch;
 
 /// <summary>Who runs an actor, and that nothing is lost, reordered or left lying whoever does.</summary>
+/// <remarks><c>CHECKPOINT_INPUTS=10000000</c> makes <see cref="Hammer"/> bring that many.</remarks>
 public sealed class InputThreadTests() : TestKit(ConfigurationFactory.ParseString("akka.loglevel = ERROR").WithFallback(CheckpointReference.Actors()))
 {
     private const string Dispatcher = "checkpoint-agent-dispatcher";
     private const int Threads = 8;
-    private const int Each = 50_000;
+
+    /// <summary>Of each thread, until all wait for the actor: an input that is left lying then has no later one to take it along.</summary>
+    private const int Burst = 50;
 
     [Fact(DisplayName = "A turn that another one causes comes after it on the same thread; an actor's second turn, and what is too much for one input, run elsewhere")]
     public void Turns()
@@ -77,22 +82,40 @@ public sealed class InputThreadTests() : TestKit(ConfigurationFactory.ParseStrin
         InputThread.Pause();
     }
 
-    [Fact(DisplayName = "Eight threads bring 400,000 inputs: each is taken once, in its thread's order and one at a time, whoever runs the actor")]
+    [Fact(DisplayName = "Eight threads bring inputs: each is taken once, in its thread's order, one at a time and without a later one, whoever runs the actor")]
     public async Task Hammer()
     {
-        var done = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var counter = Sys.ActorOf(Props.Create(() => new Counter(done)).WithDispatcher(Dispatcher));
-        Thread[] threads = [.. Enumerable.Range(0, Threads).Select(source => new Thread(() =>
+        var bursts = int.Parse(Environment.GetEnvironmentVariable("CHECKPOINT_INPUTS") ?? "400000") / (Threads * Burst);
+        var faults = new ConcurrentQueue<string>();
+        using var taken = new SemaphoreSlim(0);
+        var counter = Sys.ActorOf(Props.Create(() => new Counter(faults, taken)).WithDispatcher(Dispatcher).WithMailbox(ReplicaAgent.Mailbox));
+        var isOver = false;
+        using var brought = new Barrier(Threads, barrier =>
+        {
+            if (!taken.Wait(TimeSpan.FromSeconds(60)))
+                faults.Enqueue($"an input of burst {barrier.CurrentPhaseNumber} was lost or left lying");
+            isOver = !faults.IsEmpty; // Here, so that all threads end after the same burst.
+        });
+
+        await Task.WhenAll(Enumerable.Range(0, Threads).Select(source => Task.Factory.StartNew(() => Bring(source), TaskCreationOptions.LongRunning)));
+
+        Assert.Empty(faults);
+        Assert.Equal(bursts, brought.CurrentPhaseNumber);
+
+        void Bring(int source)
         {
             if (source % 2 == 0)
                 InputThread.Begin();
-            for (var number = 1; number <= Each; number++)
+            for (var number = 1; number <= bursts * Burst; number++)
+            {
                 counter.Tell((source, number));
-        }) { IsBackground = true })];
-        foreach (var thread in threads)
-            thread.Start();
-
-        Assert.Equal("all in order", await done.Task.WaitAsync(TimeSpan.FromSeconds(60)));
+                if (number % Burst != 0)
+                    continue;
+                brought.SignalAndWait();
+                if (isOver)
+                    return;
+            }
+        }
     }
 
     private static void OnInputThread(Action work)
@@ -124,17 +147,17 @@ public sealed class InputThreadTests() : TestKit(ConfigurationFactory.ParseStrin
     {
         private readonly int[] _last = new int[Threads];
         private int _inside;
-        private int _left = Threads * Each;
+        private long _count;
 
-        public Counter(TaskCompletionSource<string> done) => Receive<(int Source, int Number)>(input =>
+        public Counter(ConcurrentQueue<string> faults, SemaphoreSlim taken) => Receive<(int Source, int Number)>(input =>
         {
             if (Interlocked.Increment(ref _inside) != 1)
-                done.TrySetResult("two threads were inside");
+                faults.Enqueue("two threads were inside");
             if (input.Number != ++_last[input.Source])
-                done.TrySetResult($"{input} came after {_last[input.Source] - 1}");
+                faults.Enqueue($"{input} came after {_last[input.Source] - 1}");
             Interlocked.Decrement(ref _inside);
-            if (--_left == 0)
-                done.TrySetResult("all in order");
+            if (++_count % (Threads * Burst) == 0)
+                taken.Release();
         });
     }
 }
