@@ -9,9 +9,11 @@ namespace Checkpoint.Actors.Map;
 internal sealed class PendingBuckets(BucketPool pool)
 {
     private readonly Dictionary<IncarnationId, Place> _places = [];
-    private readonly Dictionary<int, Dictionary<IncarnationId, PartChange>> _dirty = [];
+    private readonly Dictionary<int, Dirty> _dirty = [];
     private readonly Queue<int> _ready = new();
     private readonly HashSet<int> _inFlight = [];
+    private long _flushes;
+    private bool _hasChanged;
 
     /// <value>Buckets with changes that are not yet on their way.</value>
     public int DirtyCount => _dirty.Count;
@@ -23,6 +25,7 @@ internal sealed class PendingBuckets(BucketPool pool)
     /// <returns>True when the incarnation was not held before.</returns>
     public bool Take(SectionMapProtocol.PagesChanged changed)
     {
+        _hasChanged = true;
         var isNew = !_places.TryGetValue(changed.Incarnation, out var place);
         if (place is null)
             _places.Add(changed.Incarnation, place = new Place(pool.SpreadOf(changed.Incarnation, changed.Attributes)));
@@ -30,7 +33,7 @@ internal sealed class PendingBuckets(BucketPool pool)
         {
             var bucket = place.Spread.BucketOf(page.Key);
             place.Buckets.Add(bucket);
-            ChangeOf(bucket, changed.Incarnation).Set(page, changed.Sequence, isWhole: isNew);
+            DirtyOf(bucket).ChangeOf(changed.Incarnation).Set(page, changed.Sequence, isWhole: isNew);
         }
 
         return isNew;
@@ -41,15 +44,24 @@ internal sealed class PendingBuckets(BucketPool pool)
         if (!_places.Remove(dropped.Incarnation, out var place))
             return;
         foreach (var bucket in place.Buckets)
-            ChangeOf(bucket, dropped.Incarnation).Drop();
+        {
+            var dirty = DirtyOf(bucket);
+            dirty.ChangeOf(dropped.Incarnation).Drop();
+            dirty.FreesMemory = true;
+        }
     }
 
     /// <summary>What has gathered so far may be written now.</summary>
-    public void Flush()
+    /// <param name="bucketsMax">See <see cref="SectionMapOptions.BucketsPerFlushMax"/>.</param>
+    public void Flush(int bucketsMax)
     {
+        var changed = _dirty.Where(bucket => !bucket.Value.FreesMemory);
+        if (_hasChanged)
+            changed = changed.OrderBy(bucket => bucket.Value.Since).Take(bucketsMax);
         _ready.Clear();
-        foreach (var bucket in _dirty.Keys)
+        foreach (var (bucket, _) in _dirty.Where(bucket => bucket.Value.FreesMemory).Concat(changed))
             _ready.Enqueue(bucket);
+        (_flushes, _hasChanged) = (_flushes + 1, false);
     }
 
     /// <summary>The next bucket to write. One that an update is on its way to stays for a later flush.</summary>
@@ -60,7 +72,7 @@ internal sealed class PendingBuckets(BucketPool pool)
             if (_inFlight.Contains(bucket) || !_dirty.Remove(bucket, out var taken))
                 continue;
             _inFlight.Add(bucket);
-            changes = taken;
+            changes = taken.Parts;
             return true;
         }
 
@@ -74,13 +86,29 @@ internal sealed class PendingBuckets(BucketPool pool)
             throw new InvalidOperationException($"No update of bucket {bucket} is on its way.");
     }
 
-    private PartChange ChangeOf(int bucket, IncarnationId incarnation)
+    private Dirty DirtyOf(int bucket)
     {
-        if (!_dirty.TryGetValue(bucket, out var parts))
-            _dirty.Add(bucket, parts = []);
-        if (!parts.TryGetValue(incarnation, out var change))
-            parts.Add(incarnation, change = new PartChange());
-        return change;
+        if (!_dirty.TryGetValue(bucket, out var dirty))
+            _dirty.Add(bucket, dirty = new Dirty(_flushes));
+        return dirty;
+    }
+
+    /// <param name="since">The number of flushes before its first change.</param>
+    private sealed class Dirty(long since)
+    {
+        public long Since => since;
+
+        public Dictionary<IncarnationId, PartChange> Parts { get; } = [];
+
+        /// <summary>A part of it was dropped.</summary>
+        public bool FreesMemory { get; set; }
+
+        public PartChange ChangeOf(IncarnationId incarnation)
+        {
+            if (!Parts.TryGetValue(incarnation, out var change))
+                Parts.Add(incarnation, change = new PartChange());
+            return change;
+        }
     }
 
     private sealed record Place(BucketSpread Spread)

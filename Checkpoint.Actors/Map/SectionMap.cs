@@ -96,7 +96,7 @@ public sealed class SectionMap : ReceiveActor
     {
         _flushTimer?.Dispose();
         _flushTimer = null;
-        _pending.Flush();
+        _pending.Flush(_options.BucketsPerFlushMax);
         SendUpdates();
         ArmFlush();
         WarnOfPartsLeftOut();

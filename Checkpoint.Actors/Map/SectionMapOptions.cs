@@ -9,6 +9,13 @@ public sealed record SectionMapOptions
     /// <value>Above 0 s.</value>
     public TimeSpan FlushInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>
+    /// Buckets that one flush writes while content keeps changing, those that have waited longest. The Replicator takes more for a bucket than the agent
+    /// does for an update, and nobody waits for the map. What was dropped is not held back, and nothing is once the changes pause.
+    /// </summary>
+    /// <value>Buckets, above 0.</value>
+    public int BucketsPerFlushMax { get; init; } = 128;
+
     /// <summary>Updates that may wait in the Replicator at a time, so that its own mailbox never grows behind a burst.</summary>
     /// <value>Updates, above 0.</value>
     public int UpdatesInFlightMax { get; init; } = 32;

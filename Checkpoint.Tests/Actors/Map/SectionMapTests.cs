@@ -81,11 +81,57 @@ public sealed class SectionMapTests
         Assert.Equal("both 07 as of 7", Describe(Flushed(first, pending, Changed(First, 7, ("both", [7])))));
     }
 
+    [Fact(DisplayName = "While content keeps changing a flush takes the buckets that have waited longest, and no more; in a pause it takes all")]
+    public void Paced()
+    {
+        var pending = new PendingBuckets(new BucketPool(1_000));
+        pending.Take(Spread(First, 1));
+        var all = pending.DirtyCount;
+
+        var first = Flush(pending, 10);
+        pending.Take(Spread(First, 2));
+        var second = Flush(pending, 10);
+
+        Assert.Equal((10, 10), (first.Count, second.Count));
+        Assert.Empty(first.Intersect(second));
+        Assert.Equal(all - 10, Flush(pending, 10).Count);
+    }
+
+    [Fact(DisplayName = "What was dropped leaves the map with the next flush, however much else changes")]
+    public void Dropped_is_not_paced()
+    {
+        var pending = new PendingBuckets(new BucketPool(1_000));
+        pending.Take(Spread(First, 1));
+        var buckets = Flush(pending, int.MaxValue);
+
+        pending.Take(Spread(Second, 1));
+        pending.Take(new SectionMapProtocol.Dropped(First));
+
+        Assert.True(buckets.Count > 10);
+        Assert.Superset(buckets, Flush(pending, 10));
+    }
+
+    private static SectionMapProtocol.PagesChanged Spread(IncarnationId incarnation, long sequence) =>
+        Changed(incarnation, sequence, [.. Enumerable.Range(0, 500).Select(number => ($"s{number}", (byte[]?)[1]))]);
+
+    private static HashSet<int> Flush(PendingBuckets pending, int bucketsMax)
+    {
+        HashSet<int> written = [];
+        pending.Flush(bucketsMax);
+        while (pending.TryTake(out var bucket, out _))
+        {
+            pending.Written(bucket);
+            written.Add(bucket);
+        }
+
+        return written;
+    }
+
     private static Bucket Flushed(Bucket bucket, PendingBuckets pending, params SectionMapProtocol.PagesChanged[] changes)
     {
         foreach (var change in changes)
             pending.Take(change);
-        pending.Flush();
+        pending.Flush(bucketsMax: 1);
         Assert.True(pending.TryTake(out var index, out var taken));
         pending.Written(index);
         return bucket.With(taken);
