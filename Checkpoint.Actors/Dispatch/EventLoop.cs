@@ -100,6 +100,7 @@ public sealed class EventLoop : IExtension, IDisposable
     private void Run()
     {
         InputThread.Begin();
+        TimeSlice.Shorten();
         var happened = new byte[EventsMax * Epoll.EventBytes];
         var count = 0;
         var look = () => (count = Epoll.Wait(_events, happened, EventsMax, blocks: false)) > 0;

@@ -42,6 +42,7 @@ public sealed class OwnThreadExecutor(Config config, IDispatcherPrerequisites pr
 
         private void RunAll()
         {
+            TimeSlice.Shorten();
             while (Next() is { } turn)
                 turn.Run();
         }

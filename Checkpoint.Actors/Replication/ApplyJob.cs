@@ -8,6 +8,9 @@ internal sealed class ApplyJob(Replica replica, TableUpdate update, long sliceWo
 {
     public override bool IsPublishing => update.IsPublishing;
 
+    /// <summary>Not with more updates behind it: a host that applies more slowly than their orderer does would keep ever more of them.</summary>
+    public override bool GivesWay => replica.Log.End == replica.Mark + 1;
+
     public override bool Step()
     {
         Exception? failure = null;

@@ -1,3 +1,5 @@
+using Checkpoint.Protocol;
+
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>Work that is too much for one step. It is cut into slices, and inputs of all kinds are taken between them.</summary>
@@ -14,6 +16,9 @@ internal abstract class MachineJob
 
     /// <summary>Another job of the replica may take its place; whoever ends that one goes on with what this one was to do.</summary>
     public virtual bool Yields => false;
+
+    /// <summary>It may be slowed down while small updates of other checkpoints go on. Lists and a newcomer's tables may not.</summary>
+    public virtual bool GivesWay => false;
 
     public void Cancel()
     {
@@ -38,8 +43,20 @@ internal abstract class MachineJob
 /// </summary>
 internal sealed class MachineJobs(MachineContext context)
 {
+    /// <summary>Jobs give way for so long after a small update has passed them. A collection of the heap may lie between two of a row.</summary>
+    internal const long GiveWayFor = 100 * AisTime.NanosecondsPerMillisecond;
+
     private readonly Queue<MachineJob> _jobs = new();
+    private long _givesWayUntil = long.MinValue;
     private bool _isAsked;
+    private bool _isInSlice;
+
+    /// <summary>An update was applied in one step.</summary>
+    public void OnSmallUpdate()
+    {
+        if (_jobs.Count > 0 && !_isInSlice)
+            _givesWayUntil = context.Now + GiveWayFor;
+    }
 
     public void Begin(MachineJob job)
     {
@@ -54,8 +71,10 @@ internal sealed class MachineJobs(MachineContext context)
         {
             if (job.IsCancelled)
                 continue;
+            _isInSlice = true;
             if (!job.Step())
                 _jobs.Enqueue(job);
+            _isInSlice = false;
             break;
         }
 
@@ -67,6 +86,7 @@ internal sealed class MachineJobs(MachineContext context)
         if (_isAsked || _jobs.Count == 0)
             return;
         _isAsked = true;
-        context.Out(MachineOutput.Continue.Instance);
+        var givesWay = context.Now < _givesWayUntil && _jobs.All(job => job.GivesWay);
+        context.Out(givesWay ? MachineOutput.Continue.GivingWay : MachineOutput.Continue.AtOnce);
     }
 }

@@ -27,9 +27,12 @@ public abstract record MachineOutput
     /// <summary>
     /// Work is left over. Answer <see cref="MachineInput.Continue"/> once, behind the inputs that wait by then. At most one is outstanding.
     /// </summary>
-    public sealed record Continue : MachineOutput
+    /// <param name="GivesWay">Small updates of other checkpoints go on beside it: the answer may take a tick.</param>
+    public sealed record Continue(bool GivesWay) : MachineOutput
     {
-        public static readonly Continue Instance = new();
+        public static readonly Continue AtOnce = new(false);
+
+        public static readonly Continue GivingWay = new(true);
     }
 
     /// <summary>A <see cref="SectionMapProtocol"/> message for this host's section map.</summary>

@@ -20,6 +20,7 @@ internal sealed class Metronome : IDisposable
         var thread = new Thread(() =>
         {
             InputThread.Begin();
+            TimeSlice.Shorten();
             while (WaitForBeat())
             {
                 beat();

@@ -33,8 +33,8 @@ public sealed partial class ReplicaAgent
             case MachineOutput.Push push:
                 ((IActorRef)push.Caller).Tell(push.Message, Self);
                 break;
-            case MachineOutput.Continue:
-                Self.Tell(GoOn.Instance); // Behind the heartbeats and all else that is in the mailbox.
+            case MachineOutput.Continue next:
+                Self.Tell(new GoOn(next.GivesWay)); // Behind the heartbeats and all else that is in the mailbox.
                 break;
             case MachineOutput.Map map:
                 _toMap.Add(map.Message);
@@ -63,6 +63,19 @@ public sealed partial class ReplicaAgent
             default:
                 throw new InvalidOperationException($"nothing carries out {output.GetType().Name}");
         }
+    }
+
+    private void OnGoOn(GoOn next)
+    {
+        if (!_pace.GoesOn(next.GivesWay))
+        {
+            _ticks!.BeatIn(_options.Tick);
+            return;
+        }
+
+        var began = _clock.GetTimestamp();
+        Step(MachineInput.Continue.Instance);
+        _pace.Took(_clock.GetTimestamp() - began);
     }
 
     /// <summary>Many at a time: nobody waits for the map, and its thread would wake up for each update on every host.</summary>

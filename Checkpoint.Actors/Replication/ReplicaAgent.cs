@@ -44,6 +44,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     private readonly FaultSwitch _faults;
     private readonly MemoryWatch _memory;
     private readonly HostLinks _links;
+    private readonly JobPace _pace;
     private readonly StalledFrames _stalled = new();
     private readonly ClusterWatch _members;
     private readonly List<MachineOutput> _outputs = [];
@@ -76,6 +77,7 @@ public sealed partial class ReplicaAgent : UntypedActor
         var agent = Self;
         (_machine, _self, _clock, _options, _neighbours, _faults, _memory) = (machine, self, clock, options, neighbours, faults, memory);
         _idleMemory = options.OwnsProcess ? IdleMemory.OfProcess() : null;
+        _pace = new JobPace(options.Tick.Ticks * 100);
         _members = new ClusterWatch(Cluster.Get(Context.System));
         _links = new HostLinks(
             self, (ExtendedActorSystem)Context.System, Path, sockets, input => agent.Tell(input, ActorRefs.NoSender),
@@ -141,8 +143,8 @@ public sealed partial class ReplicaAgent : UntypedActor
             case TimePassed:
                 OnTick();
                 break;
-            case GoOn:
-                Step(MachineInput.Continue.Instance);
+            case GoOn next:
+                OnGoOn(next);
                 break;
             case ViewJournalProtocol.Rows rows:
                 Step(new MachineInput.ViewRow(Newest(rows.Kept)));
@@ -207,6 +209,8 @@ public sealed partial class ReplicaAgent : UntypedActor
             Handle(frame);
         Step(MachineInput.Tick.Instance);
         _links.Tick(now);
+        if (_pace.Tick())
+            Self.Tell(new GoOn(GivesWay: true));
         if (now - _toldMapAt >= MapInterval)
             TellMap(now);
         AskForTick(now);
@@ -325,10 +329,7 @@ public sealed partial class ReplicaAgent : UntypedActor
         public bool IsUrgent => true;
     }
 
-    private sealed record GoOn
-    {
-        public static readonly GoOn Instance = new();
-    }
+    private sealed record GoOn(bool GivesWay);
 
     private sealed record Probed(HostId Host, bool? IsDead);
 }

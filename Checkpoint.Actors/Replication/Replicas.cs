@@ -284,6 +284,8 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
         var pages = made?.Pages ?? [];
         var changes = made?.Changes ?? table.Apply(content.Op, entry.Sequence, entry.Time, pages);
         replica.Pending!.Remove(entry.Sequence);
+        if (made is null)
+            context.Jobs.OnSmallUpdate();
         if (pages.Count > 0)
             context.Out(new MachineOutput.Map(
                 new SectionMapProtocol.PagesChanged(replica.Id, replica.State.Attributes, entry.Sequence, pages)));

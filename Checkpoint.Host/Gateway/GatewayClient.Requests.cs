@@ -68,6 +68,8 @@ internal sealed partial class GatewayClient
     private void ReadAll()
     {
         InputThread.Begin();
+        if (!IsRemote) // A client of this machine has a thread only while it asks large things, or too many.
+            TimeSlice.Lengthen();
         var isSmall = GoesOn(static client => client.TakeLarge());
         InputThread.Pause();
         if (!isSmall)

@@ -25,6 +25,10 @@ internal sealed class IncomingConnection(LinkHello hello, LinkSocket socket, Act
         if (hello.Kind == LinkKind.Control && goesOn && socket.Descriptor is { } descriptor
             && events.Add(descriptor, watched => GoesOn(reads: true, watched)) is not null)
             return;
+        if (hello.Kind == LinkKind.Control)
+            TimeSlice.Shorten();
+        else
+            TimeSlice.Lengthen();
         while (goesOn)
         {
             goesOn = GoesOn(reads: true);

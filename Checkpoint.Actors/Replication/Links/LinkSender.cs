@@ -118,6 +118,8 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
             if (LinkHelloCodec.DecodeAnswer(socket.ReadFrame() ?? throw new IOException("it ended without an answer")) is { } refusal)
                 throw new IOException($"refused, {refusal}");
             Open(socket);
+            if (hello.Kind != LinkKind.Control)
+                TimeSlice.Lengthen();
             socket.SendRest();
         }
         catch (Exception e) when (LinkSocket.Ends(e) || e is WireFormatException)

@@ -20,6 +20,8 @@ namespace Checkpoint.Tests.Actors.Replication;
 /// </summary>
 internal sealed class AgentHost : IAsyncDisposable
 {
+    public const int SectionBytesMax = 16 << 20;
+
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
     private static readonly MachineOptions Options = new()
@@ -116,7 +118,7 @@ internal sealed class AgentHost : IAsyncDisposable
     public async Task<(AisStatus Status, IncarnationId Incarnation)> CreateAsync(string name)
     {
         var id = new IncarnationId(Guid.NewGuid());
-        var attributes = new CreationAttributes(CreationFlags.WriteAllReplicas, 1 << 20, 0, 64, 1 << 20, 64);
+        var attributes = new CreationAttributes(CreationFlags.WriteAllReplicas, SectionBytesMax, 0, 64, SectionBytesMax, 64);
         var done = await AskAsync<ReplicaAgentProtocol.Done>((number, deadline) => new ReplicaAgentProtocol.Control(
             number, id, new ControlBody.Create(IncarnationState.Of(id, new CheckpointName(name), attributes, Id, AisTime.Now(_clock))), deadline));
         return (done.Status, id);

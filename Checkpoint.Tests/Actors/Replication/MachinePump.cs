@@ -83,6 +83,9 @@ internal sealed class MachinePump
     /// <summary>What trackers were told, in order.</summary>
     public List<object> Pushed { get; } = [];
 
+    /// <summary>So many slices might have waited for a tick.</summary>
+    public int SlicesGivingWay { get; private set; }
+
     public long Now => Volatile.Read(ref _now);
 
     public long WallNow => Wall + Now;
@@ -186,7 +189,8 @@ internal sealed class MachinePump
             case MachineOutput.Probe probe when Listening.Contains(Array.IndexOf(Hosts, probe.Host)):
                 _inputs.Enqueue((host, new MachineInput.Listens(probe.Host)));
                 break;
-            case MachineOutput.Continue:
+            case MachineOutput.Continue next:
+                SlicesGivingWay += next.GivesWay ? 1 : 0;
                 _inputs.Enqueue((host, MachineInput.Continue.Instance));
                 break;
             case MachineOutput.AppendView or MachineOutput.ReadViews when IsJournalAway:

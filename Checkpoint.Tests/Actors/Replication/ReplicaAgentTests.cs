@@ -19,6 +19,22 @@ public sealed class ReplicaAgentTests
 
     private readonly AgentHost.SharedRows _rows = new();
 
+    [Fact(DisplayName = "A large write ends while small ones of another checkpoint never pause")]
+    public async Task Large_beside_small()
+    {
+        await using var a = await AgentHost.StartAsync(_rows);
+        await AgentHost.JoinAsync(a);
+        var (_, small) = await a.CreateAsync("safCkpt=small");
+        var (_, large) = await a.CreateAsync("safCkpt=large");
+        Assert.Equal(AisStatus.Ok, (await a.ChangeAsync(small, new ContentOp.CreateSection(Section, AisTime.End, default))).Status);
+
+        var written = a.ChangeAsync(large, new ContentOp.CreateSection(Section, AisTime.End, new byte[AgentHost.SectionBytesMax]));
+        while (!written.IsCompleted)
+            Assert.Equal(AisStatus.Ok, (await a.ChangeAsync(small, new ContentOp.Overwrite(Section, new byte[] { 7 }))).Status);
+
+        Assert.Equal(AisStatus.Ok, (await written).Status);
+    }
+
     [Fact(DisplayName = "What is written at one host is read at the other and shown to both maps; the figures count it, and the link between them")]
     public async Task Pair()
     {

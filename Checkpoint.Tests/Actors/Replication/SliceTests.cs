@@ -94,6 +94,33 @@ public sealed class SliceTests
         Assert.Equal((6L << 20) + (2 * (Count - 1)), pump.Status(1, checkpoint).BytesUsed);
     }
 
+    [Theory(DisplayName = "A large overwrite gives way to small updates of another checkpoint, unless updates of its own wait behind it")]
+    [InlineData(false, false, false)]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    public void Gives_way(bool hasOneBeside, bool hasOneBehind, bool givesWay)
+    {
+        var (pump, checkpoint) = Filled(1, CreationFlags.WriteAllReplicas);
+        var other = pump.Create(0, Attributes, "safCkpt=b");
+        var slices = 0;
+        pump.Stepped = (_, input) =>
+        {
+            if (input is not MachineInput.Continue || ++slices != 3)
+                return;
+            if (hasOneBehind)
+                Ask(checkpoint, 2_000_000);
+            if (hasOneBeside)
+                Ask(other, 2_000_001);
+        };
+
+        Assert.Equal(AisStatus.Ok, pump.Change(0, checkpoint, new ContentOp.Overwrite(Ids[0], new byte[6 << 20])).Status);
+
+        Assert.Equal(givesWay, pump.SlicesGivingWay > 0);
+
+        void Ask(IncarnationId of, ulong number) => pump.Give(0, new ReplicaAgentProtocol.Change(
+            number, of, new SessionId(new Guid(9, 9, 9, new byte[8])), 1, new ContentOp.Set(Ids[1], new byte[] { 5 }, AisTime.End), pump.Now + AisTime.NanosecondsPerSecond));
+    }
+
     [Fact(DisplayName = "A long vector whose check throws is refused with LIBRARY, wherever it is asked for, and changes nothing")]
     public void Check_throws()
     {
