@@ -353,6 +353,8 @@ KIT_CASE(DSP_24, "DSP-24", KIT_S, "three threads in Dispatch(BLOCKING) run 30 ca
     for (unsigned i = 1; i <= 30; i++)
         request(handle, i);
     KIT_TRUE(KIT_WAIT(kit_callback_count() == 30, RETURNS_MS), "30 callbacks (seen: %zu)", kit_callback_count());
+    for (int i = 0; i < 3; i++) /* Two may have run them all before the third has called: after Finalize it would get BAD_HANDLE. */
+        expect_still_blocking(threads[i]);
     KIT_OK(K.Finalize(handle));
     for (int i = 0; i < 3; i++)
         expect_released(threads[i]);
