@@ -20,6 +20,9 @@ internal sealed class CommandQueue(int countMax, Action<object, CheckpointProtoc
 
     public bool AnyWaits => _waiting.Count > 0;
 
+    /// <inheritdoc cref="RecentAnswers.NeededUntil"/>
+    public long AnswersNeededUntil => _answers.NeededUntil;
+
     /// <summary>A copy of a command that is known gets that one's answer, now or with it.</summary>
     public bool IsCopy(CheckpointProtocol.ICommand command, object caller)
     {

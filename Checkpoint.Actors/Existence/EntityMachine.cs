@@ -226,7 +226,11 @@ internal sealed partial class EntityMachine
         if (!State.IsAbsent)
             yield return (_rows > _options.JournalRowsMax ? _now : AisTime.End, Shorten);
         else if (_errands.IsEmpty && !_commands.AnyWaits)
-            yield return (Math.Max(After(_options.AbsentLinger, _absentSince), State.Requests.Until), End); // The rows that go take along what was done.
+        {
+            // The rows that go take along what was done, and the run what it has refused.
+            var copiesUntil = Math.Max(State.Requests.Until, _commands.AnswersNeededUntil);
+            yield return (Math.Max(After(_options.AbsentLinger, _absentSince), copiesUntil), End);
+        }
     }
 
     /// <summary>One row takes the place of all.</summary>

@@ -14,6 +14,11 @@ internal sealed class RecentAnswers
     private readonly Queue<RequestId> _order = [];
     private readonly Dictionary<RequestId, CheckpointProtocol.IReply> _answers = [];
 
+    /// <summary>
+    /// Until then a copy of an unlink that was refused may come; 0: none. A later run would decide it anew, and unlink what another client has created since.
+    /// </summary>
+    public long NeededUntil { get; private set; }
+
     public CheckpointProtocol.IReply? Of(CheckpointProtocol.ICommand command) =>
         command.IsRepeated ? _answers.GetValueOrDefault(new RequestId(command.Asker, command.Number)) : null;
 
@@ -24,6 +29,8 @@ internal sealed class RecentAnswers
         if (!command.IsRepeated || reply.Status == AisStatus.TryAgain || command is CheckpointProtocol.Describe or CheckpointProtocol.Ping
             || !_answers.TryAdd(request, reply))
             return;
+        if (command is CheckpointProtocol.Unlink && reply.Status != AisStatus.Ok)
+            NeededUntil = Math.Max(NeededUntil, RequestMemory.Later(command.Deadline));
         _order.Enqueue(request);
         if (_order.Count > CountMax)
             _answers.Remove(_order.Dequeue());

@@ -59,7 +59,8 @@ public sealed record RequestMemory(ImmutableDictionary<SessionId, RequestMemory.
         return over.Count == 0 ? this : new RequestMemory(Askers.RemoveRange(over));
     }
 
-    private static long Later(long deadline) => deadline >= AisTime.End - MarginAfterDeadline ? AisTime.End : deadline + MarginAfterDeadline;
+    /// <summary>From then on no copy of a request with this deadline comes.</summary>
+    internal static long Later(long deadline) => deadline >= AisTime.End - MarginAfterDeadline ? AisTime.End : deadline + MarginAfterDeadline;
 
     /// <param name="Deadline">The latest that it named.</param>
     /// <param name="Done">Numbers above <paramref name="AnsweredTo"/>.</param>
