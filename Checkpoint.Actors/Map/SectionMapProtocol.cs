@@ -2,7 +2,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Map;
 
-/// <summary>What the ReplicaAgent tells the host's section map: stable content only, in order. Not answered; the map applies it within its flush interval.</summary>
+/// <summary>What the ReplicaAgent tells the host's section map: stable content only, in order. Not answered; the map applies it at its own pace.</summary>
 public static class SectionMapProtocol
 {
     /// <summary>Pages that a stable update changed. <paramref name="Sequence"/> is the update's; it stamps the part.</summary>
