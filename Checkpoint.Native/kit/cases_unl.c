@@ -115,29 +115,30 @@ KIT_CASE(UNL_09, "UNL-09", KIT_S, "when the namesake is unlinked too and both ar
     kit_expect_no_section(h, "s");
 }
 
-/* What is not released either becomes NO_MEMORY or NO_RESOURCES, or is seen where the service's process can be. */
-KIT_CASE_WITHIN(UNL_10, "UNL-10", KIT_S | KIT_ALONE, 60, "the last Close of an unlinked checkpoint releases its memory") {
-    enum { HALF = 12, MIB = 8, GROWTH_MAX_MIB = HALF * MIB * 2 / 3 };
+/* What is not released either becomes NO_MEMORY or NO_RESOURCES, or is seen where the service's process can be.
+ * A service with a garbage collector swings by some 100 MiB under this load without losing a byte. So several times as much comes and goes. */
+KIT_CASE_WITHIN(UNL_10, "UNL-10", KIT_S | KIT_ALONE, 120, "the last Close of an unlinked checkpoint releases its memory") {
+    enum { FIRST = 12, ROUNDS = 72, MIB = 8, GROWTH_MAX_MIB = ROUNDS * MIB / 3 };
     SaCkptHandleT handle = kit_initialize();
     SaCkptCheckpointCreationAttributesT large = {KIT_SYNC, MIB << 20, SA_TIME_ONE_MINUTE, 2, MIB << 20, 8};
     const void *data = kit_pattern(1, MIB << 20);
-    long before = 0; /* after a first half, in which its heap takes the size it needs */
-    for (int round = 0; round < 2 * HALF; round++) {
+    long before = 0; /* after the first rounds, in which its heap takes the size it needs */
+    for (int round = 0; round < FIRST + ROUNDS; round++) {
         const SaNameT *name = kit_name();
         SaCkptCheckpointHandleT h = kit_create(handle, name, &large);
         kit_section(h, "s", data, MIB << 20);
         KIT_OK(K.CheckpointUnlink(handle, name));
         KIT_OK(K.CheckpointClose(h));
-        if (round == HALF - 1)
+        if (round == FIRST - 1)
             before = kit_service_memory();
     }
     long after = kit_service_memory();
     if (before == 0 || after == 0)
         kit_not_applicable("the service's memory cannot be seen: CHECKPOINT_SOCKET does not name the socket of a process on this machine; all calls were OK");
-    kit_step("resident memory of the service: %ld MiB, and %ld MiB when %d MiB more had come and gone", before, after, HALF * MIB);
+    kit_step("resident memory of the service: %ld MiB, and %ld MiB when %d MiB more had come and gone", before, after, ROUNDS * MIB);
     if (after - before > GROWTH_MAX_MIB)
         kit_fail("the memory of unlinked and closed checkpoints released", "the service grew by %ld MiB while %d MiB came and went", after - before,
-                 HALF * MIB);
+                 ROUNDS * MIB);
 }
 
 KIT_ROLE(unl_stranger) {
