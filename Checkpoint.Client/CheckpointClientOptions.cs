@@ -59,8 +59,8 @@ public sealed record CheckpointClientOptions
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMilliseconds(1500);
 
     /// <summary>
-    /// While answers come in a row over a host's local socket, the client's thread looks for the next one for so long before it blocks. Other threads get
-    /// the core meanwhile. Calls are then quicker, and that thread seems busy under a steady load.
+    /// While answers come in a row over a host's local socket, a thread looks for the next one for so long before it blocks. For calls one after the other
+    /// it is a thread of the pool. Other threads get the core meanwhile. Calls are then quicker, and that thread seems busy under a steady load.
     /// </summary>
     /// <value>At most 1 ms; zero: it always blocks at once.</value>
     public TimeSpan BusyPoll { get; init; } = TimeSpan.FromMicroseconds(300);

@@ -1,3 +1,4 @@
+using System.Threading.Tasks.Sources;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Client.Connection;
@@ -5,9 +6,10 @@ namespace Checkpoint.Client.Connection;
 /// <summary>One call of the application, from the moment it is made until it has its one answer.</summary>
 /// <param name="command">Names the handle by its local number, which outlives sessions.</param>
 /// <param name="deadline">Nanoseconds of the connection's clock.</param>
-internal sealed class Call(SessionProtocol.Command command, long deadline)
+internal sealed class Call(SessionProtocol.Command command, long deadline) : IValueTaskSource<SessionProtocol.Answer>
 {
-    private readonly TaskCompletionSource<SessionProtocol.Answer> _answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ManualResetValueTaskSourceCore<SessionProtocol.Answer> _answered;
+    private SessionProtocol.Answer? _answer;
 
     /// <summary>Cleared when answered, so that what still refers to the call does not keep its data alive.</summary>
     public SessionProtocol.Command Command { get; private set; } = command;
@@ -42,19 +44,39 @@ internal sealed class Call(SessionProtocol.Command command, long deadline)
     /// <summary>Its number in that session.</summary>
     public ulong RequestId { get; set; }
 
-    public bool IsAnswered { get; private set; }
+    public bool IsAnswered => _answer is not null;
 
-    public Task<SessionProtocol.Answer> Answered => _answered.Task;
+    /// <summary>An answer that comes meanwhile reaches the caller only by <see cref="Release"/>. Set under the connection's lock.</summary>
+    public bool IsHeld { get; set; }
+
+    /// <summary>For one caller, who awaits it once.</summary>
+    public ValueTask<SessionProtocol.Answer> Answered => new(this, _answered.Version);
 
     public void Answer(SessionProtocol.Answer answer)
     {
         if (IsAnswered)
             throw new InvalidOperationException($"request {RequestId} has its answer already");
-        IsAnswered = true;
+        _answer = answer;
         Command = SpentCommand.Instance;
         Unstamped = default;
-        _answered.TrySetResult(answer);
+        if (!IsHeld)
+            Release(continuesHere: false);
     }
+
+    /// <summary>Gives the caller its answer.</summary>
+    /// <param name="continuesHere">The application's code runs on this thread, for as long as it likes. Only for a thread of the pool that holds no lock.</param>
+    public void Release(bool continuesHere)
+    {
+        _answered.RunContinuationsAsynchronously = !continuesHere;
+        _answered.SetResult(_answer!);
+    }
+
+    SessionProtocol.Answer IValueTaskSource<SessionProtocol.Answer>.GetResult(short token) => _answered.GetResult(token);
+
+    ValueTaskSourceStatus IValueTaskSource<SessionProtocol.Answer>.GetStatus(short token) => _answered.GetStatus(token);
+
+    void IValueTaskSource<SessionProtocol.Answer>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+        _answered.OnCompleted(continuation, state, token, flags);
 
     private sealed record SpentCommand : SessionProtocol.Command
     {

@@ -171,11 +171,31 @@ internal sealed class ClientConnection
     }
 
     /// <summary>An earlier session on the same host may live on for its patience with silence: what comes by another link than the present one is nothing to us.</summary>
-    public void Received(ISessionLink link, SessionProtocol.IMessage message) => Step(now =>
+    public void Received(ISessionLink link, SessionProtocol.IMessage message) => ReceivedAndHeld(link, message)?.Release(continuesHere: false);
+
+    /// <inheritdoc cref="Received"/>
+    /// <returns>The call that this message answers, if no other is under way. Its caller waits until it is released.</returns>
+    public Call? ReceivedAndHeld(ISessionLink link, SessionProtocol.IMessage message)
     {
-        if (_link == link)
-            _state.Receive(message, now, _effects);
-    });
+        Call? held = null;
+        Step(now =>
+        {
+            if (_link != link)
+                return;
+            var only = _state.OnlyCallOf(message);
+            only?.IsHeld = true;
+            try
+            {
+                _state.Receive(message, now, _effects);
+            }
+            finally
+            {
+                only?.IsHeld = false;
+                held = only is { IsAnswered: true } ? only : null;
+            }
+        });
+        return held;
+    }
 
     /// <summary>Nothing more comes by this link.</summary>
     public void Broken(ISessionLink link, string reason) => Step(now =>

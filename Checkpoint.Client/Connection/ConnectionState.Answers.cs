@@ -5,6 +5,12 @@ namespace Checkpoint.Client.Connection;
 /// <content>What the session's answers mean for calls and handles.</content>
 internal sealed partial class ConnectionState
 {
+    /// <returns>The call that waits for this message, if no other call waits for anything. Else null.</returns>
+    public Call? OnlyCallOf(SessionProtocol.IMessage message) =>
+        Unanswered == 1 && message is SessionProtocol.Answer answer && _pending.TryGetValue(answer.Id, out var pending) && pending.Call is { IsAnswered: false } call
+            ? call
+            : null;
+
     private void OnAnswer(SessionProtocol.Answer answer, long now, List<ConnectionEffect> effects)
     {
         if (!_pending.Remove(answer.Id, out var pending))

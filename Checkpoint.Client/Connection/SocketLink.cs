@@ -5,7 +5,7 @@ using Checkpoint.Transport.Links;
 namespace Checkpoint.Client.Connection;
 
 /// <summary>
-/// A session at a host's gateway: over the local socket of one on this machine, or over TCP. One thread reads; who asks sends.
+/// A session at a host's gateway: over the local socket of one on this machine, or over TCP. One thread reads at a time; who asks sends.
 /// </summary>
 internal sealed class SocketLink : ISessionLink
 {
@@ -97,11 +97,8 @@ internal sealed class SocketLink : ISessionLink
         try
         {
             // Not over the network: an answer takes longer there, and TLS may hold bytes of which the socket knows nothing.
-            var poll = new BusyPoll(_greeting.Socket.AddressFamily == AddressFamily.Unix ? _connection.BusyPoll : TimeSpan.Zero);
-            var look = () => _greeting.Socket.Poll(0, SelectMode.SelectRead);
-            Action waits = () => poll.Finds(look);
-            while (_greeting.Reader.Read(waits: waits) is { } arrival)
-                _connection.Received(this, arrival.Message ?? throw new WireFormatException("an answer is above the client's AnswerBytesMax"));
+            var window = _greeting.Socket.AddressFamily == AddressFamily.Unix ? _connection.BusyPoll : TimeSpan.Zero;
+            new LinkReader(_greeting.Socket, _greeting.Reader, window, message => _connection.ReceivedAndHeld(this, message)).ReadAll();
             why = "its host ended the connection";
         }
         catch (Exception e) when (ThreadSocket.Ends(e) || e is WireFormatException)

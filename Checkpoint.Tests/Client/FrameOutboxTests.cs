@@ -11,31 +11,14 @@ public sealed class FrameOutboxTests : IDisposable
     private const int Threads = 6;
     private const int MessagesEach = 400;
 
-    private readonly Socket _near;
-    private readonly Socket _far;
+    private readonly SocketPair _sockets = new();
 
-    public FrameOutboxTests()
-    {
-        var path = Path.Combine(Path.GetTempPath(), $"ckpt-{Guid.NewGuid():N}.sock");
-        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        listener.Bind(new UnixDomainSocketEndPoint(path));
-        listener.Listen(1);
-        _near = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        _near.Connect(new UnixDomainSocketEndPoint(path));
-        _far = listener.Accept();
-        File.Delete(path);
-    }
-
-    public void Dispose()
-    {
-        _near.Dispose();
-        _far.Dispose();
-    }
+    public void Dispose() => _sockets.Dispose();
 
     [Fact(DisplayName = "Small and large messages of many threads arrive whole, each thread's in its order, and nothing is left lying")]
     public async Task Many_threads()
     {
-        var outbox = new FrameOutbox(_near, new NetworkStream(_near));
+        var outbox = new FrameOutbox(_sockets.Near, new NetworkStream(_sockets.Near));
         var writers = Enumerable.Range(0, Threads).Select(thread => Task.Factory.StartNew(
             () =>
             {
@@ -49,7 +32,7 @@ public sealed class FrameOutboxTests : IDisposable
             TaskCreationOptions.LongRunning)).ToArray();
 
         var next = new int[Threads];
-        var reader = new FrameReader(new NetworkStream(_far), 1 << 30);
+        var reader = new FrameReader(new NetworkStream(_sockets.Far), 1 << 30);
         using var over = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         for (var left = Threads * MessagesEach; left > 0; left--)
         {
@@ -66,7 +49,7 @@ public sealed class FrameOutboxTests : IDisposable
     [Fact(DisplayName = "Who adds and flushes waits for no host that takes nothing, and a heartbeat goes before what waits")]
     public async Task Deaf_host()
     {
-        var outbox = new FrameOutbox(_near, new NetworkStream(_near));
+        var outbox = new FrameOutbox(_sockets.Near, new NetworkStream(_sockets.Near));
         for (var number = 0; number < 20; number++)
         {
             outbox.Add(new SessionProtocol.ChangeCredit(1, 1), Write(0, number, 1_000_000));
@@ -76,7 +59,7 @@ public sealed class FrameOutboxTests : IDisposable
         outbox.Add(new SessionProtocol.Heartbeat(7, false), default);
         outbox.Flush();
 
-        var reader = new FrameReader(new NetworkStream(_far), 1 << 30);
+        var reader = new FrameReader(new NetworkStream(_sockets.Far), 1 << 30);
         using var over = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         List<SessionProtocol.IMessage> heard = [];
         while (heard.Count < 21)

@@ -23,6 +23,23 @@ public sealed class SocketTransportTests : GatewayFixture
         await AwaitConditionAsync(() => Task.FromResult(Server.ClientCount == 0), TimeSpan.FromSeconds(20));
     }
 
+    [Fact(DisplayName = "Calls one after the other continue on the thread pool, and a continuation may block for another call")]
+    public async Task One_after_the_other()
+    {
+        await using var client = await CheckpointClient.ConnectAsync(At(Options.SocketPath));
+        await using var handle = await client.OpenOrCreateAsync(Name, CheckpointAttributes.Of(Attributes));
+        await Task.Run(async () =>
+        {
+            for (var call = 1; call <= 2000; call++)
+            {
+                await handle.WriteAsync(default, 0, new byte[8]);
+                Assert.True(Thread.CurrentThread.IsThreadPoolThread);
+                if (call % 200 == 0)
+                    Assert.True(handle.WriteAsync(default, 0, new byte[8]).AsTask().Wait(TimeSpan.FromSeconds(30)));
+            }
+        });
+    }
+
     [Fact(DisplayName = "Where nobody listens the exception names the socket and the reason")]
     public async Task Nobody()
     {

@@ -2,7 +2,7 @@ namespace Checkpoint.Transport.Links;
 
 /// <summary>
 /// Lets a thread look for its next input for a moment before it blocks. To wake a thread on a core that has gone to sleep costs more than a small write
-/// does, and a synchronous write wakes five. Between two looks every other thread that is ready gets the core. For one thread.
+/// does, and a synchronous write wakes five. Between two looks every other thread that is ready gets the core. For one thread at a time.
 /// <code>
 ///   blocks at once --inputs come in a row--> polls --a pause, or polling has lost its share of the time--> blocks at once
 /// </code>
@@ -37,6 +37,9 @@ public sealed class BusyPoll(TimeSpan window, TimeProvider clock, Action giveWay
         : this(window, TimeProvider.System, static () => Thread.Yield())
     {
     }
+
+    /// <summary>It would poll now: inputs come in a row, and it has time left to lose.</summary>
+    public bool IsOn => _inARow == InARow && Now >= _paidAt;
 
     private TimeSpan Now => clock.GetElapsedTime(_began);
 
