@@ -96,7 +96,7 @@ public sealed class Bucket : IReplicatedData<Bucket>
         var size = MapLimits.BucketOverheadBytes;
         foreach (var (incarnation, part) in parts.ToArray())
         {
-            if (!held.Admits(incarnation))
+            if (!held.Admits(incarnation, isGossip: origin is null))
             {
                 parts.Remove(incarnation);
                 continue;

@@ -10,7 +10,8 @@ namespace Checkpoint.Actors.Map;
 /// </summary>
 public sealed class HeldIncarnations
 {
-    private readonly ConcurrentDictionary<IncarnationId, byte> _held = new();
+    /// <summary>True for one of which gossip has brought a part.</summary>
+    private readonly ConcurrentDictionary<IncarnationId, bool> _held = new();
     private long _partsRefused;
     private long _partsLeftOut;
     private long _valuesRefused;
@@ -28,12 +29,15 @@ public sealed class HeldIncarnations
 
     public bool Contains(IncarnationId incarnation) => _held.ContainsKey(incarnation);
 
-    public void Add(IncarnationId incarnation) => _held.TryAdd(incarnation, 0);
+    public void Add(IncarnationId incarnation) => _held.TryAdd(incarnation, false);
 
-    public void Remove(IncarnationId incarnation) => _held.TryRemove(incarnation, out _);
+    /// <returns>True when gossip may have brought parts of it, also into buckets that this host has not written yet.</returns>
+    public bool Remove(IncarnationId incarnation) => _held.TryRemove(incarnation, out var wasGossiped) && wasGossiped;
 
-    internal bool Admits(IncarnationId incarnation)
+    internal bool Admits(IncarnationId incarnation, bool isGossip)
     {
+        if (isGossip)
+            _held.TryUpdate(incarnation, true, false); // First: a removal in between then knows of it.
         if (Contains(incarnation))
             return true;
         Interlocked.Increment(ref _partsRefused);

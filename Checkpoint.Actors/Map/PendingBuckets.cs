@@ -32,22 +32,30 @@ internal sealed class PendingBuckets(BucketPool pool)
         foreach (var page in changed.Pages)
         {
             var bucket = place.Spread.BucketOf(page.Key);
-            place.Buckets.Add(bucket);
+            place.Buckets.TryAdd(bucket, false);
             DirtyOf(bucket).ChangeOf(changed.Incarnation).Set(page, changed.Sequence, isWhole: isNew);
         }
 
         return isNew;
     }
 
-    public void Take(SectionMapProtocol.Dropped dropped)
+    /// <summary>What never reached the Replicator is forgotten here: each bucket that it gets stays among its keys for ever.</summary>
+    /// <param name="wasGossiped">See <see cref="HeldIncarnations.Remove"/>.</param>
+    public void Drop(IncarnationId incarnation, bool wasGossiped)
     {
-        if (!_places.Remove(dropped.Incarnation, out var place))
+        if (!_places.Remove(incarnation, out var place))
             return;
-        foreach (var bucket in place.Buckets)
+        foreach (var (bucket, wasWritten) in place.Buckets)
         {
             var dirty = DirtyOf(bucket);
-            dirty.ChangeOf(dropped.Incarnation).Drop();
-            dirty.FreesMemory = true;
+            var change = dirty.ChangeOf(incarnation);
+            if (wasWritten || wasGossiped || change.IsReset)
+            {
+                change.Drop();
+                dirty.FreesMemory = true;
+            }
+            else if (dirty.Parts.Remove(incarnation) && dirty.Parts.Count == 0)
+                _dirty.Remove(bucket);
         }
     }
 
@@ -72,6 +80,9 @@ internal sealed class PendingBuckets(BucketPool pool)
             if (_inFlight.Contains(bucket) || !_dirty.Remove(bucket, out var taken))
                 continue;
             _inFlight.Add(bucket);
+            foreach (var (incarnation, change) in taken.Parts)
+                if (!change.IsDropped)
+                    _places[incarnation].Buckets[bucket] = true;
             changes = taken.Parts;
             return true;
         }
@@ -113,6 +124,7 @@ internal sealed class PendingBuckets(BucketPool pool)
 
     private sealed record Place(BucketSpread Spread)
     {
-        public HashSet<int> Buckets { get; } = [];
+        /// <summary>Those that it has pages in; true for one that was written.</summary>
+        public Dictionary<int, bool> Buckets { get; } = [];
     }
 }

@@ -87,8 +87,8 @@ public sealed class SectionMap : ReceiveActor
     private void OnDropped(SectionMapProtocol.Dropped dropped)
     {
         _leftOut.Remove(dropped.Incarnation);
-        _held.Remove(dropped.Incarnation); // At once: gossip must not bring it back while the removal waits.
-        _pending.Take(dropped);
+        var wasGossiped = _held.Remove(dropped.Incarnation); // At once: gossip must not bring it back while the removal waits.
+        _pending.Drop(dropped.Incarnation, wasGossiped);
         ArmFlush();
     }
 

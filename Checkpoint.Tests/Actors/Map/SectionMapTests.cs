@@ -77,7 +77,7 @@ public sealed class SectionMapTests
         var pending = new PendingBuckets(new BucketPool(1));
         var first = Flushed(Bucket.Empty(held), pending, Changed(First, 3, ("old", [1]), ("both", [1])));
 
-        pending.Take(new SectionMapProtocol.Dropped(First));
+        pending.Drop(First, wasGossiped: false);
         Assert.Equal("both 07 as of 7", Describe(Flushed(first, pending, Changed(First, 7, ("both", [7])))));
     }
 
@@ -105,10 +105,57 @@ public sealed class SectionMapTests
         var buckets = Flush(pending, int.MaxValue);
 
         pending.Take(Spread(Second, 1));
-        pending.Take(new SectionMapProtocol.Dropped(First));
+        pending.Drop(First, wasGossiped: false);
 
         Assert.True(buckets.Count > 10);
         Assert.Superset(buckets, Flush(pending, 10));
+    }
+
+    [Fact(DisplayName = "A drop writes only the buckets that were written before")]
+    public void Never_written()
+    {
+        var pending = new PendingBuckets(new BucketPool(1_000));
+        pending.Take(Spread(First, 1));
+        var written = Flush(pending, 3);
+
+        pending.Drop(First, wasGossiped: false);
+
+        Assert.Equal(written, Flush(pending, int.MaxValue));
+        Assert.Equal((3, 0, 0), (written.Count, pending.DirtyCount, pending.IncarnationCount));
+    }
+
+    [Fact(DisplayName = "A drop that still waits is not forgotten with a second fill that was never written")]
+    public void Dropped_twice()
+    {
+        var held = new HeldIncarnations();
+        held.Add(First);
+        var pending = new PendingBuckets(new BucketPool(1));
+        var first = Flushed(Bucket.Empty(held), pending, Changed(First, 3, ("s", [1])));
+
+        pending.Drop(First, wasGossiped: false);
+        pending.Take(Changed(First, 7, ("s", [7])));
+        pending.Drop(First, wasGossiped: false);
+
+        Assert.Empty(Flushed(first, pending).Parts);
+    }
+
+    [Theory(DisplayName = "A drop takes out what gossip has brought into a bucket that this host has not written yet")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Brought_by_gossip(bool isBrought)
+    {
+        var (here, there) = (new HeldIncarnations(), new HeldIncarnations());
+        here.Add(First);
+        there.Add(First);
+        var ahead = Flushed(Bucket.Empty(there), new PendingBuckets(new BucketPool(1)), Changed(First, 1, ("s", [1])));
+        var pending = new PendingBuckets(new BucketPool(1));
+        pending.Take(Changed(First, 1, ("s", [1])));
+        if (isBrought)
+            Assert.Single(BucketCodec.Decode(BucketCodec.Encode(ahead, there), here).Parts);
+
+        pending.Drop(First, here.Remove(First));
+
+        Assert.Equal(isBrought ? 1 : 0, pending.DirtyCount);
     }
 
     private static SectionMapProtocol.PagesChanged Spread(IncarnationId incarnation, long sequence) =>
