@@ -76,8 +76,7 @@ internal sealed class SqliteRows : IDisposable
             _insert = Prepared(
                 """
                 INSERT INTO journal (created, deleted, persistence_id, sequence_number, message, manifest, identifier, writer_uuid)
-                SELECT ?1, 0, ?2, ?3, ?4, ?5, ?6, ?7
-                WHERE NOT EXISTS (SELECT 1 FROM journal WHERE persistence_id = ?2 AND sequence_number > ?3)
+                VALUES (?1, 0, ?2, ?3, ?4, ?5, ?6, ?7)
                 """);
             _highest = Prepared("SELECT max(sequence_number) FROM journal WHERE persistence_id = ?1");
             _read = Prepared(
@@ -189,8 +188,11 @@ internal sealed class SqliteRows : IDisposable
         _connection.Dispose();
     }
 
+    /// <summary>The transaction keeps other writers out between the look and the insert. For both in one statement SQLite makes a temporary table each time.</summary>
     private void Write(SqliteRow row)
     {
+        if (Highest(row.PersistenceId) > row.SequenceNumber)
+            throw new SqliteException($"{row.PersistenceId} has newer rows than {row.SequenceNumber}: another run has written them", Constraint, ConstraintUnique);
         Check(raw.sqlite3_bind_int64(_insert, 1, TimeProvider.System.GetUtcNow().UtcTicks));
         Check(raw.sqlite3_bind_text(_insert, 2, row.PersistenceId));
         Check(raw.sqlite3_bind_int64(_insert, 3, row.SequenceNumber));
@@ -199,8 +201,6 @@ internal sealed class SqliteRows : IDisposable
         Check(raw.sqlite3_bind_int(_insert, 6, row.Serializer));
         Check(raw.sqlite3_bind_text(_insert, 7, row.Writer));
         Run(_insert);
-        if (raw.sqlite3_changes(_file) == 0)
-            throw new SqliteException($"{row.PersistenceId} has newer rows than {row.SequenceNumber}: another run has written them", Constraint, ConstraintUnique);
     }
 
     private sqlite3_stmt Prepared(string text)
