@@ -41,6 +41,9 @@ public sealed class SimHost
     /// <summary>Null where nobody reads it.</summary>
     public SimShown? Shown { get; }
 
+    /// <summary>Null where each input is taken as it comes.</summary>
+    public SimMailbox? Mailbox { get; set; }
+
     public bool IsAlive { get; set; } = true;
 
     public bool IsLeftOut { get; set; }

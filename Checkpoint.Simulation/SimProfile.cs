@@ -81,10 +81,13 @@ public sealed record SimProfile
     /// <summary>Asynchronous updates gather although calls are as far apart as they are here.</summary>
     public bool Gathers { get; init; }
 
+    /// <summary>Inputs wait in the hosts' mailboxes (<see cref="SimMailbox"/>).</summary>
+    public bool Queues { get; init; }
+
     /// <summary>That of a schedule in a long run: the seed says all.</summary>
     public static SimProfile Of(ScheduleKind kind, ulong seed)
     {
-        var drawn = Draw(new SimRandom(seed ^ 0xC0FFEE)) with { Gathers = seed % 3 == 0 };
+        var drawn = Draw(new SimRandom(seed ^ 0xC0FFEE)) with { Gathers = seed % 3 == 0, Queues = seed % 5 == 0 };
         return kind switch
         {
             ScheduleKind.Faulty => drawn,

@@ -36,10 +36,18 @@ public sealed partial class SimWorld
         _aloneSince.Remove(to);
     }
 
-    /// <summary>It may come twice, as remoting never has it.</summary>
-    private void Transmit(SimHost from, MachineOutput.Send send)
+    private void Send(SimHost from, MachineOutput.Send send)
     {
         Checker.OnSend(from, send.Message);
+        if (from.Mailbox is { } mailbox)
+            mailbox.Gather(send);
+        else
+            Transmit(from, send);
+    }
+
+    /// <summary>It may come twice, as remoting never has it.</summary>
+    public void Transmit(SimHost from, MachineOutput.Send send)
+    {
         if (Reached(from, send.To) is not { } target)
             return;
         var input = new MachineInput.FromHost(from.Id, send.Message);

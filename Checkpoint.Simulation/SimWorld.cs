@@ -158,7 +158,9 @@ public sealed partial class SimWorld
 
     public void Step(SimHost host, MachineInput input)
     {
-        if (host.Runs)
+        if (host is { IsAlive: true, Mailbox: { } mailbox })
+            mailbox.Add(input);
+        else if (host.Runs)
             Take(host, input);
         else if (host.IsAlive)
             StepLater(host, input);
@@ -173,7 +175,7 @@ public sealed partial class SimWorld
         host.Gate.Step(input, outputs);
         foreach (var output in outputs)
             if (output is MachineOutput.Send send)
-                Transmit(host, send);
+                Send(host, send);
             else
                 CarryOut(host, output);
         outputs.Clear();
@@ -238,6 +240,7 @@ public sealed partial class SimWorld
             options = options with { GatherAfter = 1, GatherInterval = 100 * Millisecond };
         host = new SimHost(id, slot, options, Random.Next(), Profile.Programs > 0 ? null : new SimShown(), this, Random.Between(1, 1000) * Second, rate);
         Trace?.Add($"{Time / 1000,10} {id} starts");
+        host.Mailbox = Profile.Queues ? new SimMailbox(this, host, input => Take(host, input)) : null;
         host.Tick = () => Tick(host);
         Hosts.Add(host);
         Tick(host);

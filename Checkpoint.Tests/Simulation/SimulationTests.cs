@@ -24,6 +24,20 @@ public sealed class SimulationTests(ITestOutputHelper output)
         }
     }
 
+    [Fact(DisplayName = "Where inputs wait in the hosts' mailboxes urgent ones overtake, and no promise is broken")]
+    public void Queued()
+    {
+        var overtakings = 0;
+        for (var seed = 1UL; seed <= 20; seed++)
+        {
+            var schedule = new SimSchedule(seed, SimProfile.Of(ScheduleKind.Faulty, seed) with { Queues = true });
+            schedule.Run();
+            overtakings += schedule.World.Hosts.Sum(host => host.Mailbox!.Overtakings);
+        }
+
+        Assert.True(overtakings > 200, $"only {overtakings} inputs overtook");
+    }
+
     /// <summary>Seeds drift with each change of the code, so faults of the product become transcripts (docs/RELIABILITY.md). These were faults of the checker.</summary>
     [Theory(DisplayName = "A schedule that the checker once judged wrongly passes")]
     [InlineData(60_202_149UL, "what a host creates after the newest row has left it out is taken for safe (SimChecker.OnCreated)", ScheduleKind.Sliced)]
@@ -56,9 +70,9 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.True(schedule.World.Checker.SetAside > 0, wrong);
     }
 
-    /// <summary>The seeds of regressions were found when schedules were longer, all clients busy, and no update gathered.</summary>
+    /// <summary>The seeds of regressions were found when schedules were longer, all clients busy, no update gathered, and no input waited.</summary>
     private static SimProfile AsFound(SimProfile profile) =>
-        profile with { FaultTime = 3 * SimProfile.Second, CallIntervalMax = SimProfile.Calm.CallIntervalMax, Gathers = false };
+        profile with { FaultTime = 3 * SimProfile.Second, CallIntervalMax = SimProfile.Calm.CallIntervalMax, Gathers = false, Queues = false };
 
     private static SimProfile ProfileOf(ulong seed, ContentStep poison) => SimProfile.Of(ScheduleKind.Faulty, seed).Throwing(seed, poison);
 

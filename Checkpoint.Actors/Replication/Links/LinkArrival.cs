@@ -9,11 +9,14 @@ namespace Checkpoint.Actors.Replication.Links;
 /// <param name="Failure">Why that one could not be read: it is lost.</param>
 public sealed record LinkArrival(HostId From, LinkPiece Piece, HostMessage? Message = null, Exception? Failure = null) : IMaybeUrgent
 {
-    /// <summary>Heartbeats, and what is said about views: no call is worth that a host is missed. The machines bear any order of messages.</summary>
-    public bool IsUrgent => Message is HostMessage.Beat or HostMessage.BeatAck or HostMessage.Row or HostMessage.Recover or HostMessage.Logs or HostMessage.Start;
+    public bool IsUrgent => GoesFirst(Message);
 
     /// <summary>Of the frame.</summary>
     public int Bytes { get; private init; }
+
+    /// <summary>Heartbeats, and what is said about views: no call is worth that a host is missed. The machines bear any order of messages.</summary>
+    public static bool GoesFirst(HostMessage? message) =>
+        message is HostMessage.Beat or HostMessage.BeatAck or HostMessage.Row or HostMessage.Recover or HostMessage.Logs or HostMessage.Start;
 
     /// <param name="incoming">Of this connection.</param>
     /// <exception cref="WireFormatException">The frame is none of a link's.</exception>
