@@ -36,9 +36,8 @@ public sealed class HeldIncarnations
 
     internal bool Admits(IncarnationId incarnation, bool isGossip)
     {
-        if (isGossip)
-            _held.TryUpdate(incarnation, true, false); // First: a removal in between then knows of it.
-        if (Contains(incarnation))
+        // Gossip is admitted only once it is noted, so that a removal knows of it.
+        if (isGossip ? _held.TryUpdate(incarnation, true, false) || _held.GetValueOrDefault(incarnation) : Contains(incarnation))
             return true;
         Interlocked.Increment(ref _partsRefused);
         return false;

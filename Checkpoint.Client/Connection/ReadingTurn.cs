@@ -51,9 +51,7 @@ internal sealed class ReadingTurn(Func<Call?> read, TimeProvider clock) : IThrea
 
     void IThreadPoolWorkItem.Execute()
     {
-        lock (_gate)
-            _isQueued = false;
-        while (Read() is { } call)
+        for (var isFirst = true; Read(isFirst) is { } call; isFirst = false)
         {
             call.Release(continuesHere: true);
             if (ThreadPool.PendingWorkItemCount == 0)
@@ -64,10 +62,12 @@ internal sealed class ReadingTurn(Func<Call?> read, TimeProvider clock) : IThrea
         }
     }
 
-    private Call? Read()
+    /// <param name="isFirst">This thread has just left the pool's queue.</param>
+    private Call? Read(bool isFirst)
     {
         lock (_gate)
         {
+            _isQueued &= !isFirst;
             if (_holder != Holder.Free)
                 return null;
             _holder = Holder.Taken;

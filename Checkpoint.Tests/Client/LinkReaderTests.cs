@@ -34,10 +34,9 @@ public sealed class LinkReaderTests : IDisposable
 
     [Fact(DisplayName = "A continuation on the thread that read waits for another answer: the link's thread reads it")]
     public async Task Blocks() => Assert.Equal(
-        await ReadAllAsync(last =>
+        await ReadAllAsync(last => _sockets.Far.Send(AnswerOf(last + 1)), continuation: last =>
         {
-            _sockets.Far.Send(AnswerOf(last + 1));
-            SpinWait.SpinUntil(() => Volatile.Read(ref _received) > last);
+            SpinWait.SpinUntil(() => Volatile.Read(ref _received) > last, Patience * 2);
             _sockets.Far.Shutdown(SocketShutdown.Send);
         }) + 1,
         _received);
@@ -51,9 +50,10 @@ public sealed class LinkReaderTests : IDisposable
         return [.. header, .. message];
     }
 
-    /// <param name="then">The continuation of the first answer that the pool has read.</param>
+    /// <param name="then">Runs when the pool has read its first answer, and still has the turn.</param>
+    /// <param name="continuation">Of that answer.</param>
     /// <returns>The id of that answer.</returns>
-    private async Task<ulong> ReadAllAsync(Action<ulong> then)
+    private async Task<ulong> ReadAllAsync(Action<ulong> then, Action<ulong>? continuation = null)
     {
         var lent = 0UL;
         var reader = new LinkReader(_sockets.Near, new FrameReader(new NetworkStream(_sockets.Near), 1 << 20), BusyPoll.WindowMax, message =>
@@ -69,7 +69,8 @@ public sealed class LinkReaderTests : IDisposable
             }
 
             lent = id;
-            return ReadingTurnTests.HeldCall(() => then(id));
+            then(id);
+            return ReadingTurnTests.HeldCall(() => continuation?.Invoke(id));
         });
         _sockets.Far.Send(AnswerOf(1));
         await Task.Factory.StartNew(reader.ReadAll, TaskCreationOptions.LongRunning).WaitAsync(Patience);

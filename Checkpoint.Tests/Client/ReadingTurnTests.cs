@@ -5,12 +5,15 @@ using Xunit;
 
 namespace Checkpoint.Tests.Client;
 
-public sealed class ReadingTurnTests
+public sealed class ReadingTurnTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly FakeTimeProvider _clock = new();
+    private readonly TaskCompletionSource _mayEnd = new();
     private int _reads;
+
+    public void Dispose() => _mayEnd.TrySetResult();
 
     [Fact(DisplayName = "A thread of the pool reads, and the caller continues on that thread")]
     public async Task Continues_where_it_was_read()
@@ -33,16 +36,16 @@ public sealed class ReadingTurnTests
     [Fact(DisplayName = "A continuation that blocks loses the turn, and reads nothing when it comes back")]
     public async Task Taken_back()
     {
-        var (mayEnd, ended) = (new TaskCompletionSource(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var call = HeldCall(() =>
         {
-            mayEnd.Task.Wait();
+            _mayEnd.Task.Wait();
             ended.SetResult();
         });
         var turn = TurnOf(() => call);
 
         await LendUntilReadAsync(turn);
-        mayEnd.SetResult();
+        _mayEnd.SetResult();
         await ended.Task.WaitAsync(Patience);
 
         ((IThreadPoolWorkItem)turn).Execute();
@@ -52,8 +55,7 @@ public sealed class ReadingTurnTests
     [Fact(DisplayName = "After the turn was taken back nothing is lent for a pause, and then it is again")]
     public async Task Pauses()
     {
-        var mayEnd = new TaskCompletionSource();
-        var call = HeldCall(mayEnd.Task.Wait);
+        var call = HeldCall(_mayEnd.Task.Wait);
         var turn = TurnOf(() => call);
         await LendUntilReadAsync(turn);
 
@@ -63,7 +65,6 @@ public sealed class ReadingTurnTests
         Assert.Equal(1, Volatile.Read(ref _reads));
 
         await LendUntilReadAsync(turn);
-        mayEnd.SetResult();
         Assert.Equal(2, Volatile.Read(ref _reads));
     }
 

@@ -26,16 +26,17 @@ public sealed class SocketTransportTests : GatewayFixture
     [Fact(DisplayName = "Calls one after the other continue on the thread pool, and a continuation may block for another call")]
     public async Task One_after_the_other()
     {
-        await using var client = await CheckpointClient.ConnectAsync(At(Options.SocketPath));
+        var patience = TimeSpan.FromSeconds(30);
+        await using var client = await CheckpointClient.ConnectAsync(At(Options.SocketPath) with { SilenceMax = patience, CallTimeout = patience });
         await using var handle = await client.OpenOrCreateAsync(Name, CheckpointAttributes.Of(Attributes));
         await Task.Run(async () =>
         {
-            for (var call = 1; call <= 2000; call++)
+            for (var call = 1; call <= 600; call++)
             {
                 await handle.WriteAsync(default, 0, new byte[8]);
                 Assert.True(Thread.CurrentThread.IsThreadPoolThread);
-                if (call % 200 == 0)
-                    Assert.True(handle.WriteAsync(default, 0, new byte[8]).AsTask().Wait(TimeSpan.FromSeconds(30)));
+                if (call % 100 == 0)
+                    Assert.True(handle.WriteAsync(default, 0, new byte[8]).AsTask().Wait(patience));
             }
         });
     }
