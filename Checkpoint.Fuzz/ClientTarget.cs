@@ -31,7 +31,12 @@ public sealed class ClientTarget : Target
     /// <summary>A frame's buffer is as long as the frame says, which its header's check bounds.</summary>
     protected override long AllocatedMax => 4 * GatewayFrame.FrameMaxBytes;
 
-    public override IEnumerable<byte[]> Seeds(string goldenFiles) => ClientSeeds.Of(Golden(goldenFiles, "Sessions/session-golden.txt"));
+    /// <summary>No golden message is a Set that keeps the expiration time, which is decoded where it stands.</summary>
+    public override IEnumerable<byte[]> Seeds(string goldenFiles) => ClientSeeds.Of(
+    [
+        .. Golden(goldenFiles, "Sessions/session-golden.txt"),
+        SessionCodec.Encode(new SessionProtocol.Request(1, 1, new SessionProtocol.Change(1, new ContentOp.Set(new SectionId("s"), new byte[4], ContentOp.Set.Kept)))),
+    ]);
 
     /// <summary>One frame up to the end, if what is there is to be one.</summary>
     public override void Fit(byte[] input)
@@ -96,6 +101,8 @@ public sealed class ClientTarget : Target
     private static ContentOp OpOf(WriteRequest write)
     {
         var elements = write.Elements.ToArray().Select(element => new WriteElement(new SectionId(element.Id.ToArray()), element.Offset, element.Data)).ToList();
+        if (write.IsSet)
+            return new ContentOp.Set(elements[0].Id, elements[0].Data, ContentOp.Set.Kept);
         return write.IsOverwrite ? new ContentOp.Overwrite(elements[0].Id, elements[0].Data) : new ContentOp.Write(elements);
     }
 }
