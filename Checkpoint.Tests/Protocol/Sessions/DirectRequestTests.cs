@@ -13,6 +13,8 @@ public sealed class DirectRequestTests
             .Select((handle, elements) => (SessionProtocol.Command)new SessionProtocol.Change(handle, new ContentOp.Write(elements))),
         Gen.Select(Gen.ULong, Id, Gen.Byte.Array[0, 9]).Select(
             (handle, id, data) => (SessionProtocol.Command)new SessionProtocol.Change(handle, new ContentOp.Overwrite(id, data))),
+        Gen.Select(Gen.ULong, Id, Gen.Byte.Array[0, 9], Gen.Bool.Select(isKept => isKept ? ContentOp.Set.Kept : AisTime.End)).Select(
+            (handle, id, data, expires) => (SessionProtocol.Command)new SessionProtocol.Change(handle, new ContentOp.Set(id, data, expires))),
         Gen.Select(Gen.ULong, Id).Select((handle, id) => (SessionProtocol.Command)new SessionProtocol.Change(handle, new ContentOp.DeleteSection(id))),
         Gen.Select(Gen.ULong, Gen.Select(Id, Gen.Long, Gen.Long, (id, offset, size) => new ReadElement(id, offset, size)).List[0, 5])
             .Select((handle, elements) => (SessionProtocol.Command)new SessionProtocol.Read(handle, elements)));
@@ -64,6 +66,7 @@ public sealed class DirectRequestTests
             {
                 SessionProtocol.Change { Op: ContentOp.Write write } change => $"{head}{change.Handle} False "
                     + string.Join(' ', write.Elements.Select(element => $"{Hex(element.Id.Bytes)}+{element.Offset}={Hex(element.Data)}")),
+                SessionProtocol.Change { Op: ContentOp.Set { ExpirationTime: not ContentOp.Set.Kept } } or SessionProtocol.ReadSection => "other", // The Session's.
                 SessionProtocol.Change { Op: ContentOp.Overwrite over } change => $"{head}{change.Handle} True {Hex(over.Id.Bytes)}+0={Hex(over.Data)}",
                 SessionProtocol.Read read => $"{head}{read.Handle} "
                     + string.Join(' ', read.Elements.Select(element => $"{Hex(element.Id.Bytes)}+{element.Offset}:{element.Size}")),
