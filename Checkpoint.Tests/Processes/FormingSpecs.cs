@@ -95,6 +95,7 @@ public sealed class FormingSpecs
         }
 
         await b.ReadyAsync();
+        await b.LineAsync("word that it begins anew", line => line.Contains("another one is tried in this process", StringComparison.Ordinal));
         Assert.Single(b.Log, line => line.Contains("another one is tried in this process", StringComparison.Ordinal));
         foreach (var host in new[] { b, a })
         {
