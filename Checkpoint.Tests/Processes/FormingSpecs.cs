@@ -77,14 +77,20 @@ public sealed class FormingSpecs
     [Trait("Category", "Long")]
     public async Task Removed_while_it_starts()
     {
+        for (var attempt = 1; !await TryRemoveWhileItStartsAsync(); attempt++)
+            Assert.True(attempt < 4, "four times the newcomer was in a view before it could be paused");
+    }
+
+    /// <returns>False when the pause came too late. The leader makes a newcomer a full member at its next look, and that may be a moment after the welcome.</returns>
+    private static async Task<bool> TryRemoveWhileItStartsAsync()
+    {
         await using var cluster = HostCluster.Of(2);
-        // The leader makes a newcomer a full member, and views take only those, at its next look: the pause has to come before that.
         cluster.Settings.AddRange(["checkpoint.views.remove-stranger-after=1s", "akka.cluster.leader-actions-interval=3s"]);
         var a = cluster.Start(0);
         await a.ReadyAsync();
         var b = cluster.Start(1);
         await b.LineAsync("word of Akka's cluster", line => line.Contains("Welcome from", StringComparison.Ordinal));
-        b.Pause(); // A member, but in no view yet.
+        b.Pause();
         try
         {
             await a.LineAsync("word that it is removed", line => line.Contains("is in no serving view: downing it", StringComparison.Ordinal));
@@ -94,13 +100,17 @@ public sealed class FormingSpecs
             b.Resume();
         }
 
+        if (a.Log.Any(line => line.Contains("adopted view 2", StringComparison.Ordinal)))
+            return false;
+
         await b.ReadyAsync();
-        await b.LineAsync("word that it begins anew", line => line.Contains("another one is tried in this process", StringComparison.Ordinal));
         Assert.Single(b.Log, line => line.Contains("another one is tried in this process", StringComparison.Ordinal));
         foreach (var host in new[] { b, a })
         {
             host.Term();
             Assert.True(await host.ExitCodeAsync() == ExitCode.Left, host.Tail());
         }
+
+        return true;
     }
 }
