@@ -94,6 +94,9 @@ public sealed record MachineOptions
     /// <summary>Between two looks for expired sections.</summary>
     public long ExpiryInterval { get; init; } = 50 * Millisecond;
 
+    /// <summary>A newcomer counts when it is no further behind. Synchronous updates wait for it from then on, the first of them about so long.</summary>
+    public long NewcomerLagMax { get; init; } = 250 * Millisecond;
+
     /// <summary>Messages with updates on their way to one host for one incarnation before later updates gather.</summary>
     public int RoundsMax { get; init; } = 2;
 

@@ -83,15 +83,14 @@ internal sealed class Orderer
         }
     }
 
-    /// <summary>Entries above this must stay in the log: a newcomer does not have them.</summary>
+    /// <summary>Entries above this must stay in the log: a newcomer does not have them, even one that counts already.</summary>
     public long RetainAbove
     {
         get
         {
             var least = long.MaxValue;
             foreach (var peer in Peers)
-                if (!peer.IsFull)
-                    least = Math.Min(least, peer.Acked);
+                least = Math.Min(least, peer.Acked);
             return least;
         }
     }

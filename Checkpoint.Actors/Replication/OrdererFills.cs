@@ -48,10 +48,10 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
         Advance(peer);
     }
 
-    /// <summary>The newcomer's copy stands and it has caught up: from this update on it counts.</summary>
+    /// <summary>The newcomer's copy stands and it is close behind: from this update on it counts.</summary>
     public void Advance(OrdererPeer peer)
     {
-        if (peer.Fill is not { IsComplete: true } || peer.Acked < replica.StableTo || !orderer.CanOrder)
+        if (peer.Fill is not { IsComplete: true } || !IsCloseBehind(peer) || !orderer.CanOrder)
             return;
         orderer.Order(new LogBody.Full(peer.Host));
         orderer.Settle();
@@ -74,6 +74,23 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
 
             Advance(peer);
         }
+    }
+
+    /// <summary>
+    /// Beside a stream of updates a newcomer behind a slow link never has everything. So it catches up in rounds, each to what was stable at the round's beginning,
+    /// until a round is short.
+    /// </summary>
+    private bool IsCloseBehind(OrdererPeer peer)
+    {
+        var fill = peer.Fill!;
+        if (peer.Acked >= replica.StableTo)
+            return true;
+        if (peer.Acked < fill.Goal?.Sequence)
+            return false;
+        if (context.Now - fill.Goal?.Since <= context.Options.NewcomerLagMax)
+            return true;
+        fill.Goal = (replica.StableTo, context.Now);
+        return false;
     }
 
     private long NextId() => (replica.Tenure << 20) + ++_count;
