@@ -59,6 +59,24 @@ public interface ICheckpoint : IAsyncDisposable
     ValueTask<bool> TryCreateSectionAsync(
         SectionId id, ReadOnlyMemory<byte> data = default, DateTimeOffset? expiration = null, CancellationToken cancel = default);
 
+    /// <summary>
+    /// Creates a section that the service deletes when this client's session ends: the client is disposed of, its process dies, or its connection to its host ends.
+    /// Closing the handle does not delete it. Until then it is an ordinary section to everybody, C programs included. Subscribers are told
+    /// <see cref="SectionChangeKind.OwnerEnded"/>. A client that moves to another host has a new session, so it has to create its sections again.
+    /// For one active program use <c>RunAsActiveAsync</c>: it also stops a program that is cut off.
+    /// </summary>
+    /// <param name="id">The empty id asks the service to choose one.</param>
+    /// <param name="data">Initial content; nobody may write to it until the call has ended.</param>
+    /// <returns>The section's id.</returns>
+    /// <exception cref="CheckpointException">
+    /// As <see cref="CreateSectionAsync"/>; INVALID_PARAM in an asynchronous checkpoint; NO_RESOURCES when the session has created such sections in 1,024 other checkpoints.
+    /// </exception>
+    ValueTask<SectionId> CreateEphemeralSectionAsync(SectionId id, ReadOnlyMemory<byte> data = default, CancellationToken cancel = default);
+
+    /// <summary>As <see cref="CreateEphemeralSectionAsync"/>, under an id of the caller's.</summary>
+    /// <returns>False when the section exists; it is left as it is, with its owner.</returns>
+    ValueTask<bool> TryCreateEphemeralSectionAsync(SectionId id, ReadOnlyMemory<byte> data = default, CancellationToken cancel = default);
+
     /// <param name="ifPosition">As of <see cref="SetAsync"/>.</param>
     /// <exception cref="CheckpointException">
     /// NOT_EXIST; INVALID_PARAM for the default section. With a condition FAILED_OPERATION (it was changed or deleted since) instead of NOT_EXIST.

@@ -51,18 +51,24 @@ internal sealed class CheckpointHandle : ICheckpoint
         return TryChangeAsync(If(ifPosition, SetOf(id, data, expiration)), AisStatus.FailedOperation, cancel);
     }
 
-    public async ValueTask<SectionId> CreateSectionAsync(
-        SectionId id, ReadOnlyMemory<byte> data = default, DateTimeOffset? expiration = null, CancellationToken cancel = default)
-    {
-        var answer = await ChangeAsync(new ContentOp.CreateSection(id, ModelConversions.NanosecondsOf(expiration), data), cancel).ConfigureAwait(false);
-        return answer.Body is SessionProtocol.SectionCreated created ? created.Id : id;
-    }
+    public ValueTask<SectionId> CreateSectionAsync(
+        SectionId id, ReadOnlyMemory<byte> data = default, DateTimeOffset? expiration = null, CancellationToken cancel = default) =>
+        CreateAsync(new ContentOp.CreateSection(id, ModelConversions.NanosecondsOf(expiration), data), cancel);
 
     public ValueTask<bool> TryCreateSectionAsync(
         SectionId id, ReadOnlyMemory<byte> data = default, DateTimeOffset? expiration = null, CancellationToken cancel = default)
     {
         CheckNamed(id);
         return TryChangeAsync(new ContentOp.CreateSection(id, ModelConversions.NanosecondsOf(expiration), data), AisStatus.Exist, cancel);
+    }
+
+    public ValueTask<SectionId> CreateEphemeralSectionAsync(SectionId id, ReadOnlyMemory<byte> data = default, CancellationToken cancel = default) =>
+        CreateAsync(ContentOp.CreateSection.Ephemeral(id, data), cancel);
+
+    public ValueTask<bool> TryCreateEphemeralSectionAsync(SectionId id, ReadOnlyMemory<byte> data = default, CancellationToken cancel = default)
+    {
+        CheckNamed(id);
+        return TryChangeAsync(ContentOp.CreateSection.Ephemeral(id, data), AisStatus.Exist, cancel);
     }
 
     public async ValueTask DeleteSectionAsync(SectionId id, SectionPosition? ifPosition = null, CancellationToken cancel = default) =>
@@ -210,6 +216,9 @@ internal sealed class CheckpointHandle : ICheckpoint
                 ? "the section has no id; only a checkpoint with MaxSections = 1 has a section without one"
                 : $"there can be no section {id}: a checkpoint with MaxSections = 1 has only the default section");
     }
+
+    private async ValueTask<SectionId> CreateAsync(ContentOp.CreateSection create, CancellationToken cancel) =>
+        (await ChangeAsync(create, cancel).ConfigureAwait(false)).Body is SessionProtocol.SectionCreated created ? created.Id : create.Id;
 
     private async ValueTask<ICheckpointChanges> ChangesAsync(SectionPosition? after, CancellationToken cancel)
     {

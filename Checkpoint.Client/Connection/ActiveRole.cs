@@ -99,7 +99,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
 
     private async Task<Claim> ClaimAsync(CheckpointHandle checkpoint, CancellationToken cancel)
     {
-        var create = new ContentOp.CreateSection(section, AisTime.End, Self) { Owner = SectionOwner.Asker };
+        var create = ContentOp.CreateSection.Ephemeral(section, Self);
         var mightOwn = _mayOwn;
         _mayOwn = true; // Also when nobody waits for the answer any more.
         var created = await Calls.TryCallAsync(new SessionProtocol.Change(checkpoint.Id, create), cancel, AisStatus.Exist).ConfigureAwait(false);

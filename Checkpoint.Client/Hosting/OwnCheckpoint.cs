@@ -37,6 +37,12 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
         SectionId id, ReadOnlyMemory<byte> data = default, DateTimeOffset? expiration = null, CancellationToken cancel = default) =>
         DoAsync(own => own.TryCreateSectionAsync(id, data, expiration, cancel), cancel);
 
+    public ValueTask<SectionId> CreateEphemeralSectionAsync(SectionId id, ReadOnlyMemory<byte> data = default, CancellationToken cancel = default) =>
+        DoAsync(own => own.CreateEphemeralSectionAsync(id, data, cancel), cancel);
+
+    public ValueTask<bool> TryCreateEphemeralSectionAsync(SectionId id, ReadOnlyMemory<byte> data = default, CancellationToken cancel = default) =>
+        DoAsync(own => own.TryCreateEphemeralSectionAsync(id, data, cancel), cancel);
+
     public ValueTask DeleteSectionAsync(SectionId id, SectionPosition? ifPosition = null, CancellationToken cancel = default) =>
         DoAsync(own => own.DeleteSectionAsync(id, ifPosition, cancel), cancel);
 

@@ -20,6 +20,7 @@ static SaCkptHandleT library;
 static SaCkptCheckpointHandleT checkpoint;
 static uint8_t data[SECTION_MAX], buffer[SECTION_MAX];
 static unsigned callbacks;
+static SaSizeT told_size;
 
 static const struct attributes attributes = {1, SECTION_MAX, INT64_MAX, 1, SECTION_MAX, 0};
 
@@ -54,8 +55,9 @@ static void on_opened(SaInvocationT invocation, SaCkptCheckpointHandleT handle, 
 
 static void on_changed(SaCkptCheckpointHandleT handle, SaCkptIOVectorElementT *elements, SaUint32T count)
 {
-    (void)handle, (void)elements, (void)count;
+    (void)handle, (void)count;
     callbacks++;
+    told_size = elements[0].dataSize;
 }
 
 static void *initialize(void *unused)
@@ -302,6 +304,17 @@ static void expect_cut(const char *what)
     fake_answer(&host, fake_expect(&host, &frame, COMMAND_TRACK));
 }
 
+static void dispatch_change(const char *what)
+{
+    SaSelectionObjectT selection;
+    expect_ok("SelectionObjectGet", saCkptSelectionObjectGet(library, &selection));
+    if (poll(&(struct pollfd){.fd = (int)selection, .events = POLLIN}, 1, 30000) != 1)
+        fake_fail("no callback");
+    callbacks = 0;
+    expect_ok("Dispatch", saCkptDispatch(library, SA_DISPATCH_ALL));
+    printf("%s: %u callback, %u bytes\n", what, callbacks, (unsigned)told_size);
+}
+
 static void malformed_changes(void)
 {
     start();
@@ -315,12 +328,9 @@ static void malformed_changes(void)
     send_changed(TOLD_WRITTEN, 2, 3);
     expect_cut("bytes behind them");
     send_changed(TOLD_WRITTEN, 2, 0);
-    SaSelectionObjectT selection;
-    expect_ok("SelectionObjectGet", saCkptSelectionObjectGet(library, &selection));
-    if (poll(&(struct pollfd){.fd = (int)selection, .events = POLLIN}, 1, 30000) != 1)
-        fake_fail("no callback");
-    expect_ok("Dispatch", saCkptDispatch(library, SA_DISPATCH_ALL));
-    printf("well-formed changes: %u callback\n", callbacks);
+    dispatch_change("well-formed changes");
+    send_changed(TOLD_OWNER_ENDED, 2, 0);
+    dispatch_change("the end of a section's owner, as a deletion");
     stop();
 }
 

@@ -18,6 +18,9 @@ public abstract record ContentOp
 
         /// <inheritdoc/>
         public override long DataBytes => Data.Length;
+
+        /// <summary>As a client asks for a section of its own, which never expires.</summary>
+        public static CreateSection Ephemeral(SectionId id, ReadOnlyMemory<byte> data) => new(id, AisTime.End, data) { Owner = SectionOwner.Asker };
     }
 
     /// <summary>saCkptSectionDelete.</summary>

@@ -68,6 +68,44 @@ public sealed class ClientOnClusterSpecs : IDisposable
         Assert.Equal("x", Encoding.ASCII.GetString((await reader.ReadAsync(a)).Span));
     }
 
+    [Theory(DisplayName = "Ephemeral sections go with their client, and with its host although its handle goes on elsewhere; subscribers are told, also the owner's own")]
+    [InlineData(ClientTransport.Akka)]
+    [InlineData(ClientTransport.Auto)]
+    public async Task Ephemeral(ClientTransport transport)
+    {
+        await using var cluster = await TestCluster.StartAsync(3, transport == ClientTransport.Akka ? null : _gateways);
+        await using var client = await CheckpointClient.ConnectAsync(Options(transport, [.. cluster.Hosts]));
+        await using var handle = await client.OpenOrCreateAsync("safCkpt=services", Attributes);
+        await using var changes = await handle.ChangesAsync();
+        using var over = new CancellationTokenSource(Patience);
+        await using var told = changes.GetAsyncEnumerator(over.Token);
+        await handle.CreateEphemeralSectionAsync("moves");
+
+        await using (var brief = await CheckpointClient.ConnectAsync(Options(transport, [.. cluster.Hosts])))
+        {
+            var its = await brief.OpenAsync(handle.Name);
+            await its.CreateEphemeralSectionAsync("ends");
+            await its.SetAsync("ends", new byte[] { 1 }); // It stays ephemeral.
+        }
+
+        Assert.Equal(SectionChangeKind.OwnerEnded, await EndOfAsync("ends"));
+        Assert.NotNull(await handle.TryReadAsync("moves"));
+
+        await cluster.Hosts.Single(host => host.Name == client.HostName).KillAsync();
+
+        Assert.Equal(SectionChangeKind.OwnerEnded, await EndOfAsync("moves"));
+        Assert.Null(await handle.TryReadAsync("moves"));
+        Assert.True(await handle.TryCreateEphemeralSectionAsync("moves"));
+
+        async Task<SectionChangeKind?> EndOfAsync(SectionId id)
+        {
+            do
+                Assert.True(await told.MoveNextAsync());
+            while (told.Current.Section != id || told.Current.Kind is SectionChangeKind.Created or SectionChangeKind.Overwritten);
+            return told.Current.Kind;
+        }
+    }
+
     [Theory(DisplayName = "The host of a client dies under writes: no acknowledged write is lost, the handle goes on through another host, its reader is told what has changed meanwhile, without a gap")]
     [InlineData(ClientTransport.Akka)]
     [InlineData(ClientTransport.Auto)]

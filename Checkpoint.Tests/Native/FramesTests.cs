@@ -20,7 +20,8 @@ public sealed class FramesTests
             changes with a kind that there is not: the connection is cut
             changes with an id beyond their end: the connection is cut
             changes with bytes behind them: the connection is cut
-            well-formed changes: 1 callback
+            well-formed changes: 1 callback, 4 bytes
+            the end of a section's owner, as a deletion: 1 callback, 0 bytes
 
             """,
             run.Out + run.Error);

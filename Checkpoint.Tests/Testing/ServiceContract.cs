@@ -46,6 +46,26 @@ public abstract class ServiceContract
         Assert.Null(await handle.TryReadAsync("x"));
     }
 
+    [Fact(DisplayName = "An ephemeral section is an ordinary one while its client lives, also after its handle is closed; an asynchronous checkpoint takes none")]
+    public async Task Ephemeral()
+    {
+        var (a, b) = await ConnectAsync();
+        await using var other = await b.OpenOrCreateAsync(Name("ephemeral"));
+        SectionId generated;
+        await using (var handle = await a.OpenAsync(other.Name))
+        {
+            Assert.True(await handle.TryCreateEphemeralSectionAsync("x", new byte[] { 1 }));
+            generated = await handle.CreateEphemeralSectionAsync(default, new byte[] { 2 });
+        }
+
+        Assert.False(await other.TryCreateEphemeralSectionAsync("x", new byte[] { 3 }));
+        Assert.Equal(AisStatus.Exist, await Application.StatusOfAsync(async () => await other.CreateEphemeralSectionAsync("x")));
+        Assert.Equal((1, 2), ((await other.ReadAsync("x")).Span[0], (await other.ReadAsync(generated)).Span[0]));
+
+        await using var loose = await a.OpenOrCreateAsync(Name("loose"), new CheckpointAttributes { Flags = CreationFlags.WriteActiveReplica });
+        Assert.Equal(AisStatus.InvalidParam, await Application.StatusOfAsync(async () => await loose.CreateEphemeralSectionAsync("x")));
+    }
+
     [Fact(DisplayName = "A checkpoint stays for its retention after the last close, and no longer")]
     public async Task Retention()
     {
