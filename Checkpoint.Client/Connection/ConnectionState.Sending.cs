@@ -23,8 +23,18 @@ internal sealed partial class ConnectionState
         _deadlines.Add(call, call.Deadline);
         _changesUnderWay += call.IsRead ? 0 : 1;
         queue.Enqueue(call);
+        if (queue.Count > 2 * _deadlines.Count)
+            DropEnded(queue);
         if (_phase == Phase.Connected && _pending.Count < OutstandingMax)
             Flush(now, effects);
+    }
+
+    /// <summary>Without a host nothing leaves a queue, and calls that have ended there would gather for as long as that lasts.</summary>
+    private static void DropEnded(Queue<Call> queue)
+    {
+        for (var left = queue.Count; left > 0; left--)
+            if (queue.Dequeue() is { IsAnswered: false } call)
+                queue.Enqueue(call);
     }
 
     /// <summary>Sends what may be sent: first what makes handles usable, then calls in their order.</summary>

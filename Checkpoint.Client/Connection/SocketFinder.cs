@@ -3,7 +3,8 @@ namespace Checkpoint.Client.Connection;
 /// <summary>For a client that has one host, that of its machine, and no actor system.</summary>
 internal sealed class SocketFinder(ClientConnection connection, ConnectionSetup setup, string path)
 {
-    public void Join(ConnectionEffect.Join join) => _ = JoinAsync(join.Attempt);
+    /// <summary>On another thread: this one is in a step of the connection, and a host that answers at once would begin the next step inside it.</summary>
+    public void Join(ConnectionEffect.Join join) => _ = Task.Run(() => JoinAsync(join.Attempt));
 
     private async Task JoinAsync(int attempt)
     {

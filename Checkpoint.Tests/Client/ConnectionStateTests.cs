@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Checkpoint.Client;
 using Checkpoint.Client.Connection;
 using Checkpoint.Protocol;
@@ -34,6 +35,30 @@ public sealed class ConnectionStateTests
         Assert.True(_script.Welcome());
 
         Assert.Single(_script.TakeRequests());
+    }
+
+    [Fact(DisplayName = "Calls that end while no host serves are not kept until one does; those that still wait keep their order")]
+    public void Ended_calls_are_dropped()
+    {
+        _script.Submit(new SessionProtocol.Unlink("first"));
+        var ended = Cancelled();
+        _script.Submit(new SessionProtocol.Unlink("second"));
+        for (var count = 0; count < 100; count++)
+            Cancelled();
+
+        GC.Collect();
+
+        Assert.False(ended.IsAlive);
+        _script.Welcome();
+        Assert.Equal([new SessionProtocol.Unlink("first"), new SessionProtocol.Unlink("second")], _script.TakeRequests().Select(request => request.Command));
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        WeakReference Cancelled()
+        {
+            var call = _script.Submit(new SessionProtocol.Unlink(ConnectionScript.Name));
+            _script.Cancel(call);
+            return new(call);
+        }
     }
 
     [Fact(DisplayName = "A call that was never sent ends in TRY_AGAIN at its deadline, and says why")]

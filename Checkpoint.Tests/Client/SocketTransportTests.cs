@@ -1,4 +1,5 @@
 using Checkpoint.Client;
+using Checkpoint.Client.Connection;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Host.Gateway;
 using Xunit;
@@ -41,6 +42,19 @@ public sealed class SocketTransportTests : GatewayFixture
         });
     }
 
+    [Fact(DisplayName = "An attempt to join does not begin on the thread that asks for it: that one is inside a step of the connection")]
+    public async Task Joins_elsewhere()
+    {
+        var clock = new TellingClock();
+        var hello = new SessionProtocol.Hello(SessionProtocol.Version, "joins", default, default);
+        var setup = new ConnectionSetup(hello, new ConnectionTimes(AisTime.NanosecondsPerSecond, AisTime.NanosecondsPerSecond), 1, 1024, clock, _ => { });
+        var asker = new Thread(() => new SocketFinder(new ClientConnection(setup), setup, "/tmp/nobody.sock").Join(new(1, null, false)));
+
+        asker.Start();
+
+        Assert.NotSame(asker, await clock.FirstAsker.Task.WaitAsync(TimeSpan.FromSeconds(30)));
+    }
+
     [Fact(DisplayName = "Where nobody listens the exception names the socket and the reason")]
     public async Task Nobody()
     {
@@ -66,4 +80,16 @@ public sealed class SocketTransportTests : GatewayFixture
     }
 
     private static CheckpointClientOptions At(string path) => new() { Transport = ClientTransport.Socket, SocketPath = path };
+
+    /// <summary>An attempt begins with a timer for its patience.</summary>
+    private sealed class TellingClock : TimeProvider
+    {
+        public TaskCompletionSource<Thread> FirstAsker { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            FirstAsker.TrySetResult(Thread.CurrentThread);
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
 }
