@@ -33,7 +33,8 @@ internal sealed class Takeover(MachineContext context, ViewKeeper keeper, Heartb
             var row = new SessionProtocol.TakeoverRow(
                 keeper.Number, host, context.Wall - (context.Now - heardAt), Math.Max(0, foundAt - heardAt), decided, keeper.MayServeSince - heardAt, decided + started);
             context.Takeovers.Add(row, heardAt);
-            text += $", {Milliseconds(decided + started)} ms after the last word of {host} ({Milliseconds(decided)} to decide it, {Milliseconds(started)} to take over)";
+            var leased = row.Leased is { } over ? $", leased {Milliseconds(over)}" : "";
+            text += $", {Milliseconds(row.Served)} ms after the last word of {host} (found {Milliseconds(row.Found)}, decided {Milliseconds(decided)}{leased})";
         }
 
         _missed.Clear();

@@ -14,6 +14,9 @@ public sealed class TakeoverLog
     private volatile bool _wantsWrite;
     private volatile bool _wantsOpen;
 
+    /// <summary>Is given a line for the log at the first write and at the first open; it must not block.</summary>
+    internal Action<string> Told { get; set; } = _ => { };
+
     /// <summary>The last takeover has had no write yet. Else nobody needs to look at the clock, or to make an object, for a write.</summary>
     internal bool WantsWrite => _wantsWrite;
 
@@ -46,8 +49,10 @@ public sealed class TakeoverLog
             for (var at = _rows.Last; at?.Value.Row.View == view; at = at.Previous)
             {
                 var (row, heardAt) = at.Value;
-                row = kind == CallKind.Open ? row with { Opened = row.Opened ?? now - heardAt } : row with { Written = row.Written ?? now - heardAt };
-                at.Value = (row, heardAt);
+                if ((kind == CallKind.Open ? row.Opened : row.Written) is not null)
+                    continue; // Another thread was first.
+                at.Value = (kind == CallKind.Open ? row with { Opened = now - heardAt } : row with { Written = now - heardAt }, heardAt);
+                Told($"view {view}: first {(kind == CallKind.Open ? "open" : "write")} {(now - heardAt) / AisTime.NanosecondsPerMillisecond} ms after the last word of {row.Without}");
             }
 
             (_wantsWrite, _wantsOpen) = (_rows.Last.Value.Row.Written is null, _rows.Last.Value.Row.Opened is null);

@@ -25,14 +25,11 @@ public static class ForceCommand
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
         var dead = names.Distinct().Select(name => status.Nodes.FirstOrDefault(node => node.InView && node.NodeName == name)
             ?? throw CliFailure.Refused(AisStatus.NotExist, $"no host of the view of {status.NodeName} is called {name}", "'checkpoint status' shows their names")).ToList();
+        var risk = $"If {string.Join(" or ", names)} still runs and only cannot be reached, both sides go on, each with writes that the other lacks, and those of one side are lost in the end";
         if (!isSure)
-        {
-            throw new CliFailure(
-                ExitCode.Usage,
-                $"nothing was done. If {string.Join(" or ", names)} still runs and only cannot be reached, both sides would go on, each with writes that the other lacks, and those of one side are lost in the end",
-                "switch them off, or make sure that their processes are gone; then add --yes");
-        }
+            throw new CliFailure(ExitCode.Usage, $"nothing was done. {risk}", "switch them off, or make sure that their processes are gone; then add --yes");
 
+        invocation.Terminal.Error.WriteLine($"checkpoint: note: {risk}");
         await link.CallAsync(client => client.Calls.CallAsync(new SessionProtocol.DeclareDead([.. dead.Select(node => node.Host)]), cancel), cancel);
         status = await link.CallAsync(client => ServingAsync(client, cancel), cancel);
         var took = invocation.Terminal.Clock.GetElapsedTime(startedAt);

@@ -10,6 +10,8 @@ namespace Checkpoint.Tests.Processes;
 [Collection(ProcessSpecs.Name)]
 public sealed class ForceSpecs
 {
+    private const string Risk = "If node2 or node3 still runs and only cannot be reached, both sides go on";
+
     [Fact(DisplayName = "When two of three hosts are silent the third waits; by force it goes on with all content, and the two end when they come to")]
     [Trait("Category", "Long")]
     public async Task Two_of_three()
@@ -24,8 +26,9 @@ public sealed class ForceSpecs
         hosts[2].Pause();
         await UntilAsync(["status"], CliExit.NotServing);
         await Eventually.TrueAsync("the file ready is withdrawn", () => Task.FromResult(!File.Exists(Path.Combine(cluster.DataDirectory(0), "ready"))));
-        Assert.Contains("nothing was done", (await RunAsync("force", "node2", "node3")).Error, StringComparison.Ordinal);
-        await UntilAsync(["force", "node2", "node3", "--yes"], CliExit.Ok); // Refused as long as they count as heard.
+        Assert.Contains($"nothing was done. {Risk}", (await RunAsync("force", "node2", "node3")).Error, StringComparison.Ordinal);
+        var forced = await UntilAsync(["force", "node2", "node3", "--yes"], CliExit.Ok); // Refused as long as they count as heard.
+        Assert.Contains(Risk, forced.Error, StringComparison.Ordinal);
         await cluster.ReadyFileAsync(0);
 
         await using (var client = await ConnectAsync())
@@ -44,12 +47,13 @@ public sealed class ForceSpecs
 
         Task<CliRun> RunAsync(params string[] arguments) => CliRun.OfAsync([.. arguments, "--socket", cluster.SocketPath(0)]);
 
-        async Task UntilAsync(string[] arguments, int exitCode)
+        async Task<CliRun> UntilAsync(string[] arguments, int exitCode)
         {
             var late = TimeProvider.System.GetTimestamp();
             CliRun run;
             while ((run = await RunAsync(arguments)).ExitCode != exitCode)
                 Assert.True(TimeProvider.System.GetElapsedTime(late) < HostUnderTest.Patience, $"{run.Out}{run.Error}");
+            return run;
         }
     }
 }

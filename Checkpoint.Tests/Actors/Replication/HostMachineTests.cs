@@ -34,6 +34,8 @@ public sealed class HostMachineTests
     {
         var pump = new MachinePump(3);
         Assert.Equal((0, 0), (Figures().Decided.Counts.Sum(), Figures().Started.Counts.Sum()));
+        List<(int Host, string Text)> lines = [];
+        pump.Logged = (host, text) => lines.Add((host, text));
 
         pump.CutOff.Add(0);
         pump.Pass(TimeSpan.FromSeconds(3));
@@ -47,6 +49,12 @@ public sealed class HostMachineTests
         Assert.Equal((pump.Hosts[0], decided.Sum, decided.Sum + started.Sum), (takeover.Without, takeover.Decided, takeover.Served));
         Assert.InRange(takeover.Found, MachinePump.Options.Detection, takeover.Decided);
         Assert.InRange(takeover.Leased!.Value, takeover.Decided + MachinePump.Options.Lease, takeover.Served);
+        Assert.Contains(
+            $"{Ms(takeover.Served)} ms after the last word of {pump.Hosts[0]} (found {Ms(takeover.Found)}, decided {Ms(takeover.Decided)}, leased {Ms(takeover.Leased.Value)})",
+            Assert.Single(lines, line => line.Host == 1 && line.Text.Contains("is started", StringComparison.Ordinal)).Text,
+            StringComparison.Ordinal);
+
+        static long Ms(long nanoseconds) => nanoseconds / AisTime.NanosecondsPerMillisecond;
 
         AgentFigures Figures() => pump.Ask<AgentFigures>(1, (number, _) => new GetAgentFigures(number));
     }

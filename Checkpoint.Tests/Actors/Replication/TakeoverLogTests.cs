@@ -22,6 +22,18 @@ public sealed class TakeoverLogTests
         Assert.Equal((20, 40), (row.Written, row.Opened));
     }
 
+    [Fact(DisplayName = "Each of the two leaves one line in the log")]
+    public void Told()
+    {
+        List<string> lines = [];
+        _log.Told = lines.Add;
+        _log.Add(Row(2), 0);
+        foreach (var (kind, milliseconds) in new[] { (CallKind.Set, 120), (CallKind.Write, 130), (CallKind.Open, 140), (CallKind.Open, 150) })
+            _log.Answered(kind, milliseconds * AisTime.NanosecondsPerMillisecond);
+
+        Assert.Equal([$"view 2: first write 120 ms after the last word of {Gone}", $"view 2: first open 140 ms after the last word of {Gone}"], lines);
+    }
+
     [Theory(DisplayName = "Whatever gives a section its content is a write")]
     [InlineData(CallKind.Write)]
     [InlineData(CallKind.Set)]
