@@ -67,8 +67,8 @@ public sealed class CatchUpTests
     public void Lost_when_it_counts()
     {
         Join(delayMilliseconds: 40);
-        Write(() => _pump.Machines[0].Replicas.Find(_checkpoint)!.FullHosts.Contains(_pump.Hosts[Newcomer]), milliseconds: 1_000);
-        Assert.Equal(ReplicaStage.Filling, Stage);
+        Write(Counts, milliseconds: 1_000);
+        Assert.Equal((true, ReplicaStage.Filling), (Counts(), Stage));
 
         _onTheirWay.Clear();
         _losesUpdates = true;
@@ -76,6 +76,8 @@ public sealed class CatchUpTests
         _losesUpdates = false;
 
         AssertHasAll();
+
+        bool Counts() => _pump.Machines[0].Replicas.Find(_checkpoint)!.FullHosts.Contains(_pump.Hosts[Newcomer]);
     }
 
     /// <summary>Updates are under way before the newcomer's copy stands.</summary>
