@@ -38,12 +38,12 @@ public sealed class CallTrial(TrialOptions options, TextWriter output)
     {
         var victim = hosts[_random.Next(hosts.Count)];
         var survivors = hosts.Where(host => host != victim).OrderBy(_ => _random.Next()).ToList();
-        await using var doomed = await Caller.ConnectAsync(victim, ClientTransport.Socket, cancel);
-        await using var first = await Caller.ConnectAsync(survivors[0], ClientTransport.Socket, cancel);
-        await using var second = await Caller.ConnectAsync(survivors[1], ClientTransport.Socket, cancel);
-        await using var firstRemote = await Caller.ConnectAsync(survivors[0], ClientTransport.Auto, cancel);
-        await using var secondRemote = await Caller.ConnectAsync(survivors[1], ClientTransport.Auto, cancel);
-        await using var moving = await Caller.ConnectAsync(victim, ClientTransport.Auto, cancel);
+        await using var doomed = await Caller.ConnectAsync(victim, ClientTransport.Socket, options.Budget, cancel);
+        await using var first = await Caller.ConnectAsync(survivors[0], ClientTransport.Socket, options.Budget, cancel);
+        await using var second = await Caller.ConnectAsync(survivors[1], ClientTransport.Socket, options.Budget, cancel);
+        await using var firstRemote = await Caller.ConnectAsync(survivors[0], ClientTransport.Auto, options.Budget, cancel);
+        await using var secondRemote = await Caller.ConnectAsync(survivors[1], ClientTransport.Auto, options.Budget, cancel);
+        await using var moving = await Caller.ConnectAsync(victim, ClientTransport.Auto, options.Budget, cancel);
         (Caller, Caller)[] pairs = [(first, second), (firstRemote, secondRemote), (first, secondRemote)];
         var names = Enumerable.Range(0, options.Names)
             .Select(i => new NameRun(
@@ -113,7 +113,7 @@ public sealed class CallTrial(TrialOptions options, TextWriter output)
     {
         foreach (var host in hosts)
         {
-            await using var caller = await Caller.ConnectAsync(host, ClientTransport.Socket, cancel);
+            await using var caller = await Caller.ConnectAsync(host, ClientTransport.Socket, options.Budget, cancel);
             var now = Stopwatch.StartNew();
             await Task.WhenAll(names.Where(name => name.Truth.IsKnown).Select(async name =>
             {

@@ -35,9 +35,9 @@ public sealed class Caller : IAsyncDisposable
 
     /// <param name="transport">By Auto the client moves to another host when this one dies; by Socket it waits for its return.</param>
     /// <exception cref="TrialException">The host does not take clients.</exception>
-    public static async Task<Caller> ConnectAsync(TrialHost host, ClientTransport transport, CancellationToken cancel)
+    public static async Task<Caller> ConnectAsync(TrialHost host, ClientTransport transport, TimeSpan budget, CancellationToken cancel)
     {
-        var options = host.ClientOptions with { Transport = transport, SocketPath = host.Socket, ClientName = "trial", CallTimeout = TrialOptions.Budget };
+        var options = host.ClientOptions with { Transport = transport, SocketPath = host.Socket, ClientName = "trial", CallTimeout = budget };
         try
         {
             for (var attempt = 0; attempt < TriesMax; attempt++)

@@ -13,7 +13,7 @@ const string Usage = """
     Checkpoint.Trials faults --minutes N --each N [--kinds TEXT] --nodes N --caller FILE --journal DIR [--certificates DIR] COMMON
     Checkpoint.Trials restarts --rounds N --busy LOOPS [--other-host FILE] --programs DIR COMMON
     Checkpoint.Trials handshakes --rounds N --points N --programs DIR --certificates DIR --postgresql DIR COMMON
-    Checkpoint.Trials takeovers --kills N --hosts N --stops 0|1 COMMON
+    Checkpoint.Trials takeovers --kills N --hosts N --stops 0|1 [--postgresql DIR] COMMON
     Checkpoint.Trials partitions --hosts N --rounds N --postgresql DIR COMMON
     Checkpoint.Trials peers --rounds N --row NAME --json 0|1 --programs DIR COMMON
     Checkpoint.Trials mortal SOCKET       the program that dies in the faults trial
@@ -38,7 +38,7 @@ try
     {
         case "calls":
             var names = Number("--names") is > 0 and var count ? count : throw new FormatException("--names has to be 1 at least");
-            var report = await new CallTrial(new TrialOptions(Number("--kills"), names, Number("--seed"), site), Console.Out).RunAsync(stop.Token);
+            var report = await new CallTrial(new TrialOptions(Number("--kills"), names, Number("--seed"), site) { Budget = TimeSpan.FromSeconds(2) }, Console.Out).RunAsync(stop.Token);
             report.Print(Console.Out);
             return report.Faults.Count == 0 ? 0 : 1;
         case "faults":
@@ -62,7 +62,10 @@ try
             return shaken.Faults.Count == 0 ? 0 : 1;
         case "takeovers":
             var hosts = Number("--hosts") is 2 or 3 ? Number("--hosts") : throw new FormatException("--hosts has to be 2 or 3");
-            var takeovers = await new TakeoverTrial(Number("--kills"), hosts, Number("--stops") == 1, site, Console.Out).RunAsync(stop.Token);
+            var takeover = given.TryGetValue("--postgresql", out var server)
+                ? new TakeoverTrial(Number("--kills"), PartitionNetwork.Places(hosts), Number("--stops") == 1, site with { Journal = TrialSite.PostgreSql(server) }, Console.Out)
+                : new TakeoverTrial(Number("--kills"), TrialPlace.OnLoopback(hosts), Number("--stops") == 1, site, Console.Out);
+            var takeovers = await takeover.RunAsync(stop.Token);
             takeovers.Print(Console.Out);
             return takeovers.Faults.Count == 0 ? 0 : 1;
         case "partitions":

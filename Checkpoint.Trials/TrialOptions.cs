@@ -8,12 +8,12 @@ public sealed record TrialOptions(int Kills, int Names, int Seed, TrialSite Site
     public static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
     public const int Steps = 31;
 
-    /// <summary>For each call.</summary>
-    public static readonly TimeSpan Budget = TimeSpan.FromSeconds(10);
-
     /// <summary>For a .NET client whose host was killed to be served by another one: it notices after 1.5 s of silence, and a join may need the next view.</summary>
     public static readonly TimeSpan MovePatience = TimeSpan.FromSeconds(30);
 
     /// <summary>Names that a .NET client of the victim has open, around each kill.</summary>
     public const int MovedNames = 8;
+
+    /// <summary>For each call. A test leaves it long: its machine may be busy.</summary>
+    public TimeSpan Budget { get; init; } = TimeSpan.FromSeconds(10);
 }

@@ -2,7 +2,7 @@
 # A busy machine: three hosts, a program at each that writes all the time, and busy loops of normal priority beside them. No host may be left out for being held up.
 # usage: Checkpoint.Trials/endure.sh [--minutes N] [--loops N]     (60 minutes, 2 loops)
 # Prints each minute the longest time without an acknowledged write at each node, and for how long the machine let an idle process wait when that was above a second. Exit
-# code 0 when every host still runs. Everything it writes is in .run/endure.
+# code 0 when every host still runs and every call was OK. Everything it writes is in .run/endure.
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 . Checkpoint.Trials/hosts.sh
 
@@ -54,6 +54,7 @@ for ((minute = 1; minute <= minutes && ended == 0; minute++)); do
   done
   echo "$line"
 done
+wrong=$(cat "$run"/writer?.log | grep -c '^error\|^lost' || true)
 echo "$((minute - 1)) minutes, $loops loops: $([ "$ended" = 0 ] && echo "no host was left out" || echo "a host has ended; see $run/hosts/node?.log"); calls that were not OK:" \
-  "$(cat "$run"/writer?.log | grep -c '^error\|^lost' || true); times that the machine stopped for more than a second: $(grep -c . "$run/stops.log" || true)"
-exit "$ended"
+  "$wrong; times that the machine stopped for more than a second: $(grep -c . "$run/stops.log" || true)"
+[ "$ended" = 0 ] && [ "$wrong" = 0 ]

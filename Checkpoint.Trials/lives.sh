@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What the life of a checkpoint costs: a C program creates, closes and unlinks checkpoints of ever new names, one after the other, at the first of three hosts.
-# For each life: the processor time of the three hosts, their context switches and, in a run of its own under strace, what they ask of the kernel and the journal.
+# For each life: the processor time of the three hosts above what they use at rest, their context switches and, in a run of its own under strace, what they ask of the kernel and the journal.
 # usage: Checkpoint.Trials/lives.sh [--against REVISION] [--rounds N] [--lives N] [--warm N] [--same]
 #   (3 rounds of 1000 lives after 2000 that are not counted)
 # --against: another revision of this repository as well, by turns, and the medians of this build's figures divided by the other's.
@@ -14,7 +14,7 @@ fi
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 . Checkpoint.Trials/hosts.sh
 
-rounds=3 lives=1000 warm=2000 same=0 traced=50
+rounds=3 lives=1000 warm=2000 same=0 traced=50 settle_seconds=10 rest_seconds=10
 read_options "rounds lives warm" same "$@"
 [ "$same" = 0 ] && kind=new || kind=same
 
@@ -49,8 +49,12 @@ trace() {
 
 # ROOT NAME ROUND: adds a line to $run/figures
 measure() {
-  local before after times calls
+  local before after times calls resting rested
   start_hosts "$1" "$2"
+  sleep "$settle_seconds"
+  resting=$(sums)
+  sleep "$rest_seconds"
+  rested=$(sums)
   live "$1" "$2" "$warm" warm >/dev/null # What runs often is compiled by then.
   before=$(sums)
   times=$(live "$1" "$2" "$lives" measured)
@@ -58,9 +62,9 @@ measure() {
   stop_hosts
   start_hosts "$1" "$2" # Hosts without a past: the rows of earlier lives would be taken away meanwhile.
   calls=$(trace "$1" "$2")
-  echo "$2 $3 $before $after $times $calls" | awk -v n="$lives" '{
+  echo "$2 $3 $before $after $times $calls $resting $rested" | awk -v n="$lives" -v rest="$rest_seconds" '{
     printf "%-9s %5d %7.1f %6d %6d %6d %6d %7.2f %8.0f %5.1f %5.1f %6.1f %6.2f %6.1f\n",
-      $1, $2, $15, $7, $9, $11, $14, ($5 - $3) / n, ($6 - $4) / n, $16, $17, $18, $19, $20 }' | tee -a "$run/figures"
+      $1, $2, $15, $7, $9, $11, $14, ($5 - $3) / n - ($23 - $21) / rest / $15, ($6 - $4) / n, $16, $17, $18, $19, $20 }' | tee -a "$run/figures"
   stop_hosts
 }
 

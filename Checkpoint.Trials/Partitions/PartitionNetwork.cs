@@ -13,6 +13,8 @@ public static class PartitionNetwork
 
     public static TrialPlace PlaceOf(int host, int port) => new(AddressOf(host), port) { Launcher = ["ip", "netns", "exec", NameOf(host)] };
 
+    public static IReadOnlyList<TrialPlace> Places(int count) => [.. Enumerable.Range(1, count).Select(host => PlaceOf(host, 4711))];
+
     public static async Task CutAsync(Partition partition, CancellationToken cancel)
     {
         foreach (var (from, to) in partition.Cut)

@@ -18,11 +18,11 @@ public sealed class PartitionReport
     public void Print(TextWriter to)
     {
         to.WriteLine();
-        to.WriteLine("cut                        times  without a write: median   worst (s)");
+        to.WriteLine("cut                            times  without a write: median   worst (s)");
         foreach (var way in _gaps.GroupBy(one => one.Partition))
         {
             var seconds = way.Select(one => one.Gap.TotalSeconds).Order().ToList();
-            to.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{way.Key,-26} {seconds.Count,5} {seconds[seconds.Count / 2],24:0.00} {seconds[^1],7:0.00}"));
+            to.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{way.Key,-30} {seconds.Count,5} {seconds[seconds.Count / 2],24:0.00} {seconds[^1],7:0.00}"));
         }
 
         to.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{_gaps.Count} cuts, {_faults.Count} faults"));

@@ -5,11 +5,9 @@ using Checkpoint.Trials.Restarts;
 
 namespace Checkpoint.Trials.Partitions;
 
-/// <summary>Cuts the network between hosts in every way, with a client at each that writes, and looks whose updates were acknowledged and what is there after it has healed.</summary>
+/// <summary>Cuts the network between hosts in several ways, with a client at each that writes, and looks whose updates were acknowledged and what is there after it has healed.</summary>
 public sealed class PartitionTrial(int hostCount, int rounds, TrialSite site, TextWriter output)
 {
-    private const int Port = 4711;
-
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CutFor = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ViewPatience = TimeSpan.FromSeconds(30);
@@ -22,7 +20,7 @@ public sealed class PartitionTrial(int hostCount, int rounds, TrialSite site, Te
     {
         var partitions = Partition.Of(hostCount);
         Directory.CreateDirectory(site.Directory);
-        var hosts = TrialHost.Of(site, [.. Enumerable.Range(1, hostCount).Select(host => PartitionNetwork.PlaceOf(host, Port))]);
+        var hosts = TrialHost.Of(site, PartitionNetwork.Places(hostCount));
         try
         {
             foreach (var host in hosts)
@@ -63,10 +61,8 @@ public sealed class PartitionTrial(int hostCount, int rounds, TrialSite site, Te
             await PartitionNetwork.HealAsync(partition, cancel);
 
             var wentOn = Enumerable.Range(1, hosts.Count).Where(host => writers[host - 1].CountBetween(cutAt, healedAt) > 0).ToList();
-            if (wentOn.Count == 0)
-                _report.Fault($"{when}: nobody went on");
-            else if (!partition.MayGoOn.Any(group => wentOn.All(group.Contains)))
-                _report.Fault($"{when}: hosts {string.Join(", ", wentOn)} have acknowledged updates that were asked for after the cut");
+            if (!partition.MayGoOn.Any(wentOn.SequenceEqual))
+                _report.Fault($"{when}: hosts [{string.Join(", ", wentOn)}] have acknowledged updates that were asked for after the cut");
             var gap = wentOn.Select(host => writers[host - 1].TakeGap()).Append(TimeSpan.Zero).Max();
             _report.Add(partition, gap);
             output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{when}: {string.Join(", ", wentOn)} went on, {gap.TotalSeconds:0.00} s without a write at most"));

@@ -8,6 +8,7 @@ public static class OneView
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(10);
 
     /// <returns>What is not so at the end of the time, or null as soon as it is.</returns>
     public static async Task<string?> FaultAsync(IReadOnlyList<TrialHost> hosts, TimeSpan patience, CancellationToken cancel)
@@ -26,7 +27,7 @@ public static class OneView
     {
         var options = new CheckpointClientOptions
         {
-            Transport = ClientTransport.Socket, SocketPath = host.Socket, ClientName = "trial-view", ConnectTimeout = ConnectPatience, CallTimeout = TrialOptions.Budget,
+            Transport = ClientTransport.Socket, SocketPath = host.Socket, ClientName = "trial-view", ConnectTimeout = ConnectPatience, CallTimeout = CallPatience,
         };
         try
         {

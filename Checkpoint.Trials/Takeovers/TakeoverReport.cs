@@ -3,13 +3,15 @@ using System.Globalization;
 namespace Checkpoint.Trials.Takeovers;
 
 /// <summary>What all takeovers together showed. Times are told beside what is wanted, and not judged: a machine has other things to do.</summary>
-public sealed class TakeoverReport
+/// <param name="stops">Hosts were stopped, not killed: all may take a second.</param>
+public sealed class TakeoverReport(bool stops)
 {
     private readonly List<string> _faults = [];
     private readonly List<double> _opened = [];
     private readonly List<double> _gaps = [];
     private readonly List<double> _led = [];
     private readonly List<double> _overlaps = [];
+    private readonly List<double> _found = [];
     private int _again;
 
     public IReadOnlyList<string> Faults => _faults;
@@ -23,8 +25,10 @@ public sealed class TakeoverReport
     /// <param name="gap">The longest time without an acknowledged write.</param>
     /// <param name="led">From the kill until another program was active.</param>
     /// <param name="overlap">From then until the one before was told that it is not any more; negative when it had been.</param>
-    public void Add(TimeSpan opened, TimeSpan gap, TimeSpan led, TimeSpan overlap)
+    /// <param name="found">From the kill until the standby's host counted the other as gone.</param>
+    public void Add(TimeSpan opened, TimeSpan gap, TimeSpan led, TimeSpan overlap, TimeSpan found)
     {
+        _found.Add(found.TotalSeconds);
         _opened.Add(opened.TotalSeconds);
         _gaps.Add(gap.TotalSeconds);
         _led.Add(led.TotalSeconds);
@@ -37,9 +41,10 @@ public sealed class TakeoverReport
         if (_opened.Count == 0)
             return;
         to.WriteLine($"{_opened.Count} takeovers; seconds   median    95 %   worst");
-        to.WriteLine(Line("open by name and read", _opened, 0.5));
-        to.WriteLine(Line("without a write", _gaps, 0.2));
-        to.WriteLine(Line("until the next is active", _led, 0.3));
+        to.WriteLine(Line("open by name and read", _opened, stops ? 1 : 0.5));
+        to.WriteLine(Line("without a write", _gaps, stops ? 1 : 0.2));
+        to.WriteLine(Line("until the next is active", _led, stops ? 1 : 0.3));
+        to.WriteLine(Line("until the loss is found", _found, 0.25));
         var both = _overlaps.Count(overlap => overlap > 0);
         to.WriteLine(string.Create(
             CultureInfo.InvariantCulture,

@@ -1,18 +1,20 @@
 using System.Diagnostics;
 using System.Globalization;
+using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Client;
 using Checkpoint.Trials.Restarts;
 
 namespace Checkpoint.Trials.Takeovers;
 
 /// <summary>
-/// One host after the other is killed, or stopped (SIGSTOP), always the oldest: it has the sharding coordinator, orders the checkpoint and serves the active program. A standby at another host opens the
-/// checkpoint by its name and reads it, another one becomes the active program, and a third client writes all the time.
+/// One host after the other is killed, or stopped (SIGSTOP). It has all that there is to take over: it orders the checkpoint and <see cref="ActiveNames"/>, is the home of
+/// the checkpoint's name, and serves the active program. A standby at another host opens the checkpoint by its name and reads it, another one becomes the active
+/// program, and a third client writes all the time.
 /// </summary>
 /// <param name="kills">How many.</param>
-/// <param name="hostCount">2 to 3.</param>
+/// <param name="places">Of 2 or 3 hosts.</param>
 /// <param name="stops">A host is stopped, as if its machine hung, and killed only when the others have taken over.</param>
-public sealed class TakeoverTrial(int kills, int hostCount, bool stops, TrialSite site, TextWriter output)
+public sealed class TakeoverTrial(int kills, IReadOnlyList<TrialPlace> places, bool stops, TrialSite site, TextWriter output)
 {
     private const string Role = "takeover";
 
@@ -23,23 +25,33 @@ public sealed class TakeoverTrial(int kills, int hostCount, bool stops, TrialSit
 
     private static readonly SectionId State = new("state");
 
-    private readonly TakeoverReport _report = new();
+    private readonly TakeoverReport _report = new(stops);
+
+    /// <summary>The last number of the present writer that was acknowledged.</summary>
+    private long _written;
 
     /// <exception cref="TrialException">A host did not start, or nobody took over.</exception>
     public async Task<TakeoverReport> RunAsync(CancellationToken cancel)
     {
         Directory.CreateDirectory(site.Directory);
-        var hosts = TrialHost.Of(site, hostCount);
+        var hosts = TrialHost.Of(site, places);
         try
         {
             foreach (var host in hosts)
             {
                 host.Start();
-                await host.ReadyAsync(cancel); // One by one: the first is the oldest.
+                await host.ReadyAsync(cancel);
             }
 
             for (var kill = 0; kill < kills; kill++)
-                await TakeOverAsync(kill, hosts[kill % hostCount], hosts[(kill + 1) % hostCount], hosts[(kill + hostCount - 1) % hostCount], cancel);
+            {
+                var at = await OrdererOfActiveNamesAsync(hosts, cancel);
+                var name = NameAtHome(kill, hosts[at], hosts);
+                await TakeOverAsync(kill, name, hosts[at], hosts[(at + 1) % hosts.Count], hosts[(at + hosts.Count - 1) % hosts.Count], cancel);
+            }
+
+            foreach (var line in hosts.SelectMany(host => File.ReadLines(host.LogFile)).Where(line => line.Contains("Z ERROR ", StringComparison.Ordinal)))
+                _report.Fault(line);
             return _report;
         }
         catch (Exception fault) when (fault is CheckpointException or TimeoutException)
@@ -53,14 +65,26 @@ public sealed class TakeoverTrial(int kills, int hostCount, bool stops, TrialSit
         }
     }
 
-    private async Task TakeOverAsync(int number, TrialHost oldest, TrialHost next, TrialHost last, CancellationToken cancel)
+    /// <returns>Its index; the first host's before there is that checkpoint, since the active program will create it there.</returns>
+    private static async Task<int> OrdererOfActiveNamesAsync(IReadOnlyList<TrialHost> hosts, CancellationToken cancel)
     {
-        var name = new CheckpointName(string.Create(CultureInfo.InvariantCulture, $"safCkpt=takeover-{number}"));
-        await using var active = await ConnectAsync(oldest, cancel);
+        await using var client = await ConnectAsync(hosts[0], cancel);
+        var all = await client.Calls.CallAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListCheckpoints(), cancel);
+        var orderer = all.Rows.FirstOrDefault(row => row.Name.Equals(ActiveNames.Checkpoint))?.Orderer ?? hosts[0].Name;
+        return hosts.Index().Single(host => host.Item.Name == orderer).Index;
+    }
+
+    private static CheckpointName NameAtHome(int number, TrialHost home, IReadOnlyList<TrialHost> hosts) => Enumerable.Range(0, int.MaxValue)
+        .Select(attempt => new CheckpointName(string.Create(CultureInfo.InvariantCulture, $"safCkpt=takeover-{number}-{attempt}")))
+        .First(name => CheckpointHome.Of(name, hosts.Select(host => new HostId(host.Address, 0)))!.Address == home.Address);
+
+    private async Task TakeOverAsync(int number, CheckpointName name, TrialHost victim, TrialHost next, TrialHost last, CancellationToken cancel)
+    {
+        await using var active = await ConnectAsync(victim, cancel);
         await using var standby = await ConnectAsync(next, cancel);
         await using var writer = await ConnectAsync(last, cancel);
         await using var made = await active.OpenOrCreateAsync(name, cancel: cancel);
-        await made.SetAsync(State, BitConverter.GetBytes(number), cancel: cancel);
+        await made.SetAsync(State, BitConverter.GetBytes(_written = 0), cancel: cancel);
 
         var first = new Turn();
         var second = new Turn();
@@ -73,29 +97,30 @@ public sealed class TakeoverTrial(int kills, int hostCount, bool stops, TrialSit
         await Task.Delay(Pause, TimeProvider.System, cancel);
         gaps.Take();
 
-        var killed = Stopwatch.GetTimestamp();
+        var (killed, killedAt) = (Stopwatch.GetTimestamp(), TimeProvider.System.GetUtcNow());
         if (stops)
-            oldest.Stop();
+            victim.Stop();
         else
-            oldest.Kill();
+            victim.Kill();
         var opened = await OpenAsync(standby, name, number, killed, cancel);
         var led = Stopwatch.GetElapsedTime(killed, await second.Began.WaitAsync(Patience, cancel));
         await Task.Delay(Pause, TimeProvider.System, cancel);
         var gap = gaps.Take();
         var overlap = Stopwatch.GetElapsedTime(killed, await first.Lost.WaitAsync(Patience, cancel)) - led;
-        oldest.Kill();
+        victim.Kill();
         if (second.Fencing <= first.Fencing)
             _report.Fault($"kill {number + 1}: fencing number {second.Fencing} after {first.Fencing}");
 
         await over.CancelAsync();
         await Task.WhenAll(leading, following, writing);
         await standby.UnlinkAsync(name, cancel);
-        _report.Add(opened, gap.Longest, led, overlap);
+        var takeover = (await standby.Calls.CallAsync<SessionProtocol.Takeovers>(new SessionProtocol.GetTakeovers(), cancel)).Rows[^1];
+        _report.Add(opened, gap.Longest, led, overlap, AisTime.ToUtc(takeover.At + takeover.Found) - killedAt);
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"kill {number + 1}, {oldest.Name}: opened and read after {opened.TotalMilliseconds:0} ms, {gap.Longest.TotalMilliseconds:0} ms without a write, active after {led.TotalMilliseconds:0} ms"));
-        oldest.Start();
-        await oldest.ReadyAsync(cancel);
+            $"kill {number + 1}, {victim.Name}: opened and read after {opened.TotalMilliseconds:0} ms, {gap.Longest.TotalMilliseconds:0} ms without a write, active after {led.TotalMilliseconds:0} ms"));
+        victim.Start();
+        await victim.ReadyAsync(cancel);
     }
 
     private static ValueTask<CheckpointClient> ConnectAsync(TrialHost host, CancellationToken cancel) => CheckpointClient.ConnectAsync(
@@ -122,10 +147,11 @@ public sealed class TakeoverTrial(int kills, int hostCount, bool stops, TrialSit
             try
             {
                 await using var found = await standby.OpenAsync(name, cancel: cancel);
-                var state = BitConverter.ToInt32((await found.ReadAsync(State, cancel: cancel)).Span);
+                var written = Volatile.Read(ref _written);
+                var state = BitConverter.ToInt64((await found.ReadAsync(State, cancel: cancel)).Span);
                 var took = Stopwatch.GetElapsedTime(killed);
-                if (state != number)
-                    _report.Fault($"kill {number + 1}: the standby read {state}");
+                if (state < written)
+                    _report.Fault($"kill {number + 1}: the standby read {state} after {written} was acknowledged");
                 return took;
             }
             catch (CheckpointException busy) when (busy.Status == AisStatus.TryAgain)
@@ -138,13 +164,12 @@ public sealed class TakeoverTrial(int kills, int hostCount, bool stops, TrialSit
     private async Task WriteAsync(CheckpointClient client, CheckpointName name, GapMeter gaps, CancellationToken over)
     {
         await using var handle = await client.OpenAsync(name, cancel: CancellationToken.None);
-        var section = new SectionId("writes");
-        await handle.SetAsync(section, new byte[sizeof(long)]);
-        for (var number = 0L; !over.IsCancellationRequested; number++)
+        for (var number = 1L; !over.IsCancellationRequested; number++)
         {
             try
             {
-                await handle.OverwriteAsync(section, BitConverter.GetBytes(number), CancellationToken.None);
+                await handle.OverwriteAsync(State, BitConverter.GetBytes(number), CancellationToken.None);
+                Volatile.Write(ref _written, number);
                 gaps.Acknowledged();
             }
             catch (CheckpointException busy) when (busy.Status is AisStatus.TryAgain or AisStatus.Timeout)
