@@ -94,7 +94,7 @@ public sealed record MachineOptions
     /// <summary>Between two looks for expired sections.</summary>
     public long ExpiryInterval { get; init; } = 50 * Millisecond;
 
-    /// <summary>A newcomer counts when it is no further behind. Synchronous updates wait for it from then on, the first of them about so long.</summary>
+    /// <summary>A newcomer that is further behind does not count yet: synchronous updates would wait for it.</summary>
     public long NewcomerLagMax { get; init; } = 250 * Millisecond;
 
     /// <summary>Messages with updates on their way to one host for one incarnation before later updates gather.</summary>

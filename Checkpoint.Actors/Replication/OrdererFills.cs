@@ -78,7 +78,7 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
 
     /// <summary>
     /// Beside a stream of updates a newcomer behind a slow link never has everything. So it catches up in rounds, each to what was stable at the round's beginning,
-    /// until a round is short.
+    /// until a round is short and has left little behind.
     /// </summary>
     private bool IsCloseBehind(OrdererPeer peer)
     {
@@ -87,10 +87,19 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
             return true;
         if (peer.Acked < fill.Goal?.Sequence)
             return false;
-        if (context.Now - fill.Goal?.Since <= context.Options.NewcomerLagMax)
+        if (context.Now - fill.Goal?.Since <= context.Options.NewcomerLagMax && LacksLittle(peer))
             return true;
         fill.Goal = (replica.StableTo, context.Now);
         return false;
+    }
+
+    /// <summary>No more than may be on its way at a time. A short round says nothing of a burst that came meanwhile.</summary>
+    private bool LacksLittle(OrdererPeer peer)
+    {
+        var left = context.Options.RoundsMax * context.Options.RoundBytesMax;
+        for (var sequence = peer.Acked + 1; sequence <= replica.StableTo && left >= 0; sequence++)
+            left -= replica.Log[sequence].Bytes;
+        return left >= 0;
     }
 
     private long NextId() => (replica.Tenure << 20) + ++_count;

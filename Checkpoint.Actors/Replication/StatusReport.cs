@@ -37,6 +37,14 @@ internal static class StatusReport
     private static SessionProtocol.LinkRow LinkOf(HostId host, Peer? peer) => new(
         host, SessionProtocol.LinkEnds.None, SessionProtocol.LinkEnds.None, 0, 0, peer?.Skew.RoundTrip, peer?.Gaps() ?? new(0, 0, 0, 0, 0));
 
+    /// <summary>Updates wait for these already, but their "is full" is not stable: an operator cannot rely on their copies yet.</summary>
+    private static IEnumerable<HostId> StillBehind(Replica replica)
+    {
+        for (var sequence = Math.Max(replica.StableTo + 1, replica.Log.First); sequence <= replica.Log.End; sequence++)
+            if (replica.Log[sequence].Body is LogBody.Full full)
+                yield return full.Host;
+    }
+
     private static ReplicaAgentProtocol.IncarnationStatus Of(Replica replica)
     {
         var state = replica.State;
@@ -50,7 +58,7 @@ internal static class StatusReport
             state.Unlinked,
             replica.OrdererHost,
             active,
-            [.. replica.FullHosts.Where(host => !replica.IsCollocated || state.Replicas.Contains(host)).Order()],
+            [.. replica.FullHosts.Except(StillBehind(replica)).Where(host => !replica.IsCollocated || state.Replicas.Contains(host)).Order()],
             replica.Mark,
             replica.Table?.Count ?? 0,
             replica.Table?.CorruptCount ?? 0,

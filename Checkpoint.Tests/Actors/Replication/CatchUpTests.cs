@@ -20,6 +20,7 @@ public sealed class CatchUpTests
     private long _delay;
     private bool _losesUpdates;
     private int _written;
+    private int _size = sizeof(int);
 
     public CatchUpTests()
     {
@@ -63,12 +64,26 @@ public sealed class CatchUpTests
         AssertHasAll();
     }
 
-    [Fact(DisplayName = "What a newcomer lacks when it begins to count is sent again when it is lost, though it is stable")]
+    [Fact(DisplayName = "No write waits for a newcomer whose rounds are short while it lacks many bytes")]
+    public void Behind_by_bytes()
+    {
+        Join(delayMilliseconds: 40);
+        Write(() => _pump.Machines[Newcomer].Replicas.Find(_checkpoint)?.Table is not null, milliseconds: 1_000);
+
+        _size = 512 * 1024;
+        Write(Counts, milliseconds: 300);
+
+        Assert.False(Counts());
+        AssertHasAll();
+    }
+
+    [Fact(DisplayName = "What a newcomer lacks when it begins to count is sent again when it is lost; until then the status does not list its copy")]
     public void Lost_when_it_counts()
     {
         Join(delayMilliseconds: 40);
         Write(Counts, milliseconds: 1_000);
         Assert.Equal((true, ReplicaStage.Filling), (Counts(), Stage));
+        Assert.Equal(_pump.Hosts[..Newcomer], _pump.Status(0, _checkpoint).ReplicaHosts);
 
         _onTheirWay.Clear();
         _losesUpdates = true;
@@ -76,9 +91,10 @@ public sealed class CatchUpTests
         _losesUpdates = false;
 
         AssertHasAll();
-
-        bool Counts() => _pump.Machines[0].Replicas.Find(_checkpoint)!.FullHosts.Contains(_pump.Hosts[Newcomer]);
+        Assert.Equal(_pump.Hosts, _pump.Status(0, _checkpoint).ReplicaHosts);
     }
+
+    private bool Counts() => _pump.Machines[0].Replicas.Find(_checkpoint)!.FullHosts.Contains(_pump.Hosts[Newcomer]);
 
     /// <summary>Updates are under way before the newcomer's copy stands.</summary>
     private void Join(long delayMilliseconds)
@@ -103,7 +119,9 @@ public sealed class CatchUpTests
     {
         for (var left = milliseconds; left > 0 && !until(); left -= 5)
         {
-            var (number, op) = (_pump.NextNumber(), new ContentOp.Overwrite(Section, BitConverter.GetBytes(++_written)));
+            var data = new byte[_size];
+            BitConverter.TryWriteBytes(data, ++_written);
+            var (number, op) = (_pump.NextNumber(), new ContentOp.Overwrite(Section, data));
             _asked[number] = _pump.Now;
             _pump.Step(0, new MachineInput.Local(
                 new Change(number, _checkpoint, new SessionId(new Guid(9, 0, 0, new byte[8])), 7, op, _pump.Now + (30 * AisTime.NanosecondsPerSecond)), _pump));
