@@ -61,15 +61,17 @@ public interface ICheckpoint : IAsyncDisposable
 
     /// <summary>
     /// Creates a section that the service deletes when this client's session ends: the client is disposed of, its process dies, or its connection to its host ends.
-    /// Closing the handle does not delete it. Until then it is an ordinary section to everybody, C programs included. Subscribers are told
-    /// <see cref="SectionChangeKind.OwnerEnded"/>. A client that moves to another host has a new session, so it has to create its sections again.
+    /// Subscribers are told <see cref="SectionChangeKind.OwnerEnded"/>. Until then it is an ordinary section to everybody, C programs included. It outlasts its
+    /// handle, but is no opener: the checkpoint's retention runs without it.
+    /// A client that moves to another host has a new session, and the application has to create the section again. The old session may last some seconds longer: after
+    /// EXIST, try again when its end is told. Change the content with <see cref="OverwriteAsync"/>; <see cref="SetAsync"/> would create an ordinary section where it is gone.
     /// For one active program use <c>RunAsActiveAsync</c>: it also stops a program that is cut off.
     /// </summary>
     /// <param name="id">The empty id asks the service to choose one.</param>
     /// <param name="data">Initial content; nobody may write to it until the call has ended.</param>
     /// <returns>The section's id.</returns>
     /// <exception cref="CheckpointException">
-    /// As <see cref="CreateSectionAsync"/>; INVALID_PARAM in an asynchronous checkpoint; NO_RESOURCES when the session has created such sections in 1,024 other checkpoints.
+    /// As <see cref="CreateSectionAsync"/>; INVALID_PARAM in an asynchronous checkpoint; NO_RESOURCES when the session has asked for such sections in 1,024 other checkpoints.
     /// </exception>
     ValueTask<SectionId> CreateEphemeralSectionAsync(SectionId id, ReadOnlyMemory<byte> data = default, CancellationToken cancel = default);
 

@@ -1,3 +1,4 @@
+using Checkpoint.Client.Connection;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Client;
@@ -14,6 +15,15 @@ internal static class OperatorCalls
     /// <param name="checkpoint">Opened by a <see cref="CheckpointClient"/>.</param>
     public static ValueTask<CheckpointDescriptor> DescriptorAsync(this ICheckpoint checkpoint, CancellationToken cancel = default) =>
         ((CheckpointHandle)checkpoint).DescriptorAsync(cancel);
+
+    /// <returns>False also when there is no such section.</returns>
+    /// <inheritdoc cref="DescriptorAsync"/>
+    public static async Task<bool> IsEphemeralAsync(this CheckpointClient client, ICheckpoint checkpoint, SectionId id, CancellationToken cancel = default)
+    {
+        var question = new SessionProtocol.FindOwner(((CheckpointHandle)checkpoint).Id, id);
+        var answer = await client.Calls.TryCallAsync(question, cancel, AisStatus.BadOperation).ConfigureAwait(false);
+        return answer.Status is not (AisStatus.BadOperation or AisStatus.NotExist) && CallDoor.OkOrThrow(answer).Status == AisStatus.Ok;
+    }
 
     /// <inheritdoc cref="DescriptorAsync"/>
     public static IAsyncEnumerable<SectionDescriptor> DescriptorsAsync(

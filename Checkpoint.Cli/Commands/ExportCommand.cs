@@ -55,6 +55,7 @@ public static class ExportCommand
             throw new CliFailure(ExitCode.LocalFile, $"{path} cannot be written: {fault.Message}");
         }
 
+        ephemeral += exported.Sum(checkpoint => checkpoint.Ephemeral);
         if (invocation.Json)
             JsonOutput.Document(invocation.Terminal, json => WriteJson(json, path, exported, ephemeral));
         else

@@ -6,8 +6,9 @@ namespace Checkpoint.Cli.Export;
 /// <summary>What of a checkpoint is in the file.</summary>
 /// <param name="Bytes">Of all sections.</param>
 /// <param name="Corrupted">Sections whose content is lost: they are left out.</param>
+/// <param name="Ephemeral">Sections that belong to a program that runs: they are left out, since a copy would outlive it.</param>
 /// <param name="IsOneMoment">All sections as they were at one moment.</param>
-public sealed record ExportedCheckpoint(CheckpointName Name, int Sections, long Bytes, int Corrupted, bool IsOneMoment);
+public sealed record ExportedCheckpoint(CheckpointName Name, int Sections, long Bytes, int Corrupted, int Ephemeral, bool IsOneMoment);
 
 /// <summary>
 /// Writes one checkpoint into an export file while programs work on it. All sections are read in batches; then those that were changed meanwhile are read
@@ -19,11 +20,16 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file)
     /// <summary>Each fails when a section is created that was not there in the round before, in the moment between two questions.</summary>
     private const int RoundsMax = 200;
 
+    /// <summary>Questions for owners that are on their way at a time.</summary>
+    private const int OwnersAtOnce = 256;
+
     /// <summary>Bytes of each section that is in the file.</summary>
     private readonly Dictionary<SectionId, long> _sizes = [];
 
     /// <summary>Of the sections that were listed, and not created anew since.</summary>
     private readonly Dictionary<SectionId, long> _expirations = [];
+
+    private readonly HashSet<SectionId> _ephemeral = [];
 
     /// <returns>Null when there is no such checkpoint any more.</returns>
     public async Task<ExportedCheckpoint?> RunAsync(CheckpointName name, CancellationToken cancel)
@@ -32,12 +38,13 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file)
             return null;
         _sizes.Clear();
         _expirations.Clear();
+        _ephemeral.Clear();
         var attributes = opened.Attributes.ToCreationAttributes();
         var retention = await RetentionAsync(opened, cancel);
         file.Checkpoint(name, attributes, retention ?? attributes.RetentionDuration);
         var (corrupted, isOneMoment) = retention is null ? (0, true) : await WriteSectionsAsync(opened, cancel);
         await link.CloseAsync(opened, cancel);
-        return new ExportedCheckpoint(name, _sizes.Count, _sizes.Values.Sum(), corrupted, isOneMoment);
+        return new ExportedCheckpoint(name, _sizes.Count, _sizes.Values.Sum(), corrupted, _ephemeral.Count, isOneMoment);
     }
 
     /// <returns>Null without an active replica: there are no sections.</returns>
@@ -60,6 +67,9 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file)
         foreach (var section in sections)
             _expirations[section.Id] = section.ExpirationTime;
         var valid = sections.Where(section => section.State == SectionState.Valid).ToList();
+        if (changed is not null)
+            foreach (var some in valid.Select(section => section.Id).Chunk(OwnersAtOnce))
+                await link.CallAsync(client => LearnOwnersAsync(client, opened, some, cancel), cancel);
         await foreach (var (section, data) in link.ReadAllAsync(opened, valid, cancel))
             Write(section.Id, data);
         return (sections.Count - valid.Count, changed is not null && await SettleAsync(opened, changed, cancel));
@@ -88,12 +98,14 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file)
                 stale[id] = fate;
                 if (fate.WasCreated)
                     _expirations.Remove(id);
+                if (fate.WasCreated || fate.IsGone)
+                    _ephemeral.Remove(id);
             }
 
             if (stale.Count > ContentOpCodec.ElementsMax || stale.Keys.Sum(id => sizeof(ushort) + id.Length + _sizes.GetValueOrDefault(id)) > ExportFormat.SectionBytesMax)
                 return false;
             present = [.. stale.Where(section => !section.Value.IsGone).Select(section => section.Key)];
-            await LearnExpirationsAsync(opened, present, cancel);
+            await LearnOfNewAsync(opened, present, cancel);
             try
             {
                 data = await link.ReadExistingAsync(opened, present, cancel);
@@ -107,16 +119,33 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file)
         return false;
     }
 
-    /// <summary>Before the read: when none of them is created anew until then, it holds for what is read.</summary>
-    private async Task LearnExpirationsAsync(ICheckpoint opened, List<SectionId> present, CancellationToken cancel)
+    /// <summary>Before the read: when none of them is created anew until then, it holds for what is read. Both questions at once: each moment counts.</summary>
+    private async Task LearnOfNewAsync(ICheckpoint opened, List<SectionId> present, CancellationToken cancel)
     {
-        if (present.All(_expirations.ContainsKey))
+        var created = present.FindAll(id => !_expirations.ContainsKey(id));
+        if (created.Count == 0)
             return;
-        var expiring = await link.CallAsync(
-            _ => opened.DescriptorsAsync(SectionsChosen.LessOrEqual, AisTime.ToUtc(AisTime.End), cancel).ToDictionaryAsync(section => section.Id, section => section.ExpirationTime, cancellationToken: cancel),
-            cancel);
-        foreach (var id in present)
-            _expirations.TryAdd(id, expiring.GetValueOrDefault(id, AisTime.End));
+        var expiring = await link.CallAsync(AskAsync, cancel);
+        foreach (var id in created)
+            _expirations[id] = expiring.GetValueOrDefault(id, AisTime.End);
+
+        async ValueTask<Dictionary<SectionId, long>> AskAsync(CheckpointClient client)
+        {
+            var times = opened.DescriptorsAsync(SectionsChosen.LessOrEqual, AisTime.ToUtc(AisTime.End), cancel)
+                .ToDictionaryAsync(section => section.Id, section => section.ExpirationTime, cancellationToken: cancel).AsTask();
+            await Task.WhenAll(times, LearnOwnersAsync(client, opened, created, cancel).AsTask());
+            return await times;
+        }
+    }
+
+    /// <summary>A section has one owner, or none, from its creation to its end. No list of sections tells it.</summary>
+    private async ValueTask LearnOwnersAsync(CheckpointClient client, ICheckpoint opened, IEnumerable<SectionId> ids, CancellationToken cancel)
+    {
+        foreach (var some in ids.Chunk(OwnersAtOnce))
+        {
+            var owned = await Task.WhenAll(some.Select(id => client.IsEphemeralAsync(opened, id, cancel)));
+            _ephemeral.UnionWith(some.Where((_, index) => owned[index]));
+        }
     }
 
     private void Replace(IReadOnlyCollection<SectionId> stale, List<SectionId> present, IReadOnlyList<ReadOnlyMemory<byte>> data)
@@ -132,6 +161,8 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file)
 
     private void Write(SectionId id, ReadOnlyMemory<byte> data)
     {
+        if (_ephemeral.Contains(id))
+            return;
         file.Section(id, _expirations[id], data.Span);
         _sizes[id] = data.Length;
     }

@@ -37,6 +37,7 @@ public sealed class ExportSpecs(ITestOutputHelper output) : IAsyncLifetime
             await using var checkpoint = await client.OpenOrCreateAsync(Name);
             foreach (var some in Enumerable.Range(0, Still).Chunk(500))
                 await Task.WhenAll(some.Select(number => checkpoint.SetAsync($"still-{number}", Content(number)).AsTask()));
+            await checkpoint.CreateEphemeralSectionAsync("ephemeral", Content(0));
             await using var collocated = await client.OpenOrCreateAsync("safCkpt=collocated", new CheckpointAttributes { Flags = CreationFlags.WriteActiveReplica | CreationFlags.Collocated });
 
             using var stop = new CancellationTokenSource();
@@ -48,6 +49,7 @@ public sealed class ExportSpecs(ITestOutputHelper output) : IAsyncLifetime
 
             var row = exported.GetProperty("checkpoints").EnumerateArray().Single(row => row.GetProperty("safCkpt").GetString() == Name);
             Assert.True(row.GetProperty("oneMoment").GetBoolean());
+            Assert.Equal((1, false), (exported.GetProperty("ephemeralLeftOut").GetInt32(), Sections().ContainsKey("ephemeral")));
             AssertOneMoment(Sections(), await writing);
             Assert.Contains("SA_AIS_ERR_BUSY", (await CliRun.OfAsync("import", _file.Path, "--replace", "--socket", _cluster.SocketPath(0))).Error);
         }

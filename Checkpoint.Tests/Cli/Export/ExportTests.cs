@@ -34,6 +34,18 @@ public sealed class ExportTests : IDisposable
         }));
     }
 
+    [Fact(DisplayName = "A section that is made anew as an ephemeral one while the others are read is left out")]
+    public async Task Made_anew_ephemeral()
+    {
+        var update = new SessionProtocol.Changed(7, 5, [new(SectionChangeKind.Deleted, Moving, 0, 0), new(SectionChangeKind.Created, Moving, 0, 3)]);
+        await using var host = Host(2, update, makesEphemeral: true);
+
+        var run = await CliRun.OfAsync("export", _file.Path, "--socket", host.Path);
+
+        Assert.StartsWith($"{_file.Path}: 1 checkpoints with 1 sections", run.Out);
+        Assert.StartsWith("checkpoint: note: 1 ephemeral sections are left out", run.Error);
+    }
+
     [Theory(DisplayName = "When the host had to leave out updates, a note says that the sections are not of one moment")]
     [InlineData(2)]
     [InlineData(3)]
@@ -61,7 +73,7 @@ public sealed class ExportTests : IDisposable
     }
 
     /// <summary>A host with one synchronous checkpoint, which tells <paramref name="update"/> before it answers that order to track.</summary>
-    private static FakeGateway Host(int question, SessionProtocol.IMessage update)
+    private static FakeGateway Host(int question, SessionProtocol.IMessage update, bool makesEphemeral = false)
     {
         var tracked = 0;
         var expiration = AisTime.End;
@@ -78,6 +90,10 @@ public sealed class ExportTests : IDisposable
                 case SessionProtocol.Track { On: true } when ++tracked == question:
                     expiration = Soon;
                     return [update, Ok(request, null)];
+                case SessionProtocol.FindOwner find when makesEphemeral && tracked >= question && find.Section == Moving:
+                    return [Ok(request, new SessionProtocol.SectionOwned(SectionOwner.Asker, false, 0))];
+                case SessionProtocol.FindOwner:
+                    return [new SessionProtocol.Answer(request.Id, AisStatus.BadOperation)];
                 case SessionProtocol.IterationInitialize { Chosen: var chosen }:
                     listed = new(chosen == SectionsChosen.Any ? [Still, Moving] : [Moving]);
                     return [Ok(request, new SessionProtocol.IterationOpened(9))];
