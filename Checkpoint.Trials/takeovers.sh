@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Takeovers: one host is killed N times. It orders the checkpoint and the one that says who is active, has the checkpoint's entity, and serves the active program.
 # Told: how long until a standby at another host has opened the checkpoint by its name and read it, how long nobody's write was acknowledged, until the next
-# program is active (RunAsActiveAsync), and until the standby's host had found the loss.
+# program is active (RunAsActiveAsync), until the standby's host had found the loss, and until the program at the victim was told.
 # usage: Checkpoint.Trials/takeovers.sh [--kills N] [--hosts 2|3] [--stops] [--carrier] [--network]     (100 kills, three hosts; some 8 minutes)
 #   --stops    the host is stopped (SIGSTOP), as if its machine hung, and killed when the others have taken over
 #   --carrier  with the profile hocon/carrier.conf

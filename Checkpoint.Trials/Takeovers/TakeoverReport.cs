@@ -3,14 +3,14 @@ using System.Globalization;
 namespace Checkpoint.Trials.Takeovers;
 
 /// <summary>What all takeovers together showed. Times are told beside what is wanted, and not judged: a machine has other things to do.</summary>
-/// <param name="stops">Hosts were stopped, not killed: all may take a second.</param>
+/// <param name="stops">Hosts were stopped, not killed: the takeover may take a second, and a program is told only after the loss is found.</param>
 public sealed class TakeoverReport(bool stops)
 {
     private readonly List<string> _faults = [];
     private readonly List<double> _opened = [];
     private readonly List<double> _gaps = [];
     private readonly List<double> _led = [];
-    private readonly List<double> _overlaps = [];
+    private readonly List<double> _told = [];
     private readonly List<double> _found = [];
     private int _again;
 
@@ -24,15 +24,15 @@ public sealed class TakeoverReport(bool stops)
     /// <param name="opened">From the kill until a standby had opened the checkpoint and read it.</param>
     /// <param name="gap">The longest time without an acknowledged write.</param>
     /// <param name="led">From the kill until another program was active.</param>
-    /// <param name="overlap">From then until the one before was told that it is not any more; negative when it had been.</param>
+    /// <param name="told">From the kill until the one before was told that it is not any more.</param>
     /// <param name="found">From the kill until the standby's host counted the other as gone.</param>
-    public void Add(TimeSpan opened, TimeSpan gap, TimeSpan led, TimeSpan overlap, TimeSpan found)
+    public void Add(TimeSpan opened, TimeSpan gap, TimeSpan led, TimeSpan told, TimeSpan found)
     {
         _found.Add(found.TotalSeconds);
         _opened.Add(opened.TotalSeconds);
         _gaps.Add(gap.TotalSeconds);
         _led.Add(led.TotalSeconds);
-        _overlaps.Add(overlap.TotalSeconds);
+        _told.Add(told.TotalSeconds);
     }
 
     public void Print(TextWriter to)
@@ -45,10 +45,12 @@ public sealed class TakeoverReport(bool stops)
         to.WriteLine(Line("without a write", _gaps, stops ? 1 : 0.2));
         to.WriteLine(Line("until the next is active", _led, stops ? 1 : 0.3));
         to.WriteLine(Line("until the loss is found", _found, 0.25));
-        var both = _overlaps.Count(overlap => overlap > 0);
+        to.WriteLine(Line("until its program is told", _told, stops ? 0.35 : 0.1));
+        var overlaps = _told.Zip(_led, (told, led) => told - led).ToList();
+        var both = overlaps.Count(overlap => overlap > 0);
         to.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"two programs took themselves for active {both} times, for {Math.Max(0, _overlaps.Max()):0.000} s at most; {_again} calls asked again; {_faults.Count} faults"));
+            $"two programs took themselves for active {both} times, for {Math.Max(0, overlaps.Max()):0.000} s at most; {_again} calls asked again; {_faults.Count} faults"));
         foreach (var fault in _faults)
             to.WriteLine($"FAULT {fault}");
     }

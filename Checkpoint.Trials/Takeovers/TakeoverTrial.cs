@@ -106,7 +106,7 @@ public sealed class TakeoverTrial(int kills, IReadOnlyList<TrialPlace> places, b
         var led = Stopwatch.GetElapsedTime(killed, await second.Began.WaitAsync(Patience, cancel));
         await Task.Delay(Pause, TimeProvider.System, cancel);
         var gap = gaps.Take();
-        var overlap = Stopwatch.GetElapsedTime(killed, await first.Lost.WaitAsync(Patience, cancel)) - led;
+        var told = Stopwatch.GetElapsedTime(killed, await first.Lost.WaitAsync(Patience, cancel));
         victim.Kill();
         if (second.Fencing <= first.Fencing)
             _report.Fault($"kill {number + 1}: fencing number {second.Fencing} after {first.Fencing}");
@@ -115,7 +115,7 @@ public sealed class TakeoverTrial(int kills, IReadOnlyList<TrialPlace> places, b
         await Task.WhenAll(leading, following, writing);
         await standby.UnlinkAsync(name, cancel);
         var takeover = (await standby.Calls.CallAsync<SessionProtocol.Takeovers>(new SessionProtocol.GetTakeovers(), cancel)).Rows[^1];
-        _report.Add(opened, gap.Longest, led, overlap, AisTime.ToUtc(takeover.At + takeover.Found) - killedAt);
+        _report.Add(opened, gap.Longest, led, told, AisTime.ToUtc(takeover.At + takeover.Found) - killedAt);
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"kill {number + 1}, {victim.Name}: opened and read after {opened.TotalMilliseconds:0} ms, {gap.Longest.TotalMilliseconds:0} ms without a write, active after {led.TotalMilliseconds:0} ms"));
