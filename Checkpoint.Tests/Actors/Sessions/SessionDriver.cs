@@ -71,6 +71,9 @@ internal sealed class SessionDriver
 
     public void FromEntity(CheckpointProtocol.IReply reply) => Step(() => State.Receive(reply, Now, _effects));
 
+    /// <summary>It takes the place of a session that failed, and had no checkpoint open.</summary>
+    public void Adopt(params IncarnationId[] owned) => Step(() => State.Adopt([], owned, Now, _effects));
+
     public void Updated(ReplicaAgentProtocol.Update update) => Step(() => State.Receive(update, _effects));
 
     public void Gone(IncarnationId incarnation) => Step(() => State.Receive(new ReplicaAgentProtocol.Gone(incarnation), _effects));

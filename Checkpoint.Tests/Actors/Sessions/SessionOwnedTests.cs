@@ -32,6 +32,23 @@ public sealed class SessionOwnedTests
         Assert.IsType<SessionEffect.Finished>(Assert.Single(driver.Effects));
     }
 
+    [Fact(DisplayName = "What takes the place of a session that failed deletes its ephemeral sections, with a number above those of its creates")]
+    public void Adopted()
+    {
+        var failed = new SessionDriver();
+        failed.Send(new Change(failed.Open().Handle, ContentOp.CreateSection.Ephemeral(new("leader"), default)));
+        var create = failed.ToAgent<ReplicaAgentProtocol.Change>();
+        var driver = new SessionDriver();
+
+        driver.Adopt(Assert.Single(failed.Effects.OfType<SessionEffect.Owns>()).Incarnation);
+
+        var deletion = Deletion(driver);
+        Assert.Equal((create.Incarnation, true), (deletion.Incarnation, deletion.Number > create.Number));
+        Assert.DoesNotContain(driver.Effects, effect => effect is SessionEffect.Finished);
+        driver.FromAgent(new ReplicaAgentProtocol.ChangeAnswer(deletion.Number, new ContentResult(AisStatus.NotExist, "nothing is left")));
+        Assert.IsType<SessionEffect.Finished>(Assert.Single(driver.Effects));
+    }
+
     [Fact(DisplayName = "No client says itself that a session has ended")]
     public void Not_a_clients()
     {
