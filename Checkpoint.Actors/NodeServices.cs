@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Checkpoint.Actors.Diagnostics;
+using Checkpoint.Actors.Existence;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Sessions;
@@ -39,4 +40,6 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
 
     /// <summary>The host's session registry.</summary>
     public IActorRef Sessions { get; init; } = ActorRefs.Nobody;
+
+    internal RefusedUnlinks RefusedUnlinks { get; } = new();
 }

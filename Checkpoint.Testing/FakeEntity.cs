@@ -22,7 +22,7 @@ internal sealed class FakeEntity : IAsker
     public FakeEntity(FakeHost host, CheckpointEntityOptions options, OpenerDirectory openers)
     {
         (_host, _openers) = (host, openers);
-        _machine = new EntityMachine(FakeHost.Self, options, () => new IncarnationId(Guid.NewGuid()));
+        _machine = new EntityMachine(FakeHost.Self, options, () => new IncarnationId(Guid.NewGuid()), new RefusedUnlinks()); // No call comes twice here.
         Step(new EntityInput.Recovered([], 0));
     }
 

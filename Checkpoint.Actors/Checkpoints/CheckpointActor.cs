@@ -39,7 +39,7 @@ public sealed class CheckpointActor : ReceivePersistentActor
     {
         PersistenceId = CheckpointEntityId.PersistenceIdOf(entityId);
         (_node, _registryOf, _waker) = (node, registryOf, waker);
-        _machine = new EntityMachine(node.Self, options, newIncarnation);
+        _machine = new EntityMachine(node.Self, options, newIncarnation, node.RefusedUnlinks);
         var self = Self;
         _timer = node.Clock.CreateTimer(_ => self.Tell(EntityInput.Tick.Instance, ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 

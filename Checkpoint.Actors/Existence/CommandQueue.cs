@@ -9,19 +9,16 @@ namespace Checkpoint.Actors.Existence;
 /// </summary>
 /// <param name="countMax">Commands that may wait.</param>
 /// <param name="answer">Tells a caller.</param>
-internal sealed class CommandQueue(int countMax, Action<object, CheckpointProtocol.IReply> answer)
+internal sealed class CommandQueue(int countMax, RefusedUnlinks refused, Action<object, CheckpointProtocol.IReply> answer)
 {
     private readonly LinkedList<Pending> _waiting = [];
-    private readonly RecentAnswers _answers = new();
+    private readonly RecentAnswers _answers = new(refused);
     private Pending? _current;
 
     /// <summary>Under way, and somebody waits for its answer.</summary>
     public CheckpointProtocol.ICommand? Current => _current?.Command;
 
     public bool AnyWaits => _waiting.Count > 0;
-
-    /// <inheritdoc cref="RecentAnswers.NeededUntil"/>
-    public long AnswersNeededUntil => _answers.NeededUntil;
 
     /// <summary>A copy of a command that is known gets that one's answer, now or with it.</summary>
     public bool IsCopy(CheckpointProtocol.ICommand command, object caller)

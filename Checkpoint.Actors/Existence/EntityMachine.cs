@@ -49,10 +49,11 @@ internal sealed partial class EntityMachine
     private long _errandsAt = AisTime.End;
 
     /// <param name="self">The host that this run is on.</param>
-    public EntityMachine(HostId self, CheckpointEntityOptions options, Func<IncarnationId> newIncarnation)
+    /// <param name="refused">That host's.</param>
+    public EntityMachine(HostId self, CheckpointEntityOptions options, Func<IncarnationId> newIncarnation, RefusedUnlinks refused)
     {
         (_self, _options, _newIncarnation) = (self, options, newIncarnation);
-        _commands = new CommandQueue(options.QueuedCommandsMax, (caller, reply) => _effects.Add(new EntityEffect.Reply(caller, reply)));
+        _commands = new CommandQueue(options.QueuedCommandsMax, refused, (caller, reply) => _effects.Add(new EntityEffect.Reply(caller, reply)));
     }
 
     /// <summary>Null until the journal or a command says it.</summary>
@@ -226,11 +227,7 @@ internal sealed partial class EntityMachine
         if (!State.IsAbsent)
             yield return (_rows > _options.JournalRowsMax ? _now : AisTime.End, Shorten);
         else if (_errands.IsEmpty && !_commands.AnyWaits)
-        {
-            // The rows that go take along what was done, and the run what it has refused.
-            var copiesUntil = Math.Max(State.Requests.Until, _commands.AnswersNeededUntil);
-            yield return (Math.Max(After(_options.AbsentLinger, _absentSince), copiesUntil), End);
-        }
+            yield return (Math.Max(After(_options.AbsentLinger, _absentSince), State.Requests.Until), End); // The rows that go take along what was done.
     }
 
     /// <summary>One row takes the place of all.</summary>

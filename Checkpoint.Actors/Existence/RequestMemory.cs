@@ -60,7 +60,7 @@ public sealed record RequestMemory(ImmutableDictionary<SessionId, RequestMemory.
     }
 
     /// <summary>From then on no copy of a request with this deadline comes.</summary>
-    internal static long Later(long deadline) => deadline >= AisTime.End - MarginAfterDeadline ? AisTime.End : deadline + MarginAfterDeadline;
+    private static long Later(long deadline) => deadline >= AisTime.End - MarginAfterDeadline ? AisTime.End : deadline + MarginAfterDeadline;
 
     /// <param name="Deadline">The latest that it named.</param>
     /// <param name="Done">Numbers above <paramref name="AnsweredTo"/>.</param>

@@ -23,7 +23,7 @@ internal sealed class SimEntity
     public SimEntity(SimNode node, CheckpointName name)
     {
         (_node, _name) = (node, name);
-        _machine = new EntityMachine(node.Host.Id, SimNames.Options, () => new IncarnationId(node.World.Random.Guid()));
+        _machine = new EntityMachine(node.Host.Id, SimNames.Options, () => new IncarnationId(node.World.Random.Guid()), node.RefusedUnlinks);
         World.At(World.JournalDelay(), Read);
     }
 

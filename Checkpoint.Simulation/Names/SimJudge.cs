@@ -30,6 +30,8 @@ internal sealed class SimJudge(SimWorld world)
 
     public string Left => string.Join(", ", _lives.Values.Where(life => life.DeletedAt == long.MaxValue));
 
+    public bool IsLinked(IncarnationId incarnation) => _lives[incarnation].UnlinkedAt == long.MaxValue;
+
     /// <summary>A program's request is on its way to an entity under that id.</summary>
     public void OnAsked(RequestId id, SimProgram program, CheckpointCommand command)
     {

@@ -106,7 +106,9 @@ public sealed class SimNames(SimWorld world)
         var attributes = SimCheckpoint.Attributes with { Flags = CreationFlags.WriteAllReplicas };
         var created = hosts.Select(host => Ask(host, name, new SessionProtocol.Open(name, OpenFlags.Create | OpenFlags.Read, attributes))).ToArray();
         Ok(created, AisStatus.Ok);
-        if (created.SelectMany(call => call.Program.Handles.Values).Select(handle => handle.Incarnation).Distinct().Count() != 1)
+        // The unlink of a program that has died may still come between two of them.
+        var opened = created.SelectMany(call => call.Program.Handles.Values).Select(handle => handle.Incarnation).Distinct().ToList();
+        if (opened.Count == 0 || opened.Count(Judge.IsLinked) > 1)
             Fail("L1", $"{name} is several checkpoints at a time");
         foreach (var call in created)
             call.Program.End();

@@ -32,6 +32,8 @@ internal sealed class SimNode
 
     public OpenerDirectory Openers { get; } = new();
 
+    public RefusedUnlinks RefusedUnlinks { get; } = new();
+
     public long Now => Host.ClockAt(World.Time);
 
     /// <summary>A program can begin a session here.</summary>

@@ -33,6 +33,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
 
     private static readonly CheckpointName Name = new("x");
 
+    private readonly Dictionary<HostId, RefusedUnlinks> _refused = [];
     private readonly TranscriptTime _time = new();
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _journal = [];
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _written = [];
@@ -186,7 +187,8 @@ internal sealed class EntityLanguage : ITranscriptLanguage
 
     private EntityRun Start(HostId home)
     {
-        var run = new EntityRun(home, _time, () => new IncarnationId(new Guid(++_incarnations, 0, 0, new byte[8])), CarryOut);
+        _refused.TryAdd(home, new RefusedUnlinks());
+        var run = new EntityRun(home, _time, () => new IncarnationId(new Guid(++_incarnations, 0, 0, new byte[8])), _refused[home], CarryOut);
         run.LastSequence = _written.Keys.LastOrDefault();
         run.Tell(new EntityInput.Recovered([.. _journal.Select(row => (row.Key, row.Value))], run.LastSequence));
         return run;

@@ -6,7 +6,7 @@ namespace Checkpoint.Tests.Transcripts;
 
 /// <summary>One run of a name's entity in a transcript, and what its actor does around it.</summary>
 /// <param name="carryOut">Told of every effect; a <see cref="EntityEffect.Persist"/> is answered by <see cref="Written"/>.</param>
-internal sealed class EntityRun(HostId host, TranscriptTime time, Func<IncarnationId> newIncarnation, Action<EntityRun, EntityEffect> carryOut)
+internal sealed class EntityRun(HostId host, TranscriptTime time, Func<IncarnationId> newIncarnation, RefusedUnlinks refused, Action<EntityRun, EntityEffect> carryOut)
 {
     public static readonly CheckpointEntityOptions Options = new()
     {
@@ -21,7 +21,7 @@ internal sealed class EntityRun(HostId host, TranscriptTime time, Func<Incarnati
         PingsPerSecond = 1000,
     };
 
-    private readonly EntityMachine _machine = new(host, Options, newIncarnation);
+    private readonly EntityMachine _machine = new(host, Options, newIncarnation, refused);
     private readonly Queue<EntityInput> _held = [];
     private bool _isWriting;
     private long _armedFor = AisTime.End;

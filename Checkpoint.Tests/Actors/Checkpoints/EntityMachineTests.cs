@@ -9,11 +9,22 @@ namespace Checkpoint.Tests.Actors.Checkpoints;
 /// <summary>What an entity decides, without actor and journal.</summary>
 public sealed class EntityMachineTests
 {
+    [Fact(DisplayName = "A host remembers so many refused unlinks, the newest")]
+    public void Refusals_are_bounded()
+    {
+        var refused = new RefusedUnlinks();
+        for (var number = 0UL; number <= RefusedUnlinks.CountMax; number++)
+            refused.Add(new RequestId(default, number), new CheckpointProtocol.Refused(number, AisStatus.NotExist, "no checkpoint"));
+
+        Assert.Null(refused.Of(new RequestId(default, 0)));
+        Assert.Equal(1UL, refused.Of(new RequestId(default, 1))!.Number);
+    }
+
     [Fact(DisplayName = "An entity that leaves does not wait until the journal has deleted the rows of its absent name")]
     public void Leaves_while_rows_go()
     {
         var options = CheckpointEntityOptions.From(Config.Empty) with { AbsentLinger = TimeSpan.Zero };
-        var machine = new EntityMachine(A, options, () => Incarnation(1));
+        var machine = new EntityMachine(A, options, () => Incarnation(1), new RefusedUnlinks());
         machine.Step(new EntityInput.Recovered([(1, new CheckpointEvents.TermStarted(Name, 1))], 1), now: 0, wall: 0);
         Assert.Contains(new EntityEffect.DeleteRows(1), machine.Step(EntityInput.Tick.Instance, now: 1, wall: 1));
 
