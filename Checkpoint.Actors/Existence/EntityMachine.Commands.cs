@@ -22,6 +22,12 @@ internal sealed partial class EntityMachine
             yield break;
         }
 
+        if (command is CheckpointProtocol.Unlink { Origin.Id: var asked } && _refused.Of(asked) is { } refusal)
+        {
+            Answer(_ => refusal); // As an earlier run did. The journal goes first: another host may have done a copy since.
+            yield break;
+        }
+
         if (command.Deadline <= _now)
         {
             Refuse(AisStatus.TryAgain, "the deadline passed before the checkpoint's owner could begin");

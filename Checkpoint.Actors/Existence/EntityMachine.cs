@@ -31,6 +31,7 @@ internal sealed partial class EntityMachine
     private readonly HostId _self;
     private readonly CheckpointEntityOptions _options;
     private readonly Func<IncarnationId> _newIncarnation;
+    private readonly RefusedUnlinks _refused;
     private readonly CommandQueue _commands;
     private readonly AgentErrands _errands = new();
     private List<EntityEffect> _effects = [];
@@ -52,7 +53,7 @@ internal sealed partial class EntityMachine
     /// <param name="refused">That host's.</param>
     public EntityMachine(HostId self, CheckpointEntityOptions options, Func<IncarnationId> newIncarnation, RefusedUnlinks refused)
     {
-        (_self, _options, _newIncarnation) = (self, options, newIncarnation);
+        (_self, _options, _newIncarnation, _refused) = (self, options, newIncarnation, refused);
         _commands = new CommandQueue(options.QueuedCommandsMax, refused, (caller, reply) => _effects.Add(new EntityEffect.Reply(caller, reply)));
     }
 

@@ -4,8 +4,9 @@ namespace Checkpoint.Actors.Existence;
 
 /// <summary>
 /// The answers that this run of an entity gave, so that a copy of a request gets the first one. What a row of the journal stands for is
-/// remembered besides (<see cref="RequestMemory"/>), and so is an unlink that was refused; of the rest the oldest may be forgotten and asked anew.
+/// remembered besides (<see cref="RequestMemory"/>); of the rest the oldest may be forgotten and asked anew.
 /// </summary>
+/// <param name="refused">Is told of the unlinks that are refused.</param>
 internal sealed class RecentAnswers(RefusedUnlinks refused)
 {
     /// <summary>A copy is some hundred milliseconds behind; an entity gives a few hundred answers a second. About 30 KiB at the most.</summary>
@@ -14,13 +15,8 @@ internal sealed class RecentAnswers(RefusedUnlinks refused)
     private readonly Queue<RequestId> _order = [];
     private readonly Dictionary<RequestId, CheckpointProtocol.IReply> _answers = [];
 
-    public CheckpointProtocol.IReply? Of(CheckpointProtocol.ICommand command)
-    {
-        if (!command.IsRepeated)
-            return null;
-        var request = new RequestId(command.Asker, command.Number);
-        return _answers.GetValueOrDefault(request) ?? (command is CheckpointProtocol.Unlink ? refused.Of(request) : null);
-    }
+    public CheckpointProtocol.IReply? Of(CheckpointProtocol.ICommand command) =>
+        command.IsRepeated ? _answers.GetValueOrDefault(new RequestId(command.Asker, command.Number)) : null;
 
     /// <summary>Not TRY_AGAIN, which says that it was not done and may be; nor what only tells how things are.</summary>
     public void Add(CheckpointProtocol.ICommand command, CheckpointProtocol.IReply reply)
