@@ -100,12 +100,21 @@ public sealed class SimNames(SimWorld world)
             program.OnHostLost();
     }
 
-    private void Work(CheckpointName name, IReadOnlyList<SimHost> hosts)
+    private void Work(CheckpointName name, IReadOnlyList<SimHost> hosts, bool mayBeOvertaken = true)
     {
         Ok([Ask(hosts[0], name, new SessionProtocol.Unlink(name))], AisStatus.Ok, AisStatus.NotExist);
         var attributes = SimCheckpoint.Attributes with { Flags = CreationFlags.WriteAllReplicas };
         var created = hosts.Select(host => Ask(host, name, new SessionProtocol.Open(name, OpenFlags.Create | OpenFlags.Read, attributes))).ToArray();
-        Ok(created, AisStatus.Ok);
+        Ok(created, mayBeOvertaken ? [AisStatus.Ok, AisStatus.Exist] : [AisStatus.Ok]);
+        if (created.Any(call => call.Status == AisStatus.Exist))
+        {
+            // A creation that nobody waits for any more has come to the journal late, with other attributes. The judge has seen that EXIST is true.
+            foreach (var call in created)
+                call.Program.End();
+            Work(name, hosts, mayBeOvertaken: false);
+            return;
+        }
+
         // The unlink of a program that has died may still come between two of them.
         var opened = created.SelectMany(call => call.Program.Handles.Values).Select(handle => handle.Incarnation).Distinct().ToList();
         if (opened.Count == 0 || opened.Count(Judge.IsLinked) > 1)
