@@ -8,7 +8,7 @@ namespace Checkpoint.Actors.Existence;
 /// </summary>
 internal sealed class RefusedUnlinks
 {
-    /// <summary>A copy is some hundred milliseconds behind, and a host refuses some thousand unlinks a second at most. Some 5 MiB when it is full.</summary>
+    /// <summary>A copy is some hundred milliseconds behind, and a host refuses some thousand unlinks a second at most. When it is full it takes 5 MiB, by estimate.</summary>
     internal const int CountMax = 16_384;
 
     private readonly Lock _gate = new();

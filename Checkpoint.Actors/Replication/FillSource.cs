@@ -28,6 +28,6 @@ internal sealed class FillSource(long id, TableSnapshot snapshot, bool isSetAsid
 
     public long ResendAt { get; set; }
 
-    /// <summary>What was stable when the newcomer began its present round of catching up, and when that was.</summary>
+    /// <summary>What was stable when the newcomer began its present lap, and when that was.</summary>
     public (long Sequence, long Since)? Goal { get; set; }
 }

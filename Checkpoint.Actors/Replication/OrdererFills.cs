@@ -77,8 +77,8 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
     }
 
     /// <summary>
-    /// Beside a stream of updates a newcomer behind a slow link never has everything. So it catches up in rounds, each to what was stable at the round's beginning,
-    /// until a round is short and has left little behind.
+    /// Beside a stream of updates a newcomer behind a slow link never has everything. So it catches up in laps. A lap ends at what was stable when it began.
+    /// The newcomer is close behind when a lap was short and has left little to send.
     /// </summary>
     private bool IsCloseBehind(OrdererPeer peer)
     {
@@ -93,7 +93,7 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
         return false;
     }
 
-    /// <summary>No more than may be on its way at a time. A short round says nothing of a burst that came meanwhile.</summary>
+    /// <summary>It lacks no more than may be on its way at a time. A short lap says nothing of a burst that came meanwhile.</summary>
     private bool LacksLittle(OrdererPeer peer)
     {
         var left = context.Options.RoundsMax * context.Options.RoundBytesMax;

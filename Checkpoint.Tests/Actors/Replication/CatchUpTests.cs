@@ -64,7 +64,7 @@ public sealed class CatchUpTests
         AssertHasAll();
     }
 
-    [Fact(DisplayName = "No write waits for a newcomer whose rounds are short while it lacks many bytes")]
+    [Fact(DisplayName = "No write waits for a newcomer whose laps are short while it lacks many bytes")]
     public void Behind_by_bytes()
     {
         Join(delayMilliseconds: 40);
