@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
@@ -30,10 +29,10 @@ public sealed class JournalPurge(JournalOptions journal, TimeProvider clock, Ran
     // Only read here, so that looking through a large journal holds nobody up. `created` is in ticks of UTC by the writer's clock.
     private const string Find =
         """
-        SELECT r.ordering FROM journal r
-        WHERE r.ordering > @after AND r.deleted = @marked AND r.identifier = @serializer AND r.created < @before
+        SELECT r.persistence_id FROM journal r
+        WHERE r.persistence_id > @after AND r.deleted = @marked AND r.identifier = @serializer AND r.created < @before
           AND NOT EXISTS (SELECT 1 FROM journal n WHERE n.persistence_id = r.persistence_id AND n.sequence_number > r.sequence_number)
-        ORDER BY r.ordering
+        ORDER BY r.persistence_id
         LIMIT @rows
         """;
 
@@ -66,11 +65,11 @@ public sealed class JournalPurge(JournalOptions journal, TimeProvider clock, Ran
         if (journal.IsSqlite)
             SqliteConnections.Prepare(connection);
 
-        var (purged, after) = (0, 0L);
-        while (await FindAsync(connection, after, before, stop) is { Count: > 0 } rows)
+        var (purged, after) = (0, "");
+        while (await FindAsync(connection, after, before, stop) is { Count: > 0 } ids)
         {
-            purged += await DeleteAsync(connection, rows, stop);
-            after = rows[^1];
+            purged += await DeleteAsync(connection, ids, before, stop);
+            after = ids[^1];
         }
 
         return purged;
@@ -93,35 +92,39 @@ public sealed class JournalPurge(JournalOptions journal, TimeProvider clock, Ran
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static DbConnection PostgreSql(string connectionString) => new NpgsqlConnection(connectionString);
 
-    private static async Task<List<long>> FindAsync(DbConnection connection, long after, long before, CancellationToken stop)
+    private static async Task<List<string>> FindAsync(DbConnection connection, string after, long before, CancellationToken stop)
     {
-        await using var command = connection.CreateCommand();
-        command.CommandText = Find;
-        Add("@after", after);
-        Add("@marked", true);
-        Add("@serializer", CheckpointJournalSerializer.Id);
-        Add("@before", before);
-        Add("@rows", RowsMax);
-
-        List<long> rows = [];
+        await using var command = Command(
+            connection, Find, [("@after", after), ("@marked", true), ("@serializer", CheckpointJournalSerializer.Id), ("@before", before), ("@rows", RowsMax)]);
+        List<string> ids = [];
         await using var reader = await command.ExecuteReaderAsync(stop);
         while (await reader.ReadAsync(stop))
-            rows.Add(reader.GetInt64(0));
-        return rows;
+            ids.Add(reader.GetString(0));
+        return ids;
+    }
 
-        void Add(string name, object value)
+    /// <summary>A name may have been used since it was found: its new rows are young, and stay. A marked row holds nothing that anybody replays.</summary>
+    private static async Task<int> DeleteAsync(DbConnection connection, List<string> ids, long before, CancellationToken stop)
+    {
+        (string Name, object Value)[] named = [.. ids.Select((id, index) => ($"@id{index}", (object)id))];
+        await using var command = Command(
+            connection,
+            $"DELETE FROM journal WHERE persistence_id IN ({string.Join(',', named.Select(id => id.Name))}) AND deleted = @marked AND created < @before",
+            [.. named, ("@marked", true), ("@before", before)]);
+        return await command.ExecuteNonQueryAsync(stop);
+    }
+
+    private static DbCommand Command(DbConnection connection, string text, IEnumerable<(string Name, object Value)> parameters)
+    {
+        var command = connection.CreateCommand();
+        command.CommandText = text;
+        foreach (var (name, value) in parameters)
         {
             var parameter = command.CreateParameter();
             (parameter.ParameterName, parameter.Value) = (name, value);
             command.Parameters.Add(parameter);
         }
-    }
 
-    /// <summary>By the table's own key, which is never given twice; a marked row holds nothing that anybody replays, so none needs a second look.</summary>
-    private static async Task<int> DeleteAsync(DbConnection connection, List<long> rows, CancellationToken stop)
-    {
-        await using var command = connection.CreateCommand();
-        command.CommandText = $"DELETE FROM journal WHERE ordering IN ({string.Join(',', rows.Select(row => row.ToString(CultureInfo.InvariantCulture)))})";
-        return await command.ExecuteNonQueryAsync(stop);
+        return command;
     }
 }

@@ -4,8 +4,9 @@ using SQLitePCL;
 namespace Checkpoint.Host.Journal;
 
 /// <summary>
-/// The journal's table and the statements on it, each prepared once. The table is that of Akka.Persistence.Sql, which writes it on PostgreSQL, without two
-/// indices that nobody asks. Not thread-safe.
+/// The journal's table and the statements on it, each prepared once. The columns are those of Akka.Persistence.Sql, which writes them on PostgreSQL. The rows
+/// lie in the order of their key, so a transaction mostly writes one page. A file of an earlier build keeps its table, with a counter and an index that are a page
+/// each; the same statements serve it. Not thread-safe.
 /// </summary>
 internal sealed class SqliteRows : IDisposable
 {
@@ -25,7 +26,6 @@ internal sealed class SqliteRows : IDisposable
     private const string Table =
         """
         CREATE TABLE IF NOT EXISTS journal (
-          ordering INTEGER NOT NULL PRIMARY KEY AUTOINCREMENT,
           created INTEGER NOT NULL,
           deleted Bit NOT NULL,
           persistence_id NVarChar(255) NOT NULL,
@@ -33,8 +33,8 @@ internal sealed class SqliteRows : IDisposable
           message VarBinary NOT NULL,
           manifest NVarChar(500) NULL,
           identifier INTEGER NULL,
-          writer_uuid NVarChar(128) NULL);
-        CREATE UNIQUE INDEX IF NOT EXISTS journal_uq ON journal (persistence_id, sequence_number);
+          writer_uuid NVarChar(128) NULL,
+          PRIMARY KEY (persistence_id, sequence_number)) WITHOUT ROWID;
         DROP INDEX IF EXISTS journal_created_idx;
         DROP INDEX IF EXISTS journal_sequence_number_idx;
         """;
@@ -44,8 +44,6 @@ internal sealed class SqliteRows : IDisposable
     private readonly List<sqlite3_stmt> _statements = [];
     private readonly sqlite3_stmt _begin;
     private readonly sqlite3_stmt _commit;
-    private readonly sqlite3_stmt _mark;
-    private readonly sqlite3_stmt _rollBackToMark;
     private readonly sqlite3_stmt _insert;
     private readonly sqlite3_stmt _highest;
     private readonly sqlite3_stmt _read;
@@ -71,8 +69,6 @@ internal sealed class SqliteRows : IDisposable
             Check(raw.sqlite3_busy_timeout(_file, Turn));
             _begin = Prepared("BEGIN IMMEDIATE");
             _commit = Prepared("COMMIT");
-            _mark = Prepared("SAVEPOINT rows");
-            _rollBackToMark = Prepared("ROLLBACK TO rows");
             _insert = Prepared(
                 """
                 INSERT INTO journal (created, deleted, persistence_id, sequence_number, message, manifest, identifier, writer_uuid)
@@ -113,23 +109,16 @@ internal sealed class SqliteRows : IDisposable
     public void Commit() => Run(_commit);
 
     /// <summary>
-    /// All or none, whatever else the transaction holds. A number that is taken is refused by the unique key, and one that was taken, and is free since its row
-    /// was deleted, by the newer rows that are there.
+    /// Rows of one name with rising numbers: all or none, whatever else the transaction holds. They are refused when the first number is taken, or was taken and
+    /// is free since its row was deleted: newer rows are there then. The transaction keeps other writers out between the look and the inserts.
     /// </summary>
     public void Write(IReadOnlyList<SqliteRow> rows)
     {
-        if (rows.Count > 1)
-            Run(_mark); // Ends with the transaction.
-        try
-        {
-            foreach (var row in rows)
-                Write(row);
-        }
-        catch (SqliteException e) when (e.SqliteErrorCode == Constraint && rows.Count > 1)
-        {
-            Run(_rollBackToMark);
-            throw;
-        }
+        var first = rows[0];
+        if (Highest(first.PersistenceId) is var highest && highest >= first.SequenceNumber)
+            throw new SqliteException($"{first.PersistenceId} has rows up to {highest}: another run has taken {first.SequenceNumber}", Constraint, ConstraintUnique);
+        foreach (var row in rows)
+            Insert(row);
     }
 
     /// <returns>0 when the journal has nothing of it.</returns>
@@ -188,11 +177,8 @@ internal sealed class SqliteRows : IDisposable
         _connection.Dispose();
     }
 
-    /// <summary>The transaction keeps other writers out between the look and the insert. For both in one statement SQLite makes a temporary table each time.</summary>
-    private void Write(SqliteRow row)
+    private void Insert(SqliteRow row)
     {
-        if (Highest(row.PersistenceId) > row.SequenceNumber)
-            throw new SqliteException($"{row.PersistenceId} has newer rows than {row.SequenceNumber}: another run has written them", Constraint, ConstraintUnique);
         Check(raw.sqlite3_bind_int64(_insert, 1, TimeProvider.System.GetUtcNow().UtcTicks));
         Check(raw.sqlite3_bind_text(_insert, 2, row.PersistenceId));
         Check(raw.sqlite3_bind_int64(_insert, 3, row.SequenceNumber));

@@ -87,9 +87,13 @@ public sealed class CheckpointJournalTests : EntityTestKit
         await EventuallyAsync(() => Rows() <= 12, "few rows");
     }
 
-    [Fact(DisplayName = "Creating and unlinking one name without end leaves one row, and its entity ends itself; purged, the name begins anew")]
-    public async Task Churn_of_names()
+    [Theory(DisplayName = "Creating and unlinking one name without end leaves one row, and its entity ends itself; purged, the name begins anew")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Churn_of_names(bool isOfEarlierBuild)
     {
+        if (isOfEarlierBuild)
+            CreateEarlierTable();
         Options = Options with { AbsentLinger = TimeSpan.FromMilliseconds(10) };
         for (ulong i = 0; i < 5; i++)
         {
