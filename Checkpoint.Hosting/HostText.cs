@@ -13,10 +13,11 @@ namespace Checkpoint.Hosting;
 /// <summary>Makes a host's configuration of an application's options: the text that every host's file includes, what the options say, and their own text.</summary>
 internal static class HostText
 {
-    /// <summary>Akka makes its logger by this name; nothing goes to the application's console.</summary>
+    /// <summary>Akka makes its logger by this name; nothing goes to the application's console. The application's sinks may block: no entity's thread runs them.</summary>
     private static readonly Config Loggers = ConfigurationFactory.ParseString($$"""
         akka {
           loggers = ["{{typeof(ApplicationLogger).FullName}}, {{typeof(ApplicationLogger).Assembly.GetName().Name}}"]
+          loggers-dispatcher = akka.actor.default-blocking-io-dispatcher
           stdout-loglevel = OFF
           stdout-logger-class = "{{typeof(SilentLogger).FullName}}, {{typeof(SilentLogger).Assembly.GetName().Name}}"
         }

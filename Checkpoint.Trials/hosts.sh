@@ -41,7 +41,7 @@ usage() {
   local stat
   stat=$(<"/proc/$1/stat")
   set -- "$1" ${stat##*) }
-  cat "/proc/$1"/task/*/status "/proc/$1/smaps_rollup" | awk -v ticks=$((${13} + ${14})) '
+  cat "/proc/$1"/task/*/status "/proc/$1/smaps_rollup" 2>/dev/null | awk -v ticks=$((${13} + ${14})) '
     /ctxt_switches/ { switches += $2 } /^Rss:/ { resident = $2 } /^Private_/ { private += $2 }
     END { print ticks, switches, resident, private }'
 }

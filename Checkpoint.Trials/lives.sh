@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # What the life of a checkpoint costs: a C program creates, closes and unlinks checkpoints of ever new names, one after the other, at the first of three hosts.
 # For each life: the processor time of the three hosts above what they use at rest, their context switches and, in a run of its own under strace, what they ask of the kernel and the journal.
-# usage: Checkpoint.Trials/lives.sh [--against REVISION] [--rounds N] [--lives N] [--warm N] [--same]
-#   (3 rounds of 1000 lives after 2000 that are not counted)
+# usage: Checkpoint.Trials/lives.sh [--against REVISION] [--rounds N] [--seconds N] [--warm N] [--same]
+#   (3 rounds of some 20 seconds, after 60 seconds of lives that are not counted)
+# By then the runtime has compiled what runs often, and the entities of the first lives end, 35 s after them: that is a part of the price.
 # --against: another revision of this repository as well, by turns, and the medians of this build's figures divided by the other's.
 # --same: all checkpoints have one name.
 # Needs strace and sqlite3. Everything it writes is in .run/lives and, for other revisions, .build/revisions. Ports 4731 to 4733.
@@ -14,8 +15,8 @@ fi
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 . Checkpoint.Trials/hosts.sh
 
-rounds=3 lives=1000 warm=2000 same=0 traced=50 settle_seconds=10 rest_seconds=10
-read_options "rounds lives warm" same "$@"
+rounds=3 seconds=20 warm=60 same=0 traced=50 settle_seconds=10 rest_seconds=10
+read_options "rounds seconds warm" same "$@"
 [ "$same" = 0 ] && kind=new || kind=same
 
 # ROOT NAME COUNT BEGIN: medians and p99 of create, close, unlink and all three, in µs; lives a second
@@ -29,7 +30,7 @@ sums() {
   for pid in "${pids[@]}"; do usage "$pid"; done | awk '{ ms += $1 * 10; switches += $2 } END { print ms, switches }'
 }
 
-rows() { sqlite3 "$run/$1/.run/journal/journal.db" "SELECT max(seq) FROM sqlite_sequence WHERE name = 'journal'"; }
+rows() { sqlite3 "$run/$1/.run/journal/journal.db" "SELECT sum(last) FROM (SELECT max(sequence_number) AS last FROM journal GROUP BY persistence_id)"; }
 
 # ROOT NAME: for each life rows, transactions that write, writes to files, fsyncs, sends
 trace() {
@@ -49,13 +50,16 @@ trace() {
 
 # ROOT NAME ROUND: adds a line to $run/figures
 measure() {
-  local before after times calls resting rested
+  local before after times calls resting rested lives warmed rate
   start_hosts "$1" "$2"
   sleep "$settle_seconds"
   resting=$(sums)
   sleep "$rest_seconds"
   rested=$(sums)
-  live "$1" "$2" "$warm" warm >/dev/null # What runs often is compiled by then.
+  for ((warmed = SECONDS + warm, lives = 200; SECONDS < warmed; lives = 2 * rate + 1)); do
+    rate=$(live "$1" "$2" "$lives" "warm$SECONDS-$RANDOM" | awk '{ print int($NF) }')
+  done
+  lives=$((lives * seconds / 2))
   before=$(sums)
   times=$(live "$1" "$2" "$lives" measured)
   after=$(sums)

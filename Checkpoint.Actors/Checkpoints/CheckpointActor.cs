@@ -13,7 +13,7 @@ namespace Checkpoint.Actors.Checkpoints;
 /// Owns one checkpoint name; never on the path of a read or write. This is the thin half: <see cref="EntityMachine"/> decides, the actor carries out. While
 /// rows are written Akka.Persistence holds back everything else.
 /// </summary>
-public sealed class CheckpointActor : ReceivePersistentActor
+public sealed class CheckpointActor : UntypedPersistentActor
 {
     /// <summary>Timers take at most 49 days.</summary>
     private const long TimerMax = 24 * 3600 * AisTime.NanosecondsPerSecond;
@@ -21,7 +21,6 @@ public sealed class CheckpointActor : ReceivePersistentActor
     private readonly NodeServices _node;
     private readonly Func<HostId, ICanTell> _registryOf;
     private readonly IActorRef _waker;
-    private readonly ILoggingAdapter _logger = Context.GetLogger();
     private readonly EntityMachine _machine;
     private readonly ITimer _timer;
     private readonly List<(long Sequence, IEvent Row)> _recovered = [];
@@ -42,17 +41,6 @@ public sealed class CheckpointActor : ReceivePersistentActor
         _machine = new EntityMachine(node.Self, options, newIncarnation, node.RefusedUnlinks);
         var self = Self;
         _timer = node.Clock.CreateTimer(_ => self.Tell(EntityInput.Tick.Instance, ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-
-        Recover<IEvent>(row => _recovered.Add((LastSequenceNr, row)));
-        Recover<RecoveryCompleted>(_ => OnRecovered());
-        Command<CheckpointProtocol.ICommand>(command => Step(new EntityInput.Asked(command, Sender)));
-        Command<ReplicaAgentProtocol.IReply>(reply => Step(new EntityInput.FromAgent(reply)));
-        Command<SessionRegistryProtocol.Present>(present => Step(new EntityInput.FromSessions(present)));
-        Command<ReplicaAgentProtocol.ViewServing>(view => Step(new EntityInput.InView(view)));
-        Command<EntityInput.Tick>(OnTick);
-        Command<DeleteMessagesSuccess>(deleted => Step(new EntityInput.RowsDeleted(deleted.ToSequenceNr)));
-        Command<DeleteMessagesFailure>(OnRowsNotDeleted);
-        Command<StopWhenIdle>(_ => Step(EntityInput.Leave.Instance));
     }
 
     public override string PersistenceId { get; }
@@ -67,7 +55,29 @@ public sealed class CheckpointActor : ReceivePersistentActor
         Func<HostId, ICanTell> registryOf,
         Func<IncarnationId> newIncarnation,
         IActorRef waker) =>
-        Akka.Actor.Props.Create(() => new CheckpointActor(entityId, node, options, registryOf, newIncarnation, waker));
+        Akka.Actor.Props.Create<CheckpointActor>(entityId, node, options, registryOf, newIncarnation, waker).WithDispatcher(CheckpointEntities.Dispatcher);
+
+    protected override void OnRecover(object message)
+    {
+        if (message is IEvent row)
+            _recovered.Add((LastSequenceNr, row));
+        else if (message is RecoveryCompleted)
+            OnRecovered();
+        else
+            Unhandled(message);
+    }
+
+    protected override void OnCommand(object message)
+    {
+        if (message is EntityInput.Tick)
+            _armedFor = AisTime.End;
+        if (message is DeleteMessagesFailure failure)
+            Log.Warning("{0}: rows up to {1} stay in the journal: {2}", _machine.Name, failure.ToSequenceNr, failure.Cause.Message);
+        if (InputOf(message) is { } input)
+            Step(input);
+        else
+            Unhandled(message);
+    }
 
     protected override void PostStop()
     {
@@ -80,7 +90,7 @@ public sealed class CheckpointActor : ReceivePersistentActor
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
     {
         // No error: when an entity moves, two runs may write at a time, and the journal takes one's row.
-        _logger.Warning("{0}: the journal did not confirm {1}, the next run reads what it has: {2}", _machine.Name, @event.GetType().Name, cause.Message);
+        Log.Warning("{0}: the journal did not confirm {1}, the next run reads what it has: {2}", _machine.Name, @event.GetType().Name, cause.Message);
         Step(new EntityInput.NotStored(_node.ProvesUnwritten(cause), $"the journal did not confirm {@event.GetType().Name}: {cause.Message}"));
     }
 
@@ -98,17 +108,18 @@ public sealed class CheckpointActor : ReceivePersistentActor
         _recovered.Clear();
     }
 
-    private void OnTick(EntityInput.Tick tick)
+    private EntityInput? InputOf(object message) => message switch
     {
-        _armedFor = AisTime.End;
-        Step(tick);
-    }
-
-    private void OnRowsNotDeleted(DeleteMessagesFailure failure)
-    {
-        _logger.Warning("{0}: rows up to {1} stay in the journal: {2}", _machine.Name, failure.ToSequenceNr, failure.Cause.Message);
-        Step(new EntityInput.RowsDeleted(failure.ToSequenceNr));
-    }
+        CheckpointProtocol.ICommand command => new EntityInput.Asked(command, Sender),
+        ReplicaAgentProtocol.IReply reply => new EntityInput.FromAgent(reply),
+        SessionRegistryProtocol.Present present => new EntityInput.FromSessions(present),
+        ReplicaAgentProtocol.ViewServing view => new EntityInput.InView(view),
+        EntityInput.Tick tick => tick,
+        DeleteMessagesSuccess deleted => new EntityInput.RowsDeleted(deleted.ToSequenceNr),
+        DeleteMessagesFailure failure => new EntityInput.RowsDeleted(failure.ToSequenceNr),
+        StopWhenIdle => EntityInput.Leave.Instance,
+        _ => null,
+    };
 
     private void Step(EntityInput input)
     {
@@ -166,19 +177,35 @@ public sealed class CheckpointActor : ReceivePersistentActor
     {
         const string Text = "{0} view {1} term {2}: {3}";
 
-        // What an operator looks for; opens and closes come by the thousand.
-        if (row is Created or Unlinked or Deleted or ActiveNamed)
-            _logger.Info(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, row);
+        if (ForOperators(row) is { } news)
+            Log.Info(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, news);
         else
-            _logger.Debug(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, row);
+            Log.Debug(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, row);
     }
 
-    /// <summary>One timer, for what the machine wants first. One that comes early finds nothing to do.</summary>
+    /// <returns>Null for what no operator looks for: opens and closes come by the thousand.</returns>
+    private static string? ForOperators(IEvent row) => row switch
+    {
+        Created created => $"created as {created.Incarnation}, {created.Attributes.Flags}",
+        Unlinked unlinked => $"{unlinked.Incarnation} is unlinked",
+        Deleted deleted => $"{deleted.Incarnation} is deleted: {deleted.Reason}",
+        ActiveNamed named => $"the active replica of {named.Incarnation} is on {named.Host}",
+        _ => null,
+    };
+
+    /// <summary>One timer, for what the machine wants first. It is put off when that is over: to set it costs less than to be woken for nothing.</summary>
     private void Arm()
     {
-        if (_machine.NextDue >= _armedFor)
+        var due = _machine.NextDue;
+        if (due == _armedFor)
             return;
-        _armedFor = _machine.NextDue;
+        _armedFor = due;
+        if (due == AisTime.End)
+        {
+            _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            return;
+        }
+
         var left = Math.Clamp(_armedFor - _node.Clock.GetTimestamp(), 0, TimerMax);
         _timer.Change(TimeSpan.FromMilliseconds(Math.Ceiling(left / (double)AisTime.NanosecondsPerMillisecond)), Timeout.InfiniteTimeSpan);
     }

@@ -1,6 +1,7 @@
 using Akka.Actor;
+using Akka.Event;
+using Checkpoint.Actors.Dispatch;
 using Checkpoint.Actors.Replication;
-using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Checkpoints;
@@ -8,7 +9,8 @@ namespace Checkpoint.Actors.Checkpoints;
 /// <summary>
 /// One a host, between all that ask entities (sessions, administration, the waker, a starting host) and the hosts' regions: the thin half of
 /// <see cref="EntityQuestions{TAsker}"/>. A command goes to the region of the host where this host's view has its entity; what was on its way to a host
-/// that died is lost without a word, and comes again with the next view.
+/// that died is lost without a word, and comes again with the next view. Between hosts commands and replies are letters on the agents' links, from caller to
+/// caller. It runs where sessions do, on the thread that wakes it.
 /// </summary>
 internal sealed class CheckpointCaller : ReceiveActor
 {
@@ -17,10 +19,10 @@ internal sealed class CheckpointCaller : ReceiveActor
 
     private static readonly TimeSpan RoundInterval = TimeSpan.FromMilliseconds(20);
 
+    private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly TimeProvider _clock;
     private readonly NodeServices _node;
     private readonly IActorRef _region;
-    private readonly Func<HostId, ICanTell> _regionOf;
     private readonly ITimer _timer;
     private readonly EntityQuestions<IActorRef> _questions = new(new SessionId(Guid.NewGuid()));
     private ReplicaAgentProtocol.ViewServing _view = new(0, []);
@@ -28,14 +30,14 @@ internal sealed class CheckpointCaller : ReceiveActor
     private long _armedFor = long.MaxValue;
 
     /// <param name="region">This host's.</param>
-    /// <param name="regionOf">Where the region of any host is.</param>
-    public CheckpointCaller(NodeServices node, IActorRef region, Func<HostId, ICanTell> regionOf)
+    public CheckpointCaller(NodeServices node, IActorRef region)
     {
-        (_node, _clock, _region, _regionOf) = (node, node.Clock, region, regionOf);
+        (_node, _clock, _region) = (node, node.Clock, region);
         var self = Self;
         _timer = _clock.CreateTimer(_ => self.Tell(Round.Instance), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Receive<CheckpointCommand>(OnCommand);
-        Receive<CheckpointReply>(OnReply);
+        Receive<CheckpointReply>(reply => OnReply(reply, _node.Self));
+        Receive<ReplicaAgent.Delivered>(OnLetter);
         Receive<ReplicaAgentProtocol.ViewServing>(OnView);
         Receive<ReplicaAgentProtocol.AgentStatus>(status => OnView(new ReplicaAgentProtocol.ViewServing(status.ViewNumber, status.ViewHosts)));
         Receive<CheckpointRegion.LeaveNow>(leave =>
@@ -50,13 +52,14 @@ internal sealed class CheckpointCaller : ReceiveActor
 
     private long Monotonic => _clock.GetTimestamp();
 
-    public static Props Props(NodeServices node, IActorRef region, Func<HostId, ICanTell> regionOf) =>
-        Akka.Actor.Props.Create(() => new CheckpointCaller(node, region, regionOf));
+    public static Props Props(NodeServices node, IActorRef region) =>
+        Akka.Actor.Props.Create(() => new CheckpointCaller(node, region)).WithDispatcher(Sessions.Session.Dispatcher);
 
     protected override void PreStart()
     {
         Context.Watch(_region);
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.ViewServing));
+        _node.Agent.Tell(ReplicaAgent.TakeLetters.Instance, Self);
         _node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0), Self); // A view may have begun before this actor listened.
     }
 
@@ -76,11 +79,35 @@ internal sealed class CheckpointCaller : ReceiveActor
     }
 
     /// <summary>Where no view serves yet, this host's region says so.</summary>
-    private void Send(CheckpointCommand command) =>
-        (CheckpointHome.Of(command.Name, _view.Hosts) is { } home ? _regionOf(home) : _region).Tell(command, Self);
+    private void Send(CheckpointCommand command)
+    {
+        if (CheckpointHome.Of(command.Name, _view.Hosts) is { } home && home != _node.Self)
+            RemoteCaller.Post(_node, home, command);
+        else
+            _region.Tell(command, Self);
+    }
+
+    private void OnLetter(ReplicaAgent.Delivered letter)
+    {
+        try
+        {
+            var message = CheckpointMessageCodec.Decode(letter.Manifest, letter.Body, Monotonic);
+            if (message is CheckpointReply reply)
+                OnReply(reply, letter.From);
+            else if (message is CheckpointCommand command)
+                _region.Tell(command, new RemoteCaller(letter.From, _node, (IInternalActorRef)Self));
+            else
+                throw new WireFormatException($"a {message.GetType().Name} is no letter");
+        }
+        catch (WireFormatException e)
+        {
+            _log.Warning("Dropped a letter from {0}: {1}", letter.From, e.Message);
+        }
+    }
 
     private void OnCommand(CheckpointCommand command)
     {
+        InputThread.ExpectPause();
         if (_questions.Ask(command, Sender, Monotonic) is { } question)
             Send(question);
         else
@@ -91,10 +118,9 @@ internal sealed class CheckpointCaller : ReceiveActor
         Arm();
     }
 
-    private void OnReply(CheckpointReply reply)
+    private void OnReply(CheckpointReply reply, HostId from)
     {
-        var from = Sender.Path.Address.HasGlobalScope ? HostIds.Of(Sender.Path.Address) : _node.Self.Address;
-        if (!_questions.IsStale(reply, from, _view.Hosts) && _questions.Answered(reply, Monotonic) is { } answer)
+        if (!_questions.IsStale(reply, from.Address, _view.Hosts) && _questions.Answered(reply, Monotonic) is { } answer)
             answer.Asker.Tell(answer.Reply, Self);
         Arm();
     }

@@ -12,7 +12,8 @@ public static class CheckpointEntities
     /// <summary>The cluster role of the hosts that have entities.</summary>
     public const string Role = "checkpoint";
 
-    private const string RegionName = "checkpoint-region";
+    /// <summary>Of the region and its entities.</summary>
+    internal const string Dispatcher = "checkpoint-entity-dispatcher";
 
     /// <summary>
     /// This host's region and caller, and the waker of the names that the host orders. Needs hocon/actors.conf and cluster.conf in the system's
@@ -27,18 +28,17 @@ public static class CheckpointEntities
         var own = Akka.Cluster.Cluster.Get(system).SelfAddress;
         IActorRef? caller = null;
         var waker = new Lazy<IActorRef>(() => system.ActorOf(CheckpointWaker.Props(node, options, caller!), "checkpoint-waker"));
-        var region = system.ActorOf(CheckpointRegion.Props(node.Self, node.Memory, Entity), RegionName);
+        var region = system.ActorOf(CheckpointRegion.Props(node.Self, node.Memory, Entity), "checkpoint-region");
         system.ActorOf(LostCommands.Props(region.Path), "checkpoint-lost-commands");
-        caller = system.ActorOf(CheckpointCaller.Props(node, region, RegionOf), "checkpoint-caller");
+        caller = system.ActorOf(CheckpointCaller.Props(node, region), "checkpoint-caller");
         _ = waker.Value;
         return caller;
 
         // The region starts none before the caller has told it of a view.
         Props Entity(string id) => CheckpointActor.Props(id, node, options, RegistryOf, () => new IncarnationId(Guid.NewGuid()), waker.Value);
 
-        // Both have the same path on every host (design: actor tree of a host).
+        // It has the same path on every host (design: actor tree of a host).
         ActorSelection RegistryOf(HostId host) => system.ActorSelection(MemberHost.RegistryPath(MemberHost.AddressOf(host, own)));
-        ActorSelection RegionOf(HostId host) => system.ActorSelection(new RootActorPath(MemberHost.AddressOf(host, own)) / "user" / RegionName);
     }
 
     /// <summary>See <see cref="EntityRehearsal"/>: before the host joins, with the journal's plugin warm.</summary>

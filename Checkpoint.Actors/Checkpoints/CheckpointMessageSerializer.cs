@@ -4,7 +4,7 @@ using Checkpoint.Actors.Node;
 
 namespace Checkpoint.Actors.Checkpoints;
 
-/// <summary>Binds <see cref="CheckpointMessageCodec"/> to Akka: commands, replies and roll calls between hosts.</summary>
+/// <summary>Binds <see cref="CheckpointMessageCodec"/> to Akka: roll calls between hosts. Commands and replies are letters on the agents' links.</summary>
 public sealed class CheckpointMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public const int Id = 7321;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Checkpoint.Actors.Diagnostics;
+using Checkpoint.Actors.Dispatch;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 
@@ -37,7 +38,7 @@ internal sealed class CheckpointRegion : ReceiveActor
     }
 
     public static Props Props(HostId self, MemoryWatch memory, Func<string, Props> entity) =>
-        Akka.Actor.Props.Create(() => new CheckpointRegion(self, memory, entity));
+        Akka.Actor.Props.Create(() => new CheckpointRegion(self, memory, entity)).WithDispatcher(CheckpointEntities.Dispatcher);
 
     /// <summary>Not started again: a history that it cannot read would fail it without end. The next command does it, or the waker, and each is answered.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
@@ -82,6 +83,7 @@ internal sealed class CheckpointRegion : ReceiveActor
     private void OnView(ReplicaAgentProtocol.ViewServing view)
     {
         _hosts = view.Hosts;
+        EntityThreads.StepAside(); // There may be tens of thousands.
         foreach (var entity in Context.GetChildren())
             entity.Tell(view);
     }
@@ -89,6 +91,7 @@ internal sealed class CheckpointRegion : ReceiveActor
     private void OnLeave()
     {
         _leaver = Sender;
+        EntityThreads.StepAside();
         foreach (var entity in Context.GetChildren())
             Context.Watch(entity).Tell(CheckpointActor.StopWhenIdle.Instance);
         TellWhenEmpty();

@@ -99,7 +99,7 @@ public sealed class EventLoop : IExtension, IDisposable
 
     private void Run()
     {
-        InputThread.Begin();
+        InputThread.Begin(_poll);
         TimeSlice.Shorten();
         var happened = new byte[EventsMax * Epoll.EventBytes];
         var count = 0;

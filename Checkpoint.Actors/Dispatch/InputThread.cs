@@ -1,4 +1,5 @@
 using Akka.Dispatch;
+using Checkpoint.Transport.Links;
 
 namespace Checkpoint.Actors.Dispatch;
 
@@ -24,13 +25,20 @@ public sealed class InputThread
     private readonly Queue<(IRunnable Turn, Action<IRunnable> Elsewhere)> _next = new();
     private IRunnable? _running;
     private int _turns;
+    private BusyPoll? _poll;
 
     private InputThread()
     {
     }
 
     /// <summary>The calling thread is one from now on. It holds no lock when it tells an actor something.</summary>
-    public static void Begin() => _current ??= new InputThread();
+    /// <param name="poll">With which it looks for inputs, if it does.</param>
+    public static void Begin(BusyPoll? poll = null) => (_current ??= new InputThread())._poll = poll;
+
+    /// <summary>
+    /// The input at hand belongs to an open, a close or an unlink. What follows from it takes longer than a poll looks, and the entities' threads need the cores.
+    /// </summary>
+    public static void ExpectPause() => _current?._poll?.EndRow();
 
     /// <summary>Something waits in the outlet: it leaves when the calling thread has done what is at hand, or at once where no input thread calls.</summary>
     public static void Flush(IOutlet outlet)
@@ -60,6 +68,13 @@ public sealed class InputThread
             elsewhere(turn);
     }
 
+    /// <summary>The turns that wait for the calling thread run elsewhere.</summary>
+    internal static void GiveAway()
+    {
+        while (_current is { } thread && thread._next.TryDequeue(out var left))
+            left.Elsewhere(left.Turn);
+    }
+
     private bool Takes(IRunnable turn) => _running is null || (turn != _running && _turns < TurnsMax);
 
     private void Take(IRunnable turn, Action<IRunnable> elsewhere)
@@ -79,8 +94,7 @@ public sealed class InputThread
         finally
         {
             (_running, _turns) = (null, 0);
-            while (_next.TryDequeue(out var left)) // A turn has thrown: what others were told is not lost with it.
-                left.Elsewhere(left.Turn);
+            GiveAway(); // A turn has thrown: what others were told is not lost with it.
         }
     }
 }

@@ -20,11 +20,14 @@ public sealed record RequestMemory(ImmutableDictionary<SessionId, RequestMemory.
     /// <summary>What a copy's way to the entity may take: it is not counted against its deadline, and a host whose messages take longer is left out.</summary>
     private const long MarginAfterDeadline = 5 * AisTime.NanosecondsPerSecond;
 
+    /// <summary>Entities end when they remember nothing. Those that end within this time do it together: with one wake-up, and one transaction for their rows.</summary>
+    private const long UntilGrid = 50 * AisTime.NanosecondsPerMillisecond;
+
     public static readonly RequestMemory Empty = new(ImmutableDictionary<SessionId, OfAsker>.Empty);
 
     public int Count => Askers.Values.Sum(asker => 1 + asker.Done.Count);
 
-    /// <summary>When nothing is remembered any more; 0 when nothing is.</summary>
+    /// <summary>By when nothing is remembered any more; 0 when nothing is.</summary>
     public long Until
     {
         get
@@ -32,7 +35,7 @@ public sealed record RequestMemory(ImmutableDictionary<SessionId, RequestMemory.
             var until = 0L;
             foreach (var (_, asker) in Askers)
                 until = Math.Max(until, Later(asker.Deadline));
-            return until;
+            return until > AisTime.End - UntilGrid ? AisTime.End : (until + UntilGrid - 1) / UntilGrid * UntilGrid;
         }
     }
 

@@ -19,7 +19,7 @@ public sealed partial class ReplicaAgent
         switch (output)
         {
             case MachineOutput.Send send:
-                Send(send);
+                Send(send.To, send.Message);
                 break;
             case MachineOutput.Reply { Message: ReplicaAgentProtocol.AgentStatus status } reply:
                 ((IActorRef)reply.Caller).Tell(status with { Links = [.. status.Links.Select(_links.Describe)] }, Self);
@@ -87,13 +87,13 @@ public sealed partial class ReplicaAgent
         _toMap.Clear();
     }
 
-    private void Send(MachineOutput.Send send)
+    private void Send(HostId to, HostMessage message)
     {
         var lost = _links.Lost;
-        _links.Send(send.To, send.Message, _clock.GetTimestamp());
-        if (!TellUnencoded(send.Message.GetType().Name) && _links.Lost != lost && _links.Lost is 1 or 100 or 10_000)
+        _links.Send(to, message, _clock.GetTimestamp());
+        if (!TellUnencoded(message.GetType().Name) && _links.Lost != lost && _links.Lost is 1 or 100 or 10_000)
             _log.Warning(
-                "The link to {0} did not take a {1}: it is too big, or too much waits for that host ({2} so far)", send.To, send.Message.GetType().Name, _links.Lost);
+                "The link to {0} did not take a {1}: it is too big, or too much waits for that host ({2} so far)", to, message.GetType().Name, _links.Lost);
     }
 
     private bool TellUnencoded(string what)

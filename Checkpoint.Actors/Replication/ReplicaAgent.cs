@@ -52,6 +52,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     private long _toldMapAt;
     private readonly HashSet<HostId> _probing = [];
     private readonly HashSet<IActorRef> _trackers = [];
+    private IActorRef _addressee = ActorRefs.Nobody;
     private Metronome? _ticks;
     private readonly IdleMemory? _idleMemory;
     private bool _isResting;
@@ -140,6 +141,12 @@ public sealed partial class ReplicaAgent : UntypedActor
                 break;
             case ReplicaAgentProtocol.ICommand command:
                 OnCommand(command);
+                break;
+            case Post post:
+                Send(post.To, new HostMessage.Letter(0, post.Manifest, post.Body));
+                break;
+            case TakeLetters:
+                _addressee = Sender;
                 break;
             case TimePassed:
                 OnTick();
@@ -244,7 +251,12 @@ public sealed partial class ReplicaAgent : UntypedActor
 
     private void Handle(LinkArrival frame)
     {
-        if (Receive(frame) is { } message)
+        var message = Receive(frame);
+        if (message is HostMessage.Letter or HostMessage.Drop)
+            InputThread.ExpectPause();
+        if (message is HostMessage.Letter letter)
+            _addressee.Tell(new Delivered(frame.From, letter.Manifest, letter.Body), Self);
+        else if (message is not null)
             Step(new MachineInput.FromHost(frame.From, message));
     }
 
@@ -309,6 +321,18 @@ public sealed partial class ReplicaAgent : UntypedActor
     }
 
     private static View? Newest(IReadOnlyList<ViewRow> rows) => rows.Count == 0 ? null : ViewCodec.Decode(rows[^1].Encoded);
+
+    /// <summary>To be sent to another host as a <see cref="HostMessage.Letter"/>. It may be lost; not answered.</summary>
+    public sealed record Post(HostId To, string Manifest, ReadOnlyMemory<byte> Body);
+
+    /// <summary>Its sender is told each letter that comes from now on, as <see cref="Delivered"/>.</summary>
+    public sealed record TakeLetters
+    {
+        public static readonly TakeLetters Instance = new();
+    }
+
+    /// <param name="From">Who proved to send on the link.</param>
+    public sealed record Delivered(HostId From, string Manifest, ReadOnlyMemory<byte> Body);
 
     /// <summary>The host's start is over; not answered.</summary>
     public sealed record HasArrived

@@ -16,7 +16,7 @@ namespace Checkpoint.Actors.Sessions;
 /// </summary>
 public sealed class Session : ReceiveActor
 {
-    private const string Dispatcher = "checkpoint-session-dispatcher";
+    internal const string Dispatcher = "checkpoint-session-dispatcher";
 
     /// <summary>Between two looks at deadlines and retries while there is any.</summary>
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(20);

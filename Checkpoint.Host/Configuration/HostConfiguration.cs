@@ -86,6 +86,8 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
             ? $"class = \"{typeof(SqliteJournal).FullName}, {typeof(SqliteJournal).Assembly.GetName().Name}\""
             : $"provider-name = \"{JournalOptions.PostgreSqlProvider}\"";
         var text = string.Join('\n', JournalPlugins.Select(plugin => $"{plugin} {{\n  {kind}\n  connection-string = {Quoted(journal.ConnectionString)}\n}}"));
+        if (journal.IsSqlite)
+            text += "\nakka.persistence.journal.sql.plugin-dispatcher = checkpoint-journal-dispatcher";
 
         return ConfigurationFactory.ParseString($"{NetworkRules.Seeds} = []\n{text}\n{Transport(options)}")
             .WithFallback(configuration)

@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Serialization;
+using Checkpoint.Actors.Dispatch;
 using Microsoft.Data.Sqlite;
 
 namespace Checkpoint.Host.Journal;
@@ -81,6 +82,7 @@ public sealed class SqliteJournal : AsyncWriteJournal
         Interlocked.Exchange(ref _turnIsComing, 0);
         while (_asked.TryDequeue(out var work))
             (work.IsChange ? _changes : _reads).Add(work);
+        EntityThreads.StepAside();
         try
         {
             _rows ??= new SqliteRows(_connectionString);

@@ -76,6 +76,8 @@ public static class LineFormat
 
     private static string OneLine(string text)
     {
+        if (!text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+            return text;
         var line = new StringBuilder(text).Replace("\r\n", " ; ").Replace("\n", " ; ");
         for (var at = 0; at < line.Length; at++)
         {

@@ -42,10 +42,11 @@ public sealed partial class LineLogger : ReceiveActor, IWithTimers, IRequiresMes
     private void OnEvent(LogEvent logged)
     {
         var line = LogLine.Of(logged, _log.NodeName);
-        var said = LineFormat.Text(line);
-        if (!Ordinary.Any(text => said.Contains(text, StringComparison.Ordinal)) && !ConnectingFailedAgain().IsMatch(said) && _repeated.Admits(line))
+        if (!(line.IsAkkas && IsOrdinary(LineFormat.Text(line))) && _repeated.Admits(line))
             _log.Write(line, urgent: logged.LogLevel() >= LogLevel.ErrorLevel);
     }
+
+    private static bool IsOrdinary(string said) => Ordinary.Any(text => said.Contains(text, StringComparison.Ordinal)) || ConnectingFailedAgain().IsMatch(said);
 
     /// <summary>
     /// Akka's two repetitions of the transport's "connecting to HOST:PORT failed: why". Only then does the cause begin with the peer's "HOST:PORT: ";

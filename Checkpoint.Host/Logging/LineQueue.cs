@@ -20,6 +20,9 @@ public sealed class LineQueue : IDisposable
 
     private const int StackBytes = 256 * 1024;
 
+    /// <summary>After a line the thread looks for more at the end of this time, and no ordinary line wakes it: that costs more than writing one.</summary>
+    private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(10);
+
     private readonly object _gate = new();
     private readonly Queue<string> _waiting = new();
     private readonly string _name;
@@ -29,6 +32,7 @@ public sealed class LineQueue : IDisposable
     private long _lost;
     private string _whyLost = "";
     private bool _isWriting;
+    private bool _isGathering;
     private bool _works;
     private bool _isFailing;
     private bool _isOver;
@@ -62,7 +66,8 @@ public sealed class LineQueue : IDisposable
             {
                 _waiting.Enqueue(line);
                 _chars += line.Length;
-                Monitor.PulseAll(_gate);
+                if (urgent || !_isGathering || _chars > CharsMax / 8)
+                    Monitor.PulseAll(_gate);
                 return;
             }
 
@@ -83,6 +88,7 @@ public sealed class LineQueue : IDisposable
         var began = _clock.GetTimestamp();
         lock (_gate)
         {
+            Monitor.PulseAll(_gate);
             while (_waiting.Count > 0 || _isWriting)
             {
                 var left = limit - _clock.GetElapsedTime(began);
@@ -128,8 +134,8 @@ public sealed class LineQueue : IDisposable
     {
         lock (_gate)
         {
-            while (_waiting.Count == 0 && !_isOver && !(_works && _lost > 0))
-                Monitor.Wait(_gate);
+            for (_isGathering = true; _waiting.Count == 0 && !_isOver && !(_works && _lost > 0); _isGathering = false)
+                Monitor.Wait(_gate, _isGathering ? GatherTime : Timeout.InfiniteTimeSpan);
             var hasLine = _waiting.TryDequeue(out var line);
             if (!hasLine && !(_works && _lost > 0))
                 return null;

@@ -130,6 +130,14 @@ public abstract record HostMessage(long View)
     public sealed record Control(long View, IncarnationId Incarnation, ulong Id, long Remaining, ControlBody Body) : HostMessage(View);
 
     public sealed record ControlAnswer(long View, ulong Id, bool WasMoved, AisStatus Status, string? Reason) : HostMessage(View);
+
+    // ---- entities ----
+
+    /// <summary>
+    /// A command for an entity of the receiver, or an entity's reply. The agents only carry it, in whatever view they are: its view is 0, and no machine sees it.
+    /// </summary>
+    /// <param name="Manifest">Which command or reply the body is (docs/WIRE.md).</param>
+    public sealed record Letter(long View, string Manifest, ReadOnlyMemory<byte> Body) : HostMessage(View);
 }
 
 /// <summary>One incarnation as one host has it when a new view starts.</summary>

@@ -58,6 +58,10 @@ public static partial class HostMessageCodec
                 to.I32((int)answer.Status);
                 to.OptionalText(answer.Reason);
                 return true;
+            case Letter letter:
+                to.Text(letter.Manifest);
+                to.Bytes(letter.Body.Span);
+                return true;
             default:
                 return false;
         }
@@ -75,6 +79,7 @@ public static partial class HostMessageCodec
         Kind.QueryAnswer => new QueryAnswer(view, from.U64(), from.Bool(), QueryCodec.ReadResult(ref from)),
         Kind.Control => new Control(view, from.Incarnation(), from.U64(), ReadRemaining(ref from), ControlCodec.Read(ref from)),
         Kind.ControlAnswer => new ControlAnswer(view, from.U64(), from.Bool(), from.Status(), from.OptionalText()),
+        Kind.Letter => new Letter(view, from.Text(), from.Bytes()),
         _ => null,
     };
 

@@ -139,6 +139,7 @@ public static partial class HostMessageCodec
         QueryAnswer => Kind.QueryAnswer,
         Control => Kind.Control,
         ControlAnswer => Kind.ControlAnswer,
+        Letter => Kind.Letter,
         _ => throw new InvalidOperationException($"no kind for {message.GetType().Name}"),
     };
 
@@ -170,5 +171,6 @@ public static partial class HostMessageCodec
         Query = 38,
         Control = 39,
         Change = 40,
+        Letter = 41,
     }
 }

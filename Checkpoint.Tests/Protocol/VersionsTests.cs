@@ -22,7 +22,7 @@ public sealed class VersionsTests
             .Concat(HostConfiguration.From(NodeText.Parse(NodeText.Right)).Node.ComparedLimits().Where(limit => limit.Key != HelloRules.Release).Select(limit => limit.ToString()));
 
         AssertPinned(
-            said, HostProtocol.Version, (1, "1AECB202812C862D"),
+            said, HostProtocol.Version, (2, "6D5275EB442D7A23"),
             "Raise HostProtocol.Version where a host of the release before would not read them, or would take them otherwise");
     }
 

@@ -30,7 +30,7 @@ public sealed partial class ImportRules
     private static readonly string[] Thin =
     [
         "Checkpoints/CheckpointActor", "Checkpoints/CheckpointCaller", "Checkpoints/CheckpointEntities", "Checkpoints/CheckpointJournalSerializer", "Checkpoints/CheckpointMessageSerializer", "Checkpoints/CheckpointRegion",
-        "Checkpoints/CheckpointWaker", "Checkpoints/ClockTimers", "Checkpoints/EntityRehearsal", "Checkpoints/LostCommands",
+        "Checkpoints/CheckpointWaker", "Checkpoints/ClockTimers", "Checkpoints/EntityRehearsal", "Checkpoints/LostCommands", "Checkpoints/RemoteCaller",
         "Map/BucketSerializer", "Map/MapExtension", "Map/SectionMap.cs",
         "Replication/AgentNeighbours", "Replication/ClusterWatch", "Replication/ReplicaAgent", "Replication/Links/",
         "Sessions/Administration", "Sessions/Door", "Sessions/IClientLink", "Sessions/MemberHost", "Sessions/RemoteClientLink", "Sessions/Session.cs",

@@ -31,6 +31,17 @@ public sealed class BusyPollTests
         Assert.Equal(Window, _givenAway);
     }
 
+    [Fact(DisplayName = "After an input that ends the row it does not look, however soon the next one comes")]
+    public void Row_ends()
+    {
+        var poll = InARow(Window);
+
+        poll.EndRow();
+
+        Assert.False(poll.Finds(Nothing));
+        Assert.Equal(0, _looks);
+    }
+
     [Fact(DisplayName = "Without a window it never looks")]
     public void Off()
     {

@@ -43,6 +43,9 @@ public sealed class BusyPoll(TimeSpan window, TimeProvider clock, Action giveWay
 
     private TimeSpan Now => clock.GetElapsedTime(_began);
 
+    /// <summary>The last input is followed by a pause, however soon the next one comes: the row begins anew.</summary>
+    public void EndRow() => _inARow = 0;
+
     /// <summary>To be called whenever the thread is about to block.</summary>
     /// <param name="look">Says whether there is input, and never waits.</param>
     /// <returns>True: <paramref name="look"/> has found some. False: the thread is to block.</returns>

@@ -79,7 +79,7 @@ public sealed class HostLinks(
         if (link.Late.Takes(lane, message))
             Lost += link.Late.Add(lane, EncodeBeside(message)) ? 0 : 1;
         else if (IsEncoded(message))
-            Send(to, link, lane, _lastBytes, now);
+            Send(to, link, lane, _lastBytes, now, MayWait(message));
     }
 
     /// <summary>What <see cref="LinkEncoded"/> said. <see cref="Unencoded"/> is that of the last one that could not be.</summary>
@@ -174,6 +174,8 @@ public sealed class HostLinks(
             {
                 link.Outgoing.Tick(now, _pieces);
                 Flush(host, link, now);
+                if (link[LinkKind.Control] is { } sender)
+                    InputThread.Flush(sender);
             }
             catch (OutOfMemoryException e)
             {
@@ -198,13 +200,16 @@ public sealed class HostLinks(
         _intake?.Close();
     }
 
-    private void Send(HostId to, Link link, Guid lane, ReadOnlySequence<byte> bytes, long now)
+    /// <summary>No caller waits for the end of a deletion: these leave with the next message to that host, or the next tick, and wake nobody by themselves.</summary>
+    private static bool MayWait(HostMessage message) => message is HostMessage.Drop or HostMessage.DropAck;
+
+    private void Send(HostId to, Link link, Guid lane, ReadOnlySequence<byte> bytes, long now, bool mayWait = false)
     {
         try
         {
             if (!link.Outgoing.Send(lane, bytes, now, _pieces))
                 Lost++;
-            Flush(to, link, now);
+            Flush(to, link, now, mayWait);
         }
         catch (OutOfMemoryException e)
         {
@@ -248,7 +253,7 @@ public sealed class HostLinks(
         _pieces.Clear();
     }
 
-    private void Flush(HostId to, Link link, long now)
+    private void Flush(HostId to, Link link, long now, bool mayWait = false)
     {
         try
         {
@@ -256,7 +261,7 @@ public sealed class HostLinks(
             {
                 _frame.Clear();
                 var body = LinkCodec.EncodeHead(_frame, piece);
-                SenderFor(to, link, piece is LinkPiece.Parcel ? LinkKind.Bulk : LinkKind.Control, now)?.Send(_frame.Written.Span, body.Span);
+                SenderFor(to, link, piece is LinkPiece.Parcel ? LinkKind.Bulk : LinkKind.Control, now)?.Send(_frame.Written.Span, body.Span, mayWait);
             }
         }
         finally

@@ -54,7 +54,8 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
     }
 
     /// <summary>One frame, in two parts.</summary>
-    public void Send(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
+    /// <param name="mayWait">It leaves with the next frame, or the next <see cref="Flush"/>.</param>
+    public void Send(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, bool mayWait = false)
     {
         lock (_gate)
         {
@@ -71,7 +72,8 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
             Add(_socket, head, body);
         }
 
-        InputThread.Flush(this);
+        if (!mayWait)
+            InputThread.Flush(this);
     }
 
     public void Flush()

@@ -17,15 +17,17 @@ public sealed class CheckpointCallerTests : TestKit
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private readonly FakeTimeProvider _clock = new();
     private readonly TestProbe _region;
-    private readonly TestProbe _elsewhere;
+    private readonly TestProbe _agent;
     private readonly IActorRef _caller;
 
     public CheckpointCallerTests()
+        : base(EntityTestKit.Base())
     {
-        (_region, _elsewhere) = (CreateTestProbe(), CreateTestProbe());
+        (_region, _agent) = (CreateTestProbe(), CreateTestProbe());
         _region.IgnoreMessages(message => message is ReplicaAgentProtocol.ViewServing);
-        var node = new NodeServices(A, "node-a", _clock);
-        _caller = Sys.ActorOf(CheckpointCaller.Props(node, _region, host => host == A ? _region : _elsewhere));
+        _agent.IgnoreMessages(message => message is not ReplicaAgent.Post);
+        var node = new NodeServices(A, "node-a", _clock) { Agent = _agent };
+        _caller = Sys.ActorOf(CheckpointCaller.Props(node, _region));
     }
 
     [Fact(DisplayName = "A question goes to the region of the host where the view has the entity; after that host's death it comes to the next one at once")]
@@ -35,7 +37,7 @@ public sealed class CheckpointCallerTests : TestKit
         await SettleAsync(); // It listens now.
         Sys.EventStream.Publish(new ReplicaAgentProtocol.ViewServing(2, [A, B]));
         _caller.Tell(Unlink() with { Name = name }, TestActor);
-        var lost = await _elsewhere.ExpectMsgAsync<Unlink>(Patience);
+        var lost = await PostedAsync<Unlink>(B);
         Sys.EventStream.Publish(new ReplicaAgentProtocol.ViewServing(3, [A]));
         Assert.Equal(lost, await _region.ExpectMsgAsync<Unlink>(Patience));
     }
@@ -49,12 +51,39 @@ public sealed class CheckpointCallerTests : TestKit
         _caller.Tell(Unlink() with { Name = name }, TestActor);
         var question = await _region.ExpectMsgAsync<Unlink>(Patience);
         Sys.EventStream.Publish(new ReplicaAgentProtocol.ViewServing(2, [A, B]));
-        await _elsewhere.ExpectMsgAsync<Unlink>(Patience);
+        await PostedAsync<Unlink>(B);
 
         _region.Reply(new Refused(question.Number, AisStatus.NotExist, "it was not there yet"));
-        _elsewhere.Reply(new Done(question.Number));
+        Deliver(B, new Done(question.Number));
 
         await ExpectMsgAsync<Done>(Patience);
+    }
+
+    [Fact(DisplayName = "Another host's command goes to the region with the time that it has left, and the answer goes back to that host")]
+    public async Task From_elsewhere()
+    {
+        Deliver(C, Unlink());
+        Assert.Equal(Unlink(), await _region.ExpectMsgAsync<Unlink>(Patience));
+
+        _region.Reply(new Done(7));
+
+        Assert.Equal(new Done(7), await PostedAsync<Done>(C));
+    }
+
+    [Theory(DisplayName = "A letter that is no command and no reply is dropped with a warning, and the next one is taken")]
+    [InlineData("U2", "FF")]
+    [InlineData("?", "")]
+    [InlineData("Q", "010000006101000000000000000200000000000000")]
+    public async Task Bad_letter(string manifest, string hex)
+    {
+        await EventFilter.Warning(contains: "Dropped a letter").ExpectOneAsync(Patience, () =>
+        {
+            _caller.Tell(new ReplicaAgent.Delivered(C, manifest, Convert.FromHexString(hex)));
+            return Task.CompletedTask;
+        });
+
+        Deliver(C, Unlink());
+        await _region.ExpectMsgAsync<Unlink>(Patience);
     }
 
     [Fact(DisplayName = "A host that leaves asks the next homes of what was at home on it, also when another view comes on its way")]
@@ -67,9 +96,9 @@ public sealed class CheckpointCallerTests : TestKit
         _region.Reply(CheckpointRegion.Left.Instance);
         await ExpectMsgAsync<CheckpointRegion.Left>(Patience);
         _caller.Tell(Unlink(), TestActor);
-        var question = await _elsewhere.ExpectMsgAsync<Unlink>(Patience);
+        var question = await PostedAsync<Unlink>(B);
         Sys.EventStream.Publish(new ReplicaAgentProtocol.ViewServing(3, [A, B, C]));
-        Assert.Equal(question, await _elsewhere.ExpectMsgAsync<Unlink>(Patience));
+        Assert.Equal(question, await PostedAsync<Unlink>(CheckpointHome.Of(Name, [B, C])!));
     }
 
     [Fact(DisplayName = "A command that was lost on its way comes again by itself, and its asker gets one answer")]
@@ -128,6 +157,16 @@ public sealed class CheckpointCallerTests : TestKit
     }
 
     private Unlink Unlink() => new(Name, 7, NanosecondClock.Of(_clock).GetTimestamp() + (10 * Second)) { Asker = Session(1) };
+
+    private void Deliver(HostId from, object message) => _caller.Tell(new ReplicaAgent.Delivered(
+        from, CheckpointMessageCodec.ManifestOf(message), CheckpointMessageCodec.Encode(message, NanosecondClock.Of(_clock).GetTimestamp())));
+
+    private async Task<T> PostedAsync<T>(HostId to)
+    {
+        var post = await _agent.ExpectMsgAsync<ReplicaAgent.Post>(Patience);
+        Assert.Equal(to, post.To);
+        return Assert.IsType<T>(CheckpointMessageCodec.Decode(post.Manifest, post.Body, NanosecondClock.Of(_clock).GetTimestamp()));
+    }
 
     private Task SettleAsync() => _caller.Ask<ActorIdentity>(new Identify(null), Patience);
 }

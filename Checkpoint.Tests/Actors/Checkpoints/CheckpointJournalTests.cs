@@ -162,7 +162,23 @@ public sealed class CheckpointJournalTests : EntityTestKit
         $"""
         akka.persistence.journal.sql.connection-string = "Data Source={file};Default Timeout=10"
         akka.persistence.journal.sql.class = "Checkpoint.Host.Journal.SqliteJournal, checkpointd"
+        akka.persistence.journal.sql.plugin-dispatcher = checkpoint-journal-dispatcher
         """).WithFallback(CheckpointReference.Persistence()).WithFallback(SqlPersistence.DefaultConfiguration);
+
+    private void CreateEarlierTable()
+    {
+        using var connection = new SqliteConnection($"Data Source={_file}");
+        connection.Open();
+        using var command = connection.CreateCommand();
+        command.CommandText =
+            """
+            CREATE TABLE journal (
+              ordering INTEGER NOT NULL PRIMARY KEY AUTOINCREMENT, created INTEGER NOT NULL, deleted Bit NOT NULL, persistence_id NVarChar(255) NOT NULL,
+              sequence_number INTEGER NOT NULL, message VarBinary NOT NULL, manifest NVarChar(500) NULL, identifier INTEGER NULL, writer_uuid NVarChar(128) NULL);
+            CREATE UNIQUE INDEX journal_uq ON journal (persistence_id, sequence_number);
+            """;
+        command.ExecuteNonQuery();
+    }
 
     /// <summary>As a host does when the name has been absent for its hour.</summary>
     private async Task PurgeAsync()

@@ -25,6 +25,7 @@ public sealed class CheckpointMoveTests : TestKit
     private long _percent;
 
     public CheckpointMoveTests()
+        : base(EntityTestKit.Base())
     {
         _memory = new MemoryWatch(() => (_percent, 100), () => { });
         (_a, _b) = (Region(A), Region(B));

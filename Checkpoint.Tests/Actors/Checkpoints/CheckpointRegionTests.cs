@@ -90,12 +90,11 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
         await AwaitConditionAsync(() => Task.FromResult(agent.Lives.IsEmpty), Patience);
     }
 
-    [Fact(DisplayName = "Commands, replies, roll calls and events each have a serializer of ours, none falls back")]
+    [Fact(DisplayName = "Roll calls and events each have a serializer of ours, none falls back")]
     public void Bindings()
     {
         object[] messages =
         [
-            new Unlink(Name, 1, NoDeadline), new Done(3), new Refused(4, AisStatus.TryAgain, "later"),
             new Checkpoint.Actors.Sessions.SessionRegistryProtocol.RollCall(Name, 1, 2),
             new CheckpointEvents.Unlinked(Incarnation(1)),
         ];

@@ -180,7 +180,7 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
         }
     }
 
-    private static Config Base() => ConfigurationFactory.ParseString(
+    internal static Config Base() => ConfigurationFactory.ParseString(
         """
         akka.loglevel = WARNING
         akka.stdout-loglevel = OFF

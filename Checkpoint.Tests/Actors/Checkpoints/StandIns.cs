@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.TestKit;
 using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
 using static Checkpoint.Actors.Sessions.SessionRegistryProtocol;
@@ -20,7 +21,8 @@ internal sealed class StandInAgent
         probe.IgnoreMessages(_ => true);
         probe.SetAutoPilot(new DelegateAutoPilot((sender, message) =>
         {
-            Hear((ICommand)message, sender);
+            if (message is not ReplicaAgent.TakeLetters)
+                Hear((ICommand)message, sender);
             return AutoPilot.KeepRunning;
         }));
     }

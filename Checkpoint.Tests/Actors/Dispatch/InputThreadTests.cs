@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Dispatch;
 using Akka.TestKit.Xunit2;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Dispatch;
@@ -129,18 +128,6 @@ public sealed class InputThreadTests() : TestKit(ConfigurationFactory.ParseStrin
         thread.Start();
         thread.Join();
         Assert.Null(failure);
-    }
-
-    private sealed class Outlet(Action flush) : IOutlet
-    {
-        public void Flush() => flush();
-    }
-
-    private sealed class Turn(Action run) : IRunnable
-    {
-        public void Run() => run();
-
-        public void Execute() => run();
     }
 
     private sealed class Counter : ReceiveActor

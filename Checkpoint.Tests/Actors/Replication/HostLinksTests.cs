@@ -37,6 +37,23 @@ public sealed class HostLinksTests : IDisposable
         Assert.True(large.AsSpan().SequenceEqual(all.Select(one => one.Message).OfType<HostMessage.FillPiece>().Single().Piece.Span));
     }
 
+    [Fact(DisplayName = "The end of a deletion leaves with the next message to that host, or with the next tick")]
+    public async Task No_hurry()
+    {
+        await using var a = await LinkedHost.StartAsync();
+        await using var b = await LinkedHost.StartAsync();
+        a.Send(b, new HostMessage.Recover(1));
+        await b.NextAsync();
+
+        a.Send(b, new HostMessage.Drop(1, default));
+        a.Send(b, new HostMessage.Recover(2));
+        Assert.Equal([new HostMessage.Drop(1, default), new HostMessage.Recover(2)], [(await b.NextAsync()).Message, (await b.NextAsync()).Message]);
+
+        a.Send(b, new HostMessage.DropAck(1, default));
+        a.Tick(TimeSpan.Zero);
+        Assert.Equal(new HostMessage.DropAck(1, default), (await b.NextAsync()).Message);
+    }
+
     [Theory(DisplayName = "Two hosts hear each other though one gave the other's address up while it connected to it, whoever speaks first then")]
     [InlineData(true)]
     [InlineData(false)]

@@ -171,6 +171,25 @@ public sealed class ReplicaAgentTests
         Assert.Equal([1], await b.ReadAsync(checkpoint, Section));
     }
 
+    [Theory(DisplayName = "A letter comes to who takes the other host's letters, whole or in parcels, with the run that sent it")]
+    [InlineData(1)]
+    [InlineData(3 * LinkCodec.ParcelMaxBytes)]
+    public async Task Letter(int bytes)
+    {
+        await using var a = await AgentHost.StartAsync(_rows);
+        await using var b = await AgentHost.StartAsync(_rows);
+        using var addressee = Inbox.Create(b.System);
+        addressee.Send(b.Agent, ReplicaAgent.TakeLetters.Instance);
+        await AgentHost.JoinAsync(a, b);
+        byte[] body = [.. Enumerable.Range(1, bytes).Select(i => (byte)i)];
+
+        a.Agent.Tell(new ReplicaAgent.Post(b.Id, "d", body));
+
+        var letter = Assert.IsType<ReplicaAgent.Delivered>(await addressee.ReceiveAsync(AgentHost.Patience));
+        Assert.Equal((a.Id, "d"), (letter.From, letter.Manifest));
+        Assert.Equal(body, letter.Body.ToArray());
+    }
+
     [Fact(DisplayName = "With a run that Akka.Remote has quarantined the agent has no link any more")]
     public async Task Quarantined()
     {

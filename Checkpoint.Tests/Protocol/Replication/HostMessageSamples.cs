@@ -86,6 +86,7 @@ internal static class HostMessageSamples
         ("inquire", new Inquire(7, [new ChangeKey(21, One, Session, 44)])),
         ("fates", new Fates(7, [new ChangeFate(21, Fate.Ordered), new ChangeFate(22, Fate.NotExecuted), new ChangeFate(23, Fate.Unknown)])),
         ("control-answer", new ControlAnswer(7, 21, false, AisStatus.NotExist, "no such replica")),
+        ("letter", new Letter(0, "k", new byte[] { 21, 0, 0, 0, 0, 0, 0, 0 })),
     ];
 
     private static IEnumerable<(string, HostMessage)> Queries() =>
