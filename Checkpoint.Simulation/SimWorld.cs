@@ -287,6 +287,8 @@ public sealed partial class SimWorld
             case MachineOutput.Probe probe:
                 if (Hosts.Find(other => other.Id == probe.Host) is { IsAlive: false } && (Profile.KernelKnows || !IsFaulty))
                     At(Random.Between(1, 5) * Millisecond, () => Step(host, new MachineInput.KnownDead(probe.Host, "the kernel says so")));
+                else if (Hosts.Find(other => other.Id == probe.Host) is { IsAlive: false } || (IsFaulty && probe.Host.Uid % 4 == 0))
+                    At(Millisecond, () => Step(host, new MachineInput.Refuses(probe.Host))); // Its machine does, or a filter before a host that lives.
                 break;
             case MachineOutput.Publish { Event: ReplicaAgentProtocol.LeftOut }:
                 host.IsLeftOut = true;

@@ -217,6 +217,10 @@ public sealed partial class HostMachine
             case MachineInput.Listens alive:
                 _heartbeats.Trust(alive.Host);
                 break;
+            case MachineInput.Refuses refusing:
+                _heartbeats.EndDoubt(refusing.Host);
+                ProposeNow();
+                break;
             case MachineInput.ViewRow row:
                 _journal.OnAnswer(wasRead: true);
                 TakeRow(row.Row);

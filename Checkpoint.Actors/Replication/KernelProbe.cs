@@ -11,26 +11,40 @@ namespace Checkpoint.Actors.Replication;
 /// </summary>
 public static class KernelProbe
 {
-    /// <returns>True: the host is on this machine and known dead. False: its process lives. Null: nobody knows.</returns>
-    public static async Task<bool?> IsKnownDeadAsync(HostId host, TimeSpan timeout, TimeProvider clock)
+    public enum Outcome
+    {
+        /// <summary>A full backlog, no route, an unknown name: not knowledge.</summary>
+        Unknown,
+
+        /// <summary>Its process lives.</summary>
+        Listens,
+
+        /// <summary>Another machine refuses, or a filter on the way: the process is most likely gone.</summary>
+        Refuses,
+
+        /// <summary>The host was on this machine.</summary>
+        KnownDead,
+    }
+
+    public static async Task<Outcome> AskAsync(HostId host, TimeSpan timeout, TimeProvider clock)
     {
         if (EndpointOf(host) is not { } endpoint)
-            return null;
+            return Outcome.Unknown;
 
         using var late = new CancellationTokenSource(timeout, clock);
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
             await socket.ConnectAsync(endpoint, late.Token);
-            return false;
+            return Outcome.Listens;
         }
-        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused && endpoint is IPEndPoint { Address: var address } && IsOnThisMachine(address))
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused)
         {
-            return true;
+            return endpoint is IPEndPoint { Address: var address } && IsOnThisMachine(address) ? Outcome.KnownDead : Outcome.Refuses;
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
-            return null; // A full backlog, no route, an unknown name: not knowledge.
+            return Outcome.Unknown;
         }
     }
 

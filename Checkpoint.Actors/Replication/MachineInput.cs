@@ -38,6 +38,9 @@ public abstract record MachineInput
     /// <summary>Its port takes connections: the process lives or hangs, so that one of them ended was no word about it.</summary>
     public sealed record Listens(HostId Host) : MachineInput;
 
+    /// <summary>Its link to this host has ended, and its port on another machine refuses connections. That is no proof of its death: its lease is waited for.</summary>
+    public sealed record Refuses(HostId Host) : MachineInput;
+
     /// <summary>Answer to <see cref="MachineOutput.ReadViews"/>: the newest row of the journal, or null when there is none. May also come unasked.</summary>
     public sealed record ViewRow(View? Row) : MachineInput;
 

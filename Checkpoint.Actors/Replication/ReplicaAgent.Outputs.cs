@@ -108,8 +108,8 @@ public sealed partial class ReplicaAgent
     {
         if (!_probing.Add(host))
             return;
-        KernelProbe.IsKnownDeadAsync(host, _options.ProbeTimeout, _clock)
-            .PipeTo(Self, success: dead => new Probed(host, dead), failure: _ => new Probed(host, null));
+        KernelProbe.AskAsync(host, _options.ProbeTimeout, _clock)
+            .PipeTo(Self, success: outcome => new Probed(host, outcome), failure: _ => new Probed(host, KernelProbe.Outcome.Unknown));
     }
 
     private static Akka.Event.LogLevel LevelOf(MachineOutput.LogLevel level) => level switch

@@ -291,10 +291,12 @@ public sealed partial class ReplicaAgent : UntypedActor
     private void OnProbed(Probed probed)
     {
         _probing.Remove(probed.Host);
-        if (probed.IsDead == true)
+        if (probed.Outcome == KernelProbe.Outcome.KnownDead)
             Step(new MachineInput.KnownDead(probed.Host, "its port refuses connections: this machine's kernel has no such process"));
-        else if (probed.IsDead == false)
+        else if (probed.Outcome == KernelProbe.Outcome.Listens)
             Step(new MachineInput.Listens(probed.Host));
+        else if (probed.Outcome == KernelProbe.Outcome.Refuses && !_links.IsHeardFrom(probed.Host))
+            Step(new MachineInput.Refuses(probed.Host));
     }
 
     private void Step(MachineInput input)
@@ -356,5 +358,5 @@ public sealed partial class ReplicaAgent : UntypedActor
 
     private sealed record GoOn(bool GivesWay);
 
-    private sealed record Probed(HostId Host, bool? IsDead);
+    private sealed record Probed(HostId Host, KernelProbe.Outcome Outcome);
 }

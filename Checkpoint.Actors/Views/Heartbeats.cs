@@ -53,8 +53,9 @@ internal sealed class Heartbeats(MachineContext context)
     /// <summary>Heard, and it hears us: within the last detection time.</summary>
     public bool IsBothWays(HostId host) => host == context.Self || (_peers.TryGetValue(host, out var peer) && peer.HearsUs && IsHeard(peer));
 
-    /// <summary>A heartbeat came at or after <paramref name="time"/>; neither doubt nor a stand-still of ours changes that.</summary>
-    public bool CameSince(HostId host, long time) => host == context.Self || (_peers.TryGetValue(host, out var peer) && peer.CameAt >= time);
+    /// <summary>A heartbeat came at or after <paramref name="time"/>, or the answer to one that was sent then; neither doubt nor a stand-still of ours changes that.</summary>
+    public bool CameSince(HostId host, long time) =>
+        host == context.Self || (_peers.TryGetValue(host, out var peer) && Math.Max(peer.CameAt, peer.LeaseFrom) >= time);
 
     /// <summary>Anything came from it at or after <paramref name="time"/>, a word to a host outside its view included.</summary>
     public bool SaidSince(HostId host, long time) => _peers.TryGetValue(host, out var peer) && peer.SaidAt >= time;
@@ -73,6 +74,13 @@ internal sealed class Heartbeats(MachineContext context)
         var peer = Of(host);
         if (peer.IsDoubted)
             peer.HeardAt = Math.Max(peer.HeardAt, Math.Min(peer.CameAt, context.Now - context.Options.Detection + context.Options.SuspectPatience));
+    }
+
+    /// <summary>Its port refuses connections: a host in doubt counts as unheard from now on, until a heartbeat comes.</summary>
+    public void EndDoubt(HostId host)
+    {
+        if (Known(host) is { IsDoubted: true } peer)
+            peer.HeardAt = Math.Min(peer.HeardAt, context.Now - context.Options.Detection - 1);
     }
 
     /// <summary>
@@ -140,6 +148,9 @@ internal sealed class Heartbeats(MachineContext context)
     public void Sent() => _beatAt = context.Now + context.Options.Heartbeat;
 
     public void Hurry() => _beatAt = long.MinValue;
+
+    /// <summary>The next one is sent at that time, unless it is due sooner.</summary>
+    public void HurryTo(long time) => _beatAt = Math.Min(_beatAt, time);
 
     /// <summary>In order.</summary>
     public IReadOnlyList<HostId> Heard()

@@ -108,7 +108,8 @@ public sealed class ViewDowning(ActorSystem system, Cluster cluster) : IDowningP
         private void Probe(HostId host)
         {
             if (_probing.Add(host))
-                KernelProbe.IsKnownDeadAsync(host, _probeTimeout, TimeProvider.System).PipeTo(Self, success: isDead => new Probed(host, isDead == true));
+                KernelProbe.AskAsync(host, _probeTimeout, TimeProvider.System)
+                    .PipeTo(Self, success: outcome => new Probed(host, outcome == KernelProbe.Outcome.KnownDead));
         }
 
         private void OnProbed(Probed probed)

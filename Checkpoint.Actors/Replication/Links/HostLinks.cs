@@ -145,6 +145,9 @@ public sealed class HostLinks(
                 link.AskingSince = null;
     }
 
+    /// <summary>The connection on which that run's heartbeats come is open.</summary>
+    public bool IsHeardFrom(HostId run) => _intake?.IsOpen(run, LinkKind.Control) == true;
+
     /// <summary>Adds what is known of the connections.</summary>
     public SessionProtocol.LinkRow Describe(SessionProtocol.LinkRow row)
     {

@@ -349,6 +349,59 @@ public sealed class HostMachineTests
         Assert.Equal(isListening, pump.Newest!.Number == view);
     }
 
+    [Theory(DisplayName = "A host whose link has ended and whose port refuses is left out after half a heartbeat, whenever the next heartbeat is due; its lease is waited for")]
+    [InlineData(0)]
+    [InlineData(25)]
+    [InlineData(50)]
+    public void Refusing(int phaseMilliseconds)
+    {
+        var pump = new MachinePump(3);
+        pump.Pass(TimeSpan.FromMilliseconds(phaseMilliseconds));
+        pump.CutOff.Add(2);
+        foreach (var host in new[] { 0, 1 })
+        {
+            pump.Step(host, new MachineInput.Suspect(pump.Hosts[2]));
+            pump.Step(host, new MachineInput.Refuses(pump.Hosts[2]));
+        }
+
+        pump.Pass(TimeSpan.FromMilliseconds(50));
+        Assert.Equal(pump.Hosts[..2], pump.Newest!.Hosts.Order());
+        pump.Pass(AisTime.ToTimeSpan(MachinePump.Options.Lease));
+        Assert.False(pump.Machines[0].Serves.IsServing);
+        pump.Pass(TimeSpan.FromMilliseconds(100));
+        Assert.True(pump.Machines[0].Serves.IsServing);
+    }
+
+    [Fact(DisplayName = "A host that a filter cuts off from one host, and some milliseconds later from the other, does not spoil the majority's view")]
+    public void Cut_off_one_by_one()
+    {
+        var pump = new MachinePump(3);
+        pump.Loses = (to, message) => to == 0 && message is HostMessage.Beat beat && !beat.Heard.Contains(pump.Hosts[1]); // Those that the second host sends.
+        pump.Step(0, new MachineInput.Suspect(pump.Hosts[1]));
+        pump.Step(0, new MachineInput.Refuses(pump.Hosts[1]));
+        pump.Pass(TimeSpan.FromMilliseconds(30));
+
+        pump.CutOff.Add(0);
+        pump.Pass(TimeSpan.FromSeconds(3));
+
+        Assert.Equal(pump.Hosts[1..], pump.Newest!.Hosts.Order());
+    }
+
+    [Fact(DisplayName = "A refusal that comes after the host's next heartbeat costs it nothing")]
+    public void Refusal_comes_late()
+    {
+        var pump = new MachinePump(3);
+        var view = pump.Newest!.Number;
+        pump.Step(0, new MachineInput.Suspect(pump.Hosts[2]));
+        pump.Pass(TimeSpan.FromMilliseconds(90));
+        pump.CutOff.Add(2);
+
+        pump.Step(0, new MachineInput.Refuses(pump.Hosts[2]));
+        pump.Pass(TimeSpan.FromMilliseconds(100));
+
+        Assert.Equal(view, pump.Newest!.Number);
+    }
+
     [Fact(DisplayName = "A deleted incarnation is nowhere once that is answered, and deleting it again is Ok")]
     public void Deletion()
     {

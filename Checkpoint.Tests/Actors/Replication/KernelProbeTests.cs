@@ -15,17 +15,30 @@ public sealed class KernelProbeTests
         var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start(1);
         var host = new HostId(listener.LocalEndpoint.ToString()!, 1);
-        Assert.False(await KernelProbe.IsKnownDeadAsync(host, Timeout, TimeProvider.System));
+        Assert.Equal(KernelProbe.Outcome.Listens, await KernelProbe.AskAsync(host, Timeout, TimeProvider.System));
 
         listener.Stop();
-        Assert.True(await KernelProbe.IsKnownDeadAsync(host, Timeout, TimeProvider.System));
-        Assert.True(await KernelProbe.IsKnownDeadAsync(new HostId(host.Address.Replace("127.0.0.1", "localhost"), 1), Timeout, TimeProvider.System));
+        Assert.Equal(KernelProbe.Outcome.KnownDead, await KernelProbe.AskAsync(host, Timeout, TimeProvider.System));
+        Assert.Equal(KernelProbe.Outcome.KnownDead, await KernelProbe.AskAsync(new HostId(host.Address.Replace("127.0.0.1", "localhost"), 1), Timeout, TimeProvider.System));
     }
 
-    [Theory(DisplayName = "Of a host on a machine that does not answer, or one without an address, nobody knows anything")]
+    [Fact(DisplayName = "A refusal at an address that is not known to be this machine's proves nothing")]
+    public async Task Refused_elsewhere()
+    {
+        var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start(1);
+        var byName = new HostId($"LOCALHOST:{((IPEndPoint)listener.LocalEndpoint).Port}", 1); // Left to the resolver, as any other name.
+        listener.Stop();
+
+        Assert.Equal(KernelProbe.Outcome.Refuses, await KernelProbe.AskAsync(byName, Timeout, TimeProvider.System));
+    }
+
+    [Theory(DisplayName = "A host on a machine that is not there, or one without an address, is not known to live or to be dead")]
     [InlineData("192.0.2.1:4711")]
     [InlineData("ckpt-a.example:4711")]
     [InlineData("nowhere")]
     public async Task Elsewhere_is_unknown(string address) =>
-        Assert.Null(await KernelProbe.IsKnownDeadAsync(new HostId(address, 1), TimeSpan.FromMilliseconds(200), TimeProvider.System));
+        Assert.Contains(
+            await KernelProbe.AskAsync(new HostId(address, 1), TimeSpan.FromMilliseconds(200), TimeProvider.System),
+            new[] { KernelProbe.Outcome.Unknown, KernelProbe.Outcome.Refuses }); // A filter on the way may refuse.
 }
