@@ -15,16 +15,35 @@ internal static class CollectorSettings
     /// <summary>16 MiB, in hexadecimal digits as the runtime wants them. By itself it takes 2 to 6. With 8 a host at rest is 2 MiB smaller, and small writes take some 8 % longer.</summary>
     private const string Default = "1000000";
 
+    /// <summary>In /proc/PID/stat, counted from 0 behind the program's name.</summary>
+    private const int StartTimeField = 19;
+
     /// <summary>Does not return where the host has to be replaced, unless the system refuses: then it goes on, only slower.</summary>
     public static void Apply()
     {
         if (Environment.GetEnvironmentVariable(YoungBytes) is not null || setenv(YoungBytes, Default, 1) != 0)
             return;
         var arguments = Encoding.UTF8.GetString(File.ReadAllBytes("/proc/self/cmdline")).Split('\0')[..^1];
+        RemoveDiagnosticPorts();
         // By its path, since ps, top and pkill know a process by the last part of that. It returns where an upgrade has just taken the file away.
         _ = execv(Environment.ProcessPath ?? "", [.. arguments, null]);
         _ = execv("/proc/self/exe", [.. arguments, null]);
     }
+
+    /// <summary>
+    /// The runtime names them by the process, which stays the same. The next one would find the names taken, and no dotnet-counters, dotnet-dump or debugger
+    /// could reach the host.
+    /// </summary>
+    private static void RemoveDiagnosticPorts()
+    {
+        var stat = File.ReadAllText("/proc/self/stat");
+        var process = $"{Environment.ProcessId}-{stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[StartTimeField]}";
+        foreach (var name in new[] { $"dotnet-diagnostic-{process}-socket", $"clr-debug-pipe-{process}-in", $"clr-debug-pipe-{process}-out" })
+            _ = unlink(Path.Combine(Path.GetTempPath(), name)); // Where diagnostics are off there is none.
+    }
+
+    [DllImport("libc")]
+    private static extern int unlink(string path);
 
     [DllImport("libc")]
     private static extern int setenv(string name, string value, int overwrites);

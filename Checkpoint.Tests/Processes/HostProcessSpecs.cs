@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Checkpoint.Host.Lifecycle;
 
@@ -33,6 +34,22 @@ public sealed partial class HostProcessSpecs
 
         Assert.Equal(ExitCode.BadConfiguration, await host.ExitCodeAsync());
         Assert.Contains($"  akka: {file} holds no secret, which is 64 hexadecimal digits", host.Log);
+    }
+
+    [Fact(DisplayName = "The runtime's diagnostic port answers, though the host has replaced itself at its start, and nothing of it is left after the end")]
+    public async Task Diagnostic_port()
+    {
+        await using var cluster = HostCluster.Of(1);
+        var host = cluster.Start(0);
+        await host.ReadyAsync();
+        var port = new DirectoryInfo(Path.GetTempPath()).GetFiles($"dotnet-diagnostic-{host.Pid}-*").MaxBy(file => file.LastWriteTimeUtc)!;
+
+        using (var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified))
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(port.FullName));
+
+        host.Term();
+        Assert.Equal(0, await host.ExitCodeAsync());
+        Assert.False(File.Exists(port.FullName));
     }
 
     [Fact(DisplayName = "A port in use ends the start with one line and exit code 4")]
