@@ -23,6 +23,9 @@ internal sealed class SqliteRows : IDisposable
     /// <summary>Milliseconds that a turn waits for another host's transaction; reads wait as long.</summary>
     private const int Turn = 50;
 
+    /// <summary>Another host's transaction mostly takes a tenth of a millisecond, and SQLite sleeps for a whole one at least: so long the lock is asked for without it.</summary>
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(1);
+
     private const string Table =
         """
         CREATE TABLE IF NOT EXISTS journal (
@@ -98,11 +101,15 @@ internal sealed class SqliteRows : IDisposable
     /// <returns>False: another host writes.</returns>
     public bool TryBegin()
     {
-        var code = raw.sqlite3_step(_begin);
-        if (code is not (IsDone or IsBusy))
-            Check(code);
-        _ = raw.sqlite3_reset(_begin);
-        return code == IsDone;
+        var began = TimeProvider.System.GetTimestamp();
+        while (!TryBegin(waitMilliseconds: 0))
+        {
+            if (TimeProvider.System.GetElapsedTime(began) >= Moment)
+                return TryBegin(Turn);
+            Thread.Yield();
+        }
+
+        return true;
     }
 
     /// <summary>All changes since <see cref="TryBegin"/> are in the file; after an exception none is.</summary>
@@ -175,6 +182,17 @@ internal sealed class SqliteRows : IDisposable
     {
         _statements.ForEach(statement => statement.Dispose());
         _connection.Dispose();
+    }
+
+    private bool TryBegin(int waitMilliseconds)
+    {
+        Check(raw.sqlite3_busy_timeout(_file, waitMilliseconds));
+        var code = raw.sqlite3_step(_begin);
+        if (code is not (IsDone or IsBusy))
+            Check(code);
+        _ = raw.sqlite3_reset(_begin);
+        Check(raw.sqlite3_busy_timeout(_file, Turn));
+        return code == IsDone;
     }
 
     private void Insert(SqliteRow row)
