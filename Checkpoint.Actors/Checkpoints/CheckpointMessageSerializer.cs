@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
 using Checkpoint.Actors.Node;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Checkpoints;
 
@@ -17,5 +18,8 @@ public sealed class CheckpointMessageSerializer(ExtendedActorSystem system) : Se
 
     public override byte[] ToBinary(object obj) => CheckpointMessageCodec.Encode(obj, _clocks.Now);
 
-    public override object FromBinary(byte[] bytes, string manifest) => CheckpointMessageCodec.Decode(manifest, bytes, _clocks.Now);
+    public override object FromBinary(byte[] bytes, string manifest) =>
+        CheckpointMessageCodec.Decode(manifest, bytes, _clocks.Now) is var message and not (CheckpointCommand or CheckpointReply)
+            ? message
+            : throw new WireFormatException($"{manifest} is a letter, and travels on the links only");
 }

@@ -38,6 +38,12 @@ public sealed record MachineOptions
     /// <summary>After a closed socket a host counts as heard for so long at most: time for the kernel's word, or for a heartbeat over a new socket.</summary>
     public long SuspectPatience { get; init; } = 100 * Millisecond;
 
+    /// <summary>
+    /// From the wish to leave out a host that may live to the look at who is still heard. Connections that end within this time of each other count as ended
+    /// together, and a port that refuses for less costs nothing.
+    /// </summary>
+    public long LeaveOutPatience { get; init; } = 35 * Millisecond;
+
     /// <summary>How long an answered heartbeat lets its sender serve, counted from its sending. Equal on all hosts.</summary>
     public required long Lease { get; init; }
 

@@ -64,7 +64,7 @@ internal sealed class Heartbeats(MachineContext context)
     public void Doubt(HostId host)
     {
         var peer = Of(host);
-        (peer.IsDoubted, peer.ProbedAt) = (true, context.Now);
+        (peer.IsDoubted, peer.DoubtedAt, peer.ProbedAt) = (true, peer.IsDoubted ? peer.DoubtedAt : context.Now, context.Now);
         peer.HeardAt = Math.Min(peer.HeardAt, context.Now - context.Options.Detection + context.Options.SuspectPatience);
     }
 

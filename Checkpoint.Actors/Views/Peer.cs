@@ -27,6 +27,9 @@ internal sealed class Peer(HostId host)
     /// <summary>A connection with it has ended, and no heartbeat has come since.</summary>
     public bool IsDoubted { get; set; }
 
+    /// <summary>When the last doubt began.</summary>
+    public long DoubtedAt { get; set; }
+
     /// <summary>As <see cref="Heartbeats.IsDead"/>, without looking for it.</summary>
     public bool IsDead { get; set; }
 

@@ -102,16 +102,20 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
 
     /// <summary>The same wish for so long: hosts further back in the list give those before them the time to write it.</summary>
     /// <param name="leavesOut">
-    /// Somebody who may live is to be left out: then everybody who is kept has to be heard half a heartbeat later. A host that is itself cut off, and whose connections
-    /// ended at different times, would otherwise keep one that it cannot hear either, win the row, and take the majority its view.
+    /// Somebody who may live is to be left out: then everybody who is kept has to be heard after <see cref="MachineOptions.LeaveOutPatience"/>. A host that is itself cut
+    /// off, and whose connections ended at different times, would otherwise keep one that it cannot hear either, win the row, and take the majority its view.
     /// </param>
     private bool IsDue(List<HostId> wanted, long patience, bool leavesOut)
     {
         if (!wanted.SequenceEqual(_wanted))
             (_wanted, _wantedSince) = (wanted, context.Now);
-        var heardAfter = _wantedSince + (context.Options.Heartbeat / 2);
+        var heardAfter = _wantedSince + context.Options.LeaveOutPatience;
         if (leavesOut && context.Now < heardAfter)
+        {
             heartbeats.HurryTo(heardAfter); // The answers may come sooner than their own next heartbeats.
+            return false;
+        }
+
         if (context.Now < _wantedSince + patience || (leavesOut && !wanted.TrueForAll(host => heartbeats.CameSince(host, heardAfter))))
             return false;
         _wanted = [];
@@ -135,8 +139,9 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
             if (host == context.Self || peer.IsDead || (heartbeats.IsHeard(peer) && !peer.IsDoubted))
                 continue;
             // Several times within the time that a doubt gives: who takes a connection each time is not left out for those that have ended.
-            // And soon: the port of a process that is killed may close a moment after its connections.
-            var pause = !peer.IsDoubted ? 2 * context.Options.Heartbeat : context.Options.SuspectPatience / (heartbeats.IsHeard(peer) ? 5 : 2);
+            // At first more often: the port of a killed process may close a moment after its connections, and a filter may refuse for a moment only.
+            var patience = context.Options.SuspectPatience;
+            var pause = !peer.IsDoubted ? 2 * context.Options.Heartbeat : patience / (context.Now < peer.DoubtedAt + patience ? 10 : 2);
             if (peer.ProbedAt != long.MinValue && context.Now < peer.ProbedAt + pause)
                 continue;
             peer.ProbedAt = context.Now;

@@ -168,9 +168,11 @@ internal sealed class SimEntity
 
     private void Arm()
     {
-        if (!IsRunning || (_machine.NextDue is var due && due >= _armedFor))
+        if (!IsRunning || (_machine.NextDue is var due && due == _armedFor))
             return;
         _armedFor = due;
+        if (due == AisTime.End)
+            return;
         World.At(Math.Max(Millisecond, due - _node.Now), () => _node.Do(() =>
         {
             if (_armedFor != due)

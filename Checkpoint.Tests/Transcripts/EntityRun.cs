@@ -67,9 +67,11 @@ internal sealed class EntityRun(HostId host, TranscriptTime time, Func<Incarnati
             carryOut(this, effect);
         }
 
-        if (_machine.NextDue >= _armedFor)
+        if (_machine.NextDue == _armedFor)
             return;
         var due = _armedFor = _machine.NextDue;
+        if (due == AisTime.End)
+            return;
         time.At(Math.Max(TranscriptTime.Millisecond, due - time.Now), () =>
         {
             if (_armedFor != due)

@@ -90,7 +90,7 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
         await AwaitConditionAsync(() => Task.FromResult(agent.Lives.IsEmpty), Patience);
     }
 
-    [Fact(DisplayName = "Roll calls and events each have a serializer of ours, none falls back")]
+    [Fact(DisplayName = "Roll calls and events each have a serializer of ours, none falls back; a letter is not taken from Akka.Remote")]
     public void Bindings()
     {
         object[] messages =
@@ -104,6 +104,9 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
             Assert.Contains(serializer.Identifier, new[] { CheckpointJournalSerializer.Id, CheckpointMessageSerializer.Id });
             Assert.Equal(message, serializer.FromBinary(serializer.ToBinary(message), serializer.Manifest(message)));
         }
+
+        var ofRollCalls = (Akka.Serialization.SerializerWithStringManifest)Sys.Serialization.FindSerializerFor(messages[0]);
+        Assert.Throws<WireFormatException>(() => ofRollCalls.FromBinary(ofRollCalls.ToBinary(new Done(3)), ofRollCalls.Manifest(new Done(3))));
     }
 
     private async Task<(IActorRef Caller, HostId Host, StandInAgent Agent)> StartAsync(TimeSpan linger)

@@ -349,7 +349,7 @@ public sealed class HostMachineTests
         Assert.Equal(isListening, pump.Newest!.Number == view);
     }
 
-    [Theory(DisplayName = "A host whose link has ended and whose port refuses is left out after half a heartbeat, whenever the next heartbeat is due; its lease is waited for")]
+    [Theory(DisplayName = "A host whose link has ended and whose port refuses is left out within 50 ms, whenever the next heartbeat is due; its lease is waited for")]
     [InlineData(0)]
     [InlineData(25)]
     [InlineData(50)]
@@ -372,11 +372,15 @@ public sealed class HostMachineTests
         Assert.True(pump.Machines[0].Serves.IsServing);
     }
 
-    [Fact(DisplayName = "A host that a filter cuts off from one host, and some milliseconds later from the other, does not spoil the majority's view")]
-    public void Cut_off_one_by_one()
+    [Theory(DisplayName = "A host that a filter cuts off from one host, and 30 ms later from the other, does not spoil the majority's view")]
+    [InlineData(0)]
+    [InlineData(25)]
+    [InlineData(50)]
+    public void Cut_off_one_by_one(int phaseMilliseconds)
     {
         var pump = new MachinePump(3);
-        pump.Loses = (to, message) => to == 0 && message is HostMessage.Beat beat && !beat.Heard.Contains(pump.Hosts[1]); // Those that the second host sends.
+        pump.Pass(TimeSpan.FromMilliseconds(phaseMilliseconds));
+        pump.Apart.UnionWith([0, 1]);
         pump.Step(0, new MachineInput.Suspect(pump.Hosts[1]));
         pump.Step(0, new MachineInput.Refuses(pump.Hosts[1]));
         pump.Pass(TimeSpan.FromMilliseconds(30));
@@ -385,6 +389,26 @@ public sealed class HostMachineTests
         pump.Pass(TimeSpan.FromSeconds(3));
 
         Assert.Equal(pump.Hosts[1..], pump.Newest!.Hosts.Order());
+    }
+
+    [Theory(DisplayName = "A port that refuses for a moment, and then takes connections again, costs its host nothing")]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Refusing_for_a_moment(int hosts)
+    {
+        var pump = new MachinePump(hosts);
+        var view = pump.Newest!.Number;
+        pump.Apart.UnionWith([0, 1]); // Until there are other connections.
+        pump.Step(0, new MachineInput.Suspect(pump.Hosts[1]));
+        pump.Step(0, new MachineInput.Refuses(pump.Hosts[1]));
+        pump.Pass(TimeSpan.FromMilliseconds(15));
+
+        pump.Listening.Add(1);
+        pump.Pass(TimeSpan.FromMilliseconds(150));
+        pump.Apart.Clear();
+        pump.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(view, pump.Newest!.Number);
     }
 
     [Fact(DisplayName = "A refusal that comes after the host's next heartbeat costs it nothing")]

@@ -55,6 +55,9 @@ internal sealed class MachinePump
     /// <summary>Who neither hears nor is heard.</summary>
     public HashSet<int> CutOff { get; } = [];
 
+    /// <summary>Two hosts between which nothing gets through.</summary>
+    public HashSet<int> Apart { get; } = [];
+
     /// <summary>Whose ports take connections, as far as somebody asks.</summary>
     public HashSet<int> Listening { get; } = [];
 
@@ -180,6 +183,8 @@ internal sealed class MachinePump
         switch (output)
         {
             case MachineOutput.Send send when CutOff.Contains(host) || CutOff.Contains(Array.IndexOf(Hosts, send.To)):
+                break;
+            case MachineOutput.Send send when Apart.Contains(host) && Apart.Contains(Array.IndexOf(Hosts, send.To)):
                 break;
             case MachineOutput.Send send when Loses(Array.IndexOf(Hosts, send.To), send.Message):
                 break;
