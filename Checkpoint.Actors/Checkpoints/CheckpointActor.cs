@@ -193,7 +193,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
         _ => null,
     };
 
-    /// <summary>One timer, for what the machine wants first. It is put off when that is over: to set it costs less than to be woken for nothing.</summary>
+    /// <summary>One timer, for what the machine wants first. Each step sets it anew: that costs less than a wake-up for nothing.</summary>
     private void Arm()
     {
         var due = _machine.NextDue;

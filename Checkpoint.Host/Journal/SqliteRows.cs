@@ -23,7 +23,7 @@ internal sealed class SqliteRows : IDisposable
     /// <summary>Milliseconds that a turn waits for another host's transaction; reads wait as long.</summary>
     private const int Turn = 50;
 
-    /// <summary>Another host's transaction mostly takes a tenth of a millisecond, and SQLite sleeps for a whole one at least: so long the lock is asked for without it.</summary>
+    /// <summary>Another host's transaction mostly takes a tenth of a millisecond, and SQLite sleeps for a whole one. For this time we ask for the lock without a sleep.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(1);
 
     private const string Table =

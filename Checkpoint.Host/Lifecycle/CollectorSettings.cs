@@ -31,8 +31,8 @@ internal static class CollectorSettings
     }
 
     /// <summary>
-    /// The runtime names them by the process, which stays the same. The next one would find the names taken, and no dotnet-counters, dotnet-dump or debugger
-    /// could reach the host.
+    /// The runtime names its ports by the process, which stays the same. The next runtime would find the names taken, and dotnet-counters could not reach
+    /// the host (findings/dotnet-diagnostic-port-is-dead-after-exec.sh).
     /// </summary>
     private static void RemoveDiagnosticPorts()
     {

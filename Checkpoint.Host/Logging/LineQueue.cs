@@ -20,7 +20,7 @@ public sealed class LineQueue : IDisposable
 
     private const int StackBytes = 256 * 1024;
 
-    /// <summary>After a line the thread looks for more at the end of this time, and no ordinary line wakes it: that costs more than writing one.</summary>
+    /// <summary>After a line the thread waits this long for more. No ordinary line wakes it meanwhile, since a wake-up costs more than a write.</summary>
     private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(10);
 
     private readonly object _gate = new();
