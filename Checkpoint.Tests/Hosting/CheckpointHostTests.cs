@@ -131,7 +131,7 @@ public sealed class CheckpointHostTests : IDisposable
     }
 
     /// <summary>What the hosts have logged.</summary>
-    private sealed class Lines : ILoggerProvider, ILogger
+    internal sealed class Lines : ILoggerProvider, ILogger
     {
         private readonly ConcurrentQueue<string> _lines = new();
         private readonly ConcurrentBag<(string Text, int Count, TaskCompletionSource Found)> _wanted = [];
