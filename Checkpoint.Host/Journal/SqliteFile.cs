@@ -7,24 +7,34 @@ public static class SqliteFile
 {
     private const int Busy = 5;
     private const int Locked = 6;
+    private const int NotADatabase = 26;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    private static ReadOnlySpan<byte> Header => "SQLite format 3\0"u8;
-
     /// <summary>False for a file that has content and is something else. A file that is not there, is empty or may not be read is none of this one's faults.</summary>
+    /// <remarks>
+    /// Only SQLite may open the file, since this process may have it open already. Closing any descriptor of a file drops all POSIX locks that the process has on
+    /// it; the next program that reads the journal would take itself for the last user and delete the write-ahead log. SQLite defers its own closes for that reason.
+    /// </remarks>
     public static bool MayBeDatabase(string path)
     {
         try
         {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            Span<byte> begin = stackalloc byte[Header.Length];
-            var length = file.ReadAtLeast(begin, begin.Length, throwOnEndOfStream: false);
-            return length == 0 || begin[..length].SequenceEqual(Header);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
+            if (new FileInfo(path) is { Exists: true, LinkTarget: null, Length: 1 })
+                return false; // SQLite takes a file of one byte for an empty one.
+
+            // Immutable: it takes no lock, and creates no -wal or -shm file that would belong to whoever checks the configuration.
+            var uri = $"file:{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}?immutable=1";
+            using var connection = new SqliteConnection(new SqliteConnectionStringBuilder { DataSource = uri, Mode = SqliteOpenMode.ReadOnly, Pooling = false }.ConnectionString);
+            connection.Open();
+            using var command = connection.CreateCommand();
+            command.CommandText = "PRAGMA schema_version";
+            command.ExecuteScalar();
             return true;
+        }
+        catch (SqliteException e)
+        {
+            return e.SqliteErrorCode != NotADatabase;
         }
     }
 
