@@ -91,7 +91,7 @@ soon "its container is started again" "[ \$(kubectl get pod checkpoint-1 -o json
 check "a pod is deleted, without time to leave" "kubectl delete pod checkpoint-2 --grace-period=0 --force"
 soon "another one is in its place" "$ready pod/checkpoint-2"
 content "after both"
-check "a rolling restart" "kubectl rollout restart statefulset/checkpoint; kubectl rollout status statefulset/checkpoint --timeout=10m"
+check "a rolling restart" "packaging/container/kubernetes-restart.sh"
 content "after it"
 
 echo "== evictions"

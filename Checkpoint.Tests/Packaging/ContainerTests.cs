@@ -29,6 +29,12 @@ public sealed partial class ContainerTests : IDisposable
         Assert.All(refused.Faults, fault => Assert.Matches("^checkpoint\\.(tls|journal)\\..*/etc/checkpoint/.*there is no such file", fault));
     }
 
+    [Theory(DisplayName = "Kubernetes replaces a pod only by an eviction, and evicts none while another one is not ready")]
+    [InlineData("  updateStrategy: { type: OnDelete }")]
+    [InlineData("  maxUnavailable: 1")]
+    [InlineData("  unhealthyPodEvictionPolicy: IfHealthyBudget")]
+    public void Updates_respect_the_budget(string line) => Assert.Contains(line, Repository.Read("packaging/container/kubernetes.yaml").Split('\n'));
+
     /// <summary>What stands in a manifest as a file.</summary>
     [GeneratedRegex(@"^  cluster\.conf: \|\n((?:    .*\n)+)", RegexOptions.Multiline)]
     private static partial Regex Block();

@@ -1,4 +1,6 @@
 # Three hosts on one machine, with mutual TLS between them (docs/CONTAINERS.md): docker compose up --detach --wait
+# After a change of the image or of this file, that command recreates all three at once and the content is lost. Update one at a time:
+#   for host in ckpt-a ckpt-b ckpt-c; do docker compose up --detach --wait --no-deps $host || break; done
 name: checkpoint
 
 x-host: &host

@@ -57,6 +57,8 @@ metadata:
   namespace: checkpoint
 spec:
   maxUnavailable: 1
+  # Never AlwaysAllow: a host that has lost its peers is not ready, and has the last replica.
+  unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels: { app: checkpoint }
 ---
@@ -68,8 +70,11 @@ metadata:
 spec:
   serviceName: hosts
   replicas: 3
-  # After all have died each may wait for the others. An update still goes one by one, and waits until each is ready.
+  # After all have died each may wait for the others.
   podManagementPolicy: Parallel
+  # Never RollingUpdate: it ignores the disruption budget, and with Parallel it deletes the highest pod even when the others are down.
+  # kubernetes-restart.sh replaces the pods by evictions instead.
+  updateStrategy: { type: OnDelete }
   selector:
     matchLabels: { app: checkpoint }
   template:

@@ -72,6 +72,9 @@ public sealed class ServiceManagerTests
         Assert.True(TimeSpan.FromSeconds(int.Parse(ValueOf("TimeoutStopSec"))) > options.ShutdownTimeout);
     }
 
+    [Fact(DisplayName = "The socket's directory survives a stop, since containers have it mounted")]
+    public void Runtime_directory_stays() => Assert.Contains("RuntimeDirectoryPreserve=yes", Unit.Split('\n'));
+
     [Fact(DisplayName = "systemd finds nothing wrong with the unit, where it is installed")]
     public async Task Unit_is_valid()
     {
