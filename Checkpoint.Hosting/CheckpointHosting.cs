@@ -28,10 +28,25 @@ public static class CheckpointHosting
     }
 
     /// <summary>Healthy while the host that <c>AddCheckpointHost</c> has registered serves and has everything; else the reason.</summary>
+    /// <remarks>For readiness probes only. It fails while the host waits for peers, and a liveness probe would then kill what may be the last replica.</remarks>
     /// <param name="name">Of the check.</param>
     /// <param name="tags">By which an application chooses among its checks.</param>
     public static IHealthChecksBuilder AddCheckpointHost(this IHealthChecksBuilder builder, string name = "checkpoint-host", IEnumerable<string>? tags = null) =>
         builder.Add(new HealthCheckRegistration(name, services => services.GetRequiredService<CheckpointHostService>(), failureStatus: null, tags));
+
+    /// <summary>For liveness probes: healthy unless the host that <c>AddCheckpointHost</c> has registered hangs.</summary>
+    /// <param name="name">Of the check.</param>
+    /// <param name="tags">By which an application chooses among its checks.</param>
+    public static IHealthChecksBuilder AddCheckpointHostLiveness(
+        this IHealthChecksBuilder builder, string name = "checkpoint-host-liveness", IEnumerable<string>? tags = null) =>
+        builder.Add(new HealthCheckRegistration(
+            name, services => new CheckpointHostLiveness(services.GetRequiredService<CheckpointHostService>()), failureStatus: null, tags));
+}
+
+internal sealed class CheckpointHostLiveness(CheckpointHostService service) : IHealthCheck
+{
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancel = default) =>
+        Task.FromResult(service.WhyNotLive() is { } reason ? new HealthCheckResult(context.Registration.FailureStatus, reason) : HealthCheckResult.Healthy());
 }
 
 /// <summary>Starts the host with the application and ends it with it.</summary>
@@ -46,6 +61,8 @@ internal sealed class CheckpointHostService(IOptions<CheckpointHostOptions> opti
         if (_host is { } host)
             await host.DisposeAsync().AsTask().WaitAsync(cancel).ConfigureAwait(false);
     }
+
+    public string? WhyNotLive() => _host?.WhyNotLive();
 
     /// <summary>Also when another service has failed to start, and nobody stops this one.</summary>
     public ValueTask DisposeAsync() => _host?.DisposeAsync() ?? default;

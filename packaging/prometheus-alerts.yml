@@ -3,16 +3,29 @@
 groups:
   - name: checkpoint
     rules:
+      # last_over_time bridges the failed scrapes of a host that exits again and again; each of them would reset "for".
       - alert: CheckpointDoesNotServe
-        expr: checkpoint_serving == 0
+        expr: last_over_time(checkpoint_serving[1m]) == 0
         for: 30s
-        annotations: { summary: "{{ $labels.instance }} has no lease: it is cut off, or too many other hosts are dead" }
+        annotations: { summary: "{{ $labels.instance }} does not serve: it cannot start, hangs, is cut off, or too many other hosts are dead" }
       - alert: CheckpointDown
         expr: up{job=~"checkpoint.*"} == 0
         for: 30s
         annotations: { summary: "{{ $labels.instance }} is dead or hangs, or its HTTP endpoint is off" }
+      - alert: CheckpointRestarts
+        expr: changes(process_start_time_seconds{job=~"checkpoint.*"}[15m]) > 2
+        annotations: { summary: "{{ $labels.instance }} was restarted {{ $value }} times in 15 minutes" }
+      # A target that service discovery has dropped has no "up" at all.
+      - alert: CheckpointAbsent
+        expr: >-
+          absent(up{job=~"checkpoint.*"})
+          or (group by (job, cluster) (last_over_time(up{job=~"checkpoint.*"}[1d])) unless group by (job, cluster) (up{job=~"checkpoint.*"}))
+        for: 1m
+        annotations: { summary: "Prometheus has no host to scrape {{- with $labels.job }} in the job {{ . }}{{ end }}" }
       - alert: CheckpointHostMissing
-        expr: checkpoint_view_hosts < on (job, cluster) group_left count by (job, cluster) (up{job=~"checkpoint.*"})
+        expr: >-
+          checkpoint_view_hosts < on (job, cluster) group_left count by (job, cluster) (up{job=~"checkpoint.*"})
+          or (checkpoint_view_hosts and on (job, cluster, instance) checkpoint_host_missing)
         for: 5m
         annotations:
           summary: >-
@@ -34,7 +47,7 @@ groups:
         expr: checkpoint_memory_used_bytes / checkpoint_memory_limit_bytes > 0.8
         annotations: { summary: "{{ $labels.instance }} will soon refuse growth with NO_RESOURCES" }
       - alert: CheckpointJournalAway
-        expr: checkpoint_journal_away == 1
+        expr: last_over_time(checkpoint_journal_away[1m]) == 1
         for: 1m
         annotations: { summary: "{{ $labels.instance }} cannot write its journal: creates, unlinks and changes of view wait" }
       - alert: CheckpointSetAside

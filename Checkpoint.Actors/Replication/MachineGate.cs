@@ -20,8 +20,16 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     private readonly Lock _gate = new();
     private bool _isWhole = true;
     private Exception? _failure;
+    private long _steppedAt = clock.GetTimestamp();
+    private volatile bool _isClosed;
 
     public TakeoverLog Takeovers => machine.Takeovers;
+
+    /// <summary>
+    /// Time since the agent's last step; zero once it has stopped. A working agent steps at least once per heartbeat, even while it waits or is overloaded.
+    /// Takes no lock, since a hung agent may hold it.
+    /// </summary>
+    public TimeSpan Silence => _isClosed ? TimeSpan.Zero : clock.GetElapsedTime(Volatile.Read(ref _steppedAt));
 
     /// <summary>Reads and writes that were done beside the agent's steps.</summary>
     internal long Served { get; private set; }
@@ -39,7 +47,9 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
             if (_failure is not null)
                 throw new InvalidOperationException("A write beside the agent's steps has failed.", _failure);
             _isWhole = false; // Stays so if the machine throws: what is half changed is not read.
-            machine.Step(input, clock.GetTimestamp(), AisTime.Now(clock), outputs);
+            var now = clock.GetTimestamp();
+            Volatile.Write(ref _steppedAt, now);
+            machine.Step(input, now, AisTime.Now(clock), outputs);
             _isWhole = true;
         }
     }
@@ -49,7 +59,7 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     {
         lock (_gate)
         {
-            _isWhole = false;
+            (_isWhole, _isClosed) = (false, true);
             machine.Close();
         }
     }

@@ -23,7 +23,7 @@ public sealed class HostPages(HostState state, ContentGuard guard)
         {
             "/" => LivePage.Answer,
             "/metrics" => new HttpAnswer(200, PrometheusText.Of(HostMetrics.All, state.Read()), PrometheusText.ContentType),
-            "/healthz" => new HttpAnswer(200, "ok\n"),
+            "/healthz" => state.WhyNotLive() is { } hang ? new HttpAnswer(503, $"{hang}\n") : new HttpAnswer(200, "ok\n"),
             "/readyz" => state.WhyNotReady() is { } reason ? new HttpAnswer(503, $"{reason}\n") : new HttpAnswer(200, "ready\n"),
             "/cluster" => state.Node is { } node && state.Read().Agent is { } agent ? ClusterPage.Answer(node.Services, agent, Hellos()) : NotYet,
             var path when path.StartsWith("/content/", StringComparison.Ordinal) => Content(request, isOfCluster),

@@ -37,6 +37,9 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
     /// <summary>See <see cref="HostState.WhyNotReady"/>.</summary>
     public string? WhyNotReady() => _state.WhyNotReady();
 
+    /// <summary>See <see cref="HostState.WhyNotLive"/>.</summary>
+    public string? WhyNotLive() => _state.WhyNotLive();
+
     /// <returns>Why it has ended.</returns>
     /// <exception cref="StartFailedException">It did not become ready.</exception>
     public async Task<HostEnds> RunAsync()

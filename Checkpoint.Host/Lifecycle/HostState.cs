@@ -15,12 +15,16 @@ public sealed class HostState(TimeProvider clock)
     /// <summary>So old an answer of the agent, or its silence, is good enough: however many ask, it is asked once in this time.</summary>
     private static readonly TimeSpan GoodFor = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Ten times the longest heartbeat interval. Peers have evicted a host whose agent was silent for this long.</summary>
+    private static readonly TimeSpan HungAfter = TimeSpan.FromSeconds(10);
+
     private readonly Lock _gate = new();
     private ReplicaAgentProtocol.AgentFigures? _figures;
     private long? _askedAt;
     private volatile CheckpointNode? _node;
     private volatile string? _leaving;
     private volatile bool _isOpen;
+    private volatile bool _awaitsJournal;
 
     /// <value>Null until the service's actors run.</value>
     public CheckpointNode? Node => _node;
@@ -31,16 +35,25 @@ public sealed class HostState(TimeProvider clock)
     /// <summary>An actor system begins its start.</summary>
     public void Begins() => (_node, _isOpen, _leaving) = (null, false, null);
 
+    /// <summary>The start has tried the journal in vain, and tries again.</summary>
+    public void AwaitsJournal() => _awaitsJournal = true;
+
     /// <summary>The service's actors run.</summary>
-    public void Joined(CheckpointNode node) => _node = node;
+    public void Joined(CheckpointNode node) => (_node, _awaitsJournal) = (node, false);
 
     /// <summary>The gateway takes clients.</summary>
     public void Opened() => _isOpen = true;
 
     public void Leaves(string why) => _leaving = why;
 
-    /// <summary>It answers, whether the host serves or waits for others.</summary>
-    public bool IsAgentAlive => Figures() is not null;
+    /// <summary>
+    /// For supervisors that kill what fails. A host that waits for peers or the journal is live: it may have the last replica. So is one that starts or
+    /// leaves, since both have a time limit of their own. Never blocks.
+    /// </summary>
+    /// <returns>One line; null: it is live.</returns>
+    public string? WhyNotLive() => _leaving is null && _node?.Services.Machine?.Silence is { } silence && silence >= HungAfter
+        ? string.Create(CultureInfo.InvariantCulture, $"its replication agent hangs: no progress for {silence.TotalSeconds:0} s")
+        : null;
 
     /// <summary>Of a host that serves, in a few words.</summary>
     public string Summary() => Read() is { Agent: { } agent, Counters: { } counters }
@@ -48,7 +61,7 @@ public sealed class HostState(TimeProvider clock)
         : "serving";
 
     /// <summary>For metrics.</summary>
-    public HostReading Read() => new(Figures(), _node?.Services.Counters);
+    public HostReading Read() => new(Figures(), _node?.Services.Counters) { AwaitsJournal = _awaitsJournal };
 
     /// <returns>Null while there is no agent, or when it is silent.</returns>
     private ReplicaAgentProtocol.AgentFigures? Figures()

@@ -61,12 +61,12 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
     public void Dispose() => _beats?.Dispose();
 
     /// <summary>
-    /// While its agent answers the host lives, even if it does not serve: one that waits for the others may be the last that has the content, and the manager
+    /// While its agent makes progress the host lives, even if it does not serve: one that waits for the others may be the last that has the content, and the manager
     /// kills whoever says nothing.
     /// </summary>
     private void Beat()
     {
-        if (state.IsAgentAlive)
+        if (state.WhyNotLive() is null)
             Send($"WATCHDOG=1\n{Status()}");
     }
 

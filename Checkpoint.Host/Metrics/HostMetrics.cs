@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Node;
@@ -13,9 +14,17 @@ public static class HostMetrics
 {
     private const double Nanoseconds = AisTime.NanosecondsPerSecond;
 
+    /// <summary>Read once: it is derived from the wall clock, and a step of that clock must not look like a restart.</summary>
+    private static readonly Lazy<long> StartTime = new(() =>
+    {
+        using var process = Process.GetCurrentProcess();
+        return new DateTimeOffset(process.StartTime).ToUnixTimeSeconds();
+    });
+
     public static readonly IReadOnlyList<Metric> All =
     [
-        OfAgent("checkpoint_serving", Gauge, "", "1 while this host serves: it has a view and the lease of it.", agent => agent.Serving ? 1 : 0),
+        new("checkpoint_serving", Gauge, "", "1 while this host serves: it has a view and the lease of it. 0 also while it starts or hangs.",
+            reading => [new Sample(reading.Agent is { Serving: true } ? 1 : 0, "")]),
         OfAgent("checkpoint_view_number", Gauge, "", "Number of the view: each change of view adds one.", agent => agent.ViewNumber),
         OfAgent("checkpoint_view_hosts", Gauge, "", "Hosts of the view.", agent => agent.ViewHosts.Count),
         OfAgent("checkpoint_view_hosts_unheard", Gauge, "", "Hosts of the view from which nothing comes.", agent => agent.Unheard.Count),
@@ -38,11 +47,13 @@ public static class HostMetrics
         OfLinks("checkpoint_link_queued_bytes", Gauge, "By", "Bytes of large messages that wait for another host.", link => link.QueuedBytes),
         OfLinks("checkpoint_link_round_trip_seconds", Gauge, "s", "From a heartbeat to its answer: median of the last eight.", link => link.Row.RoundTrip / Nanoseconds),
         OfAgents("checkpoint_heartbeat_gap_seconds", Histogram, "s", "Between two heartbeats from another host.", agent => Links(agent).SelectMany(link => OfSpread(link.Gaps, HostOf(link)))),
-        OfAgent("checkpoint_journal_away", Gauge, "", "1 when the last attempt at the journal failed.", agent => agent.JournalAway ? 1 : 0),
+        new("checkpoint_journal_away", Gauge, "", "1 when the last attempt at the journal failed.",
+            reading => reading.Agent is { } agent ? [new Sample(agent.JournalAway ? 1 : 0, "")] : reading.AwaitsJournal ? [new Sample(1, "")] : []),
         OfCounters("checkpoint_journal_write_seconds", Histogram, "s", "Writes of what exists to the journal.", counters => OfSpread(counters.JournalWrites.Read())),
         new("checkpoint_build_info", Gauge, "", "1; the label says which release this host is of.", _ => [new Sample(1, "", new KeyValuePair<string, object?>("version", NodeOptions.Release))]),
         new("process_resident_memory_bytes", Gauge, "By", "Memory of the process.", _ => [new Sample(Environment.WorkingSet, "")]),
         new("process_cpu_seconds_total", Counter, "s", "Processor time of the process.", _ => [new Sample(Environment.CpuUsage.TotalTime.TotalSeconds, "")]),
+        new("process_start_time_seconds", Gauge, "s", "When the process started, in seconds since 1970 UTC.", _ => [new Sample(StartTime.Value, "")]),
     ];
 
     private static Metric OfAgents(string name, MetricKind kind, string unit, string help, Func<ReplicaAgentProtocol.AgentFigures, IEnumerable<Sample>> of) =>

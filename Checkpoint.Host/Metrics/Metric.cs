@@ -24,4 +24,8 @@ public readonly record struct Sample(double Value, string Suffix, params KeyValu
 /// <summary>All that the metrics of one moment are made of.</summary>
 /// <param name="Agent">Null while the host has none, or when it is silent.</param>
 /// <param name="Counters">Null while the service has not started.</param>
-public sealed record HostReading(ReplicaAgentProtocol.AgentFigures? Agent, HostCounters? Counters);
+public sealed record HostReading(ReplicaAgentProtocol.AgentFigures? Agent, HostCounters? Counters)
+{
+    /// <summary>The host has no agent yet because the journal does not work.</summary>
+    public bool AwaitsJournal { get; init; }
+}

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Host.Http;
+using Checkpoint.Host.Lifecycle;
 
 namespace Checkpoint.Tests.Cluster;
 
@@ -21,6 +23,36 @@ public sealed class StuckAgentSpec
         caller.Release();
         Assert.IsType<NodeExit.LeftOut>(await c.Node.Exit.WaitAsync(TestCluster.Patience));
     }
+
+    [Fact(DisplayName = "/healthz fails on a host whose agent hangs, and neither on one that waits for its peers nor on one that starts or stops")]
+    public async Task Liveness()
+    {
+        await using var cluster = await TestCluster.StartAsync(3);
+        var (waiting, hung) = (StateOf(cluster.Hosts[0]), StateOf(cluster.Hosts[1]));
+        using var caller = new StuckCaller(cluster.Hosts[1].System);
+        Assert.Equal(200, Get(new HostState(TimeProvider.System), "/healthz").Code);
+
+        foreach (var host in cluster.Hosts.Skip(1))
+            host.Node.Services.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(TestHost.NextNumber()), caller);
+
+        await Eventually.TrueAsync("/healthz fails", () => Task.FromResult(Get(hung, "/healthz").Code == 503));
+        Assert.StartsWith("its replication agent hangs: ", Get(hung, "/healthz").Body, StringComparison.Ordinal);
+        Assert.Contains("\ncheckpoint_serving 0\n", Get(hung, "/metrics").Body, StringComparison.Ordinal);
+        Assert.Equal((200, 503), (Get(waiting, "/healthz").Code, Get(waiting, "/readyz").Code));
+        hung.Leaves("SIGTERM received");
+        Assert.Equal(200, Get(hung, "/healthz").Code);
+    }
+
+    private static HostState StateOf(TestHost host)
+    {
+        var state = new HostState(TimeProvider.System);
+        state.Joined(host.Node);
+        state.Opened();
+        return state;
+    }
+
+    private static HttpAnswer Get(HostState state, string path) =>
+        new HostPages(state, new ContentGuard(Processes.TestSecret.File)).Answer(new HttpRequest("GET", path));
 
     /// <summary>Whoever answers it does not return before <see cref="Release"/>.</summary>
     private sealed class StuckCaller(ActorSystem system) : MinimalActorRef, IDisposable

@@ -42,7 +42,7 @@ public sealed class CheckpointHostTests : IDisposable
         builder.Logging.AddProvider(log);
         builder.AddCheckpointHost();
         builder.AddCheckpointClient();
-        builder.Services.AddHealthChecks().AddCheckpointHost();
+        builder.Services.AddHealthChecks().AddCheckpointHost().AddCheckpointHostLiveness();
         using var application = builder.Build();
         await application.StartAsync();
 
@@ -56,6 +56,7 @@ public sealed class CheckpointHostTests : IDisposable
         await application.StopAsync();
         health = await application.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal((HealthStatus.Unhealthy, "it has left"), (health.Status, health.Entries["checkpoint-host"].Description));
+        Assert.Equal(HealthStatus.Healthy, health.Entries["checkpoint-host-liveness"].Status);
     }
 
     [Fact(DisplayName = "What is wrong with the options is said at once, by every key")]

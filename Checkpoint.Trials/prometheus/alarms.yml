@@ -62,6 +62,7 @@ tests:
   - name: Memory runs out, the journal is away, a checkpoint is set aside, calls fail
     interval: 15s
     input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x80" }
       - { series: 'checkpoint_memory_used_bytes{job="checkpoint", instance="a"}', values: "81x80" }
       - { series: 'checkpoint_memory_limit_bytes{job="checkpoint", instance="a"}', values: "100x80" }
       - { series: 'checkpoint_journal_away{job="checkpoint", instance="a"}', values: "1x80" }
@@ -120,3 +121,67 @@ tests:
       - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
         eval_time: 10m
         exp_samples: [{ labels: '{alertname="CheckpointHostMissing", instance="b"}', value: 1 }]
+
+  - name: A host cannot reach its journal and exits again and again, so every other scrape fails
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1 0 1 0 1 0 1 0 1 0 1 0 1" }
+      - { series: 'checkpoint_serving{job="checkpoint", instance="a"}', values: "0 stale 0 stale 0 stale 0 stale 0 stale 0 stale 0" }
+      - { series: 'checkpoint_journal_away{job="checkpoint", instance="a"}', values: "1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1" }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 2m15s
+        exp_samples:
+          - { labels: '{alertname="CheckpointDoesNotServe"}', value: 1 }
+          - { labels: '{alertname="CheckpointJournalAway"}', value: 1 }
+
+  - name: A host exits every minute, and serves whenever it is scraped
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x20" }
+      - { series: 'checkpoint_serving{job="checkpoint", instance="a"}', values: "1x20" }
+      - { series: 'process_start_time_seconds{job="checkpoint", instance="a"}', values: "0x3 60x3 120x3 180x8" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 2m30s, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: [{ labels: '{alertname="CheckpointRestarts"}', value: 1 }]
+
+  - name: Prometheus has never had a host to scrape
+    interval: 15s
+    input_series:
+      - { series: 'up{job="node", instance="a"}', values: "1x20" }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: [{ labels: '{alertname="CheckpointAbsent"}', value: 1 }]
+
+  - name: Service discovery drops one host of a cluster, and all hosts of another
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x40" }
+      - { series: 'up{job="checkpoint", instance="b"}', values: "1x3 stale" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", instance="a"}', values: "2x3 1x36" }
+      - { series: 'checkpoint_host_missing{job="checkpoint", instance="a", host="b:4711", node="b"}', values: "_x4 1x36" }
+      - { series: 'up{job="checkpoint-two", instance="c"}', values: "1x3 stale" }
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="CheckpointHostMissing", job="checkpoint"}', value: 1 }
+          - { labels: '{alertname="CheckpointAbsent", job="checkpoint-two"}', value: 1 }
+
+  - name: A start finds lost checkpoints after a minute; the alarm ends an hour later
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x260" }
+      - { series: 'checkpoint_last_loss_checkpoints{job="checkpoint", instance="a"}', values: "0x3 7x256" }
+      - { series: 'checkpoint_last_loss_timestamp_seconds{job="checkpoint", instance="a"}', values: "0x3 60x256" }
+    alert_rule_test:
+      - { alertname: CheckpointLost, eval_time: 45s, exp_alerts: [] }
+      - alertname: CheckpointLost
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { job: checkpoint }
+            exp_annotations: { summary: "7 checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }
+      - { alertname: CheckpointLost, eval_time: 62m, exp_alerts: [] }

@@ -17,7 +17,7 @@ function answered(text, ready) {
     tell(now.at, `It answers again, after ${seconds((now.at - silences.at(-1)[0]) / 1000)}.`);
   }
   while (readings.length && now.at - readings[0].at > 2 * READINGS_MAX * PERIOD) readings.shift(); // The page slept.
-  const before = readings.at(-1), isWhole = now.series.has("checkpoint_serving"); // Else it starts, or its agent is silent.
+  const before = readings.at(-1), isWhole = now.series.has("checkpoint_view_number"); // Else it starts, or its agent is silent.
   if (before && value(now, "process_cpu_seconds_total") < value(before, "process_cpu_seconds_total")) {
     readings.length = 0; // Its counters began at zero.
     tell(now.at, "The host has been started anew.");

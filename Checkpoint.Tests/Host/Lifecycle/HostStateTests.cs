@@ -1,4 +1,5 @@
 using Checkpoint.Host.Lifecycle;
+using Checkpoint.Host.Metrics;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Host.Metrics;
 
@@ -17,6 +18,17 @@ public sealed class HostStateTests
         state.Begins();
 
         Assert.Equal("it starts: it has not joined yet", state.WhyNotReady());
+    }
+
+    [Fact(DisplayName = "A host whose start waits for the journal is live, and its metrics say that the journal is away")]
+    public void Awaits_the_journal()
+    {
+        var state = new HostState(TimeProvider.System);
+
+        state.AwaitsJournal();
+
+        Assert.Null(state.WhyNotLive());
+        Assert.Contains("\ncheckpoint_journal_away 1\n", PrometheusText.Of(HostMetrics.All, state.Read()), StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "A host that hears the others but has no lease says so, and for how long")]

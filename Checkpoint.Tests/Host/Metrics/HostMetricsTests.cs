@@ -36,9 +36,15 @@ public sealed partial class HostMetricsTests
         Assert.Equal(series.Distinct(), series);
     }
 
-    [Fact(DisplayName = "A host that has not joined tells of its process and its release only")]
-    public void Before_the_start() =>
-        Assert.All(Names(PrometheusText.Of(HostMetrics.All, new HostReading(null, null))), name => Assert.Matches("^(process_.*|checkpoint_build_info)$", name));
+    [Fact(DisplayName = "A host that has not joined says that it does not serve, and tells of its process and its release")]
+    public void Before_the_start()
+    {
+        var text = PrometheusText.Of(HostMetrics.All, new HostReading(null, null));
+
+        Assert.Contains("\ncheckpoint_serving 0\n", text, StringComparison.Ordinal);
+        Assert.Contains("process_start_time_seconds", Names(text));
+        Assert.All(Names(text), name => Assert.Matches("^(process_.*|checkpoint_build_info|checkpoint_serving)$", name));
+    }
 
     [Fact(DisplayName = "The Meter Checkpoint has the same series")]
     public void Instruments()
