@@ -25,8 +25,13 @@ internal sealed class AgentErrands
     public bool IsEmpty => _open.Count == 0;
 
     /// <summary>Deleted in the journal, not yet or only just by the replicas: not to be taken for unknown.</summary>
-    public IReadOnlySet<IncarnationId> BeingDeleted =>
-        _open.Keys.Where(errand => errand.Kind == Kind.Delete).Select(errand => errand.Incarnation).Concat(_confirmed).ToHashSet();
+    public IReadOnlySet<IncarnationId> BeingDeleted => Deletions.Concat(_confirmed).ToHashSet();
+
+    /// <summary>Deleted in the journal, and not confirmed by the replicas.</summary>
+    public IEnumerable<IncarnationId> Deletions => _open.Keys.Where(errand => errand.Kind == Kind.Delete).Select(errand => errand.Incarnation);
+
+    /// <summary>The replicas may still have a duration that only an older row explains.</summary>
+    public bool SetsRetention => _open.Keys.Any(errand => errand.Kind == Kind.SetRetention);
 
     /// <summary>Nothing else is to be told about an incarnation that goes.</summary>
     public void Delete(IncarnationId incarnation)

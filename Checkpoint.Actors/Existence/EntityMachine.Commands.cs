@@ -43,7 +43,7 @@ internal sealed partial class EntityMachine
 
         if (Phase == EntityPhase.Dormant && live.Incarnations.Count > 0)
         {
-            // Replicas of which the journal knows nothing: only a run with a term may delete them.
+            // Replicas of which the journal knows nothing: only a run with a term may take them over, or delete them.
             _commands.PutBack();
             foreach (var wait in Start())
                 yield return wait;
@@ -124,7 +124,8 @@ internal sealed partial class EntityMachine
     /// </summary>
     private IEnumerable<Wait?> Create(CheckpointProtocol.Open open, CreationAttributes attributes)
     {
-        var created = new Created(_newIncarnation(), attributes, _wall, open.Origin);
+        var id = ActiveNames.Checkpoint.Equals(Name) ? FencingBase.Next(_newIncarnation(), _wall, _view.ViewNumber, _memory.LastCreated) : _newIncarnation();
+        var created = new Created(id, attributes, _wall, open.Origin);
         yield return Record(Phase == EntityPhase.Dormant ? [Term(), created] : [created], AisStatus.TryAgain);
         Phase = EntityPhase.Ready;
         State = State.Join(created.Incarnation, open.Opener);

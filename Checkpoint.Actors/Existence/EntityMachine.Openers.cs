@@ -34,6 +34,9 @@ internal sealed partial class EntityMachine
     private long _calledAt = long.MinValue;
     private long _recheckAt = AisTime.End;
 
+    /// <summary>The highest term that a host has named in refusing a roll call.</summary>
+    private long _termSeen;
+
     /// <summary>Not before then is tried again what had to wait for opens in flight or for the agent.</summary>
     private long _heldBackUntil = long.MinValue;
 
@@ -41,6 +44,8 @@ internal sealed partial class EntityMachine
     {
         if (_answers.Count > 0)
             yield return (long.MinValue, TakeAnswer);
+        if (_termSeen > State.Term && !State.IsAbsent)
+            yield return (long.MinValue, RaiseTerm);
         yield return (_recheckAt, Recheck);
         yield return (Math.Max(State.NextRetentionEnd, _heldBackUntil), EndRetentions);
         if (_awaitedSince.Count > 0)
@@ -62,7 +67,7 @@ internal sealed partial class EntityMachine
             yield return wait;
     }
 
-    private TermStarted Term() => new(Name!, _lastSequence + 1);
+    private TermStarted Term() => new(Name!, Math.Max(_lastSequence, State.Term) + 1);
 
     /// <summary>The rest of a start. A new view begins it anew.</summary>
     private IEnumerable<Wait?> LookAround()
@@ -80,6 +85,7 @@ internal sealed partial class EntityMachine
             yield return AskWhatLives();
         }
 
+        yield return Record(_memory.Missing(State, live.Held, _errands.BeingDeleted), AisStatus.TryAgain);
         yield return Record(Compare(live), AisStatus.TryAgain);
         SendErrands(again: false);
         if (!State.IsAbsent) // Else no opener can be of interest.
@@ -96,7 +102,8 @@ internal sealed partial class EntityMachine
                 Await(life.Id, _now);
             if (life.Unlinked)
                 _errands.MarkUnlinked(life.Id);
-            if (life.RetentionDuration != life.Attributes.RetentionDuration)
+            if (life.RetentionDuration != life.Attributes.RetentionDuration
+                || live.Held.Any(held => held.State.Incarnation == life.Id && held.State.RetentionDuration != life.RetentionDuration))
                 _errands.SetRetention(life.Id);
         }
     }
@@ -113,8 +120,22 @@ internal sealed partial class EntityMachine
             yield return new Wait.Openers(After(patience));
             if (_rollCall!.IsComplete)
                 yield break;
-            yield return Record([State.Forget(_now).Keep()], AisStatus.TryAgain);
+            if (_termSeen > State.Term)
+                foreach (var wait in RaiseTerm())
+                    yield return wait;
+            else
+                yield return Record([State.Forget(_now).Keep()], AisStatus.TryAgain);
         }
+    }
+
+    /// <summary>
+    /// A host has answered a higher term. If a newer run has that term, the journal refuses this row, which ends this run. If the journal takes the row, it has lost
+    /// that term, and this run is the newest.
+    /// </summary>
+    private IEnumerable<Wait?> RaiseTerm()
+    {
+        yield return Record([State.Forget(_now).Keep() with { Term = _termSeen + 1 }], AisStatus.TryAgain);
+        CallRoll();
     }
 
     private Wait.Answer AskWhatLives() => Ask(n => new ReplicaAgentProtocol.GetLive(n, Name!), After(_options.AgentPatience));
@@ -124,6 +145,7 @@ internal sealed partial class EntityMachine
     {
         if (_reply is not ReplicaAgentProtocol.Live { Status: AisStatus.Ok } live)
             return null;
+        _hasLooked = true;
         Adopt(new ReplicaAgentProtocol.ViewServing(live.ViewNumber, live.Hosts));
         return Phase == EntityPhase.Moving ? null : live;
     }
@@ -207,6 +229,14 @@ internal sealed partial class EntityMachine
 
     private void Take(SessionRegistryProtocol.Present present)
     {
+        if (present.Number == RollCallTerms.RefusalNumber)
+        {
+            _termSeen = Math.Max(_termSeen, present.Term);
+            if (_termSeen > State.Term && _wait is Wait.Openers)
+                _wait = null;
+            return;
+        }
+
         if (_rollCall is not { } call || present.Term != State.Term || !call.Take(present))
             return;
         if (call.IsComplete)

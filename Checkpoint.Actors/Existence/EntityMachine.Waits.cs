@@ -35,6 +35,7 @@ internal sealed partial class EntityMachine
         foreach (var row in stored.Events)
         {
             State = State.Apply(row);
+            _memory.Add(row);
             switch (row)
             {
                 case Deleted { Reason: DeletionReason.Lost } lost:

@@ -34,6 +34,7 @@ internal sealed partial class EntityMachine
     private readonly RefusedUnlinks _refused;
     private readonly CommandQueue _commands;
     private readonly AgentErrands _errands = new();
+    private readonly RowMemory _memory = new();
     private List<EntityEffect> _effects = [];
     private IEnumerator<Wait?>? _work;
     private Wait? _wait;
@@ -46,6 +47,9 @@ internal sealed partial class EntityMachine
     private ulong _number;
     private int _rows;
     private bool _isNew = true;
+
+    /// <summary>The agent has told this run what lives.</summary>
+    private bool _hasLooked;
     private long _absentSince = AisTime.End;
     private long _errandsAt = AisTime.End;
 
@@ -130,12 +134,15 @@ internal sealed partial class EntityMachine
 
     /// <summary>
     /// Rows are deleted from the first one on, so what is left has no gap. A row before a gap is of a writer that was late by several rows: its number was free
-    /// again. No run has ever acted on it.
+    /// again. No run has ever acted on it. Or the journal has lost the rows of the gap: then the state begins at the next row that needs none before it, and the
+    /// replicas tell the rest (<see cref="RowMemory"/>).
     /// </summary>
     private void Recover(EntityInput.Recovered recovered)
     {
         var count = recovered.Rows.Reverse().TakeWhile((row, fromEnd) => row.Sequence == recovered.LastSequence - fromEnd).Count();
-        State = recovered.Rows.TakeLast(count).Aggregate(State, (state, row) => state.Apply(row.Row));
+        State = recovered.Rows.TakeLast(count).SkipWhile(row => row.Row is not (TermStarted or Kept)).Aggregate(State, (state, row) => state.Apply(row.Row));
+        foreach (var (_, row) in recovered.Rows)
+            _memory.Add(row);
         (_rows, _lastSequence, Name) = (recovered.Rows.Count, recovered.LastSequence, State.Name);
         Phase = EntityPhase.Dormant;
         if (!State.IsAbsent)
@@ -226,7 +233,7 @@ internal sealed partial class EntityMachine
             foreach (var plan in PlanOpeners())
                 yield return plan;
         if (!State.IsAbsent)
-            yield return (_rows > _options.JournalRowsMax ? _now : AisTime.End, Shorten);
+            yield return (_rows > _options.JournalRowsMax && !_errands.SetsRetention ? _now : AisTime.End, Shorten);
         else if (_errands.IsEmpty && !_commands.AnyWaits)
             yield return (Math.Max(After(_options.AbsentLinger, _absentSince), State.Requests.Until), End); // The rows that go take along what was done.
     }
@@ -234,16 +241,35 @@ internal sealed partial class EntityMachine
     /// <summary>One row takes the place of all.</summary>
     private IEnumerable<Wait?> Shorten()
     {
-        yield return Record([State.Forget(_now).Keep()], AisStatus.TryAgain);
-        _effects.Add(new EntityEffect.DeleteRows(_lastSequence - 1));
-        _rows = 1;
+        IEvent[] rows = [State.Forget(_now).Keep(), .. _memory.Forget(_errands.Deletions.Take(_options.JournalRowsMax / 2))];
+        yield return Record(rows, AisStatus.TryAgain);
+        _effects.Add(new EntityEffect.DeleteRows(_lastSequence - rows.Length));
+        _rows = rows.Length;
     }
 
     /// <summary>Nothing exists, and nobody has asked for a while. Who asks before the rows have gone is served as ever; later commands start another run.</summary>
     private IEnumerable<Wait?> End()
     {
+        if (!_hasLooked && _memory.AnyDeleted && Name is not null)
+        {
+            // The last run may have ended before its deletions reached the replicas. Without the rows they would count as never deleted.
+            _absentSince = _now;
+            yield return AskWhatLives();
+            if (Live() is not { } live)
+                yield break;
+            if (live.Incarnations.Count > 0)
+            {
+                foreach (var wait in Start())
+                    yield return wait;
+                yield break;
+            }
+        }
+
+        if (ActiveNames.Checkpoint.Equals(Name))
+            _rows = 0; // They stay: the next life's fencing numbers begin above those of the last.
         if (_rows > 0)
         {
+            _memory.Forget([]);
             (Phase, _rows) = (EntityPhase.Dormant, 0); // The rows that go hold the name and the term: whatever comes now needs them anew.
             (_rollCall, _callAt) = (null, AisTime.End);
             _lostAt.Clear();

@@ -61,7 +61,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
     {
         var self = HostIds.Of(Cluster.Get(Context.System).SelfUniqueAddress);
         var replicator = Context.Watch(DistributedData.Get(Context.System).Replicator);
-        var views = Watched(ViewJournal.Props(options.Agent.JournalTimeout), "views");
+        var views = Watched(ViewJournal.Props(options.Agent.JournalTimeout, options.ConfirmView), "views");
         var pool = BucketPool.ForQuota(options.MapBytes ?? options.Machine.BytesMax);
         var map = Watched(SectionMap.Props(replicator, pool, options.Map, clock), "map");
         var clocks = NodeClocks.Get(Context.System);

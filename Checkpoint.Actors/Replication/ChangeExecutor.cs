@@ -88,7 +88,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         if (replica.LacksActive)
             return (new(AisStatus.NotExist, $"{replica.State.Name} has no active replica"), 0);
         if (op is ContentOp.CreateSection { Owner: not null } create)
-            op = create with { Owner = new SectionOwner(change.Session, host, keeper.Number, replica.Log.End + 1) };
+            op = create with { Owner = SectionOwner.Of(change.Session, host, replica.State, keeper.Number, replica.Log.End + 1) };
         var (result, concrete) = Judge(replica, op, verdict);
         if (concrete is null)
             return (result, 0);

@@ -11,10 +11,14 @@ public sealed partial class HostMachine
         switch (command)
         {
             case GetAgentStatus status:
-                _context.Reply(caller, StatusReport.Make(_context.Self, status.Number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options));
+                _context.Reply(caller, Status(status.Number));
                 break;
             case GetAgentFigures figures:
-                _context.Reply(caller, FiguresReport.Make(_context, figures.Number, _keeper, _heartbeats, _journal, _replicas, _recovery));
+                _context.Reply(caller, FiguresReport.Make(_context, figures.Number, _keeper, _heartbeats, _journal, _replicas, _recovery) with
+                {
+                    Alarms = Alarms,
+                    JournalLosses = _repair.Losses,
+                });
                 break;
             case Untrack untrack:
                 _replicas.Find(untrack.Incarnation)?.Trackers.Remove(caller);
@@ -38,7 +42,7 @@ public sealed partial class HostMachine
     /// <summary>The third way to know that hosts are dead, beside this machine's kernel and a host's own successor.</summary>
     private void OnDeclaredDead(DeclareDead command, object caller)
     {
-        if (command.Hosts.FirstOrDefault(host => !_keeper.Mattering.Contains(host)) is { } stranger)
+        if (command.Hosts.FirstOrDefault(host => !_keeper.Mattering.Contains(host) && !_keeper.Rivals.Contains(host)) is { } stranger)
             _context.Reply(caller, Refusal(command, AisStatus.NotExist, $"{stranger} is not in the view"));
         else if (command.Hosts.FirstOrDefault(_heartbeats.IsHeard) is { } alive)
             _context.Reply(caller, Refusal(command, AisStatus.BadOperation, $"{alive} was heard just now"));
@@ -98,14 +102,18 @@ public sealed partial class HostMachine
         if (!_recovery.IsStarted || !_keeper.HasLease)
             _context.Reply(caller, new Live(live.Number, AisStatus.TryAgain, "no view serves", _keeper.Number, _keeper.Current?.Hosts ?? [], []));
         else
-            _context.Reply(caller, new Live(
-                live.Number,
-                AisStatus.Ok,
-                null,
-                _keeper.Number,
-                _keeper.Current!.Hosts,
-                [.. _replicas.Named(live.Name).Where(replica => !replica.IsDeleted).Select(replica => replica.Id).Order()]));
+            _context.Reply(caller, LiveOf(live, [.. _replicas.Named(live.Name).Where(replica => !replica.IsDeleted).OrderBy(replica => replica.Id)]));
     }
+
+    private Live LiveOf(GetLive live, IReadOnlyList<Replica> replicas) =>
+        new(live.Number, AisStatus.Ok, null, _keeper.Number, _keeper.Current!.Hosts, [.. replicas.Select(replica => replica.Id)])
+        {
+            Held = [.. replicas.Select(replica => new HeldIncarnation(replica.State, IsEmpty(replica)))],
+        };
+
+    /// <summary>A checkpoint of one section is created with that section.</summary>
+    private static bool IsEmpty(Replica replica) =>
+        replica.Table is { BytesUsed: 0 } table && (table.Count == 0 || replica.State.Attributes.MaxSections == 1);
 
     private static IReply Refusal(ICommand command, AisStatus status, string reason) => command switch
     {

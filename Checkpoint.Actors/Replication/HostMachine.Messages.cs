@@ -9,6 +9,8 @@ public sealed partial class HostMachine
     {
         if (_keeper.IsLeftOut || from == _context.Self)
             return;
+        if (_keeper.IsDiverged && message is not HostMessage.Beat)
+            return; // Only the journal can say which history a view number belongs to.
         _heartbeats.Of(from).SaidAt = _context.Now;
         switch (message)
         {
@@ -52,6 +54,8 @@ public sealed partial class HostMachine
         _clocks?.Set(from, peer.ClockOffset!.Value, _context.Now);
         foreach (var host in beat.KnownDead)
             _keeper.OnKnownDead(host, $"so says {from}");
+        if (_keeper.IsDiverged)
+            return;
         var hasJustAdopted = beat.View > peer.View && beat.View == _keeper.Number;
         if (beat.View >= peer.View)
             (peer.View, peer.IsStarted) = (beat.View, beat.IsStarted || (beat.View == peer.View && peer.IsStarted));

@@ -18,6 +18,7 @@ public sealed partial class HostMachine
     private readonly Heartbeats _heartbeats;
     private readonly ViewJournalGate _journal;
     private readonly ViewKeeper _keeper;
+    private readonly JournalRepair _repair;
     private readonly ViewProposer _proposer;
     private readonly JoinAdviser _adviser;
     private readonly Replicas _replicas;
@@ -58,11 +59,12 @@ public sealed partial class HostMachine
         _context = new MachineContext(self, options, seed);
         _skews = new SkewWatch(_context);
         _heartbeats = new Heartbeats(_context);
-        _journal = new ViewJournalGate(_context);
         _keeper = new ViewKeeper(_context, _heartbeats) { Adopted = OnAdopted, LeftOut = OnLeftOut };
+        _journal = new ViewJournalGate(_context, _keeper);
+        _repair = new JournalRepair(_context, _keeper, _heartbeats, _journal);
         _context.LeaseUntil = () => _keeper.LeaseUntil;
         _leases = new LeaseWatch(_context, _keeper);
-        _proposer = new ViewProposer(_context, _keeper, _heartbeats, _journal);
+        _proposer = new ViewProposer(_context, _keeper, _heartbeats, _journal, _repair);
         _adviser = new JoinAdviser(_context, _keeper, _heartbeats);
         _replicas = new Replicas(_context, map, shown);
         _repeats = new Repeats(_context);
@@ -88,8 +90,10 @@ public sealed partial class HostMachine
     /// <summary>The number of the view that this host has adopted, and whether it serves there.</summary>
     internal (long View, bool IsServing) Serves => (_keeper.Number, _recovery.IsStarted && _keeper.HasLease);
 
-    internal ReplicaAgentProtocol.AgentStatus Status() =>
-        StatusReport.Make(_context.Self, 0, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options);
+    private IReadOnlyList<Alarm> Alarms => [.. new[] { _keeper.Yielding, _repair.Alarm }.OfType<Alarm>()];
+
+    internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0) =>
+        StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options) with { Alarms = Alarms };
 
     /// <param name="now">Monotonic nanoseconds of this host; never less than at the step before.</param>
     /// <param name="wall">Nanoseconds since 1970 UTC (<see cref="AisTime"/>).</param>
@@ -223,12 +227,16 @@ public sealed partial class HostMachine
                 break;
             case MachineInput.ViewRow row:
                 _journal.OnAnswer(wasRead: true);
-                TakeRow(row.Row);
+                _repair.OnRows(row.Kept);
                 ProposeNow();
                 break;
             case MachineInput.ViewAppended appended:
                 _journal.OnAnswer(wasRead: appended.Newest is not null);
-                TakeRow(appended.Newest);
+                if (appended.Newest is not null)
+                    _repair.OnRows(appended.Kept);
+                break;
+            case MachineInput.Yield yield:
+                _keeper.Yielding = yield.Why;
                 break;
             case MachineInput.JournalAway:
                 _journal.OnAway();
@@ -283,12 +291,6 @@ public sealed partial class HostMachine
     }
 
     private void ProposeNow() => _proposer.Tick(_recovery.IsFullForAll, _recovery.IsStarted, _recovery.IsAllStarted());
-
-    private void TakeRow(View? row)
-    {
-        if (row is not null)
-            _keeper.OnRow(row);
-    }
 
     private void OnAdopted(View view)
     {

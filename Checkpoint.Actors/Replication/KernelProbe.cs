@@ -59,7 +59,7 @@ public static class KernelProbe
         return name == "localhost" ? new IPEndPoint(IPAddress.Loopback, port) : new DnsEndPoint(name, port);
     }
 
-    private static bool IsOnThisMachine(IPAddress address) =>
+    public static bool IsOnThisMachine(IPAddress address) =>
         IPAddress.IsLoopback(address)
         || NetworkInterface.GetAllNetworkInterfaces()
             .SelectMany(card => card.GetIPProperties().UnicastAddresses)

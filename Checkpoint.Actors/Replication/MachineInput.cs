@@ -42,12 +42,23 @@ public abstract record MachineInput
     public sealed record Refuses(HostId Host) : MachineInput;
 
     /// <summary>Answer to <see cref="MachineOutput.ReadViews"/>: the newest row of the journal, or null when there is none. May also come unasked.</summary>
-    public sealed record ViewRow(View? Row) : MachineInput;
+    public sealed record ViewRow(View? Row) : MachineInput
+    {
+        /// <summary>All rows that the journal keeps, oldest first.</summary>
+        public IReadOnlyList<View> Kept { get; init; } = Row is null ? [] : [Row];
+    }
 
     /// <summary>Answer to <see cref="MachineOutput.AppendView"/>.</summary>
     /// <param name="Won">The row is in the journal. When false somebody else's has that number, or the outcome is unknown.</param>
     /// <param name="Newest">The newest row of the journal as read after the attempt (own or other); null when it could not be read.</param>
-    public sealed record ViewAppended(long Number, bool Won, View? Newest) : MachineInput;
+    public sealed record ViewAppended(long Number, bool Won, View? Newest) : MachineInput
+    {
+        /// <inheritdoc cref="ViewRow.Kept"/>
+        public IReadOnlyList<View> Kept { get; init; } = Newest is null ? [] : [Newest];
+    }
+
+    /// <summary>A seed serves another cluster, and this host gives way: it stops serving. Null: that is over.</summary>
+    public sealed record Yield(Alarm? Why) : MachineInput;
 
     /// <summary>A ReadViews or AppendView failed because the journal is away; nothing is known of its outcome. The machine tries again by itself.</summary>
     public sealed record JournalAway : MachineInput

@@ -71,6 +71,12 @@ public sealed record MachineOptions
     /// <summary>From the last use of the journal to a look whether it is still there; as old is at most what an operator is told of it.</summary>
     public long JournalLook { get; init; } = 10_000 * Millisecond;
 
+    /// <summary>
+    /// After the journal was away, one of two hosts waits so long before it evicts the other. For a journal that can lose rows: longer than
+    /// <see cref="JournalLook"/>, so that the other one can repair it first.
+    /// </summary>
+    public long JournalSettling { get; init; }
+
     /// <summary>Between two sendings of what a host has not confirmed; grows with the bytes on their way, and doubles up to <see cref="ResendMax"/>.</summary>
     public long Resend { get; init; } = 150 * Millisecond;
 

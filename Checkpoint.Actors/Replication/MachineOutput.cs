@@ -16,7 +16,8 @@ public abstract record MachineOutput
     public sealed record Push(object Caller, object Message) : MachineOutput;
 
     /// <summary>Write this row under its number, which must not exist. Answer: ViewAppended or JournalAway. At most one is outstanding, and no row is written in parallel to a read.</summary>
-    public sealed record AppendView(View Row) : MachineOutput;
+    /// <param name="After">The number of the row that must be the newest. One less than that of <paramref name="Row"/>, except in a repair.</param>
+    public sealed record AppendView(View Row, long After) : MachineOutput;
 
     /// <summary>Read the newest row. Answer: ViewRow or JournalAway.</summary>
     public sealed record ReadViews : MachineOutput

@@ -52,7 +52,7 @@ public sealed partial class ReplicaAgent
                 _neighbours.Views.Tell(ViewJournalProtocol.Read.Instance, Self);
                 break;
             case MachineOutput.AppendView append:
-                _neighbours.Views.Tell(new ViewJournalProtocol.Append(new ViewRow(append.Row.Number, ViewCodec.Encode(append.Row))), Self);
+                _neighbours.Views.Tell(new ViewJournalProtocol.Append(new ViewRow(append.Row.Number, ViewCodec.Encode(append.Row))) { After = append.After }, Self);
                 break;
             case MachineOutput.Probe probe:
                 Probe(probe.Host);

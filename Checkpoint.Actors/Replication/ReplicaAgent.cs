@@ -155,10 +155,13 @@ public sealed partial class ReplicaAgent : UntypedActor
                 OnGoOn(next);
                 break;
             case ViewJournalProtocol.Rows rows:
-                Step(new MachineInput.ViewRow(Newest(rows.Kept)));
+                Step(new MachineInput.ViewRow(Newest(rows.Kept)) { Kept = Views(rows.Kept) });
                 break;
             case ViewJournalProtocol.Appended appended:
-                Step(new MachineInput.ViewAppended(appended.Number, appended.Won, Newest(appended.Kept)));
+                Step(new MachineInput.ViewAppended(appended.Number, appended.Won, Newest(appended.Kept)) { Kept = Views(appended.Kept) });
+                break;
+            case MachineInput.Yield yield:
+                Step(yield);
                 break;
             case ViewJournalProtocol.Away away:
                 _log.Warning("The journal of views is away: {0}", away.Reason);
@@ -323,6 +326,8 @@ public sealed partial class ReplicaAgent : UntypedActor
     }
 
     private static View? Newest(IReadOnlyList<ViewRow> rows) => rows.Count == 0 ? null : ViewCodec.Decode(rows[^1].Encoded);
+
+    private static View[] Views(IReadOnlyList<ViewRow> rows) => [.. rows.Select(row => ViewCodec.Decode(row.Encoded))];
 
     /// <summary>To be sent to another host as a <see cref="HostMessage.Letter"/>. It may be lost; not answered.</summary>
     public sealed record Post(HostId To, string Manifest, ReadOnlyMemory<byte> Body);

@@ -108,7 +108,14 @@ public static class ReplicaAgentProtocol
         string? Reason,
         long ViewNumber,
         IReadOnlyList<HostId> Hosts,
-        IReadOnlyList<IncarnationId> Incarnations) : IReply;
+        IReadOnlyList<IncarnationId> Incarnations) : IReply
+    {
+        /// <summary>What the replicas know of each, for an entity whose journal has lost rows.</summary>
+        public IReadOnlyList<HeldIncarnation> Held { get; init; } = [];
+    }
+
+    /// <param name="IsEmpty">This host knows that it has no content.</param>
+    public sealed record HeldIncarnation(IncarnationState State, bool IsEmpty);
 
     // ---- administration ----
 
@@ -132,6 +139,8 @@ public static class ReplicaAgentProtocol
 
         /// <summary>To each other host of the view and of the cluster. The machine knows of heartbeats only; its agent adds what it knows of connections.</summary>
         public IReadOnlyList<SessionProtocol.LinkRow> Links { get; init; } = [];
+
+        public IReadOnlyList<Alarm> Alarms { get; init; } = [];
 
         public AisStatus Status => AisStatus.Ok;
 
@@ -170,6 +179,11 @@ public static class ReplicaAgentProtocol
     {
         /// <summary>The view is started on this host, and its lease has been over for so long (nanoseconds); null: neither is so.</summary>
         public long? WithoutLease { get; init; }
+
+        public IReadOnlyList<Alarm> Alarms { get; init; } = [];
+
+        /// <summary>How often this host has found that the journal lost its view.</summary>
+        public long JournalLosses { get; init; }
 
         public AisStatus Status => AisStatus.Ok;
 

@@ -3,11 +3,14 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Sessions;
 
 /// <summary>
-/// The highest term of each name's entity that this host has answered: an older entity that still runs somewhere gets no answer. The term of a
+/// The highest term of each name's entity that this host has answered: an older entity that still runs somewhere is refused. The term of a
 /// name that was not called for half an hour no longer counts.
 /// </summary>
 internal sealed class RollCallTerms(TimeProvider clock)
 {
+    /// <summary>No roll call has this number. An answer with it lists no opens, and names the term that the host has answered.</summary>
+    public const ulong RefusalNumber = 0;
+
     private const int KeptMax = 100_000;
 
     /// <summary>
@@ -17,6 +20,13 @@ internal sealed class RollCallTerms(TimeProvider clock)
     private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(30);
 
     private readonly Dictionary<CheckpointName, (long Term, long At)> _terms = [];
+
+    /// <param name="opens">Asked only when the call is accepted.</param>
+    public SessionRegistryProtocol.Present Answer(
+        SessionRegistryProtocol.RollCall call, HostId self, long view, Func<IReadOnlyList<SessionRegistryProtocol.OpenPresent>> opens) =>
+        Accept(call.Name, call.Term)
+            ? new(call.Name, call.Term, call.Number, self, view, opens())
+            : new(call.Name, _terms[call.Name].Term, RefusalNumber, self, view, []);
 
     public bool Accept(CheckpointName name, long term)
     {

@@ -159,9 +159,8 @@ public sealed class SessionRegistry : ReceiveActor
 
     private void OnRollCall(SessionRegistryProtocol.RollCall call)
     {
-        if (_viewNumber > 0 && _terms.Accept(call.Name, call.Term))
-            Sender.Tell(new SessionRegistryProtocol.Present(
-                call.Name, call.Term, call.Number, _node.Self, _viewNumber, _openers.Of(call.Name)));
+        if (_viewNumber > 0)
+            Sender.Tell(_terms.Answer(call, _node.Self, _viewNumber, () => _openers.Of(call.Name)));
     }
 
     /// <summary>

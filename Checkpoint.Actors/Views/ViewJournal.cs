@@ -7,7 +7,7 @@ namespace Checkpoint.Actors.Views;
 /// The one door to the journal of views. One look at a time; a lost race and a failed write are told apart by looking again, never
 /// by the error: a write that timed out may have been done.
 /// <code>
-///   Idle --Read/Append--> Looking --Looked--> answer, Idle
+///   Idle --Read/Append--> Looking --Looked, and the newest row confirmed--> answer, Idle
 ///                            |--Failed (append)--> look again without appending, at most LooksMax
 ///                            `--Failed (read), or the timeout--> Away, Idle
 /// </code>
@@ -18,19 +18,23 @@ public sealed class ViewJournal : ReceiveActor, IWithTimers
     private const int LooksMax = 3;
 
     private readonly TimeSpan _lookTimeout;
+    private readonly Func<ViewRow, CancellationToken, Task>? _confirm;
     private readonly Queue<(object Command, IActorRef Asker)> _waiting = new();
     private (object Command, IActorRef Asker)? _current;
     private IActorRef _look = ActorRefs.Nobody;
+    private ViewRow? _confirmed;
     private int _looks;
     private string _failure = "";
 
     /// <param name="lookTimeout">How long one recovery and one write may take before the journal counts as away.</param>
-    public ViewJournal(TimeSpan lookTimeout)
+    /// <param name="confirm">Fails unless the row is as durable as the journal promises. Null: every readable row is.</param>
+    public ViewJournal(TimeSpan lookTimeout, Func<ViewRow, CancellationToken, Task>? confirm)
     {
-        _lookTimeout = lookTimeout;
+        (_lookTimeout, _confirm) = (lookTimeout, confirm);
         Receive<Read>(Take);
         Receive<Append>(Take);
         Receive<ViewRows.Looked>(OnLooked, _ => Sender.Equals(_look));
+        Receive<Confirmed>(OnConfirmed, confirmed => confirmed.Look.Equals(_look));
         Receive<ViewRows.Failed>(OnFailed, _ => Sender.Equals(_look));
         Receive<LookTimedOut>(timedOut => OnFailed($"no answer within {_lookTimeout}", lookAgain: false), timedOut => timedOut.Look.Equals(_look));
         Receive<Terminated>(_ => OnFailed("the look stopped without a word", lookAgain: true), stopped => stopped.ActorRef.Equals(_look));
@@ -39,7 +43,8 @@ public sealed class ViewJournal : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(TimeSpan lookTimeout) => Akka.Actor.Props.Create(() => new ViewJournal(lookTimeout));
+    public static Props Props(TimeSpan lookTimeout, Func<ViewRow, CancellationToken, Task>? confirm = null) =>
+        Akka.Actor.Props.Create(() => new ViewJournal(lookTimeout, confirm));
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
@@ -61,17 +66,51 @@ public sealed class ViewJournal : ReceiveActor, IWithTimers
         _current = _waiting.TryDequeue(out var next) ? next : null;
         (_looks, _failure) = (0, "");
         if (_current is { } current)
-            Look((current.Command as Append)?.Row);
+            Look(current.Command as Append);
     }
 
-    private void Look(ViewRow? append)
+    private void Look(Append? append)
     {
         _looks++;
         _look = Context.Watch(Context.ActorOf(ViewRows.Props(append)));
         Timers.StartSingleTimer("look", new LookTimedOut(_look), _lookTimeout);
     }
 
+    /// <summary>A row that a failover of the database could still take back decides nothing, whoever wrote it.</summary>
     private void OnLooked(ViewRows.Looked looked)
+    {
+        if (_confirm is null || looked.Rows is not [.., var newest] || _confirmed?.IsSameAs(newest) == true)
+        {
+            Report(looked);
+            return;
+        }
+
+        var look = Context.Unwatch(_look);
+        Timers.Cancel("look");
+        ConfirmAsync(newest).PipeTo(Self, success: () => new Confirmed(look, looked, null), failure: cause => new Confirmed(look, looked, cause));
+    }
+
+    private async Task ConfirmAsync(ViewRow row)
+    {
+        using var late = new CancellationTokenSource(_lookTimeout);
+        await Task.Run(() => _confirm!(row, late.Token)).WaitAsync(late.Token).ConfigureAwait(false);
+    }
+
+    private void OnConfirmed(Confirmed outcome)
+    {
+        var newest = outcome.Looked.Rows[^1];
+        if (outcome.Failure is { } failure)
+        {
+            var why = failure is OperationCanceledException ? $"no commit within {_lookTimeout}" : failure.Message;
+            OnFailed($"view {newest.Number} is not confirmed; is a synchronous standby away? {why}", lookAgain: false);
+            return;
+        }
+
+        _confirmed = newest;
+        Report(outcome.Looked);
+    }
+
+    private void Report(ViewRows.Looked looked)
     {
         if (_current!.Value.Command is not Append append)
         {
@@ -111,6 +150,8 @@ public sealed class ViewJournal : ReceiveActor, IWithTimers
     }
 
     private static long NumberOf(object command) => (command as Append)?.Row.Number ?? 0;
+
+    private sealed record Confirmed(IActorRef Look, ViewRows.Looked Looked, Exception? Failure);
 
     private sealed record LookTimedOut(IActorRef Look);
 }

@@ -13,7 +13,11 @@ public static class ViewJournalProtocol
     /// Offers a row. Answered by <see cref="Appended"/> when the journal has a row of this number, ours or another's, or by
     /// <see cref="Away"/> when that is unknown: the row may still turn up in a later <see cref="Rows"/>.
     /// </summary>
-    public sealed record Append(ViewRow Row);
+    public sealed record Append(ViewRow Row)
+    {
+        /// <summary>The number of the row that must be the newest; 0: there must be none.</summary>
+        public long After { get; init; } = Row.Number - 1;
+    }
 
     public sealed record Rows(IReadOnlyList<ViewRow> Kept);
 

@@ -35,6 +35,21 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     /// <summary>Both: heartbeats go to them.</summary>
     public ImmutableArray<HostId> Near { get; private set; } = [];
 
+    /// <summary>The rows that led to <see cref="Latest"/>.</summary>
+    public ViewHistory History { get; } = new();
+
+    /// <summary>The hosts of a row that the journal has in place of <see cref="Latest"/>. They get no heartbeats, but their death matters.</summary>
+    public ImmutableArray<HostId> Rivals { get; private set; } = [];
+
+    /// <summary>The journal has another history than this host. View numbers then mean different things to different hosts.</summary>
+    public bool IsDiverged { get; private set; }
+
+    /// <summary>Set while this host gives way to a second cluster at one of its seeds.</summary>
+    public Alarm? Yielding { get; set; }
+
+    /// <summary>It keeps its content and its view, and has no lease.</summary>
+    public bool IsSuspended => IsDiverged || Yielding is not null;
+
     public bool IsLeftOut { get; private set; }
 
     public bool IsRetired { get; private set; }
@@ -58,16 +73,16 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     public bool HasLeaseAt(long now) => now < LeaseUntil;
 
     /// <summary>For how long this host has had no lease of its view; null: it has one, or has left the view.</summary>
-    public long? WithoutLease => HasLease || IsLeftOut || IsRetired || Current is null ? null : context.Now - Math.Max(LeaseUntil, _adoptedAt);
+    public long? WithoutLease => HasLease || IsLeftOut || IsRetired || IsSuspended || Current is null ? null : context.Now - Math.Max(LeaseUntil, _adoptedAt);
 
     /// <summary>As far as is known now; <see cref="long.MinValue"/> without a lease.</summary>
-    public long LeaseUntil => Current is { } view && !IsLeftOut && !IsRetired ? heartbeats.LeaseUntil(view) : long.MinValue;
+    public long LeaseUntil => Current is { } view && !IsLeftOut && !IsRetired && !IsSuspended ? heartbeats.LeaseUntil(view) : long.MinValue;
 
     public void OnMembership(IReadOnlyCollection<HostId> up)
     {
         (Up, Near) = ([.. up], [.. up.Union(Mattering)]);
         MarkPredecessorsDead();
-        heartbeats.Keep(host => up.Contains(host) || Latest is { } row && (row.Contains(host) || row.Previous.Contains(host)));
+        heartbeats.Keep(host => up.Contains(host) || Rivals.Contains(host) || Latest is { } row && (row.Contains(host) || row.Previous.Contains(host)));
         heartbeats.Hurry();
     }
 
@@ -84,6 +99,20 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         heartbeats.Hurry();
     }
 
+    public void Dispute(ImmutableArray<HostId> rivals, bool isDiverged)
+    {
+        (Rivals, IsDiverged) = (rivals, isDiverged);
+        if (rivals.Length > 0)
+            MarkPredecessorsDead();
+    }
+
+    /// <summary>Only for a host that has adopted no view.</summary>
+    public void ForgetRows()
+    {
+        Latest = null;
+        History.Clear();
+    }
+
     public void OnRow(View row)
     {
         if (IsLeftOut || row.Number <= (Latest?.Number ?? 0) || IsForeign(row))
@@ -95,6 +124,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             if (!row.Contains(host))
                 _former.Add(host);
         Latest = row;
+        History.Add(row);
         Mattering = [.. row.Hosts.Union(row.Previous)];
         Near = [.. Up.Union(Mattering)];
         foreach (var host in row.Dead)
@@ -226,7 +256,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     /// <summary>A new process at an address means that the one before it is over. A host that was left out earlier tells nothing of its successor.</summary>
     private void MarkPredecessorsDead()
     {
-        foreach (var host in Mattering)
+        foreach (var host in Mattering.Union(Rivals))
         {
             if (host.Address == context.Self.Address && host.Uid != context.Self.Uid)
                 OnKnownDead(host, "this process runs at its address");
@@ -237,9 +267,11 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     }
 
     /// <summary>The row that would follow the newest one.</summary>
-    public View NextRow(IReadOnlyList<HostId> hosts)
+    public View NextRow(IReadOnlyList<HostId> hosts) => NextRow(hosts, (Latest?.Number ?? 0) + 1);
+
+    /// <summary>The same under a later number.</summary>
+    public View NextRow(IReadOnlyList<HostId> hosts, long number)
     {
-        var number = (Latest?.Number ?? 0) + 1;
         var previous = Latest?.Hosts ?? [];
         return new View(
             number,

@@ -4,7 +4,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Views;
 
 /// <summary>When to propose which view: gossip and heartbeats say when, the journal says which one wins (design section 5).</summary>
-internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, ViewJournalGate journal)
+internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, ViewJournalGate journal, JournalRepair repair)
 {
     private List<HostId> _wanted = [];
     private long _wantedSince;
@@ -14,7 +14,7 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
 
     /// <summary>The view has all members and no others, and all of them are heard: until a heartbeat is missing there is nothing to propose, probe or read.</summary>
     public bool IsContent =>
-        _wanted.Count == 0 && journal.IsQuiet && keeper.HasLease && keeper.MayServe() && keeper.Current is { } view && keeper.Latest!.Number == view.Number
+        _wanted.Count == 0 && journal.IsQuiet && !repair.IsNeeded && keeper.HasLease && keeper.MayServe() && keeper.Current is { } view && keeper.Latest!.Number == view.Number
         && keeper.Up.Length == view.Hosts.Length && IsWhole(view);
 
     /// <param name="isFullForAll">This host is full for every checkpoint: only then may it leave out a host that is not known dead.</param>
@@ -27,6 +27,9 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
             return;
         ProbeUnheard();
         ReadWhenLost();
+        repair.Tick();
+        if (repair.IsNeeded)
+            return;
         if (journal.IsBusy || !journal.WasRead)
             return;
         if (IsContent)
@@ -61,6 +64,9 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
         var alive = view.Hosts.Count(host => !heartbeats.IsDead(host));
         // Who is back from a long silence of its own start hears the others one after the other: it leaves out nobody who may live.
         if (survivors < ViewRules.AdoptersNeeded(alive) || (survivors < alive && (!isFullForAll || keeper.IsStarting(context.Self))))
+            return;
+        // One of two decides by the journal alone. After a database failover the other one may hold a view that it has yet to write again.
+        if (survivors * 2 <= alive && !journal.IsSettled)
             return;
         if (IsDue(next, next.IndexOf(context.Self) * context.Options.ProposeStagger, leavesOut: survivors < alive))
             journal.Append(keeper.NextRow(next));
@@ -133,7 +139,7 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
 
     private void ProbeUnheard()
     {
-        foreach (var host in keeper.Mattering)
+        foreach (var host in keeper.Rivals.IsEmpty ? keeper.Mattering : [.. keeper.Mattering, .. keeper.Rivals])
         {
             var peer = heartbeats.Of(host);
             if (host == context.Self || peer.IsDead || (heartbeats.IsHeard(peer) && !peer.IsDoubted))

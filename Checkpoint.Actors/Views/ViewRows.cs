@@ -20,9 +20,9 @@ internal sealed class ViewRows : ReceivePersistentActor
     public const string JournalId = "akka.persistence.journal.views";
 
     private readonly List<ViewRow> _rows = [];
-    private readonly ViewRow? _append;
+    private readonly ViewJournalProtocol.Append? _append;
 
-    public ViewRows(ViewRow? append)
+    public ViewRows(ViewJournalProtocol.Append? append)
     {
         _append = append;
         JournalPluginId = JournalId;
@@ -35,7 +35,7 @@ internal sealed class ViewRows : ReceivePersistentActor
     /// <summary>Shared by all hosts, so that the journal's unique key (persistence id, sequence number) is the race.</summary>
     public override string PersistenceId => "checkpoint-views";
 
-    public static Props Props(ViewRow? append) => Akka.Actor.Props.Create(() => new ViewRows(append));
+    public static Props Props(ViewJournalProtocol.Append? append) => Akka.Actor.Props.Create(() => new ViewRows(append));
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
         Context.Parent.Tell(new Failed(cause.Message)); // Lost, or unknown: only the next look tells. The base class stops us.
@@ -47,20 +47,21 @@ internal sealed class ViewRows : ReceivePersistentActor
 
     private void OnRecovered()
     {
-        if (_append is null || LastSequenceNr >= _append.Number)
+        var newest = _rows.Count == 0 ? 0 : _rows[^1].Number;
+        if (_append is null || newest >= _append.Row.Number)
             Finish();
-        else if (LastSequenceNr < _append.Number - 1)
-            Fail($"the journal ends at view {LastSequenceNr}, so {_append.Number} cannot follow: is it another journal than before?");
+        else if (newest != _append.After)
+            Fail($"the journal ends at view {newest}, so {_append.Row.Number} cannot follow");
         else
-            Persist(_append, OnPersisted);
+            Persist(_append.Row, OnPersisted);
     }
 
     private void OnPersisted(ViewRow row)
     {
         _rows.Add(row);
         Context.Parent.Tell(new Looked(_rows));
-        if (row.Number > KeptMax && row.Number % KeptMax == 0)
-            DeleteMessages(row.Number - KeptMax);
+        if (LastSequenceNr > KeptMax && LastSequenceNr % KeptMax == 0)
+            DeleteMessages(LastSequenceNr - KeptMax);
         else
             Context.Stop(Self);
     }

@@ -72,8 +72,9 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     }
 
     private static NodeOptions NodeOf(HostOptions options, OptionsReader reader) => NodeOptions.Read(
-        options.NodeName, options.Replication.ForMachine(AgentOptions.Read(reader)), reader) with
+        options.NodeName, options.Journal.Adapt(options.Replication.ForMachine(AgentOptions.Read(reader))), reader) with
     {
+        ConfirmView = options.Journal.IsSqlite ? null : (row, cancel) => PostgreSqlConfirmation.ConfirmAsync(options.Journal.ConnectionString, row, cancel),
         ProvesUnwritten = JournalErrors.ProveUnwritten,
         SocketPath = options.SocketPath,
         Faults = options.Faults is { } faults ? new FaultSwitch(faults) : FaultSwitch.Off,

@@ -1,7 +1,9 @@
 using System.Data.Common;
 using System.Text;
 using Checkpoint.Actors.Configuration;
+using Checkpoint.Actors.Replication;
 using Checkpoint.Host.Journal;
+using Checkpoint.Protocol;
 using Microsoft.Data.Sqlite;
 
 namespace Checkpoint.Host.Configuration;
@@ -17,9 +19,15 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
 
     /// <summary>
     /// Npgsql would try Kerberos' encryption first, and the runtime writes to standard error where a machine has no library for that. What the string says
-    /// itself stands behind this, and counts.
+    /// itself stands behind this, and counts. Of several servers Npgsql would remember for 10 s which one is the primary.
     /// </summary>
-    private const string Before = "GSS Encryption Mode=Disable;";
+    private const string Before = "GSS Encryption Mode=Disable;Host Recheck Seconds=1;";
+
+    /// <summary>
+    /// At a time-out Npgsql cancels the statement and waits for the answer. A commit that waited for a synchronous standby then reports success, although
+    /// the standby lacks it. With this the time-out stays a failure.
+    /// </summary>
+    private const string After = ";Cancellation Timeout=-1";
 
     /// <summary>
     /// A host whose machine hangs or loses its power in a transaction would keep its locks until TCP gives up, after hours. Nobody could write the view that it
@@ -44,6 +52,10 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
             : ("", PostgreSql(reader, file, connectionString));
         return new JournalOptions(isSqlite, path, connection) { AbsentRowsKept = absentRowsKept };
     }
+
+    /// <summary>A database server can lose rows in a failover while the hosts run, so they read it every second.</summary>
+    public MachineOptions Adapt(MachineOptions machine) =>
+        IsSqlite ? machine : machine with { JournalLook = AisTime.NanosecondsPerSecond, JournalSettling = 2 * AisTime.NanosecondsPerSecond };
 
     private static (string Path, string ConnectionString) Sqlite(OptionsReader reader, string file, string connectionString, TimeSpan busyTimeout)
     {
@@ -76,8 +88,15 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
         }
 
         PostgreSqlRules.Check(reader, connectionString);
-        return reader.IsFaulty("journal.connection-string") ? "" : WithServerOptions(Before + connectionString);
+        return reader.IsFaulty("journal.connection-string") ? "" : WithServerOptions(Before + connectionString.TrimEnd().TrimEnd(';') + After + Primary(connectionString));
     }
+
+    /// <summary>Of several servers Npgsql would take the first that answers, also a standby.</summary>
+    private static string Primary(string connectionString) =>
+        new Npgsql.NpgsqlConnectionStringBuilder(connectionString) is { Host: { } servers } builder && servers.Contains(',', StringComparison.Ordinal)
+        && !"read-write".Equals(builder.TargetSessionAttributes, StringComparison.OrdinalIgnoreCase)
+            ? ";Target Session Attributes=primary"
+            : "";
 
     /// <summary>The operator's own options stand behind ours, and count. Npgsql takes them from the environment where the string has none.</summary>
     private static string WithServerOptions(string connectionString)

@@ -34,6 +34,8 @@ public static class PostgreSqlDoor
     private static bool IsRefusal(Exception failure) => failure switch
     {
         PostgresException refused => Refusals.Any(kind => refused.SqlState.StartsWith(kind, StringComparison.Ordinal)),
+        // None of several servers is the primary, as during a switchover. Npgsql has no type or code for that.
+        NpgsqlException when failure.Message.StartsWith("No suitable host", StringComparison.Ordinal) => false,
         NpgsqlException { InnerException: null, IsTransient: false } => true,
         NpgsqlException { InnerException: System.Security.Authentication.AuthenticationException } => true,
         _ => false,

@@ -4,7 +4,7 @@ namespace Checkpoint.Protocol;
 
 /// <summary>
 /// The checkpoint that says which program is the active one of each name: one ephemeral section a name. It belongs to the service, which keeps it as long as a
-/// replica lives, since fencing numbers rise only within its life (<see cref="SectionOwner.Fencing"/>).
+/// replica lives, since its sections are the leaders' claims. <see cref="FencingBase"/> says how fencing numbers rise from one life to the next.
 /// </summary>
 public static class ActiveNames
 {

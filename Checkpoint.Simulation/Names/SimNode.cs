@@ -80,9 +80,9 @@ internal sealed class SimNode
     public void CallRoll(HostId host, SessionRegistryProtocol.RollCall call, Action<SessionRegistryProtocol.Present> answered) => World.Transmit(Host, host, target =>
     {
         var node = World.Names.Of(target);
-        if (node._view.ViewNumber > 0 && node._terms.Accept(call.Name, call.Term))
+        if (node._view.ViewNumber > 0)
         {
-            var present = new SessionRegistryProtocol.Present(call.Name, call.Term, call.Number, host, node._view.ViewNumber, node.Openers.Of(call.Name));
+            var present = node._terms.Answer(call, host, node._view.ViewNumber, () => node.Openers.Of(call.Name));
             World.Transmit(target, Host.Id, _ => answered(present));
         }
     });

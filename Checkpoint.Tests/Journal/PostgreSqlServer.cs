@@ -15,32 +15,63 @@ public sealed class PostgreSqlServer : IAsyncLifetime
 
     public string ConnectionString => $"Host={_directory};Username=ckpt;Database=postgres;Timeout=30;Command Timeout=30";
 
+    /// <summary>The directory of its socket, as a connection string names it.</summary>
+    public string Host => _directory;
+
     public async Task InitializeAsync()
     {
-        if (Environment.IsPrivilegedProcess)
-            await RunAsync("chown", "postgres", _directory);
+        await OwnDirectoryAsync();
         await RunAsync([.. AsUser(), Program("initdb"), "-D", Data, "-U", "ckpt", "-A", "trust", "-E", "UTF8", "--no-sync", "--no-instructions"]);
+        await StartAsync();
+    }
 
+    /// <summary>In place of <see cref="InitializeAsync"/>: it becomes a streaming standby of another server.</summary>
+    public async Task FollowAsync(PostgreSqlServer primary)
+    {
+        await OwnDirectoryAsync();
+        await RunAsync([.. AsUser(), Program("pg_basebackup"), "-D", Data, "-h", primary.Host, "-U", "ckpt", "-R", "-c", "fast", "--no-sync"]);
+        await StartAsync();
+    }
+
+    public async Task StartAsync()
+    {
         _server = Start([.. AsUser(), Program("postgres"), "-D", Data, "-k", _directory, "-c", "listen_addresses=", "-c", "fsync=off"]);
         var lines = new ProcessLines(_server);
         StartedProcesses.Add(_server);
         _server.BeginOutputReadLine();
         _server.BeginErrorReadLine();
-        await lines.FirstAsync(line => line.Contains("ready to accept connections", StringComparison.Ordinal)).WaitAsync(TimeSpan.FromSeconds(60));
+        await lines.FirstAsync(line => line.Contains("is ready to accept", StringComparison.Ordinal)).WaitAsync(TimeSpan.FromSeconds(60));
+    }
+
+    /// <param name="mode">As pg_ctl has them; <c>immediate</c> is a crash.</param>
+    public async Task StopAsync(string mode = "fast")
+    {
+        // runuser stays in front of the server and passes the signal on; INT is PostgreSQL's fast shutdown.
+        await RunAsync([.. AsUser(), Program("pg_ctl"), "-D", Data, "-m", mode, "-w", "stop"]);
+        await _server!.WaitForExitAsync();
+    }
+
+    public Task PromoteAsync() => RunAsync([.. AsUser(), Program("pg_ctl"), "-D", Data, "-w", "promote"]);
+
+    /// <returns>The first value of the first row; null when there is none.</returns>
+    public async Task<object?> SqlAsync(string statement)
+    {
+        await using var connection = new NpgsqlConnection($"{ConnectionString};Pooling=false");
+        await connection.OpenAsync();
+        await using var command = new NpgsqlCommand(statement, connection);
+        return await command.ExecuteScalarAsync();
     }
 
     public async Task DisposeAsync()
     {
         NpgsqlConnection.ClearAllPools();
         if (_server is { HasExited: false })
-        {
-            // runuser stays in front of the server and passes the signal on; INT is PostgreSQL's fast shutdown.
-            await RunAsync([.. AsUser(), Program("pg_ctl"), "-D", Data, "-m", "fast", "-w", "stop"]);
-            await _server.WaitForExitAsync();
-        }
+            await StopAsync();
 
         Directory.Delete(_directory, recursive: true);
     }
+
+    private Task OwnDirectoryAsync() => Environment.IsPrivilegedProcess ? RunAsync("chown", "postgres", _directory) : Task.CompletedTask;
 
     private string Data => Path.Combine(_directory, "data");
 

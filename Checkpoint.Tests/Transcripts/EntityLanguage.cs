@@ -18,9 +18,11 @@ namespace Checkpoint.Tests.Transcripts;
 ///   begin p at a                       its session knows of an open that has not come to the entity; open p at a sends it
 ///   joined q as p                      an earlier run has answered that open: q has what p has, and takes no other answer
 ///   hold a                             that host's answers to roll calls wait until "deliver"
+///   hold controls                      until "deliver" the replicas hear of no creation, unlink or deletion
 ///   silent a                           that host's agent answers nothing until "deliver"
 ///   restart                            the entity's run dies, and the next call or view begins another one
 ///   late ROW                           a row that was deleted is in the journal again: its writer was late
+///   journal loses 2                    its newest rows, as in a failover of the database
 ///   late creation                      the next one ends in TIMEOUT, and comes to the replicas at "deliver"
 ///   attach r at a                      a program of a lost host comes back, as r    end p     it is gone, and no close comes
 ///   openers                            who has it open
@@ -38,7 +40,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _journal = [];
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _written = [];
     private readonly Dictionary<HostId, EntityRun> _runs = [];
-    private readonly HashSet<IncarnationId> _replicas = [];
+    private readonly Dictionary<IncarnationId, ReplicaAgentProtocol.HeldIncarnation> _replicas = [];
     private readonly Dictionary<string, SessionRegistryProtocol.OpenPresent> _programs = [];
     private readonly Dictionary<string, CheckpointCommand> _calls = [];
     private readonly HashSet<string> _holding = [];
@@ -50,6 +52,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private ulong _number;
     private int _incarnations;
     private bool _isCreationLate;
+    private bool _areControlsLost;
     private long _blockBegan;
 
     public IReadOnlyList<string> Run(IEnumerable<string> lines)
@@ -96,7 +99,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
                 break;
             case ["attach", var program, "at", var host]:
                 Begin(program, host);
-                Ask(line, new CheckpointProtocol.Open(Name, ++_number, Deadline, _programs[program].Opener, null, false, _replicas.Single()), program);
+                Ask(line, new CheckpointProtocol.Open(Name, ++_number, Deadline, _programs[program].Opener, null, false, _replicas.Keys.Single()), program);
                 break;
             case ["openers"]:
                 Send(line, new CheckpointProtocol.Describe(Name, ++_number, Deadline));
@@ -114,6 +117,9 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             case ["end", var program]:
                 _programs.Remove(program);
                 break;
+            case ["hold", "controls"]:
+                _areControlsLost = true;
+                break;
             case ["hold", var host]:
                 _holding.Add(host);
                 break;
@@ -121,6 +127,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
                 _silent.Add(host);
                 break;
             case ["deliver"]:
+                _areControlsLost = false;
                 _silent.Clear();
                 _holding.Clear();
                 _held.ForEach(arrive => arrive());
@@ -130,6 +137,10 @@ internal sealed class EntityLanguage : ITranscriptLanguage
                 foreach (var run in _runs.Values.ToArray())
                     run.End();
                 _runs.Clear();
+                break;
+            case ["journal", "loses", var count]:
+                foreach (var lost in _written.Keys.TakeLast(int.Parse(count, CultureInfo.InvariantCulture)).ToArray())
+                    _ = _written.Remove(lost) & _journal.Remove(lost);
                 break;
             case ["late", "creation"]:
                 _isCreationLate = true;
@@ -215,7 +226,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             case EntityEffect.Reply { Caller: Action<CheckpointReply> caller } reply:
                 caller((CheckpointReply)reply.Message);
                 break;
-            case EntityEffect.ToAgent ask when !_silent.Contains(NameOf(run.Host)):
+            case EntityEffect.ToAgent ask when !_silent.Contains(NameOf(run.Host)) && !(_areControlsLost && ask.Command is ReplicaAgentProtocol.Control):
                 _time.At(Millisecond, () => run.Tell(new EntityInput.FromAgent(Do(ask.Command))));
                 break;
             case EntityEffect.CallRoll call when _view.Hosts.Contains(call.Host):
@@ -238,7 +249,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
 
     private void Write(EntityRun run, IReadOnlyList<CheckpointEvents.IEvent> rows)
     {
-        var isStored = run.LastSequence == _written.Keys.LastOrDefault();
+        var isStored = run.LastSequence >= _written.Keys.LastOrDefault();
         foreach (var row in isStored ? rows : [])
         {
             _written.Add(++run.LastSequence, row);
@@ -249,20 +260,23 @@ internal sealed class EntityLanguage : ITranscriptLanguage
         run.Written(isStored);
     }
 
-    private ReplicaAgentProtocol.IReply Do(ReplicaAgentProtocol.ICommand command)
+    /// <param name="isLate">Nobody was told that it is open, so it has no content.</param>
+    private ReplicaAgentProtocol.IReply Do(ReplicaAgentProtocol.ICommand command, bool isLate = false)
     {
         if (command is ReplicaAgentProtocol.GetLive)
-            return new ReplicaAgentProtocol.Live(command.Number, AisStatus.Ok, null, _view.ViewNumber, _view.Hosts, [.. _replicas.Order()]);
+            return new ReplicaAgentProtocol.Live(command.Number, AisStatus.Ok, null, _view.ViewNumber, _view.Hosts, [.. _replicas.Keys.Order()]) { Held = [.. _replicas.Values] };
         var control = (ReplicaAgentProtocol.Control)command;
         if (control.Body is ControlBody.Create && _isCreationLate)
         {
             _isCreationLate = false;
-            _held.Add(() => Do(command));
+            _held.Add(() => Do(command, isLate: true));
             return new ReplicaAgentProtocol.Done(command.Number, AisStatus.Timeout, "it is late");
         }
 
-        if (control.Body is ControlBody.Create)
-            _replicas.Add(control.Incarnation);
+        if (control.Body is ControlBody.Create create)
+            _replicas[control.Incarnation] = new(create.State, IsEmpty: isLate);
+        else if (control.Body is ControlBody.MarkUnlinked && _replicas.TryGetValue(control.Incarnation, out var held))
+            _replicas[control.Incarnation] = held with { State = held.State with { Unlinked = true } };
         else if (control.Body is ControlBody.Delete)
             _replicas.Remove(control.Incarnation);
         Say($"the replicas: {control.Body.GetType().Name}");
@@ -273,10 +287,8 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private void CallRoll(EntityRun run, EntityEffect.CallRoll call)
     {
         _terms.TryAdd(call.Host, new RollCallTerms(TimeProvider.System));
-        if (!_terms[call.Host].Accept(Name, call.Call.Term))
-            return;
-        var present = new EntityInput.FromSessions(new SessionRegistryProtocol.Present(
-            Name, call.Call.Term, call.Call.Number, call.Host, _view.ViewNumber, [.. _programs.Values.Where(open => open.Opener.Host == call.Host)]));
+        var present = new EntityInput.FromSessions(_terms[call.Host].Answer(
+            call.Call, call.Host, _view.ViewNumber, () => [.. _programs.Values.Where(open => open.Opener.Host == call.Host)]));
         if (_holding.Contains(NameOf(call.Host)))
             _held.Add(() => run.Tell(present));
         else

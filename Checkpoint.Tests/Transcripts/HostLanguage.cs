@@ -32,6 +32,8 @@ namespace Checkpoint.Tests.Transcripts;
 ///   reboot a   its machine is back, and tells who asks that the process is gone
 ///   slow a by 5                  its clock loses so many percent   throw Apply at a         that work on content throws there
 ///   cut a b [from c]     heal    no message passes between them    journal away [a]  journal back
+///   journal in a server          before the hosts start            journal loses 2          its newest rows
+///   yield a    a seed of it serves another cluster                 resume a      not any more         alarms      those of all hosts
 ///   lose KIND [from a] [to b]    such messages are lost; hold: they wait; copy: they arrive, and a copy waits
 ///   lose one KIND ...            only the next one is lost
 ///   deliver                      nothing is lost or held any more, and what waited arrives; deliver KIND: only that arrives
@@ -119,6 +121,19 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["journal", "back"]:
                 _hosts.WithoutJournal.Clear();
+                break;
+            case ["journal", "in", "a", "server"]:
+                _hosts.UseDatabaseServer();
+                break;
+            case ["journal", "loses", var rows]:
+                _hosts.LoseRows((int)Number(rows));
+                break;
+            case ["yield" or "resume", var name]:
+                _hosts.Step(_hosts.Running(name), new MachineInput.Yield(words[0] == "yield" ? new Alarm(Alarm.SecondCluster, "", "", []) : null));
+                break;
+            case ["alarms"]:
+                foreach (var host in _hosts.Alive)
+                    _said.Add($"{host}: {string.Join(", ", host.Machine.Status().Alarms.Select(alarm => alarm.Kind).DefaultIfEmpty("no alarm"))}");
                 break;
             case ["lose", "one", .. var which]:
                 Treat(which, TranscriptHosts.Fate.IsLost, count: 1);

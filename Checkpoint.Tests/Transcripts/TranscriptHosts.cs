@@ -29,7 +29,8 @@ internal sealed class TranscriptHosts
     private readonly TranscriptTime _time = new();
     private readonly List<(TranscriptHost From, TranscriptHost To, HostMessage Message)> _held = [];
     private readonly List<MachineOutput> _outputs = [];
-    private View? _newest;
+    private readonly List<View> _rows = [];
+    private MachineOptions _options = Options;
 
     public long Time => _time.Now;
 
@@ -67,12 +68,18 @@ internal sealed class TranscriptHosts
 
     public TranscriptHost Start(string name)
     {
-        var host = new TranscriptHost(name, 1 + All.Count(other => other.Name == name), Options);
+        var host = new TranscriptHost(name, 1 + All.Count(other => other.Name == name), _options);
         All.Add(host);
         Tick(host);
         TellMembers();
         return host;
     }
+
+    /// <summary>Hosts that start from now on treat the journal as one in a database server.</summary>
+    public void UseDatabaseServer() => _options = Options with { JournalLook = 1_000 * Millisecond, JournalSettling = 2_000 * Millisecond };
+
+    /// <summary>A failover of the database: the newest rows are gone.</summary>
+    public void LoseRows(int count) => _rows.RemoveRange(Math.Max(0, _rows.Count - count), Math.Min(count, _rows.Count));
 
     /// <summary>Cluster gossip: who lives is a member.</summary>
     public void TellMembers()
@@ -160,10 +167,10 @@ internal sealed class TranscriptHosts
                 At(Millisecond, () => Step(host, MachineInput.Continue.Instance));
                 break;
             case MachineOutput.ReadViews:
-                At(2 * Millisecond, () => Step(host, WithoutJournal.Contains(host.Name) ? MachineInput.JournalAway.Instance : new MachineInput.ViewRow(_newest)));
+                At(2 * Millisecond, () => Step(host, WithoutJournal.Contains(host.Name) ? MachineInput.JournalAway.Instance : new MachineInput.ViewRow(_rows.LastOrDefault()) { Kept = [.. _rows] }));
                 break;
             case MachineOutput.AppendView append:
-                At(2 * Millisecond, () => Append(host, append.Row));
+                At(2 * Millisecond, () => Append(host, append.Row, append.After));
                 break;
             case MachineOutput.Probe probe when All.Find(other => other.Id == probe.Host) is { IsAlive: false, IsNear: true }:
                 At(Millisecond, () => Step(host, new MachineInput.KnownDead(probe.Host, "the kernel says so")));
@@ -177,7 +184,7 @@ internal sealed class TranscriptHosts
         }
     }
 
-    private void Append(TranscriptHost host, View row)
+    private void Append(TranscriptHost host, View row, long after)
     {
         if (WithoutJournal.Contains(host.Name))
         {
@@ -185,9 +192,12 @@ internal sealed class TranscriptHosts
             return;
         }
 
-        var won = row.Number == (_newest?.Number ?? 0) + 1;
-        _newest = won ? row : _newest;
-        Step(host, new MachineInput.ViewAppended(row.Number, won, _newest));
+        var won = after == (_rows.LastOrDefault()?.Number ?? 0);
+        if (won)
+            _rows.Add(row);
+        Step(host, (_rows.LastOrDefault()?.Number ?? 0) < row.Number
+            ? MachineInput.JournalAway.Instance
+            : new MachineInput.ViewAppended(row.Number, won, _rows[^1]) { Kept = [.. _rows] });
     }
 
     private void Transmit(TranscriptHost from, TranscriptHost to, HostMessage message)

@@ -57,7 +57,8 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
     {
         await StartAsync(TimeSpan.FromHours(1));
         var region = await Sys.ActorSelection("/user/checkpoint-region").ResolveOne(Patience);
-        await Sys.ActorOf(Props.Create(() => new Historian())).Ask<CheckpointEvents.IEvent>(new CheckpointEvents.Unlinked(Incarnation(1)), Patience);
+        foreach (var row in (CheckpointEvents.IEvent[])[new CheckpointEvents.TermStarted(Name, 1), new CheckpointEvents.Unlinked(Incarnation(1))])
+            await Sys.ActorOf(Props.Create(() => new Historian())).Ask<CheckpointEvents.IEvent>(row, Patience);
         for (ulong i = 1; i <= 2; i++)
             Assert.Equal(AisStatus.TryAgain, (await region.Ask<IReply>(new Unlink(Name, i, NoDeadline), Patience)).Status);
     }

@@ -1,0 +1,87 @@
+using Checkpoint.Actors.Replication;
+using Checkpoint.Protocol;
+using static Checkpoint.Actors.Existence.CheckpointEvents;
+
+namespace Checkpoint.Actors.Existence;
+
+/// <summary>
+/// What a name's rows have said, beyond its present state. A database failover can lose rows, so the absence of a row proves no deletion: replicas with content
+/// are deleted only for a row that says so. What else the replicas know and the journal does not is written again.
+/// </summary>
+internal sealed class RowMemory
+{
+    private readonly Dictionary<IncarnationId, DeletionReason> _deleted = [];
+    private readonly HashSet<IncarnationId> _mentioned = [];
+    private readonly HashSet<(IncarnationId Incarnation, long Duration)> _retentions = [];
+
+    public bool AnyDeleted => _deleted.Count > 0;
+
+    /// <summary>The newest incarnation that a row created, deleted or not, and when.</summary>
+    public (IncarnationId Incarnation, long CreationTime)? LastCreated { get; private set; }
+
+    public void Add(IEvent row)
+    {
+        switch (row)
+        {
+            case Created created:
+                Note(created.Incarnation, created.CreationTime, created.Attributes.RetentionDuration);
+                break;
+            case Kept kept:
+                foreach (var life in kept.Incarnations)
+                    Note(life.Incarnation, life.CreationTime, life.RetentionDuration);
+                break;
+            case RetentionSet set:
+                _retentions.Add((set.Incarnation, set.Duration));
+                break;
+            case Deleted deleted:
+                _deleted[deleted.Incarnation] = deleted.Reason;
+                break;
+        }
+    }
+
+    /// <summary>The rows go. Only deletions that the replicas have not carried out yet must stay in the journal.</summary>
+    /// <returns>Those rows.</returns>
+    public IReadOnlyList<IEvent> Forget(IEnumerable<IncarnationId> beingDeleted)
+    {
+        IEvent[] kept = [.. beingDeleted.Select(id => new Deleted(id, _deleted.GetValueOrDefault(id, DeletionReason.Unknown)))];
+        _deleted.Clear();
+        _mentioned.Clear();
+        _retentions.Clear();
+        return kept;
+    }
+
+    /// <summary>The rows that the journal has lost, as far as the replicas tell.</summary>
+    /// <param name="beingDeleted">Incarnations whose deletion this run has ordered.</param>
+    public IReadOnlyList<IEvent> Missing(CheckpointState state, IReadOnlyList<ReplicaAgentProtocol.HeldIncarnation> held, IReadOnlySet<IncarnationId> beingDeleted)
+    {
+        // An empty one that no row names may be a creation that was given up and reached the replicas late.
+        var living = held
+            .Where(one => one.State.Incarnation is var id
+                && (state.Lives.ContainsKey(id) || (!_deleted.ContainsKey(id) && !beingDeleted.Contains(id) && (!one.IsEmpty || _mentioned.Contains(id)))))
+            .Select(one => one.State).OrderBy(replica => replica.CreationTime).ToList();
+        var linked = living.LastOrDefault(replica => !replica.Unlinked && state.Lives.GetValueOrDefault(replica.Incarnation)?.Unlinked != true);
+        return [.. living.SelectMany(replica => Missing(state.Lives.GetValueOrDefault(replica.Incarnation), replica, ReferenceEquals(replica, linked)))];
+    }
+
+    private IEnumerable<IEvent> Missing(CheckpointLife? life, IncarnationState replica, bool isLinked)
+    {
+        var id = replica.Incarnation;
+        if (life is null)
+            yield return new Created(id, replica.Attributes, replica.CreationTime);
+
+        // The journal is written first, so a duration that an earlier row had is only not yet replaced in the replicas.
+        if (replica.RetentionDuration != replica.Attributes.RetentionDuration && (life is null || !_retentions.Contains((id, replica.RetentionDuration))))
+            yield return new RetentionSet(id, replica.RetentionDuration);
+        if (life is null && replica.Active is { } active)
+            yield return new ActiveNamed(id, active);
+        if (!isLinked && life?.Unlinked != true)
+            yield return new Unlinked(id);
+    }
+
+    private void Note(IncarnationId incarnation, long creationTime, long retention)
+    {
+        LastCreated = (incarnation, creationTime);
+        _mentioned.Add(incarnation);
+        _retentions.Add((incarnation, retention));
+    }
+}

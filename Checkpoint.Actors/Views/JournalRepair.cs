@@ -1,0 +1,87 @@
+using Checkpoint.Actors.Replication;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Views;
+
+/// <summary>
+/// Notices that the journal has lost views, as after a database failover or a restore, and writes this host's view again where that is safe.
+/// <code>
+///   the journal's newest row             this host
+///   an ancestor of its view, or none     serves, and writes its view again
+///   older, and not known to it           serves, and writes its view again when the hosts of that row are dead
+///   not an ancestor                      stops serving, and writes a later view when the hosts of that row are dead
+/// </code>
+/// The write is a compare-and-set on the journal's newest row, so it cannot overwrite a view that it has not seen.
+/// </summary>
+internal sealed class JournalRepair(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, ViewJournalGate journal)
+{
+    private JournalStanding _standing;
+    private View? _newest;
+
+    /// <summary>How often this host has found the journal without its view.</summary>
+    public long Losses { get; private set; }
+
+    /// <summary>No view can be proposed before the repair.</summary>
+    public bool IsNeeded => _standing != JournalStanding.Current;
+
+    /// <summary>For the operator; null while the journal is current.</summary>
+    public Alarm? Alarm => _standing switch
+    {
+        JournalStanding.Current => null,
+        JournalStanding.Behind => new(Alarm.JournalBehind, Behind, "the hosts write their view again; if this stays, see to the database server", []),
+        JournalStanding.FarBehind => new(Alarm.JournalBehind, $"{Behind}, and names hosts that may still run", Cure, keeper.Rivals),
+        _ => new(
+            Alarm.JournalDiverged,
+            $"the journal has lost view {keeper.Latest!.Number}, and has view {_newest!.Number} of {Addresses} instead; this host does not serve",
+            $"to keep their content, restart this host. To keep this host's content: {Cure}",
+            keeper.Rivals),
+    };
+
+    private string Behind => $"the journal is behind the hosts: it {(_newest is null ? "has no view" : $"ends at view {_newest.Number}")}, and they are at view {keeper.Latest!.Number}";
+
+    private string Addresses => string.Join(' ', keeper.Rivals.Select(host => host.Address).Distinct());
+
+    private string Cure => $"stop the hosts at {Addresses}, then run: checkpoint force {Addresses} --yes";
+
+    /// <param name="rows">What the journal keeps, oldest first.</param>
+    public void OnRows(IReadOnlyList<View> rows)
+    {
+        var before = _standing;
+        _newest = rows.Count == 0 ? null : rows[^1];
+        _standing = keeper.Latest is { } latest && !keeper.IsLeftOut
+            ? keeper.History.Compare(rows, latest, journal.KnownAtRead, context.Self, before)
+            : JournalStanding.Current;
+        if (keeper.Current is null && _standing is JournalStanding.FarBehind or JournalStanding.Diverged)
+        {
+            keeper.ForgetRows(); // It holds nothing, so it follows the journal.
+            _standing = JournalStanding.Current;
+        }
+
+        keeper.Dispute(_standing is JournalStanding.FarBehind or JournalStanding.Diverged ? _newest?.Hosts ?? [] : [], _standing == JournalStanding.Diverged);
+        if (_standing != before)
+            Report(before);
+        if (!IsNeeded && _newest is not null)
+            keeper.OnRow(_newest);
+    }
+
+    public void Tick()
+    {
+        if (!IsNeeded || keeper.IsLeftOut || keeper.IsRetired || journal.IsBusy)
+            return;
+        if (!keeper.Rivals.All(heartbeats.IsDead))
+            return;
+        var (latest, after) = (keeper.Latest!, _newest?.Number ?? 0);
+        journal.Append(
+            after < latest.Number ? latest : keeper.NextRow([.. latest.Hosts.Where(host => !heartbeats.IsDead(host))], after + 1),
+            after);
+    }
+
+    private void Report(JournalStanding before)
+    {
+        Losses += before == JournalStanding.Current ? 1 : 0;
+        if (Alarm is not { } alarm)
+            context.Log(MachineOutput.LogLevel.Info, "the journal has the view of the hosts again");
+        else
+            context.Log(_standing == JournalStanding.Behind ? MachineOutput.LogLevel.Warning : MachineOutput.LogLevel.Error, $"{alarm.What}: {alarm.Cure}");
+    }
+}

@@ -1,0 +1,17 @@
+namespace Checkpoint.Protocol;
+
+/// <summary>Something that a host cannot put right by itself, or not yet, in words for its operator.</summary>
+/// <param name="Kind">For programs: one of the constants here, or of a later release.</param>
+/// <param name="Cure">What the operator can do.</param>
+/// <param name="Hosts">The hosts that <c>checkpoint force</c> may declare dead to end it.</param>
+public sealed record Alarm(string Kind, string What, string Cure, IReadOnlyList<HostId> Hosts)
+{
+    /// <summary>The journal has lost the newest views. The host serves; views cannot change.</summary>
+    public const string JournalBehind = "journal-behind";
+
+    /// <summary>The journal has other views in place of the host's. The host does not serve.</summary>
+    public const string JournalDiverged = "journal-diverged";
+
+    /// <summary>A seed serves another cluster. The host does not serve.</summary>
+    public const string SecondCluster = "second-cluster";
+}
