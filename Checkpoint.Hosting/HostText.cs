@@ -34,7 +34,15 @@ internal static class HostText
         var hasTls = new OptionsReader(told.WithFallback(CheckpointReference.Defaults()), faults).Switch("tls.enabled");
         if (faults.Count > 0)
             throw new ConfigurationFaultsException(faults);
-        var own = told.WithFallback(ConfigurationFactory.ParseString(TextOf(options, directory, hasTls))).WithFallback(Embedded("host.conf"));
+        if (options.DataDirectory.Length == 0 && !told.HasPath("checkpoint.journal.file") && !told.HasPath("checkpoint.journal.connection-string")
+            && options.Seeds.Distinct().Count() > 1)
+            throw new ConfigurationFaultsException(
+            [
+                "Seeds names other hosts, which cannot share a journal in this host's temporary directory: give all hosts the same "
+                + "checkpoint.journal.file and checkpoint.secret-file in Hocon, or a PostgreSQL journal and TLS",
+            ]);
+        var isSqlite = !told.HasPath("checkpoint.journal.connection-string");
+        var own = told.WithFallback(ConfigurationFactory.ParseString(TextOf(options, directory, hasTls, isSqlite))).WithFallback(Embedded("host.conf"));
         var configuration = HostConfiguration.From(own, ProcessLimits.Measure());
         return configuration with
         {
@@ -51,8 +59,10 @@ internal static class HostText
         return ((IPEndPoint)probe.LocalEndPoint!).Port;
     }
 
-    private static string TextOf(CheckpointHostOptions options, string directory, bool hasTls)
+    private static string TextOf(CheckpointHostOptions options, string directory, bool hasTls, bool isSqlite)
     {
+        // With TLS the certificates prove membership. A secret that is there already stays in use: other hosts and clients may have a copy.
+        var secret = Path.Combine(directory, "secret");
         var scheme = hasTls ? "akka.ssl.tcp" : "akka.tcp";
         var own = string.Create(CultureInfo.InvariantCulture, $"{options.Hostname}:{options.Port}");
         var seeds = (options.Seeds.Count > 0 ? options.Seeds : [own]).Select(seed => Quoted($"{scheme}://{HostConfiguration.SystemName}@{seed}"));
@@ -60,8 +70,8 @@ internal static class HostText
             checkpoint {
               node-name = {{Quoted(options.NodeName)}}
               data-directory = {{Quoted(directory)}}
-              secret-file = {{Quoted(Path.Combine(directory, "secret"))}}
-              journal.file = {{Quoted(Path.Combine(directory, "journal.db"))}}
+              secret-file = {{Quoted(hasTls && !File.Exists(secret) ? "" : secret)}}
+              journal.file = {{Quoted(isSqlite ? Path.Combine(directory, "journal.db") : "")}}
             }
             akka {
               remote.checkpoint-tcp {

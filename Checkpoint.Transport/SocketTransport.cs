@@ -32,6 +32,9 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     /// <summary>Where its keys stand; <c>akka.remote.enabled-transports</c> names it.</summary>
     public const string Section = SocketTransportOptions.Section;
 
+    /// <summary>Other names of systems that are remembered.</summary>
+    private const int OwnNamesMax = 1024;
+
     /// <summary>Akka makes its transports itself, wraps them in others and keeps them to itself.</summary>
     private static readonly ConditionalWeakTable<ActorSystem, SocketTransport> Running = [];
 
@@ -45,6 +48,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource<IAssociationEventListener> _listenerPromise = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<SocketAssociation, Task> _associations = new(ReferenceEqualityComparer.Instance); // Akka's compare by address.
+    private readonly ConcurrentDictionary<(string Host, int Port), (string Host, int Port)> _ownNames = new();
     private readonly Lock _starting = new();
     private Listener? _listener;
     private Address? _local;
@@ -110,6 +114,34 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     /// <param name="limit">For that, and for all that is read and written until <see cref="ThreadSocket.EndLimit"/>.</param>
     /// <exception cref="Exception">Of <see cref="ThreadSocket.Ends"/>: there is no connection.</exception>
     public ThreadSocket Connect(string host, int port, TimeSpan limit) => ThreadSocket.Connect(_security, host, port, limit, _clock);
+
+    /// <summary>Connects to another system's remoting port, proves the secret and the certificate, and closes. Akka hears nothing of it, on either side.</summary>
+    /// <param name="limit">For the connection and the handshake together.</param>
+    public async Task<Knock> KnockAsync(string host, int port, TimeSpan limit, CancellationToken stop)
+    {
+        using var late = new CancellationTokenSource(limit, _clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var isConnected = false;
+        try
+        {
+            await socket.ConnectAsync(host.Trim('[', ']'), port, either.Token).ConfigureAwait(false);
+            isConnected = !Equals(socket.LocalEndPoint, socket.RemoteEndPoint); // TCP can connect a socket to itself, where nobody listens.
+            if (!isConnected)
+                return new Knock(KnockOutcome.Absent, "nobody listens there");
+            var (stream, _) = await _security.AsClientAsync(socket, host, either.Token).ConfigureAwait(false);
+            await stream.DisposeAsync().ConfigureAwait(false);
+            return new Knock(KnockOutcome.Admitted);
+        }
+        catch (Exception e) when (Fails(e) && !stop.IsCancellationRequested)
+        {
+            return new Knock(!isConnected ? KnockOutcome.Absent : late.IsCancellationRequested ? KnockOutcome.Silent : KnockOutcome.Refused, Told(e));
+        }
+    }
+
+    /// <summary>The address that the system at <paramref name="remote"/> gave as its own when it was last connected to. Akka delivers only to that one.</summary>
+    public Address OwnNameOf(Address remote) =>
+        _ownNames.TryGetValue((remote.Host ?? "", remote.Port ?? 0), out var own) ? remote.WithHost(own.Host).WithPort(own.Port) : remote;
 
     /// <exception cref="InvalidAssociationException">Without an inner exception: Akka would log its whole stack at each attempt.</exception>
     public override async Task<AssociationHandle> Associate(Address remote)
@@ -210,7 +242,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     }
 
     /// <summary>Akka gives who connects 15 s to say something, and has actors for each: it hears only of those that have.</summary>
-    /// <returns>Null: the other side has only asked whether somebody listens, as hosts do among each other, and monitoring does.</returns>
+    /// <returns>Null: the other side has only asked whether somebody listens or lets it in, as hosts do among each other, and monitoring does.</returns>
     private async Task<(FrameConnection Connection, Role? Peer)?> HearAsync(Socket socket, CancellationToken stop)
     {
         if (await socket.ReceiveAsync(new byte[1], SocketFlags.Peek, stop).ConfigureAwait(false) == 0)
@@ -219,8 +251,10 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         var connection = new FrameConnection(socket, stream, _options.Connections, _clock);
         try
         {
-            await connection.FirstFrameAsync(stop).ConfigureAwait(false);
-            return (connection, role);
+            if (await connection.FirstFrameAsync(stop).ConfigureAwait(false))
+                return (connection, role);
+            connection.Dispose();
+            return null;
         }
         catch
         {
@@ -233,7 +267,8 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     /// <exception cref="IOException">There are too many that others have made.</exception>
     private SocketAssociation? Begin(FrameConnection connection, Role? peer, Address local, Address remote, bool isInbound)
     {
-        var association = new SocketAssociation(local, remote, connection, frame => Lets(peer, remote, frame), _clock);
+        var isNameWanted = !isInbound && _options.Role == Role.Host;
+        var association = new SocketAssociation(local, remote, connection, Takes, _clock);
         lock (_starting)
         {
             if (_isDown)
@@ -253,6 +288,14 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         }
 
         return association;
+
+        bool Takes(byte[] frame)
+        {
+            if (isNameWanted && _ownNames.Count < OwnNamesMax && AkkaFrame.OriginAddress(frame) is { } own)
+                _ownNames[(remote.Host!, remote.Port!.Value)] = own;
+            isNameWanted = false;
+            return Lets(peer, remote, frame);
+        }
     }
 
     /// <exception cref="FrameException">It is no frame of Akka's, or its sender says that it is what it is not.</exception>

@@ -5,36 +5,49 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Node;
 
-/// <summary>Tells who asks what this host's journal and configuration are. It refuses nobody: whoever starts refuses itself (<see cref="SeedHellos"/>).</summary>
+/// <summary>Tells who asks what this host's journal and configuration are. It refuses nobody: whoever starts refuses itself (<see cref="SeedWatch"/>).</summary>
 internal sealed class HelloActor : ReceiveActor
 {
     private const int SaidMax = 100;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HashSet<HostId> _said = [];
+    private readonly SeedWatch? _seeds;
     private HostHello _own;
 
     /// <param name="own">As an answer.</param>
-    public HelloActor(HostHello own)
+    /// <param name="seeds">Is told the views, and adds to the answers for those who ask a seed.</param>
+    public HelloActor(HostHello own, SeedWatch? seeds)
     {
-        _own = own;
-        Receive<ViewAdopted>(adopted => _own = own with
+        (_own, _seeds) = (own, seeds);
+        Receive<ViewAdopted>(adopted =>
         {
-            Cluster = adopted.View.Cluster,
-            Limits = adopted.View.Contains(own.Sender) ? own.Limits.Add(HelloRules.IsMember) : own.Limits,
+            _own = own with
+            {
+                Cluster = adopted.View.Cluster,
+                Limits = adopted.View.Contains(own.Sender) ? own.Limits.Add(HelloRules.IsMember) : own.Limits,
+            };
+            seeds?.OnView(adopted.View);
         });
+        Receive<Checked>(found => found.Asker.Tell(_own with { Limits = _own.Limits.Add(found.Answer.ToLimit()) }));
         Receive<HostHello>(OnHello, hello => !hello.IsAnswer);
-        ReceiveAny(_ => { }); // An answer that came too late for its asker.
+        ReceiveAny(_ => { }); // An answer that came too late for its asker, or a journal that is away: the asker asks again.
     }
 
     protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(ViewAdopted));
 
     private void OnHello(HostHello hello)
     {
-        Sender.Tell(_own);
+        var asker = Sender;
+        if (_seeds is not null && hello.Limits.Contains(SeedAnswer.Asked))
+            _seeds.AnswerToAsync(hello.Sender).PipeTo(Self, success: answer => new Checked(asker, answer));
+        else
+            asker.Tell(_own);
         if (_own.Cluster == Guid.Empty || hello.Cluster == Guid.Empty || HelloRules.Refusal(_own, hello) is not { } refusal)
             return; // A journal that knows nothing may be this one, a moment ago.
         if (_said.Count < SaidMax && _said.Add(hello.Sender))
             _log.Warning("a host that starts cannot join: {0}", refusal);
     }
+
+    private sealed record Checked(IActorRef Asker, SeedAnswer Answer);
 }

@@ -2,6 +2,7 @@ using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using Checkpoint.Actors.Configuration;
+using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
 
@@ -85,6 +86,7 @@ public static class NetworkRules
 
         var tls = options.Tls is not null;
         var scheme = tls ? "akka.ssl.tcp" : "akka.tcp";
+        var own = config.GetString($"{Transport}.public-hostname", "") is { Length: > 0 } announced ? announced : config.GetString($"{Transport}.hostname", "") ?? "";
         var seeds = config.GetStringList(Seeds, []);
         if (seeds.Count == 0)
             faults.Add($"{Seeds} must name at least one host");
@@ -100,6 +102,20 @@ public static class NetworkRules
                 faults.Add($"{Seeds}: {seed} is no address that a host can be reached at");
             else if (options.Journal.IsSqlite && !IsLoopback(address.Host!))
                 faults.Add($"{Seeds}: {seed} is on another machine, which cannot share a SQLite journal: set checkpoint.journal.kind = postgresql");
+            else if (IsLoopback(own) && !IsLoopback(address.Host!) && !IsOnThisMachine(address.Host!))
+                faults.Add($"{Seeds}: {seed} is on another machine, which cannot reach this host at {own}: set {Transport}.hostname to an address that it can reach");
+        }
+    }
+
+    private static bool IsOnThisMachine(string host)
+    {
+        try
+        {
+            return Dns.GetHostAddresses(host.Trim('[', ']')).Any(KernelProbe.IsOnThisMachine);
+        }
+        catch (System.Net.Sockets.SocketException)
+        {
+            return false; // A name that this machine does not know is none of its own.
         }
     }
 

@@ -3,8 +3,10 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Checkpoint.Actors.Node;
+using Checkpoint.Actors.Views;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Lifecycle;
+using Checkpoint.Protocol;
 using Checkpoint.Transport;
 using Checkpoint.Transport.Links;
 using Checkpoint.Transport.Secrets;
@@ -104,18 +106,23 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
             return [new($"checkpoint.journal.file {file} is not there for this user, and other hosts run", "set the file that they share")];
 
         using var late = new CancellationTokenSource(JournalPatience, clock);
-        var hellos = new SeedHellos(system, seeds, stop => HostHellos.OwnAsync(system, configuration, clock, stop), clock);
+        HostHello own;
+        IReadOnlyList<HostHello> answers;
         try
         {
-            await hellos.AskAsync(late.Token);
+            var question = HostHellos.Own(system, configuration);
+            answers = [.. (await Task.WhenAll(seeds.Select(seed => SeedHellos.AskAsync(system, seed, question, late.Token)))).OfType<HostHello>()];
+            own = await HostHellos.OwnAsync(system, configuration, clock, late.Token); // After them: one may have written the first view just now.
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested)
         {
             return [new($"the journal has not answered within {JournalPatience.TotalSeconds} s", "see to the database server, and to checkpoint.journal.connection-string")];
         }
 
-        if (hellos.Refused.IsCompleted)
-            return [new(await hellos.Refused, "give all hosts of a cluster the same journal, the same memory-max, and releases that may be mixed")];
-        return hellos.Warning is { } warning ? [new(warning, "upgrade the others as well; if they are, the program that was asked here is not theirs (--host-program)")] : [];
+        if (answers.Select(theirs => HelloRules.Refusal(own, theirs)).OfType<string>().FirstOrDefault() is { } refusal)
+            return [new(refusal, "give all hosts of a cluster the same journal, the same memory-max, and releases that may be mixed")];
+        return answers.Select(theirs => HelloRules.Warning(own, theirs)).OfType<string>().FirstOrDefault() is { } warning
+            ? [new(warning, "upgrade the others as well; if they are, the program that was asked here is not theirs (--host-program)")]
+            : [];
     }
 }

@@ -1,12 +1,14 @@
+using System.Buffers.Binary;
 using Akka.Actor;
 using Akka.Persistence;
+using Akka.Remote;
 using Checkpoint.Host.Configuration;
 
 namespace Checkpoint.Host.Journal;
 
 /// <summary>
 /// Uses a journal plugin instance once: recovery, a write, and the deletion of earlier rows. The first use costs one to five
-/// seconds (tables, compiled queries), which no client should wait for. Leaves one row for each host address, and on PostgreSQL
+/// seconds (tables, compiled queries), which no client should wait for. Leaves one row for each host address, with the uid of its run, and on PostgreSQL
 /// the <see cref="PostgreSqlFence"/>.
 /// </summary>
 public static class JournalWarmUp
@@ -28,7 +30,7 @@ public static class JournalWarmUp
         while (true)
         {
             var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            var writer = system.ActorOf(Props.Create(() => new Writer($"warm-up-{pluginId}-{address}", pluginId, done)));
+            var writer = system.ActorOf(Props.Create(() => new Writer(IdOf(pluginId, address), pluginId, done)));
             try
             {
                 await done.Task.WaitAsync(oneTry, clock, cancel);
@@ -53,6 +55,8 @@ public static class JournalWarmUp
         }
     }
 
+    internal static string IdOf(string pluginId, string address) => $"warm-up-{pluginId}-{address}";
+
     private sealed class Writer : ReceivePersistentActor
     {
         private readonly TaskCompletionSource _done;
@@ -62,8 +66,10 @@ public static class JournalWarmUp
             PersistenceId = persistenceId;
             JournalPluginId = pluginId;
             _done = done;
+            var run = new byte[sizeof(long)];
+            BinaryPrimitives.WriteInt64LittleEndian(run, AddressUidExtension.Uid(Context.System));
             Recover<byte[]>(_ => { });
-            Recover<RecoveryCompleted>(_ => Persist(new byte[] { 1 }, _ => DeleteMessages(LastSequenceNr - 1)));
+            Recover<RecoveryCompleted>(_ => Persist(run, _ => DeleteMessages(LastSequenceNr - 1)));
             Command<DeleteMessagesSuccess>(_ => Finish());
             Command<DeleteMessagesFailure>(failure => Fail(failure.Cause));
         }

@@ -12,10 +12,16 @@ internal static class HostHellos
 {
     /// <summary>With what its journal says now.</summary>
     /// <exception cref="OperationCanceledException">The journal has not answered by then.</exception>
-    public static async Task<HostHello> OwnAsync(ActorSystem system, HostConfiguration configuration, TimeProvider clock, CancellationToken stop) => new(
+    public static async Task<HostHello> OwnAsync(ActorSystem system, HostConfiguration configuration, TimeProvider clock, CancellationToken stop) =>
+        await JournalViews.ReadAsync(system, configuration.Node.Agent.JournalTimeout, clock, stop) is [.., var newest]
+            ? Own(system, configuration) with { Cluster = newest.Cluster }
+            : Own(system, configuration);
+
+    /// <summary>Without the cluster's identity.</summary>
+    public static HostHello Own(ActorSystem system, HostConfiguration configuration) => new(
         IsAnswer: false,
         HostIds.Of(Cluster.Get(system).SelfUniqueAddress),
         configuration.Options.NodeName,
-        await JournalIdentity.ReadAsync(system, configuration.Node.Agent.JournalTimeout, clock, stop),
+        Guid.Empty,
         configuration.Node.ComparedLimits());
 }

@@ -17,7 +17,8 @@ namespace Checkpoint.Host.Lifecycle;
 /// One actor system of a host, from its start to its end. Until it has come into a view that serves it holds nothing, so another one in the same process
 /// may take its place.
 /// <code>
-///   journal and an entity warm --> actors started --> joined, a view serves --> socket open, filled --> the ready line
+///   journal and an entity warm, no seed in the way
+///                              --> actors started --> joined, a view serves --> socket open, filled --> the ready line
 ///                                          |                        `-- left out or failed --> it ends by itself (3, 5)
 ///                                          `-- removed, left out, or an island --> StartAgainException
 /// </code>
@@ -45,50 +46,61 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     {
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(late);
         _ = CancelAtEndAsync(waiting);
-        try
-        {
-            return await StartAsync(waiting, late);
-        }
-        finally
-        {
-            await waiting.CancelAsync(); // Seeds that are not there are not asked for ever.
-        }
-    }
-
-    private async Task<string> StartAsync(CancellationTokenSource waiting, CancellationToken late)
-    {
         var self = Cluster.Get(system).SelfUniqueAddress;
         var address = $"{self.Address.Host}:{self.Address.Port}";
 
-        foreach (var plugin in HostConfiguration.JournalPlugins)
-            await WarmUpAsync(plugin, address, waiting.Token);
-        await Within("played a checkpoint's life through", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting.Token);
+        var journal = new SeedJournal(system, address, configuration.Node.Agent.JournalTimeout, clock);
+        var seeds = new SeedWatch(system, configuration.Seeds.Where(seed => !seed.Equals(self.Address)), journal, HostHellos.Own(system, configuration), clock);
+        _ = WatchAsync(seeds);
+        var prepared = PrepareAsync(seeds, address, waiting.Token);
+        await Task.WhenAny(prepared, seeds.Refused);
+        ThrowIfRefused(seeds);
+        await prepared;
 
-        var hellos = new SeedHellos(system, [.. configuration.Seeds.Where(seed => !seed.Equals(self.Address))], stop => HostHellos.OwnAsync(system, configuration, clock, stop), clock)
-        {
-            Told = state.Http is { } http ? [Http.PageOrigins.Told(http)] : [],
-        };
-        var asked = hellos.AskAsync(waiting.Token);
         var joining = Joining.Start(system, clock);
         var shown = ShowSections();
         var endpoint = await GatewayEndpoint.OpenAsync(system, _options.Gateway);
         var options = configuration.Node with { Shown = shown?.Sections, Endpoint = endpoint.Address };
         var node = await StartNodeAsync(options);
         state.Joined(node);
-        await JoinedAsync(node, joining, hellos, late);
+        await JoinedAsync(node, joining, seeds, late);
         _joined = node;
         _ = EndWithAsync(node);
-        await Within("asked the seeds which cluster they are of", asked, waiting.Token);
         var status = node.Services.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(new ReplicaAgentProtocol.GetAgentStatus(0), waiting.Token);
         await Within("got its agent's status", status, waiting.Token);
-        ThrowIfRefused(hellos);
+        ThrowIfRefused(seeds);
         RuntimeLibraries.LoadAll();
         OpenGateway(node, shown, endpoint);
         await FilledAsync(node, waiting.Token);
-        ThrowIfRefused(hellos);
+        ThrowIfRefused(seeds);
+        seeds.Guard(node.Services.Agent);
         node.HasArrived();
         _ = PurgeAsync();
         return $"ready node={_options.NodeName} address={address} uid={self.Uid} pid={Environment.ProcessId} socket={_options.SocketPath} view={(await status).ViewNumber}";
+    }
+
+    /// <summary>All that comes before the service's actors, which would found a cluster where the journal has none.</summary>
+    private async Task PrepareAsync(SeedWatch seeds, string address, CancellationToken waiting)
+    {
+        foreach (var plugin in HostConfiguration.JournalPlugins)
+            await WarmUpAsync(plugin, address, waiting);
+        await Within("read the journal's views", seeds.AnswerAsync(state.Http is { } http ? [Http.PageOrigins.Told(http)] : [], waiting), waiting);
+        await Within("played a checkpoint's life through", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
+        try
+        {
+            await seeds.Cleared.WaitAsync(waiting);
+        }
+        catch (OperationCanceledException e)
+        {
+            throw new StartFailedException($"it has not found out within {Limit} that it may start{(seeds.Waits.Length > 0 ? $": {seeds.Waits}" : "")}", e);
+        }
+    }
+
+    private async Task WatchAsync(SeedWatch seeds)
+    {
+        using var ended = new CancellationTokenSource();
+        _ = CancelAtEndAsync(ended);
+        await seeds.RunAsync(ended.Token);
     }
 
     private async Task<CheckpointNode> StartNodeAsync(NodeOptions options)
@@ -119,12 +131,12 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     }
 
     /// <summary>A member, and in a view that serves.</summary>
-    private async Task JoinedAsync(CheckpointNode node, Joining joining, SeedHellos hellos, CancellationToken late)
+    private async Task JoinedAsync(CheckpointNode node, Joining joining, SeedWatch seeds, CancellationToken late)
     {
         var there = Task.WhenAll(MemberUp.Of(system), node.Serving);
         try
         {
-            await Task.WhenAny(there, hellos.Refused, joining.Stranded, node.Exit, system.WhenTerminated).WaitAsync(late);
+            await Task.WhenAny(there, seeds.Refused, joining.Stranded, node.Exit, system.WhenTerminated).WaitAsync(late);
         }
         catch (OperationCanceledException e)
         {
@@ -133,7 +145,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
                 $"it has not {waits} within {Limit}{(joining.Waits.Length == 0 ? "" : $": {joining.Waits}. Is one of them running, and reachable?")}", e);
         }
 
-        ThrowIfRefused(hellos);
+        ThrowIfRefused(seeds);
         if (there.IsCompletedSuccessfully)
             return;
         if (node.Exit.IsCompleted && await node.Exit is NodeExit.PartFailed failed)
@@ -146,9 +158,9 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
             : "the other hosts have removed this one from the cluster");
     }
 
-    private static void ThrowIfRefused(SeedHellos hellos)
+    private static void ThrowIfRefused(SeedWatch seeds)
     {
-        if (hellos.Refused is { IsCompleted: true, Result: var refusal })
+        if (seeds.Refused is { IsCompleted: true, Result: var refusal })
             throw new StartFailedException(refusal, ExitCode.BadConfiguration);
     }
 

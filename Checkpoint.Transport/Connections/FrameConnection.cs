@@ -55,11 +55,15 @@ public sealed class FrameConnection : IDisposable
     /// stopped, the connection cannot be run any more.
     /// </summary>
     /// <exception cref="FrameException">It ended before, or sent what is no frame.</exception>
-    public async Task FirstFrameAsync(CancellationToken stop)
+    /// <returns>False: the other side ended the connection without a byte.</returns>
+    public async Task<bool> FirstFrameAsync(CancellationToken stop)
     {
+        if (!await ReadOnceAsync(stop).ConfigureAwait(false))
+            return false;
         while (_arrived.Count == 0)
             if (!await ReadOnceAsync(stop).ConfigureAwait(false))
                 throw new FrameException("the connection ended before anything was said");
+        return true;
     }
 
     /// <summary>Lives as long as the connection.</summary>

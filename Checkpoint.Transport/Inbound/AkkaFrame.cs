@@ -8,7 +8,7 @@ namespace Checkpoint.Transport.Inbound;
 /// Reads whom a frame of Akka.Remote is for, through what wraps a message: a selection by path, and what a cluster client has passed on. All of
 /// it is protobuf (WireFormats.proto, ContainerFormats.proto, DistributedPubSubMessages.proto of Akka.NET 1.5):
 /// <code>
-///   AkkaProtocolMessage  1 payload | 2 instruction (2 handshake (1 origin (1 system)))
+///   AkkaProtocolMessage  1 payload | 2 instruction (2 handshake (1 origin (1 system | 2 host | 3 port)))
 ///   payload              1 ack | 2 envelope
 ///   envelope             1 recipient (1 path) | 2 message | 4 sender | 5 sequence
 ///   message              1 bytes | 2 serializer | 3 manifest
@@ -38,12 +38,18 @@ internal static class AkkaFrame
 
     /// <summary>The system that who associates says it is, or empty where the frame is no associate.</summary>
     /// <exception cref="FrameException">It is none of Akka's, or ambiguous.</exception>
-    public static string OriginSystem(ReadOnlySpan<byte> frame)
+    public static string OriginSystem(ReadOnlySpan<byte> frame) => Origin(frame) is { IsEmpty: false } origin ? Text(origin, 1) : "";
+
+    /// <summary>The host name and port that who associates says it has, or null where the frame is no associate.</summary>
+    /// <exception cref="FrameException">It is none of Akka's, or ambiguous.</exception>
+    public static (string Host, int Port)? OriginAddress(ReadOnlySpan<byte> frame) =>
+        Origin(frame) is { IsEmpty: false } origin ? (Text(origin, 2), (int)Number(origin, 3)) : null;
+
+    private static ReadOnlySpan<byte> Origin(ReadOnlySpan<byte> frame)
     {
         var instruction = Once(frame, 2);
         var handshake = instruction.IsEmpty ? instruction : Once(instruction, 2);
-        var origin = handshake.IsEmpty ? handshake : Once(handshake, 1);
-        return origin.IsEmpty ? "" : Text(origin, 1);
+        return handshake.IsEmpty ? handshake : Once(handshake, 1);
     }
 
     private static InboundMessage Unwrapped(string path, ReadOnlySpan<byte> message)

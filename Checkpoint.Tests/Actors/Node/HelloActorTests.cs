@@ -15,7 +15,7 @@ public sealed class HelloActorTests : TestKit
     public async Task Member()
     {
         var own = new HostHello(true, A, "node-a", Guid.Empty, [new("k", "v")]);
-        var hellos = Sys.ActorOf(Props.Create(() => new HelloActor(own)));
+        var hellos = Sys.ActorOf(Props.Create(() => new HelloActor(own, null)));
         Assert.Equal(own, await AskAsync());
 
         Sys.EventStream.Publish(new ViewAdopted(ViewOf(1, B)));

@@ -139,14 +139,15 @@ public sealed class HostConfigurationTests
         Assert.Equal(faults, Faults(Node + "\nakka.remote.checkpoint-tcp.public-hostname = \"192.0.2.1\"\n" + more).Count(fault => fault.Contains("needs mutual TLS")));
     }
 
-    [Fact(DisplayName = "A SQLite journal is refused when a seed is on another machine; PostgreSQL is not")]
+    [Fact(DisplayName = "A SQLite journal is refused when a seed is on another machine, and so is a loopback address; PostgreSQL is not")]
     public void Sqlite_with_a_remote_seed()
     {
         var remote = Node + "\nakka.cluster.seed-nodes = [\"akka.tcp://checkpoint@127.0.0.1:4711\", \"akka.tcp://checkpoint@192.0.2.7:4711\"]\n";
         Assert.Contains("192.0.2.7", Assert.Single(Faults(remote)), StringComparison.Ordinal);
 
         var postgres = "checkpoint.journal { kind = postgresql\n file = \"\"\n connection-string = \"Host=db;Username=u;Database=d\" }";
-        Assert.Empty(Faults(remote + postgres));
+        Assert.Contains("cannot reach this host at 127.0.0.1", Assert.Single(Faults(remote + postgres)), StringComparison.Ordinal);
+        Assert.Empty(Faults($"{remote}{postgres}\ncheckpoint.insecure-network = on\nakka.remote.checkpoint-tcp.hostname = \"192.0.2.6\""));
     }
 
     [Fact(DisplayName = "The faults block is refused unless it is enabled")]

@@ -1,0 +1,186 @@
+using Akka.Actor;
+using Akka.Event;
+using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Views;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Node;
+
+/// <summary>
+/// Asks each seed that is not in this host's view, for as long as the host runs, and does what <see cref="SeedRules"/> say: it holds back or ends the start, and
+/// later suspends the service while a seed serves another cluster.
+/// </summary>
+public sealed class SeedWatch
+{
+    private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private readonly TaskCompletionSource<string> _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _cleared = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _signed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _gate = new();
+    private readonly Dictionary<Address, SeedReport> _reports;
+    private readonly HashSet<string> _warned = [];
+    private readonly ActorSystem _system;
+    private readonly ISeedJournal _journal;
+    private readonly HostHello _own;
+    private readonly TimeProvider _clock;
+    private readonly SeedInquiry _inquiry;
+    private readonly long _started;
+    private volatile View? _view;
+    private volatile SeedReport? _rival;
+    private volatile string _waits = "";
+    private IActorRef? _agent;
+    private Guid _cluster;
+
+    /// <param name="seeds">Without this host.</param>
+    /// <param name="own">This host's hello, without the cluster's identity.</param>
+    public SeedWatch(ActorSystem system, IEnumerable<Address> seeds, ISeedJournal journal, HostHello own, TimeProvider clock)
+    {
+        (_system, _journal, _own, _clock, _started) = (system, journal, own, clock, AisTime.Now(clock));
+        _reports = seeds.Distinct().ToDictionary(seed => seed, seed => new SeedReport(HostIds.Of(seed), SeedStanding.Pending));
+        _inquiry = new SeedInquiry(system, journal, own, () => _view?.Cluster ?? _cluster, () => Standing(sharesJournal: true), Warn);
+    }
+
+    /// <summary>Completes with the reason when this host must not join.</summary>
+    public Task<string> Refused => _refused.Task;
+
+    /// <summary>Completes when no seed is in the way: the host may join a cluster, or found one.</summary>
+    public Task Cleared => _cleared.Task;
+
+    /// <summary>Why <see cref="Cleared"/> has not completed, for the operator; empty when nothing is known.</summary>
+    public string Waits => _waits;
+
+    /// <summary>Runs until it is stopped. Questions that need the journal wait for <see cref="AnswerAsync"/>.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        Address[] seeds;
+        lock (_gate)
+        {
+            seeds = [.. _reports.Keys];
+            Decide();
+        }
+
+        await Task.WhenAll(seeds.Select(seed => WatchAsync(seed, stop)));
+    }
+
+    /// <summary>The journal works and has this run's row. From now on the host answers others.</summary>
+    /// <param name="told">What it says in its answers only. No question has it, so nobody compares it.</param>
+    public async Task AnswerAsync(IReadOnlyList<HostLimit> told, CancellationToken stop)
+    {
+        var rows = await _journal.ViewsAsync(stop);
+        _cluster = rows.Count == 0 ? Guid.Empty : rows[^1].Cluster;
+        var answer = _own with { IsAnswer = true, Cluster = _cluster, Limits = [.. _own.Limits, .. told] };
+        _system.ActorOf(Props.Create(() => new HelloActor(answer, this)), SeedHellos.Name);
+        _signed.SetResult();
+    }
+
+    /// <summary>The start is over. From now on a seed in the way suspends the service, and ends nothing.</summary>
+    public void Guard(IActorRef agent)
+    {
+        lock (_gate)
+        {
+            _agent = agent;
+            Decide();
+        }
+    }
+
+    internal void OnView(View view) => _view = view;
+
+    internal async Task<SeedAnswer> AnswerToAsync(HostId asker)
+    {
+        using var late = new CancellationTokenSource(SeedHellos.AnswerPatience, _clock);
+        return Standing(await _journal.SignerAsync(asker.Address, late.Token) == asker.Uid);
+    }
+
+    private SeedAnswer Standing(bool sharesJournal) => _view is { } view
+        ? new SeedAnswer(sharesJournal, view.Number, view.Proposer.Uid, view.Hosts.Length, _started, _rival is not null)
+        : new SeedAnswer(sharesJournal, 0, 0, 0, _started, HasYielded: false);
+
+    private async Task WatchAsync(Address seed, CancellationToken stop)
+    {
+        try
+        {
+            for (var report = new SeedReport(HostIds.Of(seed), SeedStanding.Pending); report is not null; await PauseAsync(report, stop))
+            {
+                if (report.Standing != SeedStanding.Same || _view?.Hosts.Any(host => host.Address == report.Address) != true)
+                    report = Take(seed, await LookAsync(seed, report, stop));
+            }
+        }
+        catch (Exception) when (stop.IsCancellationRequested || CoordinatedShutdown.Get(_system).ShutdownReason is not null)
+        {
+            // The host ends, and with it the actors and sockets that a question needs.
+        }
+        catch (Exception e) // A bug of ours, for which nobody waits.
+        {
+            _system.Log.Error(e, "the seed {0} is no longer watched: {1}", seed, e.Message);
+        }
+    }
+
+    private async Task<SeedReport?> LookAsync(Address seed, SeedReport before, CancellationToken stop)
+    {
+        var knocked = await _inquiry.KnockAsync(seed, stop);
+        if (knocked.Standing == SeedStanding.Absent || (knocked.Standing == SeedStanding.Refuses && !_signed.Task.IsCompleted))
+            return knocked;
+        if (knocked.Standing == SeedStanding.Pending && before.Standing == SeedStanding.Absent)
+            Take(seed, knocked);
+        await _signed.Task.WaitAsync(stop);
+        return await _inquiry.AskAsync(seed, knocked, before, stop);
+    }
+
+    /// <summary>Short while a finding waits for its confirmation, or the start for a seed.</summary>
+    private Task PauseAsync(SeedReport? report, CancellationToken stop) => Task.Delay(
+        !Cleared.IsCompleted || report is { Standing: SeedStanding.Foreign, Times: < SeedRules.TimesSure } ? StartPause : Pause, _clock, stop);
+
+    /// <param name="report">Null: the seed is this host.</param>
+    private SeedReport? Take(Address seed, SeedReport? report)
+    {
+        lock (_gate)
+        {
+            if (report is null)
+                _reports.Remove(seed);
+            else if (_reports[seed] is var before)
+                _reports[seed] = report = report with { Times = (before.Standing, before.IsMember) == (report.Standing, report.IsMember) ? before.Times + 1 : 1 };
+            Decide();
+            return report;
+        }
+    }
+
+    private void Decide()
+    {
+        if (_agent is { } agent && _view is { } view)
+            GiveWay(agent, SeedRules.Rival(_reports.Values, view, _rival));
+        else if (SeedRules.Refusal(_reports.Values) is { } refusal)
+            _refused.TrySetResult(refusal);
+        else if (SeedRules.Awaited(_reports.Values) is not { } awaited)
+            _cleared.TrySetResult();
+        else if (!Cleared.IsCompleted && awaited.Why.Length > 0 && awaited.Why != _waits)
+            _system.Log.Info("waiting for the seed {0}: {1}", awaited.Address, _waits = awaited.Why);
+    }
+
+    private void GiveWay(IActorRef agent, SeedReport? rival)
+    {
+        if (rival?.Address == _rival?.Address)
+            return;
+        _rival = rival;
+        var alarm = rival is null ? null : new Alarm(
+            Alarm.SecondCluster,
+            $"the seed {rival.Address} is not of this cluster, so this host does not serve: {rival.Why}",
+            "stop the hosts of one of the two clusters and correct their configuration; the other one then serves again with its content",
+            []);
+        if (alarm is null)
+            _system.Log.Info("no seed serves another cluster any more: this host serves again");
+        else
+            _system.Log.Error("{0}. Next: {1}", alarm.What, alarm.Cure);
+        agent.Tell(new MachineInput.Yield(alarm), ActorRefs.NoSender);
+    }
+
+    private void Warn(string warning)
+    {
+        lock (_gate)
+        {
+            if (_agent is null && _warned.Add(warning))
+                _system.Log.Warning("{0}", warning);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using System.Buffers.Binary;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence;
+using Checkpoint.Actors.Node;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Host.Journal;
+
+/// <summary>A host's journal as its seeds are compared with it. The row of a run is the one that <see cref="JournalWarmUp"/> leaves.</summary>
+/// <param name="address">This host's.</param>
+/// <param name="oneTry">How long one read or write may take before it is tried again.</param>
+public sealed class SeedJournal(ActorSystem system, string address, TimeSpan oneTry, TimeProvider clock) : ISeedJournal
+{
+    private const string Plugin = "akka.persistence.journal.views";
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    public Task<IReadOnlyList<View>> ViewsAsync(CancellationToken stop) => JournalViews.ReadAsync(system, oneTry, clock, stop);
+
+    public Task SignAsync(CancellationToken stop) => JournalWarmUp.RunAsync(system, Plugin, address, oneTry, clock, Failed, stop);
+
+    public async Task<long?> SignerAsync(string other, CancellationToken stop)
+    {
+        while (true)
+        {
+            var read = new TaskCompletionSource<long?>(TaskCreationOptions.RunContinuationsAsynchronously);
+            var reader = system.ActorOf(Props.Create(() => new Reader(JournalWarmUp.IdOf(Plugin, other), read)));
+            try
+            {
+                return await read.Task.WaitAsync(oneTry, clock, stop);
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested) // Of whatever type the driver's is.
+            {
+                Failed(e.Message);
+            }
+            finally
+            {
+                system.Stop(reader);
+            }
+
+            await Task.Delay(Pause, clock, stop);
+        }
+    }
+
+    /// <summary>The agent reports a journal that is away.</summary>
+    private void Failed(string why) => system.Log.Debug("the journal has not answered a question about the seeds: {0}", why);
+
+    private sealed class Reader : ReceivePersistentActor
+    {
+        private readonly TaskCompletionSource<long?> _read;
+        private long? _uid;
+
+        public Reader(string persistenceId, TaskCompletionSource<long?> read)
+        {
+            (PersistenceId, JournalPluginId, _read) = (persistenceId, Plugin, read);
+            Recover<byte[]>(row => _uid = row.Length == sizeof(long) ? BinaryPrimitives.ReadInt64LittleEndian(row) : 0);
+            Recover<RecoveryCompleted>(_ => read.TrySetResult(_uid));
+        }
+
+        public override string PersistenceId { get; }
+
+        protected override void OnRecoveryFailure(Exception reason, object? message = null) => _read.TrySetException(reason);
+    }
+}
