@@ -192,17 +192,29 @@ step "counting, with $kills kill(s); to see this run again: ./run.sh ${native:+-
 
 # --- the counts out of the checkpoint, and an independent recount ---
 
-dump() {
+dump() { # socket
   local first sections
   for ((first = 0; first < 256; first += 32)); do
     printf -v sections 'words/%02x ' $(seq "$first" $((first + 31)))
     # shellcheck disable=SC2086 # Section ids without spaces, one word each.
-    ./checkpoint --socket "$(<"$run/socket")" get safCkpt=wordcount $sections --timeout 60s
+    ./checkpoint --socket "$1" get safCkpt=wordcount $sections --timeout 60s || return
   done
 }
 
+# A starved host may answer too late, or be evicted just now; then another one has the counts.
+dump_from_any_host() {
+  local attempt socket
+  for ((attempt = 0; attempt < 10; attempt++)); do
+    for socket in "$(<"$run/socket")" "$run"/node*/checkpoint.sock; do
+      dump "$socket" >"$run/tmp/slots" 2>"$run/tmp/error" && return
+    done
+    sleep 1
+  done
+  fail "no host gives the counts: $(<"$run/tmp/error")"
+}
+
 step "comparing the checkpoint's counts with a recount by coreutils"
-dump >"$run/tmp/slots"
+dump_from_any_host
 "$wordcount" print <"$run/tmp/slots" | sort -S 25% >"$run/counts"
 samples/WordCount/recount.sh "$file" >"$run/recount"
 

@@ -1,11 +1,10 @@
-using System.Globalization;
 using Checkpoint;
 using Checkpoint.Client;
 using WordCount;
 using WordCount.Demonstration;
 
 const string Usage = """
-    WordCount worker --name NAME --contact HOST:PORT... --file FILE --piece line|64k [--hold-at PIECE...]
+    WordCount worker --name NAME --contact HOST:PORT... --file FILE --piece line|64k [--hold-file FILE]
     WordCount demonstration --file FILE --piece line|64k --kills N --seed N --directory DIR --host-program FILE --hocon DIR
                            [--native-worker FILE --command-line FILE] [--keep hosts]
     WordCount print     slots on standard input, lines "count word" on standard output
@@ -23,7 +22,7 @@ try
     switch (args.FirstOrDefault())
     {
         case "worker":
-            await new Worker(WorkerFrom(new Arguments(args[1..], "--name", "--contact", "--file", "--piece", "--hold-at")), TimeProvider.System, Console.Out)
+            await new Worker(WorkerFrom(new Arguments(args[1..], "--name", "--contact", "--file", "--piece", "--hold-file")), TimeProvider.System, Console.Out)
                 .RunAsync(stop.Token);
             return 0;
         case "demonstration":
@@ -57,7 +56,7 @@ static WorkerOptions WorkerFrom(Arguments given) => new(
     given.All("--contact"),
     given.One("--file"),
     given.Piece("--piece"),
-    given.All("--hold-at").Select(point => long.Parse(point, CultureInfo.InvariantCulture)).ToHashSet());
+    new HoldFile(given.All("--hold-file").FirstOrDefault("")));
 
 static DemonstrationOptions DemonstrationFrom(Arguments given) => new(
     given.One("--file"),

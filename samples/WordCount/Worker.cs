@@ -20,6 +20,8 @@ public sealed class Worker(WorkerOptions options, TimeProvider clock, TextWriter
     /// <summary>Who is not active any more is told within half a second.</summary>
     private static readonly TimeSpan LostPatience = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan HoldInterval = TimeSpan.FromMilliseconds(10);
+
     private readonly Retry _retry = new(clock, options.Patience);
 
     /// <summary>Ends when the file is counted.</summary>
@@ -31,6 +33,9 @@ public sealed class Worker(WorkerOptions options, TimeProvider clock, TextWriter
                 ContactPoints = options.Contacts,
                 ClientName = $"wordcount/{options.Name}/{Environment.ProcessId}",
                 CallTimeout = options.CallTimeout,
+                JoinTimeout = options.CallTimeout,
+                SilenceMax = options.CallTimeout,
+                ConnectTimeout = options.Patience,
                 Clock = clock,
             },
             cancel);
@@ -79,32 +84,38 @@ public sealed class Worker(WorkerOptions options, TimeProvider clock, TextWriter
             Say($"leads pieces {cursor.Pieces} offset {cursor.Offset} words {store.Words}");
             try
             {
-                var end = await CountFromAsync(cursor, file, counter, store, lost);
-                await store.LowerFenceAsync(lost);
-                return end;
+                if (await CountFromAsync(cursor, file, counter, store, lost) is { } end)
+                {
+                    await store.LowerFenceAsync(lost);
+                    return end;
+                }
             }
             catch (CheckpointException fault) when (Retry.IsPassing(fault.Status))
             {
-                // The last piece is counted or not. Behind a new fence it cannot be counted any more once the cursor has been read.
                 Say($"does not know whether its last piece was counted ({fault.Message})");
-                await store.RaiseFenceAsync(lost);
             }
+
+            // The last piece is counted or not. Behind a new fence it cannot be counted any more once the cursor has been read.
+            await store.RaiseFenceAsync(lost);
         }
 
         return null;
     }
 
-    private async Task<Cursor> CountFromAsync(Cursor cursor, FileStream file, WordCounter counter, CountStore store, CancellationToken cancel)
+    /// <returns>The file's end; null when it has waited to be killed, and was not.</returns>
+    private async Task<Cursor?> CountFromAsync(Cursor cursor, FileStream file, WordCounter counter, CountStore store, CancellationToken cancel)
     {
         var reader = new PieceReader(file, cursor.Offset, options.Piece);
-        var own = 0;
         while (reader.TryRead(counter, out var piece))
         {
-            var hold = own++ > 0 && options.HoldAt.Contains(cursor.Pieces);
             cursor = new Cursor(piece.End, cursor.Pieces + 1);
             var write = store.Prepare(counter.Take(), cursor);
-            if (hold)
-                await HoldAsync(write, cancel);
+            if (options.Hold.Point is var point && cursor.Pieces > point)
+            {
+                await HoldAsync(point, cursor.Pieces == point + 1 ? write : null, cancel);
+                return null;
+            }
+
             await SendAsync(write, cancel);
             Say($"acked {cursor.Pieces} {cursor.Offset}");
         }
@@ -130,11 +141,13 @@ public sealed class Worker(WorkerOptions options, TimeProvider clock, TextWriter
         }
     }
 
-    private async Task HoldAsync(PieceWrite write, CancellationToken cancel)
+    /// <param name="write">Null when a leader before has sent the piece after the point.</param>
+    private async Task HoldAsync(long point, PieceWrite? write, CancellationToken cancel)
     {
-        _ = write.SendAsync(cancel).AsTask(); // On its way, whatever becomes of it.
-        Say("holds");
-        await Task.Delay(Timeout.InfiniteTimeSpan, clock, cancel);
+        _ = write?.SendAsync(cancel).AsTask(); // On its way, whatever becomes of it.
+        Say($"holds {point}");
+        while (options.Hold.Point == point)
+            await Task.Delay(HoldInterval, clock, cancel);
     }
 
     private void Say(string what)

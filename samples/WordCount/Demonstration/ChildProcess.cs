@@ -24,6 +24,9 @@ public abstract class ChildProcess : IDisposable
 
     public bool HasExited => _process.HasExited;
 
+    /// <summary>Of one that has exited.</summary>
+    public int ExitCode => _process.ExitCode;
+
     protected Process Process => _process;
 
     /// <summary>SIGKILL.</summary>
@@ -48,7 +51,14 @@ public abstract class ChildProcess : IDisposable
     /// <summary>Field 22 of /proc/PID/stat, counted behind the name in parentheses, which may hold anything.</summary>
     private static string StartTime(int pid)
     {
-        var stat = File.ReadAllText($"/proc/{pid}/stat");
-        return stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[19];
+        try
+        {
+            var stat = File.ReadAllText($"/proc/{pid}/stat");
+            return stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[19];
+        }
+        catch (IOException)
+        {
+            return "0"; // It has ended already, and no process has this start time.
+        }
     }
 }

@@ -13,12 +13,8 @@ public sealed record DemonstrationOptions(
 {
     public string PidFile => Path.Combine(Directory, "pids");
 
-    /// <summary>For one host or worker to start.</summary>
-    public TimeSpan StartPatience { get; init; } = TimeSpan.FromSeconds(90);
+    public string HoldFile => Path.Combine(Directory, "hold");
 
-    /// <summary>For the next worker to go on after a kill.</summary>
-    public TimeSpan TakeoverPatience { get; init; } = TimeSpan.FromSeconds(60);
-
-    /// <summary>For one worker to reach its kill, or the end.</summary>
-    public TimeSpan CountPatience { get; init; } = TimeSpan.FromMinutes(10);
+    /// <summary>For one step, counted from the last acknowledged piece.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(15);
 }

@@ -12,6 +12,9 @@ public sealed class HostAdministration(TimeProvider clock)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>For one attempt, on a machine that may be starved.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
     /// <returns>The <c>node-name</c> of the host that orders the counts, as the asked host's own agent knows it.</returns>
     public async Task<string> OrdererAsync(string socket, CancellationToken cancel)
     {
@@ -51,7 +54,9 @@ public sealed class HostAdministration(TimeProvider clock)
         {
             try
             {
-                await using var host = await CheckpointClient.ConnectAsync(new() { Transport = ClientTransport.Socket, SocketPath = socket, Clock = clock }, cancel);
+                await using var host = await CheckpointClient.ConnectAsync(
+                    new() { Transport = ClientTransport.Socket, SocketPath = socket, Clock = clock, JoinTimeout = Patience, SilenceMax = Patience, CallTimeout = Patience },
+                    cancel);
                 while (!await isSo(host))
                     await Task.Delay(Pause, clock, cancel);
                 return;

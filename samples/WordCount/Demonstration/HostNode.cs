@@ -5,9 +5,14 @@ namespace WordCount.Demonstration;
 /// <summary>One <c>checkpointd</c>. It writes to a log file of its own, so that it can outlive the demonstration.</summary>
 public sealed class HostNode : ChildProcess
 {
-    /// <summary>Exit codes of checkpointd after which it is to be started again.</summary>
-    public const int LeftOut = 3;
-    public const int StartFailed = 4;
+    /// <summary>
+    /// Limits for a machine that may be starved. They do not slow the failover: the kernel says at once that a killed host of the same machine is dead.
+    /// </summary>
+    private static readonly string[] Patience =
+    [
+        "checkpoint.replication.detection=10s", "checkpoint.replication.lease=3s", "checkpoint.startup-timeout=5m", "checkpoint.views.journal-timeout=30s",
+        "checkpoint.journal.busy-timeout=30s", "checkpoint.gateway.handshake-timeout=1m", "checkpoint.sessions.silence-max=20s",
+    ];
 
     private readonly string _directory;
 
@@ -17,6 +22,8 @@ public sealed class HostNode : ChildProcess
     public string LogFile { get; }
 
     public string Socket => Path.Combine(_directory, "checkpoint.sock");
+
+    public bool IsReady => File.Exists(Path.Combine(_directory, "ready")) && !HasExited;
 
     /// <summary>What hosts and managed workers prove to each other to know.</summary>
     public static string SecretFile(DemonstrationOptions options) => Path.Combine(options.Directory, "secret");
@@ -30,6 +37,7 @@ public sealed class HostNode : ChildProcess
         File.Delete(Path.Combine(directory, "ready")); // Of a run that was killed.
         string[] settings =
         [
+            .. Patience,
             $"checkpoint.data-directory={directory}",
             $"checkpoint.journal.file={Path.Combine(options.Directory, "journal", "journal.db")}",
             $"checkpoint.secret-file={SecretFile(options)}",
@@ -46,22 +54,6 @@ public sealed class HostNode : ChildProcess
         }
 
         return new HostNode(name, directory, log, start, options.PidFile);
-    }
-
-    /// <returns>False when it has ended before it was ready, or since.</returns>
-    /// <exception cref="InvalidOperationException">The time is over.</exception>
-    public async Task<bool> IsReadyAsync(TimeProvider clock, CancellationToken cancel)
-    {
-        try
-        {
-            while (!HasExited && !File.Exists(Path.Combine(_directory, "ready")))
-                await Task.Delay(TimeSpan.FromMilliseconds(20), clock, cancel);
-            return !HasExited;
-        }
-        catch (OperationCanceledException)
-        {
-            throw new InvalidOperationException($"{Name} has not become ready; the end of {LogFile}:\n{Tail()}");
-        }
     }
 
     public string Tail() => File.Exists(LogFile) ? string.Join('\n', File.ReadLines(LogFile).TakeLast(15)) : "(nothing)";

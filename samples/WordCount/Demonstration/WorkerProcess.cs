@@ -1,49 +1,46 @@
 using System.Diagnostics;
-using System.Globalization;
 
 namespace WordCount.Demonstration;
 
 /// <summary>One worker as its own process; what it prints says how far it is.</summary>
 public sealed class WorkerProcess : ChildProcess
 {
-    private const string CommandLinePrefix = "checkpoint: ";
-
     private readonly TimeProvider _clock;
-    private readonly WorkerEvents _events;
     private readonly StreamWriter _log;
+    private volatile WorkerState _state;
 
-    private WorkerProcess(string name, string host, ProcessStartInfo start, DemonstrationOptions options, WorkerEvents events, TimeProvider clock)
+    private WorkerProcess(string name, string localHost, ProcessStartInfo start, DemonstrationOptions options, TimeProvider clock)
         : base(name, start, options.PidFile)
     {
-        (_clock, _events, Host) = (clock, events, host);
+        (_clock, LocalHost, _state) = (clock, localHost, new WorkerState(options.NativeWorker is null ? "" : localHost));
         _log = new StreamWriter(Path.Combine(options.Directory, $"{name}.log"), append: true) { AutoFlush = true };
         Reading = Task.WhenAll(ReadAsync(Process.StandardOutput), ReadAsync(Process.StandardError));
     }
 
-    /// <summary>The <c>node-name</c> of the host that it uses.</summary>
-    public string Host { get; private set; }
+    /// <summary>The host of the node that the worker runs on. A native worker knows no other.</summary>
+    public string LocalHost { get; }
 
-    /// <summary>Pieces that the service acknowledged to this worker.</summary>
-    public long Pieces { get; private set; }
-
-    /// <summary>Where its first piece began and its last acknowledged one ended.</summary>
-    public (long Start, long End) Offsets { get; private set; }
+    public WorkerState State => _state;
 
     /// <summary>Ends with the process, when all it printed has been read.</summary>
     public Task Reading { get; }
 
-    /// <param name="local">The host of the node that the worker runs on. A native worker knows no other.</param>
-    public static WorkerProcess Start(
-        string name, DemonstrationOptions options, ClusterPorts ports, HostNode local, IEnumerable<long> holdAt, WorkerEvents events, TimeProvider clock)
+    public static WorkerProcess Start(string name, DemonstrationOptions options, ClusterPorts ports, HostNode local, TimeProvider clock)
     {
         var start = options is { NativeWorker: { } program, CommandLine: { } commandLine } ? Native(program, commandLine, local) : Managed(ports, options);
         start.RedirectStandardOutput = start.RedirectStandardError = true;
         Add(start, "--name", name);
         Add(start, "--file", options.File);
         Add(start, "--piece", options.PieceName);
-        foreach (var point in holdAt)
-            Add(start, "--hold-at", point.ToString(CultureInfo.InvariantCulture));
-        return new WorkerProcess(name, options.NativeWorker is null ? "" : local.Name, start, options, events, clock);
+        Add(start, "--hold-file", options.HoldFile);
+        return new WorkerProcess(name, local.Name, start, options, clock);
+    }
+
+    /// <summary>Its next acknowledged piece counts as its first.</summary>
+    public void ForgetProgress()
+    {
+        lock (_log)
+            _state = _state with { FirstAckedAt = 0 };
     }
 
     /// <summary>It finds a host by itself, and says which.</summary>
@@ -59,7 +56,7 @@ public sealed class WorkerProcess : ChildProcess
     /// <summary>It is run where it is the active one, and says nothing elsewhere; then the command line does.</summary>
     private static ProcessStartInfo Native(string program, string commandLine, HostNode local)
     {
-        var start = new ProcessStartInfo(commandLine, ["run", "--active", "wordcount", "--", program]);
+        var start = new ProcessStartInfo(commandLine, ["run", "--active", "wordcount", "--timeout", "10m", "--", program]);
         start.Environment["CHECKPOINT_SOCKET"] = local.Socket;
         return start;
     }
@@ -74,35 +71,11 @@ public sealed class WorkerProcess : ChildProcess
     {
         while (await from.ReadLineAsync() is { } line)
         {
-            var said = line.StartsWith(CommandLinePrefix, StringComparison.Ordinal) ? line[CommandLinePrefix.Length..] : line;
-            var happened = new WorkerEvent(this, said.Split(' '), _clock.GetTimestamp());
             lock (_log)
             {
+                _state = _state.After(line, _clock.GetTimestamp());
                 _log.WriteLine(line);
-                Note(happened);
             }
-
-            _events.Add(happened);
-        }
-
-        if (from == Process.StandardOutput)
-            _events.Add(new WorkerEvent(this, [WorkerEvent.Ended], _clock.GetTimestamp()));
-    }
-
-    private void Note(WorkerEvent happened)
-    {
-        switch (happened.Word)
-        {
-            case "uses":
-                Host = happened.Words[1];
-                break;
-            case "leads" when Pieces == 0:
-                Offsets = (happened.Number(4), happened.Number(4));
-                break;
-            case "acked":
-                Pieces++;
-                Offsets = (Offsets.Start, happened.Number(2));
-                break;
         }
     }
 }

@@ -23,15 +23,14 @@
 #include "pieces.h"
 #include "store.h"
 
-enum { HOLDS_MAX = 128, LOSSES_MAX = 10, LOST_PATIENCE_S = 2 };
+enum { LOSSES_MAX = 10, LOST_PATIENCE_S = 2, HOLD_INTERVAL_NS = 10000000 };
 
 struct options {
     const char *name;
     const char *file;
     bool is_line;
-    /* After acknowledging one of these, the next piece is sent and then nothing more is done: who kills it there kills it in a write. */
-    int64_t hold_at[HOLDS_MAX];
-    int holds;
+    /* Has a number of pieces, at which the leader sends the next piece and waits until the number changes: who kills it there kills it in a write. */
+    const char *hold_file;
 };
 
 enum end { FINISHED, FENCED, LOST };
@@ -46,39 +45,45 @@ __attribute__((format(printf, 1, 2))) static void say(const char *format, ...)
     fflush(stdout);
 }
 
-static bool is_hold(const struct options *options, int64_t pieces)
+/* INT64_MAX when there is none. */
+static int64_t hold_point(const struct options *options)
 {
-    for (int i = 0; i < options->holds; i++)
-        if (options->hold_at[i] == pieces)
-            return true;
-    return false;
+    char text[32] = "";
+    int file = options->hold_file == NULL ? -1 : open(options->hold_file, O_RDONLY | O_CLOEXEC);
+    if (file < 0)
+        return INT64_MAX;
+    ssize_t length = read(file, text, sizeof text - 1);
+    close(file);
+    return length > 0 ? strtoll(text, NULL, 10) : INT64_MAX;
 }
 
-/* One write on its way, in a thread of its own. */
+/* One write on its way, in a thread of its own. No update when a leader before has sent it. */
 struct sending {
     struct store *store;
-    struct update update;
+    const struct update *update;
 };
 
 static void *send_update(void *argument)
 {
     struct sending *sending = argument;
-    store_write(sending->store, &sending->update); /* Whatever becomes of it. */
+    if (sending->update != NULL)
+        store_write(sending->store, sending->update); /* Whatever becomes of it. */
     return NULL;
 }
 
-__attribute__((noreturn)) static void hold(struct store *store, struct update update)
+/* Returns when this worker was not the one to be killed: TIMEOUT, since the outcome of the write is unknown. */
+static SaAisErrorT hold(const struct options *options, int64_t point, struct sending *sending)
 {
-    static struct sending sending;
-    sending = (struct sending){store, update};
     pthread_t thread;
-    if (pthread_create(&thread, NULL, send_update, &sending) != 0) {
+    if (pthread_create(&thread, NULL, send_update, sending) != 0) {
         perror("wordcount: cannot hold");
         exit(1);
     }
-    say("holds");
-    for (;;)
-        pause();
+    say("holds %" PRId64, point);
+    while (hold_point(options) == point)
+        nanosleep(&(struct timespec){.tv_nsec = HOLD_INTERVAL_NS}, NULL);
+    pthread_join(thread, NULL);
+    return SA_AIS_ERR_TIMEOUT;
 }
 
 /* OK at the file's end; else why it went no further. */
@@ -86,7 +91,7 @@ static SaAisErrorT count_from(const struct options *options, int file, struct st
 {
     static struct words words;
     words_begin(&words, &store->slots);
-    for (bool is_first = true;; is_first = false) {
+    for (;;) {
         int64_t end = piece_count(file, cursor->offset, options->is_line, &words);
         if (end < 0) {
             perror("wordcount: cannot read the file");
@@ -94,12 +99,11 @@ static SaAisErrorT count_from(const struct options *options, int file, struct st
         }
         if (end == cursor->offset)
             return SA_AIS_OK;
-        bool holds = !is_first && is_hold(options, cursor->pieces);
         struct cursor after = {end, cursor->pieces + 1};
         struct update update = store_prepare(store, after);
-        if (holds)
-            hold(store, update);
-        SaAisErrorT error = store_write(store, &update);
+        int64_t point = hold_point(options);
+        SaAisErrorT error = cursor->pieces < point ? store_write(store, &update)
+                                                   : hold(options, point, &(struct sending){store, cursor->pieces == point ? &update : NULL});
         update_free(&update);
         if (error != SA_AIS_OK)
             return error;
@@ -159,8 +163,8 @@ static bool parse(int count, char **arguments, struct options *options)
             options->file = value;
         else if (strcmp(arguments[i], "--piece") == 0)
             piece = value;
-        else if (strcmp(arguments[i], "--hold-at") == 0 && options->holds < HOLDS_MAX)
-            options->hold_at[options->holds++] = strtoll(value, NULL, 10);
+        else if (strcmp(arguments[i], "--hold-file") == 0)
+            options->hold_file = value;
         else
             return false;
     }
@@ -172,7 +176,7 @@ int main(int count, char **arguments)
 {
     struct options options;
     if (!parse(count, arguments, &options)) {
-        fputs("usage: wordcount --name NAME --file FILE [--piece line|64k] [--hold-at PIECE]...\n", stderr);
+        fputs("usage: wordcount --name NAME --file FILE [--piece line|64k] [--hold-file FILE]\n", stderr);
         return 2;
     }
     int file = open(options.file, O_RDONLY | O_CLOEXEC);
