@@ -12,7 +12,8 @@ public sealed class CommandTree
 {
     private const string ExitCodes =
         "Exit codes: 0 done; 1 refused by the service (SA_AIS_ERR_...); 2 wrong command line; 3 no host answers; "
-        + "4 outcome unknown (TIMEOUT); 5 a local file; 6 and 7, of status: the host does not serve, hosts are missing; 70 a fault of this program; 77 no permission; 130 interrupted.";
+        + "4 outcome unknown (TIMEOUT); 5 a local file; 6 and 7, of status: the host does not serve, hosts are missing; 70 a fault of this program; "
+        + "75, of run --try: another is the leader; 77 no permission; 130 interrupted.";
 
     private readonly Terminal _terminal;
     private readonly HostOptions _host;

@@ -29,6 +29,9 @@ public static class ExitCode
     /// <summary>A fault of this program. The only exit code that comes with a stack trace.</summary>
     public const int Internal = 70;
 
+    /// <summary><c>run --try</c>: another is the leader, and the program was not started (EX_TEMPFAIL).</summary>
+    public const int NotLeader = 75;
+
     /// <summary>This user may not use the host's socket (EX_NOPERM).</summary>
     public const int NotPermitted = 77;
 

@@ -1,5 +1,10 @@
 using System.Runtime.InteropServices;
 using Checkpoint.Cli;
+using Checkpoint.Cli.Active;
+
+Posix.KeepBrokenPipeFromChildren();
+if (args is [Supervisor.Argument, var channel, var beacon])
+    return await Supervisor.RunAsync(channel, beacon, Terminal.OfProcess());
 
 using var interrupted = new CancellationTokenSource();
 using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Cancel);

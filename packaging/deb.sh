@@ -111,6 +111,8 @@ build() { # package; what is in $tree
   mkdir "$tree"
 }
 
+flags() { DEB_BUILD_MAINT_OPTIONS=hardening=+all dpkg-buildflags --get "$1"; }
+
 mkdir -p "$output"
 put_program "$programs/host" usr/lib/checkpoint checkpointd
 put_notices "$programs/host" checkpointd usr/share/doc/checkpointd/THIRD-PARTY
@@ -129,7 +131,9 @@ build checkpointd
 put_program "$programs/tools" usr/lib/checkpoint-tools checkpoint
 put_notices "$programs/tools" checkpoint usr/share/doc/checkpoint-tools/THIRD-PARTY
 mkdir -p "$tree"/usr/{bin,share/man/man1,share/bash-completion/completions,share/zsh/vendor-completions,share/fish/vendor_completions.d}
-ln -s ../lib/checkpoint-tools/checkpoint "$tree/usr/bin/checkpoint"
+read -ra compile <<<"$(flags CPPFLAGS) $(flags CFLAGS) $(flags LDFLAGS)"
+gcc "${compile[@]}" -s packaging/launcher.c -o "$tree/usr/bin/checkpoint"
+chmod 755 "$tree/usr/bin/checkpoint"
 put packaging/pacemaker/active usr/lib/ocf/resource.d/checkpoint/active 755
 put packaging/pacemaker/logrotate etc/logrotate.d/checkpoint-tools
 command=$programs/tools/checkpoint
@@ -140,7 +144,6 @@ command=$programs/tools/checkpoint
 build checkpoint-tools
 
 libraries=/usr/lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)
-flags() { DEB_BUILD_MAINT_OPTIONS=hardening=+all dpkg-buildflags --get "$1"; }
 CFLAGS=$(flags CFLAGS) CPPFLAGS=$(flags CPPFLAGS) LDFLAGS=$(flags LDFLAGS) Checkpoint.Native/install.sh PREFIX=/usr LIBDIR="$libraries" DESTDIR="$tree/all" >/dev/null
 mkdir -p "$tree$libraries"
 mv "$tree/all$libraries"/libSaCkpt.so.* "$tree$libraries"

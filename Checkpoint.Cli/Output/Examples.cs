@@ -23,7 +23,7 @@ public static class Examples
         ["drain"] = ["checkpoint drain ckpt-c"],
         ["force"] = ["checkpoint force ckpt-a ckpt-b --yes"],
         ["fault"] = ["checkpoint fault stall 500", "checkpoint fault none"],
-        ["run"] = ["checkpoint run --active nightly -- /usr/local/bin/report --all"],
+        ["run"] = ["checkpoint run --active gateway -- /usr/local/bin/start.sh", "checkpoint run --active nightly --try -- /usr/local/bin/report --all"],
         ["config check"] = ["checkpoint config check /etc/checkpoint/node.conf"],
         ["doctor"] = ["runuser -u checkpoint -- checkpoint doctor"],
         ["certs init"] = ["checkpoint certs init tls --host ckpt-a.example --host ckpt-b.example,10.0.0.12 --host admin"],

@@ -49,6 +49,11 @@ public sealed partial class DebianPackageTests : IDisposable
         Assert.StartsWith(".TH CHECKPOINT 1", await RunAsync("gzip", "-dc", PathOf("usr/share/man/man1/checkpoint.1.gz")), StringComparison.Ordinal);
         foreach (var file in (string[])["usr/bin/checkpoint", "usr/share/bash-completion/completions/checkpoint", "usr/include/saCkpt.h"])
             Assert.True(File.Exists(PathOf(file)), file);
+
+        // The launcher tells the command line its caller's limit of open files, which the runtime would raise unseen.
+        Assert.StartsWith(version, await RunAsync(PathOf("usr/bin/checkpoint"), "--version"), StringComparison.Ordinal);
+        File.Copy("/usr/bin/printenv", PathOf("usr/lib/checkpoint-tools/checkpoint"), overwrite: true);
+        Assert.Equal("777\n", await RunAsync("prlimit", "--nofile=777:", PathOf("usr/bin/checkpoint"), "CHECKPOINT_CALLER_OPEN_FILES"));
     }
 
     [Fact(DisplayName = "The C library is built by the flags that its user gives, and neither the kit nor a test is installed")]
