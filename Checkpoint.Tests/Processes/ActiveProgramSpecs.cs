@@ -141,6 +141,18 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
         Assert.Equal(both[0], both[1]);
     }
 
+    [Fact(DisplayName = "The programs that other commands start do not inherit an ignored SIGPIPE either")]
+    public async Task Other_commands()
+    {
+        var program = Path.Combine(host.Cluster.Directory, _name);
+        await File.WriteAllTextAsync(program, "#!/bin/sh\nkill -PIPE $$\n");
+        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        await using var check = CliProcess.StartBuilt("config", "check", Repository.PathOf("hocon/node1.conf"), "--host-program", program);
+
+        Assert.Contains("ended with 141", (await check.EndAsync()).Error, StringComparison.Ordinal);
+    }
+
     [Theory(DisplayName = "When Pacemaker's stop returns, nothing of the program is left")]
     [InlineData(false)]
     [InlineData(true)]
