@@ -13,10 +13,13 @@ internal static class RuntimeLibraries
     {
         foreach (var own in AppDomain.CurrentDomain.GetAssemblies().Where(assembly => IsOwn(assembly.GetName().Name!)))
         {
-            foreach (var name in own.GetReferencedAssemblies().Where(name => name.Name!.StartsWith("System.", StringComparison.Ordinal)))
+            foreach (var name in own.GetReferencedAssemblies().Where(name => IsOfRuntime(name.Name!)))
                 Assembly.Load(name);
         }
     }
+
+    /// <summary>Only <c>checkpointd</c> has System.CommandLine; an application with a host inside has none, or a version of its own.</summary>
+    private static bool IsOfRuntime(string name) => name.StartsWith("System.", StringComparison.Ordinal) && name != "System.CommandLine";
 
     private static bool IsOwn(string name) => name == typeof(RuntimeLibraries).Assembly.GetName().Name || name.StartsWith("Checkpoint.", StringComparison.Ordinal);
 }

@@ -7,28 +7,27 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Client;
 
 /// <summary>
-/// A console project somewhere else that has Checkpoint.Client as a package, as an application's does: nothing of this repository's props reaches it.
+/// Projects somewhere else that have our packages, as an application's do: nothing of this repository's props reaches them. A class fixture, since packing is slow.
 /// </summary>
-internal sealed class OutsideProject : IDisposable
+public sealed class OutsideProject : IDisposable
 {
     public const string Version = "0.1.0-test";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("ckpt-outside-");
+    private Task? _packed;
 
-    /// <param name="program">Its Program.cs.</param>
-    public OutsideProject(string program) => Become(program, "Checkpoint.Client");
-
-    /// <summary>Another program, with another package. Packages that were made stay.</summary>
-    public void Become(string program, string package)
+    /// <summary>Writes a project with this Program.cs and these packages.</summary>
+    public void Add(string name, string program, IEnumerable<string> packages, bool isWeb = false)
     {
-        File.WriteAllText(PathOf("Program.cs"), program);
-        // What `dotnet new console` and `dotnet add package` write; below it what keeps our package out of this machine's cache.
-        File.WriteAllText(PathOf("outside.csproj"), $"""
-            <Project Sdk="Microsoft.NET.Sdk">
+        Directory.CreateDirectory(PathOf(name));
+        File.WriteAllText(PathOf($"{name}/Program.cs"), program);
+        // What `dotnet new` and `dotnet add package` write; below it what keeps our packages out of this machine's cache, and what lists the compiler's inputs.
+        File.WriteAllText(PathOf($"{name}/{name}.csproj"), $"""
+            <Project Sdk="Microsoft.NET.Sdk{(isWeb ? ".Web" : "")}">
               <ItemGroup>
-                <PackageReference Include="{package}" Version="{Version}" />
+                {string.Concat(packages.Select(package => $"<PackageReference Include=\"{package}\" Version=\"{Version}\" />"))}
               </ItemGroup>
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
@@ -45,6 +44,11 @@ internal sealed class OutsideProject : IDisposable
                 <WarningsNotAsErrors>NU1801</WarningsNotAsErrors>
                 <NuGetAudit>false</NuGetAudit>
               </PropertyGroup>
+              <Target Name="ListInputs" AfterTargets="CoreCompile">
+                <WriteLinesToFile File="Reference.txt" Lines="@(ReferencePath->WithMetadataValue('NuGetSourceType', 'Package'))" Overwrite="true" />
+                <WriteLinesToFile File="Analyzer.txt" Lines="@(Analyzer->'%(NuGetPackageId)')" Overwrite="true" />
+                <WriteLinesToFile File="Using.txt" Lines="@(Using)" Overwrite="true" />
+              </Target>
             </Project>
             """);
     }
@@ -63,8 +67,8 @@ internal sealed class OutsideProject : IDisposable
         ? path
         : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
-    /// <summary>Makes the packages of this checkout.</summary>
-    public Task PackAsync() => SucceedAsync(Repository.PathOf("pack.sh"), "--output", Packages, "--version", Version);
+    /// <summary>Makes the packages of this checkout, once.</summary>
+    public Task PackAsync() => _packed ??= SucceedAsync(Repository.PathOf("pack.sh"), "--output", Packages, "--version", Version);
 
     /// <summary>The versions that the packages ask of each other, as NuGet's ranges.</summary>
     public IEnumerable<string> OwnRanges() =>
@@ -73,9 +77,21 @@ internal sealed class OutsideProject : IDisposable
         where dependency.Attribute("id")!.Value.StartsWith("Checkpoint.", StringComparison.Ordinal)
         select dependency.Attribute("version")!.Value;
 
-    public Task BuildAsync() => SucceedAsync("dotnet", "build", _directory.FullName, "-c", "Release", "-nologo", "-v", "quiet", "-nodeReuse:false");
+    /// <summary>The ids of the packages that were made.</summary>
+    public IEnumerable<string> PackageIds() => Directory.GetFiles(Packages, "*.nupkg").Select(file => Path.GetFileName(file).Replace($".{Version}.nupkg", ""));
 
-    public Task<string> StartAsync() => SucceedAsync("dotnet", "exec", PathOf("bin/Release/net10.0/outside.dll"));
+    /// <summary>Builds the projects together, which is much quicker than one by one.</summary>
+    public Task BuildAsync(params IEnumerable<string> names)
+    {
+        File.WriteAllText(PathOf("outside.slnx"), $"<Solution>{string.Concat(names.Select(name => $"<Project Path=\"{name}/{name}.csproj\" />"))}</Solution>");
+        return SucceedAsync("dotnet", "build", PathOf("outside.slnx"), "-c", "Release", "-nologo", "-v", "quiet", "-nodeReuse:false");
+    }
+
+    /// <summary>What the compiler was given for a project that was built.</summary>
+    /// <param name="item"><c>Reference</c>: assemblies of packages; <c>Analyzer</c>: ids of packages; <c>Using</c>: namespaces.</param>
+    public IEnumerable<string> InputsOf(string name, string item) => File.ReadAllLines(PathOf($"{name}/{item}.txt")).Distinct();
+
+    public Task<string> StartAsync(string name, params string[] arguments) => SucceedAsync("dotnet", ["exec", PathOf($"{name}/bin/Release/net10.0/{name}.dll"), .. arguments]);
 
     public Task InstallToolAsync() => SucceedAsync(
         "dotnet", "tool", "install", "Checkpoint.Tool", "--version", Version, "--tool-path", PathOf("tools"), "--add-source", Packages, "--ignore-failed-sources");

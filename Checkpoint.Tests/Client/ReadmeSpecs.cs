@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Checkpoint.Hosting;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Tidy;
 using Xunit;
@@ -8,7 +9,7 @@ namespace Checkpoint.Tests.Client;
 
 /// <summary>The .NET lines of the README, as printed, in a project outside this repository.</summary>
 [Collection(ProcessSpecs.Name)]
-public sealed partial class ReadmeSpecs
+public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<OutsideProject>
 {
     [Fact(DisplayName = "A project elsewhere takes the packages and builds the README's program without a warning; run again it goes on where it stopped; the installed tool shows the hosts; another program is a host itself")]
     [Trait("Category", "Long")]
@@ -19,21 +20,37 @@ public sealed partial class ReadmeSpecs
         var program = Program("README.md");
         Assert.Contains("127.0.0.1:4711", program, StringComparison.Ordinal);
         Assert.Contains("SecretFile = \".run/secret\"", program, StringComparison.Ordinal);
-        using var project = new OutsideProject(program.Replace(".run/secret", TestSecret.File).Replace("127.0.0.1:4711", hosts[0].Address).Replace("127.0.0.1:4712", hosts[1].Address));
+        project.Add("hello", program.Replace(".run/secret", TestSecret.File).Replace("127.0.0.1:4711", hosts[0].Address).Replace("127.0.0.1:4712", hosts[1].Address), ["Checkpoint.Client"]);
+        project.Add("embedded", Program("Checkpoint.Hosting/README.md"), ["Checkpoint.Hosting"]);
 
         await project.PackAsync();
         Assert.Equal([$"[{OutsideProject.Version}]"], project.OwnRanges().Distinct());
-        await project.BuildAsync();
+        await project.BuildAsync("hello", "embedded");
         foreach (var seconds in new[] { 10, 20 })
-            Assert.Equal($"Alice has talked for {seconds} s\n", await project.StartAsync());
+            Assert.Equal($"Alice has talked for {seconds} s\n", await project.StartAsync("hello"));
 
         await project.InstallToolAsync();
         Assert.Contains("checkpoint [command]", await project.CallToolAsync("--help"), StringComparison.Ordinal);
         Assert.Contains("node2", await project.CallToolAsync("status", "--socket", cluster.SocketPath(0)), StringComparison.Ordinal);
 
-        project.Become(Program("Checkpoint.Hosting/README.md"), "Checkpoint.Hosting");
-        await project.BuildAsync();
-        Assert.Equal("Alice\n", await project.StartAsync());
+        Assert.Equal("Alice\n", await project.StartAsync("embedded"));
+    }
+
+    [Fact(DisplayName = "A program builds and runs with each package alone and with all together; no package brings names, usings or analyzers that get in its way")]
+    [Trait("Category", "Long")]
+    public async Task Each_package_and_all_together()
+    {
+        await project.PackAsync();
+        Assert.Equal(project.PackageIds().Except(["Checkpoint.Tool"]).Order(), Consumer.All[^1].Packages.Order());
+        foreach (var consumer in Consumer.All)
+            project.Add(consumer.Name, consumer.Program, consumer.Packages, consumer.IsWeb);
+
+        await project.BuildAsync(Consumer.All.Select(consumer => consumer.Name));
+
+        await using var host = await CheckpointHost.StartAsync();
+        foreach (var consumer in Consumer.All)
+            Assert.Equal(consumer.Output, await project.StartAsync(consumer.Name, host.SocketPath));
+        Assert.Equal("", string.Join('\n', Consumer.All.SelectMany(consumer => PackageLeaks.Of(project, consumer.Name)).Distinct()));
     }
 
     [Fact(DisplayName = "The README's .NET program is samples/Hello, and so is that of the package's page")]
