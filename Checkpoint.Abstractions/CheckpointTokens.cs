@@ -5,6 +5,8 @@ namespace Checkpoint;
 /// <summary>The calls whose last arguments nobody needs most of the time, with the token right behind the others, where methods of .NET have it.</summary>
 public static class CheckpointTokens
 {
+    // An overload of another extension method names its class: in the form checkpoint.Method(...) the compiler would choose the overload itself.
+
     /// <inheritdoc cref="ICheckpointClient.OpenOrCreateAsync"/>
     public static ValueTask<ICheckpoint> OpenOrCreateAsync(this ICheckpointClient client, CheckpointName name, CancellationToken cancel) =>
         client.OpenOrCreateAsync(name, cancel: cancel);
@@ -25,16 +27,16 @@ public static class CheckpointTokens
 
     /// <inheritdoc cref="CheckpointJson.SetAsync"/>
     public static ValueTask SetAsync<T>(this ICheckpoint checkpoint, SectionId id, T value, JsonTypeInfo<T> type, CancellationToken cancel)
-        where T : notnull => checkpoint.SetAsync(id, value, type, cancel: cancel);
+        where T : notnull => CheckpointJson.SetAsync(checkpoint, id, value, type, SectionExpiration.Kept, cancel);
 
     /// <inheritdoc cref="CheckpointUpdate.UpdateAsync"/>
     public static ValueTask<ReadOnlyMemory<byte>> UpdateAsync(
         this ICheckpoint checkpoint, SectionId id, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> change, CancellationToken cancel) =>
-        checkpoint.UpdateAsync(id, change, cancel: cancel);
+        CheckpointUpdate.UpdateAsync(checkpoint, id, change, SectionExpiration.Kept, cancel);
 
     /// <inheritdoc cref="CheckpointJson.UpdateAsync"/>
     public static ValueTask<T> UpdateAsync<T>(this ICheckpoint checkpoint, SectionId id, Func<T?, T> change, JsonTypeInfo<T> type, CancellationToken cancel)
-        where T : class => checkpoint.UpdateAsync(id, change, type, cancel: cancel);
+        where T : class => CheckpointJson.UpdateAsync(checkpoint, id, change, type, SectionExpiration.Kept, cancel);
 
     /// <inheritdoc cref="ICheckpoint.TrySetAsync"/>
     public static ValueTask<bool> TrySetAsync(this ICheckpoint checkpoint, SectionId id, ReadOnlyMemory<byte> data, SectionPosition ifPosition, CancellationToken cancel) =>

@@ -16,6 +16,7 @@ public static class CheckpointUpdate
     public static async ValueTask<ReadOnlyMemory<byte>> UpdateAsync(
         this ICheckpoint checkpoint, SectionId id, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> change, SectionExpiration expiration = default, CancellationToken cancel = default)
     {
+        ArgumentNullException.ThrowIfNull(change);
         while (true)
         {
             var read = await checkpoint.TryReadSectionAsync(id, cancel: cancel).ConfigureAwait(false);

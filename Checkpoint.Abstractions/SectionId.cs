@@ -15,6 +15,7 @@ public readonly struct SectionId : IEquatable<SectionId>
     /// <exception cref="ArgumentException">More than <see cref="LengthMaxBytes"/>.</exception>
     public SectionId(byte[] bytes)
     {
+        ArgumentNullException.ThrowIfNull(bytes);
         if (bytes.Length > LengthMaxBytes)
             throw new ArgumentException($"a section id has at most {LengthMaxBytes} bytes, this one {bytes.Length}", nameof(bytes));
         _bytes = bytes.Length == 0 ? null : bytes;

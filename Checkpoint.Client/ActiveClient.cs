@@ -32,8 +32,10 @@ public static class ActiveClient
 
     /// <inheritdoc cref="RunAsActiveAsync{T}"/>
     public static Task RunAsActiveAsync(
-        this ICheckpointClient client, string name, Func<long, CancellationToken, Task> work, CancellationToken cancel = default) =>
-        client.RunAsActiveAsync(
+        this ICheckpointClient client, string name, Func<long, CancellationToken, Task> work, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        return client.RunAsActiveAsync<bool>(
             name,
             async (fencing, ended) =>
             {
@@ -41,4 +43,5 @@ public static class ActiveClient
                 return true;
             },
             cancel);
+    }
 }

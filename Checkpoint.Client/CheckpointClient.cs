@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Checkpoint.Client.Connection;
 using Checkpoint.Protocol;
 
@@ -13,6 +14,7 @@ public sealed class CheckpointClient : ICheckpointClient
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ConnectionChangedEventArgs _present = new(ConnectionStatus.Joining, "", "no host was asked yet");
+    private volatile Thread? _handlerThread;
     private int _isDisposed;
 
     /// <param name="join">Joins with the one session that the client has; null to look for hosts as the options say.</param>
@@ -99,28 +101,25 @@ public sealed class CheckpointClient : ICheckpointClient
         CheckpointName name,
         CheckpointAttributes? attributes = null,
         OpenFlags access = OpenFlags.Read | OpenFlags.Write,
-        CancellationToken cancel = default)
-    {
-        var open = new SessionProtocol.Open(name, access | OpenFlags.Create, (attributes ?? CheckpointAttributes.Default).ToCreationAttributes());
-        return Handle(name, await Calls.CallAsync<SessionProtocol.Opened>(open, cancel).ConfigureAwait(false));
-    }
+        CancellationToken cancel = default) =>
+        await OpenExactlyAsync(name, (attributes ?? CheckpointAttributes.Default).ToCreationAttributes(), access, cancel).ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async ValueTask<ICheckpoint> OpenAsync(
         CheckpointName name, OpenFlags access = OpenFlags.Read | OpenFlags.Write, CancellationToken cancel = default) =>
-        Handle(name, await Calls.CallAsync<SessionProtocol.Opened>(new SessionProtocol.Open(name, access, null), cancel).ConfigureAwait(false));
+        Handle(name, await Calls.CallAsync<SessionProtocol.Opened>(new SessionProtocol.Open(NotNull(name), access, null), cancel).ConfigureAwait(false));
 
     /// <inheritdoc/>
     public async ValueTask<ICheckpoint?> TryOpenAsync(
         CheckpointName name, OpenFlags access = OpenFlags.Read | OpenFlags.Write, CancellationToken cancel = default)
     {
-        var answer = await Calls.TryCallAsync(new SessionProtocol.Open(name, access, null), cancel, AisStatus.NotExist).ConfigureAwait(false);
+        var answer = await Calls.TryCallAsync(new SessionProtocol.Open(NotNull(name), access, null), cancel, AisStatus.NotExist).ConfigureAwait(false);
         return answer.Status == AisStatus.NotExist ? null : Handle(name, CallDoor.Expect<SessionProtocol.Opened>(answer));
     }
 
     /// <inheritdoc/>
     public async ValueTask UnlinkAsync(CheckpointName name, CancellationToken cancel = default) =>
-        await Calls.CallAsync(new SessionProtocol.Unlink(name), cancel).ConfigureAwait(false);
+        await Calls.CallAsync(new SessionProtocol.Unlink(NotNull(name)), cancel).ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<CheckpointInfo>> ListAsync(CancellationToken cancel = default) =>
@@ -128,11 +127,11 @@ public sealed class CheckpointClient : ICheckpointClient
 
     /// <inheritdoc/>
     public async ValueTask<CheckpointDetails> DescribeAsync(CheckpointName name, CancellationToken cancel = default) =>
-        (await this.ShowAsync(name, cancel).ConfigureAwait(false)).ToDetails();
+        (await this.ShowAsync(NotNull(name), cancel).ConfigureAwait(false)).ToDetails();
 
     /// <inheritdoc/>
     public async ValueTask DrainAsync(string node, TimeSpan? timeout = null, CancellationToken cancel = default) =>
-        CallDoor.OkOrThrow(await Calls.RunAsync(Calls.Make(new SessionProtocol.Drain(node), timeout), cancel).ConfigureAwait(false));
+        CallDoor.OkOrThrow(await Calls.RunAsync(Calls.Make(new SessionProtocol.Drain(NotNull(node)), timeout), cancel).ConfigureAwait(false));
 
     /// <summary>
     /// Ends the connection; the service closes every handle that is still open. Calls without an answer end in BAD_HANDLE, or in TIMEOUT where something may have
@@ -143,7 +142,8 @@ public sealed class CheckpointClient : ICheckpointClient
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
         {
             Calls.Connection.Close("the client was disposed of");
-            await _closed.Task.ConfigureAwait(false);
+            if (_handlerThread != Thread.CurrentThread) // The end is announced only after a running handler has returned.
+                await _closed.Task.ConfigureAwait(false);
             if (_cluster is not null)
                 await _cluster.EndAsync().ConfigureAwait(false);
         }
@@ -158,6 +158,13 @@ public sealed class CheckpointClient : ICheckpointClient
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
         return new CheckpointClient(options, null, told) { TurnLost = turnLost };
+    }
+
+    /// <summary>Opens or creates, with attributes that are not rounded to .NET's types.</summary>
+    internal async ValueTask<ICheckpoint> OpenExactlyAsync(CheckpointName name, CreationAttributes attributes, OpenFlags access, CancellationToken cancel)
+    {
+        var open = new SessionProtocol.Open(NotNull(name), access | OpenFlags.Create, attributes);
+        return Handle(name, await Calls.CallAsync<SessionProtocol.Opened>(open, cancel).ConfigureAwait(false));
     }
 
     internal void KeepUntil(Task end) => Kept = end;
@@ -191,6 +198,10 @@ public sealed class CheckpointClient : ICheckpointClient
     internal static CheckpointClient Of(CheckpointClientOptions options, Action<ClientConnection> join, EventHandler<ConnectionChangedEventArgs> told) =>
         new(options, join, told);
 
+    /// <summary>These commands are encoded later, perhaps on another thread, where a null would end the client or the process.</summary>
+    private static T NotNull<T>(T? argument, [CallerArgumentExpression(nameof(argument))] string name = "")
+        where T : class => argument ?? throw new ArgumentNullException(name);
+
     private CheckpointHandle Handle(CheckpointName name, SessionProtocol.Opened opened) =>
         new(this, opened.Handle, name, opened.Incarnation, CheckpointAttributes.Of(opened.Attributes));
 
@@ -199,12 +210,14 @@ public sealed class CheckpointClient : ICheckpointClient
         _present = changed;
         if (changed.Status is ConnectionStatus.Connected or ConnectionStatus.Closed)
             _settled.TrySetResult();
+        _handlerThread = Thread.CurrentThread;
         try
         {
             ConnectionChanged?.Invoke(this, changed);
         }
         finally
         {
+            _handlerThread = null;
             if (changed.Status == ConnectionStatus.Closed)
                 _closed.TrySetResult();
         }

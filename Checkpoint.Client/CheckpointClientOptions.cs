@@ -12,7 +12,7 @@ public sealed record CheckpointClientOptions
 
     /// <summary>The local socket of the host on this machine, for <see cref="ClientTransport.Socket"/>.</summary>
     /// <value>By default what the environment variable CHECKPOINT_SOCKET says, else that of the system's host.</value>
-    public string SocketPath { get; init; } =
+    public string SocketPath { get; init => field = value ?? ""; } =
         Environment.GetEnvironmentVariable("CHECKPOINT_SOCKET") is { Length: > 0 } path ? path : "/run/checkpoint/checkpoint.sock";
 
     /// <summary>Hosts to join through, each <c>host:port</c> of its remoting; more are learned from the first that answers.</summary>
@@ -34,7 +34,7 @@ public sealed record CheckpointClientOptions
     /// Empty: they ask for none. Unused with <see cref="ActorSystem"/>.
     /// </summary>
     /// <value>By default what the environment variable CHECKPOINT_SECRET_FILE says.</value>
-    public string SecretFile { get; init; } = Environment.GetEnvironmentVariable("CHECKPOINT_SECRET_FILE") ?? "";
+    public string SecretFile { get; init => field = value ?? ""; } = Environment.GetEnvironmentVariable("CHECKPOINT_SECRET_FILE") ?? "";
 
     /// <summary>Mutual TLS, as the hosts' <c>checkpoint.tls</c>; null: plain. Unused with <see cref="ActorSystem"/>.</summary>
     public TlsOptions? Tls { get; init; }
@@ -82,7 +82,7 @@ public sealed record CheckpointClientOptions
     public ActorSystem? ActorSystem { get; init; }
 
     /// <summary>HOCON laid over the own actor system's configuration, for example a log level. Unused with <see cref="ActorSystem"/>.</summary>
-    public string Hocon { get; init; } = "";
+    public string Hocon { get; init => field = value ?? ""; } = "";
 
     /// <summary>Every fault in one message.</summary>
     /// <exception cref="ArgumentException">A value is outside the range that its property states.</exception>
@@ -96,7 +96,19 @@ public sealed record CheckpointClientOptions
     internal static (string Host, int Port)? ParseContact(string contact) => Protocol.HostNames.ParseEndpoint(contact);
 
     /// <summary>Each begins with the property's name.</summary>
-    internal IEnumerable<string> Faults()
+    internal IEnumerable<string> Faults() => NullFaults() is [_, ..] nulls ? nulls : ValueFaults();
+
+    private List<string> NullFaults()
+    {
+        (string Name, object? Value)[] values =
+        [
+            (nameof(ContactPoints), ContactPoints), (nameof(ClusterName), ClusterName), (nameof(ClientName), ClientName), (nameof(ClientAddress), ClientAddress), (nameof(Clock), Clock),
+            .. (ContactPoints ?? []).Select((contact, index) => ($"{nameof(ContactPoints)}:{index}", (object?)contact)),
+        ];
+        return [.. values.Where(option => option.Value is null).Select(option => $"{option.Name} is null: give it a value, or leave it out")];
+    }
+
+    private IEnumerable<string> ValueFaults()
     {
         if (!Enum.IsDefined(Transport))
             yield return $"Transport {(int)Transport} is unknown";

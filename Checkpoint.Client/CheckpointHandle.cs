@@ -87,7 +87,7 @@ internal sealed class CheckpointHandle : ICheckpoint
         WriteAsync([new WriteElement(id, offset, data)], cancel);
 
     public async ValueTask WriteAsync(IReadOnlyList<WriteElement> elements, CancellationToken cancel = default) =>
-        await ChangeAsync(new ContentOp.Write(elements), cancel).ConfigureAwait(false);
+        await ChangeAsync(new ContentOp.Write(WithoutNull(elements)), cancel).ConfigureAwait(false);
 
     public async ValueTask OverwriteAsync(SectionId id, ReadOnlyMemory<byte> data, CancellationToken cancel = default) =>
         await ChangeAsync(new ContentOp.Overwrite(id, data), cancel).ConfigureAwait(false);
@@ -122,7 +122,7 @@ internal sealed class CheckpointHandle : ICheckpoint
 
     public async ValueTask<IReadOnlyList<ReadOnlyMemory<byte>>> ReadAsync(
         IReadOnlyList<ReadElement> elements, CancellationToken cancel = default) =>
-        (await _client.Calls.CallAsync<SessionProtocol.Data>(new SessionProtocol.Read(_id, elements), cancel).ConfigureAwait(false)).Buffers;
+        (await _client.Calls.CallAsync<SessionProtocol.Data>(new SessionProtocol.Read(_id, WithoutNull(elements)), cancel).ConfigureAwait(false)).Buffers;
 
     public async IAsyncEnumerable<SectionInfo> SectionsAsync(
         SectionsChosen chosen = SectionsChosen.Any, DateTimeOffset? time = null, [EnumeratorCancellation] CancellationToken cancel = default)
@@ -206,6 +206,16 @@ internal sealed class CheckpointHandle : ICheckpoint
                 return;
             await Task.Delay(CloseRetryPause, clock).ConfigureAwait(false);
         }
+    }
+
+    private static IReadOnlyList<T> WithoutNull<T>(IReadOnlyList<T> elements)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(elements);
+        for (var index = 0; index < elements.Count; index++)
+            if (elements[index] is null)
+                throw new ArgumentNullException(nameof(elements), $"element {index} is null");
+        return elements;
     }
 
     /// <summary>A checkpoint has one section without an id, or sections with ids; the service would take an empty id for the wish to have one chosen.</summary>

@@ -12,6 +12,18 @@ internal static class OperatorCalls
     public static ValueTask<SessionProtocol.CheckpointDetail> ShowAsync(this CheckpointClient client, CheckpointName name, CancellationToken cancel = default) =>
         client.Calls.CallAsync<SessionProtocol.CheckpointDetail>(new SessionProtocol.ShowCheckpoint(name), cancel);
 
+    /// <returns>Null when there is no such checkpoint.</returns>
+    public static async ValueTask<SessionProtocol.CheckpointDetail?> TryShowAsync(this CheckpointClient client, CheckpointName name, CancellationToken cancel = default)
+    {
+        var answer = await client.Calls.TryCallAsync(new SessionProtocol.ShowCheckpoint(name), cancel, AisStatus.NotExist).ConfigureAwait(false);
+        return answer.Status == AisStatus.NotExist ? null : CallDoor.Expect<SessionProtocol.CheckpointDetail>(answer);
+    }
+
+    /// <param name="nanoseconds">Not rounded to a <see cref="TimeSpan"/>.</param>
+    /// <inheritdoc cref="DescriptorAsync"/>
+    public static async ValueTask SetRetentionAsync(this CheckpointClient client, ICheckpoint checkpoint, long nanoseconds, CancellationToken cancel = default) =>
+        await client.Calls.CallAsync(new SessionProtocol.SetRetention(((CheckpointHandle)checkpoint).Id, nanoseconds), cancel).ConfigureAwait(false);
+
     /// <param name="checkpoint">Opened by a <see cref="CheckpointClient"/>.</param>
     public static ValueTask<CheckpointDescriptor> DescriptorAsync(this ICheckpoint checkpoint, CancellationToken cancel = default) =>
         ((CheckpointHandle)checkpoint).DescriptorAsync(cancel);

@@ -27,6 +27,7 @@ public sealed class FakeCheckpointService : IAsyncDisposable
     private readonly ITimer _timer;
     private long _lookedAt = long.MinValue;
     private int _wanted;
+    private volatile bool _isDisposed;
 
     /// <param name="clock">By which calls, retentions and expirations go, for example a <c>FakeTimeProvider</c>; null is the system's.</param>
     public FakeCheckpointService(TimeProvider? clock = null)
@@ -40,8 +41,10 @@ public sealed class FakeCheckpointService : IAsyncDisposable
     /// <summary>Another application that uses the service. Disposing of it is its end: what it had open is closed, what it owned is gone.</summary>
     /// <param name="name">As <see cref="CheckpointClientOptions.ClientName"/>.</param>
     /// <returns>A real client, which has this service for its only host.</returns>
+    /// <exception cref="ObjectDisposedException">The service was disposed of.</exception>
     public async ValueTask<ICheckpointClient> ConnectAsync(string name = "test")
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         var options = new CheckpointClientOptions
         {
             Transport = ClientTransport.Socket, ClientName = name, Clock = _clock, SilenceMax = Timeout.InfiniteTimeSpan,
@@ -54,6 +57,7 @@ public sealed class FakeCheckpointService : IAsyncDisposable
     /// <summary>Ends the service and every client that is still there.</summary>
     public async ValueTask DisposeAsync()
     {
+        _isDisposed = true;
         await _timer.DisposeAsync().ConfigureAwait(false);
         foreach (var session in Sessions())
             session.Break("the service has ended");

@@ -51,12 +51,18 @@ public static class CheckpointClientHosting
     /// new; <see cref="ICheckpoint.Incarnation"/> and <see cref="ICheckpoint.Attributes"/> are known from then on. It is closed as the application stops.
     /// </summary>
     /// <param name="attributes">As of <see cref="ICheckpointClient.OpenOrCreateAsync"/>.</param>
-    public static IServiceCollection AddCheckpoint(this IServiceCollection services, CheckpointName name, CheckpointAttributes? attributes = null) =>
-        services.AddSingleton<ICheckpoint>(provider => new OwnCheckpoint(provider.GetRequiredService<ICheckpointClient>(), name, attributes));
+    public static IServiceCollection AddCheckpoint(this IServiceCollection services, CheckpointName name, CheckpointAttributes? attributes = null)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return services.AddSingleton<ICheckpoint>(provider => new OwnCheckpoint(provider.GetRequiredService<ICheckpointClient>(), name, attributes));
+    }
 
     /// <summary>As <see cref="AddCheckpoint"/>, for one of several: a keyed singleton (<c>[FromKeyedServices("baskets")] ICheckpoint baskets</c>).</summary>
-    public static IServiceCollection AddKeyedCheckpoint(this IServiceCollection services, string key, CheckpointName name, CheckpointAttributes? attributes = null) =>
-        services.AddKeyedSingleton<ICheckpoint>(key, (provider, _) => new OwnCheckpoint(provider.GetRequiredService<ICheckpointClient>(), name, attributes));
+    public static IServiceCollection AddKeyedCheckpoint(this IServiceCollection services, string key, CheckpointName name, CheckpointAttributes? attributes = null)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return services.AddKeyedSingleton<ICheckpoint>(key, (provider, _) => new OwnCheckpoint(provider.GetRequiredService<ICheckpointClient>(), name, attributes));
+    }
 
     /// <summary>
     /// The health of the client that <c>AddCheckpointClient</c> has registered: healthy while a host serves it, degraded while it looks for one, which it does

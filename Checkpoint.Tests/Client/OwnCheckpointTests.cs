@@ -78,6 +78,30 @@ public sealed class OwnCheckpointTests : IAsyncLifetime
         Assert.True(ran > 50, $"{ran} scripts");
     }
 
+    [Fact(DisplayName = "It writes vectors, tells changes and owns ephemeral sections; a call after its close opens it again")]
+    public async Task Changes_and_close()
+    {
+        await using var services = Services(_client);
+        var baskets = services.GetRequiredService<ICheckpoint>();
+        Assert.Equal("alice", await baskets.CreateEphemeralSectionAsync("alice"));
+        Assert.False(await baskets.TryCreateEphemeralSectionAsync("alice"));
+        await using var otherClient = await _service.ConnectAsync();
+        await using var other = await otherClient.OpenAsync(baskets.Name);
+        SectionPosition before;
+        await using (var changes = await baskets.ChangesAsync())
+            before = changes.Position;
+
+        await other.SetAsync("bob", "tea"u8.ToArray());
+        await using (var changes = await baskets.ChangesAsync(before))
+        await using (var reader = changes.GetAsyncEnumerator())
+            Assert.Equal((true, "bob"), (await reader.MoveNextAsync(), reader.Current.Section.ToString()));
+        await baskets.WriteAsync([new("bob", 0, "s"u8.ToArray()), new("bob", 3, "l"u8.ToArray())]);
+        await baskets.CloseAsync();
+
+        Assert.Equal(1, (await _client.DescribeAsync(baskets.Name)).Openers);
+        Assert.Equal("seal"u8.ToArray(), (await baskets.ReadAsync("bob")).ToArray());
+    }
+
     private static ServiceProvider Services(ICheckpointClient client, Action<IServiceCollection>? more = null)
     {
         var services = new ServiceCollection().AddSingleton(client).AddCheckpoint("safCkpt=baskets", new() { Retention = Timeout.InfiniteTimeSpan });

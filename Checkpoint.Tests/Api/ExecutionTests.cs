@@ -1,0 +1,61 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Xunit.Abstractions;
+
+[assembly: TestCollectionOrderer("Checkpoint.Tests.Api.ExecutionTestsLast", "Checkpoint.Tests")]
+
+namespace Checkpoint.Tests.Api;
+
+/// <summary>Runs after all other tests, and fails for each public member that none of them has executed in this process.</summary>
+[Collection(LastCollection.Name)]
+public sealed class ExecutionTests
+{
+    /// <summary>Set by <c>test.sh</c> unless it has a <c>--filter</c>. Without it, only the recording is tested.</summary>
+    private const string JudgeVariable = "CHECKPOINT_TEST_API_COVERAGE";
+
+    private static ExecutedMethods? _sinceStart;
+
+    [Fact(DisplayName = "Every public member of every package is executed by a test")]
+    public async Task Every_public_member_is_executed()
+    {
+        using var executed = _sinceStart ?? new ExecutedMethods();
+        Called<string>();
+        await executed.FlushAsync().WaitAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal((true, false), (executed.Contains(Own(nameof(Called))), executed.Contains(Own(nameof(NeverCalled)))));
+        var members = PublicMembers.All().ToList();
+        Assert.Contains(members, member => member.DeclaringType == typeof(CheckpointTokens));
+        if (_sinceStart is null)
+            return;
+        var missed = members.Where(member => !executed.Contains(member)).Select(member => $"{member.DeclaringType}: {member}").Order(StringComparer.Ordinal).ToList();
+        Assert.True(missed.Count == 0, $"{missed.Count} of {members.Count} public members are never executed. Call each in a test that is not Long:\n{string.Join('\n', missed)}");
+    }
+
+    [ModuleInitializer]
+    internal static void StartRecording()
+    {
+        if (Environment.GetEnvironmentVariable(JudgeVariable) is { Length: > 0 })
+            _sinceStart = new ExecutedMethods();
+        Environment.SetEnvironmentVariable(JudgeVariable, null); // Not for the processes that tests start.
+    }
+
+    private static MethodInfo Own(string name) => typeof(ExecutionTests).GetMethod(name, BindingFlags.NonPublic | BindingFlags.Static)!;
+
+    private static Type Called<T>() => typeof(T);
+
+    private static Type NeverCalled() => typeof(void);
+}
+
+/// <summary>Collections without parallelization run after all others, one by one.</summary>
+[CollectionDefinition(Name, DisableParallelization = true)]
+public sealed class LastCollection
+{
+    public const string Name = "Last";
+}
+
+/// <summary>Keeps xunit's order, except that <see cref="LastCollection"/> is last.</summary>
+public sealed class ExecutionTestsLast : ITestCollectionOrderer
+{
+    public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
+        new Xunit.Sdk.DefaultTestCollectionOrderer().OrderTestCollections(testCollections).OrderBy(collection => collection.DisplayName == LastCollection.Name);
+}
