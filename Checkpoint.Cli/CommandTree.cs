@@ -51,6 +51,9 @@ public sealed class CommandTree
     /// <summary>Set by a command that has something to bring to its end after a signal, and is not to be left behind.</summary>
     public bool EndsInItsOwnTime { get; set; }
 
+    /// <summary>Set by a command that must clean up when its terminal goes away: SIGHUP then interrupts it as SIGTERM does.</summary>
+    public bool IsInterruptedByHangup { get; set; }
+
     /// <summary>Runs one command line and returns its exit code.</summary>
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken cancel)
     {

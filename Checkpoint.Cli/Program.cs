@@ -13,6 +13,11 @@ var terminal = Terminal.OfProcess();
 try
 {
     var tree = new CommandTree(terminal);
+    using var onHangup = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
+    {
+        if (tree.IsInterruptedByHangup)
+            Cancel(signal);
+    });
     var running = Task.Run(() => tree.RunAsync(args, interrupted.Token));
     if (await HasEndedAsync(running) || tree.EndsInItsOwnTime)
         return await running;

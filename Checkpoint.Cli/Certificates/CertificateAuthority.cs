@@ -1,6 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Checkpoint.Cli.Files;
 
 namespace Checkpoint.Cli.Certificates;
 
@@ -71,8 +73,7 @@ public sealed class CertificateAuthority : IDisposable
         var now = _clock.GetUtcNow();
         using var issued = request.Create(
             _certificate, Later(now - Margin, _certificate.NotBefore), Earlier(now + IssuedLife, _certificate.NotAfter), RandomNumberGenerator.GetBytes(16));
-        Write(KeyOf(_directory, names[0]), key.ExportPkcs8PrivateKeyPem(), isSecret: true);
-        Write(CertificateOf(_directory, names[0]), issued.ExportCertificatePem(), isSecret: false);
+        Write(KeyOf(_directory, names[0]), key, CertificateOf(_directory, names[0]), issued);
     }
 
     public void Dispose() => _certificate.Dispose();
@@ -85,22 +86,19 @@ public sealed class CertificateAuthority : IDisposable
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         var made = request.CreateSelfSigned(now - Margin, now + OwnLife);
-        Write(keyFile, key.ExportPkcs8PrivateKeyPem(), isSecret: true);
-        Write(certificateFile, made.ExportCertificatePem(), isSecret: false);
+        Write(keyFile, key, certificateFile, made);
         return made;
     }
 
-    private static void Write(string path, string text, bool isSecret)
+    /// <summary>Both are written before either gets its name: one without the other would be in the way of the next try.</summary>
+    private static void Write(string keyPath, ECDsa key, string certificatePath, X509Certificate2 certificate)
     {
-        const UnixFileMode secret = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        using var stream = new FileStream(path, new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            UnixCreateMode = isSecret ? secret : secret | UnixFileMode.GroupRead | UnixFileMode.OtherRead,
-        });
-        using var writer = new StreamWriter(stream);
-        writer.Write(text + "\n");
+        using var keyFile = new AtomicFile(keyPath, AtomicFile.OwnerOnly);
+        using var certificateFile = new AtomicFile(certificatePath, AtomicFile.OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+        keyFile.Stream.Write(Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem() + "\n"));
+        certificateFile.Stream.Write(Encoding.ASCII.GetBytes(certificate.ExportCertificatePem() + "\n"));
+        keyFile.Commit(replaces: false);
+        certificateFile.Commit(replaces: false);
     }
 
     private static DateTimeOffset Later(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;

@@ -21,12 +21,19 @@ public static class DumpCommand
 
         await using var link = await invocation.ConnectAsync(cancel);
         var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
+        var sections = await link.SectionsAsync(opened, cancel);
+        var corrupted = sections.Where(section => section.State == SectionState.Corrupted).Select(section => section.Id).ToHashSet();
         using (var output = SectionOutput.Create(invocation, name, raw))
         {
-            await foreach (var (section, data) in link.ReadAllAsync(opened, await link.SectionsAsync(opened, cancel), cancel))
+            await foreach (var (section, data) in link.ReadAllAsync(opened, sections, cancel))
+            {
                 output.Write(section, data, isDescribed: true);
+                corrupted.Remove(section.Id);
+            }
         }
 
         await link.CloseAsync(opened, cancel);
+        if (corrupted.Count > 0)
+            throw CliFailure.Refused(AisStatus.NotExist, $"{name} also has corrupted sections, whose content is lost: {string.Join(", ", corrupted)}", "overwrite or delete them");
     }
 }

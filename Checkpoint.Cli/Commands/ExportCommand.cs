@@ -1,11 +1,6 @@
 using System.CommandLine;
-using System.IO.Enumeration;
-using System.Text;
-using System.Text.Json;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Export;
-using Checkpoint.Cli.Output;
-using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Commands;
 
@@ -14,88 +9,105 @@ public static class ExportCommand
 {
     public static Command Build(CommandTree tree)
     {
-        var file = new Argument<string>("FILE") { Description = "The file to make, for its owner alone; it is there when it is whole" };
+        var file = new Argument<string>("FILE") { Description = "The file to make, which appears when it is complete; - is standard output" };
         var names = new Argument<string[]>("NAME")
         {
             Description = "Only the checkpoints of these names; * stands for any text (in quotes, against the shell)",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        var replace = new Option<bool>("--replace") { Description = "Replace FILE when it exists" };
-        var command = new Command("export", "Saves checkpoints with their sections into a file, while programs go on using them") { file, names, replace };
+        var replace = new Option<bool>("--replace") { Description = "Replace FILE when it exists, unless it has checkpoints that the new export lacks" };
+        var force = new Option<bool>("--force") { Description = "With --replace: replace it even then" };
+        var skip = new Option<bool>("--skip-unreadable") { Description = "Leave out corrupted sections and checkpoints that cannot be read, instead of failing" };
+        var command = new Command("export", "Saves checkpoints with their sections into a file, while programs go on using them") { file, names, replace, force, skip };
         tree.SetAction(command, (invocation, parsed, cancel) =>
-            RunAsync(invocation, parsed.GetRequiredValue(file), parsed.GetValue(names) ?? [], parsed.GetValue(replace), cancel));
+        {
+            tree.IsInterruptedByHangup = true;
+            var patterns = new NamePatterns(parsed.GetValue(names) ?? []);
+            return new Run(invocation, parsed.GetRequiredValue(file), patterns, parsed.GetValue(replace), parsed.GetValue(force), parsed.GetValue(skip)).ExportAsync(cancel);
+        });
         return command;
     }
 
-    private static async Task RunAsync(Invocation invocation, string path, string[] names, bool replaces, CancellationToken cancel)
+    private sealed class Run(Invocation invocation, string path, NamePatterns patterns, bool replaces, bool forces, bool skipsUnreadable)
     {
-        if (!replaces && File.Exists(path))
-            throw new CliFailure(ExitCode.LocalFile, $"{path} exists", "name another file, or add --replace");
-        await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
-        var rows = (await link.CallAsync(client => client.ListRowsAsync(cancel), cancel)).Where(row => !row.Unlinked && IsWanted(row.Name, names)).ToList();
-        if (names.Length > 0 && rows.Count == 0)
-            throw CliFailure.Refused(AisStatus.NotExist, $"no checkpoint is called {string.Join(" or ", names)}");
+        private readonly ExportReport _report = new(path);
 
-        // It has the programs that are active, and nothing else: they end with their processes, and a copy would name the dead.
-        var ephemeral = rows.Where(row => row.Name.Equals(ActiveNames.Checkpoint)).Sum(row => row.Sections);
-        rows.RemoveAll(row => row.Name.Equals(ActiveNames.Checkpoint));
-        List<ExportedCheckpoint> exported = [];
-        try
+        public async Task ExportAsync(CancellationToken cancel)
         {
+            bool isStandardOutput;
+            try
+            {
+                using var output = new ExportOutput(invocation.Terminal, path, replaces, cancel);
+                isStandardOutput = output.IsStandardOutput;
+                await WriteAsync(output.Stream, cancel);
+                if (!forces && output.Replacement is var (old, successor)
+                    && BackupGuard.Objection(old, successor, _report.Checkpoints, AisTime.Now(invocation.Terminal.Clock)) is { } objection)
+                {
+                    throw new CliFailure(
+                        ExitCode.LocalFile,
+                        $"{path} was not replaced: {objection}",
+                        "if the hosts have lost content, restore it with 'checkpoint import'; else export to another file, or add --force");
+                }
+
+                output.Commit(_report.Notes);
+            }
+            catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+            {
+                cancel.ThrowIfCancellationRequested(); // A signal deletes the partial file.
+                throw new CliFailure(ExitCode.LocalFile, $"{path} cannot be written: {fault.Message}");
+            }
+
+            _report.Write(invocation, toError: isStandardOutput);
+        }
+
+        private async Task WriteAsync(Stream output, CancellationToken cancel)
+        {
+            await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
+            var rows = (await link.ListCurrentAsync(cancel)).FindAll(row => patterns.Match(row.Name));
+            var present = rows.Select(row => row.Name).ToHashSet();
+            patterns.RequireEachIn(present);
+
+            // It has the programs that are active, and nothing else: they end with their processes, and a copy would name the dead.
+            _report.Leaders = rows.Where(row => row.Name.Equals(ActiveNames.Checkpoint)).Sum(row => row.Sections);
+            rows.RemoveAll(row => row.Name.Equals(ActiveNames.Checkpoint));
             using var progress = new SectionProgress(invocation.Terminal, rows.Count);
-            using var writer = new ExportWriter(path) { Progress = progress };
-            var exporter = new CheckpointExporter(link, writer);
+            using var writer = new ExportWriter(output) { Progress = progress };
             foreach (var row in rows)
-                if (await exporter.RunAsync(row.Name, cancel) is { } checkpoint)
-                    exported.Add(checkpoint);
-            writer.Finish(replaces);
+            {
+                if (await TryWriteAsync(new CheckpointExporter(await link.ForAsync(row.Name, cancel), writer, row.Name), cancel))
+                    continue;
+                present.Remove(row.Name);
+                _report.Notes.Add($"{row.Name} was deleted during the export: it is left out");
+            }
+
+            patterns.RequireEachIn(present);
+            writer.Finish();
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+
+        /// <returns>False when the checkpoint does not exist any more.</returns>
+        private async Task<bool> TryWriteAsync(CheckpointExporter exporter, CancellationToken cancel)
         {
-            throw new CliFailure(ExitCode.LocalFile, $"{path} cannot be written: {fault.Message}");
+            try
+            {
+                if (await exporter.RunAsync(cancel) is not { } checkpoint)
+                    return false;
+                _report.Checkpoints.Add(checkpoint);
+                if (checkpoint.Corrupted > 0)
+                    LeaveOut(AisStatus.NotExist, $"{checkpoint.Name} has {checkpoint.Corrupted} corrupted sections");
+            }
+            catch (UnreadableException unreadable)
+            {
+                LeaveOut(unreadable.Status, unreadable.Message);
+            }
+
+            return true;
         }
 
-        ephemeral += exported.Sum(checkpoint => checkpoint.Ephemeral);
-        if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, path, exported, ephemeral));
-        else
-            WriteText(invocation.Terminal, path, exported, ephemeral);
-    }
-
-    /// <summary>Byte by byte, as names are.</summary>
-    private static bool IsWanted(CheckpointName name, string[] patterns) => patterns.Length == 0 || patterns.Any(pattern =>
-        FileSystemName.MatchesSimpleExpression(
-            Encoding.Latin1.GetString(EscapedText.ToBytes(pattern)).Replace(@"\", @"\\"), Encoding.Latin1.GetString(name.Bytes.Span), ignoreCase: false));
-
-    private static void WriteText(Terminal terminal, string path, List<ExportedCheckpoint> exported, int ephemeral)
-    {
-        foreach (var checkpoint in exported.Where(checkpoint => !checkpoint.IsOneMoment))
-            terminal.Error.WriteLine($"checkpoint: note: {checkpoint.Name} was read in parts while it may have changed: its sections are not all of one moment");
-        foreach (var checkpoint in exported.Where(checkpoint => checkpoint.Corrupted > 0))
-            terminal.Error.WriteLine($"checkpoint: note: {checkpoint.Name} has {checkpoint.Corrupted} corrupted sections: they are left out");
-        if (ephemeral > 0)
-            terminal.Error.WriteLine($"checkpoint: note: {ephemeral} ephemeral sections are left out: they belong to programs that run");
-        terminal.Out.WriteLine($"{path}: {exported.Count} checkpoints with {exported.Sum(checkpoint => checkpoint.Sections)} sections, {SizeText.Of(exported.Sum(checkpoint => checkpoint.Bytes))}");
-    }
-
-    private static void WriteJson(Utf8JsonWriter json, string path, List<ExportedCheckpoint> exported, int ephemeral)
-    {
-        json.WriteStartObject();
-        json.WriteString("file", path);
-        json.WriteStartArray("checkpoints");
-        foreach (var checkpoint in exported)
+        private void LeaveOut(AisStatus status, string what)
         {
-            json.WriteStartObject();
-            json.WriteString("safCkpt", checkpoint.Name.ToString());
-            json.WriteNumber("sections", checkpoint.Sections);
-            json.WriteNumber("bytes", checkpoint.Bytes);
-            json.WriteBoolean("oneMoment", checkpoint.IsOneMoment);
-            json.WriteNumber("corruptedLeftOut", checkpoint.Corrupted);
-            json.WriteEndObject();
+            if (!skipsUnreadable)
+                throw CliFailure.Refused(status, $"{what}; no export was made", "add --skip-unreadable to save everything else");
+            _report.Notes.Add($"{what}; left out");
         }
-
-        json.WriteEndArray();
-        json.WriteNumber("ephemeralLeftOut", ephemeral);
-        json.WriteEndObject();
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Export;
+using Checkpoint.Cli.Files;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 
@@ -10,55 +11,70 @@ namespace Checkpoint.Cli.Commands;
 /// <summary>Makes the checkpoints that <c>export</c> has saved, all of them or none.</summary>
 public static class ImportCommand
 {
+    /// <summary>Nanoseconds. With less, a checkpoint is likely to be gone before its program has started.</summary>
+    private const long ShortRetention = 60 * AisTime.NanosecondsPerSecond;
+
     public static Command Build(CommandTree tree)
     {
-        var file = new Argument<string>("FILE") { Description = "What 'checkpoint export' has made" };
+        var file = new Argument<string>("FILE") { Description = "What 'checkpoint export' has made; - is standard input" };
         var replace = new Option<bool>("--replace") { Description = "Delete checkpoints of the same names first; never one that a program has open" };
-        var command = new Command("import", "Makes the checkpoints of an export file, all of them or none") { file, replace };
-        tree.SetAction(command, (invocation, parsed, cancel) =>
+        var backup = new Option<string?>("--backup") { Description = "Where --replace saves what it deletes [default: FILE.replaced]", HelpName = "FILE" };
+        var retention = Values.Duration("--retention", "Raise shorter retentions to this, so that programs have time to start", 0);
+        var command = new Command("import", "Makes the checkpoints of an export file, all of them or none") { file, replace, backup, retention };
+        tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
-            tree.EndsInItsOwnTime = true; // What was made in part is deleted first.
-            return RunAsync(invocation, parsed.GetRequiredValue(file), parsed.GetValue(replace), cancel);
+            var path = parsed.GetRequiredValue(file);
+            using var input = Open(invocation.Terminal, path);
+            tree.EndsInItsOwnTime = tree.IsInterruptedByHangup = true; // From here on: what was made in part is deleted first.
+            var kept = parsed.GetValue(backup) ?? (input.IsStream ? null : $"{path}.replaced");
+            await RunAsync(invocation, path, input, parsed.GetValue(replace), kept, retention.Of(parsed), cancel);
         });
         return command;
     }
 
-    private static async Task RunAsync(Invocation invocation, string path, bool replaces, CancellationToken cancel)
+    private static async Task RunAsync(Invocation invocation, string path, ImportInput input, bool replaces, string? kept, long retentionMin, CancellationToken cancel)
     {
-        await using var file = Open(path, out var plan);
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
-        var replaced = await ReplacedAsync(link, plan, replaces, cancel);
-        var kept = $"{path}.replaced";
-        if (replaced.Count > 0)
-            await KeepAsync(link, replaced, kept, invocation.Terminal, cancel);
-        var importer = new CheckpointImporter(link, replaced, kept, invocation.Terminal);
+        var replaced = await ReplacedAsync(link, input.Plan, replaces, cancel);
+        var notes = replaced.Count > 0 ? await KeepAsync(link, replaced, kept, invocation.Terminal, cancel) : [];
+        var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal);
         try
         {
-            await importer.RunAsync(file, plan, cancel);
+            await importer.RunAsync(input.File, input.Plan, cancel);
         }
         catch (Exception fault) when (FailureOf(fault, path, "what was made is deleted again") is { } failure)
         {
             throw failure;
         }
 
-        if (replaced.Count > 0)
-            invocation.Terminal.Error.WriteLine($"checkpoint: note: what was there before is in {kept}");
-        Report(invocation, path, plan, importer);
+        if (importer.Expired > 0)
+            notes.Add($"{importer.Expired} sections have expired since the export: they are left out");
+        notes.AddRange(
+            from planned in input.Plan
+            where retentionMin == 0 && planned.Checkpoint.Retention < ShortRetention
+            select $"{planned.Checkpoint.Name} has retention {DurationText.Of(planned.Checkpoint.Retention)}: it is gone again after that time unless a program has it open; see --retention");
+        Report(invocation, path, input.Plan, importer, notes);
     }
 
     /// <summary>Whether their successors can be made is known when they are gone.</summary>
-    private static async Task KeepAsync(HostLink link, IReadOnlySet<CheckpointName> replaced, string kept, Terminal terminal, CancellationToken cancel)
+    /// <returns>Notes for the user.</returns>
+    private static async Task<List<string>> KeepAsync(HostLink link, IReadOnlySet<CheckpointName> replaced, string? kept, Terminal terminal, CancellationToken cancel)
     {
-        if (File.Exists(kept))
-            throw new CliFailure(ExitCode.LocalFile, $"{kept} exists, with what an earlier --replace has deleted; nothing was changed", "move it away first");
+        if (kept is null or "" or "-")
+            throw new CliFailure(ExitCode.Usage, "--replace saves what it deletes, and has no file name for that; nothing was changed", "add --backup FILE");
+        if (Path.Exists(kept))
+            throw new CliFailure(ExitCode.LocalFile, $"{kept} exists, with what an earlier --replace has deleted; nothing was changed", "move it away first, or name another with --backup");
+        List<string> notes = [$"what was there before is in {kept}"];
         try
         {
             using var progress = new SectionProgress(terminal, replaced.Count);
-            using var writer = new ExportWriter(kept) { Progress = progress };
-            var exporter = new CheckpointExporter(link, writer);
+            using var file = new AtomicFile(kept, AtomicFile.OwnerOnly, cancel);
+            using var writer = new ExportWriter(file.Stream) { Progress = progress };
             foreach (var name in replaced)
-                await exporter.RunAsync(name, cancel);
-            writer.Finish(replaces: false);
+                await KeepAsync(new CheckpointExporter(await link.ForAsync(name, cancel), writer, name), notes, cancel);
+            writer.Finish();
+            file.Commit(replaces: false);
+            return notes;
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
@@ -66,22 +82,32 @@ public static class ImportCommand
         }
     }
 
-    /// <summary>Reads the file to its end, before anything is changed.</summary>
-    private static FileStream Open(string path, out IReadOnlyList<PlannedCheckpoint> plan)
+    /// <summary>Content that is lost already is no reason to refuse a restore.</summary>
+    private static async Task KeepAsync(CheckpointExporter exporter, List<string> notes, CancellationToken cancel)
     {
-        FileStream? file = null;
         try
         {
-            file = File.OpenRead(path);
-            if (!file.CanSeek)
-                throw new IOException("it is read twice, so it must be a file");
-            plan = ImportPlan.Of(file);
-            file.Position = 0;
-            return file;
+            await exporter.RunAsync(cancel);
+        }
+        catch (UnreadableException unreadable) when (unreadable.IsLost)
+        {
+            notes.Add($"{unreadable.Message}; it was not saved");
+        }
+        catch (UnreadableException unreadable)
+        {
+            throw CliFailure.Refused(unreadable.Status, $"{unreadable.Message}; nothing was changed", "to give that content up, delete it with 'checkpoint unlink'");
+        }
+    }
+
+    /// <summary>Reads the file to its end, before anything is changed.</summary>
+    private static ImportInput Open(Terminal terminal, string path)
+    {
+        try
+        {
+            return ImportInput.Open(terminal, path);
         }
         catch (Exception fault) when (FailureOf(fault, path, "nothing was changed") is { } failure)
         {
-            file?.Dispose();
             throw failure;
         }
     }
@@ -98,7 +124,7 @@ public static class ImportCommand
     private static async Task<IReadOnlySet<CheckpointName>> ReplacedAsync(
         HostLink link, IReadOnlyList<PlannedCheckpoint> plan, bool replaces, CancellationToken cancel)
     {
-        var present = (await link.CallAsync(client => client.ListRowsAsync(cancel), cancel)).Where(row => !row.Unlinked).Select(row => row.Name).ToHashSet();
+        var present = (await link.ListCurrentAsync(cancel)).Select(row => row.Name).ToHashSet();
         present.IntersectWith(plan.Select(planned => planned.Checkpoint.Name));
         if (present.Count > 0 && !replaces)
             throw CliFailure.Refused(AisStatus.Exist, $"there already: {Names(present)}; nothing was changed", "add --replace to delete what is there");
@@ -113,20 +139,20 @@ public static class ImportCommand
 
     private static string Names(IEnumerable<CheckpointName> names) => string.Join(", ", names.Select(name => name.ToString()).Order(StringComparer.Ordinal));
 
-    private static void Report(Invocation invocation, string path, IReadOnlyList<PlannedCheckpoint> plan, CheckpointImporter importer)
+    private static void Report(Invocation invocation, string path, IReadOnlyList<PlannedCheckpoint> plan, CheckpointImporter importer, List<string> notes)
     {
         if (invocation.Json)
         {
-            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, path, plan, importer));
+            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, path, plan, importer, notes));
             return;
         }
 
-        foreach (var planned in plan.Where(planned => planned.Checkpoint.Retention == 0))
-            invocation.Terminal.Error.WriteLine($"checkpoint: note: {planned.Checkpoint.Name} has retention 0: it is gone again unless a program has it open");
+        foreach (var note in notes)
+            invocation.Terminal.Error.WriteLine($"checkpoint: note: {note}");
         invocation.Terminal.Out.WriteLine($"{path}: {plan.Count} checkpoints with {importer.Sections} sections, {SizeText.Of(importer.Bytes)}, are in the service");
     }
 
-    private static void WriteJson(Utf8JsonWriter json, string path, IReadOnlyList<PlannedCheckpoint> plan, CheckpointImporter importer)
+    private static void WriteJson(Utf8JsonWriter json, string path, IReadOnlyList<PlannedCheckpoint> plan, CheckpointImporter importer, List<string> notes)
     {
         json.WriteStartObject();
         json.WriteString("file", path);
@@ -136,6 +162,11 @@ public static class ImportCommand
         json.WriteEndArray();
         json.WriteNumber("sections", importer.Sections);
         json.WriteNumber("bytes", importer.Bytes);
+        json.WriteNumber("expiredLeftOut", importer.Expired);
+        json.WriteStartArray("notes");
+        foreach (var note in notes)
+            json.WriteStringValue(note);
+        json.WriteEndArray();
         json.WriteEndObject();
     }
 }

@@ -57,7 +57,7 @@ public static class PutCommand
                 return existing;
             try
             {
-                var created = await link.CallAsync(client => client.OpenOrCreateAsync(name, CheckpointAttributes.Of(attributes), OpenFlags.Write, cancel), cancel);
+                var created = await link.CallAsync(client => client.OpenExactlyAsync(name, attributes, OpenFlags.Write, cancel), cancel);
                 _checkpointCreated = true;
                 if (!name.Bytes.Span.StartsWith("safCkpt="u8))
                     invocation.Terminal.Error.WriteLine($"checkpoint: note: {name} does not begin with safCkpt=, so B.2 and .NET programs cannot open it");

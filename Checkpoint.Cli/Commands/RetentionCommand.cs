@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Checkpoint.Cli.Output;
+using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Commands;
 
@@ -19,8 +20,7 @@ public static class RetentionCommand
     {
         await using var link = await invocation.ConnectAsync(cancel);
         var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Write, cancel: cancel), cancel);
-        var retention = duration == AisTime.End ? Timeout.InfiniteTimeSpan : AisTime.ToTimeSpan(duration);
-        await link.CallAsync(_ => opened.SetRetentionAsync(retention, cancel), cancel);
+        await link.CallAsync(client => client.SetRetentionAsync(opened, duration, cancel), cancel);
         await link.CloseAsync(opened, cancel);
         if (invocation.Json)
         {

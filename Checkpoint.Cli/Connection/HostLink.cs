@@ -22,10 +22,12 @@ public sealed class HostLink : IAsyncDisposable
     private readonly HostPlace _place;
     private readonly TimeProvider _clock;
     private readonly TimeBudget _budget;
+    private readonly HostStart _start;
+    private HostLink? _forLongNames;
 
-    private HostLink(GatewayGreeting greeting, HostPlace place, TimeBudget budget, TimeProvider clock)
+    private HostLink(GatewayGreeting greeting, HostPlace place, HostStart start, TimeBudget budget, TimeProvider clock)
     {
-        (HostName, _place, _budget, _clock) = (greeting.Welcome.HostName, place, budget, clock);
+        (HostName, _place, _start, _budget, _clock) = (greeting.Welcome.HostName, place, start, budget, clock);
         _client = CheckpointClient.Of(greeting, clock);
     }
 
@@ -38,7 +40,7 @@ public sealed class HostLink : IAsyncDisposable
     /// <exception cref="CliFailure">No candidate answers, and the message names each and why; or one refuses.</exception>
     /// <param name="start">What is advised when none of this machine answers.</param>
     public static async Task<HostLink> ConnectAsync(
-        IReadOnlyList<HostPlace> places, HostStart start, TimeBudget budget, TimeProvider clock, CancellationToken cancel)
+        IReadOnlyList<HostPlace> places, HostStart start, TimeBudget budget, TimeProvider clock, CancellationToken cancel, Profile profile = Profile.Strict)
     {
         using var spell = budget.Spend();
         var faults = new List<string>();
@@ -50,8 +52,8 @@ public sealed class HostLink : IAsyncDisposable
             try
             {
                 // An operator meets checkpoints of every program: B.1 puts no form on names, B.2 opens only those that begin with safCkpt=.
-                var hello = new SessionProtocol.Hello(SessionProtocol.Version, $"checkpoint-cli {Environment.ProcessId}", AisVersion.B11, Profile.Strict);
-                return new HostLink(await place.GreetAsync(hello, patience, clock, cancel), place, budget, clock);
+                var hello = new SessionProtocol.Hello(SessionProtocol.Version, $"checkpoint-cli {Environment.ProcessId}", AisVersion.B11, profile);
+                return new HostLink(await place.GreetAsync(hello, patience, clock, cancel), place, start, budget, clock);
             }
             catch (GatewayRefusedException refused)
             {
@@ -78,6 +80,11 @@ public sealed class HostLink : IAsyncDisposable
                     ? $"name the port of its checkpoint.gateway.endpoint ({EndpointPlace.StandardPort}), which firewalls have to let through"
                     : start.Advice());
     }
+
+    /// <summary>The link on which a checkpoint can be opened: only the OpenSAF profile has names above 256 bytes, so those get a second session at the same host.</summary>
+    public async ValueTask<HostLink> ForAsync(CheckpointName name, CancellationToken cancel) => name.Bytes.Length <= CheckpointName.PlainLengthMaxBytes
+        ? this
+        : _forLongNames ??= await ConnectAsync([_place], _start, _budget, _clock, cancel, Profile.OpenSaf);
 
     /// <exception cref="CheckpointException">The service refuses, or does not know the outcome. Never TRY_AGAIN before the deadline.</exception>
     /// <exception cref="CliFailure">The connection ended, or the host is of another release.</exception>
@@ -201,5 +208,10 @@ public sealed class HostLink : IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync() => _client.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        if (_forLongNames is not null)
+            await _forLongNames.DisposeAsync();
+        await _client.DisposeAsync();
+    }
 }

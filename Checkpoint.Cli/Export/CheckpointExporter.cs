@@ -8,14 +8,16 @@ namespace Checkpoint.Cli.Export;
 /// <param name="Corrupted">Sections whose content is lost: they are left out.</param>
 /// <param name="Ephemeral">Sections that belong to a program that runs: they are left out, since a copy would outlive it.</param>
 /// <param name="IsOneMoment">All sections as they were at one moment.</param>
-public sealed record ExportedCheckpoint(CheckpointName Name, int Sections, long Bytes, int Corrupted, int Ephemeral, bool IsOneMoment);
+/// <param name="Created">Nanoseconds since 1970 UTC.</param>
+public sealed record ExportedCheckpoint(CheckpointName Name, int Sections, long Bytes, int Corrupted, int Ephemeral, bool IsOneMoment, long Created);
 
 /// <summary>
 /// Writes one checkpoint into an export file while programs work on it. All sections are read in batches; then those that were changed meanwhile are read
 /// once more, together, until no others have changed by that moment. An asynchronous checkpoint's changes are told by another host than its reads are
 /// answered by, so it stays at the batches.
 /// </summary>
-public sealed class CheckpointExporter(HostLink link, ExportWriter file)
+/// <param name="link">As <see cref="HostLink.ForAsync"/> gives it for the name.</param>
+public sealed class CheckpointExporter(HostLink link, ExportWriter file, CheckpointName name)
 {
     /// <summary>Each fails when a section is created that was not there in the round before, in the moment between two questions.</summary>
     private const int RoundsMax = 200;
@@ -32,31 +34,59 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file)
     private readonly HashSet<SectionId> _ephemeral = [];
 
     /// <returns>Null when there is no such checkpoint any more.</returns>
-    public async Task<ExportedCheckpoint?> RunAsync(CheckpointName name, CancellationToken cancel)
+    /// <exception cref="UnreadableException">It is quarantined, or has content and no active replica.</exception>
+    public async Task<ExportedCheckpoint?> RunAsync(CancellationToken cancel)
     {
-        if (await link.CallAsync(client => client.TryOpenAsync(name, OpenFlags.Read, cancel), cancel) is not { } opened)
+        if (await link.CallAsync(client => OpenAsync(client, cancel), cancel) is not var (opened, detail))
             return null;
-        _sizes.Clear();
-        _expirations.Clear();
-        _ephemeral.Clear();
-        var attributes = opened.Attributes.ToCreationAttributes();
-        var retention = await RetentionAsync(opened, cancel);
-        file.Checkpoint(name, attributes, retention ?? attributes.RetentionDuration);
-        var (corrupted, isOneMoment) = retention is null ? (0, true) : await WriteSectionsAsync(opened, cancel);
-        await link.CloseAsync(opened, cancel);
-        return new ExportedCheckpoint(name, _sizes.Count, _sizes.Values.Sum(), corrupted, _ephemeral.Count, isOneMoment);
+        try
+        {
+            var hasSections = await link.CallAsync(client => HasSectionsAsync(client, opened, cancel), cancel);
+            file.Checkpoint(name, detail.Attributes, detail.RetentionDuration);
+            var (corrupted, isOneMoment) = hasSections ? await WriteSectionsAsync(opened, cancel) : (0, true);
+            return new ExportedCheckpoint(name, _sizes.Count, _sizes.Values.Sum(), corrupted, _ephemeral.Count, isOneMoment, detail.CreationTimestamp);
+        }
+        catch (CheckpointException failed)
+        {
+            throw new CheckpointException(failed.Status, $"{name} could not be read to its end: {failed.Reason}");
+        }
+        finally
+        {
+            await link.CloseAsync(opened, cancel);
+        }
     }
 
-    /// <returns>Null without an active replica: there are no sections.</returns>
-    private async Task<long?> RetentionAsync(ICheckpoint opened, CancellationToken cancel)
+    /// <summary>The description has the exact attributes; those of a handle are rounded to what .NET types hold.</summary>
+    private async ValueTask<(ICheckpoint, SessionProtocol.CheckpointDetail)?> OpenAsync(CheckpointClient client, CancellationToken cancel)
+    {
+        if (await client.TryShowAsync(name, cancel) is not { } detail || await client.TryOpenAsync(name, OpenFlags.Read, cancel) is not { } opened)
+            return null;
+        if (opened.Incarnation == detail.Incarnation)
+            return (opened, detail);
+        await opened.DisposeAsync();
+        throw new CheckpointException(AisStatus.TryAgain, $"{name} was deleted and created again");
+    }
+
+    /// <returns>False for an empty checkpoint without an active replica, which refuses every read.</returns>
+    private async ValueTask<bool> HasSectionsAsync(CheckpointClient client, ICheckpoint opened, CancellationToken cancel)
     {
         try
         {
-            return (await link.CallAsync(_ => opened.DescriptorAsync(cancel), cancel)).Attributes.RetentionDuration;
+            await opened.DescriptorAsync(cancel);
+            return true;
         }
-        catch (CheckpointException none) when (none.Status == AisStatus.NotExist)
+        catch (CheckpointException quarantined) when (quarantined.Status == AisStatus.Library)
         {
-            return null;
+            throw new UnreadableException(quarantined.Status, $"{name} is quarantined: no host has its content", isLost: true);
+        }
+        catch (CheckpointException noActive) when (noActive.Status == AisStatus.NotExist)
+        {
+            var here = await client.ShowAsync(name, cancel);
+            if (here.SetAside || here.UsedSize > 0 || here.NumSections > (here.Attributes.HasDefaultSection ? 1 : 0))
+                throw new UnreadableException(noActive.Status, $"{name} has no active replica: its content cannot be read until a program sets one", isLost: false);
+            return here.Replicas.Any(replica => replica.NodeName == link.HostName)
+                ? false
+                : throw new CheckpointException(AisStatus.TryAgain, $"{link.HostName} has not caught up yet");
         }
     }
 

@@ -9,12 +9,13 @@ namespace Checkpoint.Cli.Export;
 /// </summary>
 /// <param name="replaced">Those that exist: each is deleted as its successor is made.</param>
 /// <param name="kept">The export file that they are in.</param>
-public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointName> replaced, string kept, Terminal terminal)
+/// <param name="retentionMin">Nanoseconds. A shorter retention is raised to it; the creation attributes stay.</param>
+public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointName> replaced, string? kept, long retentionMin, Terminal terminal)
 {
     /// <summary>Creates on their way at a time; their bytes are those of a read.</summary>
     private const int SectionsMax = 256;
 
-    private readonly List<ICheckpoint> _made = [];
+    private readonly List<(HostLink Link, ICheckpoint Checkpoint)> _made = [];
     private readonly List<CheckpointName> _deleted = [];
     private readonly List<ExportRecord.Section> _batch = [];
     private long _batchBytes;
@@ -25,11 +26,16 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
     /// <inheritdoc cref="Sections"/>
     public long Bytes { get; private set; }
 
+    /// <summary>Sections that were left out because their expiration time has passed.</summary>
+    public int Expired { get; private set; }
+
     public async Task RunAsync(Stream file, IReadOnlyList<PlannedCheckpoint> plan, CancellationToken cancel)
     {
         try
         {
             await MakeAllAsync(file, plan, cancel);
+            foreach (var (link, checkpoint) in _made.Where(made => !made.Checkpoint.Attributes.Flags.IsSynchronous()))
+                await link.CallAsync(_ => checkpoint.SynchronizeAsync(cancel: cancel), cancel);
         }
         catch
         {
@@ -37,7 +43,7 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
             throw;
         }
 
-        foreach (var checkpoint in _made)
+        foreach (var (link, checkpoint) in _made)
             await link.CloseAsync(checkpoint, cancel);
     }
 
@@ -59,7 +65,12 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
                 case ExportRecord.Changed:
                     stale = [];
                     break;
-                case ExportRecord.Section section when !stale.Contains(section.Id):
+                case ExportRecord.Section section when stale.Contains(section.Id):
+                    break;
+                case ExportRecord.Section section when section.ExpirationTime <= AisTime.Now(terminal.Clock):
+                    Expired++;
+                    break;
+                case ExportRecord.Section section:
                     await AddAsync(section, cancel);
                     progress.AddSection(section.Data.Length);
                     break;
@@ -71,6 +82,7 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
 
     private async Task MakeAsync(ExportRecord.Checkpoint checkpoint, CancellationToken cancel)
     {
+        var link = await host.ForAsync(checkpoint.Name, cancel);
         if (replaced.Contains(checkpoint.Name))
         {
             if ((await link.CallAsync(client => client.ShowAsync(checkpoint.Name, cancel), cancel)).NumOpeners > 0)
@@ -79,21 +91,20 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
             await link.CallAsync(client => client.UnlinkAsync(checkpoint.Name, cancel), cancel);
         }
 
-        var attributes = CheckpointAttributes.Of(checkpoint.Attributes);
-        var made = await link.CallAsync(client => client.OpenOrCreateAsync(checkpoint.Name, attributes, OpenFlags.Read | OpenFlags.Write, cancel), cancel);
-        _made.Add(made);
+        var attributes = checkpoint.Attributes;
+        var made = await link.CallAsync(client => client.OpenExactlyAsync(checkpoint.Name, attributes, OpenFlags.Read | OpenFlags.Write, cancel), cancel);
+        _made.Add((link, made));
         if ((await link.CallAsync(client => client.ShowAsync(checkpoint.Name, cancel), cancel)) is { NumOpeners: > 1 } or { UsedSize: > 0 })
         {
-            _made.Remove(made); // It is not ours to delete.
+            _made.Remove((link, made)); // It is not ours to delete.
             throw CliFailure.Refused(AisStatus.Exist, $"a program has just made {checkpoint.Name}", "stop the programs that use it, and import again");
         }
 
         if (attributes.Flags.IsCollocated() && !attributes.Flags.IsSynchronous())
             await link.CallAsync(_ => made.SetActiveReplicaAsync(cancel), cancel);
-        if (checkpoint.Retention == checkpoint.Attributes.RetentionDuration)
-            return;
-        var retention = checkpoint.Retention == AisTime.End ? Timeout.InfiniteTimeSpan : AisTime.ToTimeSpan(checkpoint.Retention);
-        await link.CallAsync(_ => made.SetRetentionAsync(retention, cancel), cancel);
+        var retention = Math.Max(checkpoint.Retention, retentionMin);
+        if (retention != attributes.RetentionDuration)
+            await link.CallAsync(client => client.SetRetentionAsync(made, retention, cancel), cancel);
     }
 
     private async Task AddAsync(ExportRecord.Section section, CancellationToken cancel)
@@ -109,21 +120,21 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
         Sections += _batch.Count;
         Bytes += _batchBytes;
         if (_batch.Count > 0)
-            await link.CallAsync(client => TryWriteAsync(client, cancel), cancel);
+            await _made[^1].Link.CallAsync(client => TryWriteAsync(client, cancel), cancel);
         _batchBytes = 0;
     }
 
     /// <summary>All at a time. What is done leaves the batch, so the next attempt does the rest.</summary>
     private async ValueTask TryWriteAsync(CheckpointClient client, CancellationToken cancel)
     {
-        var handle = ((CheckpointHandle)_made[^1]).Id;
+        var handle = ((CheckpointHandle)_made[^1].Checkpoint).Id;
         var answers = await Task.WhenAll(_batch.Select(section => client.Calls.TryCallAsync(new SessionProtocol.Change(handle, Op(section)), cancel).AsTask()));
         var refused = answers.Where(answer => answer.Status != AisStatus.Ok).OrderBy(answer => answer.Status == AisStatus.TryAgain).FirstOrDefault();
         for (var index = _batch.Count - 1; index >= 0; index--)
             if (answers[index].Status == AisStatus.Ok)
                 _batch.RemoveAt(index);
         if (refused is not null)
-            throw new CheckpointException(refused.Status, $"{_made[^1].Name}: {refused.Reason}");
+            throw new CheckpointException(refused.Status, $"{_made[^1].Checkpoint.Name}: {refused.Reason}");
     }
 
     private static ContentOp Op(ExportRecord.Section section) => section.Id.IsDefault
@@ -133,7 +144,7 @@ public sealed class CheckpointImporter(HostLink link, IReadOnlySet<CheckpointNam
     /// <summary>A part of a checkpoint would be taken for all of it.</summary>
     private async Task UndoAsync()
     {
-        foreach (var checkpoint in _made)
+        foreach (var (link, checkpoint) in _made)
         {
             try
             {

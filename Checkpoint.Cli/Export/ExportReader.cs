@@ -4,15 +4,27 @@ using System.Security.Cryptography;
 namespace Checkpoint.Cli.Export;
 
 /// <summary>Reads an export file, one record at a time. Only who has come to the end knows that it is whole.</summary>
-/// <param name="file">From its beginning on; its length must be known.</param>
-public sealed class ExportReader(Stream file) : IDisposable
+/// <param name="file">From its beginning on; it may be a pipe.</param>
+/// <param name="copy">Gets every byte that is read.</param>
+public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
 {
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    private long _position;
+
+    /// <summary>Whether the file begins as an export in a format that this release does not know.</summary>
+    /// <param name="file">At its beginning, before and afterwards.</param>
+    public static bool IsOfLaterRelease(Stream file)
+    {
+        Span<byte> head = stackalloc byte[ExportFormat.Magic.Length + sizeof(ushort)];
+        var isWhole = file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false) == head.Length;
+        file.Position = 0;
+        return isWhole && head.StartsWith(ExportFormat.Magic) && BinaryPrimitives.ReadUInt16LittleEndian(head[ExportFormat.Magic.Length..]) > ExportFormat.Version;
+    }
 
     /// <exception cref="WireFormatException">Damaged, cut off or no export file; the message says which, as what follows "it".</exception>
     public IEnumerable<ExportRecord> Records()
     {
-        if (file.Length < ExportFormat.Magic.Length || !Take(ExportFormat.Magic.Length).Span.SequenceEqual(ExportFormat.Magic))
+        if (!TakeAtMost(ExportFormat.Magic.Length).Span.SequenceEqual(ExportFormat.Magic))
             throw new WireFormatException("is no export file");
         if (BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)).Span) is not ExportFormat.Version and var version)
             throw new WireFormatException($"has format {version}, and this command line reads {ExportFormat.Version}");
@@ -27,7 +39,7 @@ public sealed class ExportReader(Stream file) : IDisposable
             }
 
             if (length > ExportFormat.RecordMaxBytes)
-                throw new WireFormatException($"is damaged: a record of {length} bytes before byte {file.Position}");
+                throw new WireFormatException($"is damaged: a record of {length} bytes before byte {_position}");
             yield return Read(head.Span[0], Take((int)length));
         }
     }
@@ -77,17 +89,20 @@ public sealed class ExportReader(Stream file) : IDisposable
         var expected = _hash.GetHashAndReset();
         if (length != expected.Length || !Take(expected.Length).Span.SequenceEqual(expected))
             throw new WireFormatException("is damaged: its checksum is another");
-        if (file.Position != file.Length)
+        if (!TakeAtMost(1).IsEmpty)
             throw new WireFormatException("is damaged: something follows its end");
     }
 
-    private ReadOnlyMemory<byte> Take(int length)
+    private ReadOnlyMemory<byte> Take(int length) =>
+        TakeAtMost(length) is var bytes && bytes.Length == length ? bytes : throw new WireFormatException($"is cut off: it ends at byte {_position}");
+
+    private ReadOnlyMemory<byte> TakeAtMost(int length)
     {
-        if (length > file.Length - file.Position)
-            throw new WireFormatException($"is cut off: it ends at byte {file.Length}");
-        var bytes = new byte[length];
-        file.ReadExactly(bytes);
-        _hash.AppendData(bytes);
+        var buffer = new byte[length];
+        var bytes = buffer.AsMemory(0, file.ReadAtLeast(buffer, length, throwOnEndOfStream: false));
+        _position += bytes.Length;
+        _hash.AppendData(bytes.Span);
+        copy?.Write(bytes.Span);
         return bytes;
     }
 }

@@ -3,32 +3,17 @@ using System.Security.Cryptography;
 
 namespace Checkpoint.Cli.Export;
 
-/// <summary>Writes an export file. It has its name when it is whole and on the disk, and not before.</summary>
+/// <summary>Writes an export. One without its <see cref="Finish"/> is refused by every reader.</summary>
 public sealed class ExportWriter : IDisposable
 {
-    /// <summary>Whoever reads it reads the checkpoints.</summary>
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-
-    private readonly string _path;
-    private readonly string _partialPath;
-    private readonly FileStream _stream;
+    private readonly BufferedStream _stream;
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly WireWriter _body = new();
-    private bool _isWhole;
 
-    /// <exception cref="IOException">Or <see cref="UnauthorizedAccessException"/>: it cannot be made.</exception>
-    public ExportWriter(string path)
+    /// <param name="output">Stays open.</param>
+    public ExportWriter(Stream output)
     {
-        _path = path;
-        _partialPath = $"{path}.{Environment.ProcessId}.partial";
-        File.Delete(_partialPath); // Whoever has made it could read what is written.
-        _stream = new FileStream(_partialPath, new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            BufferSize = 256 * 1024,
-            UnixCreateMode = OwnerOnly,
-        });
+        _stream = new BufferedStream(output, 256 * 1024);
         _body.U16(ExportFormat.Version);
         Put(ExportFormat.Magic);
         PutBody();
@@ -62,30 +47,15 @@ public sealed class ExportWriter : IDisposable
         Record(ExportFormat.Changed, default);
     }
 
-    /// <summary>Ends the file and gives it its name.</summary>
-    /// <param name="replaces">Whether a file of that name may be there.</param>
-    public void Finish(bool replaces)
+    /// <summary>Writes the checksum, and all that is buffered.</summary>
+    public void Finish()
     {
         PutHead(ExportFormat.End, SHA256.HashSizeInBytes);
         _stream.Write(_hash.GetHashAndReset());
-        _stream.Flush(flushToDisk: true);
-        File.Move(_partialPath, _path, replaces);
-        _isWhole = true;
+        _stream.Flush();
     }
 
-    public void Dispose()
-    {
-        _hash.Dispose();
-        try
-        {
-            _stream.Dispose();
-        }
-        finally
-        {
-            if (!_isWhole)
-                File.Delete(_partialPath);
-        }
-    }
+    public void Dispose() => _hash.Dispose();
 
     private void Record(byte kind, ReadOnlySpan<byte> data)
     {

@@ -7,10 +7,11 @@ public sealed record PlannedCheckpoint(ExportRecord.Checkpoint Checkpoint, HashS
 /// <summary>What an export file has, known after it was read once to its end: so nothing is changed for the sake of a damaged one.</summary>
 public static class ImportPlan
 {
+    /// <param name="copy">Gets every byte that is read.</param>
     /// <exception cref="WireFormatException">As <see cref="ExportReader.Records"/>.</exception>
-    public static IReadOnlyList<PlannedCheckpoint> Of(Stream file)
+    public static IReadOnlyList<PlannedCheckpoint> Of(Stream file, Stream? copy = null)
     {
-        using var reader = new ExportReader(file);
+        using var reader = new ExportReader(file, copy);
         List<PlannedCheckpoint> plan = [];
         foreach (var record in reader.Records())
         {

@@ -1,3 +1,5 @@
+using Checkpoint.Cli.Files;
+
 namespace Checkpoint.Cli.Streams;
 
 /// <summary>
@@ -12,6 +14,9 @@ internal sealed class DescriptorStream(int number) : UnseekableStream
     public override bool CanRead => false;
 
     public override bool CanWrite => true;
+
+    /// <inheritdoc cref="FileCalls.Sync"/>
+    public void Sync() => FileCalls.Sync(number);
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 

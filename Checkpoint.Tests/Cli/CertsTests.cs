@@ -2,6 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using Checkpoint.Cli;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Tests.Host.Configuration;
+using Checkpoint.Tests.Processes;
 using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Tests.Cli;
@@ -11,6 +12,18 @@ public sealed class CertsTests : IDisposable
     private readonly string _directory = Path.Combine(Directory.CreateTempSubdirectory("certs-").FullName, "tls");
 
     public void Dispose() => Directory.Delete(Path.GetDirectoryName(_directory)!, recursive: true);
+
+    [SmallDiskFact(DisplayName = "A full disk leaves no empty file and no key without its certificate, so the next try works")]
+    public async Task Full_disk()
+    {
+        using var disk = new SmallDisk(_directory, pages: 8);
+        disk.Fill(pagesLeft: 1);
+        Assert.Equal(ExitCode.LocalFile, (await CliRun.OfAsync("certs", "init", _directory, "--host", "ckpt-a")).ExitCode);
+        disk.Free();
+
+        Assert.Empty(Directory.GetFiles(_directory));
+        Assert.Equal(ExitCode.Ok, (await CliRun.OfAsync("certs", "init", _directory, "--host", "ckpt-a")).ExitCode);
+    }
 
     [Fact(DisplayName = "certs init makes what a host's configuration takes, with the lines for it; keys are for their owner alone")]
     public async Task Init()

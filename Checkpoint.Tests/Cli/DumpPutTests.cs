@@ -115,11 +115,11 @@ public sealed class DumpPutTests
     [Fact(DisplayName = "A section that vanishes between listing and reading is left out of a dump")]
     public async Task Dump_vanished()
     {
-        await using var host = WithSections(vanished: new SectionId("a\n"));
+        await using var host = WithSections(vanished: new SectionId("b"));
 
         var run = await CliRun.OfAsync("dump", "words", "--raw", "--socket", host.Path);
 
-        Assert.Equal("xyz", run.Out);
+        Assert.Equal([0, 255], run.Bytes);
         Assert.Equal(ExitCode.Ok, run.ExitCode);
     }
 

@@ -7,7 +7,7 @@ namespace Checkpoint.Tests.Cli.Export;
 public sealed class ExportFileTests
 {
     /// <summary>As the first version wrote it: every later one reads it.</summary>
-    private const string Old =
+    internal const string Old =
         "434b505445585054010001370000000500776f7264730a000000001000000000000000b864d945000000100000000004000000000000200000000000"
         + "0000ffffffffffffff7f020e000000010061ffffffffffffff7f6f6e65020b00000001006200002a36fe9c9717030a00000002000000010061010063"
         + "020e000000010061ffffffffffffff7f74776f013700000005006f746865720a000000001000000000000000b864d945000000100000000004000000"
@@ -23,7 +23,7 @@ public sealed class ExportFileTests
         new ExportRecord.Checkpoint(new CheckpointName("other"), Samples.Attributes, 0),
     ];
 
-    [Fact(DisplayName = "What was written is read again, and its file is for its owner alone")]
+    [Fact(DisplayName = "What was written is read again")]
     public void Round_trip()
     {
         using var file = new TemporaryFile();
@@ -32,8 +32,6 @@ public sealed class ExportFileTests
         using var stream = File.OpenRead(file.Path);
         using var reader = new ExportReader(stream);
         Assert.Equal(Records.Select(Describe), reader.Records().Select(Describe));
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file.Path));
-        Assert.Equal([file.Path], Directory.GetFiles(Path.GetDirectoryName(file.Path)!));
     }
 
     [Fact(DisplayName = "A file with any byte changed, cut off anywhere or with a byte too many is refused")]
@@ -55,19 +53,6 @@ public sealed class ExportFileTests
         Assert.Equal(2, ImportPlan.Of(new MemoryStream(whole)).Count);
     }
 
-    [Fact(DisplayName = "A file that was not finished leaves nothing, and what had the name stays")]
-    public void Unfinished()
-    {
-        using var file = new TemporaryFile();
-        File.WriteAllText(file.Path, "before");
-
-        using (var writer = new ExportWriter(file.Path))
-            writer.Checkpoint(Samples.Words, Samples.Attributes, 0);
-
-        Assert.Equal("before", File.ReadAllText(file.Path));
-        Assert.Equal([file.Path], Directory.GetFiles(Path.GetDirectoryName(file.Path)!));
-    }
-
     [Fact(DisplayName = "The bytes are those of the first version")]
     public void Golden()
     {
@@ -79,7 +64,8 @@ public sealed class ExportFileTests
 
     private static void Write(string path)
     {
-        using var writer = new ExportWriter(path);
+        using var stream = File.Create(path);
+        using var writer = new ExportWriter(stream);
         foreach (var record in Records)
         {
             switch (record)
@@ -96,7 +82,7 @@ public sealed class ExportFileTests
             }
         }
 
-        writer.Finish(replaces: false);
+        writer.Finish();
     }
 
     private static string Describe(ExportRecord record) => record switch

@@ -11,11 +11,12 @@ public sealed class ImportTests : IDisposable
 
     public ImportTests()
     {
-        using var writer = new ExportWriter(_file.Path);
+        using var stream = File.Create(_file.Path);
+        using var writer = new ExportWriter(stream);
         writer.Checkpoint(Samples.Words, Samples.Attributes, Samples.Attributes.RetentionDuration);
         foreach (var id in (string[])["a", "b", "c"])
             writer.Section(new SectionId(id), AisTime.End, "x"u8);
-        writer.Finish(replaces: false);
+        writer.Finish();
     }
 
     public void Dispose() => _file.Dispose();
@@ -45,7 +46,7 @@ public sealed class ImportTests : IDisposable
 
         Assert.Equal(ExitCode.Refused, run.ExitCode);
         Assert.StartsWith($"checkpoint: {message}", run.Error);
-        Assert.All(host.Received, command => Assert.True(command is SessionProtocol.ListCheckpoints or SessionProtocol.ShowCheckpoint));
+        Assert.All(host.Received, command => Assert.True(command is SessionProtocol.GetNodeStatus or SessionProtocol.ListCheckpoints or SessionProtocol.ShowCheckpoint));
     }
 
     [Fact(DisplayName = "When a section is refused, the checkpoint that was begun is deleted again")]
@@ -70,6 +71,16 @@ public sealed class ImportTests : IDisposable
 
         Assert.Equal((ExitCode.Ok, $"{_file.Path}: 1 checkpoints with 3 sections, 3 B, are in the service\n"), (run.ExitCode, run.Out));
         Assert.Equal(["a", "b", "c", "b"], host.Received.OfType<SessionProtocol.Change>().Select(change => ((ContentOp.CreateSection)change.Op).Id.ToString()));
+    }
+
+    [Fact(DisplayName = "An asynchronous checkpoint is on all its replicas before the import ends")]
+    public async Task Synchronized()
+    {
+        await using var host = Empty(_ => AisStatus.Ok);
+
+        Assert.Equal(ExitCode.Ok, (await CliRun.OfAsync("import", _file.Path, "--socket", host.Path)).ExitCode);
+
+        Assert.Equal(["Change", "Synchronize", "Close"], host.Received.TakeLast(3).Select(command => command.GetType().Name));
     }
 
     /// <summary>A host without checkpoints.</summary>

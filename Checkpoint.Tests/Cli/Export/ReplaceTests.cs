@@ -1,0 +1,149 @@
+using Checkpoint.Cli;
+using Checkpoint.Tests.Processes;
+
+namespace Checkpoint.Tests.Cli.Export;
+
+/// <summary>The previous backup survives <c>export --replace</c> unless a complete successor is on the disk.</summary>
+[Collection(ExportHost.Name)]
+public sealed class ReplaceTests(ExportHost host) : IAsyncLifetime
+{
+    private readonly TemporaryFile _file = new();
+    private byte[] _backup = [];
+
+    private string Folder => Path.GetDirectoryName(_file.Path)!;
+
+    public async Task InitializeAsync()
+    {
+        await host.EmptyAsync();
+        await host.OkAsync("put", "safCkpt=calls", "alice", "--text", "one");
+        await host.OkAsync("put", "safCkpt=calls", "bob", "--text", "two");
+        await host.OkAsync("put", "safCkpt=counter", "", "--text", "7", "--max-sections", "1");
+        await host.OkAsync("export", _file.Path);
+        File.SetLastWriteTimeUtc(_file.Path, TimeProvider.System.GetUtcNow().UtcDateTime); // The kernel's own stamp is up to 10 ms old: before the checkpoints were created.
+        _backup = File.ReadAllBytes(_file.Path);
+    }
+
+    public Task DisposeAsync()
+    {
+        _file.Dispose();
+        return Task.CompletedTask;
+    }
+
+    [Fact(DisplayName = "A host that restarted empty does not replace the backup, unless --force says so")]
+    public async Task Empty_host()
+    {
+        await host.EmptyAsync();
+
+        await AssertRefusedAsync("safCkpt=calls, safCkpt=counter");
+
+        Assert.Contains("0 checkpoints", (await host.OkAsync("export", _file.Path, "--replace", "--force")).Out, StringComparison.Ordinal);
+        Assert.NotEqual(_backup, File.ReadAllBytes(_file.Path));
+    }
+
+    [Fact(DisplayName = "Nor does a host that has lost one of the checkpoints")]
+    public async Task Lost_checkpoint()
+    {
+        await host.OkAsync("unlink", "safCkpt=counter");
+
+        await AssertRefusedAsync("safCkpt=counter");
+    }
+
+    [Fact(DisplayName = "Nor does a host whose programs have created their checkpoints anew after a restart")]
+    public async Task Created_anew()
+    {
+        await host.EmptyAsync();
+        await host.OkAsync("put", "safCkpt=calls", "carol", "--text", "three");
+        await host.OkAsync("put", "safCkpt=counter", "", "--text", "", "--max-sections", "1");
+
+        await AssertRefusedAsync("safCkpt=calls (2 sections), safCkpt=counter (1 sections)");
+    }
+
+    [Fact(DisplayName = "Sections that programs delete, and a restore from the backup, do not stop the next backup")]
+    public async Task Ordinary_changes()
+    {
+        await host.OkAsync("delete", "safCkpt=calls", "bob");
+        Assert.Contains("2 checkpoints with 2 sections", (await host.OkAsync("export", _file.Path, "--replace")).Out, StringComparison.Ordinal);
+
+        await host.EmptyAsync();
+        await host.OkAsync("import", _file.Path);
+        await host.OkAsync("put", "safCkpt=calls", "carol", "--text", "three");
+        Assert.Contains("2 checkpoints with 3 sections", (await host.OkAsync("export", _file.Path, "--replace")).Out, StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "A backup of a later release cannot be compared and stays; a damaged one is replaced")]
+    public async Task Unreadable_backup()
+    {
+        var whole = _backup;
+        File.WriteAllBytes(_file.Path, _backup = [.. whole[..8], 2, .. whole[9..]]);
+        await AssertRefusedAsync("later release");
+
+        File.WriteAllBytes(_file.Path, whole[..^1]);
+        await host.OkAsync("export", _file.Path, "--replace");
+        Assert.Equal(whole.Length, new FileInfo(_file.Path).Length);
+    }
+
+    [Fact(DisplayName = "Every name and pattern must match a checkpoint")]
+    public async Task Unmatched_name()
+    {
+        var run = await host.RunAsync("export", _file.Path, "safCkpt=c*", "safCkpt=typo", "--replace");
+
+        Assert.Equal(ExitCode.Refused, run.ExitCode);
+        Assert.StartsWith("checkpoint: SA_AIS_ERR_NOT_EXIST: no checkpoint is called safCkpt=typo", run.Error, StringComparison.Ordinal);
+        AssertUntouched();
+    }
+
+    [SmallDiskFact(DisplayName = "A full disk is exit code 5, and leaves the backup and nothing else")]
+    public async Task Full_disk()
+    {
+        using var disk = new SmallDisk(Path.Combine(Folder, "disk"), pages: 8);
+        var path = Path.Combine(disk.Path, "backup");
+        File.Copy(_file.Path, path);
+        await host.OkAsync("put", "safCkpt=calls", "large", "--text", new string('x', 100_000));
+
+        var run = await host.RunAsync("export", path, "--replace");
+
+        Assert.Equal(ExitCode.LocalFile, run.ExitCode);
+        Assert.Contains("No space left on device", run.Error, StringComparison.Ordinal);
+        Assert.Equal(_backup, File.ReadAllBytes(path));
+        Assert.Equal([path], Directory.GetFiles(disk.Path));
+    }
+
+    [Fact(DisplayName = "The file is synchronized before it gets its name, and its directory afterwards")]
+    public async Task Synchronized()
+    {
+        var (exitCode, calls, _) = await host.ShellAsync(
+            Folder, """strace -f --seccomp-bpf -y -qq -e signal=none -e trace=fsync,/^rename -o /dev/fd/3 "$@" export export.ckpt --replace 3>&1 >/dev/null""");
+
+        Assert.Equal(ExitCode.Ok, exitCode);
+        Assert.Matches($@"(?s)fsync\(\d+<[^>]*\.partial>.*rename.*fsync\(\d+<[^>]*{Path.GetFileName(Folder)}>", calls);
+    }
+
+    [Fact(DisplayName = "A disk that fails at fsync is exit code 5, and the backup stays")]
+    public async Task Failed_fsync()
+    {
+        await host.OkAsync("put", "safCkpt=calls", "carol", "--text", "three");
+
+        var (exitCode, _, error) = await host.ShellAsync(
+            Folder, """strace -f --seccomp-bpf -e trace=fsync -e inject=fsync:error=EIO -o /dev/null "$@" export export.ckpt --replace""");
+
+        Assert.Equal(ExitCode.LocalFile, exitCode);
+        Assert.Contains("Input/output error", error, StringComparison.Ordinal);
+        AssertUntouched();
+    }
+
+    private async Task AssertRefusedAsync(string cause)
+    {
+        var run = await host.RunAsync("export", _file.Path, "--replace");
+
+        Assert.Equal(ExitCode.LocalFile, run.ExitCode);
+        Assert.Contains(cause, run.Error, StringComparison.Ordinal);
+        Assert.Contains("--force", run.Error, StringComparison.Ordinal);
+        AssertUntouched();
+    }
+
+    private void AssertUntouched()
+    {
+        Assert.Equal(_backup, File.ReadAllBytes(_file.Path));
+        Assert.Equal([_file.Path], Directory.GetFiles(Folder));
+    }
+}
