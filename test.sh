@@ -9,12 +9,14 @@ set -uo pipefail
 cd "$(dirname "$0")"
 
 filter=""
+# Unless a word chooses the tests, the last test fails for each public member that none has executed.
+export CHECKPOINT_TEST_API_COVERAGE=1
 add_filter() { filter="${filter:+$filter&}$1"; }
 while [ $# -gt 0 ]; do
   case "$1" in
     --quick) add_filter "Category!=Long" ;;
-    --filter) [ $# -ge 2 ] || { echo "--filter needs a word" >&2; exit 2; }; add_filter "FullyQualifiedName~$2"; shift ;;
-    --mutants) shift; exec Checkpoint.Trials/mutants.sh "$@" ;;
+    --filter) [ $# -ge 2 ] || { echo "--filter needs a word" >&2; exit 2; }; add_filter "FullyQualifiedName~$2"; unset CHECKPOINT_TEST_API_COVERAGE; shift ;;
+    --mutants) shift; unset CHECKPOINT_TEST_API_COVERAGE; exec Checkpoint.Trials/mutants.sh "$@" ;;
     -h|--help) sed -n '2,7s/^# \{0,1\}//p' "$0"; exit 0 ;;
     *) echo "test.sh: $1? (--quick, --mutants, --filter WORD)" >&2; exit 2 ;;
   esac
@@ -51,6 +53,7 @@ install_missing() {
     install_packages "two tests run it privately; no server is left behind" postgresql
   fi
   { command -v gcc >/dev/null && [ -e /usr/include/stdio.h ]; } || install_packages "the C library and its tests" gcc libc6-dev
+  command -v strace >/dev/null || install_packages "tests of export watch its fsync" strace
   command -v dpkg-buildflags >/dev/null || install_packages "one test makes the Debian packages" dpkg-dev
   [ -e /usr/bin/chromium-headless-shell ] || [ -e /usr/bin/chromium ] || install_packages "a browser, for one test" chromium-headless-shell
 }
