@@ -73,7 +73,8 @@ public sealed record CheckpointClientOptions
     /// <value>Bytes; at least 1 MiB, at most 2,147,483,591.</value>
     public long AnswerBytesMax { get; init; } = 1L << 30;
 
-    /// <summary>The clock of deadlines and heartbeats.</summary>
+    /// <summary>The clock of deadlines, heartbeats and leases.</summary>
+    /// <value>By default the system's. The client then counts a suspend of the machine, and its timers do not need the thread pool.</value>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>

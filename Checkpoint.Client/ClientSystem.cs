@@ -6,6 +6,7 @@ using Akka.Serialization;
 using Checkpoint.Client.Connection;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
+using Checkpoint.Transport.Threads;
 using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Client;
@@ -21,6 +22,7 @@ internal static class ClientSystem
     {
         var config = Parsed(options.Hocon)
             .WithFallback(Own(options))
+            .WithFallback(ConfigurationFactory.ParseString(WorkerExecutor.Hocon))
             .WithFallback(ClusterClientReceptionist.DefaultConfig())
             .WithFallback(DistributedPubSub.DefaultConfig()); // Without it ClusterClient.Send has no serializer.
         try
@@ -74,8 +76,11 @@ internal static class ClientSystem
           log-dead-letters-during-shutdown = off
           # A program that ends without disposing of its client is not held up: the host notices.
           coordinated-shutdown.run-by-clr-shutdown-hook = off
+          # Akka's own scheduler runs on the thread pool.
+          scheduler.implementation = "{{NameOf<CoalescingScheduler>()}}"
           actor {
             provider = remote
+            default-dispatcher.executor = "{{NameOf<WorkerExecutor>()}}"
             serialization-settings.allow-unregistered-types = false
             serializers.checkpoint-session = "{{NameOf<SessionSerializer>()}}"
             serialization-bindings {

@@ -7,6 +7,7 @@ using Checkpoint.Host.Doctor;
 using Checkpoint.Host.Lifecycle;
 using Checkpoint.Host.Logging;
 using Checkpoint.Host.Metrics;
+using Checkpoint.Protocol;
 
 CollectorSettings.Apply();
 ProcessEnd.CatchUnhandled();
@@ -56,7 +57,7 @@ command.SetAction(async (parsed, _) =>
             (why, _) => ProcessEnd.Abort(why),
             Environment.GetEnvironmentVariable);
         using var export = MetricExport.Start(configuration.Options.Otlp, configuration.Options.NodeName, why => StandardLines.Complain($"checkpointd: {why}", LogLevel.WarningLevel));
-        return (await new HostLife(configuration, owner, TimeProvider.System).RunAsync()).ExitCode;
+        return (await new HostLife(configuration, owner, BootClock.Instance).RunAsync()).ExitCode;
     }
     catch (ConfigurationFaultsException e)
     {

@@ -141,7 +141,7 @@ public sealed class CheckpointHost : IAsyncDisposable
         var owner = new HostOwner(_orders, _load, _ => _log, OnReady, (why, system) => _ = EndAsync(why, system, hangs), _ => null);
         try
         {
-            _life = new HostLife(_configuration, owner, TimeProvider.System);
+            _life = new HostLife(EmbeddedHost.WithOwnThreads(_configuration), owner, EmbeddedHost.Clock);
             var life = _life.RunAsync();
             return await Task.WhenAny(life, hangs.Task).ConfigureAwait(false) == life ? (await life.ConfigureAwait(false)).Why : await hangs.Task.ConfigureAwait(false);
         }

@@ -14,12 +14,12 @@ internal sealed class SocketAssociation : AssociationHandle
     /// <summary>Akka completes the listener's promise at once, or never when it has given the association up meanwhile.</summary>
     private static readonly TimeSpan ListenerTimeout = TimeSpan.FromSeconds(20);
 
-    private readonly FrameConnection _connection;
+    private readonly IFrameConnection _connection;
     private readonly Func<byte[], bool> _lets;
     private readonly TimeProvider _clock;
 
     /// <param name="lets">Whether a frame is given to Akka.</param>
-    public SocketAssociation(Address local, Address remote, FrameConnection connection, Func<byte[], bool> lets, TimeProvider clock) : base(local, remote)
+    public SocketAssociation(Address local, Address remote, IFrameConnection connection, Func<byte[], bool> lets, TimeProvider clock) : base(local, remote)
     {
         (_connection, _lets, _clock) = (connection, lets, clock);
         // The base class's own runs whatever awaits it inside the actor that completes it.
@@ -42,6 +42,8 @@ internal sealed class SocketAssociation : AssociationHandle
         IHandleEventListener listener;
         try
         {
+            if (_connection is ThreadConnection && !ReadHandlerSource.Task.Wait(ListenerTimeout)) // An await would go on on the thread pool.
+                throw new TimeoutException();
             listener = await ReadHandlerSource.Task.WaitAsync(ListenerTimeout, _clock).ConfigureAwait(false);
         }
         catch (TimeoutException e)

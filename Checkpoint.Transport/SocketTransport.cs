@@ -11,6 +11,7 @@ using Checkpoint.Transport.Connections;
 using Checkpoint.Transport.Inbound;
 using Checkpoint.Transport.Links;
 using Checkpoint.Transport.Secrets;
+using Checkpoint.Transport.Threads;
 using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Transport;
@@ -35,12 +36,20 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     /// <summary>Other names of systems that are remembered.</summary>
     private const int OwnNamesMax = 1024;
 
+    /// <summary>Beside those of accepted connections: for the listeners, and for connections to other systems.</summary>
+    private const int OutboundThreadsMax = 1024;
+
+    private static readonly WorkerTimers OwnTimers = new(TimeProvider.System);
+
     /// <summary>Akka makes its transports itself, wraps them in others and keeps them to itself.</summary>
     private static readonly ConditionalWeakTable<ActorSystem, SocketTransport> Running = [];
 
     private readonly SocketTransportOptions _options;
     private readonly ILoggingAdapter _logger;
     private readonly TimeProvider _clock = TimeProvider.System;
+
+    /// <summary>Null: connections share the thread pool.</summary>
+    private readonly WorkerThreads? _threads;
     private readonly Security _security;
     private readonly InboundRules? _rules;
     private readonly OncePerMinute _lines;
@@ -63,6 +72,8 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     {
         (System, Config) = (system, config);
         _options = SocketTransportOptions.Of(config.WithFallback(SocketTransportOptions.Reference));
+        if (_options.HasOwnThreads)
+            (_clock, _threads) = (OwnTimers, new("akka connection", (2 * _options.ConnectionsMax) + _options.Connections.HandshakesMax + OutboundThreadsMax));
         _logger = Logging.GetLogger(system, this);
         _rules = system.Settings.Setup.Get<InboundRules>() is { HasValue: true } rules ? rules.Value : null;
         _lines = new OncePerMinute(_clock);
@@ -87,10 +98,10 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         var addresses = await ResolveAsync(_options.Hostname).ConfigureAwait(false);
-        _listener = new Listener(new IPEndPoint(addresses[0], _options.Port), _clock);
+        _listener = new Listener(new IPEndPoint(addresses[0], _options.Port), _clock, _threads);
         _local = new Address(SchemeIdentifier, System.Name, _options.PublicHostname, _options.PublicPort > 0 ? _options.PublicPort : _listener.Port);
         LateAssociations.Begin((ExtendedActorSystem)System);
-        _ = ServeAsync(_listener, _local);
+        _ = StartAsync(() => ServeAsync(_listener, _local));
         return (_local, _listenerPromise);
     }
 
@@ -107,7 +118,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     public async Task<ThreadSockets> ListenAsync(int port, string kind)
     {
         var addresses = await ResolveAsync(_options.Hostname).ConfigureAwait(false);
-        return new ThreadSockets(new Listener(new IPEndPoint(addresses[0], port), _clock), _security, _options.Connections, _clock, kind, Say);
+        return new ThreadSockets(new Listener(new IPEndPoint(addresses[0], port), _clock, _threads), _security, _options.Connections, _clock, kind, Say);
     }
 
     /// <summary>To such a port of another system. Blocks until both sides know each other.</summary>
@@ -144,27 +155,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         _ownNames.TryGetValue((remote.Host ?? "", remote.Port ?? 0), out var own) ? remote.WithHost(own.Host).WithPort(own.Port) : remote;
 
     /// <exception cref="InvalidAssociationException">Without an inner exception: Akka would log its whole stack at each attempt.</exception>
-    public override async Task<AssociationHandle> Associate(Address remote)
-    {
-        if (_local is not { } local || remote.Host is not { } host || remote.Port is not { } port)
-            throw new InvalidAssociationException($"{remote} is no address that can be connected to");
-        using var limit = new CancellationTokenSource(_options.Connections.HandshakeTimeout, _clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(host.Trim('[', ']'), port, either.Token).ConfigureAwait(false);
-            var (stream, peer) = await _security.AsClientAsync(socket, host, either.Token).ConfigureAwait(false);
-            return Begin(new FrameConnection(socket, stream, _options.Connections, _clock), peer, local, remote, isInbound: false) ?? throw new InvalidAssociationException("the transport is shutting down");
-        }
-        catch (Exception e) when (Fails(e))
-        {
-            socket.Dispose();
-            var why = limit.IsCancellationRequested ? $"no connection within {_options.Connections.HandshakeTimeout.TotalSeconds:0.#} s" : Told(e);
-            Say($"connecting to {host}:{port} failed: {why}");
-            throw new InvalidAssociationException($"{host}:{port}: {why}"); // By this form a host's log knows that it has been said.
-        }
-    }
+    public override Task<AssociationHandle> Associate(Address remote) => _threads?.RunAsync(() => AssociateAsync(remote)).Unwrap() ?? AssociateAsync(remote);
 
     /// <summary>Sends what waits, ends every connection, and does not fail; also when it is called again.</summary>
     public override async Task<bool> Shutdown()
@@ -203,15 +194,62 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         return await Dns.GetHostAddressesAsync(name).ConfigureAwait(false);
     }
 
+    private async Task<AssociationHandle> AssociateAsync(Address remote)
+    {
+        if (_local is not { } local || remote.Host is not { } host || remote.Port is not { } port)
+            throw new InvalidAssociationException($"{remote} is no address that can be connected to");
+        using var limit = new CancellationTokenSource(_options.Connections.HandshakeTimeout, _clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);
+        try
+        {
+            var (connection, peer) = _threads is null ? await ConnectAsync(host, port, either.Token).ConfigureAwait(false) : ConnectBlocking(host, port);
+            return Begin(connection, peer, local, remote, isInbound: false) ?? throw new InvalidAssociationException("the transport is shutting down");
+        }
+        catch (Exception e) when (Fails(e))
+        {
+            var why = limit.IsCancellationRequested ? $"no connection within {_options.Connections.HandshakeTimeout.TotalSeconds:0.#} s" : Told(e);
+            Say($"connecting to {host}:{port} failed: {why}");
+            throw new InvalidAssociationException($"{host}:{port}: {why}"); // By this form a host's log knows that it has been said.
+        }
+    }
+
+    private async Task<(IFrameConnection Connection, Role? Peer)> ConnectAsync(string host, int port, CancellationToken stop)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(host.Trim('[', ']'), port, stop).ConfigureAwait(false);
+            var (stream, peer) = await _security.AsClientAsync(socket, host, stop).ConfigureAwait(false);
+            return (new FrameConnection(socket, stream, _options.Connections, _clock), peer);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private (IFrameConnection Connection, Role? Peer) ConnectBlocking(string host, int port)
+    {
+        var socket = Connect(host, port, _options.Connections.HandshakeTimeout);
+        return (new ThreadConnection(socket, _options.Connections, _threads!, _clock), socket.Peer);
+    }
+
+    /// <summary>With threads of its own the work gets one, and blocks it instead of awaiting anything.</summary>
+    private Task StartAsync(Func<Task> work) => _threads?.RunAsync(work).Unwrap() ?? work();
+
     private async Task ServeAsync(Listener listener, Address local)
     {
         // Before that nobody takes an association; connections wait in the backlog.
-        await ((Task)_listenerPromise.Task).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var promised = ((Task)_listenerPromise.Task).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_threads is not null)
+            promised.GetAwaiter().GetResult();
+        await promised;
         if (!_listenerPromise.Task.IsCompletedSuccessfully)
             return; // Shut down before it began.
         var akka = await _listenerPromise.Task.ConfigureAwait(false);
         await listener.AcceptAsync(
-            socket => _ = TakeInAsync(socket, local, akka),
+            socket => _ = StartAsync(() => TakeInAsync(socket, local, akka)),
             e => Say($"a connection could not be accepted: {e.Message}")).ConfigureAwait(false);
     }
 
@@ -243,8 +281,10 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
 
     /// <summary>Akka gives who connects 15 s to say something, and has actors for each: it hears only of those that have.</summary>
     /// <returns>Null: the other side has only asked whether somebody listens or lets it in, as hosts do among each other, and monitoring does.</returns>
-    private async Task<(FrameConnection Connection, Role? Peer)?> HearAsync(Socket socket, CancellationToken stop)
+    private async Task<(IFrameConnection Connection, Role? Peer)?> HearAsync(Socket socket, CancellationToken stop)
     {
+        if (_threads is not null)
+            return HearBlocking(socket, stop);
         if (await socket.ReceiveAsync(new byte[1], SocketFlags.Peek, stop).ConfigureAwait(false) == 0)
             return null;
         var (stream, role) = await _security.AsServerAsync(socket, stop).ConfigureAwait(false);
@@ -263,9 +303,29 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         }
     }
 
+    private (IFrameConnection Connection, Role? Peer)? HearBlocking(Socket socket, CancellationToken stop)
+    {
+        using var end = stop.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket);
+        try
+        {
+            if (socket.Receive(new byte[1], SocketFlags.Peek) == 0)
+                return null;
+            var secured = ThreadSocket.Accept(_security, socket, _options.Connections.HandshakeTimeout, _clock);
+            var connection = new ThreadConnection(secured, _options.Connections, _threads!, _clock);
+            if (connection.ReadFirstFrame())
+                return (connection, secured.Peer);
+            connection.Dispose();
+            return null;
+        }
+        catch (Exception e) when (Fails(e) && stop.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(e.Message, e, stop);
+        }
+    }
+
     /// <returns>Null, and all is closed, when the transport is shutting down.</returns>
     /// <exception cref="IOException">There are too many that others have made.</exception>
-    private SocketAssociation? Begin(FrameConnection connection, Role? peer, Address local, Address remote, bool isInbound)
+    private SocketAssociation? Begin(IFrameConnection connection, Role? peer, Address local, Address remote, bool isInbound)
     {
         var isNameWanted = !isInbound && _options.Role == Role.Host;
         var association = new SocketAssociation(local, remote, connection, Takes, _clock);
@@ -284,7 +344,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
             }
 
             _inbound += isInbound ? 1 : 0;
-            _associations.TryAdd(association, RunAsync(association, isInbound));
+            _associations.TryAdd(association, StartAsync(() => RunAsync(association, isInbound)));
         }
 
         return association;
@@ -314,7 +374,8 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
 
     private async Task RunAsync(SocketAssociation association, bool isInbound)
     {
-        await Task.Yield(); // It is in the table before it can end.
+        if (_threads is null)
+            await Task.Yield(); // It is in the table before it can end: another thread has to wait for the lock.
         try
         {
             // Who connects has another port each time, and the line would be another one.

@@ -26,6 +26,9 @@ internal sealed record SocketTransportOptions
     /// <summary>That others have made, those in a handshake apart; <c>connections-max</c>.</summary>
     public required int ConnectionsMax { get; init; }
 
+    /// <summary>Connections do not use the thread pool; <c>own-threads</c>.</summary>
+    public bool HasOwnThreads { get; init; }
+
     public required ConnectionOptions Connections { get; init; }
 
     /// <summary>Null: plain; <c>tls.enabled</c>.</summary>
@@ -62,6 +65,7 @@ internal sealed record SocketTransportOptions
                 HandshakeTimeout = Time("handshake-timeout"),
                 HandshakesMax = Number("handshakes-max", 1, 65_536),
             },
+            HasOwnThreads = section.GetBoolean("own-threads", false),
             SecretFile = Text("secret-file"),
             Role = Known("role"),
             Tls = section.GetBoolean("tls.enabled", false) ? Mutual() : null,

@@ -3,17 +3,14 @@ using Akka.Dispatch;
 
 namespace Checkpoint.Actors.Dispatch;
 
-/// <summary>Runs actors on the <see cref="InputThread"/> that wakes them, else on the thread pool.</summary>
+/// <summary>Runs actors on the <see cref="InputThread"/> that wakes them, else on <see cref="SpareThreads"/>.</summary>
 public sealed class PoolExecutor(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
 {
-    public override ExecutorService Produce(string id) => new Service(id);
+    public override ExecutorService Produce(string id) => new Service(id, SpareThreads.Of(Config, preferLocal: false));
 
-    private sealed class Service(string id) : ExecutorService(id)
+    private sealed class Service(string id, Action<IRunnable> elsewhere) : ExecutorService(id)
     {
-        private static readonly Action<IRunnable> Pool =
-            static turn => ThreadPool.UnsafeQueueUserWorkItem(static turn => turn.Run(), turn, preferLocal: false);
-
-        public override void Execute(IRunnable run) => InputThread.Run(run, Pool);
+        public override void Execute(IRunnable run) => InputThread.Run(run, elsewhere);
 
         public override void Shutdown()
         {

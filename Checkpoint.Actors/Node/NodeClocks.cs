@@ -10,7 +10,7 @@ namespace Checkpoint.Actors.Node;
 /// </summary>
 public sealed class NodeClocks : IExtension
 {
-    private volatile TimeProvider _clock = NanosecondClock.Of(TimeProvider.System);
+    private volatile TimeProvider _clock = BootClock.Instance;
     private volatile HostId? _self;
 
     private NodeClocks()

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Checkpoint.Protocol;
+using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Actors.Replication;
 
@@ -26,25 +27,48 @@ public static class KernelProbe
         KnownDead,
     }
 
-    public static async Task<Outcome> AskAsync(HostId host, TimeSpan timeout, TimeProvider clock)
+    /// <summary>Not on the thread pool: a host whose probe does not come back may be evicted although it lives.</summary>
+    public static Task<Outcome> AskAsync(HostId host, TimeSpan timeout, TimeProvider clock)
     {
-        if (EndpointOf(host) is not { } endpoint)
-            return Outcome.Unknown;
+        var outcome = new TaskCompletionSource<Outcome>();
+        var late = new CancellationTokenSource(timeout, clock);
+        late.Token.UnsafeRegister(_ => outcome.TrySetResult(Outcome.Unknown), null); // Nothing interrupts the lookup of a name.
+        WorkerThreads.Shared.Queue(() =>
+        {
+            using (late)
+                Answer(outcome, host, late.Token);
+        });
+        return outcome.Task;
+    }
 
-        using var late = new CancellationTokenSource(timeout, clock);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+    private static void Answer(TaskCompletionSource<Outcome> outcome, HostId host, CancellationToken late)
+    {
         try
         {
-            await socket.ConnectAsync(endpoint, late.Token);
+            outcome.TrySetResult(EndpointOf(host) is { } endpoint ? Connect(endpoint, late) : Outcome.Unknown);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            outcome.TrySetResult(Outcome.Unknown);
+        }
+        catch (Exception e)
+        {
+            outcome.TrySetException(e);
+        }
+    }
+
+    private static Outcome Connect(EndPoint endpoint, CancellationToken late)
+    {
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        using var end = late.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket);
+        try
+        {
+            socket.Connect(endpoint);
             return Outcome.Listens;
         }
-        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused)
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused && !late.IsCancellationRequested)
         {
             return endpoint is IPEndPoint { Address: var address } && IsOnThisMachine(address) ? Outcome.KnownDead : Outcome.Refuses;
-        }
-        catch (Exception e) when (e is SocketException or OperationCanceledException)
-        {
-            return Outcome.Unknown;
         }
     }
 

@@ -16,6 +16,7 @@ namespace Checkpoint.Actors.Replication;
 public sealed class ShownSections
 {
     private readonly SafeBuffer _memory;
+    private readonly Func<long, long>? _toMonotonic;
     private readonly ulong[] _hashes;
     private readonly uint[] _sequences;
     private readonly byte[] _turns;
@@ -27,21 +28,25 @@ public sealed class ShownSections
 
     /// <param name="memory">As <see cref="ShownLayout"/> has it, all zeros; each access of it is a barrier. Readers may not write to it.</param>
     /// <param name="slots">A multiple of <see cref="ShownLayout.Ways"/>.</param>
-    public ShownSections(SafeBuffer memory, int slots)
+    /// <param name="toMonotonic">Converts a time of the host's clock for clients of earlier releases; null: both clocks are the same.</param>
+    public ShownSections(SafeBuffer memory, int slots, Func<long, long>? toMonotonic = null)
     {
+        _toMonotonic = toMonotonic;
         (_memory, _hashes, _sequences, _turns) = (memory, new ulong[slots], new uint[slots], new byte[slots / ShownLayout.Ways]);
         memory.Write(ShownLayout.SlotsAt, (uint)slots);
+        memory.Write(ShownLayout.HasBootTimesAt, 1u);
         memory.Write(ShownLayout.EpochAt, _epoch);
         memory.Write(ShownLayout.MagicAt, ShownLayout.Magic);
     }
 
-    /// <param name="until">Monotonic nanoseconds: until then this host may answer reads by itself. A time that is past: it may not.</param>
+    /// <param name="until">Nanoseconds of the host's clock: until then this host may answer reads by itself. A time that is past: it may not.</param>
     public void ServeUntil(long until)
     {
         if (until == _until)
             return;
         _until = until;
-        _memory.Write(ShownLayout.UntilAt, until);
+        _memory.Write(ShownLayout.BootUntilAt, until);
+        _memory.Write(ShownLayout.UntilAt, _toMonotonic?.Invoke(until) ?? until);
     }
 
     /// <summary>The host would answer a read of it at once, with these bytes.</summary>

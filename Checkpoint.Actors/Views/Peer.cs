@@ -6,12 +6,20 @@ namespace Checkpoint.Actors.Views;
 /// <summary>What this host knows of another one from its heartbeats.</summary>
 internal sealed class Peer(HostId host)
 {
+    /// <summary>A smaller jump of its clock is made up for by the allowance for drift within seconds.</summary>
+    private const long JumpMin = 500 * AisTime.NanosecondsPerMillisecond;
+
+    /// <summary>Heartbeats in a row that have to show a jump.</summary>
+    private const int JumpBeats = 3;
+
     /// <summary>To 1 part in 32: enough to tell 290 ms from 300, in 15 KiB a host.</summary>
     private readonly LatencyHistogram _gaps = new(subBits: 5);
 
     private readonly Durations _spread = new();
 
     private long _measuredAt;
+    private long _newestSentAt = long.MinValue;
+    private int _jumpBeats;
 
     public HostId Host { get; } = host;
 
@@ -99,12 +107,22 @@ internal sealed class Peer(HostId host)
 
     /// <summary>
     /// The smallest difference seen is the best one. It may creep up by as much as clocks may drift against each other: too low an offset
-    /// would take requests for late.
+    /// would take requests for late. It is measured anew when the peer's clock has stood still, as that of an earlier release does in a suspend: then its new
+    /// heartbeats seem much older than the last one of ours that it has answered.
     /// </summary>
     public void MeasureClock(long sentAt, long now, int driftPercent)
     {
         var sample = Saturating.Subtract(now, sentAt);
         var drift = Saturating.Multiply(now - _measuredAt, driftPercent) / 100;
+        if (sentAt > _newestSentAt)
+        {
+            var seemsSentAt = Saturating.Add(sentAt, ClockOffset ?? sample);
+            _jumpBeats = Saturating.Add(seemsSentAt, JumpMin) < LeaseFrom ? _jumpBeats + 1 : 0;
+            _newestSentAt = sentAt;
+        }
+
+        if (_jumpBeats == JumpBeats)
+            (ClockOffset, _jumpBeats) = (null, 0);
         ClockOffset = ClockOffset is { } known ? Math.Min(Saturating.Add(known, drift), sample) : sample;
         _measuredAt = now;
     }

@@ -16,14 +16,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
     /// <summary>Between two attempts while the service is busy with a failover.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A tenth of the lease: several answers may be late before it is over.</summary>
-    private static readonly TimeSpan RenewInterval = TimeSpan.FromMilliseconds(50);
-
-    private static readonly TimeSpan RenewTimeout = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan GiveUpTimeout = TimeSpan.FromSeconds(1);
-
-    /// <summary>By which this program's clock may be slower than that of its host, in percent: as much as hosts grant each other.</summary>
-    private const int DriftPercent = 10;
 
     private static readonly byte[] Self = Encoding.UTF8.GetBytes($"{AppDomain.CurrentDomain.FriendlyName}/{Environment.ProcessId}");
 
@@ -31,14 +24,6 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
     private bool _mayOwn;
 
     private CallDoor Calls => client.Calls;
-
-    private enum Standing
-    {
-        Own,
-        Others,
-        Free,
-        Unknown,
-    }
 
     public async Task<T> RunAsync(CancellationToken cancel)
     {
@@ -83,21 +68,22 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
         var changes = await checkpoint.SubscribeAsync(cancel).ConfigureAwait(false);
         while (true)
         {
-            var claim = await ClaimAsync(checkpoint, cancel).ConfigureAwait(false);
+            var (claim, connectionChanged) = await ClaimAsync(checkpoint, cancel).ConfigureAwait(false);
             if (claim.Standing == Standing.Others)
             {
                 await UntilTouchedAsync(changes, cancel).ConfigureAwait(false);
             }
             else if (claim.Standing == Standing.Own)
             {
-                if (await WorkAsync(checkpoint, claim, cancel).ConfigureAwait(false) is { } done)
+                var lease = new LeaderLease(Calls, new SessionProtocol.FindOwner(checkpoint.Id, section), claim, connectionChanged);
+                if (await WorkAsync(lease, claim.Fencing, cancel).ConfigureAwait(false) is { } done)
                     return done;
                 await GiveUpAsync(checkpoint).ConfigureAwait(false);
             }
         }
     }
 
-    private async Task<Claim> ClaimAsync(CheckpointHandle checkpoint, CancellationToken cancel)
+    private async Task<(Claim Claim, Task<string> ConnectionChanged)> ClaimAsync(CheckpointHandle checkpoint, CancellationToken cancel)
     {
         var create = ContentOp.CreateSection.Ephemeral(section, Self);
         var mightOwn = _mayOwn;
@@ -106,79 +92,37 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
         _mayOwn = mightOwn || created.Status is AisStatus.Ok or AisStatus.Timeout;
         if (created.Status is not (AisStatus.Exist or AisStatus.Timeout))
             CallDoor.OkOrThrow(created);
-        var claim = await AskAsync(checkpoint, Calls.Timeout, cancel).ConfigureAwait(false);
-        return claim.Standing == Standing.Unknown ? throw new CheckpointException(AisStatus.TryAgain, "nobody says who is active") : claim;
-    }
-
-    private async Task<Claim> AskAsync(CheckpointHandle checkpoint, TimeSpan timeout, CancellationToken cancel)
-    {
-        var askedAt = Calls.Clock.GetTimestamp();
-        var answer = await Calls.RunAsync(Calls.Make(new SessionProtocol.FindOwner(checkpoint.Id, section), timeout), cancel).ConfigureAwait(false);
-        return answer switch
-        {
-            { Body: SessionProtocol.SectionOwned { IsAsker: true } owned } =>
-                new(Standing.Own, owned.Owner.Fencing, AisTime.ToTimeSpan(owned.Lease / 100 * (100 - DriftPercent)), askedAt),
-            { Body: SessionProtocol.SectionOwned } or { Status: AisStatus.BadOperation } => new(Standing.Others),
-            { Status: AisStatus.NotExist } => new(Standing.Free),
-            _ => new(Standing.Unknown),
-        };
-    }
-
-    /// <summary>The host said it after it was asked, so what it said counts from then on at least.</summary>
-    private TimeSpan Left(Claim claim)
-    {
-        var left = claim.Lease - Calls.Clock.GetElapsedTime(claim.AskedAt);
-        return left > TimeSpan.Zero ? left : TimeSpan.Zero;
-    }
-
-    private string WhyOver(Claim last)
-    {
-        var ago = $"{Calls.Clock.GetElapsedTime(last.AskedAt).TotalSeconds:0.00} s ago";
-        return last.Lease > TimeSpan.Zero
-            ? $"its host has not renewed the lease of {last.Lease.TotalSeconds:0.00} s that it gave {ago}"
-            : $"its host had no lease {ago}";
+        var (connectionChanged, askedAt) = (Calls.Connection.NextChange, Calls.Clock.GetTimestamp());
+        var claim = Claim.Of(await Calls.TryCallAsync(new SessionProtocol.FindOwner(checkpoint.Id, section), cancel).ConfigureAwait(false), askedAt);
+        return claim.Standing == Standing.Unknown ? throw new CheckpointException(AisStatus.TryAgain, "nobody says who is active") : (claim, connectionChanged);
     }
 
     /// <returns>The work when it has ended; null when this program was not the active one any more by then.</returns>
-    private async Task<Task<T>?> WorkAsync(CheckpointHandle checkpoint, Claim claim, CancellationToken cancel)
+    private async Task<Task<T>?> WorkAsync(LeaderLease lease, long fencing, CancellationToken cancel)
     {
-        // Not disposed of: the connection's end may be told while this method ends. Its timer is stopped.
-        var lost = new CancellationTokenSource(Left(claim), Calls.Clock);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(lost.Token, cancel);
-        var (last, why) = (claim, "");
-        using var told = lost.Token.UnsafeRegister(_ => client.TurnLost?.Invoke(section, why.Length > 0 ? why : WhyOver(last)), null);
-        client.ConnectionChanged += OnConnectionChanged;
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        Task<T>? working = null;
+        bool isLost;
         try
         {
-            var working = Task.Run(() => work(claim.Fencing, ended.Token), CancellationToken.None);
-            while (!working.IsCompleted && !ended.IsCancellationRequested)
-            {
-                await Task.WhenAny(working, Task.Delay(RenewInterval, Calls.Clock, ended.Token)).ConfigureAwait(false);
-                if (!working.IsCompleted && !ended.IsCancellationRequested)
-                {
-                    var now = await AskAsync(checkpoint, RenewTimeout, CancellationToken.None).ConfigureAwait(false);
-                    if (now.Standing == Standing.Own && now.Fencing == claim.Fencing)
-                        lost.CancelAfter(Left(last = now));
-                    else if (now.Standing != Standing.Unknown)
-                        Lose("somebody has taken it away");
-                }
-            }
-
-            await ((Task)working).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return lost.IsCancellationRequested && !cancel.IsCancellationRequested && !working.IsFaulted ? null : working;
+            isLost = await Task.Factory.StartNew(Lead, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).ConfigureAwait(false);
         }
         finally
         {
-            client.ConnectionChanged -= OnConnectionChanged;
-            lost.CancelAfter(Timeout.InfiniteTimeSpan);
+            // Also when a callback of the token has thrown: the section is not given up while the work runs.
+            await (working ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        void OnConnectionChanged(object? sender, ConnectionChangedEventArgs changed) => Lose($"the connection changed: {changed.Reason}");
+        return isLost && !cancel.IsCancellationRequested && working is not { IsFaulted: true } ? null : working;
 
-        void Lose(string reason)
+        // On a thread of its own, which also runs the token's callbacks.
+        bool Lead()
         {
-            why = reason;
-            _ = lost.CancelAsync();
+            if ((lease.Confirm() ?? lease.KeepUntil(working = Task.Run(() => work(fencing, ended.Token), ended.Token))) is not { } why)
+                return false;
+            client.TurnLost?.Invoke(section, why);
+            ended.Cancel();
+            return true;
         }
     }
 
@@ -215,7 +159,4 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
                 await Task.Delay(Pause, Calls.Clock).ConfigureAwait(false);
         }
     }
-
-    /// <param name="Lease">For how long the host was sure of the cluster, less the drift of its clock.</param>
-    private sealed record Claim(Standing Standing, long Fencing = 0, TimeSpan Lease = default, long AskedAt = 0);
 }

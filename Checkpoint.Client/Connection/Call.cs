@@ -10,6 +10,7 @@ internal sealed class Call(SessionProtocol.Command command, long deadline) : IVa
 {
     private ManualResetValueTaskSourceCore<SessionProtocol.Answer> _answered;
     private SessionProtocol.Answer? _answer;
+    private TaskCompletionSource<SessionProtocol.Answer>? _blocked;
 
     /// <summary>Cleared when answered, so that what still refers to the call does not keep its data alive.</summary>
     public SessionProtocol.Command Command { get; private set; } = command;
@@ -52,6 +53,12 @@ internal sealed class Call(SessionProtocol.Command command, long deadline) : IVa
     /// <summary>For one caller, who awaits it once.</summary>
     public ValueTask<SessionProtocol.Answer> Answered => new(this, _answered.Version);
 
+    /// <summary>Its caller blocks a thread instead of awaiting <see cref="Answered"/>.</summary>
+    public bool IsBlocking => _blocked is not null;
+
+    /// <summary>To be called before the call is submitted. The task is completed under the connection's lock: wait for it, never await it.</summary>
+    public Task<SessionProtocol.Answer> ForBlockingCaller() => (_blocked = new()).Task;
+
     public void Answer(SessionProtocol.Answer answer)
     {
         if (IsAnswered)
@@ -67,6 +74,12 @@ internal sealed class Call(SessionProtocol.Command command, long deadline) : IVa
     /// <param name="continuesHere">The application's code runs on this thread, for as long as it likes. Only for a thread of the pool that holds no lock.</param>
     public void Release(bool continuesHere)
     {
+        if (_blocked is not null)
+        {
+            _blocked.SetResult(_answer!);
+            return;
+        }
+
         _answered.RunContinuationsAsynchronously = !continuesHere;
         _answered.SetResult(_answer!);
     }

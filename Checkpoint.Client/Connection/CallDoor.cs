@@ -61,6 +61,7 @@ internal sealed class CallDoor(ClientConnection connection, ConnectionSetup setu
     private async ValueTask<SessionProtocol.Answer> SendAsync(Call call, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
+        var blocked = BlockingCalls.AreOn ? call.ForBlockingCaller() : null;
         connection.Submit(call);
         await using var registration = cancel.UnsafeRegister(
             static state =>
@@ -69,7 +70,7 @@ internal sealed class CallDoor(ClientConnection connection, ConnectionSetup setu
                 connection.Cancel(call);
             },
             (connection, call)).ConfigureAwait(false);
-        var answer = await call.Answered.ConfigureAwait(false);
+        var answer = blocked?.GetAwaiter().GetResult() ?? await call.Answered.ConfigureAwait(false);
         if (answer.Status == AisStatus.Interrupt)
             cancel.ThrowIfCancellationRequested();
         return answer;

@@ -1,4 +1,5 @@
 using Checkpoint.Protocol;
+using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Client.Connection;
 
@@ -17,6 +18,7 @@ internal sealed class ClientConnection
     private readonly Dictionary<ulong, ChangeReader> _readers = [];
     private readonly List<ConnectionEffect> _effects = [];
     private readonly Queue<ConnectionChangedEventArgs> _news = new();
+    private TaskCompletionSource<string> _nextChange = new();
     private Action<ConnectionEffect.Join>? _join;
     private ISessionLink? _link;
     private ITimer? _timer;
@@ -31,6 +33,9 @@ internal sealed class ClientConnection
 
     /// <inheritdoc cref="ConnectionSetup.BusyPoll"/>
     public TimeSpan BusyPoll => _setup.BusyPoll;
+
+    /// <summary>Completes with the reason of the next change of status, before any handler hears of it, and under the lock: wait for it, never await it.</summary>
+    public Task<string> NextChange => Volatile.Read(ref _nextChange).Task;
 
     /// <summary>The status of the last refusal (Ok: nobody refused), and why there is no connection.</summary>
     public (AisStatus Refusal, string Why) Trouble
@@ -75,7 +80,7 @@ internal sealed class ClientConnection
             Start(next =>
             {
                 if (next.Attempt > 1)
-                    ThreadPool.UnsafeQueueUserWorkItem(static connection => connection.Close(connection.Trouble.Why), this, preferLocal: false);
+                    WorkerThreads.Shared.Queue(() => Close(Trouble.Why));
             });
             join(this);
         }
@@ -96,7 +101,7 @@ internal sealed class ClientConnection
     {
         lock (_gate)
             return _link?.Shown is { } shown && _state.ReadableBeside(handle) is { } incarnation
-                ? shown.TryRead(incarnation, id.Bytes.Span, offset, size, TimeProvider.System)
+                ? shown.TryRead(incarnation, id.Bytes.Span, offset, size, BootClock.Instance)
                 : null;
     }
 
@@ -281,11 +286,12 @@ internal sealed class ClientConnection
     /// <summary>In order, and not on the thread that brought the news: the application's handler may wait for what that thread brings next.</summary>
     private void Announce(ConnectionChangedEventArgs changed)
     {
+        Interlocked.Exchange(ref _nextChange, new()).SetResult(changed.Reason);
         _news.Enqueue(changed);
         if (_isTelling)
             return;
         _isTelling = true;
-        ThreadPool.UnsafeQueueUserWorkItem(static connection => connection.TellNews(), this, preferLocal: false);
+        WorkerThreads.Shared.Queue(TellNews);
     }
 
     private void TellNews()

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Remote;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
+using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Client.Connection;
 
@@ -77,7 +78,12 @@ internal sealed class ClusterFinder : ReceiveActor
         }
 
         _connection.Found(admission.Attempt);
-        _gateways.ConnectAsync(admission.Reply).PipeTo(Self, success: tried => new GatewayTried(admission, tried.Link, tried.Why));
+        var self = Self;
+        _ = WorkerThreads.Shared.RunAsync(() =>
+        {
+            var (link, why) = _gateways.Connect(admission.Reply);
+            self.Tell(new GatewayTried(admission, link, why), ActorRefs.NoSender);
+        });
     }
 
     private void OnGatewayTried(GatewayTried tried)

@@ -3,7 +3,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Client.Connection;
 
 /// <summary>What a connection is made of.</summary>
-/// <param name="Told">Hears of every change of status, in order, on the thread pool.</param>
+/// <param name="Told">Hears of every change of status, in order, on a worker thread.</param>
 internal sealed record ConnectionSetup(
     SessionProtocol.Hello Hello,
     ConnectionTimes Times,
@@ -12,9 +12,12 @@ internal sealed record ConnectionSetup(
     TimeProvider Clock,
     Action<ConnectionChangedEventArgs> Told)
 {
+    /// <summary>See <see cref="ClientClock.For"/>.</summary>
+    public TimeProvider Clock { get; } = ClientClock.For(Clock);
+
     /// <summary>See <see cref="CheckpointClientOptions.BusyPoll"/>.</summary>
     public TimeSpan BusyPoll { get; init; }
 
-    /// <summary>Nanoseconds of the monotonic clock.</summary>
+    /// <summary>Nanoseconds of <see cref="Clock"/>.</summary>
     public long Now() => AisTime.FromTimeSpan(Clock.GetElapsedTime(0));
 }

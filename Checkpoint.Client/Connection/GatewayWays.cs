@@ -17,20 +17,21 @@ internal sealed class GatewayWays(ClientConnection connection, ConnectionSetup s
 
     private readonly ConcurrentDictionary<string, long> _mute = new();
 
+    /// <summary>Blocks.</summary>
     /// <returns>No link: why not; empty when there was nothing to try.</returns>
-    public async Task<(SocketLink? Link, string Why)> ConnectAsync(Admitted told)
+    public (SocketLink? Link, string Why) Connect(Admitted told)
     {
         List<string> faults = [];
         if (!isTcpOnly && told.SocketPath.Length > 0 && File.Exists(told.SocketPath))
         {
-            var (link, _, why) = await SocketLink.ConnectAsync(told.SocketPath, setup, connection).ConfigureAwait(false);
+            var (link, _, why) = SocketLink.Connect(told.SocketPath, setup, connection);
             if (IsMeant(told, link, why, faults))
                 return (link, "");
         }
 
         if (transport is not null && told.Endpoint.Length > 0)
         {
-            var (link, why) = await ConnectAsync(transport, told.Endpoint).ConfigureAwait(false);
+            var (link, why) = Connect(transport, told.Endpoint);
             if (IsMeant(told, link, why, faults))
                 return (link, "");
         }
@@ -38,21 +39,19 @@ internal sealed class GatewayWays(ClientConnection connection, ConnectionSetup s
         return (null, string.Join("; ", faults));
     }
 
-    private async Task<(SocketLink? Link, string Why)> ConnectAsync(SocketTransport by, string endpoint)
+    private (SocketLink? Link, string Why) Connect(SocketTransport by, string endpoint)
     {
         var began = setup.Now();
         if (!isTcpOnly && _mute.TryGetValue(endpoint, out var since) && began - since < MutePause)
             return (null, $"{endpoint} did not answer a moment ago");
         _mute.TryRemove(endpoint, out _);
-        var (link, _, why) = await SocketLink.ConnectAsync(
-            endpoint, "by its TCP endpoint", () => Task.Run(() => Greet(by, endpoint)), setup, connection).ConfigureAwait(false);
+        var (link, _, why) = SocketLink.Connect(endpoint, "by its TCP endpoint", () => Greet(by, endpoint), setup, connection);
         if (link is not null || setup.Now() - began < setup.Times.EndpointTimeout)
             return (link, why);
         _mute[endpoint] = began;
         return (null, $"{endpoint} did not answer within {AisTime.ToTimeSpan(setup.Times.EndpointTimeout).TotalSeconds:0.#} s");
     }
 
-    /// <summary>Blocks.</summary>
     private GatewayGreeting Greet(SocketTransport by, string endpoint)
     {
         var (host, port) = HostNames.ParseEndpoint(endpoint) ?? throw new WireFormatException("no host:port");

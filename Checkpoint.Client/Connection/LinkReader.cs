@@ -30,7 +30,7 @@ internal sealed class LinkReader(Socket socket, FrameReader frames, TimeSpan win
         {
             var call = Take(arrival);
             call?.Release(continuesHere: false);
-            inARow = call is null ? 0 : Math.Min(inARow + 1, InARow);
+            inARow = call is null or { IsBlocking: true } ? 0 : Math.Min(inARow + 1, InARow);
             if (inARow < InARow || !_poll.IsOn || !frames.IsBetweenFrames)
                 continue;
             turn.Lend();

@@ -1,14 +1,16 @@
+using Checkpoint.Transport.Threads;
+
 namespace Checkpoint.Client.Connection;
 
 /// <summary>For a client that has one host, that of its machine, and no actor system.</summary>
 internal sealed class SocketFinder(ClientConnection connection, ConnectionSetup setup, string path)
 {
     /// <summary>On another thread: this one is in a step of the connection, and a host that answers at once would begin the next step inside it.</summary>
-    public void Join(ConnectionEffect.Join join) => _ = Task.Run(() => JoinAsync(join.Attempt));
+    public void Join(ConnectionEffect.Join join) => _ = WorkerThreads.Shared.RunAsync(() => Connect(join.Attempt));
 
-    private async Task JoinAsync(int attempt)
+    private void Connect(int attempt)
     {
-        var (link, refusal, why) = await SocketLink.ConnectAsync(path, setup, connection).ConfigureAwait(false);
+        var (link, refusal, why) = SocketLink.Connect(path, setup, connection);
         if (link is not null)
             link.Join(attempt);
         else if (refusal is not null)

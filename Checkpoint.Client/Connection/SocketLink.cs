@@ -23,7 +23,7 @@ internal sealed class SocketLink : ISessionLink
 
     public SocketLink(GatewayGreeting greeting, ClientConnection connection, TimeProvider clock, string way = "by its local socket")
     {
-        (_greeting, Way, _connection, _clock) = (greeting, way, connection, clock);
+        (_greeting, Way, _connection, _clock) = (greeting, way, connection, ClientClock.For(clock));
         _outbox = new FrameOutbox(greeting.Socket, greeting.Stream);
     }
 
@@ -36,24 +36,23 @@ internal sealed class SocketLink : ISessionLink
     public SessionProtocol.Welcome Welcome => _greeting.Welcome;
 
     /// <summary>To the local socket at that path.</summary>
-    /// <inheritdoc cref="ConnectAsync(string, string, Func{Task{GatewayGreeting}}, ConnectionSetup, ClientConnection)"/>
-    public static async Task<(SocketLink? Link, SessionProtocol.Farewell? Refusal, string Why)> ConnectAsync(
-        string path, ConnectionSetup setup, ClientConnection connection)
+    /// <inheritdoc cref="Connect(string, string, Func{GatewayGreeting}, ConnectionSetup, ClientConnection)"/>
+    public static (SocketLink? Link, SessionProtocol.Farewell? Refusal, string Why) Connect(string path, ConnectionSetup setup, ClientConnection connection)
     {
         using var patience = new CancellationTokenSource(AisTime.ToTimeSpan(setup.Times.JoinTimeout), setup.Clock);
-        var greet = () => GatewayGreeting.ConnectAsync(path, setup.Hello, setup.AnswerBytesMax, patience.Token);
-        return await ConnectAsync(path, "by its local socket", greet, setup, connection).ConfigureAwait(false);
+        return Connect(path, "by its local socket", () => GatewayGreeting.Connect(path, setup.Hello, setup.AnswerBytesMax, patience.Token), setup, connection);
     }
 
+    /// <summary>Blocks.</summary>
     /// <param name="where">Whom to name when it fails.</param>
     /// <param name="way">See <see cref="Way"/>.</param>
     /// <returns>The link, or why there is none: the host's refusal, or a reason alone.</returns>
-    public static async Task<(SocketLink? Link, SessionProtocol.Farewell? Refusal, string Why)> ConnectAsync(
-        string where, string way, Func<Task<GatewayGreeting>> greet, ConnectionSetup setup, ClientConnection connection)
+    public static (SocketLink? Link, SessionProtocol.Farewell? Refusal, string Why) Connect(
+        string where, string way, Func<GatewayGreeting> greet, ConnectionSetup setup, ClientConnection connection)
     {
         try
         {
-            return (new SocketLink(await greet().ConfigureAwait(false), connection, setup.Clock, way), null, "");
+            return (new SocketLink(greet(), connection, setup.Clock, way), null, "");
         }
         catch (OperationCanceledException)
         {

@@ -1,3 +1,4 @@
+using Checkpoint.Transport.Threads;
 using Microsoft.Extensions.Logging;
 
 namespace Checkpoint.Client;
@@ -22,7 +23,8 @@ internal sealed partial class ConnectionLog(ILogger logger, string client)
         }
     }
 
-    public void OnTurnLost(SectionId name, string reason) => TurnLost(client, name, reason);
+    /// <summary>A logger that blocks must not delay the cancellation of the leader's work.</summary>
+    public void OnTurnLost(SectionId name, string reason) => _ = WorkerThreads.Shared.RunAsync(() => TurnLost(client, name, reason));
 
     public void NotConnected(TimeSpan time, string reason) => NotConnected(client, time, reason);
 

@@ -23,14 +23,14 @@ public sealed class ShownMemory : IDisposable
     private ShownMemory(SafeFileHandle file, SafeBuffer memory, int slots, TimeProvider clock)
     {
         (_file, _memory, _clock) = (file, memory, clock);
-        Sections = new ShownSections(memory, slots);
+        Sections = new ShownSections(memory, slots, BootClock.ToMonotonic);
     }
 
     /// <summary>Written to by the machine, as long as anybody has it: the memory outlives <see cref="Dispose"/>.</summary>
     public ShownSections Sections { get; }
 
     /// <param name="slots">Sections at a time, rounded up to a multiple of <see cref="ShownLayout.Ways"/>.</param>
-    /// <param name="clock">The machine's: nanoseconds of CLOCK_MONOTONIC.</param>
+    /// <param name="clock">The machine's: nanoseconds of CLOCK_BOOTTIME.</param>
     /// <exception cref="Win32Exception">The kernel has no such memory (before Linux 5.1), or none left.</exception>
     public static ShownMemory Create(int slots, TimeProvider clock)
     {
@@ -57,7 +57,8 @@ public sealed class ShownMemory : IDisposable
     /// <exception cref="SocketException">The connection failed.</exception>
     internal void SendWith(Socket socket, byte[] bytes)
     {
-        _memory.Write(ShownLayout.GivenAt, _clock.GetTimestamp());
+        _memory.Write(ShownLayout.BootGivenAt, _clock.GetTimestamp());
+        _memory.Write(ShownLayout.GivenAt, TimeProvider.System.GetTimestamp());
         if (!DescriptorMessage.TrySend(socket, bytes, _file))
             socket.Send(bytes);
     }

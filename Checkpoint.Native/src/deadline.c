@@ -8,11 +8,21 @@
 /* How long a thread may go without a look at its descriptors: one that the program has closed wakes nobody. */
 #define POLL_MOST (5 * NS_PER_S)
 
-int64_t deadline_now(void)
+static int64_t now_on(clockid_t clock)
 {
     struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
+    clock_gettime(clock, &now);
     return (int64_t)now.tv_sec * NS_PER_S + now.tv_nsec;
+}
+
+int64_t deadline_now(void)
+{
+    return now_on(CLOCK_BOOTTIME);
+}
+
+int64_t deadline_monotonic_now(void)
+{
+    return now_on(CLOCK_MONOTONIC);
 }
 
 int64_t deadline_after(int64_t duration)
@@ -37,9 +47,13 @@ int deadline_poll_ms(int64_t deadline)
     return (int)((left + NS_PER_MS - 1) / NS_PER_MS);
 }
 
+/* Condition variables and futexes wait on CLOCK_MONOTONIC only. It is read last, so no wait ends early. */
 static struct timespec timespec_of(int64_t deadline)
 {
-    return (struct timespec){.tv_sec = (time_t)(deadline / NS_PER_S), .tv_nsec = (long)(deadline % NS_PER_S)};
+    int64_t left = deadline_left(deadline);
+    int64_t now = deadline_monotonic_now();
+    int64_t until = left >= DEADLINE_NEVER - now ? DEADLINE_NEVER : now + left;
+    return (struct timespec){.tv_sec = (time_t)(until / NS_PER_S), .tv_nsec = (long)(until % NS_PER_S)};
 }
 
 void deadline_condition_init(pthread_cond_t *condition)

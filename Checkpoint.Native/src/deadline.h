@@ -1,5 +1,6 @@
 /*
- * Points in time on the monotonic clock, in nanoseconds, over the whole range of SaTimeT; and waiting for one.
+ * Points in time on CLOCK_BOOTTIME, which counts a suspend, in nanoseconds, over the whole range of SaTimeT; and waiting for one. The kernel's waits do
+ * not count a suspend and may end late after one, so a lease is always compared with deadline_now(), never waited for.
  */
 #ifndef CKPT_DEADLINE_H
 #define CKPT_DEADLINE_H
@@ -16,6 +17,9 @@
 #define NS_PER_S INT64_C(1000000000)
 
 int64_t deadline_now(void);
+
+/* CLOCK_MONOTONIC, in nanoseconds. */
+int64_t deadline_monotonic_now(void);
 
 /* The duration SA_TIME_MAX is infinite; other large ones do not wrap. */
 int64_t deadline_after(int64_t duration);

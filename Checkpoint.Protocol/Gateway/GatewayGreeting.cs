@@ -13,6 +13,13 @@ public sealed record GatewayGreeting(Socket Socket, Stream Stream, FrameReader R
     /// <summary>What the host shows to programs of its machine; null: nothing.</summary>
     public ShownReader? Shown { get; init; }
 
+    /// <summary>On the thread pool.</summary>
+    /// <inheritdoc cref="Connect(string, SessionProtocol.Hello, long, CancellationToken, bool)"/>
+    public static Task<GatewayGreeting> ConnectAsync(
+        string path, SessionProtocol.Hello hello, long answerBytesMax, CancellationToken cancel, bool takesShown = true) =>
+        Task.Run(() => Connect(path, hello, answerBytesMax, cancel, takesShown), cancel);
+
+    /// <summary>Blocks.</summary>
     /// <param name="answerBytesMax">Bytes of unfinished large answers at a time.</param>
     /// <param name="takesShown">False: <see cref="Shown"/> stays null, which saves a program that ends at once some milliseconds.</param>
     /// <exception cref="SocketException">No host listens at <paramref name="path"/>, or it may not be reached.</exception>
@@ -20,15 +27,13 @@ public sealed record GatewayGreeting(Socket Socket, Stream Stream, FrameReader R
     /// <exception cref="WireFormatException">What listens there is no host of ours.</exception>
     /// <exception cref="IOException">The connection failed in the handshake.</exception>
     /// <exception cref="ArgumentException">No path of a socket.</exception>
-    public static async Task<GatewayGreeting> ConnectAsync(
-        string path, SessionProtocol.Hello hello, long answerBytesMax, CancellationToken cancel, bool takesShown = true)
+    public static GatewayGreeting Connect(string path, SessionProtocol.Hello hello, long answerBytesMax, CancellationToken cancel, bool takesShown = true)
     {
-        var socket = await Task.Run(() => Connect(path, cancel), CancellationToken.None).ConfigureAwait(false);
+        var socket = Connect(path, cancel);
         try
         {
             using var stop = cancel.UnsafeRegister(static state => ((Socket)state!).Dispose(), socket);
-            return await Task.Run(
-                () => Greet(socket, new NetworkStream(socket, ownsSocket: false), hello, answerBytesMax, takesShown), CancellationToken.None).ConfigureAwait(false);
+            return Greet(socket, new NetworkStream(socket, ownsSocket: false), hello, answerBytesMax, takesShown);
         }
         catch (Exception) when (cancel.IsCancellationRequested)
         {

@@ -14,17 +14,26 @@ public static class ShownLayout
     /// <summary>u32: how many slots there are.</summary>
     public const int SlotsAt = 8;
 
+    /// <summary>u32: 1 if <see cref="BootUntilAt"/> and <see cref="BootGivenAt"/> are kept. A host of an earlier release leaves all three 0.</summary>
+    public const int HasBootTimesAt = 12;
+
     /// <summary>u64: what was shown in an earlier epoch counts no more.</summary>
     public const int EpochAt = 16;
 
-    /// <summary>i64: until then, in nanoseconds of CLOCK_MONOTONIC, the host may answer reads by itself.</summary>
+    /// <summary>i64: <see cref="BootUntilAt"/> by CLOCK_MONOTONIC, for clients of earlier releases.</summary>
     public const int UntilAt = 24;
 
-    /// <summary>i64: CLOCK_MONOTONIC when the memory was last given to a client. One whose clock is behind is in another time namespace.</summary>
+    /// <summary>i64: <see cref="BootGivenAt"/> by CLOCK_MONOTONIC, for clients of earlier releases.</summary>
     public const int GivenAt = 32;
 
     /// <summary>u64: the first eight bytes of the host's mutex while the host lives.</summary>
     public const int AliveAt = 40;
+
+    /// <summary>i64: until then, in nanoseconds of CLOCK_BOOTTIME, the host may answer reads by itself.</summary>
+    public const int BootUntilAt = 48;
+
+    /// <summary>i64: CLOCK_BOOTTIME when the memory was last given to a client. One whose clock is behind is in another time namespace.</summary>
+    public const int BootGivenAt = 56;
 
     /// <summary>A robust pthread mutex that the host holds; the kernel marks it when the host dies, before it closes any of the host's connections.</summary>
     public const int MutexAt = 64;

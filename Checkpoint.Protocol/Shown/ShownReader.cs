@@ -9,25 +9,40 @@ namespace Checkpoint.Protocol;
 /// copied, then the host's right to answer is looked at, then that nothing it had shown was taken back in the meantime. Any thread may read.
 /// </summary>
 /// <param name="memory">Each access of it is a barrier, so they happen in the order in which they stand here.</param>
-public sealed class ShownReader(SafeBuffer memory) : IDisposable
+/// <param name="untilAt">Where the end of the host's lease is.</param>
+/// <param name="ahead">Nanoseconds by which the reader's clock was ahead of the lease's when the memory was opened.</param>
+public sealed class ShownReader(SafeBuffer memory, ulong untilAt = ShownLayout.BootUntilAt, long ahead = 0) : IDisposable
 {
     private readonly int _slots = (int)memory.Read<uint>(ShownLayout.SlotsAt);
 
     /// <summary>Null when this is no such memory, or its clock is another one than this process's.</summary>
-    /// <param name="clock">CLOCK_MONOTONIC. Read last: the host sets its time anew for every program that connects.</param>
-    public static ShownReader? TryOpen(SafeBuffer memory, TimeProvider clock)
+    /// <param name="clock">CLOCK_BOOTTIME.</param>
+    /// <param name="monotonic">
+    /// CLOCK_MONOTONIC, for a host of an earlier release; null: the same. Its leases are held against <paramref name="clock"/> too, less the present difference
+    /// of the two. After a suspend they all seem over, and the host is asked.
+    /// </param>
+    public static ShownReader? TryOpen(SafeBuffer memory, TimeProvider clock, TimeProvider? monotonic = null)
     {
         var isKnown = memory.ByteLength >= ShownLayout.FirstSlotAt && memory.Read<ulong>(ShownLayout.MagicAt) == ShownLayout.Magic;
         if (isKnown && memory.Read<uint>(ShownLayout.SlotsAt) is >= ShownLayout.Ways and <= int.MaxValue and var slots
-            && (ulong)ShownLayout.BytesFor((int)slots) <= memory.ByteLength && memory.Read<long>(ShownLayout.GivenAt) is var given && given <= clock.GetTimestamp())
-            return new ShownReader(memory);
+            && (ulong)ShownLayout.BytesFor((int)slots) <= memory.ByteLength)
+        {
+            // The clocks are read last: the host sets its time anew for every program that connects.
+            var hasBootTimes = memory.Read<uint>(ShownLayout.HasBootTimesAt) != 0;
+            var given = memory.Read<long>(hasBootTimes ? (ulong)ShownLayout.BootGivenAt : ShownLayout.GivenAt);
+            var boot = clock.GetTimestamp();
+            var now = hasBootTimes ? boot : (monotonic ?? clock).GetTimestamp();
+            if (given <= now)
+                return new ShownReader(memory, hasBootTimes ? (ulong)ShownLayout.BootUntilAt : ShownLayout.UntilAt, boot - now);
+        }
+
         memory.Dispose();
         return null;
     }
 
     /// <returns>The bytes from <paramref name="offset"/> on, <paramref name="size"/> at most; null: the host is to be asked.</returns>
     /// <param name="size">Bytes, or <see cref="ReadElement.Whole"/>.</param>
-    /// <param name="clock">Its timestamps are CLOCK_MONOTONIC in nanoseconds.</param>
+    /// <param name="clock">Its timestamps are CLOCK_BOOTTIME in nanoseconds.</param>
     public byte[]? TryRead(IncarnationId incarnation, ReadOnlySpan<byte> id, long offset, long size, TimeProvider clock)
     {
         if (id.Length > ShownLayout.IdMaxBytes || offset < 0 || (size <= 0 && size != ReadElement.Whole))
@@ -64,7 +79,7 @@ public sealed class ShownReader(SafeBuffer memory) : IDisposable
         && head.Slice(ShownLayout.IdAt, id.Length).SequenceEqual(id)
         && new Guid(head.Slice(ShownLayout.IncarnationAt, 16)) == incarnation.Value;
 
-    private bool IsRightful(TimeProvider clock) => memory.Read<long>(ShownLayout.UntilAt) is var until && clock.GetTimestamp() < until;
+    private bool IsRightful(TimeProvider clock) => memory.Read<long>(untilAt) is var until && clock.GetTimestamp() - ahead < until;
 
     /// <summary>None of these comes back once it has changed, so all held when the right was looked at.</summary>
     private bool IsStillShown(uint sequence, ReadOnlySpan<byte> head, ulong at, int stamp) =>

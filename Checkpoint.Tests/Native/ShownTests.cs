@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Checkpoint.Actors.Content;
 using Checkpoint.Protocol;
 using Checkpoint.Simulation;
+using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Native;
 
@@ -13,6 +14,7 @@ public sealed class ShownTests : IDisposable
     private readonly string _path = Path.GetTempFileName();
     private readonly SimShown _shown = new(slots: 64);
     private readonly IncarnationId _checkpoint = new(Guid.NewGuid());
+    private (string Name, string Value)[] _variables = [];
 
     public void Dispose() => File.Delete(_path);
 
@@ -49,6 +51,18 @@ public sealed class ShownTests : IDisposable
         Assert.Equal(["ask"], await ReadAsync(["number 1", "0", "-1"]));
     }
 
+    [Fact(DisplayName = "A C program does not read shared memory under a lease that ended while CLOCK_MONOTONIC stood still")]
+    public async Task Suspended()
+    {
+        using var suspend = await SimulatedSuspend.CreateAsync();
+        _variables = suspend.Variables;
+        Show("state", "stale");
+        suspend.Begin();
+        _shown.Sections.ServeUntil(System.Diagnostics.Stopwatch.GetTimestamp() + 1);
+
+        Assert.Equal(["ask"], await ReadAsync(["state", "0", "-1"]));
+    }
+
     private void Show(string id, string text, long expiration = AisTime.End)
     {
         var table = new SectionTable(Attributes, 0);
@@ -64,7 +78,7 @@ public sealed class ShownTests : IDisposable
         await File.WriteAllBytesAsync(_path, bytes);
         var run = await NativeRun.OfAsync(
             NativeBuild.PathOf("shown"), [_path, Convert.ToHexString(_checkpoint.Value.ToByteArray()), .. ranges.SelectMany(range => range)], socket: "",
-            TimeSpan.FromSeconds(60));
+            TimeSpan.FromSeconds(60), _variables);
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         return run.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }

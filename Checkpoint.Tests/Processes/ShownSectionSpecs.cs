@@ -38,7 +38,7 @@ public sealed class ShownSectionSpecs
         await host.ExitCodeAsync();
         Assert.Null(Look());
 
-        byte[]? Look() => shown.TryRead(handle.Incarnation, Section(1).Bytes.Span, 0, ReadElement.Whole, TimeProvider.System);
+        byte[]? Look() => shown.TryRead(handle.Incarnation, Section(1).Bytes.Span, 0, ReadElement.Whole, BootClock.Instance);
     }
 
     private static void AssertReadOnly(string path)

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Checkpoint.Tests.Processes;
 
-/// <summary>Linux lets a process have a monotonic clock of its own, as if it were on a machine that was started at another time.</summary>
+/// <summary>Linux lets a process have monotonic clocks of its own, as if it were on a machine that was started at another time.</summary>
 public static class TimeNamespace
 {
     /// <summary>Root may make one; in a container perhaps not even root.</summary>
@@ -11,7 +11,7 @@ public static class TimeNamespace
 
     /// <summary>For <see cref="HostCluster.Launcher"/>; empty where it is not allowed: all hosts then have this machine's clock.</summary>
     public static IReadOnlyList<string> LauncherOf(int aheadSeconds) =>
-        aheadSeconds == 0 || !IsAllowed ? [] : ["unshare", "--time", "--monotonic", aheadSeconds.ToString(CultureInfo.InvariantCulture)];
+        aheadSeconds == 0 || !IsAllowed ? [] : ["unshare", "--time", $"--monotonic={aheadSeconds}", $"--boottime={aheadSeconds}"];
 
     /// <summary>A kernel before 6.3 moves only children into it, and not who made it: then it is of no use here.</summary>
     private static bool TryMake()

@@ -53,6 +53,7 @@ public sealed partial class ConfigurationRules
         .Where(file => file.EndsWith(".cs", StringComparison.Ordinal) && !file.StartsWith("Checkpoint.Tests/", StringComparison.Ordinal))
         .Where(file => AkkaGetter().IsMatch(Repository.Read(file)))
         .Except(new[] { "HostConfiguration", "NetworkRules", "AkkaRules", "AkkaValues" }.Select(name => $"Checkpoint.Host/Configuration/{name}.cs")) // Akka's own keys.
+        .Except(["Checkpoint.Actors/Dispatch/SpareThreads.cs"]) // A key of Akka's dispatchers, which no operator sets.
         .Except(["Checkpoint.Transport/SocketTransportOptions.cs"])); // A section below Akka's, read by an assembly that knows nothing of ours.
 
     [Fact(DisplayName = "The embedded configuration is the repository's")]

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Transport.Connections;
 
@@ -13,12 +14,14 @@ internal sealed class Listener : IDisposable
 
     private readonly Socket _socket;
     private readonly TimeProvider _clock;
+    private readonly WorkerThreads? _threads;
     private readonly CancellationTokenSource _stop = new();
 
+    /// <param name="threads">One of them blocks to accept; null: the thread pool accepts.</param>
     /// <exception cref="SocketException">The address is in use, or not of this machine.</exception>
-    public Listener(IPEndPoint address, TimeProvider clock)
+    public Listener(IPEndPoint address, TimeProvider clock, WorkerThreads? threads)
     {
-        _clock = clock;
+        (_clock, _threads) = (clock, threads);
         _socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
@@ -37,18 +40,32 @@ internal sealed class Listener : IDisposable
 
     /// <param name="accepted">Takes the socket over; does not wait.</param>
     /// <param name="failed">Hears why one was not accepted; the next is tried after a moment.</param>
-    public async Task AcceptAsync(Action<Socket> accepted, Action<SocketException> failed)
+    public Task AcceptAsync(Action<Socket> accepted, Action<SocketException> failed) =>
+        _threads?.RunAsync(() => AcceptAllAsync(accepted, failed)).Unwrap() ?? AcceptAllAsync(accepted, failed);
+
+    public void Dispose()
+    {
+        _stop.Cancel();
+        _socket.Dispose();
+    }
+
+    /// <summary>With threads of its own it awaits nothing.</summary>
+    private async Task AcceptAllAsync(Action<Socket> accepted, Action<SocketException> failed)
     {
         while (!_stop.IsCancellationRequested)
         {
             try
             {
-                accepted(await _socket.AcceptAsync(_stop.Token).ConfigureAwait(false));
+                accepted(_threads is not null ? _socket.Accept() : await _socket.AcceptAsync(_stop.Token).ConfigureAwait(false));
             }
             catch (SocketException e) when (!_stop.IsCancellationRequested)
             {
                 failed(e);
-                if (e.SocketErrorCode is not (SocketError.ConnectionReset or SocketError.ConnectionAborted))
+                if (e.SocketErrorCode is SocketError.ConnectionReset or SocketError.ConnectionAborted)
+                    continue;
+                if (_threads is not null)
+                    _stop.Token.WaitHandle.WaitOne(Pause);
+                else
                     await Task.Delay(Pause, _clock, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException or ObjectDisposedException)
@@ -56,11 +73,5 @@ internal sealed class Listener : IDisposable
                 return;
             }
         }
-    }
-
-    public void Dispose()
-    {
-        _stop.Cancel();
-        _socket.Dispose();
     }
 }

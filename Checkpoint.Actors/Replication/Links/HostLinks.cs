@@ -6,6 +6,7 @@ using Checkpoint.Actors.Dispatch;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 using Checkpoint.Transport.Links;
+using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Actors.Replication.Links;
 
@@ -224,8 +225,8 @@ public sealed class HostLinks(
     {
         if (_lastLate is { } last && ReferenceEquals(last.Message, message))
             return last.Bytes;
-        var bytes = Task.Run(() => HostMessageCodec.Encode(message));
-        bytes.ContinueWith(_ => tell(LinkEncoded.Instance), TaskScheduler.Default);
+        var bytes = WorkerThreads.Shared.RunAsync(() => HostMessageCodec.Encode(message));
+        bytes.ContinueWith(_ => tell(LinkEncoded.Instance), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         _lastLate = (message, bytes);
         return bytes;
     }

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Checkpoint.Actors.Dispatch;
+using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Tests.Actors.Dispatch;
 

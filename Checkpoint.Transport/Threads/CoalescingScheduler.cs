@@ -4,11 +4,11 @@ using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
 
-namespace Checkpoint.Actors.Dispatch;
+namespace Checkpoint.Transport.Threads;
 
 /// <summary>
-/// The scheduler of a host's actor system, named in <c>hocon/actors.conf</c>. Its thread blocks until something is due, where Akka's own looks a hundred times a
-/// second whether anything is. What repeats is due at multiples of its interval, 100 ms at most, so that a host at rest wakes up once for all of it; the first
+/// The scheduler of a host's and of a client's actor system. Its thread blocks until something is due, where Akka's own looks a hundred times a
+/// second, on the thread pool, whether anything is. What repeats is due at multiples of its interval, 100 ms at most, so that a host at rest wakes up once for all of it; the first
 /// time comes later by as much.
 /// </summary>
 public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, IDisposable
@@ -22,14 +22,18 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     private long _order;
     private bool _isOver;
 
+    /// <summary>Akka calls it by reflection.</summary>
     public CoalescingScheduler(Config config, ILoggingAdapter log)
         : base(config, log) =>
         new Thread(RunAll) { IsBackground = true, Name = "akka-scheduler" }.Start();
 
+    /// <inheritdoc/>
     public override TimeSpan MonotonicClock => Stopwatch.GetElapsedTime(_startedAt);
 
+    /// <inheritdoc/>
     public override TimeSpan HighResMonotonicClock => MonotonicClock;
 
+    /// <inheritdoc/>
     protected override DateTimeOffset TimeNow => TimeProvider.System.GetUtcNow();
 
     /// <summary>What was still to come runs now, once, as with Akka's own: somebody may wait for it.</summary>
@@ -48,20 +52,26 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
             TryRun(entry);
     }
 
+    /// <inheritdoc/>
     protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
         Add(delay, null, () => receiver.Tell(message, sender), cancelable);
 
+    /// <inheritdoc/>
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
         Add(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
 
+    /// <inheritdoc/>
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) => Add(delay, null, action, cancelable);
 
+    /// <inheritdoc/>
     protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) => Add(delay, null, action.Run, cancelable);
 
+    /// <inheritdoc/>
     protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
         Add(initialDelay, interval, action, cancelable);
 
+    /// <inheritdoc/>
     protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
         Add(initialDelay, interval, action.Run, cancelable);
 

@@ -1,0 +1,123 @@
+using System.Buffers;
+using System.Xml.Linq;
+using Checkpoint.Caching;
+using Checkpoint.Client;
+using Checkpoint.Hosting;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+
+namespace Checkpoint.Tests.Processes;
+
+/// <summary>
+/// The test assembly as a program: an application whose thread pool or clock a test may ruin (<see cref="ChildApplication"/>). Its arguments are its
+/// configuration. Its main thread runs one command per line of standard input, and prints the line and its result.
+/// </summary>
+internal sealed class ChildProgram(IServiceProvider services)
+{
+    public const string Name = "safCkpt=child";
+    public const string Section = "state";
+
+    private readonly ICheckpointClient _client = services.GetRequiredService<ICheckpointClient>();
+    private ICheckpoint? _checkpoint;
+
+    private static void Main(string[] arguments)
+    {
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddCommandLine(arguments);
+        if (builder.Configuration.GetSection("CheckpointHost").Exists())
+            builder.AddCheckpointHost();
+        builder.AddCheckpointClient();
+        builder.Services.AddCheckpointCache(options => (options.Name, options.MaxEntries) = ($"safCkpt=cache-{Environment.ProcessId}", 16));
+        var application = builder.Build();
+        application.Start();
+
+        // Apart from the application, whose start would load the key ring: the first call of the repository has to open its checkpoint.
+        var keys = new ServiceCollection().AddLogging().AddSingleton(application.Services.GetRequiredService<ICheckpointClient>())
+            .AddSingleton(application.Services.GetRequiredService<IDistributedCache>());
+        keys.AddDataProtection().PersistKeysToCheckpoint();
+        var program = new ChildProgram(keys.BuildServiceProvider());
+        program._client.ConnectionChanged += (_, changed) => Console.WriteLine($"connection {changed.Status}: {changed.Reason}");
+        while (Console.ReadLine() is { } line)
+            Console.WriteLine($"{line} = {program.Run(line.Split(' ')[1])}");
+    }
+
+    /// <summary>Blocks every thread that the pool may have, for good.</summary>
+    private static string Starve()
+    {
+        ThreadPool.GetMinThreads(out var count, out var ports);
+        count = Math.Max(count, Environment.ProcessorCount);
+        Assert.True(ThreadPool.SetMaxThreads(count, Math.Max(count, ports)));
+        var (blocked, never) = (new CountdownEvent(count), new ManualResetEventSlim());
+        for (var thread = 0; thread < count; thread++)
+        {
+            _ = Task.Run(() =>
+            {
+                blocked.Signal();
+                never.Wait();
+            });
+        }
+
+        blocked.Wait();
+        return "starved";
+    }
+
+    private string Run(string command) => command switch
+    {
+        "lead" => Lead(),
+        "starve" => Starve(),
+        "cache" => UseCache(),
+        "read" => Read(),
+        _ => throw new ArgumentException($"unknown command {command}", nameof(command)),
+    };
+
+    private string Lead()
+    {
+        var leads = new TaskCompletionSource();
+        _ = _client.RunAsActiveAsync($"job-{Environment.ProcessId}", async (_, lost) =>
+        {
+            using var told = lost.Register(() => Console.WriteLine("leadership lost"));
+            leads.TrySetResult();
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, CancellationToken.None);
+        });
+        leads.Task.Wait();
+        return "leader";
+    }
+
+    /// <summary>Every synchronous call, and enough entries for an eviction.</summary>
+    /// <returns>The host that has served them.</returns>
+    private string UseCache()
+    {
+        var cache = (IBufferDistributedCache)services.GetRequiredService<IDistributedCache>();
+        var sliding = new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromMinutes(20) };
+        for (byte number = 0; number < 20; number++)
+        {
+            cache.Set($"{number}", [number], sliding);
+            Assert.Equal([number], cache.Get($"{number}")!);
+        }
+
+        cache.Set("large", new ReadOnlySequence<byte>(new byte[1_000_000]), sliding);
+        var large = new ArrayBufferWriter<byte>();
+        Assert.True(cache.TryGet("large", large));
+        Assert.Equal(1_000_000, large.WrittenCount);
+        cache.Refresh("large");
+        cache.Remove("large");
+        Assert.Null(cache.Get("large"));
+
+        var repository = services.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlRepository!;
+        var key = $"key-{Guid.NewGuid():N}";
+        repository.StoreElement(new XElement(key), key);
+        Assert.Contains(repository.GetAllElements(), element => element.Name == key);
+        return _client.HostName;
+    }
+
+    private string Read()
+    {
+        _checkpoint ??= _client.OpenAsync(Name).AsTask().GetAwaiter().GetResult();
+        return _checkpoint.ReadAsync(Section).AsTask().IsCompletedSuccessfully ? "from shared memory" : "asks the host";
+    }
+}
