@@ -9,10 +9,10 @@ namespace Checkpoint.Caching;
 /// The entries of a cache, one section each. All of it may be done twice, and by several servers at a time: the last value that was set is there, with its own
 /// expiration.
 /// </summary>
-internal sealed class CacheEntries(SharedCheckpoint shared, CacheRoom room, int maxEntrySize, TimeProvider clock, CacheLog log)
+internal sealed class CacheEntries(SharedCheckpoint shared, CacheRoom room, CacheUses uses, int maxEntrySize, TimeProvider clock, CacheLog log)
 {
-    /// <summary>Of one call. Each further round needs others who took the room that was made for it; so many in a row are no accident.</summary>
-    private const int RoundsMax = 8;
+    /// <summary>Attempts to move an expiration. One fails when another server has set, moved or touched the entry meanwhile.</summary>
+    private const int MovesMax = 8;
 
     /// <returns>The value, the caller's own; null when there is no entry.</returns>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(SectionId id, CancellationToken cancel)
@@ -22,23 +22,19 @@ internal sealed class CacheEntries(SharedCheckpoint shared, CacheRoom room, int 
             return null;
         if (head.MaySlide(clock.GetUtcNow()) && !await IsThereAsync(id, cancel).ConfigureAwait(false))
             return null;
+        uses.WasRead(id);
         return content[EntryHead.Bytes..];
     }
 
-    /// <summary>Moves the expiration of an entry that slides, if enough of its window has passed. Its value stays where it is: this costs the same for one of any size.</summary>
+    /// <summary>A use of the entry without its value.</summary>
     /// <returns>False when there is no entry.</returns>
-    public async ValueTask<bool> RefreshAsync(SectionId id, CancellationToken cancel) => await shared.DoAsync(
-        async checkpoint =>
-        {
-            var section = await checkpoint.TryReadSectionAsync(id, EntryHead.Bytes, cancel).ConfigureAwait(false);
-            var now = clock.GetUtcNow();
-            if (section is null || EntryHead.TryRead(section.Data.Span) is not { } head || section.Expiration <= now)
-                return false;
-            if (head.IsToMove(section.Expiration, now)) // Where another server has set or moved it meanwhile, that is the newer one.
-                await checkpoint.TrySetExpirationAsync(id, head.ExpirationFrom(now), section.Position, cancel).ConfigureAwait(false);
-            return true;
-        },
-        cancel).ConfigureAwait(false);
+    public async ValueTask<bool> RefreshAsync(SectionId id, CancellationToken cancel)
+    {
+        var isThere = await SlideAsync(id, cancel).ConfigureAwait(false);
+        if (isThere)
+            uses.WasRead(id);
+        return isThere;
+    }
 
     /// <exception cref="ArgumentException">It is too large, or its expiration is past.</exception>
     public async ValueTask SetAsync(SectionId id, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken cancel)
@@ -51,40 +47,42 @@ internal sealed class CacheEntries(SharedCheckpoint shared, CacheRoom room, int 
         var content = new byte[EntryHead.Bytes + value.Length];
         head.Write(content);
         value.CopyTo(content.AsSpan(EntryHead.Bytes));
+        var expiration = SectionExpiration.At(head.ExpirationFrom(now));
         await shared.DoAsync(
-            async checkpoint =>
-            {
-                await room.CountAsync(checkpoint, content.Length, cancel).ConfigureAwait(false);
-                await SetAsync(checkpoint, id, content, head.ExpirationFrom(now), cancel).ConfigureAwait(false);
-                return true;
-            },
+            checkpoint => room.WriteAsync(checkpoint, content.Length, () => checkpoint.SetAsync(id, content, expiration, cancel: cancel), cancel),
             cancel).ConfigureAwait(false);
+        uses.WasSet(id);
     }
 
-    public async ValueTask RemoveAsync(SectionId id, CancellationToken cancel) =>
-        await shared.DoAsync(checkpoint => checkpoint.TryDeleteSectionAsync(id, cancel: cancel), cancel).ConfigureAwait(false);
+    /// <returns>False when there was no entry.</returns>
+    public ValueTask<bool> RemoveAsync(SectionId id, CancellationToken cancel) =>
+        shared.DoAsync(checkpoint => checkpoint.TryDeleteSectionAsync(id, cancel: cancel), cancel);
 
-    private async ValueTask SetAsync(ICheckpoint checkpoint, SectionId id, byte[] content, DateTimeOffset? expiration, CancellationToken cancel)
-    {
-        for (var round = 1; ; round++)
+    /// <summary>Moves the expiration of an entry that slides, if enough of its window has passed. Its value stays where it is: this costs the same for one of any size.</summary>
+    /// <returns>False when there is no entry.</returns>
+    private ValueTask<bool> SlideAsync(SectionId id, CancellationToken cancel) => shared.DoAsync(
+        async checkpoint =>
         {
-            try
+            for (var move = 1; move <= MovesMax; move++)
             {
-                await checkpoint.SetAsync(id, content, SectionExpiration.At(expiration), cancel: cancel).ConfigureAwait(false);
-                return;
+                var section = await checkpoint.TryReadSectionAsync(id, EntryHead.Bytes, cancel).ConfigureAwait(false);
+                var now = clock.GetUtcNow();
+                if (section is null || EntryHead.TryRead(section.Data.Span) is not { } head || section.Expiration <= now)
+                    return move > 1;
+                if (!head.IsToMove(section.Expiration, now)
+                    || await checkpoint.TrySetExpirationAsync(id, head.ExpirationFrom(now), section.Position, cancel).ConfigureAwait(false))
+                    break;
             }
-            catch (CheckpointException e) when (e.Status == AisStatus.NoSpace && round < RoundsMax)
-            {
-                await room.MakeAsync(checkpoint, cancel).ConfigureAwait(false);
-            }
-        }
-    }
+
+            return true;
+        },
+        cancel);
 
     private async ValueTask<bool> IsThereAsync(SectionId id, CancellationToken cancel)
     {
         try
         {
-            return await RefreshAsync(id, cancel).ConfigureAwait(false);
+            return await SlideAsync(id, cancel).ConfigureAwait(false);
         }
         catch (CheckpointException e)
         {

@@ -10,9 +10,18 @@ internal sealed partial class CacheLog(ILogger logger)
     [LoggerMessage(1, LogLevel.Warning, "{Name} exists with other limits, which count: {MaxSections} entries of {MaxSectionSize} bytes")]
     public partial void HasOtherLimits(CheckpointName name, long maxSections, long maxSectionSize);
 
-    [LoggerMessage(2, LogLevel.Warning, "{Name} was full with {Entries} entries of {Bytes} bytes: {Dropped} that expire soonest were dropped")]
+    [LoggerMessage(2, LogLevel.Warning, "{Name} was full with {Entries} entries of {Bytes} bytes: the {Dropped} least recently used were evicted")]
     public partial void Dropped(CheckpointName name, int entries, long bytes, int dropped);
 
     [LoggerMessage(3, LogLevel.Warning, "an entry was read, and its sliding expiration could not be moved; the next read tries it again")]
     public partial void NotMoved(CheckpointException fault);
+
+    [LoggerMessage(4, LogLevel.Debug, "the use of up to {Entries} entries was not recorded; they may be evicted earlier")]
+    public partial void NotTouched(int entries, Exception fault);
+
+    [LoggerMessage(5, LogLevel.Information, "{Element} was stored again: {Name} had been lost with the last host")]
+    public partial void Restored(SectionId element, CheckpointName name);
+
+    [LoggerMessage(6, LogLevel.Debug, "the data protection keys cannot be watched at present; trying again")]
+    public partial void NotFollowed(CheckpointException fault);
 }

@@ -1,47 +1,70 @@
-using Checkpoint.Client;
-using Checkpoint.Protocol;
+using Checkpoint.Client.Connection;
+using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Caching;
 
 /// <summary>
-/// Makes room in a cache that is full: a cache drops, it does not fail. What expires soonest goes first, since it is missed for the shortest time, and among
-/// sessions that is the one that was used least recently. What never expires goes last, the oldest first.
+/// Makes room in a cache that is full: a cache evicts, it does not fail. The least recently used entries go first (<see cref="CacheUses"/>). It works on
+/// threads of its own, since synchronous callers wait for it.
 /// </summary>
-internal sealed class CacheRoom(long maxBytes, CacheLog log)
+internal sealed class CacheRoom(long maxBytes, CacheUses uses, CacheLog log)
 {
     /// <summary>Dropped at a time, so that a full cache is not walked through for each entry.</summary>
     private const int Share = 16;
 
-    private const int DeletionsAtATime = 64;
+    private const int DeletionsAtATime = 16;
 
-    private readonly SemaphoreSlim _turn = new(1);
+    /// <summary>Of one write. Each further round needs others who took the room that was made for it; so many in a row are no accident.</summary>
+    private const int RoundsMax = 8;
+
+    /// <summary>One caller at a time, so the others find that there is room.</summary>
+    private readonly WorkerThreads _turn = new("cache eviction", 1);
     private long _left; // To write until the next look. Nobody knows what is there when a server begins.
 
-    /// <summary>To be called before each write: looks at all bytes when this server has written a share of what may be there.</summary>
-    public async ValueTask CountAsync(ICheckpoint checkpoint, long bytes, CancellationToken cancel)
+    /// <summary>Makes room before the write when this server has written a share of what may be there, and when the service says that the cache is full.</summary>
+    public async ValueTask<bool> WriteAsync(ICheckpoint checkpoint, long bytes, Func<ValueTask> write, CancellationToken cancel)
     {
-        if (Interlocked.Add(ref _left, -bytes) > 0)
-            return;
-        Interlocked.Exchange(ref _left, maxBytes / Share);
-        await MakeAsync(checkpoint, cancel).ConfigureAwait(false);
+        if (Interlocked.Add(ref _left, -bytes) <= 0)
+            Interlocked.Exchange(ref _left, maxBytes / Share);
+        else if (await TryAsync(write).ConfigureAwait(false))
+            return true;
+
+        var written = BlockingCalls.RunOn(_turn, async () =>
+        {
+            for (var round = 1; ; round++)
+            {
+                await MakeAsync(checkpoint, cancel).ConfigureAwait(false);
+                if (await TryAsync(write, isLast: round == RoundsMax).ConfigureAwait(false))
+                    return true;
+            }
+        });
+        return await BlockingCalls.Wait(written).WaitAsync(cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Drops entries, if there are too many or they are too large; one caller at a time, so the others find that there is room.</summary>
-    public async ValueTask MakeAsync(ICheckpoint checkpoint, CancellationToken cancel)
+    /// <returns>False: the cache is full.</returns>
+    private static async ValueTask<bool> TryAsync(Func<ValueTask> write, bool isLast = false)
     {
-        await _turn.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
-            var (entriesMax, status) = (checkpoint.Attributes.MaxSections, await checkpoint.GetStatusAsync(cancel).ConfigureAwait(false));
-            var entries = status.SectionCount >= entriesMax ? status.SectionCount - (entriesMax - Math.Max(1, entriesMax / Share)) : 0;
-            var bytes = status.UsedBytes >= maxBytes ? status.UsedBytes - (maxBytes - (maxBytes / Share)) : 0;
-            if (entries > 0 || bytes > 0)
-                log.Dropped(checkpoint.Name, status.SectionCount, status.UsedBytes, await DropAsync(checkpoint, entries, bytes, cancel).ConfigureAwait(false));
+            await write().ConfigureAwait(false);
+            return true;
         }
-        finally
+        catch (CheckpointException e) when (e.Status == AisStatus.NoSpace && !isLast)
         {
-            _turn.Release();
+            return false;
         }
+    }
+
+    /// <summary>Drops entries, if there are too many or they are too large.</summary>
+    private async ValueTask MakeAsync(ICheckpoint checkpoint, CancellationToken cancel)
+    {
+        var (entriesMax, status) = (checkpoint.Attributes.MaxSections, await checkpoint.GetStatusAsync(cancel).ConfigureAwait(false));
+        var entries = status.SectionCount >= entriesMax ? status.SectionCount - (entriesMax - Math.Max(1, entriesMax / Share)) : 0;
+        var bytes = status.UsedBytes >= maxBytes ? status.UsedBytes - (maxBytes - (maxBytes / Share)) : 0;
+        if (entries <= 0 && bytes <= 0)
+            return;
+        uses.Flush();
+        log.Dropped(checkpoint.Name, status.SectionCount, status.UsedBytes, await DropAsync(checkpoint, entries, bytes, cancel).ConfigureAwait(false));
     }
 
     /// <returns>How many there were to drop.</returns>
@@ -51,7 +74,7 @@ internal sealed class CacheRoom(long maxBytes, CacheLog log)
         await foreach (var section in checkpoint.SectionsAsync(cancel: cancel).ConfigureAwait(false))
             all.Add(section);
         List<SectionId> dropped = [];
-        foreach (var section in all.OrderBy(section => section.Expiration ?? DateTimeOffset.MaxValue).ThenBy(section => section.LastUpdate))
+        foreach (var section in all.OrderBy(section => section.LastUpdate))
         {
             if (entries <= 0 && bytes <= 0)
                 break;
@@ -60,10 +83,14 @@ internal sealed class CacheRoom(long maxBytes, CacheLog log)
             bytes -= section.Size;
         }
 
-        await Parallel.ForEachAsync(
-            dropped,
-            new ParallelOptions { MaxDegreeOfParallelism = DeletionsAtATime, CancellationToken = cancel },
-            async (id, stop) => await checkpoint.TryDeleteSectionAsync(id, cancel: stop).ConfigureAwait(false)).ConfigureAwait(false);
+        var deletions = dropped.Chunk((dropped.Count / DeletionsAtATime) + 1).Select(part => BlockingCalls.RunOn(WorkerThreads.Shared, async () =>
+        {
+            foreach (var id in part)
+                await checkpoint.TryDeleteSectionAsync(id, cancel: cancel).ConfigureAwait(false);
+            return true;
+        }));
+        foreach (var deletion in deletions.ToList())
+            await BlockingCalls.Wait(deletion).ConfigureAwait(false);
         return dropped.Count;
     }
 }

@@ -1,6 +1,7 @@
 using Checkpoint.Client;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -34,13 +35,19 @@ public static class CheckpointCacheHosting
     /// Keeps the keys of data protection in a checkpoint, so that each server reads the cookies of the others. Servers in different directories need the same
     /// <c>SetApplicationName</c> as well. As in any store of one's own the keys are not encrypted, unless <c>ProtectKeysWithCertificate</c> or its like says how.
     /// </summary>
-    /// <param name="name">The checkpoint. It is kept for ever, and ends when the last host does: cookies from before are void then.</param>
+    /// <param name="name">The checkpoint. It is kept for ever. When it is lost with the last host, the servers that still run store their keys again.</param>
     public static IDataProtectionBuilder PersistKeysToCheckpoint(this IDataProtectionBuilder builder, string name = "safCkpt=data-protection-keys")
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(name);
-        builder.Services.AddOptions<KeyManagementOptions>().Configure<IServiceProvider>((options, services) =>
-            options.XmlRepository = new CheckpointXmlRepository(Share(services, name, CheckpointXmlRepository.Attributes)));
+        builder.Services.AddSingleton(services => new CheckpointXmlRepository(Share(services, name, CheckpointXmlRepository.Attributes), LogOf(services)));
+        builder.Services.AddOptions<KeyManagementOptions>().Configure<CheckpointXmlRepository>((options, repository) => options.XmlRepository = repository);
+        if (builder.Services.LastOrDefault(service => service.ServiceType == typeof(IKeyRingProvider))?.ImplementationType is { } cached)
+        {
+            builder.Services.AddSingleton<IKeyRingProvider>(services =>
+                new SharedKeyRing((IKeyRingProvider)ActivatorUtilities.CreateInstance(services, cached), services.GetRequiredService<IKeyManager>()));
+        }
+
         return builder;
     }
 
@@ -54,7 +61,9 @@ public static class CheckpointCacheHosting
             MaxSectionSize = EntryHead.Bytes + options.MaxEntrySize,
             MaxSectionIdSize = CacheKey.SectionMaxBytes,
         };
-        return new(new CacheEntries(Share(services, options.Name, attributes), new CacheRoom(options.MaxBytes, log), options.MaxEntrySize, ClockOf(services), log));
+        var shared = Share(services, options.Name, attributes);
+        var uses = new CacheUses(shared, CacheUses.PeriodOf(options), log);
+        return new(new CacheEntries(shared, new CacheRoom(options.MaxBytes, uses, log), uses, options.MaxEntrySize, ClockOf(services), log));
     }
 
     private static SharedCheckpoint Share(IServiceProvider services, string name, CheckpointAttributes attributes) => new(

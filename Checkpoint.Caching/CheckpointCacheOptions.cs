@@ -4,7 +4,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Caching;
 
 /// <summary>
-/// A cache and its limits. A full cache drops the entries that expire soonest, those without an expiration last, and logs a warning. Limits are the
+/// A cache and its limits. A full cache evicts the least recently used entries, and logs a warning. Limits are the
 /// checkpoint's own, so all servers should name the same ones: a server that finds a checkpoint with others goes on with those, and logs a warning.
 /// </summary>
 public sealed class CheckpointCacheOptions

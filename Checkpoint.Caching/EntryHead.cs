@@ -27,6 +27,14 @@ internal readonly record struct EntryHead(long Set, long Absolute, long Window)
     /// </summary>
     private const int MovesPerWindow = 10;
 
+    private const int FormatAt = 24;
+
+    /// <summary><see cref="Format"/> as it stands in a section.</summary>
+    private static readonly byte[] FormatBytes = [.. "ckE1"u8];
+
+    /// <summary>A write that leaves every entry as it is, but for its section's last update.</summary>
+    public static WriteElement TouchOf(SectionId id) => new(id, FormatAt, FormatBytes);
+
     /// <exception cref="ArgumentOutOfRangeException">The absolute expiration is past.</exception>
     public static EntryHead Of(DistributedCacheEntryOptions options, DateTimeOffset now)
     {
@@ -39,7 +47,7 @@ internal readonly record struct EntryHead(long Set, long Absolute, long Window)
     /// <returns>Null when the section is no entry.</returns>
     public static EntryHead? TryRead(ReadOnlySpan<byte> section)
     {
-        if (section.Length < Bytes || BinaryPrimitives.ReadUInt32LittleEndian(section[24..]) != Format)
+        if (section.Length < Bytes || BinaryPrimitives.ReadUInt32LittleEndian(section[FormatAt..]) != Format)
             return null;
         var head = new EntryHead(
             BinaryPrimitives.ReadInt64LittleEndian(section),
@@ -53,7 +61,7 @@ internal readonly record struct EntryHead(long Set, long Absolute, long Window)
         BinaryPrimitives.WriteInt64LittleEndian(section, Set);
         BinaryPrimitives.WriteInt64LittleEndian(section[8..], Absolute);
         BinaryPrimitives.WriteInt64LittleEndian(section[16..], Window);
-        BinaryPrimitives.WriteUInt32LittleEndian(section[24..], Format);
+        BinaryPrimitives.WriteUInt32LittleEndian(section[FormatAt..], Format);
     }
 
     /// <summary>When an entry ends that was set or read last at <paramref name="used"/>; null is never.</summary>

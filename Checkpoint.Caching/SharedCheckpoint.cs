@@ -1,5 +1,5 @@
-using Checkpoint.Client;
-using Checkpoint.Protocol;
+using Checkpoint.Client.Connection;
+using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Caching;
 
@@ -17,37 +17,44 @@ internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName 
     private readonly Lock _gate = new();
     private Task<ICheckpoint>? _opened;
 
+    public bool IsClosed => client.Status == ConnectionStatus.Closed;
+
     /// <summary>Does the work, and again as long as a death may be the reason that it failed.</summary>
     /// <param name="work">What can be done twice.</param>
     /// <exception cref="CheckpointException">The service refuses, or has not served for <see cref="Patience"/>.</exception>
     public async ValueTask<T> DoAsync<T>(Func<ICheckpoint, ValueTask<T>> work, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        for (var began = clock.GetTimestamp(); ; await Task.Delay(Pause, clock, cancel).ConfigureAwait(false))
+        for (var began = clock.GetTimestamp(); ; await PauseAsync(cancel).ConfigureAwait(false))
         {
             var opened = Open();
             try
             {
-                return await work(await opened.WaitAsync(cancel).ConfigureAwait(false)).ConfigureAwait(false);
+                return await work(await BlockingCalls.Wait(opened).WaitAsync(cancel).ConfigureAwait(false)).ConfigureAwait(false);
             }
-            catch (CheckpointException e) when (MayPass(e) && clock.GetElapsedTime(began) < Patience)
+            catch (CheckpointException e) when (MayPass(e))
             {
                 if (e.Status == AisStatus.BadHandle)
                     Forget(opened);
+                if (clock.GetElapsedTime(began) >= Patience)
+                    throw;
             }
         }
     }
 
+    /// <summary>An asynchronous caller goes on on the thread pool in any case.</summary>
+    private Task PauseAsync(CancellationToken cancel) => BlockingCalls.Wait(Task.Delay(Pause, BlockingCalls.AreOn ? ClientClock.For(clock) : clock, cancel));
+
     /// <summary>The handle is gone with the checkpoint, unless the client itself has ended.</summary>
     private bool MayPass(CheckpointException e) =>
         e.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable
-        || (e.Status == AisStatus.BadHandle && client.Status != ConnectionStatus.Closed);
+        || (e.Status == AisStatus.BadHandle && !IsClosed);
 
     /// <summary>One open for all who wait for it, so none of them can cancel it.</summary>
     private Task<ICheckpoint> Open()
     {
         lock (_gate)
-            return _opened is null or { IsFaulted: true } or { IsCanceled: true } ? _opened = OpenAsync() : _opened;
+            return _opened is null or { IsFaulted: true } or { IsCanceled: true } ? _opened = BlockingCalls.RunOn(WorkerThreads.Shared, OpenAsync) : _opened;
     }
 
     private void Forget(Task<ICheckpoint> opened)
@@ -56,7 +63,7 @@ internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName 
             _opened = _opened == opened ? null : _opened;
     }
 
-    private async Task<ICheckpoint> OpenAsync()
+    private async ValueTask<ICheckpoint> OpenAsync()
     {
         try
         {

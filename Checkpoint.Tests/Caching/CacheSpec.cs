@@ -87,7 +87,8 @@ public sealed class CacheSpec(SharedCluster cluster)
     public async Task Small_moves()
     {
         var name = Name("cache");
-        await using var server = new CacheServer(cluster.A.Client, name);
+        await using var server = new CacheServer( // So large that the read is recorded only a minute after the set.
+            cluster.A.Client, name, options => (options.MaxEntries, options.MaxBytes) = (2_000_000, 8L << 30));
         await server.Cache.SetAsync("key", new byte[1_000_000], new() { SlidingExpiration = TimeSpan.FromMinutes(20) });
         await using var checkpoint = await cluster.B.Client.OpenAsync(name);
         var before = await checkpoint.ReadSectionAsync("key");
@@ -112,7 +113,7 @@ public sealed class CacheSpec(SharedCluster cluster)
         Assert.Null(await server.Cache.GetAsync("short"));
     }
 
-    [Fact(DisplayName = "A full cache drops the entries that expire soonest, be it full of entries or of bytes; one that can never fit is refused")]
+    [Fact(DisplayName = "A full cache evicts the least recently used entries, be it full of entries or of bytes; one that can never fit is refused")]
     public async Task Full()
     {
         var name = Name("cache");
@@ -123,7 +124,7 @@ public sealed class CacheSpec(SharedCluster cluster)
 
         for (var number = 2; number < 14; number++)
             await SetAsync(number, 100_000); // The last one finds more than 1 MiB, and drops to 15 sixteenths of it.
-        Assert.Equal(Enumerable.Range(4, 29), await NumbersAsync());
+        Assert.Equal(Enumerable.Range(4, 10), await NumbersAsync());
 
         var refused = await Assert.ThrowsAsync<ArgumentException>(() => SetAsync(40, 100_001));
         Assert.StartsWith("the value has 100001 bytes; MaxEntrySize is 100000", refused.Message, StringComparison.Ordinal);
@@ -131,6 +132,49 @@ public sealed class CacheSpec(SharedCluster cluster)
         Task SetAsync(int number, int size) => server.Cache.SetAsync($"{number}", new byte[size], new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromHours(1 + number) });
 
         async Task<List<int>> NumbersAsync() => [.. (await CacheServer.SectionsAsync(cluster.B, name)).Keys.Select(int.Parse).Order()];
+    }
+
+    [Theory(DisplayName = "A full cache keeps the sessions that are read, at whichever server, and evicts entries that nobody reads although they expire later")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Evicts_by_last_use(bool isReadElsewhere)
+    {
+        var name = Name("cache");
+        await using var writer = new CacheServer(cluster.A.Client, name, options => options.MaxEntries = 200);
+        await using var other = new CacheServer(cluster.B.Client, name, options => options.MaxEntries = 200);
+        var reader = isReadElsewhere ? other : writer;
+        string[] sessions = [.. Enumerable.Range(0, 10).Select(number => $"session-{number}")];
+        foreach (var session in sessions)
+            await writer.Cache.SetAsync(session, [1], new() { SlidingExpiration = TimeSpan.FromMinutes(20) });
+
+        for (var number = 0; number < 450; number++)
+        {
+            await writer.Cache.SetAsync($"unread-{number}", [2], ForEver);
+            Assert.True(await reader.Cache.GetAsync(sessions[number % sessions.Length]) is [1], $"a session in use was evicted after {number} other entries");
+        }
+
+        Assert.Null(await reader.Cache.GetAsync("unread-200"));
+        Assert.Equal([2], await reader.Cache.GetAsync("unread-400"));
+    }
+
+    [Fact(DisplayName = "Reads of an entry are recorded with few small writes, which change neither its value nor its expiration")]
+    public async Task Reads_are_no_writes()
+    {
+        var name = Name("cache");
+        await using var writer = new CacheServer(cluster.A.Client, name);
+        await using var reader = new CacheServer(cluster.B.Client, name);
+        await writer.Cache.SetAsync("key", [1, 2, 3], new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromHours(1) });
+        await using var checkpoint = await cluster.C.Client.OpenAsync(name);
+        var before = await checkpoint.ReadSectionAsync("key");
+
+        for (var read = 0; read < 1000; read++)
+            Assert.Equal([1, 2, 3], await reader.Cache.GetAsync("key"));
+
+        await Eventually.TrueAsync("the use is recorded", async () => (await checkpoint.ReadSectionAsync("key")).LastUpdate > before.LastUpdate);
+        var after = await checkpoint.ReadSectionAsync("key");
+        Assert.InRange(after.Position.Sequence - before.Position.Sequence, 1, 50);
+        Assert.Equal(before.Data.ToArray(), after.Data.ToArray());
+        Assert.Equal(before.Expiration, after.Expiration);
     }
 
     [Fact(DisplayName = "Servers that name other limits share the cache all the same")]

@@ -15,7 +15,7 @@ public sealed partial class ImportRules
         ["Checkpoint.Client"] = ["Checkpoint.Abstractions", "Checkpoint.Protocol", "Checkpoint.Transport"],
         ["Checkpoint.MemoryPack"] = ["Checkpoint.Abstractions"],
         ["Checkpoint.AkkaHosting"] = ["Checkpoint.Client"],
-        ["Checkpoint.Caching"] = ["Checkpoint.Protocol", "Checkpoint.Client"],
+        ["Checkpoint.Caching"] = ["Checkpoint.Protocol", "Checkpoint.Transport", "Checkpoint.Client"],
         ["Checkpoint.Actors"] = ["Checkpoint.Protocol", "Checkpoint.Transport"],
         ["Checkpoint.Host"] = ["Checkpoint.Protocol", "Checkpoint.Transport", "Checkpoint.Actors"],
         ["Checkpoint.Hosting"] = ["Checkpoint.Protocol", "Checkpoint.Client", "Checkpoint.Actors", "Checkpoint.Host"],

@@ -1,0 +1,43 @@
+using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
+
+namespace Checkpoint.Caching;
+
+/// <summary>
+/// Looks a key up in the repository when the key ring does not have it. ASP.NET Core caches its key ring for a day, and does so itself only in the first two
+/// minutes of a server. But after a restart of all hosts a new server makes a key and uses it at once.
+/// </summary>
+internal sealed class SharedKeyRing(IKeyRingProvider cached, IKeyManager keys) : IKeyRingProvider
+{
+    private Ring? _ring;
+
+    public IKeyRing GetCurrentKeyRing()
+    {
+        var current = cached.GetCurrentKeyRing();
+        return _ring is { } ring && ring.Cached == current ? ring : _ring = new Ring(current, keys);
+    }
+
+    /// <summary>What it has looked up goes with the cached ring, so a revocation counts as soon as for any other key.</summary>
+    private sealed class Ring(IKeyRing cached, IKeyManager keys) : IKeyRing
+    {
+        private volatile IReadOnlyCollection<IKey> _lookedUp = [];
+
+        public IKeyRing Cached => cached;
+
+        public IAuthenticatedEncryptor? DefaultAuthenticatedEncryptor => cached.DefaultAuthenticatedEncryptor;
+
+        public Guid DefaultKeyId => cached.DefaultKeyId;
+
+        public IAuthenticatedEncryptor? GetAuthenticatedEncryptorByKeyId(Guid keyId, out bool isRevoked)
+        {
+            if (cached.GetAuthenticatedEncryptorByKeyId(keyId, out isRevoked) is { } known)
+                return known;
+            var key = Find(_lookedUp) ?? Find(_lookedUp = keys.GetAllKeys());
+            isRevoked = key is { IsRevoked: true };
+            return key?.CreateEncryptor();
+
+            IKey? Find(IReadOnlyCollection<IKey> all) => all.FirstOrDefault(one => one.KeyId == keyId);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using Checkpoint.Client;
+
+namespace Checkpoint.Tests.Processes;
+
+/// <summary>Applications whose thread pool has no free thread, and never gets one.</summary>
+[Collection(ProcessSpecs.Name)]
+public sealed class StarvedPoolSpecs
+{
+    private const string Lost = "leadership lost";
+
+    /// <summary>A busy machine must not cost a lease here. The tests outlast it.</summary>
+    private static readonly string[] Times = ["checkpoint.replication.lease=2s", "checkpoint.replication.detection=10s"];
+
+    private static readonly TimeSpan LongerThanLease = TimeSpan.FromSeconds(3);
+
+    [Fact(DisplayName = "With a starved thread pool a client of any transport keeps its leadership, learns of its loss, reconnects, and serves synchronous cache calls")]
+    public async Task Clients()
+    {
+        await using var cluster = HostCluster.Of(2);
+        using var authority = new TestAuthority(cluster.Directory, "authority");
+        cluster.UseTls(authority.PemFile);
+        cluster.Settings.AddRange([.. Times, $"checkpoint.tls.certificate={authority.Issue("host")}"]);
+        var endpoints = HostCluster.FreePorts(2);
+        var first = await StartAsync(0);
+        string[] remote =
+        [
+            $"Checkpoint:ContactPoints:0={cluster.AddressOf(0)}", $"Checkpoint:ContactPoints:1={cluster.AddressOf(1)}", $"Checkpoint:SecretFile={TestSecret.File}",
+            $"Checkpoint:Tls:Certificate={authority.Issue("client")}", $"Checkpoint:Tls:Authority={authority.PemFile}", "Checkpoint:SilenceMax=00:00:10",
+        ];
+        using var local = new ChildApplication(["Checkpoint:Transport=Socket", $"Checkpoint:SocketPath={cluster.SocketPath(0)}", "Checkpoint:SilenceMax=00:00:10"]);
+        using var tcp = new ChildApplication(["Checkpoint:Transport=Tcp", .. remote]);
+        using var akka = new ChildApplication(["Checkpoint:Transport=Akka", .. remote]);
+        ChildApplication[] all = [local, tcp, akka];
+
+        await Task.WhenAll(all.Select(child => child.RunAsync("lead")));
+        await Task.WhenAll(all.Select(child => child.RunAsync("starve")));
+        var outlasted = Task.Delay(LongerThanLease, TimeProvider.System);
+        Assert.Equal(["node1", "node1", "node1"], await Task.WhenAll(all.Select(child => child.RunAsync("cache"))));
+        await outlasted;
+        Assert.All(all, child => Assert.DoesNotContain(Lost, child.Lines));
+
+        await StartAsync(1);
+        first.Pause();
+        await Task.WhenAll(all.Select(child => child.LineAsync(Lost)));
+        first.Kill();
+        Assert.Equal(["node2", "node2"], await Task.WhenAll(tcp.RunAsync("cache"), akka.RunAsync("cache")));
+        await StartAsync(0);
+        Assert.Equal("node1", await local.RunAsync("cache"));
+
+        async Task<HostUnderTest> StartAsync(int index)
+        {
+            var host = cluster.Start(index, $"checkpoint.gateway.endpoint={endpoints[index]}");
+            await host.ReadyAsync();
+            return host;
+        }
+    }
+
+    [Fact(DisplayName = "A host inside an application with a starved thread pool serves, admits another host, answers its heartbeats, and survives its death")]
+    public async Task Embedded_host()
+    {
+        await using var cluster = HostCluster.Of(2);
+        cluster.Settings.AddRange(Times);
+        using var application = new ChildApplication(
+        [
+            "Checkpoint:Transport=Socket", $"Checkpoint:SocketPath={cluster.SocketPath(0)}", "Checkpoint:SilenceMax=00:00:10",
+            $"CheckpointHost:DataDirectory={cluster.DataDirectory(0)}", $"CheckpointHost:Hocon={string.Join('\n', cluster.LinesOf(0))}",
+        ]);
+        await application.RunAsync("lead");
+        await application.RunAsync("starve");
+        Assert.Equal("node1", await application.RunAsync("cache"));
+
+        await using var outside = await CheckpointClient.ConnectAsync(
+            new() { Transport = ClientTransport.Akka, ContactPoints = [cluster.AddressOf(0)], SecretFile = TestSecret.File });
+        await using var checkpoint = await outside.OpenOrCreateAsync(ChildProgram.Name);
+        await Task.Delay(LongerThanLease, TimeProvider.System);
+        Assert.DoesNotContain(Lost, application.Lines);
+
+        var other = cluster.Start(1);
+        await other.ReadyAsync();
+        Assert.Equal("node1", await application.RunAsync("cache"));
+        other.Kill();
+        Assert.Equal("node1", await application.RunAsync("cache"));
+    }
+}
