@@ -34,14 +34,9 @@ internal static class HostText
         var hasTls = new OptionsReader(told.WithFallback(CheckpointReference.Defaults()), faults).Switch("tls.enabled");
         if (faults.Count > 0)
             throw new ConfigurationFaultsException(faults);
-        if (options.DataDirectory.Length == 0 && !told.HasPath("checkpoint.journal.file") && !told.HasPath("checkpoint.journal.connection-string")
-            && options.Seeds.Distinct().Count() > 1)
-            throw new ConfigurationFaultsException(
-            [
-                "Seeds names other hosts, which cannot share a journal in this host's temporary directory: give all hosts the same "
-                + "checkpoint.journal.file and checkpoint.secret-file in Hocon, or a PostgreSQL journal and TLS",
-            ]);
         var isSqlite = !told.HasPath("checkpoint.journal.connection-string");
+        if (isSqlite && !told.HasPath("checkpoint.journal.file") && SeedsFault(options, told) is { } alone)
+            throw new ConfigurationFaultsException([$"{alone}: give all hosts the same checkpoint.journal.file and checkpoint.secret-file in Hocon, or a PostgreSQL journal and TLS"]);
         var own = told.WithFallback(ConfigurationFactory.ParseString(TextOf(options, directory, hasTls, isSqlite))).WithFallback(Embedded("host.conf"));
         var configuration = HostConfiguration.From(own, ProcessLimits.Measure());
         return configuration with
@@ -57,6 +52,17 @@ internal static class HostText
         using var probe = new Socket(SocketType.Stream, ProtocolType.Tcp);
         probe.Bind(new IPEndPoint(IPAddress.TryParse(hostname, out var address) ? address : IPAddress.Any, 0));
         return ((IPEndPoint)probe.LocalEndPoint!).Port;
+    }
+
+    /// <summary>Why a host with its own journal can never be in one cluster with its seeds; null when it can.</summary>
+    private static string? SeedsFault(CheckpointHostOptions options, Config told)
+    {
+        var port = told.GetString("akka.remote.checkpoint-tcp.port", null) ?? options.Port.ToString(CultureInfo.InvariantCulture);
+        if (options.Seeds.Count > 0 && !options.Seeds.Any(seed => seed.EndsWith($":{port}", StringComparison.Ordinal)))
+            return $"Seeds does not name this host's port {port} (is Port set?), and it has a journal of its own";
+        return options.DataDirectory.Length == 0 && options.Seeds.Distinct().Count() > 1
+            ? "Seeds names other hosts, which cannot share a journal in this host's temporary directory"
+            : null;
     }
 
     private static string TextOf(CheckpointHostOptions options, string directory, bool hasTls, bool isSqlite)

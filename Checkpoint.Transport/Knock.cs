@@ -13,6 +13,9 @@ public enum KnockOutcome
     /// <summary>The port took the connection, and the handshake did not end in time.</summary>
     Silent,
 
+    /// <summary>The port took the connection and ended it without a byte: a proxy with nothing behind it, or a side that differs on TLS.</summary>
+    Closed,
+
     /// <summary>The handshake failed, or the other side ended it.</summary>
     Refused,
 

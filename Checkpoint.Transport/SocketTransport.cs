@@ -133,20 +133,24 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         using var late = new CancellationTokenSource(limit, _clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        var isConnected = false;
+        HeardStream? heard = null;
         try
         {
             await socket.ConnectAsync(host.Trim('[', ']'), port, either.Token).ConfigureAwait(false);
-            isConnected = !Equals(socket.LocalEndPoint, socket.RemoteEndPoint); // TCP can connect a socket to itself, where nobody listens.
-            if (!isConnected)
+            if (Equals(socket.LocalEndPoint, socket.RemoteEndPoint)) // TCP can connect a socket to itself, where nobody listens.
                 return new Knock(KnockOutcome.Absent, "nobody listens there");
-            var (stream, _) = await _security.AsClientAsync(socket, host, either.Token).ConfigureAwait(false);
+            heard = new HeardStream(socket);
+            var (stream, _) = await _security.AsClientAsync(socket, host, either.Token, heard).ConfigureAwait(false);
             await stream.DisposeAsync().ConfigureAwait(false);
             return new Knock(KnockOutcome.Admitted);
         }
         catch (Exception e) when (Fails(e) && !stop.IsCancellationRequested)
         {
-            return new Knock(!isConnected ? KnockOutcome.Absent : late.IsCancellationRequested ? KnockOutcome.Silent : KnockOutcome.Refused, Told(e));
+            var outcome = heard is null ? KnockOutcome.Absent
+                : late.IsCancellationRequested ? KnockOutcome.Silent
+                : heard.HasHeard ? KnockOutcome.Refused
+                : KnockOutcome.Closed;
+            return new Knock(outcome, Told(e));
         }
     }
 

@@ -33,6 +33,9 @@ internal sealed class RowMemory
             case RetentionSet set:
                 _retentions.Add((set.Incarnation, set.Duration));
                 break;
+            case Deleted { Reason: DeletionReason.Lost } lost:
+                _mentioned.Remove(lost.Incarnation); // It ordered no deletion: hosts that had the journal for a while did not know these replicas.
+                break;
             case Deleted deleted:
                 _deleted[deleted.Incarnation] = deleted.Reason;
                 break;

@@ -31,7 +31,8 @@ internal sealed class HelloActor : ReceiveActor
         });
         Receive<Checked>(found => found.Asker.Tell(_own with { Limits = _own.Limits.Add(found.Answer.ToLimit()) }));
         Receive<HostHello>(OnHello, hello => !hello.IsAnswer);
-        ReceiveAny(_ => { }); // An answer that came too late for its asker, or a journal that is away: the asker asks again.
+        Receive<HostHello>(hello => seeds?.OnTold(hello));
+        ReceiveAny(_ => { }); // The journal is away, so a question stays unanswered: the asker asks again.
     }
 
     protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(ViewAdopted));

@@ -23,8 +23,9 @@ internal sealed class SeedInquiry(
         var address = AddressOf(seed);
         return knock.Outcome switch
         {
-            KnockOutcome.Absent => new(address, SeedStanding.Absent),
+            KnockOutcome.Absent => new(address, SeedStanding.Absent, knock.Reason),
             KnockOutcome.Silent => Silent(address),
+            KnockOutcome.Closed => new(address, SeedStanding.Closes, $"the seed {address} ends connections without a word. Is checkpoint.tls.enabled the same on both?"),
             KnockOutcome.Refused => new(address, SeedStanding.Refuses, $"the seed {address} and this host refuse each other: {knock.Reason.TrimEnd('.')}. {Cure}"),
             _ => new(address, SeedStanding.Pending),
         };
@@ -56,7 +57,7 @@ internal sealed class SeedInquiry(
         {
             IsMember = theirs.Limits.Contains(HelloRules.IsMember),
             HasYielded = answer?.HasYielded == true,
-            Outranks = answer is null || (answer.Hosts, -answer.Started, theirs.Sender.Uid).CompareTo((self.Hosts, -self.Started, own.Sender.Uid)) > 0,
+            Outranks = answer is null || answer.Outranks(self),
         };
         var other = $"{theirs.NodeName} at {theirs.Sender.Address}";
         if (answer is null ? HelloRules.MayDiffer(mine, theirs) : !answer.SharesJournal)

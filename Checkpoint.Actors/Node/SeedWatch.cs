@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
@@ -26,11 +25,12 @@ public sealed class SeedWatch
     private readonly HostHello _own;
     private readonly TimeProvider _clock;
     private readonly SeedInquiry _inquiry;
+    private readonly Suspension _suspension;
     private readonly long _started;
     private volatile View? _view;
-    private volatile SeedReport? _rival;
     private volatile string _waits = "";
-    private IActorRef? _agent;
+    private SeedReport? _rival;
+    private bool _isGuarding;
     private Guid _cluster;
 
     /// <param name="seeds">Without this host.</param>
@@ -39,6 +39,7 @@ public sealed class SeedWatch
     {
         (_system, _journal, _own, _clock, _started) = (system, journal, own, clock, AisTime.Now(clock));
         _reports = seeds.Distinct().ToDictionary(seed => seed, seed => new SeedReport(HostIds.Of(seed), SeedStanding.Pending));
+        _suspension = new Suspension(system, own, clock);
         _inquiry = new SeedInquiry(system, journal, own, () => _view?.Cluster ?? _cluster, () => Standing(sharesJournal: true), Warn);
     }
 
@@ -80,12 +81,19 @@ public sealed class SeedWatch
     {
         lock (_gate)
         {
-            _agent = agent;
+            _isGuarding = true;
+            _suspension.Begin(agent);
             Decide();
         }
     }
 
     internal void OnView(View view) => _view = view;
+
+    internal void OnTold(HostHello hello)
+    {
+        if (_view?.Contains(hello.Sender) == true)
+            _suspension.OnTold(hello);
+    }
 
     internal async Task<SeedAnswer> AnswerToAsync(HostId asker)
     {
@@ -94,7 +102,7 @@ public sealed class SeedWatch
     }
 
     private SeedAnswer Standing(bool sharesJournal) => _view is { } view
-        ? new SeedAnswer(sharesJournal, view.Number, view.Proposer.Uid, view.Hosts.Length, _started, _rival is not null)
+        ? new SeedAnswer(sharesJournal, view.Number, view.Proposer.Uid, view.Hosts.Length, _started, _suspension.IsOn)
         : new SeedAnswer(sharesJournal, 0, 0, 0, _started, HasYielded: false);
 
     private async Task WatchAsync(Address seed, CancellationToken stop)
@@ -148,38 +156,30 @@ public sealed class SeedWatch
 
     private void Decide()
     {
-        if (_agent is { } agent && _view is { } view)
-            GiveWay(agent, SeedRules.Rival(_reports.Values, view, _rival));
+        if (_isGuarding && _view is { } view)
+            _suspension.OnRival(_rival = SeedRules.Rival(_reports.Values, view, _rival), view);
         else if (SeedRules.Refusal(_reports.Values) is { } refusal)
             _refused.TrySetResult(refusal);
         else if (SeedRules.Awaited(_reports.Values) is not { } awaited)
-            _cleared.TrySetResult();
+            Clear();
         else if (!Cleared.IsCompleted && awaited.Why.Length > 0 && awaited.Why != _waits)
             _system.Log.Info("waiting for the seed {0}: {1}", awaited.Address, _waits = awaited.Why);
     }
 
-    private void GiveWay(IActorRef agent, SeedReport? rival)
+    /// <summary>A mistyped seed looks like one that has not started yet, so the log names it.</summary>
+    private void Clear()
     {
-        if (rival?.Address == _rival?.Address)
+        if (!_cleared.TrySetResult())
             return;
-        _rival = rival;
-        var alarm = rival is null ? null : new Alarm(
-            Alarm.SecondCluster,
-            $"the seed {rival.Address} is not of this cluster, so this host does not serve: {rival.Why}",
-            "stop the hosts of one of the two clusters and correct their configuration; the other one then serves again with its content",
-            []);
-        if (alarm is null)
-            _system.Log.Info("no seed serves another cluster any more: this host serves again");
-        else
-            _system.Log.Error("{0}. Next: {1}", alarm.What, alarm.Cure);
-        agent.Tell(new MachineInput.Yield(alarm), ActorRefs.NoSender);
+        foreach (var seed in _reports.Values.Where(seed => seed.Standing == SeedStanding.Absent))
+            _system.Log.Info("the seed {0} cannot be reached, so this host starts without it: {1}", seed.Address, seed.Why);
     }
 
     private void Warn(string warning)
     {
         lock (_gate)
         {
-            if (_agent is null && _warned.Add(warning))
+            if (!_isGuarding && _warned.Add(warning))
                 _system.Log.Warning("{0}", warning);
         }
     }

@@ -11,6 +11,8 @@ namespace Checkpoint.Actors.Replication;
 /// </summary>
 internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Quota quota)
 {
+    private readonly FencingNumbers _fencing = new(context, keeper);
+
     /// <summary>Changes that came before this host knew that it orders.</summary>
     private const int AheadMax = 4_096;
 
@@ -88,7 +90,12 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         if (replica.LacksActive)
             return (new(AisStatus.NotExist, $"{replica.State.Name} has no active replica"), 0);
         if (op is ContentOp.CreateSection { Owner: not null } create)
-            op = create with { Owner = SectionOwner.Of(change.Session, host, replica.State, keeper.Number, replica.Log.End + 1) };
+        {
+            if (_fencing.TakeRaise(replica) is { } raise && Judge(replica, raise, null).Concrete is { } floor)
+                quota.Count(replica.Orderer!.Order(new LogBody.Content(floor, default, 0, 0)), replica.Orderer);
+            op = create with { Owner = _fencing.Owner(replica, change.Session, host) };
+        }
+
         var (result, concrete) = Judge(replica, op, verdict);
         if (concrete is null)
             return (result, 0);

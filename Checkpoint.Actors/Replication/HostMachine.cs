@@ -236,7 +236,7 @@ public sealed partial class HostMachine
                     _repair.OnRows(appended.Kept);
                 break;
             case MachineInput.Yield yield:
-                _keeper.Yielding = yield.Why;
+                _keeper.Yield(yield.Why);
                 break;
             case MachineInput.JournalAway:
                 _journal.OnAway();

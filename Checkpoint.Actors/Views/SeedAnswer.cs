@@ -31,7 +31,12 @@ public sealed record SeedAnswer(bool SharesJournal, long View, long Proposer, lo
             : null;
     }
 
+    /// <summary>By what all hosts of a view have in common, so that they come to the same result.</summary>
+    public bool Outranks(SeedAnswer other) => Rank().CompareTo(other.Rank()) > 0;
+
     /// <summary>The journal has its view, or has dropped it as old.</summary>
     public bool IsIn(IReadOnlyList<View> rows) =>
         View == 0 || (rows.Count > 0 && View < rows[0].Number) || rows.Any(row => row.Number == View && row.Proposer.Uid == Proposer);
+
+    private (long, long, long) Rank() => (Hosts, Hosts == 1 ? -Started : 0, Proposer);
 }

@@ -17,7 +17,7 @@ public sealed record SeedReport(string Address, SeedStanding Standing, string Wh
     /// <summary>It has stopped serving because of a second cluster.</summary>
     public bool HasYielded { get; init; }
 
-    /// <summary>Its cluster has more hosts than this host's; of equals it has run longer.</summary>
+    /// <summary>Its cluster has more hosts than this host's; of two single hosts it has run longer.</summary>
     public bool Outranks { get; init; }
 }
 
@@ -31,6 +31,9 @@ public enum SeedStanding
 
     /// <summary>Something takes connections there and does not answer.</summary>
     Silent,
+
+    /// <summary>Something takes connections there and ends them without a word.</summary>
+    Closes,
 
     /// <summary>The two do not accept each other's secret or certificate.</summary>
     Refuses,

@@ -14,11 +14,14 @@ public static class SeedRules
     /// <summary>Time for the other side to refuse itself, or to yield.</summary>
     private const int TimesPatient = 6;
 
+    /// <summary>A seed that has used this journal most likely still does, and then founds nothing. It gives up its start before this, after a minute.</summary>
+    private const int TimesKnown = 90;
+
     /// <summary>Why a starting host must end with a bad configuration; null when it need not.</summary>
     public static string? Refusal(IReadOnlyCollection<SeedReport> seeds)
     {
         var sure = seeds.Where(seed => seed.Times >= TimesSure).ToList();
-        if ((seeds.FirstOrDefault(seed => seed.Standing == SeedStanding.Differs)
+        if ((seeds.FirstOrDefault(seed => seed is { Standing: SeedStanding.Differs, IsMember: true })
             ?? sure.Find(seed => seed is { Standing: SeedStanding.Foreign, IsMember: true })) is { } decided)
             return decided.Why;
 
@@ -31,7 +34,8 @@ public static class SeedRules
     /// <summary>The seed for which a starting host must wait before it may found a cluster; null when it may go on.</summary>
     public static SeedReport? Awaited(IReadOnlyCollection<SeedReport> seeds) => seeds.Any(IsOwnCluster)
         ? null
-        : seeds.FirstOrDefault(seed => IsAgainst(seed) || seed.Standing is SeedStanding.Differs or SeedStanding.Ahead || seed is { Standing: SeedStanding.Silent, IsKnown: false })
+        : seeds.FirstOrDefault(seed => IsAgainst(seed) || seed.Standing == SeedStanding.Ahead
+                || seed is { Standing: SeedStanding.Silent or SeedStanding.Closes, IsKnown: false })
             ?? seeds.FirstOrDefault(seed => seed.Standing == SeedStanding.Pending);
 
     /// <summary>The seed to which a host that is in a view gives way; null when it may serve.</summary>
@@ -48,14 +52,15 @@ public static class SeedRules
                 SeedStanding.Foreign when seed.IsMember && seed.Outranks => hasYielded || seed.Times >= TimesSure,
                 SeedStanding.Foreign when seed.IsMember => !seed.HasYielded && (hasYielded || seed.Times >= TimesPatient),
                 // Nothing is known of it, not even whether it is a host. So it cannot stop a cluster that has most of the seeds.
-                SeedStanding.Refuses => !seed.IsKnown && !isMajority && (hasYielded || seed.Times >= TimesPatient),
+                SeedStanding.Refuses => !isMajority && (hasYielded || seed.Times >= (seed.IsKnown ? TimesKnown : TimesPatient)),
+                SeedStanding.Closes => !isMajority && !seed.IsKnown && (hasYielded || seed.Times >= TimesPatient),
                 SeedStanding.Silent => hasYielded,
                 _ => false,
             };
         });
     }
 
-    private static bool IsAgainst(SeedReport seed) => seed.Standing is SeedStanding.Refuses or SeedStanding.Foreign;
+    private static bool IsAgainst(SeedReport seed) => seed.Standing is SeedStanding.Refuses or SeedStanding.Foreign or SeedStanding.Differs;
 
     /// <summary>The journal names a view that lives, so this host joins and founds nothing.</summary>
     private static bool IsOwnCluster(SeedReport seed) => seed is { Standing: SeedStanding.Same, IsMember: true };

@@ -45,7 +45,10 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     public bool IsDiverged { get; private set; }
 
     /// <summary>Set while this host gives way to a second cluster at one of its seeds.</summary>
-    public Alarm? Yielding { get; set; }
+    public Alarm? Yielding { get; private set; }
+
+    /// <summary>Set by a suspension, and cleared by <see cref="FencingNumbers"/>.</summary>
+    public bool WasSuspended { get; set; }
 
     /// <summary>It keeps its content and its view, and has no lease.</summary>
     public bool IsSuspended => IsDiverged || Yielding is not null;
@@ -99,9 +102,16 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         heartbeats.Hurry();
     }
 
+    public void Yield(Alarm? why)
+    {
+        Yielding = why;
+        WasSuspended |= IsSuspended;
+    }
+
     public void Dispute(ImmutableArray<HostId> rivals, bool isDiverged)
     {
         (Rivals, IsDiverged) = (rivals, isDiverged);
+        WasSuspended |= IsSuspended;
         if (rivals.Length > 0)
             MarkPredecessorsDead();
     }

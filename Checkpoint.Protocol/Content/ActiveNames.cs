@@ -17,6 +17,9 @@ public static class ActiveNames
     /// <summary>4,096 names; a section says in text who is active.</summary>
     public static readonly CreationAttributes Attributes = new(CreationFlags.WriteAllReplicas, 4096 * 256, AisTime.End, 4096, 256, NameMaxBytes);
 
+    /// <summary>An empty section whose last update says from when on fencing numbers count. It is no UTF-8, so no name has it.</summary>
+    public static readonly SectionId Floor = new(new byte[] { 0xFF });
+
     /// <exception cref="ArgumentException">The name is empty or too long.</exception>
     public static SectionId SectionOf(string name)
     {

@@ -17,12 +17,6 @@ public sealed record SectionOwner(SessionId Session, HostId Host, long View, lon
     /// <summary>Whoever asks for the section.</summary>
     public static readonly SectionOwner Asker = new(default, new HostId("", 0), 0, 0);
 
-    /// <summary>The owner of a section that the update with this sequence creates.</summary>
-    public static SectionOwner Of(SessionId session, HostId host, IncarnationState checkpoint, long view, long sequence) =>
-        ActiveNames.Checkpoint.Equals(checkpoint.Name) && FencingBase.Of(checkpoint.Incarnation) is { } first
-            ? new(session, host, 0, first + sequence)
-            : new(session, host, view, sequence);
-
     /// <summary>Below every number without a base of this view, and above those of earlier views.</summary>
     internal static long FirstOfView(long view) => view << SequenceBits;
 }

@@ -23,11 +23,13 @@ public sealed class EmbeddedClusterTests : IDisposable
         Assert.Contains("the same checkpoint.journal", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A host with other seeds and a journal in a temporary directory is refused before it starts")]
-    public async Task Temporary_directory()
+    [Theory(DisplayName = "A host with other seeds and a journal of its own is refused before it starts when it lacks a port or a directory")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Can_never_meet(bool hasPort)
     {
         var options = Options(0);
-        options.DataDirectory = "";
+        (options.Port, options.DataDirectory) = hasPort ? (options.Port, "") : (0, options.DataDirectory);
 
         var refused = await Assert.ThrowsAsync<CheckpointHostException>(async () => await (await CheckpointHost.StartAsync(options)).DisposeAsync());
 

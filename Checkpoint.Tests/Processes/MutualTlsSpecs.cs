@@ -45,7 +45,7 @@ public sealed class MutualTlsSpecs
         // Else it would refuse its own certificate.
         var third = cluster.Start(2, Certificate(stranger.Issue("node3")), $"checkpoint.tls.authority={await BothAsync(cluster, authority, stranger)}", "checkpoint.startup-timeout=15s");
         await hosts[0].LineAsync("refusal", line => line.Contains("a connection from 127.0.0.1 was refused", StringComparison.Ordinal) && line.Contains("PartialChain", StringComparison.Ordinal));
-        Assert.Equal(ExitCode.StartFailed, await third.ExitCodeAsync());
+        Assert.Equal(ExitCode.BadConfiguration, await third.ExitCodeAsync());
         Assert.Equal(["node1", "node2"], await MembersAsync(cluster));
         Assert.Equal("kept by both", (await RunAsync(cluster, 1, "get", Name, "s")).Out);
 

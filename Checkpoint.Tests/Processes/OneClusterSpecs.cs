@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Checkpoint.Host.Lifecycle;
 using CliExit = Checkpoint.Cli.ExitCode;
 
@@ -65,19 +67,47 @@ public sealed class OneClusterSpecs
     [InlineData(true)]
     public async Task Seed_comes_later(bool hasOwnSecret)
     {
-        await using var cluster = HostCluster.Of(2);
-        var b = cluster.Start(1, hasOwnSecret ? [OwnJournal(cluster), OwnSecret(cluster)] : [OwnJournal(cluster)]);
-        await b.ReadyAsync();
+        await using var cluster = HostCluster.Of(3);
+        string[] own = hasOwnSecret ? [OwnJournal(cluster), OwnSecret(cluster)] : [OwnJournal(cluster)];
+        // Only the first of this pair has the other cluster as a seed.
+        HostUnderTest[] pair = [cluster.Start(1, [.. own, Seeds(cluster, 0, 1)]), cluster.Start(2, [.. own, Seeds(cluster, 1, 2)])];
+        await Task.WhenAll(pair.Select(host => host.ReadyAsync()));
         await cluster.SaveAsync(1, "kept");
+        var before = await cluster.FencingAsync(1);
 
-        var a = cluster.Start(0, Seeds(cluster, 0)); // It does not know of the other one.
+        var a = cluster.Start(0, Seeds(cluster, 0)); // It does not know of the others.
         await a.ReadyAsync();
 
         await cluster.StatusAsync(1, CliExit.NotServing);
-        await cluster.SaveAsync(0, "other");
+        await cluster.StatusAsync(2, CliExit.NotServing);
+        var other = await cluster.FencingAsync(0);
         a.Kill();
         await cluster.StatusAsync(1, CliExit.Ok);
+        await cluster.StatusAsync(2, CliExit.Ok);
         await cluster.AssertSavedAsync(1, "kept");
+        Assert.True(await cluster.FencingAsync(1) > Math.Max(before, other));
+    }
+
+    [Fact(DisplayName = "A proxy with nothing behind it at a known seed's address does not keep a host from starting")]
+    public async Task Proxy_without_a_host()
+    {
+        await using var cluster = HostCluster.Of(2);
+        var b = cluster.Start(1);
+        await b.ReadyAsync();
+        b.Term();
+        await b.ExitCodeAsync();
+        var a = cluster.Start(0);
+        await a.ReadyAsync();
+        a.Kill();
+        await a.ExitCodeAsync();
+        using var proxy = new TcpListener(IPEndPoint.Parse(cluster.AddressOf(1)));
+        proxy.Start();
+
+        var ready = cluster.Start(0).ReadyAsync();
+        for (var accepted = proxy.AcceptSocketAsync(); await Task.WhenAny(ready, accepted) == accepted; accepted = proxy.AcceptSocketAsync())
+            (await accepted).Dispose();
+
+        Assert.Equal("node1", (await ready)["node"]);
     }
 
     [Fact(DisplayName = "Fencing numbers rise across a restart of all hosts, and across the loss of the journal")]

@@ -66,7 +66,8 @@ internal sealed partial class HostLanguage
     private ICommand Creation(string name, string host, string[] kind)
     {
         var id = new IncarnationId(new Guid(_checkpoints.Count + 1, 0, 0, new byte[8]));
-        _checkpoints[name] = id;
+        var isOfLeaders = kind.Contains("leaders");
+        _checkpoints[name] = id = isOfLeaders ? FencingBase.Next(id, _hosts.Wall, 0, null) : id;
         var flags = kind.Contains("async") ? CreationFlags.WriteActiveReplica : CreationFlags.WriteAllReplicas;
         var attributes = Attributes with
         {
@@ -74,7 +75,7 @@ internal sealed partial class HostLanguage
             MaxSections = kind.Contains("narrow") ? 2 : Attributes.MaxSections,
             MaxSectionSize = kind.Contains("wide") ? 1 << 20 : Attributes.MaxSectionSize,
         };
-        return Control(name, new ControlBody.Create(IncarnationState.Of(id, new CheckpointName(name), attributes, _hosts.Running(host).Id, _hosts.Wall)));
+        return Control(name, new ControlBody.Create(IncarnationState.Of(id, isOfLeaders ? ActiveNames.Checkpoint : new CheckpointName(name), attributes, _hosts.Running(host).Id, _hosts.Wall)));
     }
 
     private Control Control(string name, ControlBody body) => new(++_number, Find(name), body, Deadline);

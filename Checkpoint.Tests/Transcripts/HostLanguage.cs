@@ -14,6 +14,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   hosts a b c                  they start, and 2 s pass          start d       one more, or a new run of one that ended
 ///   create x at a [async] [collocated]    a checkpoint, synchronous and on all hosts unless told      delete x at a
 ///   create x at a narrow         of 2 sections, not 100; wide: of sections of 1 MiB, not 4 KiB
+///   create x at a leaders        the one that holds the leaders' claims; "owner" then tells the fencing number
 ///   open x at a                  a collocated checkpoint has a replica there from then on
 ///   write x/s TEXT at a          read x/s x/t at a      remove x/s at a      expire x/s in 300 at a
 ///   vector x/s x/t at a          writes "new" to both, in one update of many elements, and does not wait for it
@@ -230,6 +231,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
     {
         QueryAnswer { Result: QueryResult.Read read } => string.Join(" ", read.Data.Select(data => Encoding.ASCII.GetString(data.Span))),
         QueryAnswer { Result: QueryResult.Listed listed } => string.Join(" ", listed.Ids.Select(id => id.ToString()).Order(StringComparer.Ordinal).DefaultIfEmpty("nothing")),
+        QueryAnswer { Result: QueryResult.OwnerFound { Owner.View: 0 } claim } => $"fencing number {claim.Owner.Fencing}",
         QueryAnswer { Result: QueryResult.OwnerFound found } => $"{(char)found.Owner.Session.Value.ToByteArray()[0]}'s for {found.Lease / Millisecond} ms",
         QueryAnswer { Result: QueryResult.Described { Descriptor: var status } } => $"{status.SectionCount} sections, {status.MemoryUsed} bytes",
         Tracked { Missed: null } tracked => $"Ok, from {tracked.Position} on; what was missed this host cannot tell",

@@ -27,6 +27,13 @@ public sealed class RowMemoryTests
     [Fact(DisplayName = "An empty checkpoint that no row names is not taken over")]
     public void Late_creation() => Assert.Empty(Missing(Replica, isEmpty: true));
 
+    [Fact(DisplayName = "Content that other hosts have recorded as lost is taken over, and an empty checkpoint is not")]
+    public void Not_lost()
+    {
+        Assert.Equal([Creation], Missing(Replica, isEmpty: false, Creation, new Deleted(Id, DeletionReason.Lost)));
+        Assert.Empty(Missing(Replica, isEmpty: true, Creation, new Deleted(Id, DeletionReason.Lost)));
+    }
+
     [Fact(DisplayName = "A deletion that the replicas have not confirmed outlasts the shortening of the rows")]
     public void Shortened()
     {

@@ -23,7 +23,12 @@ public sealed class SeedRulesTests
     [InlineData("Refuses 9, Refuses 9, Same member", "goes on")]
     [InlineData("Foreign 1 member", "waits")]
     [InlineData("Foreign 3 member, Same", "is refused")]
-    [InlineData("Differs, Same member", "is refused")]
+    [InlineData("Differs member, Same", "is refused")]
+    [InlineData("Differs 3", "is refused")]
+    [InlineData("Differs 9, Same", "waits")]
+    [InlineData("Differs 9, Same member", "goes on")]
+    [InlineData("Closes 9", "waits")]
+    [InlineData("Closes 9 known", "goes on")]
     public void Start(string seeds, string expected) => Assert.Equal(
         expected, SeedRules.Refusal(Seeds(seeds)) is not null ? "is refused" : SeedRules.Awaited(Seeds(seeds)) is not null ? "waits" : "goes on");
 
@@ -38,6 +43,9 @@ public sealed class SeedRulesTests
     [InlineData("Refuses 5", false, false)]
     [InlineData("Refuses 6", false, true)]
     [InlineData("Refuses 6 known", false, false)]
+    [InlineData("Refuses 90 known", false, true)]
+    [InlineData("Closes 6", false, true)]
+    [InlineData("Closes 99 known", false, false)]
     [InlineData("Refuses 9, Same member", false, false)]
     [InlineData("Silent 9", false, false)]
     [InlineData("Silent", true, true)]
@@ -63,7 +71,7 @@ public sealed class SeedRulesTests
     private static SeedReport[] Seeds(string text) => [.. text.Split(", ", StringSplitOptions.RemoveEmptyEntries).Select(seed => seed.Split(' '))
         .Select((words, index) => new SeedReport($"seed:{index}", Enum.Parse<SeedStanding>(words[0]), "why")
         {
-            Times = words.Where(word => char.IsAsciiDigit(word[0])).Select(word => word[0] - '0').FirstOrDefault(1),
+            Times = words.Where(word => char.IsAsciiDigit(word[0])).Select(int.Parse).FirstOrDefault(1),
             IsMember = words.Contains("member"),
             IsKnown = words.Contains("known"),
             HasYielded = words.Contains("yielded"),

@@ -34,9 +34,6 @@ public sealed class FencingBaseTests
     public void Journal_is_lost() => Assert.True(
         Fencing(FencingBase.Next(Random, Now + AisTime.NanosecondsPerSecond, 1, null), 1, 2) > Fencing(FencingBase.Next(Random, Now, 900, null), 5_000, 900_000));
 
-    private static long Fencing(IncarnationId life, long view, long sequence)
-    {
-        var host = new HostId("a:1", 1);
-        return SectionOwner.Of(default, host, IncarnationState.Of(life, ActiveNames.Checkpoint, ActiveNames.Attributes, host, Now), view, sequence).Fencing;
-    }
+    private static long Fencing(IncarnationId life, long view, long sequence) =>
+        FencingBase.Of(life) + sequence ?? new SectionOwner(default, Actors.Checkpoints.Some.A, view, sequence).Fencing;
 }

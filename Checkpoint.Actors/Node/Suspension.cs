@@ -1,0 +1,76 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Views;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Node;
+
+/// <summary>
+/// Suspends a whole view while one of its hosts gives way to a second cluster. The others may have other seeds, so that host tells them in a hello, again and
+/// again. They resume when it has not done so for a while. Any thread may call.
+/// </summary>
+internal sealed class Suspension(ActorSystem system, HostHello own, TimeProvider clock)
+{
+    private const string Key = "gives way to";
+
+    private static readonly TimeSpan ToldFor = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private IActorRef? _agent;
+    private string? _own;
+    private string? _told;
+    private string? _shown;
+    private ITimer? _expiry;
+
+    public bool IsOn => Volatile.Read(ref _shown) is not null;
+
+    public void Begin(IActorRef agent) => Change(() => _agent = agent);
+
+    /// <param name="rival">The seed to which this host gives way; null: none.</param>
+    public void OnRival(SeedReport? rival, View view)
+    {
+        var why = rival is null ? null : $"the seed {rival.Address} of {own.NodeName} is not of this cluster: {rival.Why}";
+        Change(() => _own = why);
+        if (why is null)
+            return;
+        foreach (var host in view.Hosts.Where(host => host != own.Sender))
+            SeedHellos.At(system, HostIds.AddressOf(host, Cluster.Get(system).SelfAddress)).Tell(own with { IsAnswer = true, Limits = [new(Key, why)] });
+    }
+
+    /// <param name="hello">Of a host of this host's view.</param>
+    public void OnTold(HostHello hello)
+    {
+        if (hello.Limits.FirstOrDefault(limit => limit.Key == Key) is not { } told)
+            return;
+        Change(() =>
+        {
+            _told = told.Value;
+            _expiry?.Dispose();
+            _expiry = clock.CreateTimer(_ => Change(() => _told = null), null, ToldFor, Timeout.InfiniteTimeSpan);
+        });
+    }
+
+    private void Change(Action change)
+    {
+        lock (_gate)
+        {
+            change();
+            var why = _own ?? _told;
+            if (_agent is null || (why is null) == (_shown is null))
+                return;
+            _shown = why;
+            var alarm = why is null ? null : new Alarm(
+                Alarm.SecondCluster,
+                $"this host does not serve, because {why}",
+                "stop the hosts of one of the two clusters and correct their configuration; the other one then serves again with its content",
+                []);
+            if (alarm is null)
+                system.Log.Info("no seed serves another cluster any more: this host serves again");
+            else
+                system.Log.Error("{0}. Next: {1}", alarm.What, alarm.Cure);
+            _agent.Tell(new MachineInput.Yield(alarm), ActorRefs.NoSender);
+        }
+    }
+}
