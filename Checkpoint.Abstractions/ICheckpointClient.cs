@@ -57,6 +57,8 @@ public interface ICheckpointClient : IAsyncDisposable
     /// </summary>
     /// <param name="node">Its <c>node-name</c>.</param>
     /// <param name="timeout">Instead of the client's <c>CallTimeout</c>; a host that has much to hand over may need a minute.</param>
-    /// <exception cref="CheckpointException">NOT_EXIST: no member of the cluster has this name.</exception>
+    /// <exception cref="CheckpointException">
+    /// NOT_EXIST: no member of the cluster has this name. BAD_OPERATION: it has the last replica of a checkpoint, and nothing was done.
+    /// </exception>
     ValueTask DrainAsync(string node, TimeSpan? timeout = null, CancellationToken cancel = default);
 }

@@ -50,6 +50,9 @@ groups:
         expr: last_over_time(checkpoint_journal_away[1m]) == 1
         for: 1m
         annotations: { summary: "{{ $labels.instance }} cannot write its journal: creates, unlinks and changes of view wait" }
+      - alert: CheckpointLost
+        expr: max by (job, cluster) (checkpoint_last_loss_checkpoints > 0 and time() - checkpoint_last_loss_timestamp_seconds < 3600)
+        annotations: { summary: "{{ $value }} checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }
       - alert: CheckpointSetAside
         expr: checkpoint_checkpoints_set_aside > 0
         annotations: { summary: "{{ $labels.instance }} has lost the content of a checkpoint to a fault" }

@@ -177,7 +177,9 @@ public sealed class CheckpointActor : UntypedPersistentActor
     {
         const string Text = "{0} view {1} term {2}: {3}";
 
-        if (ForOperators(row) is { } news)
+        if (row is Deleted { Reason: DeletionReason.Lost } lost && !ActiveNames.Checkpoint.Equals(_machine.Name))
+            Log.Warning(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, $"{lost.Incarnation} was lost: no running host has a replica");
+        else if (ForOperators(row) is { } news)
             Log.Info(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, news);
         else
             Log.Debug(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, row);

@@ -12,6 +12,8 @@ public static class CheckpointEntities
     /// <summary>The cluster role of the hosts that have entities.</summary>
     public const string Role = "checkpoint";
 
+    private const string RehearsalPrefix = "safCkpt=rehearsal-";
+
     /// <summary>Of the region and its entities.</summary>
     internal const string Dispatcher = "checkpoint-entity-dispatcher";
 
@@ -46,10 +48,14 @@ public static class CheckpointEntities
     {
         var over = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var node = new NodeServices(HostIds.Of(Akka.Cluster.Cluster.Get(system).SelfUniqueAddress), options.NodeName, clock) { ProvesUnwritten = options.ProvesUnwritten };
-        var name = new CheckpointName($"safCkpt=rehearsal-{node.Self.Address}");
+        var name = new CheckpointName(RehearsalPrefix + node.Self.Address);
         Func<IActorRef, Props> entity = agent => CheckpointActor.Props(
             CheckpointEntityId.Of(name), node with { Agent = agent }, options.Entities, _ => agent, () => new IncarnationId(Guid.NewGuid()), ActorRefs.Nobody);
         system.ActorOf(EntityRehearsal.Props(node.Self, name, entity, over), "checkpoint-rehearsal");
         return over.Task;
     }
+
+    /// <summary>Such a checkpoint never has a replica. Its rows stay in the journal when a host is killed in the middle of its rehearsal.</summary>
+    public static bool IsRehearsal(CheckpointName name, CreationAttributes attributes) =>
+        attributes == EntityRehearsal.Attributes && name.ToString().StartsWith(RehearsalPrefix, StringComparison.Ordinal);
 }

@@ -16,7 +16,7 @@ namespace Checkpoint.Actors.Checkpoints;
 /// </summary>
 internal sealed class EntityRehearsal : ReceiveActor
 {
-    private static readonly CreationAttributes Attributes = new(CreationFlags.WriteAllReplicas, 1, 0, 1, 1, 0);
+    public static readonly CreationAttributes Attributes = new(CreationFlags.WriteAllReplicas, 1, 0, 1, 1, 0);
 
     private readonly HashSet<IncarnationId> _lives = [];
     private readonly CheckpointName _name;

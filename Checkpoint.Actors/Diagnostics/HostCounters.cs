@@ -8,6 +8,7 @@ public sealed class HostCounters
 {
     private int _clients;
     private volatile IReadOnlyList<SessionProtocol.MissingRow> _missing = [];
+    private volatile SessionProtocol.Loss? _lastLoss;
 
     public CallTimes Calls { get; } = new();
 
@@ -26,5 +27,12 @@ public sealed class HostCounters
     {
         get => _missing;
         set => _missing = value;
+    }
+
+    /// <summary>See <see cref="SessionProtocol.NodeLoss"/>.</summary>
+    public SessionProtocol.Loss? LastLoss
+    {
+        get => _lastLoss;
+        set => _lastLoss = value;
     }
 }

@@ -20,6 +20,9 @@ public sealed class CheckpointNode
     /// <summary>What is at work in sessions is answered within about a second of the farewell.</summary>
     private static readonly TimeSpan FarewellPatience = TimeSpan.FromSeconds(5);
 
+    /// <summary>A stop waits this long for a peer to say that it stays, and only while no other one has.</summary>
+    private static readonly TimeSpan PeerPatience = TimeSpan.FromSeconds(2);
+
     private readonly TaskCompletionSource<NodeExit> _exit;
     private readonly TimeSpan _drainTimeout;
 
@@ -82,6 +85,8 @@ public sealed class CheckpointNode
             new ReplicaAgentProtocol.DrainHost(0, deadline), _drainTimeout + TimeSpan.FromSeconds(1)));
         if (drained is { Status: not AisStatus.Ok })
             System.Log.Warning("not everything was handed over within {0}: {1}", _drainTimeout, drained.Reason);
+        if (await StepAsync("check for last replicas", () => LeaveCheck.RunAsync(System, Services, PeerPatience)) is { } last)
+            System.Log.Warning("this stop destroys content: {0}", last);
         await StepAsync("say farewell to its clients", () =>
             Services.Sessions.Ask<SessionRegistry.Left>(SessionRegistry.LeaveNow.Instance, FarewellPatience));
         // Before the view changes: so no entity writes here while its next run begins elsewhere.
@@ -94,7 +99,7 @@ public sealed class CheckpointNode
 
     /// <summary>One step that is not answered is no reason to leave out the next ones: clients and hosts have to hear of the leave.</summary>
     private async Task<T?> StepAsync<T>(string what, Func<Task<T>> step)
-        where T : class
+        where T : class?
     {
         try
         {
@@ -103,7 +108,7 @@ public sealed class CheckpointNode
         catch (AskTimeoutException e)
         {
             System.Log.Warning("the leave did not {0}: {1}", what, e.Message);
-            return null;
+            return default;
         }
     }
 

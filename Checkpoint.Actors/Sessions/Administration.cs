@@ -33,6 +33,7 @@ public sealed class Administration : ReceiveActor
         Receive<ReplicaAgentProtocol.IReply>(reply => Finish(reply.Status, reply.Reason));
         Receive<CheckpointProtocol.IReply>(OnEntity);
         Receive<NodeProtocol.Draining>(OnDraining);
+        Receive<HostHello>(OnNotDraining);
         Receive<ClusterEvent.MemberRemoved>(
             gone => MemberHost.Of(gone.Member.UniqueAddress) == _draining, _ => Finish(AisStatus.Ok));
         Receive<TooLate>(_ => Finish(AisStatus.Timeout, "no answer within the deadline"));
@@ -87,6 +88,9 @@ public sealed class Administration : ReceiveActor
             case SessionProtocol.GetNodeMissing:
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeMissing(_nodes!.Missing));
                 break;
+            case SessionProtocol.GetNodeLoss:
+                Finish(AisStatus.Ok, body: new SessionProtocol.NodeLoss(_setup.Node.Counters.LastLoss));
+                break;
             case SessionProtocol.GetTakeovers:
                 Finish(AisStatus.Ok, body: new SessionProtocol.Takeovers(_setup.Node.Machine?.Takeovers.Read() ?? []));
                 break;
@@ -100,7 +104,7 @@ public sealed class Administration : ReceiveActor
                 _setup.Node.Checkpoints.Tell(new CheckpointProtocol.Describe(show.Name, _order.Number, _order.Deadline) { Asker = _setup.Id }, Self);
                 break;
             case SessionProtocol.Drain drain:
-                Drain(drain.NodeName);
+                Drain(drain.NodeName, drain.IsForced);
                 break;
             case SessionProtocol.DeclareDead dead:
                 _setup.Node.Agent.Tell(new ReplicaAgentProtocol.DeclareDead(_order.Number, dead.Hosts), Self);
@@ -124,7 +128,7 @@ public sealed class Administration : ReceiveActor
             Finish(reply.Status, (reply as CheckpointProtocol.Refused)?.Reason ?? $"checkpoint {name} is not there");
     }
 
-    private void Drain(string nodeName)
+    private void Drain(string nodeName, bool isForced)
     {
         var host = _nodes!.Names.FirstOrDefault(entry => entry.Value == nodeName).Key;
         var cluster = Cluster.Get(Context.System);
@@ -137,7 +141,18 @@ public sealed class Administration : ReceiveActor
 
         _draining = host;
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberRemoved));
-        Context.ActorSelection(MemberHost.RegistryPath(member.Address)).Tell(new NodeProtocol.DrainNode(_order.Number));
+        Context.ActorSelection(MemberHost.RegistryPath(member.Address)).Tell(isForced ? new NodeProtocol.DrainNode(_order.Number) : DrainNews.Request(_setup.Node));
+    }
+
+    /// <summary>The host has refused, or it is of a release that makes no such check. Then this host checks for it, by its own view.</summary>
+    private void OnNotDraining(HostHello answer)
+    {
+        var refusal = DrainNews.RefusalIn(answer)
+            ?? LastReplicas.Of(_status!, _draining!, answer.NodeName, _status!.Unheard.ToDictionary(host => host, LastReplicas.NoAnswer));
+        if (refusal is null)
+            Sender.Tell(new NodeProtocol.DrainNode(_order.Number));
+        else
+            Finish(AisStatus.BadOperation, refusal);
     }
 
     /// <summary>One that is missing already has left: nobody is to miss it any more.</summary>

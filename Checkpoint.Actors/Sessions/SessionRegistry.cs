@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 
@@ -15,6 +16,9 @@ namespace Checkpoint.Actors.Sessions;
 public sealed class SessionRegistry : ReceiveActor
 {
     public const string Name = "sessions";
+
+    /// <summary>A peer that takes longer to say that it stays does not count for a drain.</summary>
+    private static readonly TimeSpan DrainCheckPatience = TimeSpan.FromSeconds(3);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly NodeServices _node;
@@ -32,6 +36,7 @@ public sealed class SessionRegistry : ReceiveActor
 
     private string? _closedBecause;
     private bool _leavesForGood;
+    private int _drainChecks;
     private IActorRef? _leaver;
     private long _viewNumber;
 
@@ -55,12 +60,16 @@ public sealed class SessionRegistry : ReceiveActor
         Receive<ClusterEvent.UnreachableMember>(silent => Lose(silent.Member, silent.Member.Status));
         Receive<ClusterEvent.MemberRemoved>(OnRemoved);
         Receive<NodeProtocol.Introduction>(OnIntroduction);
+        Receive<HostHello>(DrainNews.IsRequest, _ => CheckDrain());
         Receive<HostHello>(OnMissingNews);
+        Receive<DrainChecked>(OnDrainChecked);
         Receive<Forget>(forget => ForgetEverywhere(forget.Host));
         Receive<NodeProtocol.DrainNode>(OnDrain);
         Receive<GetNodes>(_ => Sender.Tell(new Nodes(new Dictionary<HostId, string>(_nodeNames), Rows()) { Missing = _missing.Rows }));
         Receive<LeaveNow>(OnLeave);
     }
+
+    private bool IsLeaving => _drainChecks > 0 || _leavesForGood || _closedBecause is not null || CoordinatedShutdown.Get(Context.System).ShutdownReason is not null;
 
     public static Props Props(NodeServices node, SessionSettings settings) => Akka.Actor.Props.Create(() => new SessionRegistry(node, settings));
 
@@ -231,7 +240,11 @@ public sealed class SessionRegistry : ReceiveActor
     private void OnMissingNews(HostHello news)
     {
         if (!news.IsAnswer)
-            Sender.Tell(MissingNews.Of(_node, _missing.Rows, _missing.Forgotten));
+        {
+            var answer = MissingNews.Of(_node, _missing.Rows, _missing.Forgotten);
+            Sender.Tell(IsLeaving ? DrainNews.WithLeaving(answer) : answer);
+        }
+
         foreach (var row in MissingNews.MissingIn(news).Where(row => !_nodeNames.Any(there => there.Key.Address == row.Host.Address || there.Value == row.NodeName)))
             Lose(row);
         foreach (var host in MissingNews.ForgottenIn(news))
@@ -245,6 +258,22 @@ public sealed class SessionRegistry : ReceiveActor
         foreach (var member in Cluster.Get(Context.System).State.Members.Where(IsOther))
             Context.ActorSelection(MemberHost.RegistryPath(member.Address)).Tell(news);
         OnMissingNews(news);
+    }
+
+    private void CheckDrain()
+    {
+        _drainChecks++;
+        _ = LeaveCheck.RunAsync(Context.System, _node, DrainCheckPatience).PipeTo(
+            Self, Sender, refusal => new DrainChecked(refusal), e => new DrainChecked($"{_node.NodeName} cannot tell whether it has a last replica: {e.Message}"));
+    }
+
+    private void OnDrainChecked(DrainChecked check)
+    {
+        _drainChecks--;
+        if (check.Refusal is { } refusal)
+            Sender.Tell(DrainNews.Refusal(_node, refusal));
+        else
+            OnDrain(new NodeProtocol.DrainNode(0));
     }
 
     /// <summary>The leave itself begins the coordinated shutdown, whose first phase hands the orderers over.</summary>
@@ -322,6 +351,8 @@ public sealed class SessionRegistry : ReceiveActor
     internal sealed record CloseThese(
         IReadOnlyList<(CheckpointName Name, SessionRegistryProtocol.OpenPresent Open)> Opens, IReadOnlyCollection<IncarnationId> Owned)
         : INoSerializationVerificationNeeded;
+
+    private sealed record DrainChecked(string? Refusal) : INoSerializationVerificationNeeded;
 
     /// <summary>The client of a session that only closes.</summary>
     private sealed class NoClient : IClientLink

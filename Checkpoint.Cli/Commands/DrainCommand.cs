@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 
@@ -15,12 +16,13 @@ public static class DrainCommand
     public static Command Build(CommandTree tree)
     {
         var node = new Argument<string>("NODE") { Description = "The node's name, as 'checkpoint status' shows it" };
-        var command = new Command("drain", "Moves the node's orderers away and makes it leave the cluster; ends when it has left (--timeout, at least 1m here)") { node };
-        tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetRequiredValue(node), cancel));
+        var yes = new Option<bool>("--yes") { Description = "Even if it has the last replica of a checkpoint, which is then lost" };
+        var command = new Command("drain", "Moves the node's orderers away and makes it leave the cluster; ends when it has left (--timeout, at least 1m here)") { node, yes };
+        tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetRequiredValue(node), parsed.GetValue(yes), cancel));
         return command;
     }
 
-    private static async Task RunAsync(Invocation invocation, string node, CancellationToken cancel)
+    private static async Task RunAsync(Invocation invocation, string node, bool isSure, CancellationToken cancel)
     {
         var patient = invocation with { Budget = invocation.Budget.AtLeast(LeaveMin) };
         var startedAt = invocation.Terminal.Clock.GetTimestamp();
@@ -29,7 +31,7 @@ public static class DrainCommand
         var unfinished = CliFailure.Refused(AisStatus.Timeout, $"{node} has begun to leave, and still listens");
         try
         {
-            await link.CallAsync(client => client.DrainAsync(node, cancel: cancel), cancel);
+            await DrainAsync(link, node, isSure, invocation.Terminal.Error, cancel);
         }
         catch (CheckpointException unknown) when (unknown.Status == AisStatus.NotExist)
         {
@@ -49,6 +51,27 @@ public static class DrainCommand
             JsonOutput.Document(invocation.Terminal, json => WriteJson(json, node, took));
         else
             invocation.Terminal.Out.WriteLine($"{node} has left after {took.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)} s");
+    }
+
+    private static async Task DrainAsync(HostLink link, string node, bool isSure, TextWriter notes, CancellationToken cancel)
+    {
+        try
+        {
+            await link.CallAsync(client => client.DrainAsync(node, cancel: cancel), cancel);
+        }
+        catch (CheckpointException unsafeNow) when (unsafeNow.Status == AisStatus.BadOperation)
+        {
+            if (!isSure)
+            {
+                throw new CliFailure(
+                    ExitCode.Usage,
+                    $"nothing was done. {unsafeNow.Reason}",
+                    "wait until another host is ready and has a replica; or save the content with 'checkpoint export FILE', and add --yes to destroy it");
+            }
+
+            notes.WriteLine($"checkpoint: note: this destroys content. {unsafeNow.Reason}");
+            await link.CallAsync(client => client.Calls.CallAsync(new SessionProtocol.Drain(node, IsForced: true), cancel), cancel);
+        }
     }
 
     private static void WriteJson(Utf8JsonWriter json, string node, TimeSpan took)

@@ -31,7 +31,8 @@ public static class StatusCommand
         var clocks = await link.TryAskAsync<SessionProtocol.NodeClocks>(new SessionProtocol.GetNodeClocks(), cancel);
         var links = (await link.AskNewerAsync<SessionProtocol.NodeLinks>(new SessionProtocol.GetNodeLinks(), cancel))?.Rows;
         var missing = links is null ? null : (await link.AskNewerAsync<SessionProtocol.NodeMissing>(new SessionProtocol.GetNodeMissing(), cancel))?.Rows;
-        var view = new StatusView(status, list?.Rows ?? [], limits?.Rows ?? [], new ClocksView(status.Host, clocks?.Rows ?? []), links, missing);
+        var loss = missing is null ? null : (await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel))?.Last;
+        var view = new StatusView(status, list?.Rows ?? [], limits?.Rows ?? [], new ClocksView(status.Host, clocks?.Rows ?? []), links, missing) { LastLoss = loss };
         if (invocation.Json)
             JsonOutput.Document(invocation.Terminal, view.WriteJson);
         else

@@ -8,6 +8,9 @@ namespace Checkpoint.Cli.Hosts;
 /// <summary>What the host of this machine says of itself and of the others, when it runs.</summary>
 public static class RunningHost
 {
+    /// <summary>A finding fails <c>doctor</c>, and a loss cannot be repaired: after a day only <c>status</c> shows it.</summary>
+    private const long LossIsNewsFor = 24 * 3600 * AisTime.NanosecondsPerSecond;
+
     /// <returns>Null when none answers.</returns>
     public static async Task<IReadOnlyList<Finding>?> LookAsync(Invocation invocation, CancellationToken cancel)
     {
@@ -26,10 +29,10 @@ public static class RunningHost
         }
 
         await using (link)
-            return await LookAsync(link, cancel);
+            return await LookAsync(link, invocation.Terminal.Clock, cancel);
     }
 
-    private static async Task<IReadOnlyList<Finding>> LookAsync(HostLink link, CancellationToken cancel)
+    private static async Task<IReadOnlyList<Finding>> LookAsync(HostLink link, TimeProvider clock, CancellationToken cancel)
     {
         List<Finding> findings = [];
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
@@ -47,6 +50,9 @@ public static class RunningHost
         var missing = await link.AskNewerAsync<SessionProtocol.NodeMissing>(new SessionProtocol.GetNodeMissing(), cancel);
         findings.AddRange((missing?.Rows ?? []).Select(host => new Finding(
             $"{host.NodeName} at {host.Host.Address} is missing since {DurationText.OfTime(host.Since)}", $"start it again; if it is gone for good: checkpoint drain {host.NodeName}")));
+        var loss = missing is null ? null : (await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel))?.Last;
+        if (loss is not null && AisTime.Now(clock) - loss.FoundAt < LossIsNewsFor)
+            findings.Add(new($"lost {LossView.TextOf(loss)}", "restore them with 'checkpoint import FILE' if you have an export; stop hosts one at a time. This finding ends after 24 hours"));
         return findings;
     }
 }

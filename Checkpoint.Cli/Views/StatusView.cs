@@ -19,6 +19,9 @@ public sealed class StatusView(
     private const int NamesShownMax = 4;
     private const string WhatWaits = "create, unlink, first open, last close and changes of view wait; reads and updates go on";
 
+    /// <summary>Null: there was none, or the host is older than the question.</summary>
+    public SessionProtocol.Loss? LastLoss { get; init; }
+
     private LinksView Links => new(links, host => status.Nodes.FirstOrDefault(node => node.Host == host)?.NodeName ?? host.Address);
 
     public void WriteText(TextWriter to, Style style)
@@ -27,6 +30,8 @@ public sealed class StatusView(
         to.WriteLine($"view {status.ViewNumber}, {serving}, {HostCount.Of(status, missing)}; answered by {style.Bold(status.NodeName)}");
         to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("away")}: {WhatWaits}" : "")}");
         to.WriteLine($"checkpoints {status.Checkpoints}, memory {SizeText.Of(status.BytesUsed)} of {SizeText.Of(status.BytesMax)}");
+        if (LastLoss is not null)
+            to.WriteLine($"{style.Bad("lost")} {LossView.TextOf(LastLoss)}");
         var aside = SetAside().ToList();
         if (aside.Count > 0)
             to.WriteLine($"{style.Bad("set aside")} {aside.Count}: {Shown(aside)}");
@@ -82,6 +87,7 @@ public sealed class StatusView(
             WriteNode(json, node);
         json.WriteEndArray();
         WriteMissing(json);
+        LossView.WriteJson(json, LastLoss);
         Links.WriteJson(json);
         json.WriteStartArray("sessions");
         foreach (var session in status.Sessions)

@@ -1,10 +1,7 @@
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Host.Configuration;
-using Microsoft.Data.Sqlite;
-using Npgsql;
 
 namespace Checkpoint.Host.Journal;
 
@@ -58,12 +55,7 @@ public sealed class JournalPurge(JournalOptions journal, TimeProvider clock, Ran
     public async Task<int> PurgeAsync(CancellationToken stop)
     {
         var before = (clock.GetUtcNow() - journal.AbsentRowsKept).UtcTicks;
-        await using DbConnection connection = journal.IsSqlite
-            ? new SqliteConnection(journal.ConnectionString)
-            : PostgreSql(journal.ConnectionString);
-        await connection.OpenAsync(stop);
-        if (journal.IsSqlite)
-            SqliteConnections.Prepare(connection);
+        await using var connection = await JournalConnection.OpenAsync(journal, stop);
 
         var (purged, after) = (0, "");
         while (await FindAsync(connection, after, before, stop) is { Count: > 0 } ids)
@@ -88,14 +80,10 @@ public sealed class JournalPurge(JournalOptions journal, TimeProvider clock, Ran
         }
     }
 
-    /// <summary>Not part of its caller: a host with SQLite would load Npgsql for it, minutes after its start.</summary>
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private static DbConnection PostgreSql(string connectionString) => new NpgsqlConnection(connectionString);
-
     private static async Task<List<string>> FindAsync(DbConnection connection, string after, long before, CancellationToken stop)
     {
-        await using var command = Command(
-            connection, Find, [("@after", after), ("@marked", true), ("@serializer", CheckpointJournalSerializer.Id), ("@before", before), ("@rows", RowsMax)]);
+        await using var command = connection.Command(
+            Find, [("@after", after), ("@marked", true), ("@serializer", CheckpointJournalSerializer.Id), ("@before", before), ("@rows", RowsMax)]);
         List<string> ids = [];
         await using var reader = await command.ExecuteReaderAsync(stop);
         while (await reader.ReadAsync(stop))
@@ -107,24 +95,9 @@ public sealed class JournalPurge(JournalOptions journal, TimeProvider clock, Ran
     private static async Task<int> DeleteAsync(DbConnection connection, List<string> ids, long before, CancellationToken stop)
     {
         (string Name, object Value)[] named = [.. ids.Select((id, index) => ($"@id{index}", (object)id))];
-        await using var command = Command(
-            connection,
+        await using var command = connection.Command(
             $"DELETE FROM journal WHERE persistence_id IN ({string.Join(',', named.Select(id => id.Name))}) AND deleted = @marked AND created < @before",
             [.. named, ("@marked", true), ("@before", before)]);
         return await command.ExecuteNonQueryAsync(stop);
-    }
-
-    private static DbCommand Command(DbConnection connection, string text, IEnumerable<(string Name, object Value)> parameters)
-    {
-        var command = connection.CreateCommand();
-        command.CommandText = text;
-        foreach (var (name, value) in parameters)
-        {
-            var parameter = command.CreateParameter();
-            (parameter.ParameterName, parameter.Value) = (name, value);
-            command.Parameters.Add(parameter);
-        }
-
-        return command;
     }
 }

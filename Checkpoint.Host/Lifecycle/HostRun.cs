@@ -9,6 +9,7 @@ using Checkpoint.Actors.Views;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Journal;
+using Checkpoint.Host.Losses;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Lifecycle;
@@ -55,7 +56,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var prepared = PrepareAsync(seeds, address, waiting.Token);
         await Task.WhenAny(prepared, seeds.Refused);
         ThrowIfRefused(seeds);
-        await prepared;
+        var losses = await prepared;
 
         var joining = Joining.Start(system, clock);
         var shown = ShowSections();
@@ -63,6 +64,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var options = configuration.Node with { Shown = shown?.Sections, Endpoint = endpoint.Address };
         var node = await StartNodeAsync(options);
         state.Joined(node);
+        losses.Follow(node);
         await JoinedAsync(node, joining, seeds, late);
         _joined = node;
         _ = EndWithAsync(node);
@@ -74,21 +76,24 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         await FilledAsync(node, waiting.Token);
         ThrowIfRefused(seeds);
         seeds.Guard(node.Services.Agent);
+        await losses.ReportedAsync(waiting.Token);
         node.HasArrived();
         _ = PurgeAsync();
         return $"ready node={_options.NodeName} address={address} uid={self.Uid} pid={Environment.ProcessId} socket={_options.SocketPath} view={(await status).ViewNumber}";
     }
 
     /// <summary>All that comes before the service's actors, which would found a cluster where the journal has none.</summary>
-    private async Task PrepareAsync(SeedWatch seeds, string address, CancellationToken waiting)
+    private async Task<LossSurvey> PrepareAsync(SeedWatch seeds, string address, CancellationToken waiting)
     {
         foreach (var plugin in HostConfiguration.JournalPlugins)
             await WarmUpAsync(plugin, address, waiting);
         await Within("read the journal's views", seeds.AnswerAsync(state.Http is { } http ? [Http.PageOrigins.Told(http)] : [], waiting), waiting);
         await Within("played a checkpoint's life through", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
+        var losses = await LossSurvey.BeginAsync(system, _options.Journal, clock, waiting);
         try
         {
             await seeds.Cleared.WaitAsync(waiting);
+            return losses;
         }
         catch (OperationCanceledException e)
         {
@@ -180,6 +185,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         void Failed(string why)
         {
             last = $": {why}";
+            state.AwaitsJournal();
             system.Log.Warning("the journal has not worked yet, it is tried again: {0}", why);
         }
     }

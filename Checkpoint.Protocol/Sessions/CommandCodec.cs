@@ -90,7 +90,7 @@ internal static class CommandCodec
             32 => new GetNodeStatus(),
             33 => new ListCheckpoints(),
             34 => new ShowCheckpoint(from.Name()),
-            35 => new Drain(from.Text()),
+            35 => new Drain(from.Text(), from.Remaining > 0 && from.Bool()),
             36 => new InjectFault(from.Text(), from.Text()),
             37 => new GetNodeLimits(),
             38 => new GetNodeClocks(),
@@ -99,6 +99,7 @@ internal static class CommandCodec
             41 => new DeclareDead(from.Hosts()),
             42 => new GetTakeovers(),
             43 => new GetActivity(),
+            44 => new GetNodeLoss(),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -172,6 +173,9 @@ internal static class CommandCodec
             case GetActivity:
                 to.U8(43);
                 break;
+            case GetNodeLoss:
+                to.U8(44);
+                break;
             case DeclareDead dead:
                 to.U8(41);
                 to.Hosts(dead.Hosts);
@@ -183,6 +187,8 @@ internal static class CommandCodec
             case Drain drain:
                 to.U8(35);
                 to.Text(drain.NodeName);
+                if (drain.IsForced)
+                    to.Bool(true);
                 break;
             case InjectFault fault:
                 to.U8(36);

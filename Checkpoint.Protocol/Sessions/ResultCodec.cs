@@ -88,6 +88,7 @@ internal static class ResultCodec
             38 => AdministrationCodec.ReadMissing(ref from),
             39 => TakeoverCodec.Read(ref from),
             40 => ActivityCodec.Read(ref from),
+            41 => new NodeLoss(from.Bool() ? LossCodec.Read(ref from) : null),
             _ => throw new WireFormatException($"result {tag} is unknown"),
         };
     }

@@ -153,14 +153,21 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="Activity"/>. Likewise.</summary>
     public sealed record GetActivity : Command;
 
+    /// <summary>Ok with <see cref="NodeLoss"/>. Likewise.</summary>
+    public sealed record GetNodeLoss : Command;
+
     /// <summary>Ok with <see cref="CheckpointList"/>: every checkpoint this host knows, by name.</summary>
     public sealed record ListCheckpoints : Command;
 
     /// <summary>Ok with <see cref="CheckpointDetail"/>, or NOT_EXIST.</summary>
     public sealed record ShowCheckpoint(CheckpointName Name) : Command;
 
-    /// <summary>Orderers move away and the named node leaves. Ok when it has left; NOT_EXIST when no node has that name.</summary>
-    public sealed record Drain(string NodeName) : Command;
+    /// <summary>
+    /// Orderers move away and the named node leaves. Ok when it has left; NOT_EXIST when no node has that name; BAD_OPERATION when it has the last replica of a
+    /// checkpoint: then nothing is done.
+    /// </summary>
+    /// <param name="IsForced">It leaves even with the last replica. Only for a host that has refused: older hosts never do, and cannot read this.</param>
+    public sealed record Drain(string NodeName, bool IsForced = false) : Command;
 
     /// <summary>
     /// An operator knows that these hosts are dead, which nobody else can tell from hosts that cannot be reached. The present view counts them as dead from now on.
@@ -267,6 +274,14 @@ public static class SessionProtocol
     /// <param name="Since">Nanoseconds since 1970 UTC, when the host that answers noticed it.</param>
     /// <param name="HasLeft">By itself, as it was told to.</param>
     public sealed record MissingRow(string NodeName, HostId Host, long Since, bool HasLeft);
+
+    /// <param name="Last">The newest loss that the journal had on record when the answering host started, or that its start found; null: there was none.</param>
+    public sealed record NodeLoss(Loss? Last) : Report;
+
+    /// <summary>Checkpoints that ended because no running host had a replica.</summary>
+    /// <param name="FoundAt">When a starting host found it, in nanoseconds since 1970 UTC.</param>
+    /// <param name="Names">A few of them.</param>
+    public sealed record Loss(long FoundAt, int Count, IReadOnlyList<CheckpointName> Names);
 
     /// <summary>The last changes of view that left out a host, as the host that answers saw them, the oldest first.</summary>
     public sealed record Takeovers(IReadOnlyList<TakeoverRow> Rows) : Report;

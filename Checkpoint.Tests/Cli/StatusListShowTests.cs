@@ -201,6 +201,7 @@ public sealed class StatusListShowTests
                   "hasLeft": false
                 }
               ],
+              "lastLoss": null,
               "links": [
                 {
                   "node": "node2",

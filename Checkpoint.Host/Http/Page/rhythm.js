@@ -31,9 +31,14 @@ function answered(text, ready) {
   else say("unready", "Not ready", why(ready.text.trim(), value(now, "checkpoint_view_hosts_unheard")));
   if (isWhole) put($("age"), `Figures of ${clock(now.at)}.`);
   put($("missed"), "");
+  showLoss(value(now, "checkpoint_last_loss_checkpoints"), value(now, "checkpoint_last_loss_timestamp_seconds"));
   $("page").dataset.figures = readings.length > 1 ? "new" : "old";
   if (readings.length > 1)
     for (const show of [showHead, showCalls, showCodes, showSpreads, showContent, showLinks, showTakeovers]) show(now, readings[0]);
+}
+
+function showLoss(count, foundAt) {
+  put($("loss"), count ? `Lost ${count} ${count === 1 ? "checkpoint" : "checkpoints"}, found at ${moment(foundAt * 1000)}: no running host had a replica.` : "");
 }
 
 function silent() {

@@ -40,6 +40,8 @@ internal static class SessionSamples
         ReadSection { Size: not ReadElement.Whole } => $"{kind}-ReadSection-beginning",
         TrackFrom { After: null } => $"{kind}-TrackFrom-now",
         Tracked { Missed: null } => $"{kind}-Tracked-unknown",
+        Drain { IsForced: true } => $"{kind}-Drain-forced",
+        NodeLoss { Last: null } => $"{kind}-NodeLoss-none",
         _ => $"{kind}-{message.GetType().Name}",
     };
 
@@ -83,6 +85,8 @@ internal static class SessionSamples
         new GetActivity(),
         new TrackFrom(3, 12),
         new TrackFrom(3, null),
+        new GetNodeLoss(),
+        new Drain("node2", IsForced: true),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -106,5 +110,7 @@ internal static class SessionSamples
         new Activity([5_000, 10_000], [new("read", AisStatus.TryAgain, [7, 8, 9])], [new(Incarnation, 99)]),
         new Tracked(12, [new(11, new(SectionChangeKind.Overwritten, Section, 0, 4)), new(12, new(SectionChangeKind.Deleted, default, 0, 0))]),
         new Tracked(12, null),
+        new NodeLoss(null),
+        new NodeLoss(new(1_700_000_000_000_000_000, 7, [Name])),
     ];
 }

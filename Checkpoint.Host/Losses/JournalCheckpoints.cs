@@ -1,0 +1,96 @@
+using System.Data.Common;
+using Akka.Event;
+using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Existence;
+using Checkpoint.Actors.Views;
+using Checkpoint.Host.Journal;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Host.Losses;
+
+/// <summary>
+/// Reads from the journal which checkpoints should have a replica: those of applications that are not deleted, not unlinked, and within their retention.
+/// It starts no entity and writes nothing.
+/// </summary>
+/// <param name="wall">Nanoseconds since 1970 UTC. The hosts that wrote the rows may be gone, so retention is judged by wall clocks.</param>
+internal sealed class JournalCheckpoints(DbConnection connection, long wall, ILoggingAdapter log)
+{
+    /// <summary>A short statement holds up nobody who wants to lock the table.</summary>
+    private const int PageRows = 2_000;
+
+    // Other rows are blanked, not filtered: with a filter, PostgreSQL without fresh statistics sorts the whole table for each page.
+    private const string Page =
+        """
+        SELECT persistence_id, sequence_number, manifest, CASE WHEN deleted = @marked AND identifier = @serializer THEN message END FROM journal
+        WHERE (persistence_id, sequence_number) > (@id, @sequence)
+        ORDER BY persistence_id, sequence_number
+        LIMIT @rows
+        """;
+
+    /// <summary>The present is 0 on the monotonic scale of the decoded events.</summary>
+    private readonly JournalTimes _times = new(null, 0, wall, new HostClocks());
+
+    /// <param name="includesLost">Also those that an entity has recorded as lost, which it does when somebody opens the name.</param>
+    /// <exception cref="DbException">The journal is away.</exception>
+    public async Task ReadAsync(bool includesLost, Action<IncarnationId, CheckpointName> found, CancellationToken stop)
+    {
+        List<Row> rows = [];
+        List<Row> page = [];
+        do
+        {
+            page = await PageAsync(page.Count > 0 ? page[^1] : new Row("", 0, "", null), stop);
+            foreach (var row in page.Where(row => row.Message is not null))
+            {
+                // As in an entity's recovery, only the rows after the last gap count.
+                if (rows.Count > 0 && row.Id != rows[^1].Id)
+                    Replay(rows, includesLost, found);
+                if (rows.Count > 0 && (row.Id != rows[^1].Id || row.Sequence != rows[^1].Sequence + 1))
+                    rows.Clear();
+                rows.Add(row);
+            }
+        }
+        while (page.Count == PageRows);
+        Replay(rows, includesLost, found);
+    }
+
+    private async Task<List<Row>> PageAsync(Row after, CancellationToken stop)
+    {
+        await using var command = connection.Command(
+            Page, ("@id", after.Id), ("@sequence", after.Sequence), ("@marked", false), ("@serializer", CheckpointJournalSerializer.Id), ("@rows", PageRows));
+        await using var reader = await command.ExecuteReaderAsync(stop);
+        List<Row> page = [];
+        while (await reader.ReadAsync(stop))
+            page.Add(new Row(reader.GetString(0), reader.GetInt64(1), reader.GetValue(2) as string ?? "", reader.GetValue(3) as byte[]));
+        return page;
+    }
+
+    private void Replay(List<Row> rows, bool includesLost, Action<IncarnationId, CheckpointName> found)
+    {
+        var state = CheckpointState.Absent;
+        try
+        {
+            var events = rows.Select(row => CheckpointEventCodec.Decode(row.Manifest, row.Message, _times));
+            foreach (var happened in events.SkipWhile(first => first is not (CheckpointEvents.TermStarted or CheckpointEvents.Kept)))
+            {
+                if (!(includesLost && happened is CheckpointEvents.Deleted { Reason: DeletionReason.Lost }))
+                    state = state.Apply(happened);
+            }
+        }
+        catch (Exception e) when (e is WireFormatException or InvalidOperationException)
+        {
+            log.Warning("the check for lost checkpoints skips {0}, whose journal rows it cannot read: {1}", rows[0].Id, e.Message);
+            return;
+        }
+
+        if (state.Name is not { } name || ActiveNames.Checkpoint.Equals(name))
+            return;
+        foreach (var (id, life) in state.Lives)
+        {
+            if (!life.Unlinked && life.RetentionEnd > 0 && !CheckpointEntities.IsRehearsal(name, life.Attributes))
+                found(id, name);
+        }
+    }
+
+    /// <param name="Message">Null: the row is deleted, or is no event of a checkpoint.</param>
+    private readonly record struct Row(string Id, long Sequence, string Manifest, byte[]? Message);
+}

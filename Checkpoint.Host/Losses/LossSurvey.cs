@@ -1,0 +1,165 @@
+using System.Data.Common;
+using System.Globalization;
+using Akka.Actor;
+using Akka.Event;
+using Checkpoint.Actors.Node;
+using Checkpoint.Actors.Replication;
+using Checkpoint.Host.Configuration;
+using Checkpoint.Host.Journal;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Host.Losses;
+
+/// <summary>
+/// Finds, once in each start of a host, the checkpoints that the journal lists and that no host has.
+/// <code>
+///   before it joins: read the journal --caught up--> compare with the view --some are missing--> read and compare again --> record and report
+/// </code>
+/// The second pass is for a cluster that went on meanwhile. A deletion reaches the journal before the replicas, so the second read drops what was deleted in the
+/// ordinary way. So does a creation, and the second comparison drops what was being created.
+/// </summary>
+public sealed class LossSurvey
+{
+    /// <summary>The start waits this long for each half. After that the survey goes on beside the service.</summary>
+    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan AgentPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ViewPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
+
+    private readonly JournalOptions _journal;
+    private readonly TimeProvider _clock;
+    private readonly ILoggingAdapter _log;
+    private readonly long _startedAt;
+    private readonly TaskCompletionSource _hasRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<CheckpointNode> _node = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Task _running;
+
+    private LossSurvey(ActorSystem system, JournalOptions journal, TimeProvider clock)
+    {
+        (_journal, _clock, _startedAt) = (journal, clock, AisTime.Now(clock));
+        _log = Akka.Event.Logging.GetLogger(system, typeof(LossSurvey));
+        _running = Task.Run(() => RunAsync(system));
+    }
+
+    /// <summary>Reads the journal. Call it before the host joins: from then on an open of a lost name removes its rows.</summary>
+    public static async Task<LossSurvey> BeginAsync(ActorSystem system, JournalOptions journal, TimeProvider clock, CancellationToken waiting)
+    {
+        var survey = new LossSurvey(system, journal, clock);
+        await survey.BrieflyAsync(survey._hasRead.Task, waiting);
+        return survey;
+    }
+
+    /// <summary>The survey goes on as soon as this node has caught up.</summary>
+    public void Follow(CheckpointNode node) => _node.SetResult(node);
+
+    /// <summary>Waits for the report, so that a host that says "ready" shows it.</summary>
+    public Task ReportedAsync(CancellationToken waiting) => BrieflyAsync(_running, waiting);
+
+    private async Task BrieflyAsync(Task step, CancellationToken waiting) =>
+        await Task.WhenAny(step, _running, Task.Delay(StartPatience, _clock, waiting));
+
+    private async Task RunAsync(ActorSystem system)
+    {
+        using var ended = new CancellationTokenSource();
+        var survey = SurveyAsync(ended.Token);
+        await Task.WhenAny(survey, system.WhenTerminated);
+        await ended.CancelAsync();
+        try
+        {
+            await survey;
+        }
+        catch (Exception e) // Nobody waits for this task, and the service works without it.
+        {
+            if (!system.WhenTerminated.IsCompleted)
+                _log.Error(e, "this host cannot tell whether checkpoints were lost: {0}", e.Message);
+        }
+    }
+
+    private async Task SurveyAsync(CancellationToken stop)
+    {
+        HashSet<IncarnationId> listed = [];
+        await WithJournalAsync(connection => Checkpoints(connection).ReadAsync(includesLost: false, (id, _) => listed.Add(id), stop), stop);
+        _hasRead.SetResult();
+        var node = await _node.Task.WaitAsync(stop);
+        await node.Filled.WaitAsync(stop);
+        await WithJournalAsync(async connection => Report(node, await CompareAsync(connection, node, listed, stop)), stop);
+    }
+
+    private async Task<LossRecord?> CompareAsync(DbConnection connection, CheckpointNode node, HashSet<IncarnationId> listed, CancellationToken stop)
+    {
+        var ledger = new LossLedger(connection, _clock);
+        var (sequence, record) = await ledger.ReadAsync(stop);
+        var missing = listed.Where(id => record?.Reported.Contains(id) != true).ToHashSet();
+        if (missing.Count > 0)
+            missing.ExceptWith(await HeldAsync(node, stop));
+        if (missing.Count == 0)
+            return record;
+
+        Dictionary<IncarnationId, CheckpointName> lost = [];
+        await Checkpoints(connection).ReadAsync(includesLost: true, KeepIfMissing, stop);
+        foreach (var id in await HeldAsync(node, stop))
+            lost.Remove(id);
+
+        // Each round records these, or finds what another starting host has recorded.
+        while (LossRecord.After(record, lost, listed, _startedAt, AisTime.Now(_clock)) is { } next && !ReferenceEquals(next, record))
+        {
+            await ledger.OfferAsync(sequence + 1, next, stop);
+            (sequence, record) = await ledger.ReadAsync(stop);
+        }
+
+        return record;
+
+        void KeepIfMissing(IncarnationId id, CheckpointName name)
+        {
+            if (missing.Contains(id))
+                lost[id] = name;
+        }
+    }
+
+    /// <summary>What the view has. Only a view that serves knows.</summary>
+    private async Task<IEnumerable<IncarnationId>> HeldAsync(CheckpointNode node, CancellationToken stop)
+    {
+        while (true)
+        {
+            if (node.Services.Machine?.IsServing() != false
+                && await node.Services.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(new ReplicaAgentProtocol.GetAgentStatus(0), AgentPatience, stop) is { Serving: true } status)
+                return status.Incarnations.Select(held => held.Incarnation);
+            await Task.Delay(ViewPause, _clock, stop);
+        }
+    }
+
+    private void Report(CheckpointNode node, LossRecord? record)
+    {
+        if (record?.Last is not { } loss)
+            return;
+        node.Services.Counters.LastLoss = loss;
+        var (what, when) = (CheckpointsText.Of(loss.Count, loss.Names), AisTime.ToUtc(loss.FoundAt).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
+        if (loss.FoundAt >= _startedAt)
+            _log.Warning("Lost {0}: no running host has a replica. Found at {1}; 'checkpoint import FILE' restores an export.", what, when);
+        else
+            _log.Info("The last loss was found before this start, at {0}: {1}.", when, what);
+    }
+
+    private JournalCheckpoints Checkpoints(DbConnection connection) => new(connection, AisTime.Now(_clock), _log);
+
+    /// <summary>Tries until it has worked, or the host ends.</summary>
+    private async Task WithJournalAsync(Func<DbConnection, Task> step, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                await using var connection = await JournalConnection.OpenAsync(_journal, stop);
+                await step(connection);
+                return;
+            }
+            catch (Exception e) when (e is DbException or AskTimeoutException)
+            {
+                _log.Warning("the check for lost checkpoints is tried again: {0}", e.Message.ReplaceLineEndings(" "));
+            }
+
+            await Task.Delay(RetryPause, _clock, stop);
+        }
+    }
+}
