@@ -127,7 +127,6 @@ public sealed class FailoverRun
         var killed = _clock.GetTimestamp();
         leader.Kill();
         host.Kill();
-        await leader.Reading.WaitAsync(cancel);
         _hold.Point = PointOf(kill + 1);
         Say($"kill -9 {leader.Pid} ({leader.Name}) and {host.Pid} ({host.Name}, the orderer) after piece {_points[kill]}, offset {leader.State.EndOffset}");
         if (leader.State.Host != host.Name)
@@ -174,6 +173,7 @@ public sealed class FailoverRun
         var pieces = _pair.Max(worker => worker.State.Total)!.Value;
         _pair.ForEach(worker => worker.Kill());
         _pair.Clear();
+        await Task.WhenAll(_workers.Select(worker => worker.Reading)).WaitAsync(cancel);
         Report(pieces);
         if (_options.KeepHosts)
         {
