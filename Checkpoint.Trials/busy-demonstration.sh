@@ -11,7 +11,9 @@ rm -rf "$run"
 mkdir -p "$run"
 ./run.sh ${c:+--c} >"$run/build.log" 2>&1 || { echo "$trial.sh: ./run.sh fails without load; see $run/build.log" >&2; exit 1; }
 
-trap '[ ${#pids[@]} -eq 0 ] || kill "${pids[@]}"' EXIT
+export CHECKPOINT_IS_BUILT=1 # Beside 30 loops, finding that nothing has changed takes the SDK minutes.
+
+trap 'kill "${pids[@]}" 2>/dev/null || true' EXIT
 for ((loop = 0; loop < loops; loop++)); do
   setpriv --pdeathsig KILL sh -c 'while :; do :; done' &
   pids+=($!)
