@@ -8,7 +8,7 @@ namespace Checkpoint;
 /// </summary>
 public interface ICheckpointClient : IAsyncDisposable
 {
-    /// <summary>The connection changed. Raised in order, on the thread pool. A handler that throws closes the client.</summary>
+    /// <summary>The connection changed. Raised in order, on a background thread of the client. A handler that throws closes the client.</summary>
     event EventHandler<ConnectionChangedEventArgs>? ConnectionChanged;
 
     /// <summary>Whether a host serves this client now.</summary>
