@@ -157,6 +157,26 @@ public sealed class CacheSpec(SharedCluster cluster)
         Assert.Equal([2], await reader.Cache.GetAsync("unread-400"));
     }
 
+    [Fact(DisplayName = "Many more callers than a cache has entries set and read at once, synchronously and not: none is refused")]
+    public async Task Crowd_at_a_full_cache()
+    {
+        var name = Name("cache");
+        await using var server = new CacheServer(cluster.A.Client, name, options => options.MaxEntries = 16);
+        var cache = server.Cache;
+
+        await Task.WhenAll(Enumerable.Range(0, 100).Select(number => Task.Run(async () =>
+        {
+            byte[] value = [(byte)number];
+            if (number % 10 == 0)
+                cache.Set($"{number}", value, ForEver);
+            else
+                await cache.SetAsync($"{number}", value, ForEver);
+            Assert.True(await cache.GetAsync($"{number}") is not { } read || read.SequenceEqual(value));
+        })));
+
+        Assert.InRange((await CacheServer.SectionsAsync(cluster.B, name)).Count, 15, 16);
+    }
+
     [Fact(DisplayName = "Reads of an entry are recorded with few small writes, which change neither its value nor its expiration")]
     public async Task Reads_are_no_writes()
     {
