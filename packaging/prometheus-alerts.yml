@@ -50,6 +50,12 @@ groups:
         expr: last_over_time(checkpoint_journal_away[1m]) == 1
         for: 1m
         annotations: { summary: "{{ $labels.instance }} cannot write its journal: creates, unlinks and changes of view wait" }
+      - alert: CheckpointJournalBehind
+        expr: checkpoint_journal_behind == 1 or increase(checkpoint_journal_losses_total[15m]) > 0
+        annotations: { summary: "{{ $labels.instance }} has found its journal without the newest view; 'checkpoint status' says whether it is repaired" }
+      - alert: CheckpointSecondCluster
+        expr: checkpoint_second_cluster == 1
+        annotations: { summary: "{{ $labels.instance }} does not serve because one of its seeds serves another cluster" }
       - alert: CheckpointLost
         expr: max by (job, cluster) (checkpoint_last_loss_checkpoints > 0 and time() - checkpoint_last_loss_timestamp_seconds < 3600)
         annotations: { summary: "{{ $value }} checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }

@@ -88,6 +88,9 @@ public sealed class Administration : ReceiveActor
             case SessionProtocol.GetNodeMissing:
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeMissing(_nodes!.Missing));
                 break;
+            case SessionProtocol.GetNodeAlarms:
+                Finish(AisStatus.Ok, body: new SessionProtocol.NodeAlarms(_status!.Alarms));
+                break;
             case SessionProtocol.GetNodeLoss:
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeLoss(_setup.Node.Counters.LastLoss));
                 break;

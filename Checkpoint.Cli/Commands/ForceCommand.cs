@@ -11,7 +11,7 @@ public static class ForceCommand
 {
     public static Command Build(CommandTree tree)
     {
-        var nodes = new Argument<string[]>("NODE") { Description = "The names of dead nodes, as 'checkpoint status' shows them", Arity = ArgumentArity.OneOrMore };
+        var nodes = new Argument<string[]>("NODE") { Description = "The names of dead nodes, as 'checkpoint status' shows them, or the addresses that one of its alarms names", Arity = ArgumentArity.OneOrMore };
         var yes = new Option<bool>("--yes") { Description = "They are dead: without it the command says what it risks, and does nothing" };
         var command = new Command("force", "Goes on without nodes that are dead, where too few are left to know it themselves") { nodes, yes };
         tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetRequiredValue(nodes), parsed.GetValue(yes), cancel));
@@ -23,14 +23,18 @@ public static class ForceCommand
         var startedAt = invocation.Terminal.Clock.GetTimestamp();
         await using var link = await invocation.ConnectAsync(cancel);
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
-        var dead = names.Distinct().Select(name => status.Nodes.FirstOrDefault(node => node.InView && node.NodeName == name)
-            ?? throw CliFailure.Refused(AisStatus.NotExist, $"no host of the view of {status.NodeName} is called {name}", "'checkpoint status' shows their names")).ToList();
+        var known = status.Nodes.Where(node => node.InView).Select(node => (Name: node.NodeName, node.Host)).ToList();
+        if (!names.All(name => known.Exists(host => host.Name == name))
+            && await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel) is { } alarms)
+            known.AddRange(alarms.Rows.SelectMany(alarm => alarm.Hosts).Select(host => (host.Address, host)));
+        if (names.FirstOrDefault(name => !known.Exists(host => host.Name == name)) is { } stranger)
+            throw CliFailure.Refused(AisStatus.NotExist, $"no host of the view of {status.NodeName} is called {stranger}", "'checkpoint status' shows their names");
         var risk = $"If {string.Join(" or ", names)} still runs and only cannot be reached, both sides go on, each with writes that the other lacks, and those of one side are lost in the end";
         if (!isSure)
             throw new CliFailure(ExitCode.Usage, $"nothing was done. {risk}", "switch them off, or make sure that their processes are gone; then add --yes");
 
         invocation.Terminal.Error.WriteLine($"checkpoint: note: {risk}");
-        await link.CallAsync(client => client.Calls.CallAsync(new SessionProtocol.DeclareDead([.. dead.Select(node => node.Host)]), cancel), cancel);
+        await link.CallAsync(client => client.Calls.CallAsync(new SessionProtocol.DeclareDead([.. known.Where(host => names.Contains(host.Name)).Select(host => host.Host)]), cancel), cancel);
         status = await link.CallAsync(client => ServingAsync(client, cancel), cancel);
         var took = invocation.Terminal.Clock.GetElapsedTime(startedAt);
         if (invocation.Json)

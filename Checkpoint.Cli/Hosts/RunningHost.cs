@@ -50,8 +50,10 @@ public static class RunningHost
         var missing = await link.AskNewerAsync<SessionProtocol.NodeMissing>(new SessionProtocol.GetNodeMissing(), cancel);
         findings.AddRange((missing?.Rows ?? []).Select(host => new Finding(
             $"{host.NodeName} at {host.Host.Address} is missing since {DurationText.OfTime(host.Since)}", $"start it again; if it is gone for good: checkpoint drain {host.NodeName}")));
-        var loss = missing is null ? null : (await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel))?.Last;
-        if (loss is not null && AisTime.Now(clock) - loss.FoundAt < LossIsNewsFor)
+        var losses = missing is null ? null : await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel);
+        var alarms = losses is null ? null : await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
+        findings.AddRange((alarms?.Rows ?? []).Select(alarm => new Finding(alarm.What, alarm.Cure)));
+        if (losses?.Last is { } loss && AisTime.Now(clock) - loss.FoundAt < LossIsNewsFor)
             findings.Add(new($"lost {LossView.TextOf(loss)}", "restore them with 'checkpoint import FILE' if you have an export; stop hosts one at a time. This finding ends after 24 hours"));
         return findings;
     }

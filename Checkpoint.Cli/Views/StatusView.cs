@@ -22,6 +22,8 @@ public sealed class StatusView(
     /// <summary>Null: there was none, or the host is older than the question.</summary>
     public SessionProtocol.Loss? LastLoss { get; init; }
 
+    public IReadOnlyList<Alarm> Alarms { get; init; } = [];
+
     private LinksView Links => new(links, host => status.Nodes.FirstOrDefault(node => node.Host == host)?.NodeName ?? host.Address);
 
     public void WriteText(TextWriter to, Style style)
@@ -29,6 +31,8 @@ public sealed class StatusView(
         var serving = status.Serving ? style.Good("serving") : style.Bad("not serving");
         to.WriteLine($"view {status.ViewNumber}, {serving}, {HostCount.Of(status, missing)}; answered by {style.Bold(status.NodeName)}");
         to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("away")}: {WhatWaits}" : "")}");
+        foreach (var alarm in Alarms)
+            to.WriteLine($"{style.Bad("alarm")} {alarm.What}{Environment.NewLine}  next: {alarm.Cure}");
         to.WriteLine($"checkpoints {status.Checkpoints}, memory {SizeText.Of(status.BytesUsed)} of {SizeText.Of(status.BytesMax)}");
         if (LastLoss is not null)
             to.WriteLine($"{style.Bad("lost")} {LossView.TextOf(LastLoss)}");
@@ -62,6 +66,7 @@ public sealed class StatusView(
         json.WriteBoolean("serving", status.Serving);
         json.WriteString("journal", status.Journal);
         json.WriteBoolean("journalAway", status.JournalAway);
+        WriteAlarms(json);
         json.WriteNumber("checkpoints", status.Checkpoints);
         json.WriteNumber("bytesUsed", status.BytesUsed);
         json.WriteNumber("bytesMax", status.BytesMax);
@@ -157,6 +162,21 @@ public sealed class StatusView(
             json.WriteStringValue(checkpoint.Name.ToString());
         json.WriteEndArray();
         json.WriteEndObject();
+    }
+
+    private void WriteAlarms(Utf8JsonWriter json)
+    {
+        json.WriteStartArray("alarms");
+        foreach (var alarm in Alarms)
+        {
+            json.WriteStartObject();
+            json.WriteString("kind", alarm.Kind);
+            json.WriteString("what", alarm.What);
+            json.WriteString("next", alarm.Cure);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
     }
 
     private void WriteMissing(Utf8JsonWriter json)

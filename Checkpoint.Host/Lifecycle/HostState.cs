@@ -99,6 +99,8 @@ public sealed class HostState(TimeProvider clock)
     /// <summary>A view that has served does so no more without a lease: a starved host may lose it though it hears all others.</summary>
     public static string WhyNotServing(ReplicaAgentProtocol.AgentFigures agent)
     {
+        if (agent.Alarms.FirstOrDefault(alarm => alarm.Kind != Alarm.JournalBehind) is { } alarm)
+            return alarm.What.ReplaceLineEndings(" ");
         if (agent.Unheard.Count > 0)
             return $"view {agent.ViewNumber} does not serve: {string.Join(", ", agent.Unheard.Select(host => host.Address))} not heard";
         return agent.WithoutLease is { } time

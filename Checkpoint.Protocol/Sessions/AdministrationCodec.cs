@@ -55,6 +55,10 @@ internal static class AdministrationCodec
                 to.U8(40);
                 ActivityCodec.Write(to, activity);
                 break;
+            case NodeAlarms alarms:
+                to.U8(42);
+                AlarmCodec.Write(to, alarms);
+                break;
             case NodeLoss loss:
                 to.U8(41);
                 to.Bool(loss.Last is not null);
@@ -81,6 +85,7 @@ internal static class AdministrationCodec
         NodeClocks clocks => clocks.Rows.Sum(row => 32L + (4L * row.Host.Address.Length)),
         Takeovers takeovers => takeovers.Rows.Sum(row => 96L + (4L * row.Without.Address.Length)),
         Activity activity => (8L * activity.Bounds.Count) + activity.Calls.Sum(row => 16L + (4L * row.Call.Length) + (8L * row.Counts.Count)) + (24L * activity.Updates.Count),
+        NodeAlarms alarms => AlarmCodec.SizeOf(alarms),
         NodeLoss loss => 24L + (loss.Last?.Names.Sum(name => 4L + name.Bytes.Length) ?? 0),
         _ => 0,
     };

@@ -100,6 +100,7 @@ internal static class CommandCodec
             42 => new GetTakeovers(),
             43 => new GetActivity(),
             44 => new GetNodeLoss(),
+            45 => new GetNodeAlarms(),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -175,6 +176,9 @@ internal static class CommandCodec
                 break;
             case GetNodeLoss:
                 to.U8(44);
+                break;
+            case GetNodeAlarms:
+                to.U8(45);
                 break;
             case DeclareDead dead:
                 to.U8(41);

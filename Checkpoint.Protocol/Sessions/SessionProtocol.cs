@@ -156,6 +156,9 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="NodeLoss"/>. Likewise.</summary>
     public sealed record GetNodeLoss : Command;
 
+    /// <summary>Ok with <see cref="NodeAlarms"/>. Likewise.</summary>
+    public sealed record GetNodeAlarms : Command;
+
     /// <summary>Ok with <see cref="CheckpointList"/>: every checkpoint this host knows, by name.</summary>
     public sealed record ListCheckpoints : Command;
 
@@ -277,6 +280,9 @@ public static class SessionProtocol
 
     /// <param name="Last">The newest loss that the journal had on record when the answering host started, or that its start found; null: there was none.</param>
     public sealed record NodeLoss(Loss? Last) : Report;
+
+    /// <summary>What the answering host cannot put right by itself; empty when all is well.</summary>
+    public sealed record NodeAlarms(IReadOnlyList<Alarm> Rows) : Report;
 
     /// <summary>Checkpoints that ended because no running host had a replica.</summary>
     /// <param name="FoundAt">When a starting host found it, in nanoseconds since 1970 UTC.</param>

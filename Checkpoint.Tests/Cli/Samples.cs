@@ -65,6 +65,7 @@ internal static class Samples
         ]),
         SessionProtocol.GetNodeMissing => new SessionProtocol.NodeMissing(
             [new("node3", new HostId("127.0.0.1:4713", 9), 1_700_000_000_000_000_000, true), new("node2", Other, 1_700_000_001_500_000_000, false)]),
+        SessionProtocol.GetNodeAlarms => new SessionProtocol.NodeAlarms([]),
         SessionProtocol.GetNodeLoss => new SessionProtocol.NodeLoss(null),
         SessionProtocol.GetTakeovers => new SessionProtocol.Takeovers(
         [

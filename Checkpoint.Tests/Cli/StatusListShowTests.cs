@@ -143,6 +143,7 @@ public sealed class StatusListShowTests
               "serving": true,
               "journal": "ok",
               "journalAway": false,
+              "alarms": [],
               "checkpoints": 1,
               "bytesUsed": 2048,
               "bytesMax": 1073741824,

@@ -91,6 +91,29 @@ public sealed class PostgreSqlFailoverSpecs : IAsyncLifetime
         await _cluster.AssertSavedAsync(1, Before);
     }
 
+    [Fact(DisplayName = "A host whose view the journal has replaced stops serving and says why; one command gives it the journal back, with its content")]
+    public async Task Replaced()
+    {
+        var a = _cluster.Start(0);
+        await a.ReadyAsync();
+        await _cluster.SaveAsync(0, Before);
+        a.Pause();
+        await _primary.SqlAsync("DELETE FROM journal");
+        var b = _cluster.Start(1, $"akka.cluster.seed-nodes=[\"akka.tcp://checkpoint@{_cluster.AddressOf(1)}\"]");
+        await b.ReadyAsync();
+        await _cluster.SaveAsync(1, Before[0]);
+        var fencing = await _cluster.FencingAsync(1);
+        b.Pause(); // Its port stays open, so only an operator can say that it is gone.
+        a.Resume();
+
+        Assert.Contains($"checkpoint force {b.Address} --yes", await _cluster.StatusAsync(0, CliExit.NotServing), StringComparison.Ordinal);
+        var forced = await _cluster.CommandAsync(0, "force", b.Address, "--yes");
+
+        Assert.True(forced.ExitCode == CliExit.Ok, forced.Error);
+        await _cluster.AssertSavedAsync(0, Before);
+        Assert.True(await _cluster.FencingAsync(0) > fencing);
+    }
+
     [Fact(DisplayName = "A host that starts while no server is the primary waits for one")]
     public async Task Switchover()
     {

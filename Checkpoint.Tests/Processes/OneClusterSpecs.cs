@@ -79,7 +79,7 @@ public sealed class OneClusterSpecs
         await a.ReadyAsync();
 
         await cluster.StatusAsync(1, CliExit.NotServing);
-        await cluster.StatusAsync(2, CliExit.NotServing);
+        Assert.Contains($"alarm this host does not serve, because the seed {cluster.AddressOf(0)}", await cluster.StatusAsync(2, CliExit.NotServing), StringComparison.Ordinal);
         var other = await cluster.FencingAsync(0);
         a.Kill();
         await cluster.StatusAsync(1, CliExit.Ok);

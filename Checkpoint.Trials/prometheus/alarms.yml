@@ -185,3 +185,18 @@ tests:
           - exp_labels: { job: checkpoint }
             exp_annotations: { summary: "7 checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }
       - { alertname: CheckpointLost, eval_time: 62m, exp_alerts: [] }
+
+  - name: A journal loses a view and is repaired between two scrapes, and a host meets a second cluster
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'checkpoint_journal_behind{job="checkpoint", instance="a"}', values: "0x80" }
+      - { series: 'checkpoint_journal_losses_total{job="checkpoint", instance="a"}', values: "0x3 1x76" }
+      - { series: 'checkpoint_second_cluster{job="checkpoint", instance="a"}', values: "0x3 1x4 0x70" }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{alertname="CheckpointJournalBehind"}', value: 1 }
+          - { labels: '{alertname="CheckpointSecondCluster"}', value: 1 }
+      - { expr: "ALERTS", eval_time: 17m, exp_samples: [] }

@@ -87,6 +87,7 @@ internal static class SessionSamples
         new TrackFrom(3, null),
         new GetNodeLoss(),
         new Drain("node2", IsForced: true),
+        new GetNodeAlarms(),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -112,5 +113,6 @@ internal static class SessionSamples
         new Tracked(12, null),
         new NodeLoss(null),
         new NodeLoss(new(1_700_000_000_000_000_000, 7, [Name])),
+        new NodeAlarms([new(Alarm.JournalDiverged, "what", "cure", [Host])]),
     ];
 }

@@ -1,0 +1,34 @@
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Protocol;
+
+/// <summary>The bytes of <see cref="NodeAlarms"/>.</summary>
+internal static class AlarmCodec
+{
+    /// <summary>Three empty texts and an empty list.</summary>
+    private const int AlarmMinBytes = 16;
+
+    public static void Write(WireWriter to, NodeAlarms alarms)
+    {
+        to.U32((uint)alarms.Rows.Count);
+        foreach (var alarm in alarms.Rows)
+        {
+            to.Text(alarm.Kind);
+            to.Text(alarm.What);
+            to.Text(alarm.Cure);
+            to.Hosts(alarm.Hosts);
+        }
+    }
+
+    public static NodeAlarms Read(ref WireReader from)
+    {
+        var rows = new Alarm[from.Count(AlarmMinBytes)];
+        for (var i = 0; i < rows.Length; i++)
+            rows[i] = new Alarm(from.Text(), from.Text(), from.Text(), from.Hosts());
+        return new NodeAlarms(rows);
+    }
+
+    /// <summary>At least as many bytes as they take.</summary>
+    public static long SizeOf(NodeAlarms alarms) => alarms.Rows.Sum(alarm =>
+        AlarmMinBytes + (4L * (alarm.Kind.Length + alarm.What.Length + alarm.Cure.Length)) + alarm.Hosts.Sum(host => 12L + (4L * host.Address.Length)));
+}
