@@ -85,6 +85,20 @@ public sealed class MisuseTests : IAsyncLifetime
         await disposed.Task.WaitAsync(Patience);
     }
 
+    [Fact(DisplayName = "A handler of ConnectionChanged that was removed is not called any more")]
+    public async Task Removed_handler()
+    {
+        List<string> called = [];
+        EventHandler<ConnectionChangedEventArgs> removed = (_, _) => called.Add("removed");
+        _client.ConnectionChanged += removed;
+        _client.ConnectionChanged += (_, _) => called.Add("kept");
+        _client.ConnectionChanged -= removed;
+
+        await _client.DisposeAsync();
+
+        Assert.Equal("kept", Assert.Single(called.Distinct()));
+    }
+
     [Fact(DisplayName = "After its client is disposed of, a handle answers BAD_HANDLE and a reader of changes ends")]
     public async Task Disposed_client()
     {
