@@ -6,6 +6,7 @@ exec 9>>"$1"
 flock --nonblock 9 || { echo "overlap $2"; exit 99; }
 sleep 120 &
 (sleep 120 &)
+# shellcheck disable=SC2016 # The inner shell expands its own argument.
 (setsid sh -c 'trap "sleep 0.2; exit" TERM; sleep 120 & echo "$1"; wait' daemon "started $2 $$ $PPID" &)
 trap 'exit 5' USR1
 sleep 120 &
