@@ -49,13 +49,14 @@ public sealed class SessionActorTests : TestKit
         Assert.Equal((7L, new Registry.OpenPresent(incarnation, open.Opener)), (present.ViewNumber, Assert.Single(present.Opens)));
     }
 
-    [Fact(DisplayName = "A roll call of a lower term than one answered is not answered, and none is before a view serves")]
+    [Fact(DisplayName = "A roll call of a lower term than one answered is refused with that term, and none is answered before a view serves")]
     public async Task Terms()
     {
         _registry.Tell(new Registry.RollCall(Name, 5, 1), TestActor);
         Sys.EventStream.Publish(new Agent.ViewServing(7, [SessionDriver.Host]));
         Assert.Equal(5, (await RollCallAsync(5)).Term);
-        _registry.Tell(new Registry.RollCall(Name, 4, 1), TestActor);
+        var refusal = await RollCallAsync(4);
+        Assert.Equal((5L, RollCallTerms.RefusalNumber), (refusal.Term, refusal.Number));
         Assert.Equal(6, (await RollCallAsync(6)).Term);
     }
 
