@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Export;
+using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Commands;
 
@@ -15,7 +16,7 @@ public static class ExportCommand
             Description = "Only the checkpoints of these names; * stands for any text (in quotes, against the shell)",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        var replace = new Option<bool>("--replace") { Description = "Replace FILE when it exists, unless it has checkpoints that the new export lacks" };
+        var replace = new Option<bool>("--replace") { Description = "Replace FILE when it exists, unless it has content that the hosts may have lost" };
         var force = new Option<bool>("--force") { Description = "With --replace: replace it even then" };
         var skip = new Option<bool>("--skip-unreadable") { Description = "Leave out corrupted sections and checkpoints that cannot be read, instead of failing" };
         var command = new Command("export", "Saves checkpoints with their sections into a file, while programs go on using them") { file, names, replace, force, skip };
@@ -40,15 +41,8 @@ public static class ExportCommand
                 using var output = new ExportOutput(invocation.Terminal, path, replaces, cancel);
                 isStandardOutput = output.IsStandardOutput;
                 await WriteAsync(output.Stream, cancel);
-                if (!forces && output.Replacement is var (old, successor)
-                    && BackupGuard.Objection(old, successor, _report.Checkpoints, AisTime.Now(invocation.Terminal.Clock)) is { } objection)
-                {
-                    throw new CliFailure(
-                        ExitCode.LocalFile,
-                        $"{path} was not replaced: {objection}",
-                        "if the hosts have lost content, restore it with 'checkpoint import'; else export to another file, or add --force");
-                }
-
+                if (!forces && output.Replacement is var (old, successor))
+                    Protect(old, successor);
                 output.Commit(_report.Notes);
             }
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
@@ -60,15 +54,31 @@ public static class ExportCommand
             _report.Write(invocation, toError: isStandardOutput);
         }
 
+        private void Protect(string old, string successor)
+        {
+            if (BackupGuard.Objection(old, successor, _report, AisTime.Now(invocation.Terminal.Clock)) is { } objection)
+            {
+                throw new CliFailure(
+                    ExitCode.LocalFile,
+                    $"{path} was not replaced: {objection}",
+                    "if the hosts have lost content, restore it with 'checkpoint import'; else export to another file, or add --force");
+            }
+
+            if (BackupGuard.KeepIfBeforeLoss(old, _report.LastLoss) is { } kept)
+                _report.Notes.Add($"the hosts have lost checkpoints since the previous export: it is kept as {kept}");
+        }
+
         private async Task WriteAsync(Stream output, CancellationToken cancel)
         {
             await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
-            var rows = (await link.ListCurrentAsync(cancel)).FindAll(row => patterns.Match(row.Name));
-            var present = rows.Select(row => row.Name).ToHashSet();
-            patterns.RequireEachIn(present);
+            var all = await link.ListCurrentAsync(cancel);
+            var (rows, present) = (all.FindAll(row => patterns.Match(row.Name)), _report.Existing);
+            present.UnionWith(all.Select(row => row.Name));
+            patterns.RequireIn(present);
 
             // It has the programs that are active, and nothing else: they end with their processes, and a copy would name the dead.
-            _report.Leaders = rows.Where(row => row.Name.Equals(ActiveNames.Checkpoint)).Sum(row => row.Sections);
+            if (rows.Exists(row => row.Name.Equals(ActiveNames.Checkpoint) && row.Sections > 0))
+                _report.Leaders = await link.CallAsync(client => CountLeadersAsync(client, cancel), cancel);
             rows.RemoveAll(row => row.Name.Equals(ActiveNames.Checkpoint));
             using var progress = new SectionProgress(invocation.Terminal, rows.Count);
             using var writer = new ExportWriter(output) { Progress = progress };
@@ -80,8 +90,17 @@ public static class ExportCommand
                 _report.Notes.Add($"{row.Name} was deleted during the export: it is left out");
             }
 
-            patterns.RequireEachIn(present);
+            _report.Notes.AddRange(patterns.RequireIn(present).Select(pattern => $"no checkpoint matches {pattern}"));
             writer.Finish();
+            if (replaces && !forces) // Last: a host of an earlier release ends the connection at this question.
+                _report.LastLoss = (await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel))?.Last;
+        }
+
+        /// <summary>The service's own sections there begin with a byte that no name has.</summary>
+        private static async ValueTask<int> CountLeadersAsync(CheckpointClient client, CancellationToken cancel)
+        {
+            await using var leaders = await client.TryOpenAsync(ActiveNames.Checkpoint, OpenFlags.Read, cancel);
+            return leaders is null ? 0 : await leaders.DescriptorsAsync(cancel: cancel).CountAsync(section => section.Id.Bytes.Span is not [0xFF, ..], cancel);
         }
 
         /// <returns>False when the checkpoint does not exist any more.</returns>

@@ -1,24 +1,28 @@
+using System.Globalization;
 using Checkpoint.Cli.Files;
 using Contents = System.Collections.Generic.Dictionary<Checkpoint.CheckpointName, System.Collections.Generic.Dictionary<Checkpoint.SectionId, bool>>;
 
 namespace Checkpoint.Cli.Export;
 
 /// <summary>
-/// Decides whether a new export may replace an old one. It may not when it lacks a checkpoint of the old one. Nor may it lack sections of a checkpoint that has corrupted
-/// ones, or that was created after the old file was written: programs create their checkpoints anew after a restart of all hosts. Other sections were deleted on purpose.
+/// Decides whether a new export may replace an old one. What it lacks was deleted on purpose if the hosts have kept their content since the old file was written: they
+/// report no later loss, and still have a checkpoint of that time. Else it may lack no checkpoint, and no section of one that was created later, as programs do after a
+/// restart of all hosts. It may never lack sections of a checkpoint that has corrupted ones, or a checkpoint that the hosts still have.
 /// </summary>
 internal static class BackupGuard
 {
     private const int NamesShownMax = 10;
 
-    /// <param name="exported">The checkpoints of the new export.</param>
+    /// <param name="report">Of the new export.</param>
     /// <param name="now">Nanoseconds since 1970 UTC. Sections that have expired by then are no loss.</param>
     /// <returns>Why the old export must stay, or null. A file that is damaged or no export need not.</returns>
     /// <exception cref="IOException">The new export cannot be read.</exception>
-    public static string? Objection(string oldPath, string newPath, IReadOnlyList<ExportedCheckpoint> exported, long now)
+    public static string? Objection(string oldPath, string newPath, ExportReport report, long now)
     {
-        var written = AisTime.FromUtc(File.GetLastWriteTimeUtc(oldPath));
-        var suspects = exported.Where(checkpoint => checkpoint.Created >= written || checkpoint.Corrupted > 0).Select(checkpoint => checkpoint.Name).ToHashSet();
+        var written = WrittenAt(oldPath);
+        var isUnbroken = !(report.LastLoss?.FoundAt >= written) && report.Checkpoints.Exists(checkpoint => checkpoint.Created < written);
+        var suspects = report.Checkpoints.Where(checkpoint => (!isUnbroken && checkpoint.Created >= written) || checkpoint.Corrupted > 0)
+            .Select(checkpoint => checkpoint.Name).ToHashSet();
         Contents before;
         try
         {
@@ -37,14 +41,31 @@ internal static class BackupGuard
         }
 
         using var file = FileCalls.Open(newPath, FileAccess.Read);
-        var lost = Losses(before, Read(file, suspects, now)).Order(StringComparer.Ordinal).ToList();
+        var lost = Losses(before, Read(file, suspects, now), name => isUnbroken && !report.Existing.Contains(name)).Order(StringComparer.Ordinal).ToList();
         var more = lost.Count > NamesShownMax ? $" and {lost.Count - NamesShownMax} more" : "";
         return lost.Count == 0 ? null : $"it has what the new export lacks: {string.Join(", ", lost.Take(NamesShownMax))}{more}";
     }
 
-    private static IEnumerable<string> Losses(Contents before, Contents after)
+    /// <summary>
+    /// After a loss programs may have written their first state under the same ids, which looks like a restored backup. So the last export before a loss gets a second name.
+    /// </summary>
+    /// <returns>That name; null when there was no loss since the old file was written.</returns>
+    /// <exception cref="IOException">The name cannot be made.</exception>
+    public static string? KeepIfBeforeLoss(string oldPath, SessionProtocol.Loss? loss)
     {
-        foreach (var (name, sections) in before)
+        if (loss is null || loss.FoundAt < WrittenAt(oldPath))
+            return null;
+        var name = string.Create(CultureInfo.InvariantCulture, $"{oldPath}.before-{AisTime.ToUtc(loss.FoundAt):yyyyMMdd'T'HHmmss'Z'}");
+        if (!File.Exists(name))
+            FileCalls.Link(oldPath, name);
+        return name;
+    }
+
+    private static long WrittenAt(string path) => AisTime.FromUtc(File.GetLastWriteTimeUtc(path));
+
+    private static IEnumerable<string> Losses(Contents before, Contents after, Func<CheckpointName, bool> isDeleted)
+    {
+        foreach (var (name, sections) in before.Where(checkpoint => !isDeleted(checkpoint.Key)))
         {
             if (!after.TryGetValue(name, out var present))
                 yield return name.ToString();

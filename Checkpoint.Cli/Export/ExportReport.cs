@@ -14,6 +14,12 @@ internal sealed class ExportReport(string path)
     /// <summary>The ephemeral sections of the service's own checkpoint: one for each leader.</summary>
     public int Leaders { get; set; }
 
+    /// <summary>The last loss that the host knows; null also for a host of an earlier release.</summary>
+    public SessionProtocol.Loss? LastLoss { get; set; }
+
+    /// <summary>The names that the hosts have, whether they were asked for and readable or not.</summary>
+    public HashSet<CheckpointName> Existing { get; } = [];
+
     private int Ephemeral => Leaders + Checkpoints.Sum(checkpoint => checkpoint.Ephemeral);
 
     /// <param name="toError">Standard output carries the export itself.</param>

@@ -9,11 +9,13 @@ internal sealed class NamePatterns(string[] patterns)
 {
     public bool Match(CheckpointName name) => patterns.Length == 0 || patterns.Any(pattern => Matches(pattern, name));
 
-    /// <exception cref="CliFailure">A pattern matches none of the names.</exception>
-    public void RequireEachIn(IEnumerable<CheckpointName> names)
+    /// <returns>The patterns with a <c>*</c> that match none of the names.</returns>
+    /// <exception cref="CliFailure">One without it matches none, or all do.</exception>
+    public List<string> RequireIn(IEnumerable<CheckpointName> names)
     {
-        if (patterns.Where(pattern => !names.Any(name => Matches(pattern, name))).ToList() is [_, ..] unmatched)
-            throw CliFailure.Refused(AisStatus.NotExist, $"no checkpoint is called {string.Join(" or ", unmatched)}");
+        var unmatched = patterns.Where(pattern => !names.Any(name => Matches(pattern, name))).ToList();
+        var missing = unmatched.Count == patterns.Length ? unmatched : unmatched.FindAll(pattern => !pattern.Contains('*', StringComparison.Ordinal));
+        return missing.Count == 0 ? unmatched : throw CliFailure.Refused(AisStatus.NotExist, $"no checkpoint is called {string.Join(" or ", missing)}");
     }
 
     /// <summary>Byte by byte, as names are.</summary>

@@ -82,6 +82,16 @@ internal static class FileCalls
 
     private static IOException LastError() => new(new Win32Exception(Marshal.GetLastPInvokeError()).Message);
 
+    /// <summary>Gives a file a second name, which must be new.</summary>
+    public static void Link(string path, string name)
+    {
+        if (link(path, name) != 0)
+            throw new IOException($"{name}: {Marshal.GetLastPInvokeErrorMessage()}");
+    }
+
+    [DllImport("libc", SetLastError = true)]
+    private static extern int link(string path, string name);
+
     [DllImport("libc", SetLastError = true)]
     private static extern int statx(int directory, string path, int flags, uint mask, out FileStatus status);
 

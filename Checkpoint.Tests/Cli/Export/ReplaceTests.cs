@@ -1,4 +1,5 @@
 using Checkpoint.Cli;
+using Checkpoint.Hosting;
 using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Cli.Export;
@@ -40,12 +41,52 @@ public sealed class ReplaceTests(ExportHost host) : IAsyncLifetime
         Assert.NotEqual(_backup, File.ReadAllBytes(_file.Path));
     }
 
-    [Fact(DisplayName = "Nor does a host that has lost one of the checkpoints")]
-    public async Task Lost_checkpoint()
+    [Fact(DisplayName = "Nor does an export that leaves out a checkpoint which the hosts still have")]
+    public async Task Narrower_export()
+    {
+        var run = await host.RunAsync("export", _file.Path, "safCkpt=calls", "--replace");
+
+        Assert.Equal(ExitCode.LocalFile, run.ExitCode);
+        AssertUntouched();
+    }
+
+    [Fact(DisplayName = "Checkpoints that come and go, and a pattern that matches none tonight, do not stop the next backup")]
+    public async Task Checkpoints_come_and_go()
     {
         await host.OkAsync("unlink", "safCkpt=counter");
 
-        await AssertRefusedAsync("safCkpt=counter");
+        var run = await host.OkAsync("export", _file.Path, "safCkpt=calls", "safCkpt=count*", "--replace");
+
+        Assert.Contains("no checkpoint matches safCkpt=count*", run.Out + run.Error, StringComparison.Ordinal);
+        Assert.NotEqual(_backup, File.ReadAllBytes(_file.Path));
+    }
+
+    [Fact(DisplayName = "The last backup before a loss is kept when a program has written the same sections again")]
+    public async Task Same_sections_after_a_loss()
+    {
+        var path = Path.Combine(Folder, "nightly");
+        foreach (var state in (string[])["valuable", "initial"])
+        {
+            await using var restarted = await CheckpointHost.StartAsync(new() { DataDirectory = Path.Combine(Folder, "host") });
+            string[][] commands = [["put", "safCkpt=state", "slot", "--text", state], ["export", path, "--replace"], ["export", path, "--replace"]];
+            foreach (var command in commands)
+                Assert.Equal(ExitCode.Ok, (await CliRun.OfAsync([.. command, "--timeout", "30s", "--socket", restarted.SocketPath])).ExitCode);
+        }
+
+        Assert.Contains("valuable", File.ReadAllText(Assert.Single(Directory.GetFiles(Folder, "nightly.before-*"))), StringComparison.Ordinal);
+        Assert.Contains("initial", File.ReadAllText(path), StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "Only leaders count as left out, not the records that the service keeps beside them")]
+    public async Task Leaders_left_out()
+    {
+        await using var own = await CheckpointHost.StartAsync(); // The leaders' checkpoint cannot be unlinked, so the shared host must not get one.
+
+        var (exitCode, json, _) = await host.ShellAsync(
+            Folder, $"""CHECKPOINT_SOCKET='{own.SocketPath}' "$@" run --active job -- "$@" export leaders --json --timeout 30s""");
+
+        Assert.Equal(ExitCode.Ok, exitCode);
+        Assert.Contains("\"ephemeralLeftOut\": 1,", json, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "Nor does a host whose programs have created their checkpoints anew after a restart")]
@@ -82,7 +123,7 @@ public sealed class ReplaceTests(ExportHost host) : IAsyncLifetime
         Assert.Equal(whole.Length, new FileInfo(_file.Path).Length);
     }
 
-    [Fact(DisplayName = "Every name and pattern must match a checkpoint")]
+    [Fact(DisplayName = "Every name must match a checkpoint")]
     public async Task Unmatched_name()
     {
         var run = await host.RunAsync("export", _file.Path, "safCkpt=c*", "safCkpt=typo", "--replace");
