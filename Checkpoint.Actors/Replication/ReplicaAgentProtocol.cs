@@ -211,7 +211,11 @@ public static class ReplicaAgentProtocol
         int Sections,
         int CorruptSections,
         long BytesUsed,
-        bool IsSetAside = false);
+        bool IsSetAside = false)
+    {
+        /// <summary>Those of <see cref="ReplicaHosts"/> whose copy is quarantined, where this host is the primary and has the content.</summary>
+        public IReadOnlyList<HostId> Quarantined { get; init; } = [];
+    }
 
     /// <summary>Hands every orderer of this host over (graceful leave). Answered by <see cref="Done"/> when none is left, or at the deadline.</summary>
     public sealed record DrainHost(ulong Number, long Deadline) : ICommand;

@@ -63,6 +63,9 @@ internal static class StatusReport
             replica.Table?.Count ?? 0,
             replica.Table?.CorruptCount ?? 0,
             replica.Table?.BytesUsed ?? 0,
-            replica.IsSetAside);
+            replica.IsSetAside)
+        {
+            Quarantined = replica is { IsSetAside: false, Orderer: { } orderer } ? [.. replica.FullHosts.Where(orderer.Aside.IsKnownAt)] : [],
+        };
     }
 }

@@ -12,7 +12,7 @@ internal static class LastReplicas
     {
         var staying = status.ViewHosts.Where(host => host != leaver && !unfit.ContainsKey(host)).ToHashSet();
         var last = status.Incarnations
-            .Where(held => held.ReplicaHosts.Contains(leaver) && !held.ReplicaHosts.Any(staying.Contains) && !ActiveNames.Checkpoint.Equals(held.Name))
+            .Where(held => held.ReplicaHosts.Contains(leaver) && !held.ReplicaHosts.Except(held.Quarantined).Any(staying.Contains) && !ActiveNames.Checkpoint.Equals(held.Name))
             .Select(held => held.Name)
             .ToList();
         if (last.Count == 0)

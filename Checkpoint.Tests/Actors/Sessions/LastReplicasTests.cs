@@ -19,6 +19,15 @@ public sealed class LastReplicasTests
         why is null ? null : $"a has the last replica of 1 checkpoint (demo): {why}",
         LastReplicas.Of(Status(new CheckpointName("demo"), complete), View[0], "a", silent.Select(host => View[host]).ToDictionary(host => host, LastReplicas.NoAnswer)));
 
+    [Fact(DisplayName = "A quarantined copy is no replica")]
+    public void Quarantined_copy()
+    {
+        var status = Status(new CheckpointName("demo"), [0, 1]);
+
+        Assert.NotNull(LastReplicas.Of(
+            status with { Incarnations = [status.Incarnations[0] with { Quarantined = [View[1]] }] }, View[0], "a", new Dictionary<HostId, string>()));
+    }
+
     [Fact(DisplayName = "The service's own checkpoint holds no host back")]
     public void Own_checkpoint() => Assert.Null(LastReplicas.Of(Status(ActiveNames.Checkpoint, [0]), View[0], "a", new Dictionary<HostId, string>()));
 
