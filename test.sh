@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds everything and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
-#   ./test.sh                 all tests (at most 25 minutes on 2 cores)
+#   ./test.sh                 all tests (at most 30 minutes on 2 cores)
 #   ./test.sh --quick         without those of the category Long (at most 8 minutes from a fresh clone)
 #   ./test.sh --mutants       does a test notice when a rule is broken? (Checkpoint.Trials/mutants.sh)
 #   ./test.sh --filter WORD   only tests whose full name contains WORD; with --quick too
@@ -86,8 +86,12 @@ chmod 711 "$temporary"
 trap 'end_leftovers; rm -rf "$temporary"' EXIT
 
 step "building"
-Checkpoint.Native/build.sh || broken "the build of Checkpoint.Native failed"
-dotnet build Checkpoint.sln -nologo -v minimal || broken "the build failed"
+Checkpoint.Native/build.sh & # Beside the restore, which leaves a core idle.
+native=$!
+dotnet build Checkpoint.sln -nologo -v minimal
+built=$?
+wait "$native" || broken "the build of Checkpoint.Native failed"
+[ "$built" -eq 0 ] || broken "the build failed"
 
 step "testing${filter:+ ($filter)}"
 # Under nohup SIGHUP would be ignored by everything below, also by the hosts whose reload on SIGHUP is tested.
