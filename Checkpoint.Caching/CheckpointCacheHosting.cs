@@ -45,7 +45,13 @@ public static class CheckpointCacheHosting
         if (builder.Services.LastOrDefault(service => service.ServiceType == typeof(IKeyRingProvider))?.ImplementationType is { } cached)
         {
             builder.Services.AddSingleton<IKeyRingProvider>(services =>
-                new SharedKeyRing((IKeyRingProvider)ActivatorUtilities.CreateInstance(services, cached), services.GetRequiredService<IKeyManager>()));
+            {
+                var client = services.GetRequiredService<ICheckpointClient>();
+                return new SharedKeyRing(
+                    (IKeyRingProvider)ActivatorUtilities.CreateInstance(services, cached),
+                    services.GetRequiredService<IKeyManager>(),
+                    () => client.Status == ConnectionStatus.Connected);
+            });
         }
 
         return builder;

@@ -53,7 +53,8 @@ internal sealed class CheckpointXmlRepository(SharedCheckpoint shared, CacheLog 
     private async ValueTask<List<ReadOnlyMemory<byte>>> SynchronizeAsync(ICheckpoint checkpoint)
     {
         var before = _copies.ToArray();
-        foreach (var (id, copy) in before.Where(known => known.Value.SeenIn != checkpoint.Incarnation))
+        var lost = before.Where(known => known.Value.SeenIn != checkpoint.Incarnation);
+        foreach (var (id, copy) in lost.OrderBy(known => !known.Value.Xml.Span.StartsWith("<revocation"u8))) // Nobody may see a revoked key without its revocation.
             if (await checkpoint.TryCreateSectionAsync(id, copy.Xml).ConfigureAwait(false))
                 log.Restored(id, checkpoint.Name);
 

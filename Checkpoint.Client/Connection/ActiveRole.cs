@@ -118,11 +118,20 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
         // On a thread of its own, which also runs the token's callbacks.
         bool Lead()
         {
-            if ((lease.Confirm() ?? lease.KeepUntil(working = Task.Run(() => work(fencing, ended.Token), ended.Token))) is not { } why)
-                return false;
-            client.TurnLost?.Invoke(section, why);
-            ended.Cancel();
-            return true;
+            var isKept = false;
+            try
+            {
+                if ((lease.Confirm() ?? lease.KeepUntil(working = Task.Run(() => work(fencing, ended.Token), ended.Token))) is { } why)
+                    client.TurnLost?.Invoke(section, why);
+                else
+                    isKept = true;
+                return !isKept;
+            }
+            finally
+            {
+                if (!isKept)
+                    ended.Cancel(); // Also when a listener of the application has thrown: nobody watches the lease any more.
+            }
         }
     }
 

@@ -10,7 +10,7 @@ internal static class ClientClock
 
     /// <returns>The clock itself if it has timestamps or timers of its own, as that of a test has. One that only tells another date has not.</returns>
     public static TimeProvider For(TimeProvider clock) =>
-        clock == TimeProvider.System || (IsInherited(clock.GetTimestamp) && IsInherited(clock.CreateTimer)) ? Real : clock;
+        clock == TimeProvider.System || (clock is not WorkerTimers && IsInherited(clock.GetTimestamp) && IsInherited(clock.CreateTimer)) ? Real : clock;
 
     private static bool IsInherited(Delegate method) => method.Method.DeclaringType == typeof(TimeProvider);
 }

@@ -29,7 +29,7 @@ internal sealed class ClusterWay
     public void Join(ConnectionEffect.Join join)
     {
         if (_finder is null && IsSecretAwaited)
-            _connection.Unreachable(_options.SecretFile, "there is no such file yet; a host makes it at its first start");
+            _connection.Unreachable(_options.SecretFile, $"there is no such file yet; a host makes it at its first start{(_options.Tls is null ? "" : ". If the hosts use TLS without a secret, leave SecretFile empty")}");
         else
             _ = JoinAsync(_finder ??= Task.Run(Begin), join);
     }

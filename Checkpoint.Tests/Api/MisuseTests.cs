@@ -85,6 +85,35 @@ public sealed class MisuseTests : IAsyncLifetime
         await disposed.Task.WaitAsync(Patience);
     }
 
+    [Fact(DisplayName = "A metrics listener that throws on the lease's thread ends the leader's work")]
+    public async Task Listener_throws()
+    {
+        await using var host = await Checkpoint.Hosting.CheckpointHost.StartAsync();
+        await using var client = await CheckpointClient.ConnectAsync(host.ClientOptions);
+        var working = new TaskCompletionSource();
+        var isThisTest = new AsyncLocal<bool> { Value = true };
+        using var listener = new System.Diagnostics.Metrics.MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.Name == "checkpoint.client.call.duration")
+                self.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<double>((_, _, _, _) =>
+        {
+            if (isThisTest.Value && working.Task.IsCompleted && !Thread.CurrentThread.IsThreadPoolThread)
+                throw new InvalidOperationException("a broken exporter");
+        });
+        listener.Start();
+
+        var leading = client.RunAsActiveAsync("job", (_, lost) =>
+        {
+            working.TrySetResult();
+            return Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lost);
+        });
+
+        Assert.Equal("a broken exporter", (await Assert.ThrowsAsync<InvalidOperationException>(() => leading.WaitAsync(Patience))).Message);
+    }
+
     [Fact(DisplayName = "A handler of ConnectionChanged that was removed is not called any more")]
     public async Task Removed_handler()
     {

@@ -34,6 +34,12 @@ public sealed class DataProtectionSpecs
         await using var late = await Server.StartAsync(socket);
         string[] cookies = [before, ofEarly, running.Cookies.Protect("running"), late.Cookies.Protect("late")];
         Assert.All([running, early, late], server => Assert.Equal(["before", "early", "running", "late"], cookies.Select(server.Cookies.Unprotect)));
+
+        // Without a host an unknown key is refused from memory, with no failed call behind it.
+        var foreign = new EphemeralDataProtectionProvider().CreateProtector("cookies").Protect("foreign");
+        cluster.Started[^1].Kill();
+        await Eventually.TrueAsync("the server has lost its host", () => Task.FromResult(late.Client.Status != ConnectionStatus.Connected));
+        Assert.Null(Assert.Throws<System.Security.Cryptography.CryptographicException>(() => late.Cookies.Unprotect(foreign)).InnerException);
     }
 
     private sealed class Server(CheckpointClient client, ServiceProvider services) : IAsyncDisposable

@@ -57,6 +57,14 @@ public sealed class EmbeddedClusterTests : IDisposable
         Assert.Empty(Directory.GetFiles(_directory, "secret", SearchOption.AllDirectories));
     }
 
+    [Fact(DisplayName = "A template that leaves the connection string empty keeps the host's own SQLite journal")]
+    public async Task Empty_connection_string()
+    {
+        await using var host = await CheckpointHost.StartAsync(new() { DataDirectory = _directory, Hocon = "checkpoint.journal.connection-string = \"\"" });
+
+        Assert.True(File.Exists(Path.Combine(_directory, "journal.db")));
+    }
+
     private CheckpointHostOptions Options(int host, string hocon = "") => new()
     {
         NodeName = $"app{host}",
