@@ -138,7 +138,7 @@ public sealed class FailoverRun
             "the standby to go on", () => _pair[0].State is var state && (state.FirstAckedAt > 0 || state.HeldAt > _points[kill] || state.Total is not null), cancel);
         var (name, successor) = (_pair[0].Name, _pair[0].State);
         if (successor.LedAt > killed)
-            Say($"{name} leads {_clock.GetElapsedTime(killed, successor.LedAt).TotalSeconds:0.00} s after the kill, from offset {successor.StartOffset}");
+            Say($"{name} leads {_clock.GetElapsedTime(killed, successor.LedAt).TotalSeconds:0.00} s after the kill, from offset {successor.LedFrom}");
         _outages.Add(_clock.GetElapsedTime(killed, successor.FirstAckedAt > killed ? successor.FirstAckedAt : _clock.GetTimestamp()));
         Say($"{name} acknowledged its first piece {_outages[^1].TotalSeconds:0.00} s after the kill");
     }

@@ -12,6 +12,9 @@ public sealed record WorkerState(string Host)
     /// <summary>The timestamp at which it last began to lead; 0 for never.</summary>
     public long LedAt { get; init; }
 
+    /// <summary>The offset from which it last began to lead.</summary>
+    public long LedFrom { get; init; }
+
     /// <summary>The timestamp of its first acknowledged piece; 0 for none.</summary>
     public long FirstAckedAt { get; init; }
 
@@ -35,8 +38,8 @@ public sealed record WorkerState(string Host)
         ["uses", var host] => this with { Host = host },
         ["waits"] or ["checkpoint:", "waits", ..] => this with { HasJoined = true },
         ["leads", _, _, _, var offset, ..] when Pieces == 0 =>
-            this with { HasJoined = true, LedAt = timestamp, StartOffset = Number(offset), EndOffset = Number(offset) },
-        ["leads", ..] => this with { LedAt = timestamp },
+            this with { HasJoined = true, LedAt = timestamp, LedFrom = Number(offset), StartOffset = Number(offset), EndOffset = Number(offset) },
+        ["leads", _, _, _, var offset, ..] => this with { LedAt = timestamp, LedFrom = Number(offset) },
         ["acked", _, var offset] => this with { Pieces = Pieces + 1, EndOffset = Number(offset), FirstAckedAt = FirstAckedAt > 0 ? FirstAckedAt : timestamp },
         ["holds", var point] => this with { HeldAt = Number(point) },
         ["finished", _, var pieces, ..] => this with { Total = Number(pieces) },
