@@ -11,10 +11,11 @@ namespace Checkpoint.Actors.Existence;
 internal sealed class RowMemory
 {
     private readonly Dictionary<IncarnationId, DeletionReason> _deleted = [];
+    private readonly HashSet<IncarnationId> _lost = [];
     private readonly HashSet<IncarnationId> _mentioned = [];
     private readonly HashSet<(IncarnationId Incarnation, long Duration)> _retentions = [];
 
-    public bool AnyDeleted => _deleted.Count > 0;
+    public bool AnyDeleted => _deleted.Count + _lost.Count > 0;
 
     /// <summary>The newest incarnation that a row created, deleted or not, and when.</summary>
     public (IncarnationId Incarnation, long CreationTime)? LastCreated { get; private set; }
@@ -34,7 +35,7 @@ internal sealed class RowMemory
                 _retentions.Add((set.Incarnation, set.Duration));
                 break;
             case Deleted { Reason: DeletionReason.Lost } lost:
-                _mentioned.Remove(lost.Incarnation); // It ordered no deletion: hosts that had the journal for a while did not know these replicas.
+                _lost.Add(lost.Incarnation);
                 break;
             case Deleted deleted:
                 _deleted[deleted.Incarnation] = deleted.Reason;
@@ -48,6 +49,7 @@ internal sealed class RowMemory
     {
         IEvent[] kept = [.. beingDeleted.Select(id => new Deleted(id, _deleted.GetValueOrDefault(id, DeletionReason.Unknown)))];
         _deleted.Clear();
+        _lost.Clear();
         _mentioned.Clear();
         _retentions.Clear();
         return kept;
@@ -57,13 +59,21 @@ internal sealed class RowMemory
     /// <param name="beingDeleted">Incarnations whose deletion this run has ordered.</param>
     public IReadOnlyList<IEvent> Missing(CheckpointState state, IReadOnlyList<ReplicaAgentProtocol.HeldIncarnation> held, IReadOnlySet<IncarnationId> beingDeleted)
     {
-        // An empty one that no row names may be a creation that was given up and reached the replicas late.
         var living = held
-            .Where(one => one.State.Incarnation is var id
-                && (state.Lives.ContainsKey(id) || (!_deleted.ContainsKey(id) && !beingDeleted.Contains(id) && (!one.IsEmpty || _mentioned.Contains(id)))))
+            .Where(one => state.Lives.ContainsKey(one.State.Incarnation) || (!beingDeleted.Contains(one.State.Incarnation) && IsTakenOver(one)))
             .Select(one => one.State).OrderBy(replica => replica.CreationTime).ToList();
         var linked = living.LastOrDefault(replica => !replica.Unlinked && state.Lives.GetValueOrDefault(replica.Incarnation)?.Unlinked != true);
         return [.. living.SelectMany(replica => Missing(state.Lives.GetValueOrDefault(replica.Incarnation), replica, ReferenceEquals(replica, linked)))];
+    }
+
+    /// <summary>
+    /// An empty one may be a creation that was given up and reached the replicas late. So may one that is recorded as lost, unless this host sees its content: then
+    /// other hosts wrote that row, which had the journal for a while and did not know these replicas.
+    /// </summary>
+    private bool IsTakenOver(ReplicaAgentProtocol.HeldIncarnation one)
+    {
+        var id = one.State.Incarnation;
+        return !_deleted.ContainsKey(id) && (_lost.Contains(id) ? one is { IsEmpty: false, IsCatchingUp: false } : (!one.IsEmpty || _mentioned.Contains(id)));
     }
 
     private IEnumerable<IEvent> Missing(CheckpointLife? life, IncarnationState replica, bool isLinked)

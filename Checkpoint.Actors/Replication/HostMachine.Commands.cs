@@ -108,7 +108,7 @@ public sealed partial class HostMachine
     private Live LiveOf(GetLive live, IReadOnlyList<Replica> replicas) =>
         new(live.Number, AisStatus.Ok, null, _keeper.Number, _keeper.Current!.Hosts, [.. replicas.Select(replica => replica.Id)])
         {
-            Held = [.. replicas.Select(replica => new HeldIncarnation(replica.State, IsEmpty(replica)))],
+            Held = [.. replicas.Select(replica => new HeldIncarnation(replica.State, IsEmpty(replica), replica.Table is null))],
         };
 
     /// <summary>A checkpoint of one section is created with that section.</summary>

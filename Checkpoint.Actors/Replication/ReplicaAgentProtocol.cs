@@ -115,7 +115,8 @@ public static class ReplicaAgentProtocol
     }
 
     /// <param name="IsEmpty">This host knows that it has no content.</param>
-    public sealed record HeldIncarnation(IncarnationState State, bool IsEmpty);
+    /// <param name="IsCatchingUp">This host has no table of it yet, so it cannot tell.</param>
+    public sealed record HeldIncarnation(IncarnationState State, bool IsEmpty, bool IsCatchingUp = false);
 
     // ---- administration ----
 

@@ -34,6 +34,15 @@ public sealed class RowMemoryTests
         Assert.Empty(Missing(Replica, isEmpty: true, Creation, new Deleted(Id, DeletionReason.Lost)));
     }
 
+    [Fact(DisplayName = "A host that is still catching up does not bring back what is recorded as lost")]
+    public void Lost_and_unseen()
+    {
+        var memory = new RowMemory();
+        memory.Add(new Deleted(Id, DeletionReason.Lost));
+
+        Assert.Empty(memory.Missing(CheckpointState.Absent, [new(Replica, IsEmpty: false, IsCatchingUp: true)], new HashSet<IncarnationId>()));
+    }
+
     [Fact(DisplayName = "A deletion that the replicas have not confirmed outlasts the shortening of the rows")]
     public void Shortened()
     {
