@@ -49,13 +49,13 @@ compare() {
 }
 against=()
 [ -z "$last" ] || find .build/pack -name '*.ValidatePackage.semaphore' -delete 2>/dev/null || true # Else what was compared with another release counts for this one.
-pack Checkpoint.Cli
+pack src/Checkpoint.Cli
 for own in Checkpoint.Caching Checkpoint.Testing Checkpoint.MemoryPack Checkpoint.AkkaHosting; do
   compare "$own"
-  pack "$own"
+  pack "src/$own"
 done
-for built in Checkpoint.Hosting Checkpoint.Client Checkpoint.Abstractions; do
-  compare "$built"
+for built in src/Checkpoint.Hosting Checkpoint.Client src/Checkpoint.Abstractions; do
+  compare "${built#src/}"
   pack "$built" --no-build -p:BuildProjectReferences=false
 done
 echo "packages in $output:"

@@ -2,7 +2,7 @@
 # Builds everything and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
 #   ./test.sh                 all tests (at most 30 minutes on 2 cores)
 #   ./test.sh --quick         without those of the category Long (at most 8 minutes from a fresh clone)
-#   ./test.sh --mutants       does a test notice when a rule is broken? (Checkpoint.Trials/mutants.sh)
+#   ./test.sh --mutants       does a test notice when a rule is broken? (tools/Checkpoint.Trials/mutants.sh)
 #   ./test.sh --filter WORD   only tests whose full name contains WORD; with --quick too
 # Last line: N passed, N failed, N skipped. Exit code 0 only if something passed and nothing failed.
 set -uo pipefail
@@ -16,7 +16,7 @@ while [ $# -gt 0 ]; do
   case "$1" in
     --quick) add_filter "Category!=Long" ;;
     --filter) [ $# -ge 2 ] || { echo "--filter needs a word" >&2; exit 2; }; add_filter "FullyQualifiedName~$2"; unset CHECKPOINT_TEST_API_COVERAGE; shift ;;
-    --mutants) shift; unset CHECKPOINT_TEST_API_COVERAGE; exec Checkpoint.Trials/mutants.sh "$@" ;;
+    --mutants) shift; unset CHECKPOINT_TEST_API_COVERAGE; exec tools/Checkpoint.Trials/mutants.sh "$@" ;;
     -h|--help) sed -n '2,7s/^# \{0,1\}//p' "$0"; exit 0 ;;
     *) echo "test.sh: $1? (--quick, --mutants, --filter WORD)" >&2; exit 2 ;;
   esac

@@ -47,7 +47,7 @@ if [ -z "$programs" ]; then
   programs=$PWD/.build/deb/programs
   rm -rf "$programs"
   publish Checkpoint.Host "$programs/host"
-  publish Checkpoint.Cli "$programs/tools"
+  publish src/Checkpoint.Cli "$programs/tools"
 fi
 
 tree=$(mktemp -d)

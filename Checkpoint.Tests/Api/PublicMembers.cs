@@ -12,7 +12,7 @@ internal static class PublicMembers
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private static readonly Assembly[] Packages =
-        [.. Repository.Files.Where(file => Path.GetFileName(file) == "PublicAPI.txt").Select(file => Assembly.Load(Path.GetDirectoryName(file)!))];
+        [.. Repository.Files.Where(file => Path.GetFileName(file) == "PublicAPI.txt").Select(file => Assembly.Load(Path.GetFileName(Path.GetDirectoryName(file))!))];
 
     /// <summary>Methods, constructors, operators and accessors of public types, and each implementation of a public interface.</summary>
     public static IEnumerable<MethodBase> All() => Packages.SelectMany(package => package.GetExportedTypes()).Append(typeof(TlsOptions)).SelectMany(MembersOf)

@@ -95,8 +95,8 @@ public sealed class ConformanceCommandTests : IDisposable
 
     private void Trial(string name, string script)
     {
-        Directory.CreateDirectory(Path.Combine(_home, "Checkpoint.Trials"));
-        File.WriteAllText(Path.Combine(_home, "Checkpoint.Trials", $"{name}.sh"), script);
+        Directory.CreateDirectory(Path.Combine(_home, "tools/Checkpoint.Trials"));
+        File.WriteAllText(Path.Combine(_home, "tools/Checkpoint.Trials", $"{name}.sh"), script);
     }
 
     private void Scripts(int buildExitCode, int kitExitCode)

@@ -29,7 +29,7 @@ public sealed class PublicApiTests
             .SelectMany(type => Members(type).Prepend(Line(type)))
             .Order(StringComparer.Ordinal)
             .ToList();
-        var file = Path.Combine(Root(), one.Assembly.GetName().Name!, "PublicAPI.txt");
+        var file = Path.Combine(Root(), Tidy.Repository.FolderOf(one.Assembly.GetName().Name!), "PublicAPI.txt");
 
         Assert.True(lines.SequenceEqual(File.ReadAllLines(file)), $"{file} has to say (after a review):\n{string.Join('\n', lines)}");
     }

@@ -21,7 +21,7 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
         Assert.Contains("127.0.0.1:4711", program, StringComparison.Ordinal);
         Assert.Contains("SecretFile = \".run/secret\"", program, StringComparison.Ordinal);
         project.Add("hello", program.Replace(".run/secret", TestSecret.File).Replace("127.0.0.1:4711", hosts[0].Address).Replace("127.0.0.1:4712", hosts[1].Address), ["Checkpoint.Client"]);
-        project.Add("embedded", Program("Checkpoint.Hosting/README.md"), ["Checkpoint.Hosting"]);
+        project.Add("embedded", Program("src/Checkpoint.Hosting/README.md"), ["Checkpoint.Hosting"]);
 
         await project.PackAsync();
         Assert.Equal([$"[{OutsideProject.Version}]"], project.OwnRanges().Distinct());
@@ -70,7 +70,7 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
 
     [Fact(DisplayName = "What the page of Checkpoint.Caching prints is how samples/SessionServer begins")]
     public void Session_program_is_the_sample() =>
-        Assert.StartsWith(Program("Checkpoint.Caching/README.md"), Repository.Read("samples/SessionServer/Program.cs"), StringComparison.Ordinal);
+        Assert.StartsWith(Program("src/Checkpoint.Caching/README.md"), Repository.Read("samples/SessionServer/Program.cs"), StringComparison.Ordinal);
 
     [Theory(DisplayName = "No central pin stands in for a version that a package's users get from elsewhere")]
     [InlineData("Checkpoint.Client")]
@@ -78,7 +78,7 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
     [InlineData("Checkpoint.AkkaHosting")]
     public void No_transitive_pins(string package)
     {
-        using var assets = JsonDocument.Parse(Repository.Read($"{package}/obj/project.assets.json"));
+        using var assets = JsonDocument.Parse(Repository.Read($"{Repository.FolderOf(package)}/obj/project.assets.json"));
         var pinned = assets.RootElement.TryGetProperty("centralTransitiveDependencyGroups", out var groups)
             ? groups.EnumerateObject().SelectMany(group => group.Value.EnumerateObject()).Select(package => package.Name)
             : [];

@@ -132,6 +132,6 @@ public sealed class ConformanceSpecs(ITestOutputHelper output)
     private static string CommandLine()
     {
         var built = new DirectoryInfo(AppContext.BaseDirectory);
-        return Repository.PathOf(Path.Combine("Checkpoint.Cli", "bin", built.Parent!.Name, built.Name, "checkpoint.dll"));
+        return Repository.PathOf(Path.Combine("src/Checkpoint.Cli", "bin", built.Parent!.Name, built.Name, "checkpoint.dll"));
     }
 }

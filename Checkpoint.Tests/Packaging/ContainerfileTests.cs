@@ -2,12 +2,12 @@ using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Packaging;
 
-/// <summary>Of its text alone: <c>Checkpoint.Trials/kubernetes.sh</c> builds and runs the image.</summary>
+/// <summary>Of its text alone: <c>tools/Checkpoint.Trials/kubernetes.sh</c> builds and runs the image.</summary>
 public sealed class ContainerfileTests
 {
     [Theory(DisplayName = "The image begins with nothing but a root of our own, and whoever builds it makes that root first")]
     [InlineData("docs/CONTAINERS.md")]
-    [InlineData("Checkpoint.Trials/kubernetes/images.sh")]
+    [InlineData("tools/Checkpoint.Trials/kubernetes/images.sh")]
     public void From_scratch(string builder)
     {
         Assert.Equal(["FROM scratch", "ADD root.tar /"], File.ReadLines(Repository.PathOf("packaging/container/Containerfile")).Where(line => !line.StartsWith('#')).Take(2));

@@ -8,7 +8,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Packaging;
 
 /// <summary>
-/// What packaging/deb.sh makes of programs that are built already. Installing it on a machine with systemd is <c>Checkpoint.Trials/packages.sh</c>.
+/// What packaging/deb.sh makes of programs that are built already. Installing it on a machine with systemd is <c>tools/Checkpoint.Trials/packages.sh</c>.
 /// </summary>
 public sealed partial class DebianPackageTests : IDisposable
 {
@@ -27,7 +27,7 @@ public sealed partial class DebianPackageTests : IDisposable
         var output = Path.GetDirectoryName(HostUnderTest.Assembly())!;
         var programs = _directory.CreateSubdirectory("programs").FullName;
         File.CreateSymbolicLink(Path.Combine(programs, "host"), output);
-        File.CreateSymbolicLink(Path.Combine(programs, "tools"), output.Replace("Checkpoint.Host", "Checkpoint.Cli", StringComparison.Ordinal));
+        File.CreateSymbolicLink(Path.Combine(programs, "tools"), output.Replace("Checkpoint.Host", "src/Checkpoint.Cli", StringComparison.Ordinal));
         var packages = Path.Combine(_directory.FullName, "packages");
         var version = Version().Match(Repository.Read("Directory.Build.props")).Groups[1].Value;
 

@@ -63,7 +63,7 @@ public sealed class PacemakerAgentTests : IDisposable
     [InlineData("active", true)]
     public async Task Leaves_nothing(string agent, bool hasCrashed)
     {
-        var worker = $"{Repository.PathOf("Checkpoint.Trials/handovers/worker.sh")} {_agents.PathOf("lock")} x >{_agents.PathOf("said")}";
+        var worker = $"{Repository.PathOf("tools/Checkpoint.Trials/handovers/worker.sh")} {_agents.PathOf("lock")} x >{_agents.PathOf("said")}";
         _agents.Write("checkpointd", $"[ \"$1\" != --check ] || exit 0; {worker}; exit");
         _agents.Write("checkpoint", $"[ \"$1\" = run ] || exit 0; {worker}; exit");
         await File.WriteAllTextAsync(_agents.PathOf("said"), "");

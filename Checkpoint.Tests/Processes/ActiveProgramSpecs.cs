@@ -24,7 +24,7 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
         unset DOTNET_NOLOGO
         """;
 
-    private static readonly string Worker = Repository.PathOf("Checkpoint.Trials/handovers/worker.sh");
+    private static readonly string Worker = Repository.PathOf("tools/Checkpoint.Trials/handovers/worker.sh");
 
     private readonly string _name = Guid.NewGuid().ToString("N");
 
@@ -203,7 +203,7 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
         HostUnderTest.Program(Path.Combine(directory, "checkpointd"));
 
         var run = await NativeRun.OfAsync(
-            Repository.PathOf("Checkpoint.Trials/handovers.sh"),
+            Repository.PathOf("tools/Checkpoint.Trials/handovers.sh"),
             ["--handovers", "4", "--programs", directory, "--directory", directory, "--ports", string.Join(' ', HostCluster.FreePorts(3))],
             socket: "",
             TimeSpan.FromMinutes(5));

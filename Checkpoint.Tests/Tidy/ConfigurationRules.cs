@@ -52,9 +52,9 @@ public sealed partial class ConfigurationRules
     public void One_reader() => Assert.Empty(Repository.Files
         .Where(file => file.EndsWith(".cs", StringComparison.Ordinal) && !file.StartsWith("Checkpoint.Tests/", StringComparison.Ordinal))
         .Where(file => AkkaGetter().IsMatch(Repository.Read(file)))
-        .Except(new[] { "HostConfiguration", "NetworkRules", "AkkaRules", "AkkaValues" }.Select(name => $"Checkpoint.Host/Configuration/{name}.cs")) // Akka's own keys.
+        .Except(new[] { "HostConfiguration", "NetworkRules", "Akka/AkkaRules", "Akka/AkkaValues" }.Select(name => $"Checkpoint.Host/Configuration/{name}.cs")) // Akka's own keys.
         .Except(["Checkpoint.Actors/Dispatch/SpareThreads.cs"]) // A key of Akka's dispatchers, which no operator sets.
-        .Except(["Checkpoint.Transport/SocketTransportOptions.cs"])); // A section below Akka's, read by an assembly that knows nothing of ours.
+        .Except(["src/Checkpoint.Transport/SocketTransportOptions.cs"])); // A section below Akka's, read by an assembly that knows nothing of ours.
 
     [Fact(DisplayName = "The embedded configuration is the repository's")]
     public void Embedded_text() =>

@@ -32,13 +32,13 @@ public sealed partial class ImportRules
         "Checkpoints/CheckpointActor", "Checkpoints/CheckpointCaller", "Checkpoints/CheckpointEntities", "Checkpoints/CheckpointJournalSerializer", "Checkpoints/CheckpointMessageSerializer", "Checkpoints/CheckpointRegion",
         "Checkpoints/CheckpointWaker", "Checkpoints/ClockTimers", "Checkpoints/EntityRehearsal", "Checkpoints/LostCommands", "Checkpoints/RemoteCaller",
         "Map/BucketSerializer", "Map/MapExtension", "Map/SectionMap.cs",
-        "Replication/AgentNeighbours", "Replication/ClusterWatch", "Replication/ReplicaAgent", "Replication/Links/",
+        "Replication/Agent/", "Replication/Links/",
         "Sessions/Administration", "Sessions/Door", "Sessions/IClientLink", "Sessions/MemberHost", "Sessions/RemoteClientLink", "Sessions/Session.cs",
         "Sessions/SessionRegistry", "Sessions/SessionSerializer", "Sessions/SessionSetup",
-        "Views/HostIds", "Views/ViewDowning", "Views/ViewJournal", "Views/ViewRows",
+        "Membership/HostIds", "Membership/HostSerializer", "Membership/ViewDowning", "Membership/ViewJournal", "Membership/ViewRows",
     ];
 
-    private static readonly string[] Features = ["Checkpoints", "Content", "Existence", "Map", "Replication", "Sessions", "Views"];
+    private static readonly string[] Features = ["Checkpoints", "Content", "Existence", "Map", "Membership", "Messages", "Replication", "Sections", "Sessions"];
 
     [Fact(DisplayName = "Projects reference only what their place in the house allows")]
     public void Project_references()
@@ -46,7 +46,7 @@ public sealed partial class ImportRules
         List<string> faults = [];
         foreach (var (project, allowed) in Allowed)
         {
-            var file = XDocument.Load(Repository.PathOf($"{project}/{project}.csproj"));
+            var file = XDocument.Load(Repository.PathOf($"{Repository.FolderOf(project)}/{project}.csproj"));
             var referenced = file.Descendants("ProjectReference").Select(r => Path.GetFileNameWithoutExtension(r.Attribute("Include")!.Value.Replace('\\', '/')));
             faults.AddRange(referenced.Except(allowed).Select(bad => $"{project} references {bad}"));
             if (project == "Checkpoint.Protocol")
@@ -62,7 +62,7 @@ public sealed partial class ImportRules
         List<string> faults = [];
         foreach (var file in Repository.Files.Where(file => file.EndsWith(".cs", StringComparison.Ordinal)))
         {
-            var project = file.Split('/')[0];
+            var project = file.Split('/').First(part => part is not ("src" or "tools"));
             foreach (Match match in Using().Matches(Repository.Read(file)))
             {
                 var name = match.Groups["name"].Value;

@@ -11,7 +11,7 @@ public sealed partial class PropertyRules
     public void Judged()
     {
         var judged = Repository.Files
-            .Where(file => file.StartsWith("Checkpoint.Simulation/", StringComparison.Ordinal))
+            .Where(file => file.StartsWith("tools/Checkpoint.Simulation/", StringComparison.Ordinal))
             .SelectMany(file => Verdict().Matches(Repository.Read(file)).Select(match => match.Groups["id"].Value))
             .ToHashSet();
 
@@ -23,7 +23,7 @@ public sealed partial class PropertyRules
     public void Named()
     {
         var tests = TestFile().Matches(Page).Select(match => $"Checkpoint.Tests/{match.Groups["file"].Value}");
-        var trials = Trial().Matches(Page).Select(match => $"Checkpoint.Trials/{match.Groups["file"].Value}");
+        var trials = Trial().Matches(Page).Select(match => $"tools/Checkpoint.Trials/{match.Groups["file"].Value}");
 
         Assert.Empty(tests.Concat(trials).Except(Repository.Files));
         Assert.NotEmpty(tests);

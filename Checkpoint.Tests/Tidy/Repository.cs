@@ -12,6 +12,9 @@ public static class Repository
 
     public static string PathOf(string file) => Path.Combine(Root, file);
 
+    /// <summary>The folder of a project, by its path below the root.</summary>
+    public static string FolderOf(string project) => Path.GetDirectoryName(Files.Single(file => Path.GetFileName(file) == $"{project}.csproj"))!;
+
     public static string Read(string file) => File.ReadAllText(PathOf(file));
 
     private static string FindRoot()

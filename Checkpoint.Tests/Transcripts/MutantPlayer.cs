@@ -1,6 +1,6 @@
 namespace Checkpoint.Tests.Transcripts;
 
-/// <summary>For Checkpoint.Trials/mutants.sh, which makes a program of this folder: all transcripts with each planted fault, in one process.</summary>
+/// <summary>For tools/Checkpoint.Trials/mutants.sh, which makes a program of this folder: all transcripts with each planted fault, in one process.</summary>
 internal static class MutantPlayer
 {
     /// <param name="results">Gets a file FAULT with the names of the transcripts that fail, and in FAULT.said/ what came of each of these.</param>

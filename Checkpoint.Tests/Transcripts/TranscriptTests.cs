@@ -7,7 +7,7 @@ namespace Checkpoint.Tests.Transcripts;
 /// </summary>
 public sealed class TranscriptTests
 {
-    private const string Folder = "Checkpoint.Tests/Transcripts";
+    private const string Folder = "Checkpoint.Tests/Transcripts/testdata";
 
     public static TheoryData<string> Names() => [.. Directory.GetFiles(Repository.PathOf(Folder), "*.txt").Select(file => Path.GetFileNameWithoutExtension(file)).Order(StringComparer.Ordinal)];
 
@@ -27,7 +27,7 @@ public sealed class TranscriptTests
     [Fact(DisplayName = "Every transcript names a fault with which it fails, and only such as ./test.sh --mutants plants")]
     public void Faults()
     {
-        var planted = Repository.Read("Checkpoint.Trials/Mutants/mutants.txt").Split("\n\n").Select(entry => entry.Split(' ')[0]).ToHashSet();
+        var planted = Repository.Read("tools/Checkpoint.Trials/Mutants/mutants.txt").Split("\n\n").Select(entry => entry.Split(' ')[0]).ToHashSet();
 
         Assert.All(Directory.GetFiles(Repository.PathOf(Folder), "*.txt"), file =>
         {
@@ -42,7 +42,7 @@ public sealed class TranscriptTests
     [InlineData("harness.txt", "")]
     public void Plantable(string list, string folder)
     {
-        var mutants = Repository.Read($"Checkpoint.Trials/Mutants/{list}").Split("\n\n")
+        var mutants = Repository.Read($"tools/Checkpoint.Trials/Mutants/{list}").Split("\n\n")
             .Select(entry => entry.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !line.StartsWith('#')).ToArray())
             .Where(lines => lines.Length > 0)
             .ToArray();

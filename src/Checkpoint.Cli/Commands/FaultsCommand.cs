@@ -1,0 +1,28 @@
+using System.CommandLine;
+using System.Diagnostics;
+using Checkpoint.Cli.Native;
+
+namespace Checkpoint.Cli.Commands;
+
+/// <summary>Starts the trial that checks every call while hosts die: a program of its own, for it may know more of the service than this one.</summary>
+public static class FaultsCommand
+{
+    private const string Script = "tools/Checkpoint.Trials/faults.sh";
+
+    public static Command Build(CommandTree tree)
+    {
+        var arguments = new Argument<string[]>("ARGUMENT")
+        {
+            Description = "The trial's: [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network]",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var command = new Command("faults", "Has hosts of its own, their journal and their network fail under C and .NET clients, and checks every answer (linearizability)") { arguments };
+        tree.SetAction(command, (invocation, parsed, cancel) =>
+        {
+            var script = NativePrograms.FileOfCheckout(invocation.Terminal, Script);
+            invocation.Terminal.Flush();
+            return NativePrograms.RunAsync(new ProcessStartInfo("bash", [script, .. parsed.GetValue(arguments) ?? []]), null, null, cancel);
+        });
+        return command;
+    }
+}

@@ -1,0 +1,47 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Globalization;
+using Checkpoint.Cli.Native;
+
+namespace Checkpoint.Cli.Commands;
+
+/// <summary><c>bench --peers</c>: starts the trial that compares the service with Redis, a program of its own.</summary>
+public sealed class PeersBench
+{
+    private const string Script = "tools/Checkpoint.Trials/peers.sh";
+
+    /// <summary>For the trial to end what it started, when this is interrupted.</summary>
+    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(10);
+
+    private readonly Option<bool> _peers = new("--peers") { Description = "Three hosts of its own and Redis with two replicas, by turns; installs Redis when it is missing (apt-get)" };
+    private readonly ValueOption<int> _rounds = Values.Count("--rounds", "With --peers: measure each row so often", 5, "5");
+    private readonly Option<string?> _row = new("--row") { Description = "With --peers: only the rows whose names begin so", HelpName = "NAME" };
+
+    public void AddTo(Command command)
+    {
+        command.Options.Add(_peers);
+        command.Options.Add(_rounds);
+        command.Options.Add(_row);
+        command.Validators.Add(result =>
+        {
+            if (!result.GetValue(_peers) && (result.GetResult(_rounds) ?? result.GetResult(_row)) is { } alone)
+                result.AddError($"{alone.Option.Name} is for --peers");
+        });
+    }
+
+    public bool IsAsked(ParseResult parsed) => parsed.GetValue(_peers);
+
+    public Task<int> RunAsync(Invocation invocation, ParseResult parsed, CancellationToken cancel)
+    {
+        List<string> arguments =
+        [
+            NativePrograms.FileOfCheckout(invocation.Terminal, Script), "--rounds", _rounds.Of(parsed).ToString(CultureInfo.InvariantCulture),
+        ];
+        if (parsed.GetValue(_row) is { } row)
+            arguments.AddRange(["--row", row]);
+        if (invocation.Json)
+            arguments.Add("--json");
+        invocation.Terminal.Flush();
+        return NativePrograms.RunAsync(new ProcessStartInfo("bash", arguments), null, null, cancel, EndPatience);
+    }
+}

@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# Calls of C and .NET clients while everything around them fails: clients of both kinds create, delete, write and read the sections of one checkpoint with replicas on
+# all hosts (WR_ALL_REPLICAS), alone and as vectors, small ones and one that is sent in pieces, let some expire, open, create and unlink names, take turns as the
+# active program, and keep a copy. Meanwhile hosts are killed, stopped (SIGSTOP), ended by SIGTERM, ended again and again while they start, and two at once where a
+# third is left; an active program is killed; a host's clock is wrong; the journal's disk is full. The next thing fails as soon as the service is back, while others
+# still last and hosts still start. Every call is recorded; when each kind of fault has had its turn a checker decides whether one order of the calls explains all
+# answers (linearizability). TIMEOUT means done once or never, every other failure not done.
+# Beside that, with a few calls a second: asynchronous checkpoints, retention, iterations, races for the last free sections, and at rest the count of openers and
+# the bytes of all hosts (S2, S3, S9, S13, S17, S15, S18 of docs/PROPERTIES.md). The line "also judged" says how much of each.
+# usage: ./checkpoint faults [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network]
+#        (10 minutes, all kinds, a random seed, 3 hosts)
+#   --each N   until there were N faults of each kind, however long that takes
+#   --kinds    only these, as the last line names them: --kinds "kill,two at once"
+#   --network  as on several machines: mutual TLS; a PostgreSQL server as journal, which ends or hangs; a network between the hosts that is cut, cut one way, slow,
+#              resets connections, and damages bytes (root, iproute2, nftables)
+# Prints a line for each fault and for each window of calls, the few calls that contradict one another if any do, and one line for all. Exit code 0 when there was none, 1 when there was,
+# or one that could not be decided, or anything else was wrong (a host ended as none should, a client was not served again, two leaders had one number), or the run
+# broke off. Everything it writes is in .run/faults.
+. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+
+minutes=10 each=0 kinds= nodes=3 profile=default network=0 texts="profile kinds" options=()
+read_options "minutes each nodes" network "$@"
+if [ "$network" = 1 ]; then
+  [ "$(id -u)" = 0 ] || { echo "faults.sh: --network needs root" >&2; exit 2; }
+  command -v ip >/dev/null || { echo "faults.sh: apt-get install iproute2" >&2; exit 2; }
+  command -v nft >/dev/null || { echo "faults.sh: apt-get install nftables" >&2; exit 2; }
+  . tools/Checkpoint.Trials/postgresql.sh
+fi
+build_all Faults/caller.c
+if [ "$network" = 1 ]; then
+  . tools/Checkpoint.Trials/certificates.sh
+  for ((i = 1; i <= nodes; i++)); do issue "node$i" "IP:10.78.0.1$i"; done
+  issue peer IP:10.78.0.1
+  config=$run/host.conf options=(--certificates "$certificates")
+  echo "include \"$PWD/hocon/host.conf\"" >"$config"
+  inside=(unshare --net --mount bash tools/Checkpoint.Trials/Partitions/network.sh "$nodes")
+  trap stop_postgresql EXIT
+  start_postgresql
+else
+  # A disk of its own, which only the trial's processes see.
+  journal=$run/journal
+  mkdir "$journal"
+  [ "$(id -u)" = 0 ] && user=() || user=(--map-root-user)
+  inside=(unshare --mount "${user[@]}" bash -c 'mount -t tmpfs -o size=16m tmpfs "$0" && exec "$@"' "$journal")
+fi
+use_profile "$profile"
+[ "$each" = 0 ] && length=(--minutes "$minutes") || length=(--each "$each")
+[ -z "$kinds" ] || options+=(--kinds "$kinds")
+echo "this run again: ./checkpoint faults ${length[*]}${kinds:+ --kinds \"$kinds\"} --nodes $nodes --profile $profile$([ "$network" = 0 ] || echo " --network") --seed $seed"
+run_trial --minutes "$minutes" --each "$each" --nodes "$nodes" --caller "$run/programs/caller" --journal "$journal" "${options[@]}"

@@ -1,0 +1,114 @@
+#!/usr/bin/env bash
+# docs/CONTAINERS.md on a real Kubernetes: an API server with its controllers, and three nodes with containerd and a kubelet each, in namespaces of this machine.
+# The page's commands start three hosts; one is killed, a pod is deleted, all are restarted one by one, a node is drained, and in the end all pods are deleted.
+# usage: tools/Checkpoint.Trials/kubernetes.sh [--folder FOLDER] [--packages FOLDER] [--keep]     (some 10 minutes, and the packages; root; 4 GB of memory)
+#   --folder FOLDER     where the image's Debian is made, once, and kept for the next time (.run/debian)
+#   --packages FOLDER   what packaging/deb.sh has made there, instead of making them
+#   --keep              then runs commands that are typed: kubectl get pods
+# Kubernetes comes from conda-forge: micromamba create -p FOLDER -c conda-forge kubernetes-server kubernetes-node kubernetes-client etcd coredns, and PATH=FOLDER/bin:$PATH
+# Prints a line for each thing that was looked at; exit code 0 when all are as they should be. Logs are in .run/kubernetes.
+. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+
+folder=.run/debian packages="" keep="" texts="folder packages"
+read_options "" keep "$@"
+run=$PWD/$run
+images=("$run/pause.tar" "$run/checkpointd.tar")
+. tools/Checkpoint.Trials/kubernetes/cluster.sh
+
+# The images, and then the trial in namespaces of its own, of which it is the first process: the kernel ends all that it has started.
+if [ $$ != 1 ]; then
+  [ "$(id -u)" = 0 ] || { echo "$trial.sh: namespaces need root" >&2; exit 2; }
+  for tool in etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kubectl coredns; do
+    command -v "$tool" >/dev/null || { echo "$trial.sh: $tool is missing (--help)" >&2; exit 2; }
+  done
+  for tool in containerd:containerd runc:runc podman:podman debootstrap:debootstrap ip:iproute2 gcc:gcc; do
+    command -v "${tool%:*}" >/dev/null || { echo "$trial.sh: ${tool%:*} is missing: apt-get install ${tool#*:}" >&2; exit 2; }
+  done
+  [ -x /usr/lib/cni/bridge ] || { echo "$trial.sh: apt-get install containernetworking-plugins" >&2; exit 2; }
+  rm -rf "$run"
+  mkdir -p "$run/pause" "$folder"
+  . tools/Checkpoint.Trials/kubernetes/images.sh
+  ./checkpoint --help >/dev/null # Builds itself when it has changed.
+  journal=$(mktemp -d)
+  code=0
+  journal=$journal unshare --mount --pid --net --fork --kill-child --mount-proc "$PWD/tools/Checkpoint.Trials/$trial.sh" "$@" || code=$?
+  remove_cgroups
+  rm -rf "$journal" "$run"/node?/{var,run} "$run"/*.tar
+  exit "$code"
+fi
+
+declare -A node
+. tools/Checkpoint.Trials/kubernetes/database.sh
+mount --make-rprivate /
+start_control_plane
+for number in 1 2 3; do start_node "$number"; done
+kubectl config set-context --current --namespace checkpoint >/dev/null
+failed=0
+check() { # what command
+  local since=$SECONDS
+  if bash -c "set -eo pipefail; $2" >"$run/said" 2>&1; then
+    echo "ok    $1 ($((SECONDS - since)) s)"
+  else
+    echo "FAIL  $1: $2"
+    tail -n 30 "$run/said" | sed 's/^/      /'
+    failed=1
+  fi
+}
+# Within some minutes.
+soon() { check "$1" "for i in \$(seq 300); do if $2; then exit 0; fi; sleep 1; done; kubectl get pods -o wide; kubectl get events | tail; exit 1"; }
+ready="kubectl wait --for=condition=Ready --timeout=1s"
+all_ready="kubectl rollout status statefulset/checkpoint --timeout=1s"
+at() { echo "kubectl exec checkpoint-$1 -- checkpoint"; }
+
+page() { sed -n '/^## Kubernetes/,/^## What/s/^    //p' docs/CONTAINERS.md; }
+
+echo "== the page"
+soon "three nodes are ready" "[ \$(kubectl get nodes --no-headers | grep -c ' Ready ') = 3 ]"
+mkdir "$run/page"
+ln -s "$PWD/packaging" "$run/page/packaging"
+echo "db.checkpoint.svc.cluster.local:5432:checkpoint:checkpoint:trial" >"$run/page/pgpass"
+page | sed '/kubectl apply/,$d' >"$run/before"
+page | sed -n '/kubectl apply/,$p' >"$run/after"
+check "its commands" "cd '$run/page'; PATH=$PWD:\$PATH; source '$run/before'"
+start_database
+check "its last one" "cd '$run/page'; source '$run/after'"
+soon "three hosts are ready" "$all_ready"
+check "each is on a node of its own" "kubectl get pods -o wide; [ \$(kubectl get pods -o jsonpath='{range .items[*]}{.spec.nodeName}{\"\n\"}{end}' | sort -u | wc -l) = 3 ]"
+check "no host has lowered a limit" "! kubectl logs checkpoint-0 | grep 'is lowered'"
+
+content() { # says where it can be read
+  local number
+  for number in 0 1 2; do soon "$1, checkpoint-$number has the content" "[ \"\$($(at $number) get safCkpt=trial section)\" = kept ]"; done
+}
+check "a program writes" "$(at 0) put safCkpt=trial section --text kept --retention forever --timeout 60s"
+content "written"
+name=hosts.checkpoint.svc.cluster.local
+check "by the network, with a certificate" "[ \"\$($(at 0) --host checkpoint-2.$name --certificate /etc/checkpoint/tls/checkpoint-0.$name.pem get safCkpt=trial section)\" = kept ]"
+
+echo "== hosts end"
+check "kill -9 of a host" "kill -KILL \$(pgrep -f '^/usr/lib/checkpoint/checkpointd .*node-name=checkpoint-1')"
+soon "its container is started again" "[ \$(kubectl get pod checkpoint-1 -o jsonpath='{.status.containerStatuses[0].restartCount}') = 1 ] && $ready pod/checkpoint-1"
+check "a pod is deleted, without time to leave" "kubectl delete pod checkpoint-2 --grace-period=0 --force"
+soon "another one is in its place" "$ready pod/checkpoint-2"
+content "after both"
+check "a rolling restart" "packaging/container/kubernetes-restart.sh"
+content "after it"
+
+echo "== evictions"
+check "a node is drained" "kubectl drain \$(kubectl get pod checkpoint-0 -o jsonpath={.spec.nodeName}) --timeout=120s"
+check "a second one is not: the budget forbids it" "! said=\$(kubectl drain \$(kubectl get pod checkpoint-1 -o jsonpath={.spec.nodeName}) --timeout=15s 2>&1) || exit 1
+  grep 'disruption budget' <<<\"\$said\""
+check "both may have pods again" "kubectl uncordon node1 node2 node3"
+soon "three hosts are ready" "$all_ready"
+content "after the drain"
+
+echo "== all pods are deleted at once: the content goes, the service comes back"
+check "deleted" "kubectl delete pods --all"
+soon "three hosts are ready" "$all_ready"
+check "a program writes" "$(at 2) put safCkpt=other section --text new --timeout 60s"
+
+if [ -n "$keep" ]; then
+  echo "The cluster stays until the end of the input. A line is a command: kubectl get pods"
+  while read -r line; do bash -c "$line" || echo "exit code $?"; done
+fi
+exit "$failed"

@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# The same operations on three hosts of ours and on Redis (a primary and two replicas), by turns on an otherwise quiet machine.
+# usage: ./checkpoint bench --peers [--rounds N] [--row NAME] [--json]     (5 rounds, all rows; --row takes those whose names begin so)
+# Prints medians and how they compare; every measurement on standard error. Everything it starts ends with it; logs of our hosts are in .run/peers.
+. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+. tools/Checkpoint.Trials/measure.sh
+
+rounds=5 row="" json=0 texts=row
+read_options rounds json "$@"
+trap 'exit 143' TERM # A build is not left alone; the trial itself takes the signal.
+
+build_all >&2
+build_measure >&2
+ln -s "$(command -v redis-server || command -v redis-check-rdb)" "$run/programs/redis-server"
+run_trial --rounds "$rounds" --row "$row" --json "$json" --programs "$run/programs"

@@ -1,0 +1,202 @@
+# promtool test rules: each alarm fires after its time, and not before. What is quiet in the first test is quiet for all of them.
+rule_files: [../../../packaging/prometheus-alerts.yml]
+evaluation_interval: 15s
+tests:
+  - name: Three hosts that serve
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'up{job="checkpoint", instance="b"}', values: "1x80" }
+      - { series: 'up{job="checkpoint", instance="c"}', values: "1x80" }
+      - { series: 'checkpoint_serving{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", instance="a"}', values: "3x80" }
+      - { series: 'checkpoint_view_number{job="checkpoint", instance="a"}', values: "7x80" }
+      - { series: 'checkpoint_takeover_seconds_count{job="checkpoint", instance="a", phase="start"}', values: "2x80" }
+      - { series: 'checkpoint_heartbeat_gap_seconds_count{job="checkpoint", instance="a", host="b"}', values: "0+150x80" }
+      - { series: 'checkpoint_heartbeat_gap_seconds_bucket{job="checkpoint", instance="a", host="b", le="0.5"}', values: "0+150x80" }
+      - { series: 'checkpoint_memory_used_bytes{job="checkpoint", instance="a"}', values: "79x80" }
+      - { series: 'checkpoint_memory_limit_bytes{job="checkpoint", instance="a"}', values: "100x80" }
+      - { series: 'checkpoint_journal_away{job="checkpoint", instance="a"}', values: "0x80" }
+      - { series: 'checkpoint_checkpoints_set_aside{job="checkpoint", instance="a"}', values: "0x80" }
+      - { series: 'checkpoint_call_seconds_count{job="checkpoint", instance="a", call="open", code="NOT_EXIST"}', values: "0+1x80" }
+    promql_expr_test:
+      - { expr: "count(ALERTS) or vector(0)", eval_time: 20m, exp_samples: [{ labels: "{}", value: 0 }] }
+
+  - name: A host loses its lease and another one dies, after a minute
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'up{job="checkpoint", instance="b"}', values: "1x3 0x76" }
+      - { series: 'checkpoint_serving{job="checkpoint", instance="a"}', values: "1x3 0x76" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 1m15s, exp_samples: [] }
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 1m30s
+        exp_samples:
+          - { labels: 'ALERTS{alertname="CheckpointDoesNotServe", alertstate="firing", instance="a", job="checkpoint"}', value: 1 }
+          - { labels: 'ALERTS{alertname="CheckpointDown", alertstate="firing", instance="b", job="checkpoint"}', value: 1 }
+
+  - name: The view lacks a host for five minutes, hosts come and go, one is silent for 0.7 s
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'up{job="checkpoint", instance="b"}', values: "1x80" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'checkpoint_view_number{job="checkpoint", instance="b"}', values: "1 2 3 4 5 6x75" }
+      - { series: 'checkpoint_heartbeat_gap_seconds_count{job="checkpoint", instance="b", host="a"}', values: "0 100x79" }
+      - { series: 'checkpoint_heartbeat_gap_seconds_bucket{job="checkpoint", instance="b", host="a", le="0.5"}', values: "0 99x79" }
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 4m45s
+        exp_samples:
+          - { labels: '{alertname="CheckpointViewsChange", instance="b"}', value: 1 }
+          - { labels: '{alertname="CheckpointHostSilent", instance="b"}', value: 1 }
+      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="CheckpointViewsChange", instance="b"}', value: 1 }
+          - { labels: '{alertname="CheckpointHostSilent", instance="b"}', value: 1 }
+          - { labels: '{alertname="CheckpointHostMissing", instance="a"}', value: 1 }
+      - { expr: 'ALERTS{alertname!="CheckpointHostMissing"}', eval_time: 15m, exp_samples: [] }
+
+  - name: Memory runs out, the journal is away, a checkpoint is set aside, calls fail
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'checkpoint_memory_used_bytes{job="checkpoint", instance="a"}', values: "81x80" }
+      - { series: 'checkpoint_memory_limit_bytes{job="checkpoint", instance="a"}', values: "100x80" }
+      - { series: 'checkpoint_journal_away{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'checkpoint_checkpoints_set_aside{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'checkpoint_call_seconds_count{job="checkpoint", instance="a", call="open", code="TIMEOUT"}', values: "0+1x80" }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 45s
+        exp_samples:
+          - { labels: '{alertname="CheckpointMemory"}', value: 1 }
+          - { labels: '{alertname="CheckpointSetAside"}', value: 1 }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="CheckpointMemory"}', value: 1 }
+          - { labels: '{alertname="CheckpointSetAside"}', value: 1 }
+          - { labels: '{alertname="CheckpointJournalAway"}', value: 1 }
+          - { labels: '{alertname="CheckpointCallsFail"}', value: 1 }
+
+  - name: A host is killed and is back within 30 s; another one dies for good
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'up{job="checkpoint", instance="b"}', values: "1 1 0 1x77" }
+      - { series: 'up{job="checkpoint", instance="c"}', values: "1x80" }
+      - { series: 'checkpoint_takeover_seconds_count{job="checkpoint", instance="a", phase="start"}', values: "0 0 1x78" }
+      - { series: 'checkpoint_takeover_seconds_count{job="checkpoint", instance="c", phase="start"}', values: "0 0 1x78" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", instance="a"}', values: "3x40 2x40" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", instance="b"}', values: "3x40 2x40" }
+      - { series: 'checkpoint_host_missing{job="checkpoint", instance="a", host="c.example:4711", node="ckpt-c"}', values: "_x41 1x40" }
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 1m
+        exp_samples: [{ labels: 'ALERTS{alertname="CheckpointTakeover", alertstate="firing", job="checkpoint", severity="info"}', value: 1 }]
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 6m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: CheckpointHostMissing
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { job: checkpoint, instance: a }
+            exp_annotations: { summary: "There are fewer copies of everything than hosts. Not in the view of a: ckpt-c" }
+          - exp_labels: { job: checkpoint, instance: b }
+            exp_annotations: { summary: "There are fewer copies of everything than hosts. Not in the view of b: a host that it has not seen" }
+
+  - name: Two clusters in one Prometheus, told apart by their job or by a label; one of them lacks a host
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", cluster="one", instance="a"}', values: "1x80" }
+      - { series: 'up{job="checkpoint", cluster="two", instance="b"}', values: "1x80" }
+      - { series: 'up{job="checkpoint", cluster="two", instance="c"}', values: "1x80" }
+      - { series: 'up{job="checkpoint-three", instance="d"}', values: "1x80" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", cluster="one", instance="a"}', values: "1x80" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", cluster="two", instance="b"}', values: "1x80" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint-three", instance="d"}', values: "1x80" }
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 10m
+        exp_samples: [{ labels: '{alertname="CheckpointHostMissing", instance="b"}', value: 1 }]
+
+  - name: A host cannot reach its journal and exits again and again, so every other scrape fails
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1 0 1 0 1 0 1 0 1 0 1 0 1" }
+      - { series: 'checkpoint_serving{job="checkpoint", instance="a"}', values: "0 stale 0 stale 0 stale 0 stale 0 stale 0 stale 0" }
+      - { series: 'checkpoint_journal_away{job="checkpoint", instance="a"}', values: "1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1" }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 2m15s
+        exp_samples:
+          - { labels: '{alertname="CheckpointDoesNotServe"}', value: 1 }
+          - { labels: '{alertname="CheckpointJournalAway"}', value: 1 }
+
+  - name: A host exits every minute, and serves whenever it is scraped
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x20" }
+      - { series: 'checkpoint_serving{job="checkpoint", instance="a"}', values: "1x20" }
+      - { series: 'process_start_time_seconds{job="checkpoint", instance="a"}', values: "0x3 60x3 120x3 180x8" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 2m30s, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: [{ labels: '{alertname="CheckpointRestarts"}', value: 1 }]
+
+  - name: Prometheus has never had a host to scrape
+    interval: 15s
+    input_series:
+      - { series: 'up{job="node", instance="a"}', values: "1x20" }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: [{ labels: '{alertname="CheckpointAbsent"}', value: 1 }]
+
+  - name: Service discovery drops one host of a cluster, and all hosts of another
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x40" }
+      - { series: 'up{job="checkpoint", instance="b"}', values: "1x3 stale" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", instance="a"}', values: "2x3 1x36" }
+      - { series: 'checkpoint_host_missing{job="checkpoint", instance="a", host="b:4711", node="b"}', values: "_x4 1x36" }
+      - { series: 'up{job="checkpoint-two", instance="c"}', values: "1x3 stale" }
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="CheckpointHostMissing", job="checkpoint"}', value: 1 }
+          - { labels: '{alertname="CheckpointAbsent", job="checkpoint-two"}', value: 1 }
+
+  - name: A start finds lost checkpoints after a minute; the alarm ends an hour later
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x260" }
+      - { series: 'checkpoint_last_loss_checkpoints{job="checkpoint", instance="a"}', values: "0x3 7x256" }
+      - { series: 'checkpoint_last_loss_timestamp_seconds{job="checkpoint", instance="a"}', values: "0x3 60x256" }
+    alert_rule_test:
+      - { alertname: CheckpointLost, eval_time: 45s, exp_alerts: [] }
+      - alertname: CheckpointLost
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { job: checkpoint }
+            exp_annotations: { summary: "7 checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }
+      - { alertname: CheckpointLost, eval_time: 62m, exp_alerts: [] }
+
+  - name: A journal loses a view and is repaired between two scrapes, and a host meets a second cluster
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x80" }
+      - { series: 'checkpoint_journal_behind{job="checkpoint", instance="a"}', values: "0x80" }
+      - { series: 'checkpoint_journal_losses_total{job="checkpoint", instance="a"}', values: "0x3 1x76" }
+      - { series: 'checkpoint_second_cluster{job="checkpoint", instance="a"}', values: "0x3 1x4 0x70" }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{alertname="CheckpointJournalBehind"}', value: 1 }
+          - { labels: '{alertname="CheckpointSecondCluster"}', value: 1 }
+      - { expr: "ALERTS", eval_time: 17m, exp_samples: [] }
