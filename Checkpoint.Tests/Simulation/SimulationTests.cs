@@ -38,7 +38,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.True(overtakings > 200, $"only {overtakings} inputs overtook");
     }
 
-    /// <summary>Seeds drift with each change of the code, so faults of the product become transcripts (docs/RELIABILITY.md). These were faults of the checker.</summary>
+    /// <summary>Seeds drift with each change of the code, so faults of the product become transcripts (docs/TESTING.md). These were faults of the checker.</summary>
     [Theory(DisplayName = "A schedule that the checker once judged wrongly passes")]
     [InlineData(60_202_149UL, "what a host creates after the newest row has left it out is taken for safe (SimChecker.OnCreated)", ScheduleKind.Sliced)]
     public void Regression(ulong seed, string wrong, ScheduleKind kind)
