@@ -6,7 +6,8 @@ namespace Checkpoint.Actors.Views;
 
 /// <summary>
 /// Akka's failure detector for members, named in <c>hocon/actors.conf</c>: as Akka's own, but a member that was downed because a view left it out is
-/// unreachable at once, whatever its heartbeats say.
+/// unreachable at once, whatever its heartbeats say. Akka removes a downed member only after the failure detector also calls it unreachable, which would
+/// otherwise take the whole acceptable-heartbeat-pause (seen in Akka.NET 1.5.74).
 /// </summary>
 /// <remarks>Akka makes one for each run of a member, by reflection with exactly these arguments, and then sets its address.</remarks>
 public sealed class MemberFailureDetector(Config config, EventStream stream) : PhiAccrualFailureDetector(config, stream)

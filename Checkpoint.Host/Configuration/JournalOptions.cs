@@ -32,6 +32,7 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
     /// <summary>
     /// A host whose machine hangs or loses its power in a transaction would keep its locks until TCP gives up, after hours. Nobody could write the view that it
     /// was writing, and each host that starts would wait for the whole table. A living host needs milliseconds between two statements, a second for its first ones.
+    /// A starting host needs the whole table because Akka.Persistence.Sql 1.5.73 sends ALTER TABLE at every start, even if the table is complete.
     /// </summary>
     private const string EndSilentTransactions = "-c idle_in_transaction_session_timeout=5s";
 

@@ -31,8 +31,8 @@ internal static class CollectorSettings
     }
 
     /// <summary>
-    /// The runtime names its ports by the process, which stays the same. The next runtime would find the names taken, and dotnet-counters could not reach
-    /// the host (findings/dotnet-diagnostic-port-is-dead-after-exec.sh).
+    /// The runtime names its diagnostic ports after the process id and start time, which execv keeps. The new runtime would find the old files and
+    /// silently open no port, so dotnet-counters could not reach the host (seen in .NET 10).
     /// </summary>
     private static void RemoveDiagnosticPorts()
     {

@@ -10,7 +10,7 @@ namespace Checkpoint.Transport;
 /// Closes associations that stand only when Akka.Remote has already given their address up, as it does with a host that is removed from the cluster. Akka
 /// would leave them open and unread, and the other system takes them for what it sends: a host that has just begun in the dead one's place would not be heard.
 /// Whatever else connects the two is closed as well, since it may be the half that was to be used with this one; both connect anew.
-/// (findings/akka-connection-made-too-late-swallows-messages.sh)
+/// Without this, Akka's heartbeats keep the unread connection alive, and the other system's messages are lost with no log line (seen in Akka.Remote 1.5.74).
 /// </summary>
 internal sealed class LateAssociations : ReceiveActor
 {

@@ -303,8 +303,8 @@ public sealed class HostLinks(
     }
 
     /// <summary>
-    /// Two connections of Akka.Remote that are made at once, one while its maker gives the address up, can leave one on which what is sent here is read by
-    /// nobody. Nothing but its end mends that. (findings/akka-connection-made-too-late-swallows-messages.sh)
+    /// If Akka.Remote gives up an address while it is still connecting to it, the connection stays open and is never read. The other side sends its
+    /// messages on it, and Akka's heartbeats keep it alive, so the only cure is to close it (seen in Akka.Remote 1.5.74).
     /// </summary>
     private void ConnectAnew(HostId to, Link link)
     {
