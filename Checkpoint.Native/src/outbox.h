@@ -7,8 +7,6 @@
 #ifndef CKPT_OUTBOX_H
 #define CKPT_OUTBOX_H
 
-#include <sys/types.h>
-
 #include "client.h"
 #include "request.h"
 
@@ -35,17 +33,5 @@ void outbox_flush(struct client *client);
 
 /* Forgets what waits; the connection is gone. */
 void outbox_clear(struct client *client);
-
-/* For large.c: pieces as the kernel takes them, so many at most. */
-enum { OUTBOX_PIECES = 64 };
-
-/* Bytes that the socket has taken; 0 when it is full; -1 when the connection is of no use any more. */
-ssize_t outbox_write(struct client *client, struct iovec *pieces, unsigned count);
-
-/* The same of the first `most` bytes that wait. */
-ssize_t outbox_write_waiting(struct client *client, size_t most);
-
-/* Drops the first `skip` bytes of the pieces, leaves the others to the thread. False when there is no memory. */
-bool outbox_append(struct client *client, const struct iovec *pieces, unsigned count, size_t skip);
 
 #endif
