@@ -105,7 +105,7 @@ bytes=$(stat -Lc %s "$file")
 install_missing() {
   local missing=() tool tools=(tr:coreutils sort:coreutils uniq:coreutils sed:sed grep:grep cmp:diffutils flock:util-linux)
   if [ -n "$native" ]; then
-    tools+=(gcc:gcc)
+    tools+=(gcc:gcc make:make)
     [ -f /usr/include/stdio.h ] || missing+=(libc6-dev)
   fi
   for tool in "${tools[@]}"; do

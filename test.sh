@@ -52,7 +52,7 @@ install_missing() {
     echo "create_main_cluster = false" | as_root tee /etc/postgresql-common/createcluster.d/no-main.conf >/dev/null
     install_packages "two tests run it privately; no server is left behind" postgresql
   fi
-  { command -v gcc >/dev/null && [ -e /usr/include/stdio.h ]; } || install_packages "the C library and its tests" gcc libc6-dev
+  { command -v gcc >/dev/null && command -v make >/dev/null && [ -e /usr/include/stdio.h ]; } || install_packages "the C library and its tests" gcc make libc6-dev
   command -v strace >/dev/null || install_packages "tests of export watch its fsync" strace
   command -v dpkg-buildflags >/dev/null || install_packages "one test makes the Debian packages" dpkg-dev
   [ -e /usr/bin/chromium-headless-shell ] || [ -e /usr/bin/chromium ] || install_packages "a browser, for one test" chromium-headless-shell

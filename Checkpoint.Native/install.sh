@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds and installs the C library: both libraries with their links, the headers, the pkg-config files and the CMake package. Needs a C compiler.
+# Builds and installs the C library: both libraries with their links, the headers, the pkg-config files and the CMake package. Needs a C compiler and GNU make.
 # usage: [PREFIX=/usr/local] [DESTDIR=] [LIBDIR=PREFIX/lib] [INCLUDEDIR=PREFIX/include] [CC=gcc] [CPPFLAGS=] [CFLAGS=] [LDFLAGS=] install.sh
 # The same names may be given as arguments: install.sh PREFIX=/usr DESTDIR=/tmp/package CFLAGS="-O3 -march=native".
 set -euo pipefail

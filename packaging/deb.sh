@@ -4,7 +4,7 @@
 # usage: packaging/deb.sh OUTDIR [--version V] [--programs FOLDER]
 #   --version V         instead of the one in Directory.Build.props
 #   --programs FOLDER   takes FOLDER/host and FOLDER/tools, what `dotnet publish` made of Checkpoint.Host and Checkpoint.Cli, and publishes nothing
-# Needs the .NET 10 SDK, gcc and dpkg-dev. DEBFULLNAME and DEBEMAIL name who makes them.
+# Needs the .NET 10 SDK, gcc, make and dpkg-dev. DEBFULLNAME and DEBEMAIL name who makes them.
 set -euo pipefail
 start=$PWD
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -24,7 +24,7 @@ while [ $# -gt 0 ]; do
   shift
 done
 [ -n "$output" ] || fail "where to? packaging/deb.sh OUTDIR"
-for tool in dpkg-deb:dpkg dpkg-buildflags:dpkg-dev gcc:gcc objdump:binutils; do
+for tool in dpkg-deb:dpkg dpkg-buildflags:dpkg-dev gcc:gcc make:make objdump:binutils; do
   command -v "${tool%%:*}" >/dev/null || fail "${tool%%:*} is missing: apt-get install ${tool##*:}"
 done
 

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "frame.h"
+#include "wire/frame.h"
 
 enum { LINE_MAX_BYTES = 64 * 1024, STREAM_MAX = LINE_MAX_BYTES + 2 * PARCEL_PIECE_MIN };
 

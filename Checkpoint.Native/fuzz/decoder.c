@@ -17,8 +17,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "frame.h"
-#include "message.h"
+#include "wire/frame.h"
+#include "wire/message.h"
 
 enum { CONTROL_BYTES = 2, BLOCK_STEP = 8, WATCHED = 64, READS_MAX = 128, /* A step that also ends the parser. */ ENDS = 128 };
 

@@ -11,7 +11,7 @@ seconds=$1
 lines_min=90
 golden=../Checkpoint.Tests/Protocol/Sessions/session-golden.txt
 out=build/fuzz
-decoder=(src/frame.c src/message.c src/wire.c)
+decoder=(src/wire/frame.c src/wire/message.c src/wire/wire.c)
 common=(-std=c11 -D_GNU_SOURCE -g -Wall -Wextra -Wpedantic -Werror -Iinclude -Isrc)
 # Short pieces make short inputs: hundreds of bytes instead of tens of thousands, most of which were zeros.
 flags=("${common[@]}" -DFRAME_PIECE_MIN=32)
@@ -42,7 +42,7 @@ replay_first() {
   local name=$1 seeds=$2
   shift 2
   mkdir -p "$seeds"
-  gcc "$@" fuzz/corpus.c src/frame.c src/wire.c -o "$out/make-corpus"
+  gcc "$@" fuzz/corpus.c src/wire/frame.c src/wire/wire.c -o "$out/make-corpus"
   "$out/make-corpus" "$golden" "$seeds"
   gcc "$@" "${sanitize[@]}" "$wrap" fuzz/decoder.c fuzz/replay.c "${decoder[@]}" -o "$out/$name"
   "$out/$name" "$seeds"/*

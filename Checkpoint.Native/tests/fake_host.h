@@ -9,8 +9,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "frame.h"
-#include "message.h"
+#include "wire/frame.h"
+#include "wire/message.h"
 
 struct fake_host {
     char directory[32];

@@ -8,7 +8,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 node=OPENAIS_CKPT_B.01.01
-functions=$(sed -n 's/^[[:space:]]*\(saCkpt[A-Za-z]*\);$/\1/p' "$here/../src/openais.map")
+functions=$(sed -n 's/^[[:space:]]*\(saCkpt[A-Za-z]*\);$/\1/p' "$here/../src/abi/openais.map")
 
 # A stand-in for the library of those days: its soname, its node, its names. In the original SectionOverwrite carries no version.
 { for function in $functions; do echo "int $function(void) { return 19; }"; done; } >"$work/stub.c"

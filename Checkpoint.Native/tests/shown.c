@@ -3,8 +3,8 @@
  * that the host has to be asked (Checkpoint.Tests/Native/ShownTests.cs).
  * usage: shown FILE INCARNATION (32 hexadecimal digits) [ID OFFSET SIZE]... (SIZE -1: all)
  */
-#include "ais.h"
-#include "shown.h"
+#include "base/ais.h"
+#include "wire/shown.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -46,7 +46,7 @@ public sealed class ConformanceCommandTests : IDisposable
 
         var missing = await CliRun.OfAsync(["conformance"], "", CancellationToken.None, Environment(("PATH", "/nowhere")));
         Assert.Equal(ExitCode.LocalFile, missing.ExitCode);
-        Assert.EndsWith("next: apt-get install gcc libc6-dev\n", missing.Error);
+        Assert.EndsWith("next: apt-get install gcc make libc6-dev\n", missing.Error);
     }
 
     [Fact(DisplayName = "bench --peers hands its options to the trial, and the trial's exit code on")]

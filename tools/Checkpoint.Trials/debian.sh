@@ -17,7 +17,7 @@ packages=$(realpath "$packages")
 
 if [ ! -d "$folder/base" ]; then
   rm -rf "$folder/making"
-  debootstrap --variant=minbase --include=systemd,systemd-sysv,adduser,procps,libssl3,gcc,libc6-dev,pkgconf bookworm "$folder/making" ${MIRROR:+"$MIRROR"}
+  debootstrap --variant=minbase --include=systemd,systemd-sysv,adduser,procps,libssl3,gcc,make,libc6-dev,pkgconf bookworm "$folder/making" ${MIRROR:+"$MIRROR"}
   # A mirror may be a copy of some day.
   echo 'Acquire::Check-Valid-Until "false";' >"$folder/making/etc/apt/apt.conf.d/90mirror"
   mv "$folder/making" "$folder/base"

@@ -25,7 +25,7 @@ public sealed class NativePrograms
         var script = FileOfCheckout(terminal, "Checkpoint.Native/build.sh");
         var compiler = terminal.Variable(CompilerVariable) is { Length: > 0 } own ? own : "gcc";
         if (!IsOnPath(compiler, terminal.Variable("PATH") ?? ""))
-            throw new CliFailure(ExitCode.LocalFile, $"{compiler} is not on the PATH: the C programs cannot be built", "apt-get install gcc libc6-dev");
+            throw new CliFailure(ExitCode.LocalFile, $"{compiler} is not on the PATH: the C programs cannot be built", "apt-get install gcc make libc6-dev");
 
         var start = new ProcessStartInfo("bash", [script]) { RedirectStandardOutput = true, RedirectStandardError = true };
         var exitCode = await RunAsync(start, terminal.Error.WriteLine, terminal.Error.WriteLine, cancel);

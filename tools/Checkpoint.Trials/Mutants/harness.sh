@@ -14,7 +14,7 @@ static inline bool mutant_is(const char *name)
     return planted != NULL && strcmp(planted, name) == 0;
 }
 SOURCE
-grep -l mutant_is "$tree"/Checkpoint.Native/src/*.c | xargs -r sed -i '1i #include "mutant.h"'
+grep -l mutant_is "$tree"/Checkpoint.Native/src/*/*.c | xargs -r sed -i '1i #include "mutant.h"'
 echo "building $(wc -l <"$results.names") faults ..."
 export RunAnalyzers=false # A property of the builds.
 
