@@ -5,6 +5,9 @@
 #ifndef _SA_AIS_H
 #define _SA_AIS_H
 
+/* The include guard of earlier releases, kept for programs that test for it. */
+#define SA_AIS_B_5_14_H
+
 /*
  * Wherever it is installed: before C99 and C++11 compilers warn of every long long, and before C11 of a type that is defined twice, unless that
  * stands in a system header.

@@ -5,6 +5,9 @@
 #ifndef _SA_CKPT_H
 #define _SA_CKPT_H
 
+/* The include guard of earlier releases, kept for programs that test for it. */
+#define SA_CKPT_B_02_03_H
+
 #ifdef SACKPT_H_DEFINED
 #error "<saCkpt.h> and <openais/saCkpt.h> belong to different libraries: include one of them"
 #endif
@@ -110,6 +113,9 @@ typedef enum {
 typedef SaCkptCheckpointStatusT saCkptCheckpointStatusT;
 
 typedef enum { SA_CKPT_CHECKPOINT_STATUS = 1 } SaCkptStateT;
+
+/* Obsolete: the earlier name of SaCkptStateT. It has no deprecation attribute, which would break builds with -Werror. */
+typedef SaCkptStateT SaCkptNotificationStateT;
 
 extern SaAisErrorT saCkptInitialize(SaCkptHandleT *ckptHandle, const SaCkptCallbacksT *callbacks, SaVersionT *version);
 extern SaAisErrorT saCkptSelectionObjectGet(SaCkptHandleT ckptHandle, SaSelectionObjectT *selectionObject);

@@ -5,6 +5,9 @@
 #ifndef AIS_TYPES_H_DEFINED
 #define AIS_TYPES_H_DEFINED
 
+/* The include guard of earlier releases, kept for programs that test for it. */
+#define OPENAIS_SA_AIS_H
+
 /* Wherever it is installed: before C99 and C++11 compilers warn of every long long that does not come from a system header. */
 #ifdef __GNUC__
 #pragma GCC system_header

@@ -6,6 +6,9 @@
 #ifndef SACKPT_H_DEFINED
 #define SACKPT_H_DEFINED
 
+/* The include guard of earlier releases, kept for programs that test for it. */
+#define OPENAIS_SA_CKPT_H
+
 #ifdef _SA_CKPT_H
 #error "<openais/saCkpt.h> and <saCkpt.h> belong to different libraries: include one of them"
 #endif
