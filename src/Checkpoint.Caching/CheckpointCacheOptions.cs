@@ -19,7 +19,7 @@ public sealed class CheckpointCacheOptions
 
     /// <summary>
     /// Values of all entries together, and 28 bytes for each. A server looks after each sixteenth of it that it has written, so a cache may be larger by as much for each.
-    /// Every host holds all of it in memory: stay well below the hosts' <c>checkpoint.memory-max</c>.
+    /// Every host holds all of it in memory: stay well below the hosts' <c>checkpoint.replication.memory-max</c>.
     /// </summary>
     /// <value>Bytes; at least 1 MiB, by default 256 MiB.</value>
     public long MaxBytes { get; set; } = 256L << 20;
