@@ -25,9 +25,6 @@ public enum ContentStep
 
     /// <summary>A newcomer takes a piece of that state, or makes its table of the pieces.</summary>
     Fill = 7,
-
-    /// <summary>A write between two steps.</summary>
-    InPlace = 8,
 }
 
 /// <summary>For tests: throws wherever it likes. A pure function of its arguments in a simulation.</summary>

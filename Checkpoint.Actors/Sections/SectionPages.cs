@@ -2,7 +2,7 @@ namespace Checkpoint.Actors.Content;
 
 /// <summary>
 /// A section's bytes as immutable pages. Every page but the last has <see cref="ContentLimits.PageSizeBytes"/>, the last exactly what is
-/// left: a checkpoint of many small sections would otherwise pay a page for each. Nobody writes to a page once it is in a section that is shared.
+/// left: a checkpoint of many small sections would otherwise pay a page for each. Nobody writes to a page once it is in a section.
 /// </summary>
 internal static class SectionPages
 {
@@ -27,7 +27,7 @@ internal static class SectionPages
 
     /// <summary>
     /// The bytes [offset, offset + length), which must be inside; a slice of the page when one page holds them all, and where they lie when they are
-    /// many. The pages are of a section that is shared.
+    /// many.
     /// </summary>
     public static ReadOnlyMemory<byte> Read(byte[][] pages, long offset, int length)
     {

@@ -4,7 +4,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Sessions;
 
 /// <summary>
-/// Answers one client's reads and writes on the thread that received them, when this host alone decides: no actor, no object for each
+/// Answers one client's reads on the thread that received them, when this host alone decides: no actor, no object for each
 /// call. It knows plain success only and answers that as the Session would, byte for byte; all else is the Session's. Not thread-safe.
 /// </summary>
 /// <param name="frameMaxBytes">Larger answers are the Session's too.</param>
@@ -15,10 +15,8 @@ public sealed class DirectAnswers(MachineGate machine, DirectHandles handles, in
     private const int OverheadBytes = 64;
 
     private readonly ReadRequest _read = new();
-    private readonly WriteRequest _write = new();
     private readonly FrameEncoder _encoder = new();
     private readonly DirectTimes _reads = new(machine);
-    private readonly DirectTimes _writes = new(machine);
 
     /// <returns>The frame of the answer, valid until the next call; empty when the message is not for here.</returns>
     /// <exception cref="WireFormatException">A Read that is none.</exception>
@@ -30,24 +28,6 @@ public sealed class DirectAnswers(MachineGate machine, DirectHandles handles, in
         var to = _encoder.Begin();
         SessionCodec.BeginData(to, _read.Id, _read.Elements.Length);
         return machine.TryRead(incarnation, _read.Elements, to, frameMaxBytes - OverheadBytes) ? _encoder.End() : default;
-    }
-
-    /// <summary>To be called while the client has nothing else under way: a write here passes by everything that the Session has.</summary>
-    /// <returns>The frame of the answer, valid until the next call, of a write that was applied; empty when the message is not for here.</returns>
-    /// <exception cref="WireFormatException">A write that is none.</exception>
-    public ReadOnlyMemory<byte> TryWrite(ReadOnlyMemory<byte> message)
-    {
-        if (!_write.TryDecode(message) || _write.Budget < 0 || !handles.TryFind(_write.Handle, OpenFlags.Write, out var incarnation))
-            return default;
-        _writes.Begin();
-        if (!machine.TryWrite(incarnation, _write.Elements, _write.IsOverwrite, _write.Budget == 0 ? long.MaxValue : _write.Budget))
-            return default;
-        var kind = _write.IsSet ? CallKind.Set : _write.IsOverwrite ? CallKind.Overwrite : CallKind.Write;
-        calls?.Record(kind, AisStatus.Ok, _writes.End());
-        if (machine.Takeovers.WantsWrite)
-            machine.Takeovers.Answered(kind, machine.Now);
-        SessionCodec.WriteDone(_encoder.Begin(), _write.Id);
-        return _encoder.End();
     }
 
     /// <summary>The client gets what <see cref="TryRead"/> returned last. Where it cannot take that, the Session answers the read anew, and counts it.</summary>

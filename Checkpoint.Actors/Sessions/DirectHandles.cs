@@ -4,19 +4,13 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Sessions;
 
 /// <summary>
-/// The handles of one client with what they were opened for, for a link that reads and writes through them by itself. The Session's thread
+/// The handles of one client with what they were opened for, for a link that reads through them by itself. The Session's thread
 /// changes it, before it tells the client of the change; any thread looks at it.
 /// </summary>
 public sealed class DirectHandles
 {
     private readonly ConcurrentDictionary<ulong, (IncarnationId Incarnation, OpenFlags Rights)> _handles = new();
     private volatile bool _isClosed;
-
-    /// <summary>
-    /// Held by the link around a write of its own, from the look at the handle until the answer is on its way: after <see cref="Close"/> none is done, and
-    /// none was done whose answer comes behind the Session's farewell.
-    /// </summary>
-    public Lock Writing { get; } = new();
 
     /// <param name="needed">What the handle has to be opened for.</param>
     public bool TryFind(ulong handle, OpenFlags needed, out IncarnationId incarnation)
@@ -37,10 +31,7 @@ public sealed class DirectHandles
     /// <summary>For good: from now on the Session refuses everything, or is not there.</summary>
     public void Close()
     {
-        lock (Writing)
-        {
-            _isClosed = true;
-            _handles.Clear();
-        }
+        _isClosed = true;
+        _handles.Clear();
     }
 }

@@ -21,7 +21,7 @@ public interface IClientLink
     /// </summary>
     bool HasBeenHeard() => false;
 
-    /// <summary>Kept up to date by the Session when the link answers reads and writes by itself; null when it does not.</summary>
+    /// <summary>Kept up to date by the Session when the link answers reads by itself; null when it does not.</summary>
     DirectHandles? Direct => null;
 
     /// <summary>The Session that from now on takes this client's messages; called once, before the first <see cref="Send"/>.</summary>

@@ -135,10 +135,7 @@ internal sealed partial class GatewayClient
         if (Volatile.Read(ref _unanswered) >= _limits.OutstandingMax)
             return false;
         var frame = _answers!.TryRead(message);
-        if (frame.IsEmpty)
-            lock (Direct!.Writing)
-                return TryWrite(message);
-        if (!TryGather(frame.Span))
+        if (frame.IsEmpty || !TryGather(frame.Span))
             return false;
         _answers.ReadSent();
         return true;
@@ -153,23 +150,6 @@ internal sealed partial class GatewayClient
             Gather(frame);
         }
 
-        InputThread.Flush(this);
-        return true;
-    }
-
-    /// <summary>A write would pass by what the Session has of this client, so that has to be nothing: a client's changes keep their order.</summary>
-    private bool TryWrite(ReadOnlyMemory<byte> message)
-    {
-        lock (_gate)
-            if (_unanswered > 0 || !CanSend)
-                return false;
-        var frame = _answers!.TryWrite(message);
-        if (frame.IsEmpty)
-            return false;
-        // It is applied: the answer goes out, after whatever else has got in between.
-        lock (_gate)
-            if (!_hasEnded && !_isClosing)
-                Gather(frame.Span);
         InputThread.Flush(this);
         return true;
     }

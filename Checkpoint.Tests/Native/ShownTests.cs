@@ -25,7 +25,7 @@ public sealed class ShownTests : IDisposable
         Show("", "default");
         Show("number 1", "0123456789");
         Show("gone", "gone");
-        _shown.Sections.Hide(_checkpoint, new SectionId("gone").Bytes.Span);
+        _shown.Sections.Hide(_checkpoint, new ContentOp.DeleteSection(new SectionId("gone")));
 
         Assert.Equal(
             ["'default'", "'0123456789'", "'345'", "'89'", "''", "ask", "ask", "ask", "ask", "ask"],

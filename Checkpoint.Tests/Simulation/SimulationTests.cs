@@ -110,7 +110,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     private void Faulty(ulong first, int count)
     {
-        var (writes, inPlace, answers, shown) = (0L, 0L, 0L, 0L);
+        var (writes, answers, shown) = (0L, 0L, 0L);
         List<string> failures = [];
         for (var seed = first; seed < first + (ulong)count && failures.Count < 20; seed++)
         {
@@ -125,14 +125,12 @@ public sealed class SimulationTests(ITestOutputHelper output)
             }
 
             writes += schedule.World.Checker.WritesOk;
-            inPlace += schedule.World.Checker.WritesInPlace;
             answers += schedule.World.Checker.Answers;
             shown += schedule.World.Checker.ReadsShown;
         }
 
-        output.WriteLine($"{count} schedules from seed {first}: {answers} answers, {writes} writes acknowledged, {inPlace} of them in place, {shown} reads of what is shown");
+        output.WriteLine($"{count} schedules from seed {first}: {answers} answers, {writes} writes acknowledged, {shown} reads of what is shown");
         Assert.True(failures.Count == 0, string.Join(Environment.NewLine, failures));
-        Assert.True(count < SchedulesOfQuickRuns || inPlace > count / 2, $"only {inPlace} writes in place");
         Assert.True(count < SchedulesOfQuickRuns || shown > count, $"only {shown} reads of what is shown");
     }
 }

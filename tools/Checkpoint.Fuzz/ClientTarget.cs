@@ -15,14 +15,12 @@ public sealed class ClientTarget : Target
     /// <summary>Where the first frame's header stands in an input: behind the step and the preamble.</summary>
     private const int FirstHeader = 1 + GatewayFrame.PreambleBytes;
 
-    private static readonly WriteRequest Write = new();
     private static readonly ReadRequest Read = new();
 
     public override IReadOnlySet<string> Files { get; } = new HashSet<string>
     {
         "WireReader.cs", "Parcel.cs", "ParcelAssembler.cs", "GatewayFrame.cs", "FrameParser.cs", "FrameReader.cs", "SessionCodec.cs", "CommandCodec.cs",
-        "ResultCodec.cs", "AdministrationCodec.cs", "ContentOpCodec.cs", "ReadCodec.cs", "SectionCodec.cs", "DirectRequest.cs", "ReadRequest.cs",
-        "WriteRequest.cs",
+        "ResultCodec.cs", "AdministrationCodec.cs", "ContentOpCodec.cs", "ReadCodec.cs", "SectionCodec.cs", "ReadRequest.cs",
     };
 
     /// <summary>Written for the journal and between hosts: no client sends them.</summary>
@@ -31,7 +29,7 @@ public sealed class ClientTarget : Target
     /// <summary>A frame's buffer is as long as the frame says, which its header's check bounds.</summary>
     protected override long AllocatedMax => 4 * GatewayFrame.FrameMaxBytes;
 
-    /// <summary>No golden message is a Set that keeps the expiration time, which is decoded where it stands.</summary>
+    /// <summary>No golden message is a Set that keeps the expiration time.</summary>
     public override IEnumerable<byte[]> Seeds(string goldenFiles) => ClientSeeds.Of(
     [
         .. Golden(goldenFiles, "Sessions/session-golden.txt"),
@@ -79,14 +77,10 @@ public sealed class ClientTarget : Target
     {
         try
         {
-            SessionProtocol.Request direct;
-            if (Write.TryDecode(message))
-                direct = new(Write.Id, Write.Budget, new SessionProtocol.Change(Write.Handle, OpOf(Write)));
-            else if (Read.TryDecode(message))
-                direct = new(Read.Id, Read.Budget, new SessionProtocol.Read(
-                    Read.Handle, [.. Read.Elements.ToArray().Select(element => new ReadElement(new SectionId(element.Id.ToArray()), element.Offset, element.Size))]));
-            else
+            if (!Read.TryDecode(message))
                 return false;
+            var direct = new SessionProtocol.Request(Read.Id, Read.Budget, new SessionProtocol.Read(
+                Read.Handle, [.. Read.Elements.ToArray().Select(element => new ReadElement(new SectionId(element.Id.ToArray()), element.Offset, element.Size))]));
             return SessionCodec.Encode(direct).AsSpan().SequenceEqual(message.Span)
                 ? true
                 : throw new InvalidOperationException("a request was decoded to another one");
@@ -96,13 +90,5 @@ public sealed class ClientTarget : Target
             SessionCodec.Read(message);
             throw new InvalidOperationException("a request was refused that the codec takes");
         }
-    }
-
-    private static ContentOp OpOf(WriteRequest write)
-    {
-        var elements = write.Elements.ToArray().Select(element => new WriteElement(new SectionId(element.Id.ToArray()), element.Offset, element.Data)).ToList();
-        if (write.IsSet)
-            return new ContentOp.Set(elements[0].Id, elements[0].Data, ContentOp.Set.Kept);
-        return write.IsOverwrite ? new ContentOp.Overwrite(elements[0].Id, elements[0].Data) : new ContentOp.Write(elements);
     }
 }

@@ -17,9 +17,6 @@ public sealed class TakeoverLog
     /// <summary>Is given a line for the log at the first write and at the first open; it must not block.</summary>
     internal Action<string> Told { get; set; } = _ => { };
 
-    /// <summary>The last takeover has had no write yet. Else nobody needs to look at the clock, or to make an object, for a write.</summary>
-    internal bool WantsWrite => _wantsWrite;
-
     /// <param name="heardAt">The last word of the host that went, by this host's monotonic clock; the row's times count from there.</param>
     internal void Add(TakeoverRow row, long heardAt)
     {

@@ -31,7 +31,6 @@ public sealed partial class HostMachine
     private readonly Changes _changes;
     private readonly Queries _queries;
     private readonly Tracking _tracking;
-    private readonly InPlaceWrites _inPlace;
     private readonly Controls _controls;
     private readonly Fills _fills;
     private readonly Drain _drain;
@@ -76,7 +75,6 @@ public sealed partial class HostMachine
         _changes = new Changes(_context, _keeper, _heartbeats, _replicas, _recovery, _requests, _executor);
         _queries = new Queries(_context, _keeper, _heartbeats, _replicas, _recovery, _requests);
         _tracking = new Tracking(_context, _replicas, _recovery);
-        _inPlace = new InPlaceWrites(_context, _keeper, _replicas, _recovery);
         _controls = new Controls(_context, _keeper, _heartbeats, _replicas, _recovery, _quota, _requests);
         _fills = new Fills(_context, _keeper, _heartbeats, _replicas);
         _expirations = new Expirations(_context, _replicas);
@@ -101,7 +99,6 @@ public sealed partial class HostMachine
     public void Step(MachineInput input, long now, long wall, List<MachineOutput> outputs)
     {
         _context.Begin(now, wall, outputs, isCalm: EndRest(input));
-        _inPlace.Share();
         if (_steppedAt != long.MinValue && now - _steppedAt > 2 * _context.Options.Heartbeat)
             _heartbeats.StoodStill(now - _steppedAt);
         _steppedAt = now;
@@ -160,10 +157,6 @@ public sealed partial class HostMachine
 
     /// <summary>Nobody steps it any more.</summary>
     internal void Close() => _shown?.ServeUntil(long.MinValue);
-
-    /// <summary>Between two steps: see <see cref="InPlaceWrites.TryWrite"/>.</summary>
-    internal bool TryWrite(IncarnationId incarnation, ReadOnlySpan<WriteRequest.Element> elements, bool isOverwrite, long now, long wall) =>
-        _inPlace.TryWrite(incarnation, elements, isOverwrite, now, wall);
 
     /// <param name="now">Monotonic nanoseconds of this host.</param>
     internal bool HasLeaseAt(long now) => _keeper.HasLeaseAt(now);

@@ -68,11 +68,6 @@ internal sealed partial class Replicas
             return;
         replica.SetAside(sequence);
         Stopped(replica);
-        TellSetAside(replica, why);
-    }
-
-    public void TellSetAside(Replica replica, string why)
-    {
         context.Log(
             MachineOutput.LogLevel.Error, $"{replica.Name}, incarnation {replica.Id}, is set aside here at update {replica.SetAsideAt}: {why}");
         context.Out(new MachineOutput.Map(new SectionMapProtocol.Dropped(replica.Id)));

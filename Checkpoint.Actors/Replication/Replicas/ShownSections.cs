@@ -99,12 +99,6 @@ public sealed class ShownSections
                 Hide(ShownLayout.Hash(hash, id.Bytes.Span));
     }
 
-    public void Hide(IncarnationId incarnation, ReadOnlySpan<byte> id)
-    {
-        if (!_isEmpty)
-            Hide(ShownLayout.Hash(ShownLayout.HashOf(incarnation), id));
-    }
-
     /// <summary>Everything of this incarnation.</summary>
     public void HideAll(IncarnationId incarnation)
     {

@@ -47,15 +47,6 @@ internal sealed class UpdateLog
         _ring[(int)(End & (_ring.Length - 1))] = entry;
     }
 
-    /// <summary>Numbers an update that is stable and applied as it is ordered, so that no entry of it is needed. The log is empty.</summary>
-    public long Pass()
-    {
-        if (!IsEmpty)
-            throw new InvalidOperationException($"entries {First} to {End} are still in the log");
-        First++;
-        return ++End;
-    }
-
     /// <summary>Entries up to and including this sequence leave.</summary>
     public void Truncate(long sequence)
     {

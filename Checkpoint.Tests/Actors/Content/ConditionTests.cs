@@ -15,7 +15,6 @@ public sealed class ConditionTests
     [InlineData("set", true)]
     [InlineData("expiration", true)]
     [InlineData("corrupt", true)]
-    [InlineData("in place", true)]
     [InlineData("write nothing", false)]
     [InlineData("expire what is not due", false)]
     [InlineData("another section", false)]
@@ -23,25 +22,17 @@ public sealed class ConditionTests
     {
         var driver = new TableDriver().Create("a", 10).Create("b", 10);
         var read = PositionOf(driver);
-        switch (what)
+        driver.Do(what switch
         {
-            case "in place":
-                Assert.True(driver.TryWriteInPlace(new ContentOp.Set(A, Bytes(10, 2), ContentOp.Set.Kept)));
-                break;
-            default:
-                driver.Do(what switch
-                {
-                    "write" => Write((A, 0, Bytes(1))),
-                    "overwrite" => new ContentOp.Overwrite(A, Bytes(10)),
-                    "set" => new ContentOp.Set(A, Bytes(10), 9_000),
-                    "expiration" => new ContentOp.SetExpiration(A, 9_000),
-                    "corrupt" => new ContentOp.Corrupt(A),
-                    "write nothing" => Write((A, 0, [])),
-                    "expire what is not due" => new ContentOp.ExpireSections([A], 5),
-                    _ => Write((Id("b"), 0, Bytes(1))),
-                });
-                break;
-        }
+            "write" => Write((A, 0, Bytes(1))),
+            "overwrite" => new ContentOp.Overwrite(A, Bytes(10)),
+            "set" => new ContentOp.Set(A, Bytes(10), 9_000),
+            "expiration" => new ContentOp.SetExpiration(A, 9_000),
+            "corrupt" => new ContentOp.Corrupt(A),
+            "write nothing" => Write((A, 0, [])),
+            "expire what is not due" => new ContentOp.ExpireSections([A], 5),
+            _ => Write((Id("b"), 0, Bytes(1))),
+        });
 
         var result = driver.Order(new ContentOp.IfUnchanged(read, new ContentOp.Set(A, Bytes(3, 3), ContentOp.Set.Kept)));
 

@@ -36,7 +36,6 @@ public sealed class EphemeralSectionTests
         driver.Do(new ContentOp.Overwrite(Id("a"), Bytes(40_000)));
         driver.Do(new ContentOp.SetExpiration(Id("a"), 9_000));
         driver.Do(Write((Id("a"), 3, Bytes(5))));
-        Assert.True(driver.TryWriteInPlace(Write((Id("a"), 9, Bytes(5)))));
         driver.Do(new ContentOp.Corrupt(Id("a")));
         Assert.Equal(First, driver.Table.Find(Id("a"))!.Owner);
 

@@ -80,7 +80,7 @@ public sealed class MissedChangesTests
             driver.Do(new ContentOp.DeleteSection(id));
         else if (random.Next(2) == 0)
             driver.Do(new ContentOp.Overwrite(id, Bytes(2)));
-        else if (!driver.TryWriteInPlace(Write((id, 1, Bytes(1)))))
+        else
             driver.Do(Write((id, 1, Bytes(1))));
     }
 

@@ -37,7 +37,6 @@ internal sealed class TableDriver
     /// <summary>Checks and, when it is let through, orders.</summary>
     public ContentResult Order(ContentOp op)
     {
-        Share();
         var (result, concrete, _) = Table.Check(op, Pending, () => (ulong)_random.NextInt64());
         if (concrete is null)
             return result;
@@ -49,7 +48,6 @@ internal sealed class TableDriver
     /// <summary>The oldest ordered change becomes stable.</summary>
     public IReadOnlyList<SectionChange> Apply()
     {
-        Share();
         var (op, sequence, time) = _ordered.Dequeue();
         List<SectionMapProtocol.PageChange> pages = [];
         var changes = Table.Apply(op, sequence, time, pages);
@@ -58,26 +56,8 @@ internal sealed class TableDriver
         return changes;
     }
 
-    /// <summary>Ordered, stable and applied at once, with nothing pending.</summary>
-    public bool TryWriteInPlace(ContentOp op)
-    {
-        var request = new WriteRequest();
-        Assert.True(request.TryDecode(SessionCodec.Encode(new SessionProtocol.Request(1, 1, new SessionProtocol.Change(1, op)))));
-        if (_ordered.Count > 0 || !Table.CanWriteInPlace(request.Elements, request.IsOverwrite))
-            return false;
-        Table.WriteInPlace(request.Elements, ++_sequence, Time);
-        return true;
-    }
-
     /// <summary>Nothing that the map was ever shown has been written to since.</summary>
     public void AssertShownUntouched() => Assert.All(_shown, shown => Assert.True(shown.Page.Span.SequenceEqual(shown.Copy)));
-
-    private void Share()
-    {
-        List<SectionMapProtocol.PageChange> pages = [];
-        Table.ShareWritten(pages);
-        Show(pages);
-    }
 
     private void Show(List<SectionMapProtocol.PageChange> pages)
     {
@@ -90,7 +70,6 @@ internal sealed class TableDriver
 
     public void ApplyAll()
     {
-        Share();
         while (_ordered.Count > 0)
             Apply();
     }

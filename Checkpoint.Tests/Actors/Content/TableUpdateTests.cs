@@ -63,7 +63,7 @@ public sealed class TableUpdateTests
             Assert.False(reader.Step(1));
 
         driver.Do(new ContentOp.Overwrite(Id("a"), Bytes(100_000, 9)));
-        driver.TryWriteInPlace(new ContentOp.Overwrite(Id("b"), Bytes(10, 9)));
+        driver.Do(new ContentOp.Overwrite(Id("b"), Bytes(10, 9)));
         while (!reader.Step(20_000))
             Assert.False(reader.NeedsTable);
 

@@ -137,20 +137,6 @@ public sealed class SetAsideTests
         Assert.All([0, 1], host => Assert.Equal([1], Read(pump, host, checkpoint).Data().Single().ToArray()));
     }
 
-    [Fact(DisplayName = "A write between two steps that throws sets the checkpoint aside; host and machine go on")]
-    public void In_place()
-    {
-        var pump = Pump(1, ContentStep.InPlace, 0);
-        var (poisoned, other) = (Filled(pump, "safCkpt=a"), Filled(pump, "safCkpt=b"));
-
-        Assert.False(pump.Gates[0].TryWrite(poisoned, [new(Section.Bytes, 0, new byte[] { 5 })], isOverwrite: true, budget: AisTime.NanosecondsPerSecond));
-
-        _faulty.Clear();
-        RefusesContent(pump, 0, poisoned);
-        Assert.True(pump.Gates[0].TryWrite(other, [new(Section.Bytes, 0, new byte[] { 5 })], isOverwrite: true, budget: AisTime.NanosecondsPerSecond));
-        GoesWithItsName(pump, poisoned);
-    }
-
     [Fact(DisplayName = "An orderer that cannot look for expired sections sets the checkpoint aside instead of ending")]
     public void Expiry()
     {

@@ -24,7 +24,7 @@ public sealed class ShownRaceTests
         {
             var table = new SectionTable(Attributes, 0);
             table.Apply(new ContentOp.CreateSection(id, AisTime.End, Content(version)), 1, 0, null);
-            shown.Sections.Hide(checkpoint, id.Bytes.Span);
+            shown.Sections.Hide(checkpoint, new ContentOp.DeleteSection(id));
             Volatile.Write(ref acknowledged, version);
             shown.Sections.Show(checkpoint, id.Bytes.Span, table.Find(id)!, Attributes.MaxSectionSize);
         }

@@ -46,15 +46,13 @@ public sealed class TakeoverLogTests
         Assert.Equal(10, Assert.Single(_log.Read()).Written);
     }
 
-    [Fact(DisplayName = "After the first write the others cost nothing, though nobody opens anything")]
+    [Fact(DisplayName = "The first write and the first open are timed apart")]
     public void Writes_only()
     {
         _log.Add(Row(2), 100);
-        Assert.True(_log.WantsWrite);
 
         _log.Answered(CallKind.Overwrite, 120);
 
-        Assert.False(_log.WantsWrite);
         _log.Answered(CallKind.Open, 140);
         Assert.Equal((20, 40), (_log.Read()[0].Written, _log.Read()[0].Opened));
     }

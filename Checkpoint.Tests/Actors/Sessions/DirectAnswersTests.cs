@@ -95,64 +95,6 @@ public sealed class DirectAnswersTests
         AssertAllocatesNothing(() => !_answers.TryRead(one).IsEmpty && !_answers.TryRead(vector).IsEmpty);
     }
 
-    [Fact(DisplayName = "A write on a host that is alone is answered with the Session's bytes; other changes, negative budgets, and handles without the right are left to it")]
-    public void Writes()
-    {
-        var (answers, handles) = Alone(out var pump, out var checkpoint);
-        handles.Add(Handle + 1, checkpoint, OpenFlags.Read);
-        var done = new FrameEncoder().Encode(new SessionProtocol.Answer(77, AisStatus.Ok)).ToArray();
-        ContentOp[] taken =
-        [
-            new ContentOp.Overwrite(new SectionId("small"), new byte[64]),
-            new ContentOp.Write([new(new SectionId("small"), 10, new byte[3]), new(new SectionId("pages"), 16_000, new byte[1_000])]),
-        ];
-        Assert.All(taken, op => Assert.Equal(done, answers.TryWrite(Encode(op)).ToArray()));
-        Assert.False(answers.TryWrite(Encode(taken[0], budget: 0)).IsEmpty); // The default time.
-
-        Assert.True(answers.TryWrite(Encode(taken[0], budget: -1)).IsEmpty);
-        Assert.True(answers.TryWrite(Encode(taken[0], Handle + 1)).IsEmpty);
-        Assert.True(answers.TryWrite(Encode(taken[0], Handle + 2)).IsEmpty);
-        Assert.True(answers.TryWrite(Encode([Element("small")], Handle, 1_000_000)).IsEmpty);
-        ContentOp[] left =
-        [
-            new ContentOp.Write([]), new ContentOp.Write([new(new SectionId("small"), 0, default)]),
-            new ContentOp.Write([.. Enumerable.Repeat(new WriteElement(new SectionId("small"), 0, new byte[1]), DirectRequest.ElementsMax + 1)]),
-            new ContentOp.CreateSection(new SectionId("new"), AisTime.End, default), new ContentOp.DeleteSection(new SectionId("small")),
-            new ContentOp.SetExpiration(new SectionId("small"), AisTime.End),
-        ];
-        Assert.All(left, op => Assert.True(answers.TryWrite(Encode(op)).IsEmpty));
-        Assert.Throws<WireFormatException>(() => answers.TryWrite(Encode(taken[0])[..^1]));
-        Assert.Throws<WireFormatException>(() => answers.TryWrite((byte[])[.. Encode(taken[1]), 0]));
-        handles.Close();
-        Assert.True(answers.TryWrite(Encode(taken[0])).IsEmpty);
-        Assert.Equal(new byte[64], pump.Read(0, checkpoint, Element("small")).Data()[0].ToArray());
-    }
-
-    [Fact(DisplayName = "A write that is answered here is counted as what was called, and ends the wait for the first one after a takeover")]
-    public void Counts_writes()
-    {
-        var (_, handles) = Alone(out var pump, out _);
-        var (gate, calls) = (pump.Gates[0], new CallTimes());
-        var answers = new DirectAnswers(gate, handles, FrameMaxBytes, calls);
-        gate.Takeovers.Add(new(1, new HostId("127.0.0.1:4713", 9), 0, 1, 2, 3, 4), 0);
-
-        Assert.False(answers.TryWrite(Encode(new ContentOp.Set(new SectionId("small"), new byte[64], ContentOp.Set.Kept))).IsEmpty);
-
-        Assert.Equal(CallKind.Set, Assert.Single(calls.Read()).Kind);
-        Assert.NotNull(Assert.Single(gate.Takeovers.Read()).Written);
-    }
-
-    [Fact(DisplayName = "Ten thousand writes between two steps of the agent allocate nothing, with reads between them")]
-    public void Writes_allocate_nothing()
-    {
-        var (answers, handles) = Alone(out _, out var checkpoint);
-        handles.Add(Handle + 1, checkpoint, OpenFlags.Read);
-        ReadOnlyMemory<byte> one = Encode(new ContentOp.Overwrite(new SectionId("small"), new byte[64]));
-        ReadOnlyMemory<byte> vector = Encode(new ContentOp.Write([new(new SectionId("small"), 10, new byte[3]), new(new SectionId("pages"), 16_000, new byte[1_000])]));
-        ReadOnlyMemory<byte> read = Encode([Element("small", 4, 8), Element("pages")], Handle + 1, 1_000_000);
-        AssertAllocatesNothing(() => !answers.TryWrite(one).IsEmpty && !answers.TryWrite(vector).IsEmpty && !answers.TryRead(read).IsEmpty);
-    }
-
     /// <param name="answers">True when every request was answered.</param>
     private static void AssertAllocatesNothing(Func<bool> answers)
     {
@@ -170,17 +112,6 @@ public sealed class DirectAnswersTests
         }
     }
 
-    /// <summary>A host without others, with the same sections; the handle may only write.</summary>
-    private static (DirectAnswers Answers, DirectHandles Handles) Alone(out MachinePump pump, out IncarnationId checkpoint)
-    {
-        pump = new MachinePump(1);
-        checkpoint = pump.Create(0, Attributes);
-        Fill(pump, checkpoint);
-        var handles = new DirectHandles();
-        handles.Add(Handle, checkpoint, OpenFlags.Write);
-        return (new DirectAnswers(pump.Gates[0], handles, FrameMaxBytes), handles);
-    }
-
     private static void Fill(MachinePump pump, IncarnationId checkpoint)
     {
         foreach (var (id, bytes) in new[] { ("empty", 0), ("small", 64), ("pages", 40_000), ("large", 100_000) })
@@ -193,9 +124,6 @@ public sealed class DirectAnswersTests
 
         pump.Pass(TimeSpan.FromMilliseconds(50));
     }
-
-    private static byte[] Encode(ContentOp op, ulong handle = Handle, long budget = 1_000_000) =>
-        SessionCodec.Encode(new SessionProtocol.Request(77, budget, new SessionProtocol.Change(handle, op)));
 
     private ReadOnlyMemory<byte> Ask(ReadElement[] elements, long budget = 1_000_000_000, ulong handle = Handle) =>
         _answers.TryRead(Encode(elements, handle, budget));

@@ -17,6 +17,8 @@ public sealed class DirectClientTests : TestKit
 
     private static readonly SectionId Section = new("s");
 
+    private static readonly SessionProtocol.Read Read = new(Handle, [new ReadElement(Section, 0, ReadElement.Whole)]);
+
     private static readonly SessionProtocol.Hello Hello = new(SessionProtocol.Version, "test", AisVersion.B22, Profile.Strict);
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("ckpt");
@@ -38,46 +40,27 @@ public sealed class DirectClientTests : TestKit
         _server = GatewayServer.Start(_options, SessionOptions.Defaults, TestActor, _pump.Gates[0], TimeProvider.System, Sys);
     }
 
-    [Fact(DisplayName = "A write that the host alone decides reaches no Session, unless that has an earlier request of the client: then it goes behind it")]
-    public async Task Order()
+    [Fact(DisplayName = "A read that the host alone decides reaches no Session; a write does")]
+    public async Task Reads_only()
     {
         var connecting = FrameClient.ConnectAsync(_options.SocketPath, Hello);
         var link = await AdmitAsync();
         await using var connection = await connecting;
 
-        Assert.Equal(AisStatus.Ok, (await WriteAsync(1)).Status);
-        var status = connection.SendAsync(new SessionProtocol.GetStatus(Handle), Budget);
-        var first = await AskedAsync(TimeSpan.FromSeconds(20));
-        Assert.IsType<SessionProtocol.GetStatus>(first.Command);
-        var behind = WriteAsync(2);
-        var second = await AskedAsync(TimeSpan.FromSeconds(20));
-        Assert.IsType<SessionProtocol.Change>(second.Command);
+        var read = await connection.SendAsync(Read, Budget);
+        var write = connection.SendAsync(new SessionProtocol.Change(Handle, new ContentOp.Overwrite(Section, new byte[8])), Budget);
+        var asked = await AskedAsync(TimeSpan.FromSeconds(20));
+        link.Send(new SessionProtocol.Answer(asked.Id, AisStatus.TryAgain));
 
-        link.Send(new SessionProtocol.Answer(second.Id, AisStatus.TryAgain));
-        Assert.Equal(AisStatus.TryAgain, (await behind).Status);
-        var stillBehind = WriteAsync(3);
-        var third = await AskedAsync(TimeSpan.FromSeconds(20));
-        link.Send(new SessionProtocol.Answer(first.Id, AisStatus.Ok));
-        link.Send(new SessionProtocol.Answer(third.Id, AisStatus.TryAgain));
-        Assert.Equal((AisStatus.Ok, AisStatus.TryAgain), ((await status).Status, (await stillBehind).Status));
-        Assert.Equal(AisStatus.Ok, (await WriteAsync(4)).Status);
-        Assert.Equal(4, Content());
-
-        async Task<SessionProtocol.Answer> WriteAsync(long value) => await connection.SendAsync(
-            new SessionProtocol.Change(Handle, new ContentOp.Overwrite(Section, BitConverter.GetBytes(value))), Budget);
-
-        long Content()
-        {
-            var found = new WireWriter();
-            Assert.True(_pump.Gates[0].TryRead(_checkpoint, [new(Section.Bytes, 0, ReadElement.Whole)], found, 100));
-            return BitConverter.ToInt64(found.Written.Span[4..]);
-        }
+        Assert.Equal(new byte[8], Assert.Single(Assert.IsType<SessionProtocol.Data>(read.Body).Buffers).ToArray());
+        Assert.IsType<SessionProtocol.Change>(asked.Command);
+        Assert.Equal(AisStatus.TryAgain, (await write).Status);
     }
 
-    [Fact(DisplayName = "A client that sends writes without taking its answers gets each of them once, when it does")]
+    [Fact(DisplayName = "A client that sends reads without taking its answers gets each of them once, when it does")]
     public async Task Full_socket()
     {
-        const int Writes = 50_000; // Their answers are several times what the kernel keeps for a socket.
+        const int Reads = 50_000; // Their answers are several times what the kernel keeps for a socket.
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { ReceiveTimeout = 60_000 };
         socket.Connect(new UnixDomainSocketEndPoint(_options.SocketPath));
         using var stream = new NetworkStream(socket);
@@ -90,7 +73,7 @@ public sealed class DirectClientTests : TestKit
 
         var sending = Task.Factory.StartNew(SendAll, TaskCreationOptions.LongRunning);
         var asked = await AskedAsync(TimeSpan.FromSeconds(60)); // By then an answer has found the socket full.
-        Assert.InRange(asked.Id, 2UL, (ulong)Writes);
+        Assert.InRange(asked.Id, 2UL, (ulong)Reads);
         var reading = Task.Factory.StartNew(ReadAll, TaskCreationOptions.LongRunning);
         link.Send(new SessionProtocol.Answer(asked.Id, AisStatus.Ok));
         while (!reading.IsCompleted)
@@ -98,16 +81,16 @@ public sealed class DirectClientTests : TestKit
                 link.Send(new SessionProtocol.Answer(next.Id, AisStatus.Ok));
         await sending;
 
-        Assert.Equal(Enumerable.Range(1, Writes), (await reading).Order());
+        Assert.Equal(Enumerable.Range(1, Reads), (await reading).Order());
 
         void SendAll()
         {
             var writer = new FrameWriter(stream);
-            for (var id = 1; id <= Writes; id++)
-                writer.Write(new SessionProtocol.Request((ulong)id, Budget, new SessionProtocol.Change(Handle, new ContentOp.Overwrite(Section, BitConverter.GetBytes((long)id)))));
+            for (var id = 1; id <= Reads; id++)
+                writer.Write(new SessionProtocol.Request((ulong)id, Budget, Read));
         }
 
-        List<int> ReadAll() => [.. Enumerable.Range(0, Writes).Select(_ => (int)Assert.IsType<SessionProtocol.Answer>(reader.Read()!.Value.Message).Id)];
+        List<int> ReadAll() => [.. Enumerable.Range(0, Reads).Select(_ => (int)Assert.IsType<SessionProtocol.Answer>(reader.Read()!.Value.Message).Id)];
     }
 
     private async Task<SessionProtocol.Request> AskedAsync(TimeSpan patience) =>
@@ -119,7 +102,7 @@ public sealed class DirectClientTests : TestKit
         var link = (await ExpectMsgAsync<SessionRegistry.StartLocal>(TimeSpan.FromSeconds(20))).Link;
         link.Opened(TestActor, new SessionRoom(
             new TransitBudgets(SessionOptions.Defaults.NodeInFlightBytesMax, TimeProvider.System), MemoryWatch.OfProcess(), SessionOptions.Defaults, _ => { }));
-        link.Direct!.Add(Handle, _checkpoint, OpenFlags.Write);
+        link.Direct!.Add(Handle, _checkpoint, OpenFlags.Read | OpenFlags.Write);
         link.Send(new SessionProtocol.Welcome(
             SessionProtocol.Version, new SessionId(Guid.NewGuid()), "node1", _pump.Hosts[0], 1, 1, 64, Profile.Strict));
         return link;

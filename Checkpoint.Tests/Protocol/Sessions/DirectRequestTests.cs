@@ -19,7 +19,7 @@ public sealed class DirectRequestTests
         Gen.Select(Gen.ULong, Gen.Select(Id, Gen.Long, Gen.Long, (id, offset, size) => new ReadElement(id, offset, size)).List[0, 5])
             .Select((handle, elements) => (SessionProtocol.Command)new SessionProtocol.Read(handle, elements)));
 
-    [Fact(DisplayName = "Whatever bytes come: what is taken as a write or a read is what the codec makes of it, and what is refused the codec refuses")]
+    [Fact(DisplayName = "Whatever bytes come: what is taken as a read is what the codec makes of it, and what is refused the codec refuses")]
     public void Same_as_the_codec()
     {
         Gen.Select(Gen.Select(Gen.ULong, Gen.Long, Command), Gen.Int[-3, 3], Gen.Int[0, 200], Gen.Byte).Sample((request, cut, at, value) =>
@@ -36,13 +36,10 @@ public sealed class DirectRequestTests
 
     private static string Direct(byte[] message, out bool fails)
     {
-        var (write, read) = (new WriteRequest(), new ReadRequest());
+        var read = new ReadRequest();
         fails = false;
         try
         {
-            if (write.TryDecode(message))
-                return $"{write.Id} {write.Budget} {write.Handle} {write.IsOverwrite} "
-                    + string.Join(' ', write.Elements.ToArray().Select(element => $"{Hex(element.Id)}+{element.Offset}={Hex(element.Data)}"));
             return read.TryDecode(message)
                 ? $"{read.Id} {read.Budget} {read.Handle} " + string.Join(' ', read.Elements.ToArray().Select(element => $"{Hex(element.Id)}+{element.Offset}:{element.Size}"))
                 : "other";
@@ -64,10 +61,7 @@ public sealed class DirectRequestTests
             var head = $"{request.Id} {request.Budget} ";
             return request.Command switch
             {
-                SessionProtocol.Change { Op: ContentOp.Write write } change => $"{head}{change.Handle} False "
-                    + string.Join(' ', write.Elements.Select(element => $"{Hex(element.Id.Bytes)}+{element.Offset}={Hex(element.Data)}")),
-                SessionProtocol.Change { Op: ContentOp.Set { ExpirationTime: not ContentOp.Set.Kept } } or SessionProtocol.ReadSection => "other", // The Session's.
-                SessionProtocol.Change { Op: ContentOp.Overwrite over } change => $"{head}{change.Handle} True {Hex(over.Id.Bytes)}+0={Hex(over.Data)}",
+                SessionProtocol.ReadSection => "other", // The Session's.
                 SessionProtocol.Read read => $"{head}{read.Handle} "
                     + string.Join(' ', read.Elements.Select(element => $"{Hex(element.Id.Bytes)}+{element.Offset}:{element.Size}")),
                 _ => "other",

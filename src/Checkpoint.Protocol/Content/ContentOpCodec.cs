@@ -10,16 +10,16 @@ public static class ContentOpCodec
     private const byte DeleteSection = 2;
     private const byte ExpireSections = 3;
     private const byte SetExpiration = 4;
-    internal const byte WriteVector = 5;
-    internal const byte Overwrite = 6;
+    private const byte WriteVector = 5;
+    private const byte Overwrite = 6;
     private const byte Corrupt = 7;
     private const byte CreateEphemeral = 8;
     private const byte DeleteEphemeral = 9;
-    internal const byte Set = 10;
+    private const byte Set = 10;
     private const byte IfUnchanged = 11;
 
     /// <summary>An id's length, an offset, a data length.</summary>
-    internal const int WriteElementSizeMinBytes = 2 + 8 + 4;
+    private const int WriteElementSizeMinBytes = 2 + 8 + 4;
 
     private const int IdSizeMinBytes = 2;
 

@@ -8,7 +8,7 @@ namespace Checkpoint.Protocol;
 /// </summary>
 internal static class CommandCodec
 {
-    public const byte ChangeTag = 8;
+    private const byte ChangeTag = 8;
     public const byte ReadTag = 9;
 
     public static void Write(WireWriter to, Command command)
