@@ -10,7 +10,7 @@ namespace Checkpoint.Actors.Checkpoints;
 public static class CheckpointEntities
 {
     /// <summary>The cluster role of the hosts that have entities.</summary>
-    public const string Role = "checkpoint";
+    public const string Role = MemberHost.Role;
 
     private const string RehearsalPrefix = "safCkpt=rehearsal-";
 

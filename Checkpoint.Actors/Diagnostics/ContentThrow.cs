@@ -10,10 +10,14 @@ public sealed record ContentThrow(ContentStep Step, CheckpointName Name)
     {
         var blank = text.IndexOf(' ');
         return blank > 0 && blank + 1 < text.Length
-            && Enum.TryParse<ContentStep>(text[..blank].Replace("-", ""), ignoreCase: true, out var step) && Enum.IsDefined(step)
+            && Enum.TryParse<ContentStep>(StepName(text[..blank]), ignoreCase: true, out var step) && Enum.IsDefined(step)
             ? new ContentThrow(step, new CheckpointName(text[(blank + 1)..]))
             : null;
     }
+
+    /// <summary>"in-place" is another name of "apply".</summary>
+    private static string StepName(string word) =>
+        word.Replace("-", "").Replace("inplace", nameof(ContentStep.Apply), StringComparison.OrdinalIgnoreCase);
 }
 
 /// <summary>Nothing is wrong but that a test asked for it.</summary>

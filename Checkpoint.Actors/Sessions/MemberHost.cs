@@ -7,6 +7,9 @@ namespace Checkpoint.Actors.Sessions;
 /// <summary>A cluster member as a host of ours.</summary>
 internal static class MemberHost
 {
+    /// <summary>The cluster role of every host.</summary>
+    public const string Role = "checkpoint";
+
     public static HostId Of(UniqueAddress member) => new($"{member.Address.Host}:{member.Address.Port}", member.Uid);
 
     /// <param name="own">Of this host's system: all hosts have its protocol and name.</param>

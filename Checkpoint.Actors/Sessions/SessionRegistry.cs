@@ -189,7 +189,7 @@ public sealed class SessionRegistry : ReceiveActor
         registry.Tell(MissingNews.Question(_node));
     }
 
-    private bool IsOther(Member member) => member.HasRole(CheckpointEntities.Role) && MemberHost.Of(member.UniqueAddress) != _node.Self;
+    private bool IsOther(Member member) => member.HasRole(MemberHost.Role) && MemberHost.Of(member.UniqueAddress) != _node.Self;
 
     private void OnRemoved(ClusterEvent.MemberRemoved gone)
     {

@@ -2,7 +2,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
 
-/// <summary>What a new view makes of the logs of its hosts: pure arithmetic over their answers (design section 3, rules 4 to 7).</summary>
+/// <summary>What a new view makes of the logs of its hosts: pure arithmetic over their answers.</summary>
 internal static class StartPlan
 {
     /// <param name="logs">One answer of every host of the view.</param>

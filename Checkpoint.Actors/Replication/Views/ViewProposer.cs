@@ -3,7 +3,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Views;
 
-/// <summary>When to propose which view: gossip and heartbeats say when, the journal says which one wins (design section 5).</summary>
+/// <summary>When to propose which view: gossip and heartbeats say when, the journal says which one wins.</summary>
 internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, ViewJournalGate journal, JournalRepair repair)
 {
     private List<HostId> _wanted = [];
