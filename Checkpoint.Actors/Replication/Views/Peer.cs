@@ -12,9 +12,7 @@ internal sealed class Peer(HostId host)
     /// <summary>Heartbeats in a row that have to show a jump.</summary>
     private const int JumpBeats = 3;
 
-    /// <summary>To 1 part in 32: enough to tell 290 ms from 300, in 15 KiB a host.</summary>
-    private readonly LatencyHistogram _gaps = new(subBits: 5);
-
+    private readonly GapCounts _gaps = new();
     private readonly Durations _spread = new();
 
     private long _measuredAt;
@@ -103,7 +101,7 @@ internal sealed class Peer(HostId host)
     public Spread Spread() => _spread.Read();
 
     /// <summary>Between two heartbeats.</summary>
-    public SessionProtocol.HeartbeatGaps Gaps() => new(_gaps.Count, _gaps.Percentile(50), _gaps.Percentile(99), _gaps.Percentile(99.9), _gaps.Max);
+    public SessionProtocol.HeartbeatGaps Gaps() => _gaps.Summary();
 
     /// <summary>
     /// The smallest difference seen is the best one. It may creep up by as much as clocks may drift against each other: too low an offset

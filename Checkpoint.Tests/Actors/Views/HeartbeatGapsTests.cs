@@ -1,6 +1,7 @@
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Actors.Replication;
+using CsCheck;
 
 namespace Checkpoint.Tests.Actors.Views;
 
@@ -31,6 +32,23 @@ public sealed class HeartbeatGapsTests
 
         SessionProtocol.HeartbeatGaps GapsFrom(int host) => pump.Machines[1].Status().Links.Single(link => link.Host == pump.Hosts[host]).Gaps;
     }
+
+    [Fact(DisplayName = "The percentiles of the gaps are within 1/32 of the exact ones, and their count and maximum are exact")]
+    public void Percentiles() => Gen.OneOf(Gen.Long[0, 100], Gen.Long[0, 1000 * Millisecond], Gen.Long[0, long.MaxValue / 2]).Array[1, 300].Sample(gaps =>
+    {
+        var counts = new GapCounts();
+        Assert.Equal(new(0, 0, 0, 0, 0), counts.Summary());
+        Array.ForEach(gaps, counts.Record);
+
+        var summary = counts.Summary();
+
+        Assert.Equal((gaps.LongLength, gaps.Max()), (summary.Count, summary.Max));
+        foreach (var (percent, found) in new[] { (50, summary.P50), (99, summary.P99), (99.9, summary.P999) })
+        {
+            var exact = gaps.Order().ElementAt((int)Math.Ceiling(percent / 100 * gaps.Length) - 1);
+            Assert.InRange(found, exact - (exact / 32), Math.Min(exact + (exact / 32), summary.Max));
+        }
+    });
 
     [Fact(DisplayName = "The round trip is the median of the last eight answers: one that was slow does not count, nor do those before")]
     public void Round_trip()

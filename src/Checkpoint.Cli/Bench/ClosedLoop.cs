@@ -12,16 +12,16 @@ public static class ClosedLoop
         int outstanding, TimeSpan duration, long operationsMax, TimeProvider clock, Func<long, CancellationToken, ValueTask> operation, CancellationToken cancel)
     {
         var next = -1L;
+        var histograms = Enumerable.Range(0, outstanding).Select(_ => new LatencyHistogram()).ToList();
         var startedAt = clock.GetTimestamp();
-        var workers = Enumerable.Range(0, outstanding).Select(_ => Task.Run(WorkAsync, cancel)).ToArray();
+        await Task.WhenAll(histograms.Select(latencies => Task.Run(() => WorkAsync(latencies), cancel)));
+        var elapsed = clock.GetElapsedTime(startedAt);
         var merged = new LatencyHistogram();
-        foreach (var latencies in await Task.WhenAll(workers))
-            merged.Add(latencies);
-        return (merged, clock.GetElapsedTime(startedAt));
+        histograms.ForEach(merged.Add);
+        return (merged, elapsed);
 
-        async Task<LatencyHistogram> WorkAsync()
+        async Task WorkAsync(LatencyHistogram latencies)
         {
-            var latencies = new LatencyHistogram();
             do
             {
                 var number = Interlocked.Increment(ref next);
@@ -32,8 +32,6 @@ public static class ClosedLoop
                 latencies.Record(clock.GetElapsedTime(begun).Ticks * 100);
             }
             while (clock.GetElapsedTime(startedAt) < duration);
-
-            return latencies;
         }
     }
 }

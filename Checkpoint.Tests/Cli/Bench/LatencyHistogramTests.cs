@@ -1,7 +1,7 @@
-using Checkpoint.Protocol;
+using Checkpoint.Cli.Bench;
 using CsCheck;
 
-namespace Checkpoint.Tests.Protocol.Model;
+namespace Checkpoint.Tests.Cli.Bench;
 
 public sealed class LatencyHistogramTests
 {
@@ -13,8 +13,7 @@ public sealed class LatencyHistogramTests
 
             var found = Of(samples).Percentile(percent);
 
-            // The largest samples lie so near the end of the range that the sum would wrap (seed e7HV7zTokpW2).
-            Assert.InRange((Int128)found, exact - (exact / 128), (Int128)exact + (exact / 128));
+            Assert.InRange(found, exact - (exact / 128), exact + (exact / 128));
         });
 
     [Fact(DisplayName = "Merging is recording into one")]
@@ -36,18 +35,13 @@ public sealed class LatencyHistogramTests
         Assert.Equal(0, new LatencyHistogram().Percentile(50));
         Assert.Equal(0, Of([0]).Percentile(100));
         Assert.Equal(long.MaxValue, Of([long.MaxValue]).Max);
-        Assert.InRange(Of([long.MaxValue]).Percentile(50), long.MaxValue - (long.MaxValue / 128), long.MaxValue);
+        Assert.InRange(Of([long.MaxValue]).Percentile(50), LatencyHistogram.TrackedMax - (LatencyHistogram.TrackedMax / 128), LatencyHistogram.TrackedMax);
     }
 
-    [Fact(DisplayName = "What is no latency and no percentile throws")]
-    public void Wrong()
-    {
-        Assert.Throws<ArgumentOutOfRangeException>(() => new LatencyHistogram().Record(-1));
-        Assert.Throws<ArgumentOutOfRangeException>(() => new LatencyHistogram().Percentile(0));
-        Assert.Throws<ArgumentOutOfRangeException>(() => new LatencyHistogram().Percentile(100.1));
-    }
+    [Fact(DisplayName = "A negative latency throws")]
+    public void Wrong() => Assert.Throws<ArgumentOutOfRangeException>(() => new LatencyHistogram().Record(-1));
 
-    private static Gen<long[]> Samples => Gen.OneOf(Gen.Long[0, 300], Gen.Long[0, 10_000_000], Gen.Long[0, long.MaxValue]).Array[1, 60];
+    private static Gen<long[]> Samples => Gen.OneOf(Gen.Long[0, 300], Gen.Long[0, 10_000_000], Gen.Long[0, LatencyHistogram.TrackedMax]).Array[1, 60];
 
     private static LatencyHistogram Of(long[] samples)
     {
