@@ -13,7 +13,7 @@
 #   ./run.sh --stop          end what --keep left running
 #
 # Everything it writes is in .run/ and .build/. Exit code 0 exactly when the counts match.
-# For busy machines its hosts have longer limits than the defaults (samples/WordCount/Demonstration/HostNode.cs), and are restarted when they end.
+# For busy machines its hosts have longer limits than the defaults (tools/Checkpoint.Demonstration/HostGroup.cs), and are restarted when they end.
 set -euo pipefail
 # Relative paths: a Unix socket's path is limited to 107 bytes, wherever this checkout lies.
 start_directory=$PWD
@@ -148,7 +148,7 @@ progress() {
 
 step "building (the first time takes some minutes)"
 mkdir -p "$build"
-for project in Checkpoint.Host samples/WordCount; do
+for project in Checkpoint.Host tools/Checkpoint.Demonstration; do
   [ -z "${CHECKPOINT_IS_BUILT-}" ] || break # A trial has built them just now.
   echo "$project ..."
   if ! dotnet build "$project" -c Release --artifacts-path "$build" -v minimal -nologo 2>&1 | tee "$build/log" | progress; then
@@ -169,7 +169,8 @@ if [ -n "$native" ]; then
 fi
 host=$PWD/$build/bin/Checkpoint.Host/release/checkpointd
 wordcount=$PWD/$build/bin/WordCount/release/WordCount
-[ -x "$host" ] && [ -x "$wordcount" ] || fail "the build left no programs in $build"
+demonstration=$PWD/$build/bin/Checkpoint.Demonstration/release/Checkpoint.Demonstration
+[ -x "$host" ] && [ -x "$wordcount" ] && [ -x "$demonstration" ] || fail "the build left no programs in $build"
 
 # --- the run ---
 
@@ -189,7 +190,7 @@ trap 'exit 130' INT
 trap 'exit 143' TERM
 
 step "counting, with $kills kill(s); to see this run again: ./run.sh ${native:+--c }--seed $seed --kills $kills --piece $piece $file"
-"$wordcount" demonstration --file "$file" --piece "$piece" --kills "$kills" --seed "$seed" \
+"$demonstration" --file "$file" --piece "$piece" --kills "$kills" --seed "$seed" \
   --directory "$run" --host-program "$host" --hocon hocon "${worker[@]}" ${keep:+--keep hosts} || fail "the run failed; the hosts' and workers' output is in $run/*.log"
 
 # --- the counts out of the checkpoint, and an independent recount ---

@@ -1,6 +1,4 @@
-using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Processes;
@@ -11,15 +9,15 @@ namespace Checkpoint.Tests.Processes;
 /// </summary>
 public sealed class HostCluster : IAsyncDisposable
 {
-    private readonly int[] _ports;
+    private readonly IReadOnlyList<DnsEndPoint> _members;
     private readonly List<HostUnderTest> _started = [];
     private readonly Dictionary<string, string> _environment = [];
-    private string _scheme = "akka.tcp";
+    private bool _usesTls;
 
     private HostCluster(int size)
     {
         Directory = System.IO.Directory.CreateTempSubdirectory("ckpt-").FullName;
-        _ports = FreePorts(size);
+        _members = HostLaunch.OnLoopback(size);
     }
 
     /// <summary>Short, since it is the head of socket paths.</summary>
@@ -46,14 +44,14 @@ public sealed class HostCluster : IAsyncDisposable
     /// <summary>Hosts started from now on speak mutual TLS and trust this authority only. Each needs its <c>checkpoint.tls.certificate</c>.</summary>
     public void UseTls(string authorityFile)
     {
-        _scheme = "akka.ssl.tcp";
+        _usesTls = true;
         Settings.AddRange(["checkpoint.tls.enabled=on", $"checkpoint.tls.authority={authorityFile}"]);
     }
 
     /// <summary>Starts all hosts at once and waits until each is ready.</summary>
     public async Task<IReadOnlyList<HostUnderTest>> StartAllAsync()
     {
-        var hosts = Enumerable.Range(0, _ports.Length).Select(index => Start(index)).ToList();
+        var hosts = Enumerable.Range(0, _members.Count).Select(index => Start(index)).ToList();
         await Task.WhenAll(hosts.Select(host => host.ReadyAsync()));
         return hosts;
     }
@@ -61,35 +59,26 @@ public sealed class HostCluster : IAsyncDisposable
     /// <summary>Starts host <paramref name="index"/> (again: at the same address, with the same directory).</summary>
     public HostUnderTest Start(int index, params string[] settings) => StartRedirected(index, "", settings);
 
-    /// <param name="redirections">As a shell has them; see <see cref="HostUnderTest.Start"/>.</param>
+    /// <param name="redirections">As a shell has them; see <see cref="HostProcess.StartWithPipes"/>.</param>
     public HostUnderTest StartRedirected(int index, string redirections, params string[] settings) =>
-        Start(index, Repository.PathOf("hocon/node1.conf"), redirections, settings);
+        Start(LaunchOf(index, settings), redirections);
 
     /// <summary>With a file of the spec's own, which includes the committed one.</summary>
-    public HostUnderTest StartFrom(int index, string file) => Start(index, file, "");
+    public HostUnderTest StartFrom(int index, string file) => Start(LaunchOf(index) with { ConfigFile = file }, "");
 
     /// <summary>What host <paramref name="index"/> is told besides the committed file, as lines of a file.</summary>
-    public IEnumerable<string> LinesOf(int index) => OwnSettings(index, $"node{index + 1}").Concat(Settings)
+    public IEnumerable<string> LinesOf(int index) => LaunchOf(index).Overrides
         .Select(setting => setting.Split('=', 2))
         .Select(setting => setting[1].StartsWith('[') ? $"{setting[0]} = {setting[1]}" : $"{setting[0]} = \"{setting[1]}\"");
 
-    public string AddressOf(int index) => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{_ports[index]}");
+    public string AddressOf(int index) => LaunchOf(index).Address;
 
-    public string DataDirectory(int index) => Path.Combine(Directory, $"node{index + 1}");
+    public string DataDirectory(int index) => LaunchOf(index).DataDirectory;
 
-    public string SocketPath(int index) => Path.Combine(DataDirectory(index), "checkpoint.sock");
+    public string SocketPath(int index) => LaunchOf(index).Socket;
 
     /// <summary>By the file <c>ready</c>, for hosts whose output is elsewhere.</summary>
-    public async Task ReadyFileAsync(int index)
-    {
-        var began = TimeProvider.System.GetTimestamp();
-        while (!File.Exists(Path.Combine(DataDirectory(index), "ready")))
-        {
-            Assert.False(_started[^1].HasEnded, $"node{index + 1} has ended before it was ready");
-            Assert.True(TimeProvider.System.GetElapsedTime(began) < HostUnderTest.Patience, $"node{index + 1} is not ready within {HostUnderTest.Patience}");
-            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System);
-        }
-    }
+    public Task ReadyFileAsync(int index) => _started.Last(host => host.Name == LaunchOf(index).Name).ReadyFileAsync();
 
     public async ValueTask DisposeAsync()
     {
@@ -99,16 +88,9 @@ public sealed class HostCluster : IAsyncDisposable
         System.IO.Directory.Delete(Directory, recursive: true);
     }
 
-    private HostUnderTest Start(int index, string file, string redirections, params string[] settings)
+    private HostUnderTest Start(HostLaunch launch, string redirections)
     {
-        var name = $"node{index + 1}";
-        var host = HostUnderTest.Start(
-            name,
-            $"127.0.0.1:{_ports[index]}",
-            _environment,
-            redirections,
-            Launcher,
-            ["--config", file, .. OwnSettings(index, name).Concat(Settings).Concat(settings).SelectMany(s => new[] { "--set", s })]);
+        var host = new HostUnderTest(launch, redirections);
         _started.Add(host);
         return host;
     }
@@ -124,25 +106,20 @@ public sealed class HostCluster : IAsyncDisposable
             File.WriteAllLines(Path.Combine(directory, $"{host.Name}-{host.Pid}.log"), host.Log);
     }
 
-    private IEnumerable<string> OwnSettings(int index, string name) =>
-    [
-        $"checkpoint.node-name={name}",
-        $"checkpoint.data-directory={DataDirectory(index)}",
-        $"checkpoint.journal.file={Path.Combine(Directory, "journal.db")}",
-        $"checkpoint.secret-file={TestSecret.File}",
-        $"akka.remote.checkpoint-tcp.port={_ports[index].ToString(CultureInfo.InvariantCulture)}",
-        $"akka.cluster.seed-nodes=[{string.Join(',', _ports.Select(port => $"\"{_scheme}://checkpoint@127.0.0.1:{port}\""))}]",
-    ];
-
-    /// <summary>Held open together, so that they differ; free again when this returns.</summary>
-    public static int[] FreePorts(int count)
+    private HostLaunch LaunchOf(int index, params string[] settings) => new()
     {
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
-        listeners.ForEach(listener => listener.Start());
-        var ports = listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port).ToArray();
-        listeners.ForEach(listener => listener.Stop());
-        return ports;
-    }
+        Command = [.. Launcher, "dotnet", "exec", HostUnderTest.Assembly()],
+        ConfigFile = Repository.PathOf("hocon/node1.conf"),
+        ClusterDirectory = Directory,
+        Members = _members,
+        Index = index,
+        SecretFile = TestSecret.File,
+        UsesTls = _usesTls,
+        Settings = [$"checkpoint.journal.file={Path.Combine(Directory, "journal.db")}", .. Settings, .. settings],
+        Variables = _environment,
+    };
+
+    public static int[] FreePorts(int count) => LoopbackPorts.Free(count);
 }
 
 /// <summary>Specs with real processes run one after the other: two clusters at a time would only show how busy the machine is.</summary>

@@ -1,70 +1,42 @@
-using System.Diagnostics;
 using System.Globalization;
 using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Processes;
 
-/// <summary>One real <c>checkpointd</c> process.</summary>
+/// <summary>A <see cref="HostProcess"/> whose output a test can wait for, and which does not outlive the test.</summary>
 public sealed class HostUnderTest : IAsyncDisposable
 {
     /// <summary>Generous: the machine may be busy with everything else. Waiting is by event, so a good run never takes it.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
-    private readonly Process _process;
+    private readonly HostProcess _host;
     private readonly ProcessLines _lines;
 
-    private HostUnderTest(string name, string address, Process process)
+    /// <param name="redirections">See <see cref="HostProcess.StartWithPipes"/>.</param>
+    public HostUnderTest(HostLaunch launch, string redirections)
     {
-        Name = name;
-        Address = address;
-        _process = process;
-        _lines = new ProcessLines(process);
+        _host = HostProcess.StartWithPipes(launch, redirections);
+        _lines = new ProcessLines(_host.Process);
+        _host.Process.BeginOutputReadLine();
+        _host.Process.BeginErrorReadLine();
+        StartedProcesses.Add(_host.Process);
     }
 
-    public string Name { get; }
+    public string Name => _host.Name;
 
     /// <value>"host:port", as in the ready line.</value>
-    public string Address { get; }
+    public string Address => _host.Launch.Address;
 
-    public int Pid { get; private init; }
+    public int Pid => _host.Pid;
 
-    public bool HasEnded => _process.HasExited;
+    public bool HasEnded => _host.HasExited;
 
     public IReadOnlyList<string> Log => _lines.Lines;
 
-    /// <summary>Starts it with the arguments as they stand.</summary>
-    /// <param name="environment">Variables that it gets besides those of this process.</param>
-    /// <param name="redirections">What a shell does with its descriptors before it becomes the host, as <c>&gt;/dev/full</c>; empty: no shell.</param>
-    /// <param name="launcher">A program and its arguments that starts what follows in its own place, as prlimit does; empty: none.</param>
-    public static HostUnderTest Start(
-        string name,
-        string address,
-        IReadOnlyDictionary<string, string> environment,
-        string redirections,
-        IReadOnlyList<string> launcher,
-        params string[] arguments)
-    {
-        string[] program = [.. launcher, "dotnet", "exec", Assembly(), .. arguments];
-        string[] command = redirections.Length == 0 ? program : ["/bin/sh", "-c", $"exec \"$@\" {redirections}", "sh", .. program];
-        var process = new Process
-        {
-            StartInfo = new ProcessStartInfo(command[0], command[1..])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-                RedirectStandardInput = true,
-            },
-        };
-        foreach (var (variable, value) in environment)
-            process.StartInfo.Environment[variable] = value;
-        process.Start();
-        var host = new HostUnderTest(name, address, process) { Pid = process.Id };
-        process.StandardInput.Close();
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        StartedProcesses.Add(process);
-        return host;
-    }
+    /// <summary>By the file <c>ready</c>, for hosts whose output is elsewhere.</summary>
+    public async Task ReadyFileAsync() => Assert.True(
+        await _host.WaitForReadyFileAsync(Patience, CancellationToken.None),
+        HasEnded ? $"{Name} has ended before it was ready" : $"{Name} is not ready within {Patience}");
 
     /// <returns>The fields of the ready line.</returns>
     public async Task<IReadOnlyDictionary<string, string>> ReadyAsync()
@@ -101,8 +73,7 @@ public sealed class HostUnderTest : IAsyncDisposable
         using var late = new CancellationTokenSource(Patience);
         try
         {
-            await _process.WaitForExitAsync(late.Token);
-            return _process.ExitCode;
+            return await _host.ExitCodeAsync(late.Token);
         }
         catch (OperationCanceledException e)
         {
@@ -112,9 +83,9 @@ public sealed class HostUnderTest : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        StartedProcesses.End(_process);
-        await _process.WaitForExitAsync();
-        _process.Dispose();
+        StartedProcesses.End(_host.Process);
+        await _host.Process.WaitForExitAsync();
+        _host.Dispose();
     }
 
     public string Tail(int lines = 40) => string.Join('\n', Log.TakeLast(lines));

@@ -1,7 +1,7 @@
+using Checkpoint.Demonstration;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Cli;
 using WordCount;
-using WordCount.Demonstration;
 using Xunit;
 
 namespace Checkpoint.Tests.Samples;

@@ -44,9 +44,9 @@ public sealed class KeptHostsSpecs
     private static async Task<string> DemonstrateAsync(string directory, string file)
     {
         var start = new ProcessStartInfo(
-            Path.Combine(AppContext.BaseDirectory, "WordCount"),
+            Path.Combine(AppContext.BaseDirectory, "Checkpoint.Demonstration"),
             [
-                "demonstration", "--file", file, "--piece", "line", "--kills", "1", "--seed", "7", "--directory", directory,
+                "--file", file, "--piece", "line", "--kills", "1", "--seed", "7", "--directory", directory,
                 "--host-program", Path.ChangeExtension(HostUnderTest.Assembly(), null), "--hocon", Repository.PathOf("hocon"), "--keep", "hosts",
             ])
         {

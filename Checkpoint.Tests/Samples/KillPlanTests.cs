@@ -1,7 +1,7 @@
 using System.Text;
+using Checkpoint.Demonstration;
 using CsCheck;
 using WordCount;
-using WordCount.Demonstration;
 using Xunit;
 
 namespace Checkpoint.Tests.Samples;

@@ -85,9 +85,9 @@ public sealed class StarvedDemonstrationSpecs : IDisposable
     }
 
     private Task<NativeRun> DemonstrateAsync(string library = "", params string[] more) => NativeRun.OfAsync(
-        Path.Combine(AppContext.BaseDirectory, "WordCount"),
+        Path.Combine(AppContext.BaseDirectory, "Checkpoint.Demonstration"),
         [
-            "demonstration", "--file", PathOf("text"), "--piece", "line", "--kills", "1", "--seed", "7", "--directory", _directory,
+            "--file", PathOf("text"), "--piece", "line", "--kills", "1", "--seed", "7", "--directory", _directory,
             "--host-program", Path.ChangeExtension(HostUnderTest.Assembly(), null), "--hocon", Repository.PathOf("hocon"), .. more,
         ],
         socket: "",

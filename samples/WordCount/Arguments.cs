@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace WordCount;
 
 /// <summary>A command line of <c>--name value</c> pairs; a name may be given several times.</summary>
@@ -23,10 +21,6 @@ public sealed class Arguments
     public string One(string name) => All(name) is [var only] ? only : throw new FormatException($"{name} is needed once");
 
     public IReadOnlyList<string> All(string name) => _values.TryGetValue(name, out var values) ? values : [];
-
-    public int Number(string name) => int.TryParse(One(name), CultureInfo.InvariantCulture, out var number)
-        ? number
-        : throw new FormatException($"{name} {One(name)} is no number");
 
     public PieceKind Piece(string name) => One(name) switch
     {

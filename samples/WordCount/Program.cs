@@ -1,12 +1,9 @@
 using Checkpoint;
 using Checkpoint.Client;
 using WordCount;
-using WordCount.Demonstration;
 
 const string Usage = """
     WordCount worker --name NAME --contact HOST:PORT... --file FILE --piece line|64k [--hold-file FILE]
-    WordCount demonstration --file FILE --piece line|64k --kills N --seed N --directory DIR --host-program FILE --hocon DIR
-                           [--native-worker FILE --command-line FILE] [--keep hosts]
     WordCount print     slots on standard input, lines "count word" on standard output
     """;
 
@@ -24,13 +21,6 @@ try
         case "worker":
             await new Worker(WorkerFrom(new Arguments(args[1..], "--name", "--contact", "--file", "--piece", "--hold-file")), TimeProvider.System, Console.Out)
                 .RunAsync(stop.Token);
-            return 0;
-        case "demonstration":
-            await new FailoverRun(
-                DemonstrationFrom(new Arguments(
-                    args[1..], "--file", "--piece", "--kills", "--seed", "--directory", "--host-program", "--hocon", "--native-worker", "--command-line", "--keep")),
-                TimeProvider.System,
-                Console.Out).RunAsync(stop.Token);
             return 0;
         case "print":
             CountPrinter.Print(Console.OpenStandardInput(), Console.OpenStandardOutput());
@@ -57,21 +47,3 @@ static WorkerOptions WorkerFrom(Arguments given) => new(
     given.One("--file"),
     given.Piece("--piece"),
     new HoldFile(given.All("--hold-file").FirstOrDefault("")));
-
-static DemonstrationOptions DemonstrationFrom(Arguments given) => new(
-    given.One("--file"),
-    given.One("--piece"),
-    given.Piece("--piece"),
-    given.Number("--kills"),
-    given.Number("--seed"),
-    given.One("--directory"),
-    given.One("--host-program"),
-    given.One("--hocon"),
-    given.All("--native-worker").FirstOrDefault(),
-    given.All("--command-line").FirstOrDefault(),
-    given.All("--keep") switch
-    {
-        [] => false,
-        ["hosts"] => true,
-        var other => throw new FormatException($"--keep {string.Join(' ', other)}: it is hosts"),
-    });

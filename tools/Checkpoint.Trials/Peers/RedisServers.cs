@@ -27,7 +27,7 @@ public sealed class RedisServers : IAsyncDisposable
     /// <exception cref="TrialException">They do not replicate in time.</exception>
     public static async Task<RedisServers> StartAsync(string program, string directory, CancellationToken cancel)
     {
-        var ports = TrialHost.FreePorts(1 + Replicas);
+        var ports = LoopbackPorts.Free(1 + Replicas);
         var servers = new RedisServers(directory, ports[0]);
         try
         {

@@ -11,5 +11,5 @@ public sealed record TrialPlace(string Address, int Port)
     public IReadOnlyList<string> Settings { get; init; } = [];
 
     /// <summary>At ports that are free at this moment.</summary>
-    public static IReadOnlyList<TrialPlace> OnLoopback(int count) => [.. TrialHost.FreePorts(count).Select(port => new TrialPlace("127.0.0.1", port))];
+    public static IReadOnlyList<TrialPlace> OnLoopback(int count) => [.. LoopbackPorts.Free(count).Select(port => new TrialPlace("127.0.0.1", port))];
 }

@@ -1,4 +1,4 @@
-namespace WordCount.Demonstration;
+namespace Checkpoint.Demonstration;
 
 /// <summary>After which pieces the leader is killed. Pure: a seed gives the same points for the same file.</summary>
 public static class KillPlan

@@ -1,8 +1,7 @@
-using Checkpoint;
 using Checkpoint.Client;
 using Checkpoint.Protocol;
 
-namespace WordCount.Demonstration;
+namespace Checkpoint.Demonstration;
 
 /// <summary>
 /// What an operator asks a host with <c>./checkpoint list</c>, <c>show</c> and <c>drain</c>, over the host's socket. It asks until it has the

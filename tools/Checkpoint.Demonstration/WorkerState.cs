@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace WordCount.Demonstration;
+namespace Checkpoint.Demonstration;
 
 /// <summary>What a worker has printed so far.</summary>
 /// <param name="Host">The <c>node-name</c> of the host that it uses.</param>

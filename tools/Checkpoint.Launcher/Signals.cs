@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 
-namespace Checkpoint.Tests.Processes;
+namespace Checkpoint.Launcher;
 
 /// <summary>The signals that tests send, by Linux's numbers.</summary>
 public enum Signal
@@ -43,9 +43,12 @@ public static class Signals
     /// <exception cref="Win32Exception">The kernel refused, as when the process is gone.</exception>
     public static void Send(int pid, Signal signal)
     {
-        if (kill(pid, (int)signal) != 0)
+        if (!TrySend(pid, signal))
             throw new Win32Exception(Marshal.GetLastPInvokeError(), $"kill({pid}, {signal})");
     }
+
+    /// <returns>False if the kernel refused, as when the process is gone.</returns>
+    public static bool TrySend(int pid, Signal signal) => kill(pid, (int)signal) == 0;
 
     [DllImport("libc", SetLastError = true)]
     private static extern int kill(int pid, int signal);

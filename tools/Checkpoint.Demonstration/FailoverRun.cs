@@ -1,4 +1,4 @@
-namespace WordCount.Demonstration;
+namespace Checkpoint.Demonstration;
 
 /// <summary>
 /// The demonstration: three hosts, a worker that leads and one that waits; the leader and the host that it uses, which orders the counts, are
@@ -45,7 +45,7 @@ public sealed class FailoverRun
             Plan();
             var began = _clock.GetTimestamp();
             await StartHostsAsync(cancel);
-            Say($"{HostGroup.Size} hosts ready after {_clock.GetElapsedTime(began).TotalSeconds:0.0} s on ports {string.Join(", ", _hosts.Ports.All)}");
+            Say($"{HostGroup.Size} hosts ready after {_clock.GetElapsedTime(began).TotalSeconds:0.0} s on ports {string.Join(", ", _hosts.Members.Select(member => member.Port))}");
             _pair.Add(StartWorker(_hosts.Running[0]));
             await UntilAsync("a leader", () => Leader.State.LedAt > 0, cancel);
             await StartStandbyAsync(cancel);
@@ -102,9 +102,9 @@ public sealed class FailoverRun
         return started;
     }
 
-    private WorkerProcess StartWorker(HostNode local)
+    private WorkerProcess StartWorker(HostProcess local)
     {
-        _workers.Add(WorkerProcess.Start($"worker{_workers.Count + 1}", _options, _hosts.Ports, local, _clock));
+        _workers.Add(WorkerProcess.Start($"worker{_workers.Count + 1}", _options, _hosts.Members, local.Launch, _clock));
         return _workers[^1];
     }
 
@@ -126,7 +126,7 @@ public sealed class FailoverRun
         _pair[0].ForgetProgress();
         var killed = _clock.GetTimestamp();
         leader.Kill();
-        host.Kill();
+        host.Send(Signal.Kill);
         _hold.Point = PointOf(kill + 1);
         Say($"kill -9 {leader.Pid} ({leader.Name}) and {host.Pid} ({host.Name}, the orderer) after piece {_points[kill]}, offset {leader.State.EndOffset}");
         if (leader.State.Host != host.Name)
@@ -162,8 +162,8 @@ public sealed class FailoverRun
             return;
         Say($"{orderer.Name} orders the counts since, {Leader.Name} uses {own.Name}: {orderer.Name} is drained, to have the next kill take leader and orderer");
         _hosts.Release(orderer);
-        await DuringAsync($"the drain of {orderer.Name}", late => _administration.DrainAsync(own.Socket, orderer.Name, late), cancel);
-        orderer.Kill(); // It has left. One that was evicted before has not heard of the drain.
+        await DuringAsync($"the drain of {orderer.Name}", late => _administration.DrainAsync(own.Launch.Socket, orderer.Name, late), cancel);
+        orderer.Send(Signal.Kill); // It has left. One that was evicted before has not heard of the drain.
         await orderer.ExitCodeAsync(cancel);
     }
 
@@ -183,7 +183,7 @@ public sealed class FailoverRun
         }
 
         await UntilAsync("the hosts to be ready", () => _hosts.Running.All(host => host.IsReady), cancel);
-        File.WriteAllText(Path.Combine(_options.Directory, "socket"), _hosts.Running[0].Socket + "\n");
+        File.WriteAllText(Path.Combine(_options.Directory, "socket"), _hosts.Running[0].Launch.Socket + "\n");
     }
 
     private void Report(long pieces)
@@ -201,13 +201,13 @@ public sealed class FailoverRun
 
     private async Task<string> OrdererAsync(CancellationToken cancel)
     {
-        var (socket, orderer) = (_hosts.Running[0].Socket, "");
+        var (socket, orderer) = (_hosts.Running[0].Launch.Socket, "");
         await DuringAsync("the name of the orderer", async late => orderer = await _administration.OrdererAsync(socket, late), cancel);
         return orderer;
     }
 
     private Task UntilFullAsync(CancellationToken cancel) =>
-        DuringAsync("every host to have the counts", late => _administration.UntilFullAsync(_hosts.Running[0].Socket, HostGroup.Size, late), cancel);
+        DuringAsync("every host to have the counts", late => _administration.UntilFullAsync(_hosts.Running[0].Launch.Socket, HostGroup.Size, late), cancel);
 
     private async Task DuringAsync(string what, Func<CancellationToken, Task> step, CancellationToken cancel)
     {

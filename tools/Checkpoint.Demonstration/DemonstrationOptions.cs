@@ -1,10 +1,10 @@
-namespace WordCount.Demonstration;
+namespace Checkpoint.Demonstration;
 
 /// <summary>What run.sh says.</summary>
 /// <param name="Directory">Everything that is written goes here.</param>
 /// <param name="HostProgram">The <c>checkpointd</c> executable.</param>
 /// <param name="Hocon">Where node1.conf to node3.conf are.</param>
-/// <param name="NativeWorker">The program of samples/c/wordcount, to be used instead of this program's own workers; or null.</param>
+/// <param name="NativeWorker">The program of samples/c/wordcount, to be used instead of the workers of samples/WordCount; or null.</param>
 /// <param name="CommandLine">The program <c>checkpoint</c>, which runs native workers; null without them.</param>
 /// <param name="KeepHosts">At the end every host that is gone is started again.</param>
 public sealed record DemonstrationOptions(
@@ -12,6 +12,9 @@ public sealed record DemonstrationOptions(
     string? NativeWorker, string? CommandLine, bool KeepHosts)
 {
     public string PidFile => Path.Combine(Directory, "pids");
+
+    /// <summary>What hosts and managed workers prove to each other to know.</summary>
+    public string SecretFile => Path.Combine(Directory, "secret");
 
     public string HoldFile => Path.Combine(Directory, "hold");
 
