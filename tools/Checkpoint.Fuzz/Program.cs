@@ -1,34 +1,60 @@
-using System.Globalization;
 using Checkpoint.Fuzz;
+using SharpFuzz;
 
 const string Usage = """
-    Checkpoint.Fuzz instrument TARGET POINTS ASSEMBLY...
-    Checkpoint.Fuzz run TARGET POINTS GOLDEN-FILES CORPUS-DIRECTORY FOUND-DIRECTORY SECONDS SEED
-    Checkpoint.Fuzz replay TARGET FILE...
+    Checkpoint.Fuzz seed TARGET GOLDEN-DIRECTORY CORPUS-DIRECTORY    write the first inputs
+    Checkpoint.Fuzz instrument ASSEMBLY...                           make them report their branches to afl-fuzz
+    Checkpoint.Fuzz fuzz TARGET                                      what afl-fuzz runs
+    Checkpoint.Fuzz replay TARGET FILE-OR-DIRECTORY...               run saved inputs; needs assemblies that are not instrumented
+    Checkpoint.Fuzz lines TARGET COVERLET-JSON                       report the decoder's line coverage
     """;
-const double LinesMin = 0.9;
 
 switch (args)
 {
-    case ["instrument", var name, var points, .. var assemblies]:
-        Point.Save(points, Instrumenter.Instrument(Target.Of(name), assemblies));
+    case ["seed", var name, var golden, var corpus]:
+        foreach (var (number, seed) in Target.Of(name).Seeds(golden).Index())
+            await File.WriteAllBytesAsync(Path.Combine(corpus, $"seed-{number}"), seed);
         return 0;
-    case ["run", var name, var points, var golden, var corpus, var found, var seconds, var seed]:
-        var target = Target.Of(name);
-        var coverage = new Coverage(Point.Load(points));
-        var run = new FuzzRun(target, coverage, corpus, found, int.Parse(seed, CultureInfo.InvariantCulture), TimeProvider.System, Console.Out);
-        var isGood = await run.RunAsync(target.Seeds(golden), TimeSpan.FromSeconds(int.Parse(seconds, CultureInfo.InvariantCulture)));
-        var (reached, all) = coverage.Lines();
-        foreach (var missing in coverage.Missing())
-            Console.WriteLine($"  not reached: {missing}");
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"the decoder: {100.0 * reached / all:0.0} % of {all} lines reached"));
-        return isGood && reached >= LinesMin * all ? 0 : 1;
-    case ["replay", var name, .. var files]:
-        foreach (var file in files)
-            await Target.Of(name).RunAsync(await File.ReadAllBytesAsync(file));
-        Console.WriteLine($"{files.Length} inputs");
+    case ["instrument", .. var assemblies]:
+        foreach (var assembly in assemblies)
+            Fuzzer.Instrument(assembly, _ => true, Options.Value);
         return 0;
+    case ["fuzz", var name]:
+        // Out of process, so that a hang or a stack overflow is a finding and not the end of the run.
+        // Instrumented code crashes outside of the callback, so the target is created inside it.
+        var target = new Lazy<Target>(() => Target.Of(name));
+        Fuzzer.OutOfProcess.Run(stream =>
+        {
+            using var input = new MemoryStream();
+            stream.CopyTo(input);
+            target.Value.RunAsync(input.ToArray()).GetAwaiter().GetResult();
+        });
+        return 0;
+    case ["replay", var name, .. var paths]:
+        return await ReplayAsync(Target.Of(name), [.. paths.SelectMany(path => Directory.Exists(path) ? Directory.GetFiles(path) : [path])]);
+    case ["lines", var name, var report]:
+        return LineCoverage.Report(Target.Of(name), report, Console.Out) ? 0 : 1;
     default:
         Console.Error.WriteLine(Usage);
         return 2;
+}
+
+static async Task<int> ReplayAsync(Target target, string[] files)
+{
+    foreach (var file in files)
+    {
+        var input = await File.ReadAllBytesAsync(file);
+        try
+        {
+            await target.RunAsync(input);
+        }
+        catch (Exception finding) // A decoder may only refuse its input, and a refusal does not get here.
+        {
+            Console.WriteLine($"found: {file}\n{finding}");
+            return 1;
+        }
+    }
+
+    Console.WriteLine($"{files.Length} inputs replayed");
+    return 0;
 }

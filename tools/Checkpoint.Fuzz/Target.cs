@@ -32,8 +32,27 @@ public abstract class Target
     /// <summary>Mends the lengths in <paramref name="input"/> at which it would end else.</summary>
     public abstract void Fit(byte[] input);
 
+    /// <summary>Decodes the input as it is, and again with its lengths corrected: most mutations would otherwise be refused at a frame's header.</summary>
     /// <exception cref="InvalidOperationException">The decoder did what it must not; any other exception is a finding as well.</exception>
-    public async Task RunAsync(ReadOnlyMemory<byte> input)
+    public async Task RunAsync(byte[] input)
+    {
+        byte[] fitted = [.. input];
+        Fit(fitted);
+        await CheckAsync(input);
+        if (!fitted.AsSpan().SequenceEqual(input))
+            await CheckAsync(fitted);
+    }
+
+    /// <exception cref="WireFormatException">The input was refused, as it may be.</exception>
+    protected abstract Task DecodeAsync(ReadOnlyMemory<byte> input);
+
+    /// <summary>The messages of a file of lines "NAME HEX".</summary>
+    protected static IEnumerable<byte[]> Golden(string directory, string file) =>
+        File.ReadLines(Path.Combine(directory, file))
+            .Where(line => !line.StartsWith('#') && line.Contains(' '))
+            .Select(line => Convert.FromHexString(line[(line.IndexOf(' ') + 1)..]));
+
+    private async Task CheckAsync(ReadOnlyMemory<byte> input)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         try
@@ -49,13 +68,4 @@ public abstract class Target
         if (allocated > AllocatedMax + ((long)AllocatedPerByteMax * input.Length))
             throw new InvalidOperationException($"{allocated} bytes were allocated for an input of {input.Length}");
     }
-
-    /// <exception cref="WireFormatException">The input was refused, as it may be.</exception>
-    protected abstract Task DecodeAsync(ReadOnlyMemory<byte> input);
-
-    /// <summary>The messages of a file of lines "NAME HEX".</summary>
-    protected static IEnumerable<byte[]> Golden(string directory, string file) =>
-        File.ReadLines(Path.Combine(directory, file))
-            .Where(line => !line.StartsWith('#') && line.Contains(' '))
-            .Select(line => Convert.FromHexString(line[(line.IndexOf(' ') + 1)..]));
 }
