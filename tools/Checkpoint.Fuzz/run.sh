@@ -39,7 +39,7 @@ fi
 rm -rf "${run:?}/bin" "$run/afl"
 mkdir -p "$run/corpus" "$run/found"
 # A debug build: the lines that are counted are those of the source, not what an optimizer leaves of them.
-dotnet build tools/Checkpoint.Fuzz -c Debug --artifacts-path "$build" -v quiet -nologo -clp:NoSummary
+dotnet build tools/Checkpoint.Fuzz -c Debug --artifacts-path "$build" -v quiet -nologo
 fuzz seed "$target" Checkpoint.Tests/Protocol "$run/corpus"
 fuzz replay "$target" "$run/corpus" # afl-fuzz would only skip an initial input that crashes.
 cp -r "$bin" "$run/bin"
