@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Globalization;
 using Checkpoint;
 using Checkpoint.Client;
-using Checkpoint.Protocol;
 
 namespace WordCount;
 

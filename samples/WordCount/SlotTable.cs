@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Checkpoint;
-using Checkpoint.Protocol;
 
 namespace WordCount;
 

@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using Checkpoint;
-using Checkpoint.Protocol;
 
 namespace WordCount;
 
@@ -23,13 +21,18 @@ public readonly struct WordKey : IEquatable<WordKey>
     public bool IsLong => _bytes.Length == LongBytes;
 
     /// <summary>Which of the sections holds the word; the same in every process.</summary>
-    public int Section => (int)(StableHash.Of64(_bytes) % SlotTable.Sections);
+    public int Section => SHA256.HashData(_bytes)[0] % SlotTable.Sections;
 
     public bool Equals(WordKey other) => Bytes.SequenceEqual(other.Bytes);
 
     public override bool Equals(object? obj) => obj is WordKey other && Equals(other);
 
-    public override int GetHashCode() => StableHash.Of(_bytes);
+    public override int GetHashCode()
+    {
+        var hash = default(HashCode);
+        hash.AddBytes(_bytes);
+        return hash.ToHashCode();
+    }
 
     /// <summary>As the recount writes it: the bytes; of a long word the first 4 KiB, a space and the digest in hexadecimal.</summary>
     public byte[] ToLine() => IsLong

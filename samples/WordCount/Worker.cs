@@ -1,6 +1,5 @@
 using Checkpoint;
 using Checkpoint.Client;
-using Checkpoint.Protocol;
 
 namespace WordCount;
 
