@@ -43,7 +43,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
         {
             await using var opened = await client.OpenOrCreateAsync(
                 ActiveNames.Checkpoint, CheckpointAttributes.Of(ActiveNames.Attributes), cancel: cancel).ConfigureAwait(false);
-            var checkpoint = (CheckpointHandle)opened;
+            var checkpoint = (SessionCheckpoint)opened;
             try
             {
                 return await ContendAsync(checkpoint, cancel).ConfigureAwait(false);
@@ -62,7 +62,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
     /// <summary>The checkpoint went with its last replica; the next open makes it anew. Of a client that was disposed of nothing comes any more.</summary>
     private bool IsGone(CheckpointException e) => e.Status is AisStatus.BadHandle or AisStatus.NotExist && client.Status != ConnectionStatus.Closed;
 
-    private async Task<Task<T>> ContendAsync(CheckpointHandle checkpoint, CancellationToken cancel)
+    private async Task<Task<T>> ContendAsync(SessionCheckpoint checkpoint, CancellationToken cancel)
     {
         // Before the first look: no deletion is missed after it. The subscription ends with the handle.
         var changes = await checkpoint.SubscribeAsync(cancel).ConfigureAwait(false);
@@ -83,7 +83,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
         }
     }
 
-    private async Task<(Claim Claim, Task<string> ConnectionChanged)> ClaimAsync(CheckpointHandle checkpoint, CancellationToken cancel)
+    private async Task<(Claim Claim, Task<string> ConnectionChanged)> ClaimAsync(SessionCheckpoint checkpoint, CancellationToken cancel)
     {
         var create = ContentOp.CreateSection.Ephemeral(section, Self);
         var mightOwn = _mayOwn;
@@ -156,7 +156,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
     /// Until it is certain that this session owns nothing, within the time of one call. A service that is away for longer deletes the section itself when it
     /// is back: it has left out the host that held this session.
     /// </summary>
-    private async Task GiveUpAsync(CheckpointHandle checkpoint)
+    private async Task GiveUpAsync(SessionCheckpoint checkpoint)
     {
         var began = Calls.Clock.GetTimestamp();
         while (_mayOwn && client.Status == ConnectionStatus.Connected && Calls.Clock.GetElapsedTime(began) < Calls.Timeout)

@@ -73,6 +73,7 @@ public sealed class CheckpointClient : ICheckpointClient
     /// <exception cref="CheckpointException">
     /// TRY_AGAIN: no host served within <see cref="CheckpointClientOptions.ConnectTimeout"/>, or the own actor system ended (Akka ends it after a TLS
     /// handshake that failed); VERSION: the last host to refuse speaks no version of ours. The reason says what was heard last.
+    /// ACCESS, at once: a contact point asks for a secret, and the options name none.
     /// </exception>
     public static async ValueTask<CheckpointClient> ConnectAsync(CheckpointClientOptions options, CancellationToken cancel = default)
     {
@@ -91,6 +92,8 @@ public sealed class CheckpointClient : ICheckpointClient
         var ended = client.Status == ConnectionStatus.Closed ? client._present.Reason : null;
         var (status, why) = client.Calls.Trouble;
         await client.DisposeAsync().ConfigureAwait(false);
+        if (client.Calls.Connection.Denial is { } denial)
+            throw new CheckpointException(AisStatus.Access, denial);
         throw new CheckpointException(
             status == AisStatus.Version ? status : AisStatus.TryAgain,
             $"none of {string.Join(", ", options.Transport == ClientTransport.Socket ? [options.SocketPath] : options.ContactPoints)} served within {options.ConnectTimeout}: {(ended is null ? why : $"{ended}; {why}")}");
@@ -202,8 +205,8 @@ public sealed class CheckpointClient : ICheckpointClient
     private static T NotNull<T>(T? argument, [CallerArgumentExpression(nameof(argument))] string name = "")
         where T : class => argument ?? throw new ArgumentNullException(name);
 
-    private CheckpointHandle Handle(CheckpointName name, SessionProtocol.Opened opened) =>
-        new(this, opened.Handle, name, opened.Incarnation, CheckpointAttributes.Of(opened.Attributes));
+    private SessionCheckpoint Handle(CheckpointName name, SessionProtocol.Opened opened) =>
+        new(this, opened.Handle, name, opened.Incarnation, opened.Attributes);
 
     private void OnConnectionChanged(ConnectionChangedEventArgs changed)
     {

@@ -22,17 +22,17 @@ internal static class OperatorCalls
     /// <param name="nanoseconds">Not rounded to a <see cref="TimeSpan"/>.</param>
     /// <inheritdoc cref="DescriptorAsync"/>
     public static async ValueTask SetRetentionAsync(this CheckpointClient client, ICheckpoint checkpoint, long nanoseconds, CancellationToken cancel = default) =>
-        await client.Calls.CallAsync(new SessionProtocol.SetRetention(((CheckpointHandle)checkpoint).Id, nanoseconds), cancel).ConfigureAwait(false);
+        await client.Calls.CallAsync(new SessionProtocol.SetRetention(((SessionCheckpoint)checkpoint).Id, nanoseconds), cancel).ConfigureAwait(false);
 
     /// <param name="checkpoint">Opened by a <see cref="CheckpointClient"/>.</param>
     public static ValueTask<CheckpointDescriptor> DescriptorAsync(this ICheckpoint checkpoint, CancellationToken cancel = default) =>
-        ((CheckpointHandle)checkpoint).DescriptorAsync(cancel);
+        ((SessionCheckpoint)checkpoint).DescriptorAsync(cancel);
 
     /// <returns>False also when there is no such section.</returns>
     /// <inheritdoc cref="DescriptorAsync"/>
     public static async Task<bool> IsEphemeralAsync(this CheckpointClient client, ICheckpoint checkpoint, SectionId id, CancellationToken cancel = default)
     {
-        var question = new SessionProtocol.FindOwner(((CheckpointHandle)checkpoint).Id, id);
+        var question = new SessionProtocol.FindOwner(((SessionCheckpoint)checkpoint).Id, id);
         var answer = await client.Calls.TryCallAsync(question, cancel, AisStatus.BadOperation).ConfigureAwait(false);
         return answer.Status is not (AisStatus.BadOperation or AisStatus.NotExist) && CallDoor.OkOrThrow(answer).Status == AisStatus.Ok;
     }
@@ -40,5 +40,5 @@ internal static class OperatorCalls
     /// <inheritdoc cref="DescriptorAsync"/>
     public static IAsyncEnumerable<SectionDescriptor> DescriptorsAsync(
         this ICheckpoint checkpoint, SectionsChosen chosen = SectionsChosen.Any, DateTimeOffset? time = null, CancellationToken cancel = default) =>
-        ((CheckpointHandle)checkpoint).DescriptorsAsync(chosen, time, cancel);
+        ((SessionCheckpoint)checkpoint).DescriptorsAsync(chosen, time, cancel);
 }

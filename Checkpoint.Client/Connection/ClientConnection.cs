@@ -47,6 +47,16 @@ internal sealed class ClientConnection
         }
     }
 
+    /// <inheritdoc cref="ConnectionState.Denial"/>
+    public string? Denial
+    {
+        get
+        {
+            lock (_gate)
+                return _state.Denial;
+        }
+    }
+
     /// <summary>Where the calls have gone that end now, if they have gone anywhere.</summary>
     public bool HasSession
     {
@@ -92,6 +102,9 @@ internal sealed class ClientConnection
         Step(_ => _state.Close(why, _effects));
         _timer?.Dispose();
     }
+
+    /// <inheritdoc cref="ConnectionState.Deny"/>
+    public void Deny(string why) => Step(_ => _state.Deny(why, _effects));
 
     public void Submit(Call call) => Step(now => _state.Submit(call, now, _effects));
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -8,7 +9,7 @@ using Microsoft.Extensions.Options;
 namespace Checkpoint.Client;
 
 /// <summary>Registers <see cref="CheckpointClient"/> with an application's host.</summary>
-public static class CheckpointClientHosting
+public static partial class CheckpointClientHosting
 {
     /// <summary>The configuration section that options are read from.</summary>
     public const string SectionName = "Checkpoint";
@@ -18,6 +19,7 @@ public static class CheckpointClientHosting
     /// section <c>Checkpoint</c> and then from <paramref name="configure"/>; wrong ones stop the application's start, with all faults in one message. The
     /// client begins to join as the application starts, without holding it up, logs how its connection changes, and is disposed of as it stops.
     /// </summary>
+    [OverloadResolutionPriority(1)] // A literal null fits both overloads.
     public static IHostApplicationBuilder AddCheckpointClient(
         this IHostApplicationBuilder builder, Func<CheckpointClientOptions, CheckpointClientOptions>? configure = null) =>
         AddCheckpointClient(builder, (_, options) => configure?.Invoke(options) ?? options);
@@ -30,6 +32,7 @@ public static class CheckpointClientHosting
         AddOptions(builder, new ClientRegistration(Options.DefaultName, builder.Configuration.GetSection(SectionName), configure));
         builder.Services.AddSingleton(services => Create(services, Options.DefaultName));
         builder.Services.AddSingleton<ICheckpointClient>(services => services.GetRequiredService<CheckpointClient>());
+        AddLegacyClient(builder.Services, key: null);
         builder.Services.AddSingleton<IHostedService>(services => new CheckpointClientService(services.GetRequiredService<CheckpointClient>, LogOf(services, Options.DefaultName)));
         return builder;
     }
@@ -42,6 +45,7 @@ public static class CheckpointClientHosting
         AddOptions(builder, new ClientRegistration(key, builder.Configuration.GetSection($"{SectionName}:{key}"), (_, options) => configure?.Invoke(options) ?? options));
         builder.Services.AddKeyedSingleton(key, (services, _) => Create(services, key));
         builder.Services.AddKeyedSingleton<ICheckpointClient>(key, (services, _) => services.GetRequiredKeyedService<CheckpointClient>(key));
+        AddLegacyClient(builder.Services, key);
         builder.Services.AddSingleton<IHostedService>(services => new CheckpointClientService(() => services.GetRequiredKeyedService<CheckpointClient>(key), LogOf(services, key)));
         return builder;
     }

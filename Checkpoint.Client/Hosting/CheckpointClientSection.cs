@@ -35,6 +35,7 @@ internal static class CheckpointClientSection
         [nameof(CheckpointClientOptions.ClusterName)] = (options, entry) => options with { ClusterName = Text(entry) },
         [nameof(CheckpointClientOptions.ClientName)] = (options, entry) => options with { ClientName = Text(entry) },
         [nameof(CheckpointClientOptions.ClientAddress)] = (options, entry) => options with { ClientAddress = Text(entry) },
+        ["Hostname"] = (options, entry) => options with { ClientAddress = Text(entry) }, // The obsolete name of ClientAddress.
         [nameof(CheckpointClientOptions.SecretFile)] = (options, entry) => options with { SecretFile = Text(entry) },
         [nameof(CheckpointClientOptions.Tls)] = (options, entry) => options with { Tls = entry.GetChildren().Aggregate(new TlsOptions { Certificate = "" }, Apply) },
         [nameof(CheckpointClientOptions.Hocon)] = (options, entry) => options with { Hocon = Text(entry) },
@@ -68,6 +69,8 @@ internal static class CheckpointClientSection
             return options; // The section of a keyed client, which reads it itself.
 
         var near = Readers.Keys.FirstOrDefault(key => IsNear(key, entry.Key));
+        if (near is null && entry.GetChildren().Any())
+            return options; // A subsection of the application's own.
         throw new FormatException($"there is no such option{(near is null ? "" : $", did you mean {near}?")}");
     }
 

@@ -5,7 +5,7 @@ using Checkpoint.Transport.Tls;
 namespace Checkpoint.Client;
 
 /// <summary>How a .NET application reaches the cluster. Checked as a whole when the client is made.</summary>
-public sealed record CheckpointClientOptions
+public sealed partial record CheckpointClientOptions
 {
     /// <summary>What carries the calls to the host that serves this client.</summary>
     public ClientTransport Transport { get; init; } = ClientTransport.Auto;

@@ -6,16 +6,25 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace Checkpoint.Tests.Api;
 
-/// <summary>The code that an application can call in the packages, which are the projects with a <c>PublicAPI.txt</c>.</summary>
+/// <summary>The code that an application can call in the packages, which are the packable projects with a <c>PublicAPI.Shipped.txt</c>.</summary>
 internal static class PublicMembers
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private static readonly Assembly[] Packages =
-        [.. Repository.Files.Where(file => Path.GetFileName(file) == "PublicAPI.txt").Select(file => Assembly.Load(Path.GetFileName(Path.GetDirectoryName(file))!))];
+    [
+        .. from file in Repository.Files
+           where Path.GetFileName(file) == "PublicAPI.Shipped.txt"
+           let folder = Path.GetDirectoryName(file)
+           let project = Path.GetFileName(folder)
+           where Repository.Read($"{folder}/{project}.csproj").Contains("<IsPackable>true", StringComparison.Ordinal)
+           select Assembly.Load(project),
+    ];
 
     /// <summary>Methods, constructors, operators and accessors of public types, and each implementation of a public interface.</summary>
-    public static IEnumerable<MethodBase> All() => Packages.SelectMany(package => package.GetExportedTypes()).Append(typeof(TlsOptions)).SelectMany(MembersOf)
+    public static IEnumerable<MethodBase> All() => Packages.SelectMany(package => package.GetExportedTypes())
+        .Where(type => !type.IsSpecialName) // The compiler's description of an extension block; its code is in the enclosing class.
+        .Append(typeof(TlsOptions)).SelectMany(MembersOf)
         .Concat(Packages.SelectMany(package => package.GetTypes()).Where(type => !type.IsInterface).SelectMany(ImplementationsOf))
         .Distinct();
 

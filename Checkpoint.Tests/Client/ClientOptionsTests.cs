@@ -63,11 +63,11 @@ public sealed class ClientOptionsTests
     public void Faults_of_the_section(string key, string value, string fault) =>
         Assert.Contains(fault, FaultsOf((key, value)), StringComparison.Ordinal);
 
-    [Fact(DisplayName = "The section of a keyed client beside the options is no fault, one that holds no option of a client is")]
+    [Fact(DisplayName = "The section of a keyed client beside the options is no fault, nor is a subsection of the application's own")]
     public void Keyed_sections()
     {
         Assert.Empty(FaultsOf(("ContactPoints:0", "127.0.0.1:1"), ("west:contactPoints:0", "127.0.0.1:2")));
-        Assert.Contains("Checkpoint:west", FaultsOf(("ContactPoints:0", "127.0.0.1:1"), ("west:speed", "2")), StringComparison.Ordinal);
+        Assert.Empty(FaultsOf(("ContactPoints:0", "127.0.0.1:1"), ("orders:speed", "2")));
     }
 
     [Theory(DisplayName = "Contact points and host names that can never be one are refused")]

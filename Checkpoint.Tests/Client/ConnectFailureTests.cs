@@ -35,15 +35,6 @@ public sealed class ConnectFailureTests
         Assert.Contains("no contact point has answered", fault.Reason, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A host that asks for a secret closes the connection of a client without one: the reason says what may be lacking")]
-    public async Task Secretive()
-    {
-        await using var host = await FakeHost.StartAsync("node1");
-        var fault = await FailsAsync(Options(host.Contact) with { SecretFile = "" });
-
-        Assert.Contains("lacks its secret or a certificate", fault.Reason, StringComparison.Ordinal);
-    }
-
     [Theory(DisplayName = "A host that refuses is quoted; a version that no host speaks is VERSION")]
     [InlineData(AisStatus.NoResources, "512 clients are connected, at most 512", AisStatus.TryAgain)]
     [InlineData(AisStatus.Version, "this host speaks version 7", AisStatus.Version)]

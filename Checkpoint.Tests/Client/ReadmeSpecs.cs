@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Checkpoint.Hosting;
+using Checkpoint.Tests.Compatibility;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Tidy;
 using Xunit;
@@ -11,7 +12,7 @@ namespace Checkpoint.Tests.Client;
 [Collection(ProcessSpecs.Name)]
 public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<OutsideProject>
 {
-    [Fact(DisplayName = "A project elsewhere takes the packages and builds the README's program without a warning; run again it goes on where it stopped; the installed tool shows the hosts; another program is a host itself")]
+    [Fact(DisplayName = "A project elsewhere takes the packages and builds the README's program without a warning; run again it goes on where it stopped; the installed tool shows the hosts; another program is a host itself; programs of earlier releases build and run")]
     [Trait("Category", "Long")]
     public async Task Packages_and_program_of_the_readme()
     {
@@ -22,12 +23,15 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
         Assert.Contains("SecretFile = \".run/secret\"", program, StringComparison.Ordinal);
         project.Add("hello", program.Replace(".run/secret", TestSecret.File).Replace("127.0.0.1:4711", hosts[0].Address).Replace("127.0.0.1:4712", hosts[1].Address), ["Checkpoint.Client"]);
         project.Add("embedded", Program("src/Checkpoint.Hosting/README.md"), ["Checkpoint.Hosting"]);
+        var earlier = new EarlierPrograms(project, hosts[0].Address, hosts[1].Address, cluster.SocketPath(0));
 
         await project.PackAsync();
         Assert.Equal([$"[{OutsideProject.Version}]"], project.OwnRanges().Distinct());
-        await project.BuildAsync("hello", "embedded");
+        await project.BuildAsync(["hello", "embedded", .. earlier.Add()]);
         foreach (var seconds in new[] { 10, 20 })
             Assert.Equal($"Alice has talked for {seconds} s\n", await project.StartAsync("hello"));
+
+        await earlier.RunAsync();
 
         await project.InstallToolAsync();
         Assert.Contains("checkpoint [command]", await project.CallToolAsync("--help"), StringComparison.Ordinal);

@@ -88,6 +88,9 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     /// <summary>Null: plain. <see cref="TlsSource.Reload"/> has new connections use the files as they are then.</summary>
     public TlsSource? Tls { get; }
 
+    /// <summary>Whether it has a secret or a certificate to show.</summary>
+    public bool HasCredentials => _security.Secret is not null || Tls is not null;
+
     /// <summary>That of a running system, or null when it has another.</summary>
     public static SocketTransport? Of(ActorSystem system) => Running.TryGetValue(system, out var transport) ? transport : null;
 

@@ -3,6 +3,7 @@ using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using Akka.Serialization;
+using Checkpoint.Client.Compatibility;
 using Checkpoint.Client.Connection;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
@@ -20,8 +21,9 @@ internal static class ClientSystem
     /// <exception cref="ArgumentException">The Hocon is none, or no system starts with it: the innermost cause.</exception>
     public static ActorSystem Create(CheckpointClientOptions options)
     {
-        var config = Parsed(options.Hocon)
-            .WithFallback(Own(options))
+        var given = Parsed(options.Hocon);
+        var config = given
+            .WithFallback(Own(options with { Tls = options.Tls ?? DotNettyTls.Of(given) }))
             .WithFallback(ConfigurationFactory.ParseString(WorkerExecutor.Hocon))
             .WithFallback(ClusterClientReceptionist.DefaultConfig())
             .WithFallback(DistributedPubSub.DefaultConfig()); // Without it ClusterClient.Send has no serializer.

@@ -19,6 +19,7 @@ internal sealed class ClusterFinder : ReceiveActor
     private readonly ContactBook _contacts;
     private readonly ClientTransport _transport;
     private readonly GatewayWays _gateways;
+    private readonly MissingSecretCheck? _secretCheck;
     private IActorRef _joiner = ActorRefs.Nobody;
     private SessionLink? _link;
 
@@ -28,6 +29,7 @@ internal sealed class ClusterFinder : ReceiveActor
         (_connection, _setup, _transport) = (connection, setup, transport);
         _contacts = new ContactBook(contacts);
         _gateways = new GatewayWays(connection, setup, SocketTransport.Of(Context.System), isTcpOnly: transport == ClientTransport.Tcp);
+        _secretCheck = SocketTransport.Of(Context.System) is { HasCredentials: true } ? null : new MissingSecretCheck(connection, contacts);
 
         Receive<ConnectionEffect.Join>(Join);
         Receive<Contacts>(known => _contacts.Learn(known.Paths));
@@ -142,8 +144,10 @@ internal sealed class ClusterFinder : ReceiveActor
 
     private void Unreachable(Address? address, string? cause)
     {
-        if (address is not null)
-            _connection.Unreachable($"{address.Host}:{address.Port}", cause);
+        if (address is null)
+            return;
+        _connection.Unreachable($"{address.Host}:{address.Port}", cause);
+        _secretCheck?.Start(address);
     }
 
     /// <summary>Receptionists that a ClusterClient learned of.</summary>

@@ -72,6 +72,9 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
 
     public bool IsClosed => _phase == Phase.Closed;
 
+    /// <summary>The reason given to <see cref="Deny"/>, if that closed the client.</summary>
+    public string? Denial { get; private set; }
+
     public void Start(long now, List<ConnectionEffect> effects)
     {
         if (!IsClosed)
@@ -81,7 +84,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
     public void Submit(Call call, long now, List<ConnectionEffect> effects)
     {
         if (_phase == Phase.Closed)
-            call.Answer(Refusal(AisStatus.BadHandle, "the client was disposed of"));
+            call.Answer(Denial is null ? Refusal(AisStatus.BadHandle, "the client was disposed of") : Refusal(AisStatus.Access, Denial));
         else if (_deadlines.Count >= waitingCallsMax + OutstandingMax)
             call.Answer(Refusal(AisStatus.TryAgain, $"{_deadlines.Count} calls are already unanswered, at most {waitingCallsMax + OutstandingMax}"));
         else if (call.Handle == 0)
@@ -139,6 +142,15 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
             return;
         cause ??= "it closed the connection, as a host does when somebody lacks its secret or a certificate";
         _whyNotConnected = $"{NoAnswer} (last: {(cause.StartsWith(address, StringComparison.Ordinal) ? cause : $"{address}, {cause}")})";
+    }
+
+    /// <summary>Closes a client that the hosts will never admit. One that has had a session keeps trying: the address may belong to another cluster by now.</summary>
+    public void Deny(string why, List<ConnectionEffect> effects)
+    {
+        if (_phase == Phase.Closed || Generation > 0)
+            return;
+        Denial = why;
+        Close(why, effects);
     }
 
     /// <summary>The host moves, although no message of it is whole.</summary>

@@ -35,7 +35,7 @@ internal static class ActiveCheckpoint
     /// <returns>Null when nobody leads.</returns>
     public static async Task<SessionProtocol.SectionOwned?> OwnerAsync(this CheckpointClient client, ICheckpoint checkpoint, SectionId name, CancellationToken cancel)
     {
-        var answer = await client.Calls.TryCallAsync(new SessionProtocol.FindOwner(((CheckpointHandle)checkpoint).Id, name), cancel, AisStatus.NotExist);
+        var answer = await client.Calls.TryCallAsync(new SessionProtocol.FindOwner(((SessionCheckpoint)checkpoint).Id, name), cancel, AisStatus.NotExist);
         return answer.Status is AisStatus.NotExist or AisStatus.BadOperation ? null : CallDoor.Expect<SessionProtocol.SectionOwned>(answer);
     }
 }

@@ -19,14 +19,14 @@ internal sealed class ChangedSections : IAsyncDisposable
     private const int IdsMax = ContentOpCodec.ElementsMax;
 
     private readonly HostLink _link;
-    private readonly CheckpointHandle _checkpoint;
+    private readonly SessionCheckpoint _checkpoint;
     private readonly ChangeStream _changes;
     private readonly Lock _lock = new();
     private readonly Task _following;
     private Dictionary<SectionId, SectionFate> _fates = [];
     private bool _isLost;
 
-    private ChangedSections(HostLink link, CheckpointHandle checkpoint, ChangeStream changes)
+    private ChangedSections(HostLink link, SessionCheckpoint checkpoint, ChangeStream changes)
     {
         (_link, _checkpoint, _changes) = (link, checkpoint, changes);
         _following = FollowAsync();
@@ -34,7 +34,7 @@ internal sealed class ChangedSections : IAsyncDisposable
 
     public static async Task<ChangedSections> BeginAsync(HostLink link, ICheckpoint opened, CancellationToken cancel)
     {
-        var checkpoint = (CheckpointHandle)opened;
+        var checkpoint = (SessionCheckpoint)opened;
         return new ChangedSections(link, checkpoint, await link.CallAsync(_ => checkpoint.SubscribeAsync(cancel), cancel));
     }
 

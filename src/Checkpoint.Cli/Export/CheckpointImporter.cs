@@ -127,7 +127,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     /// <summary>All at a time. What is done leaves the batch, so the next attempt does the rest.</summary>
     private async ValueTask TryWriteAsync(CheckpointClient client, CancellationToken cancel)
     {
-        var handle = ((CheckpointHandle)_made[^1].Checkpoint).Id;
+        var handle = ((SessionCheckpoint)_made[^1].Checkpoint).Id;
         var answers = await Task.WhenAll(_batch.Select(section => client.Calls.TryCallAsync(new SessionProtocol.Change(handle, Op(section)), cancel).AsTask()));
         var refused = answers.Where(answer => answer.Status != AisStatus.Ok).OrderBy(answer => answer.Status == AisStatus.TryAgain).FirstOrDefault();
         for (var index = _batch.Count - 1; index >= 0; index--)

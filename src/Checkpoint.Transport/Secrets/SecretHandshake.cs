@@ -53,6 +53,15 @@ internal static class SecretHandshake
         return role;
     }
 
+    /// <summary>Sends a hello, proves nothing, and tells whether the other side answers with a hello of its own.</summary>
+    public static async Task<bool> IsAnsweredAsync(Stream stream, CancellationToken stop)
+    {
+        await stream.WriteAsync(Hello(Role.Client), stop).ConfigureAwait(false);
+        var answer = new byte[HelloBytes + ProofBytes];
+        var count = await stream.ReadAtLeastAsync(answer, answer.Length, throwOnEndOfStream: false, stop).ConfigureAwait(false);
+        return count == answer.Length && answer.AsSpan().StartsWith("CKPT"u8);
+    }
+
     private static byte[] Hello(Role role) => [.. "CKPT"u8, Version, (byte)role, .. RandomNumberGenerator.GetBytes(32)];
 
     private static byte[] Text(char who, int port, byte[] connecting, byte[] accepting) =>

@@ -6,7 +6,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Client;
 
 /// <summary>A checkpoint that one client has open at the service.</summary>
-internal sealed class CheckpointHandle : ICheckpoint
+internal sealed class SessionCheckpoint : ICheckpoint
 {
     /// <summary>Sections fetched at a time while iterating.</summary>
     private const int SectionsAtATime = 256;
@@ -19,17 +19,21 @@ internal sealed class CheckpointHandle : ICheckpoint
     private readonly ChangeGate _changes = new();
     private int _isDisposed;
 
-    internal CheckpointHandle(
-        CheckpointClient client, ulong id, CheckpointName name, IncarnationId incarnation, CheckpointAttributes attributes)
+    internal SessionCheckpoint(
+        CheckpointClient client, ulong id, CheckpointName name, IncarnationId incarnation, CreationAttributes attributes)
     {
         (_client, _id) = (client, id);
         Name = name;
         Incarnation = incarnation;
-        Attributes = attributes;
+        ExactAttributes = attributes;
+        Attributes = CheckpointAttributes.Of(attributes);
     }
 
     /// <summary>The client's own number of it, for calls that are not in <see cref="ICheckpoint"/>.</summary>
     internal ulong Id => _id;
+
+    /// <summary>Not rounded to .NET's types, as <see cref="Attributes"/> are.</summary>
+    internal CreationAttributes ExactAttributes { get; }
 
     public CheckpointName Name { get; }
 
@@ -232,7 +236,7 @@ internal sealed class CheckpointHandle : ICheckpoint
 
     private async ValueTask<ICheckpointChanges> ChangesAsync(SectionPosition? after, CancellationToken cancel)
     {
-        var changes = new ChangeStream(_client.Calls, _id, Incarnation, _changes);
+        var changes = new ChangeStream(_client.Calls, _id, Incarnation, _changes) { SubscribedWith = cancel };
         await changes.BeginAsync(after, cancel).ConfigureAwait(false);
         return changes;
     }
