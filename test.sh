@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Builds everything and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
-#   ./test.sh                 all tests (at most 30 minutes on 2 cores)
-#   ./test.sh --quick         without those of the category Long (at most 8 minutes from a fresh clone)
+#   ./test.sh                 all tests and the linters (at most 30 minutes on 2 cores)
+#   ./test.sh --quick         without the linters and the tests of the category Long (at most 8 minutes from a fresh clone)
 #   ./test.sh --mutants       does a test notice when a rule is broken? (tools/Checkpoint.Trials/mutants.sh)
 #   ./test.sh --filter WORD   only tests whose full name contains WORD; with --quick too
+#   ./test.sh --lint [FILE]   only the linters, on all new files or on those named (tools/lint/run.sh)
 # Last line: N passed, N failed, N skipped. Exit code 0 only if something passed and nothing failed.
 set -uo pipefail
+caller=$PWD
 cd "$(dirname "$0")"
 
 filter=""
@@ -17,8 +19,9 @@ while [ $# -gt 0 ]; do
     --quick) add_filter "Category!=Long" ;;
     --filter) [ $# -ge 2 ] || { echo "--filter needs a word" >&2; exit 2; }; add_filter "FullyQualifiedName~$2"; unset CHECKPOINT_TEST_API_COVERAGE; shift ;;
     --mutants) shift; unset CHECKPOINT_TEST_API_COVERAGE; exec tools/Checkpoint.Trials/mutants.sh "$@" ;;
-    -h|--help) sed -n '2,7s/^# \{0,1\}//p' "$0"; exit 0 ;;
-    *) echo "test.sh: $1? (--quick, --mutants, --filter WORD)" >&2; exit 2 ;;
+    --lint) shift; root=$PWD; cd "$caller" && exec "$root/tools/lint/run.sh" "$@" ;;
+    -h|--help) sed -n '2,8s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    *) echo "test.sh: $1? (--quick, --mutants, --filter WORD, --lint [FILE...])" >&2; exit 2 ;;
   esac
   shift
 done
@@ -53,6 +56,7 @@ install_missing() {
     install_packages "two tests run it privately; no server is left behind" postgresql
   fi
   { command -v gcc >/dev/null && command -v make >/dev/null && [ -e /usr/include/stdio.h ]; } || install_packages "the C library and its tests" gcc make libc6-dev
+  command -v shellcheck >/dev/null || install_packages "a linter, and the test of the linters" shellcheck
   command -v strace >/dev/null || install_packages "tests of export watch its fsync" strace
   command -v dpkg-buildflags >/dev/null || install_packages "one test makes the Debian packages" dpkg-dev
   [ -e /usr/bin/chromium-headless-shell ] || [ -e /usr/bin/chromium ] || install_packages "a browser, for one test" chromium-headless-shell
@@ -83,15 +87,29 @@ end_leftovers() {
 # Short, since it is the head of socket paths; PostgreSQL, which runs as another user, has to get through it.
 temporary=$(mktemp -d "${TMPDIR:-/tmp}/ckpt-XXXXXX") || broken "no temporary directory"
 chmod 711 "$temporary"
-trap 'end_leftovers; rm -rf "$temporary"' EXIT
+linters=""
+end_linters() { [ -z "$linters" ] || kill -- "-$linters" 2>/dev/null; }
+trap 'end_linters; end_leftovers; rm -rf "$temporary"' EXIT
 
 step "building"
 Checkpoint.Native/build.sh & # Beside the restore, which leaves a core idle.
 native=$!
+[ -n "$filter" ] || tools/lint/run.sh --install >"$results/lint-install.log" 2>&1 &
+installer=$!
 dotnet build Checkpoint.sln -nologo -v minimal
 built=$?
 wait "$native" || broken "the build of Checkpoint.Native failed"
+wait "$installer" || { cat "$results/lint-install.log"; broken "the linters could not be installed"; }
 [ "$built" -eq 0 ] || broken "the build failed"
+
+if [ -z "$filter" ]; then
+  # They use the time that the tests leave idle. Job control gives them a process group, so that they can be ended together.
+  # The compiler server that the build left running is not nice, so they must not use it.
+  set -m
+  TMPDIR=$temporary UseSharedCompilation=false nice -n 19 tools/lint/run.sh >"$results/lint.log" 2>&1 </dev/null &
+  linters=$!
+  set +m
+fi
 
 step "testing${filter:+ ($filter)}"
 # Under nohup SIGHUP would be ignored by everything below, also by the hosts whose reload on SIGHUP is tested.
@@ -116,5 +134,15 @@ say_failures() {
     sed -E 's/<[^>]*>//g; s/&lt;/</g; s/&gt;/>/g; s/&quot;/"/g; s/&apos;/'"'"'/g; s/&#x[AD];//g; s/&amp;/\&/g' | head -n 200
 }
 [ "$failed" -eq 0 ] || say_failures
+if [ -n "$linters" ]; then
+  step "linters"
+  wait "$linters"
+  linted=$?
+  linters=""
+  # Without their own line of totals, which would look like the result of this script.
+  grep -v '^[0-9]* passed, ' "$results/lint.log"
+  findings=$(grep -c '^FAILED: lint ' "$results/lint.log")
+  [ "$linted" -eq 0 ] || failed=$((failed + (findings > 0 ? findings : 1)))
+fi
 step "done; details in TestResults/tests.trx"
 end "$passed" "$failed" "$skipped"

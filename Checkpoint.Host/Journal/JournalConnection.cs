@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Checkpoint.Host.Configuration;
 using Microsoft.Data.Sqlite;
@@ -47,5 +48,6 @@ internal static class JournalConnection
 
     /// <summary>Not part of its caller: a host with SQLite would load Npgsql for it.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
+    [SuppressMessage("Performance", "CA1859", Justification = "A return type of Npgsql would make the caller load that assembly.")]
     private static DbConnection PostgreSql(string connectionString) => new NpgsqlConnection(connectionString);
 }

@@ -16,11 +16,11 @@ public sealed class SeedJournal(ActorSystem system, string address, TimeSpan one
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    public Task<IReadOnlyList<View>> ViewsAsync(CancellationToken stop) => JournalViews.ReadAsync(system, oneTry, clock, stop);
+    public Task<IReadOnlyList<View>> ViewsAsync(CancellationToken cancel) => JournalViews.ReadAsync(system, oneTry, clock, cancel);
 
-    public Task SignAsync(CancellationToken stop) => JournalWarmUp.RunAsync(system, Plugin, address, oneTry, clock, Failed, stop);
+    public Task SignAsync(CancellationToken cancel) => JournalWarmUp.RunAsync(system, Plugin, address, oneTry, clock, Failed, cancel);
 
-    public async Task<long?> SignerAsync(string other, CancellationToken stop)
+    public async Task<long?> SignerAsync(string other, CancellationToken cancel)
     {
         while (true)
         {
@@ -28,9 +28,9 @@ public sealed class SeedJournal(ActorSystem system, string address, TimeSpan one
             var reader = system.ActorOf(Props.Create(() => new Reader(JournalWarmUp.IdOf(Plugin, other), read)));
             try
             {
-                return await read.Task.WaitAsync(oneTry, clock, stop);
+                return await read.Task.WaitAsync(oneTry, clock, cancel);
             }
-            catch (Exception e) when (!stop.IsCancellationRequested) // Of whatever type the driver's is.
+            catch (Exception e) when (!cancel.IsCancellationRequested) // Of whatever type the driver's is.
             {
                 Failed(e.Message);
             }
@@ -39,7 +39,7 @@ public sealed class SeedJournal(ActorSystem system, string address, TimeSpan one
                 system.Stop(reader);
             }
 
-            await Task.Delay(Pause, clock, stop);
+            await Task.Delay(Pause, clock, cancel);
         }
     }
 

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace Checkpoint.Tests.Api;
 
 /// <summary>Runs after all other tests, and fails for each public member that none of them has executed in this process.</summary>
-[Collection(LastCollection.Name)]
+[Collection(RunsLast.Name)]
 public sealed class ExecutionTests
 {
     /// <summary>Set by <c>test.sh</c> unless it has a <c>--filter</c>. Without it, only the recording is tested.</summary>
@@ -48,14 +48,14 @@ public sealed class ExecutionTests
 
 /// <summary>Collections without parallelization run after all others, one by one.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class LastCollection
+public sealed class RunsLast
 {
     public const string Name = "Last";
 }
 
-/// <summary>Keeps xunit's order, except that <see cref="LastCollection"/> is last.</summary>
+/// <summary>Keeps xunit's order, except that <see cref="RunsLast"/> is last.</summary>
 public sealed class ExecutionTestsLast : ITestCollectionOrderer
 {
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        new Xunit.Sdk.DefaultTestCollectionOrderer().OrderTestCollections(testCollections).OrderBy(collection => collection.DisplayName == LastCollection.Name);
+        new Xunit.Sdk.DefaultTestCollectionOrderer().OrderTestCollections(testCollections).OrderBy(collection => collection.DisplayName == RunsLast.Name);
 }

@@ -1,0 +1,181 @@
+#!/usr/bin/env bash
+# Sourced by run.sh: the language of a file, how each linter is installed, and one lint_LANGUAGE function for each language.
+# To add a language, extend language_of and install_linters, write its function, and add a planted fault to self-test.sh.
+
+config=$PWD/tools/lint/config
+# The linters write only here, so they can run beside the tests.
+work=$PWD/.build/lint
+
+# Debian 12 has no stylelint, and its eslint cannot parse the operators ?. and ??. These versions run on Debian's Node.js 18.
+npm_packages=(eslint@9.39.5 @eslint/js@9.39.5 globals@16.5.0 stylelint@16.26.1 stylelint-config-recommended@17.0.0)
+
+# Prints nothing for a file that is not linted.
+language_of() {
+  local first_line
+  case $1 in
+    # Fixtures must stay as their release wrote them. A linter's configuration is checked when the linter loads it.
+    */testdata/* | tools/lint/config/*) ;;
+    *.cs) echo csharp ;;
+    *.c | *.h) echo c ;;
+    *.sh | *.bash) echo shell ;;
+    *.js | *.mjs | *.cjs) echo javascript ;;
+    *.py) echo python ;;
+    *.yml | *.yaml) echo yaml ;;
+    *.awk | *.css | *.fish | *.html | *.json | *.zsh) echo "${1##*.}" ;;
+    *)
+      first_line=$(head -c 100 -- "$1" | tr -d '\0' | head -n 1)
+      if [[ $first_line =~ ^#!.*[/\ ](ba|da)?sh($|\ ) ]]; then
+        echo shell
+      elif [[ $first_line =~ ^#!.*[/\ ]python ]]; then
+        echo python
+      fi
+      ;;
+  esac
+}
+
+# install_linters LANGUAGE...
+install_linters() {
+  local language tool tools=() missing=() as_root=()
+  # Each program comes in the Debian package of the same name.
+  for language in "$@"; do
+    case $language in
+      awk) tools+=(gawk) ;;
+      c) tools+=(clang-tidy) ;;
+      css | javascript) tools+=(npm) ;;
+      fish | zsh) tools+=("$language") ;;
+      html) tools+=(tidy) ;;
+      json) tools+=(jq) ;;
+      python) tools+=(flake8 mypy) ;;
+      shell) tools+=(shellcheck) ;;
+      yaml) tools+=(yamllint) ;;
+    esac
+  done
+  for tool in "${tools[@]}"; do
+    command -v "$tool" >/dev/null || missing+=("$tool")
+  done
+  if [[ ${#missing[@]} -gt 0 ]]; then
+    echo "installing ${missing[*]}"
+    if [[ $EUID -ne 0 ]]; then
+      command -v sudo >/dev/null || { echo "lint: only root can install what is missing: apt-get install ${missing[*]}" >&2; return 1; }
+      as_root=(sudo)
+    fi
+    "${as_root[@]}" apt-get update -q || return
+    "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${missing[@]}" || return
+  fi
+  if [[ " ${tools[*]} " == *" npm "* && $(cat "$work/npm/installed" 2>/dev/null) != "${npm_packages[*]}" ]]; then
+    echo "installing ${npm_packages[*]}"
+    mkdir -p "$work/npm"
+    npm install --prefix "$work/npm" --save-exact --ignore-scripts --no-audit --no-fund --loglevel=error "${npm_packages[@]}" || return
+    echo "${npm_packages[*]}" >"$work/npm/installed"
+  fi
+}
+
+# The nearest project above a C# file.
+project_of() {
+  local folder=$1
+  while [[ $folder == */* ]]; do
+    folder=${folder%/*}
+    compgen -G "$folder/*.csproj" && return
+  done
+  return 1
+}
+
+# format_csharp WORKSPACE FILE...: whitespace and code style.
+format_csharp() {
+  local workspace=$1 status=0 verify=(--verify-no-changes)
+  shift
+  [[ -z ${fix:-} ]] || verify=()
+  dotnet format whitespace --folder . "${verify[@]}" --include "$@" || status=1
+  dotnet format style "$workspace" --no-restore "${verify[@]}" --include "$@" || status=1
+  return "$status"
+}
+
+# analyze_csharp WORKSPACE FILE...: the compiler runs the analyzers, and only warnings in these files count.
+# "dotnet format analyzers" would skip the rules that AnalysisMode turns on (https://github.com/dotnet/sdk/issues/53750).
+analyze_csharp() {
+  local workspace=$1 output
+  shift
+  if ! output=$(dotnet build "$workspace" --no-restore -v quiet -tl:off -clp:NoSummary -p:AnalysisMode=Recommended \
+    -p:TreatWarningsAsErrors=false -p:MSBuildTreatWarningsAsErrors=false 2>&1); then
+    grep -v ': warning ' <<<"$output"
+    return 1
+  fi
+  ! grep -F -f <(printf '/%s(\n' "$@") <<<"$output" | sed 's/ \[[^]]*proj\]$//' | sort -u | grep .
+}
+
+lint_csharp() {
+  local -x DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 MSBUILDDISABLENODEREUSE=1
+  # MSBuild properties. They are in the environment because dotnet format has no option for them.
+  local -x ArtifactsPath=$work/dotnet PublishReadyToRun=false
+  local file project name workspace="" status=0
+  for file in "$@"; do
+    # Such a file would be skipped silently.
+    if ! project=$(project_of "$file") || ! grep -qF "\"${project//\//\\}\"" Checkpoint.sln; then
+      echo "$file belongs to no project of Checkpoint.sln. Add its project to the solution, or move a fixture into a testdata folder."
+      status=1
+      continue
+    fi
+    [[ -z $workspace || $workspace == "$project" ]] && workspace=$project || workspace=Checkpoint.sln
+    # A project that is up to date is not compiled, and so would give no warnings.
+    name=${project##*/}
+    rm -rf "$work/dotnet/obj/${name%.csproj}/debug"
+  done
+  [[ -n $workspace ]] || return 1
+  dotnet restore "$workspace" -v quiet || return
+  format_csharp "$workspace" "$@" || status=1
+  analyze_csharp "$workspace" "$@" || status=1
+  return "$status"
+}
+
+# Tests, trials and samples are compiled by several scripts, so one set of flags serves all C files.
+lint_c() {
+  clang-tidy --quiet --config-file="$config/clang-tidy.yaml" "$@" -- -x c -std=c11 -D_GNU_SOURCE= \
+    -ICheckpoint.Native/{include,src,kit,bench} -iquote samples/c
+}
+
+lint_shell() { shellcheck --external-sources --source-path=SCRIPTDIR --format=gcc -- "$@"; }
+
+lint_javascript() {
+  NODE_PATH=$work/npm/node_modules "$work/npm/node_modules/.bin/eslint" --config "$config/eslint.config.cjs" --max-warnings 0 ${fix:+--fix} -- "$@"
+}
+
+lint_css() {
+  "$work/npm/node_modules/.bin/stylelint" --config "$config/stylelint.json" --config-basedir "$work/npm" --formatter unix ${fix:+--fix} -- "$@"
+}
+
+# Types are checked in source, not in tests.
+lint_python() {
+  local file status=0
+  flake8 --max-line-length 160 -- "$@" || status=1
+  for file in "$@"; do
+    case /$file in
+      /Checkpoint.Tests/* | */tests/* | */test_*.py | *_test.py) ;;
+      *) mypy --strict --follow-imports=silent --cache-dir "$work/mypy" -- "$file" || status=1 ;;
+    esac
+  done
+  return "$status"
+}
+
+lint_yaml() { yamllint --strict --format parsable --config-file "$config/yamllint.yaml" -- "$@"; }
+
+# each_file COMMAND... -- FILE...: for tools that take one file. Any output is a finding, because gawk exits 0 after a warning.
+each_file() {
+  local command=() file output status=0
+  while [[ $1 != -- ]]; do
+    command+=("$1")
+    shift
+  done
+  for file in "${@:2}"; do
+    output=$("${command[@]}" "./$file" 2>&1) && [[ -z $output ]] && continue
+    echo "$file: $output"
+    status=1
+  done
+  return "$status"
+}
+
+# --pretty-print parses the program without running it.
+lint_awk() { each_file gawk --lint --pretty-print=/dev/null -f -- "$@"; }
+lint_html() { each_file tidy -quiet -errors -- "$@"; }
+lint_json() { each_file jq empty -- "$@"; }
+lint_zsh() { each_file zsh --no-exec -- "$@"; }
+lint_fish() { each_file fish --no-execute -- "$@"; }
