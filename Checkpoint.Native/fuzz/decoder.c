@@ -88,8 +88,10 @@ static void read_answer(struct wire_reader *reader)
         sink += (unsigned)iteration;
     again = answer;
     struct descriptor_read descriptor;
-    if (result_section(&again, &descriptor))
+    for (uint32_t left = result_sections(&again); left > 0; left--) {
+        check(message_next_section(&again.body, &descriptor));
         touch(descriptor.id, descriptor.id_length);
+    }
     read_data(answer);
 }
 
