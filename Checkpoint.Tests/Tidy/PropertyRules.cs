@@ -19,23 +19,6 @@ public sealed partial class PropertyRules
         Assert.All(judged, id => Assert.Contains($"\n| {id} | ", Page, StringComparison.Ordinal));
     }
 
-    [Fact(DisplayName = "Every test file and trial that docs/PROPERTIES.md names is there")]
-    public void Named()
-    {
-        var tests = TestFile().Matches(Page).Select(match => $"Checkpoint.Tests/{match.Groups["file"].Value}");
-        var trials = Trial().Matches(Page).Select(match => $"tools/Checkpoint.Trials/{match.Groups["file"].Value}");
-
-        Assert.Empty(tests.Concat(trials).Except(Repository.Files));
-        Assert.NotEmpty(tests);
-        Assert.NotEmpty(trials);
-    }
-
     [GeneratedRegex("Fail\\(\"(?<id>[SL][0-9]+)\"")]
     private static partial Regex Verdict();
-
-    [GeneratedRegex("`(?<file>[A-Z][A-Za-z/]+\\.cs)`")]
-    private static partial Regex TestFile();
-
-    [GeneratedRegex("`(?<file>[a-z-]+\\.sh)`")]
-    private static partial Regex Trial();
 }

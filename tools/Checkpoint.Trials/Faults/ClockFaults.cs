@@ -10,7 +10,7 @@ namespace Checkpoint.Trials.Faults;
 public sealed class ClockFaults(Random random)
 {
     /// <summary>Sections live for seconds here, so they expire much too early, or late.</summary>
-    public static readonly TimeSpan ShiftMax = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan ShiftMax = Promises.Judges.ClockShiftMax;
 
     private static readonly TimeSpan LengthMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -1,5 +1,4 @@
 using Checkpoint.Client;
-using Checkpoint.Trials.Faults;
 
 namespace Checkpoint.Trials.Promises;
 
@@ -9,6 +8,8 @@ namespace Checkpoint.Trials.Promises;
 /// </summary>
 public sealed class HostComparison(IReadOnlyList<TrialHost> hosts, Action<string> wrong)
 {
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
+
     private const string Sections = "sections compared";
 
     public Tally Tally { get; } = new("S18", wrong, Rest.Judged, Rest.NotJudged, Sections);
@@ -35,7 +36,7 @@ public sealed class HostComparison(IReadOnlyList<TrialHost> hosts, Action<string
     {
         if (!host.IsReady)
             throw new CheckpointException(AisStatus.TryAgain, $"{host.Name} is not filled yet, or does not serve");
-        var options = new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = host.Socket, ClientName = "trial-copy", ConnectTimeout = FaultOptions.CallTimeout };
+        var options = new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = host.Socket, ClientName = "trial-copy", ConnectTimeout = ConnectTimeout };
         await using var client = await CheckpointClient.ConnectAsync(options, cancel);
         var handle = await client.OpenAsync(checkpoint, OpenFlags.Read, cancel); // Is closed with the client.
         var whole = await handle.SectionsAsync(cancel: cancel).Select(section => new ReadElement(section.Id, 0, ReadElement.Whole)).ToListAsync(cancel);

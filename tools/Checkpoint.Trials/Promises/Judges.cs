@@ -1,5 +1,3 @@
-using Checkpoint.Trials.Faults;
-
 namespace Checkpoint.Trials.Promises;
 
 /// <summary>Those that need one observation only. Each returns what is wrong with it, or null.</summary>
@@ -7,8 +5,11 @@ public static class Judges
 {
     private const int BytesShown = 24;
 
+    /// <summary>The judges allow for clocks that are shifted by this much.</summary>
+    public static readonly TimeSpan ClockShiftMax = TimeSpan.FromSeconds(5);
+
     /// <summary>A retention that began on a host that has died may be off by what two clocks differ (docs/FAILURES.md).</summary>
-    private static readonly TimeSpan RetentionSlack = 2 * ClockFaults.ShiftMax;
+    private static readonly TimeSpan RetentionSlack = 2 * ClockShiftMax;
 
     /// <summary>Several times <c>reattach-grace</c>, which begins anew whenever a starved machine costs a host its place.</summary>
     private static readonly TimeSpan RetentionPatience = TimeSpan.FromMinutes(2);
