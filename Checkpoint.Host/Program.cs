@@ -34,7 +34,9 @@ command.SetAction(async (parsed, _) =>
         if (parsed.GetValue(check))
         {
             // What the process may have is not asked: the host's own will have more, or less, than an operator's.
-            HostConfiguration.Load(file, settings, process: null);
+            foreach (var warning in HostConfiguration.Load(file, settings, process: null).Warnings)
+                StandardLines.Output.Write($"warning: {warning}", urgent: true);
+            StandardLines.Output.Flush(StandardLines.Patience);
             return ExitCode.Left;
         }
 

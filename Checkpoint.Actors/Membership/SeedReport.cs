@@ -38,6 +38,9 @@ public enum SeedStanding
     /// <summary>The two do not accept each other's secret or certificate.</summary>
     Refuses,
 
+    /// <summary>It is a host of a release that cannot form a cluster with this one, and that answers no hello.</summary>
+    Older,
+
     /// <summary>It has another journal.</summary>
     Foreign,
 

@@ -25,6 +25,10 @@ public static class SeedRules
             ?? sure.Find(seed => seed is { Standing: SeedStanding.Foreign, IsMember: true })) is { } decided)
             return decided.Why;
 
+        // An older host that was forgotten in an upgrade must not keep this one out of a running cluster, so the other seeds answer first.
+        if (seeds.FirstOrDefault(seed => seed.Standing == SeedStanding.Older) is { } older && !seeds.Any(seed => IsOwnCluster(seed) || MayStillAnswer(seed)))
+            return older.Why;
+
         // Hosts that agree and are more wait for the others to refuse themselves.
         var against = sure.FindAll(IsAgainst);
         var agreeing = 1 + seeds.Count(seed => seed.Standing is SeedStanding.Same or SeedStanding.Ahead or SeedStanding.Pending);
@@ -34,7 +38,7 @@ public static class SeedRules
     /// <summary>The seed for which a starting host must wait before it may found a cluster; null when it may go on.</summary>
     public static SeedReport? Awaited(IReadOnlyCollection<SeedReport> seeds) => seeds.Any(IsOwnCluster)
         ? null
-        : seeds.FirstOrDefault(seed => IsAgainst(seed) || seed.Standing == SeedStanding.Ahead
+        : seeds.FirstOrDefault(seed => IsAgainst(seed) || seed.Standing is SeedStanding.Ahead or SeedStanding.Older
                 || seed is { Standing: SeedStanding.Silent or SeedStanding.Closes, IsKnown: false })
             ?? seeds.FirstOrDefault(seed => seed.Standing == SeedStanding.Pending);
 
@@ -61,6 +65,8 @@ public static class SeedRules
     }
 
     private static bool IsAgainst(SeedReport seed) => seed.Standing is SeedStanding.Refuses or SeedStanding.Foreign or SeedStanding.Differs;
+
+    private static bool MayStillAnswer(SeedReport seed) => seed is { Standing: SeedStanding.Pending } or { Standing: SeedStanding.Silent, Times: < TimesSure };
 
     /// <summary>The journal names a view that lives, so this host joins and founds nothing.</summary>
     private static bool IsOwnCluster(SeedReport seed) => seed is { Standing: SeedStanding.Same, IsMember: true };

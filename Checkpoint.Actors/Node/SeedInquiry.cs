@@ -5,12 +5,16 @@ using Checkpoint.Transport;
 
 namespace Checkpoint.Actors.Node;
 
+/// <summary>Asks a seed that has failed the handshake, or answered no hello, whether it is a host of an older release.</summary>
+/// <returns>Why this host cannot join it; null when it is not.</returns>
+public delegate Task<string?> OlderHostCheck(Address seed, Knock knock, CancellationToken stop);
+
 /// <summary>Finds out what is at one seed's address: first whether the two accept each other's connections, then whether they share a journal.</summary>
 /// <param name="own">This host's hello. Without the cluster's identity.</param>
 /// <param name="cluster">That identity, as far as it is known.</param>
 /// <param name="standing">This host's own answer at this moment.</param>
 internal sealed class SeedInquiry(
-    ActorSystem system, ISeedJournal journal, HostHello own, Func<Guid> cluster, Func<SeedAnswer> standing, Action<string> warn)
+    ActorSystem system, ISeedJournal journal, HostHello own, OlderHostCheck older, Func<Guid> cluster, Func<SeedAnswer> standing, Action<string> warn)
 {
     private const string Cure =
         "Give all hosts of a cluster the same checkpoint.journal, and the same checkpoint.secret-file or certificates of one authority (checkpoint.tls). "
@@ -21,6 +25,8 @@ internal sealed class SeedInquiry(
     {
         var knock = await SocketTransport.Of(system)!.KnockAsync(seed.Host!, seed.Port!.Value, SeedHellos.AnswerPatience, stop);
         var address = AddressOf(seed);
+        if (knock.Outcome != KnockOutcome.Admitted && await older(seed, knock, stop) is { } refusal)
+            return new(address, SeedStanding.Older, refusal);
         return knock.Outcome switch
         {
             KnockOutcome.Absent => new(address, SeedStanding.Absent, knock.Reason),
@@ -42,6 +48,8 @@ internal sealed class SeedInquiry(
                 await journal.SignAsync(stop); // A failover of the database may have lost the row.
             if (await SeedHellos.AskAsync(system, seed, own with { Cluster = cluster(), Limits = own.Limits.Add(SeedAnswer.Asked) }, stop) is { } theirs)
                 return theirs.Sender == own.Sender ? null : Judge(theirs, await journal.ViewsAsync(stop));
+            if (await older(seed, new Knock(KnockOutcome.Admitted), stop) is { } refusal)
+                return new(AddressOf(seed), SeedStanding.Older, refusal);
             knocked = Silent(AddressOf(seed));
         }
 

@@ -35,12 +35,12 @@ public sealed class SeedWatch
 
     /// <param name="seeds">Without this host.</param>
     /// <param name="own">This host's hello, without the cluster's identity.</param>
-    public SeedWatch(ActorSystem system, IEnumerable<Address> seeds, ISeedJournal journal, HostHello own, TimeProvider clock)
+    public SeedWatch(ActorSystem system, IEnumerable<Address> seeds, ISeedJournal journal, HostHello own, OlderHostCheck older, TimeProvider clock)
     {
         (_system, _journal, _own, _clock, _started) = (system, journal, own, clock, AisTime.Now(clock));
         _reports = seeds.Distinct().ToDictionary(seed => seed, seed => new SeedReport(HostIds.Of(seed), SeedStanding.Pending));
         _suspension = new Suspension(system, own, clock);
-        _inquiry = new SeedInquiry(system, journal, own, () => _view?.Cluster ?? _cluster, () => Standing(sharesJournal: true), Warn);
+        _inquiry = new SeedInquiry(system, journal, own, older, () => _view?.Cluster ?? _cluster, () => Standing(sharesJournal: true), Warn);
     }
 
     /// <summary>Completes with the reason when this host must not join.</summary>
@@ -128,7 +128,7 @@ public sealed class SeedWatch
     private async Task<SeedReport?> LookAsync(Address seed, SeedReport before, CancellationToken stop)
     {
         var knocked = await _inquiry.KnockAsync(seed, stop);
-        if (knocked.Standing == SeedStanding.Absent || (knocked.Standing == SeedStanding.Refuses && !_signed.Task.IsCompleted))
+        if (knocked.Standing is SeedStanding.Absent or SeedStanding.Older || (knocked.Standing == SeedStanding.Refuses && !_signed.Task.IsCompleted))
             return knocked;
         if (knocked.Standing == SeedStanding.Pending && before.Standing == SeedStanding.Absent)
             Take(seed, knocked);

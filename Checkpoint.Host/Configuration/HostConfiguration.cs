@@ -9,6 +9,7 @@ using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Host.Compatibility;
 using Checkpoint.Host.Journal;
 using Checkpoint.Host.Limits;
 using Checkpoint.Transport;
@@ -28,6 +29,9 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     /// <summary>The journal plugin's instances that use the journal: for checkpoints, and for views.</summary>
     public static readonly string[] JournalPlugins = ["akka.persistence.journal.sql", "akka.persistence.journal.views"];
 
+    /// <summary>Obsolete keys and what became of them, for the operator.</summary>
+    public IReadOnlyList<string> Warnings { get; private init; } = [];
+
     /// <param name="file">The node's file.</param>
     /// <param name="settings">Each <c>key=value</c>, overriding the file.</param>
     /// <exception cref="ConfigurationFaultsException">Names every fault.</exception>
@@ -38,37 +42,53 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     public static HostConfiguration Load(string file, IEnumerable<string> settings, ProcessLimits? process)
     {
         List<string> faults = [];
-        var own = Settings.Parse(settings, faults).WithFallback(new HoconFiles(faults).Load(file));
+        Config[] sources = [Settings.Parse(settings, faults), new HoconFiles(faults).Load(file)];
         if (faults.Count > 0)
             throw new ConfigurationFaultsException(faults); // What was not understood would show up as missing below.
 
-        return From(own, process);
+        return Of(sources, process);
     }
 
     /// <param name="process">What the process may have; null: it is not asked.</param>
     /// <exception cref="ConfigurationFaultsException">Names every fault.</exception>
-    public static HostConfiguration From(Config own, ProcessLimits? process = null)
+    public static HostConfiguration From(Config own, ProcessLimits? process = null) => Of([own], process);
+
+    /// <param name="sources">The strongest first.</param>
+    private static HostConfiguration Of(Config[] sources, ProcessLimits? process)
     {
-        List<string> faults = [.. ConfigCircles.Of(own)];
+        List<string> faults = [.. sources.SelectMany(ConfigCircles.Of)];
         if (faults.Count > 0)
             throw new ConfigurationFaultsException(faults); // Whoever looks at all of it would never end.
 
+        List<string> warnings = [];
+        var own = OldHostFile.Translate(sources, faults, warnings);
         var whole = own.WithFallback(CheckpointReference.Defaults());
         OwnKeys.Check(own, faults);
         var reader = new OptionsReader(whole, faults);
-        var options = HostOptions.Read(reader);
+        var options = WithSecret(HostOptions.Read(reader), own, warnings);
         var node = NodeOf(options, reader);
         AkkaKeys.Check(own, faults);
         AkkaRules.Check(own, JournalPlugins, faults);
         NetworkRules.Check(own, options, faults);
         if (faults.Count > 0)
-            throw new ConfigurationFaultsException(faults);
+            throw new ConfigurationFaultsException([.. faults.Select(fault => OldTransportKeys.NameOldKey(fault, own))]);
 
         var seeds = own.GetStringList(NetworkRules.Seeds).Select(Address.Parse).ToImmutableList();
-        var configuration = new HostConfiguration(options, node, seeds, ForAkka(whole, options));
+        var configuration = new HostConfiguration(options, node, seeds, ForAkka(whole, options)) { Warnings = [.. warnings.Distinct()] };
         if (process is not null)
             configuration = new LimitRules(process, own.HasPath, faults).Apply(configuration);
         return faults.Count == 0 ? configuration : throw new ConfigurationFaultsException(faults);
+    }
+
+    /// <summary>A host that has no other protection gets a secret, unless its file says that it has none.</summary>
+    private static HostOptions WithSecret(HostOptions options, Config own, List<string> warnings)
+    {
+        if (options.InsecureNetwork || options.Tls is not null || own.HasPath("checkpoint.secret-file"))
+            return options;
+
+        var path = DefaultSecret.PathOf(options.Journal.File, options.DataDirectory);
+        warnings.Add($"checkpoint.secret-file is not set, so the secret is in {path}. Give that path to .NET clients as SecretFile or CHECKPOINT_SECRET_FILE");
+        return options with { SecretFile = path };
     }
 
     private static NodeOptions NodeOf(HostOptions options, OptionsReader reader) => NodeOptions.Read(

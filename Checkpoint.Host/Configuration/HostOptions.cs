@@ -31,6 +31,9 @@ public sealed record HostOptions
     /// <value>Null: plain.</value>
     public required TlsOptions? Tls { get; init; }
 
+    /// <summary>Whoever connects must prove a secret or show a certificate.</summary>
+    public bool HasHandshake => SecretFile.Length > 0 || Tls is not null;
+
     /// <value>1 s to 1 h.</value>
     public required TimeSpan StartupTimeout { get; init; }
 

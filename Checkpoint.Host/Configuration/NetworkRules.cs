@@ -13,7 +13,6 @@ public static class NetworkRules
 {
     private const string Transport = SocketTransport.Section;
     private const string Enabled = "akka.remote.enabled-transports";
-    private const string NotUsed = "akka.remote.dot-netty";
     public const string Seeds = "akka.cluster.seed-nodes";
 
     /// <summary>Keys of the transport that the host sets itself, and from what.</summary>
@@ -73,8 +72,6 @@ public static class NetworkRules
     {
         foreach (var (key, from) in Derived.Where(derived => config.HasPath($"{Transport}.{derived.Key}")))
             faults.Add($"{Transport}.{key} is set by {from}");
-        if (config.HasPath(NotUsed))
-            faults.Add($"{NotUsed} is not used: hosts listen by {Transport}");
         if (config.GetValue(Enabled) is { } enabled && ConfigKeys.IsList(enabled) && !config.GetStringList(Enabled).SequenceEqual([Transport]))
             faults.Add($"{Enabled} must be [\"{Transport}\"] (cluster.conf has it)");
     }

@@ -4,6 +4,7 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Views;
+using Checkpoint.Host.Compatibility;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Lifecycle;
 using Checkpoint.Protocol;
@@ -38,6 +39,10 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
             var transport = SocketTransport.Of(system)!;
             var seeds = configuration.Seeds.Where(seed => !seed.Equals(self)).ToList();
             var faults = await Task.WhenAll(seeds.Select(seed => Task.Run(() => Connect(transport, seed))));
+            var older = new OlderHosts(system, configuration.Options.HasHandshake, clock);
+            var failed = seeds.Where((_, index) => faults[index] is not null || !configuration.Options.HasHandshake);
+            if ((await Task.WhenAll(failed.Select(seed => older.RefusalAsync(seed, CancellationToken.None)))).OfType<string>().FirstOrDefault() is { } refusal)
+                return [new(refusal, "upgrade all hosts together")];
             var reached = seeds.Where((_, index) => faults[index] is null).ToList();
             return [.. faults.OfType<Finding>(), .. reached.Count == 0 ? [] : await AskAsync(system, reached)];
         }

@@ -46,6 +46,8 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
     {
         using var directory = await DataDirectory.TakeAsync(_options.DataDirectory, clock);
         using var log = OpenLog();
+        foreach (var warning in configuration.Warnings)
+            log.Write(new Warning(null, typeof(HostConfiguration), warning));
         using var meter = new HostMeter(HostMetrics.All, _state.Read);
         using var http = OpenHttp(log);
         using var manager = _manager = ServiceManager.Of(owner.Variable, _state, clock, why => log.Write(new Warning(null, typeof(ServiceManager), why)));

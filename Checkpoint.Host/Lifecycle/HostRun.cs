@@ -6,6 +6,7 @@ using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Views;
+using Checkpoint.Host.Compatibility;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Journal;
@@ -31,6 +32,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     private static readonly TimeSpan JournalTry = TimeSpan.FromSeconds(15);
 
     private readonly HostOptions _options = configuration.Options;
+    private readonly OlderHosts _older = new(system, configuration.Options.HasHandshake, clock);
     private CheckpointNode? _joined;
 
     /// <summary>A part, or a view, has ended it after it had joined: its shutdown is on its way with a reason of its own.</summary>
@@ -51,9 +53,10 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var address = $"{self.Address.Host}:{self.Address.Port}";
 
         var journal = new SeedJournal(system, address, configuration.Node.Agent.JournalTimeout, clock);
-        var seeds = new SeedWatch(system, configuration.Seeds.Where(seed => !seed.Equals(self.Address)), journal, HostHellos.Own(system, configuration), clock);
+        var seeds = new SeedWatch(
+            system, configuration.Seeds.Where(seed => !seed.Equals(self.Address)), journal, HostHellos.Own(system, configuration), _older.RefusalAsync, clock);
         _ = WatchAsync(seeds);
-        var prepared = PrepareAsync(seeds, address, waiting.Token);
+        var prepared = PrepareAsync(seeds, journal, address, waiting.Token);
         await Task.WhenAny(prepared, seeds.Refused);
         ThrowIfRefused(seeds);
         var losses = await prepared;
@@ -83,11 +86,12 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     }
 
     /// <summary>All that comes before the service's actors, which would found a cluster where the journal has none.</summary>
-    private async Task<LossSurvey> PrepareAsync(SeedWatch seeds, string address, CancellationToken waiting)
+    private async Task<LossSurvey> PrepareAsync(SeedWatch seeds, SeedJournal journal, string address, CancellationToken waiting)
     {
         foreach (var plugin in HostConfiguration.JournalPlugins)
             await WarmUpAsync(plugin, address, waiting);
         await Within("read the journal's views", seeds.AnswerAsync(state.Http is { } http ? [Http.PageOrigins.Told(http)] : [], waiting), waiting);
+        await Within("looked for hosts of an older release", RefuseOlderViewAsync(journal, waiting), waiting);
         await Within("played a checkpoint's life through", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
         var losses = await LossSurvey.BeginAsync(system, _options.Journal, clock, waiting);
         try
@@ -99,6 +103,18 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         {
             throw new StartFailedException($"it has not found out within {Limit} that it may start{(seeds.Waits.Length > 0 ? $": {seeds.Waits}" : "")}", e);
         }
+    }
+
+    /// <summary>A view without a cluster identity was written by the first release. Its hosts may still run, and need not be among the seeds.</summary>
+    private async Task RefuseOlderViewAsync(SeedJournal journal, CancellationToken waiting)
+    {
+        if (await journal.ViewsAsync(waiting) is not [.., var newest] || newest.Cluster != Guid.Empty)
+            return;
+
+        var self = Cluster.Get(system).SelfAddress;
+        var others = newest.Hosts.Select(host => HostIds.AddressOf(host, self)).Except([self, .. configuration.Seeds]);
+        if ((await Task.WhenAll(others.Select(other => _older.RefusalAsync(other, waiting)))).OfType<string>().FirstOrDefault() is { } refusal)
+            throw new StartFailedException(refusal, ExitCode.BadConfiguration);
     }
 
     private async Task WatchAsync(SeedWatch seeds)

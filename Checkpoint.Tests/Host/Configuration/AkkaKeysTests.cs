@@ -22,7 +22,7 @@ public sealed class AkkaKeysTests
 
     [Theory(DisplayName = "A key that Akka does not know is refused, with the nearest one of its block")]
     [InlineData("akka.cluster.seed-node-timout = 5s", "akka.cluster.seed-node-timout is not a key of Akka 1.5.74, did you mean seed-node-timeout?")]
-    [InlineData("akka.cluster.sharding.role = none", "akka.cluster.sharding.role is not a key of Akka 1.5.74")]
+    [InlineData("akka.cluster.metrics.role = none", "akka.cluster.metrics.role is not a key of Akka 1.5.74")]
     [InlineData("akka.remote.checkpoint-tcp.bind-hostname = \"127.0.0.1\"", "akka.remote.checkpoint-tcp.bind-hostname is not a key of Akka 1.5.74")]
     [InlineData("akka.coordinated-shutdown.phases.cluster-leave.timeut = 3s", "akka.coordinated-shutdown.phases.cluster-leave.timeut is not a key of Akka 1.5.74, did you mean timeout?")]
     [InlineData("akka.persistence.journal.views.batchsize = 1", "akka.persistence.journal.views.batchsize is not a key of Akka 1.5.74, did you mean batch-size?")]

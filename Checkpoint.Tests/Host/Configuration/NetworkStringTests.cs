@@ -28,8 +28,8 @@ public sealed class NetworkStringTests
         Assert.Contains(NodeText.FaultsWith($"{Tcp}.{hocon}"), actual => actual.StartsWith($"{Tcp}.{fault}", StringComparison.Ordinal));
 
     [Theory(DisplayName = "Another transport, or keys of one that is not used, are refused")]
-    [InlineData("akka.remote.dot-netty.tcp.port = 4711", "akka.remote.dot-netty is not used: hosts listen by akka.remote.checkpoint-tcp")]
-    [InlineData("akka.remote.enabled-transports = [\"akka.remote.dot-netty.tcp\"]", "akka.remote.enabled-transports must be [\"akka.remote.checkpoint-tcp\"]")]
+    [InlineData("akka.remote.dot-netty.udp.port = 4711", "akka.remote.dot-netty.udp.port is not a key: use akka.remote.checkpoint-tcp")]
+    [InlineData("akka.remote.enabled-transports = [\"akka.remote.dot-netty.udp\"]", "akka.remote.enabled-transports must be [\"akka.remote.checkpoint-tcp\"]")]
     [InlineData("akka.remote.checkpoint-tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"", "akka.remote.checkpoint-tcp.transport-class = ")]
     [InlineData("checkpoint.tls.enabled = on", "checkpoint.tls.certificate must be set with checkpoint.tls.enabled = on")]
     public void Transports(string hocon, string fault) =>
