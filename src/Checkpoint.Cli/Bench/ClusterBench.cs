@@ -22,8 +22,10 @@ public sealed class ClusterBench : IBenchCluster
     public long Retries => Interlocked.Read(ref _retries);
 
     /// <param name="contacts">host:port of the hosts' remoting.</param>
+    /// <param name="socket">Of the local host, or empty. It is the only way in for a run that has neither a secret nor a certificate.</param>
     /// <exception cref="CliFailure">The cluster cannot be joined through any of them.</exception>
-    internal static async Task<ClusterBench> ConnectAsync(IReadOnlyList<string> contacts, string hostname, ClientProof proof, TimeSpan timeout, TimeProvider clock, CancellationToken cancel)
+    internal static async Task<ClusterBench> ConnectAsync(
+        IReadOnlyList<string> contacts, string socket, string hostname, ClientProof proof, TimeSpan timeout, TimeProvider clock, CancellationToken cancel)
     {
         var options = proof.AddTo(new CheckpointClientOptions
         {
@@ -34,6 +36,8 @@ public sealed class ClusterBench : IBenchCluster
             Clock = clock,
             Hocon = "akka.loglevel = OFF", // Standard output is for the result.
         });
+        if (socket.Length > 0 && proof is { SecretFile: "", Certificate: "" })
+            options = options with { Transport = ClientTransport.Socket, SocketPath = socket, ContactPoints = [] };
         try
         {
             return new ClusterBench(await CheckpointClient.ConnectAsync(options, cancel), clock);

@@ -52,12 +52,13 @@ public static class BenchCommand
     {
         var clock = invocation.Terminal.Clock;
         var startedAt = clock.GetTimestamp();
+        var socket = "";
         if (contacts.Count == 0)
-            contacts = await ContactsAsync(invocation, cancel);
+            (contacts, socket) = await ContactsAsync(invocation, cancel);
 
         var patience = TimeSpan.FromTicks(Math.Min(AisTime.ToTimeSpan(invocation.Budget.Total).Ticks, JoinMax.Ticks));
         invocation.Terminal.Error.WriteLine($"joining {string.Join(", ", contacts)} ...");
-        await using var cluster = await ClusterBench.ConnectAsync(contacts, hostname, invocation.Host.Proof, patience, clock, cancel);
+        await using var cluster = await ClusterBench.ConnectAsync(contacts, socket, hostname, invocation.Host.Proof, patience, clock, cancel);
         var node = cluster.Node;
         var progress = new BenchProgress(invocation.Terminal, BenchRunner.StepsOf(plan));
         var runName = $"bench-{Guid.NewGuid():N}";
@@ -86,14 +87,14 @@ public static class BenchCommand
             report.WriteText(invocation.Terminal.Out, invocation.Terminal.Style);
     }
 
-    /// <summary>The nodes that the local host sees as good.</summary>
-    private static async Task<IReadOnlyList<string>> ContactsAsync(Invocation invocation, CancellationToken cancel)
+    /// <summary>The nodes that the local host sees as good, and its socket.</summary>
+    private static async Task<(IReadOnlyList<string> Contacts, string Socket)> ContactsAsync(Invocation invocation, CancellationToken cancel)
     {
         await using var link = await ConnectAsync(invocation.ConnectAsync, cancel);
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
         string[] contacts = [.. status.Nodes.Where(node => node.InView && node.Reachability == "reachable").Select(node => node.Host.Address)];
         return contacts.Length > 0
-            ? contacts
+            ? (contacts, link.IsLocal ? link.SocketPath : "")
             : throw new CliFailure(ExitCode.Refused, $"{status.NodeName} knows no reachable node in its view", "'checkpoint status' shows the nodes");
     }
 

@@ -19,28 +19,34 @@ public static class ConfigCommand
 
     private static async Task<int> CheckAsync(Invocation invocation, string file, string? program, CancellationToken cancel)
     {
-        var faults = await HostProgram.AskAsync(invocation.Terminal, program, ["--config", file, "--check"], cancel);
+        var (faults, warnings) = await HostProgram.AskAsync(invocation.Terminal, program, ["--config", file, "--check"], cancel);
         if (invocation.Json)
         {
-            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, file, faults));
+            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, file, faults, warnings));
         }
         else
         {
             invocation.Terminal.Out.WriteLine(faults.Count == 0 ? $"{file}: nothing is wrong" : $"{file}: {faults.Count} fault(s)");
             foreach (var fault in faults)
                 invocation.Terminal.Out.WriteLine($"  {fault}");
+            foreach (var warning in warnings)
+                invocation.Terminal.Out.WriteLine($"  warning: {warning}");
         }
 
         return faults.Count == 0 ? ExitCode.Ok : ExitCode.LocalFile;
     }
 
-    private static void WriteJson(Utf8JsonWriter json, string file, IReadOnlyList<string> faults)
+    private static void WriteJson(Utf8JsonWriter json, string file, IReadOnlyList<string> faults, IReadOnlyList<string> warnings)
     {
         json.WriteStartObject();
         json.WriteString("file", file);
         json.WriteStartArray("faults");
         foreach (var fault in faults)
             json.WriteStringValue(fault);
+        json.WriteEndArray();
+        json.WriteStartArray("warnings");
+        foreach (var warning in warnings)
+            json.WriteStringValue(warning);
         json.WriteEndArray();
         json.WriteEndObject();
     }

@@ -25,7 +25,7 @@ public static class DoctorCommand
         var ofHost = await RunningHost.LookAsync(invocation, cancel);
         if (ofHost is null && file is null)
             throw new CliFailure(ExitCode.Unreachable, $"no host answers, and {Installed} is not there", "name the host's configuration: 'checkpoint doctor FILE'");
-        var ofFile = file is null ? [] : await HostProgram.AskAsync(invocation.Terminal, program, ["--config", file, "--doctor"], cancel);
+        var ofFile = file is null ? [] : (await HostProgram.AskAsync(invocation.Terminal, program, ["--config", file, "--doctor"], cancel)).Said;
         List<Finding> findings = [.. ofHost ?? [], .. ofFile.Select(line => line.Split('\t')).Select(parts => new Finding(parts[0], parts[^1]))];
         var isAway = ofHost is null && findings.Count == 0;
         if (isAway)

@@ -8,17 +8,33 @@ public static class DumpCommand
     public static Command Build(CommandTree tree)
     {
         var name = Values.Name();
+        var sections = Values.Sections("Only the bytes of these sections, as 'checkpoint get' writes them", ArgumentArity.ZeroOrMore);
         var raw = new Option<bool>("--raw") { Description = "Only the bytes, as they are, in the byte order of the sections' ids" };
-        var command = new Command("dump", "The content of all sections in a readable form") { name, raw };
-        tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetRequiredValue(name), parsed.GetValue(raw), cancel));
+        var command = new Command("dump", "The content of all sections in a readable form") { name, sections, raw };
+        tree.SetAction(command, (invocation, parsed, cancel) =>
+            RunAsync(invocation, parsed.GetRequiredValue(name), parsed.GetValue(sections) ?? [], parsed.GetValue(raw), cancel));
         return command;
     }
 
-    private static async Task RunAsync(Invocation invocation, CheckpointName name, bool raw, CancellationToken cancel)
+    private static Task RunAsync(Invocation invocation, CheckpointName name, SectionId[] ids, bool raw, CancellationToken cancel)
     {
         if (raw && invocation.Json)
             throw new CliFailure(ExitCode.Usage, "--raw and --json exclude each other", "leave one of them out");
+        return ids.Length > 0 ? DumpNamedAsync(invocation, name, ids, cancel) : DumpAllAsync(invocation, name, raw, cancel);
+    }
 
+    /// <summary>Unlike <c>get</c>, it writes a whole JSON document even when a section is missing. Scripts of the first release may parse that.</summary>
+    private static async Task DumpNamedAsync(Invocation invocation, CheckpointName name, SectionId[] ids, CancellationToken cancel)
+    {
+        await using var link = await invocation.ConnectAsync(cancel);
+        var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
+        using (var output = SectionOutput.Create(invocation, name, raw: true))
+            GetCommand.Write(output, ids, await GetCommand.ReadAsync(link, opened, ids, cancel));
+        await link.CloseAsync(opened, cancel);
+    }
+
+    private static async Task DumpAllAsync(Invocation invocation, CheckpointName name, bool raw, CancellationToken cancel)
+    {
         await using var link = await invocation.ConnectAsync(cancel);
         var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
         var sections = await link.SectionsAsync(opened, cancel);

@@ -24,12 +24,17 @@ public static class GetCommand
         var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
         var buffers = await ReadAsync(link, opened, ids, cancel);
         using (var output = SectionOutput.Create(invocation, name, raw: true))
-            for (var index = 0; index < ids.Length; index++)
-                output.Write(new SectionDescriptor(ids[index], AisTime.End, buffers[index].Length, SectionState.Valid, 0), buffers[index], isDescribed: false);
+            Write(output, ids, buffers);
         await link.CloseAsync(opened, cancel);
     }
 
-    private static async Task<IReadOnlyList<ReadOnlyMemory<byte>>> ReadAsync(HostLink link, ICheckpoint opened, SectionId[] ids, CancellationToken cancel)
+    internal static void Write(SectionOutput output, SectionId[] ids, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
+    {
+        for (var index = 0; index < ids.Length; index++)
+            output.Write(new SectionDescriptor(ids[index], AisTime.End, buffers[index].Length, SectionState.Valid, 0), buffers[index], isDescribed: false);
+    }
+
+    internal static async Task<IReadOnlyList<ReadOnlyMemory<byte>>> ReadAsync(HostLink link, ICheckpoint opened, SectionId[] ids, CancellationToken cancel)
     {
         try
         {

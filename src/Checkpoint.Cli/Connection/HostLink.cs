@@ -34,6 +34,9 @@ public sealed class HostLink : IAsyncDisposable
     /// <summary>The <c>node-name</c> of the host that serves this link.</summary>
     public string HostName { get; }
 
+    /// <summary>Whether it is at a socket of this machine.</summary>
+    public bool IsLocal => _place is SocketCandidate;
+
     /// <summary>The path that was connected to. For links that <see cref="Invocation.ConnectHereAsync"/> made.</summary>
     public string SocketPath => ((SocketCandidate)_place).PathToUse;
 

@@ -17,6 +17,7 @@ public static class HostProgram
     private const int BadConfiguration = 2;
 
     private const string Indent = "  ";
+    private const string Warning = "warning: ";
 
     public static Option<string?> Option() => new("--host-program")
     {
@@ -24,17 +25,20 @@ public static class HostProgram
         HelpName = "PATH",
     };
 
-    /// <returns>What it says, line by line; nothing when it has nothing to say.</returns>
+    /// <returns>What it says is wrong, and what it only warns of, line by line.</returns>
     /// <exception cref="CliFailure">It is not there, or could not do it.</exception>
-    public static async Task<IReadOnlyList<string>> AskAsync(Terminal terminal, string? program, IEnumerable<string> arguments, CancellationToken cancel)
+    public static async Task<(IReadOnlyList<string> Said, IReadOnlyList<string> Warnings)> AskAsync(
+        Terminal terminal, string? program, IEnumerable<string> arguments, CancellationToken cancel)
     {
         List<string> lines = [];
         var start = new ProcessStartInfo(program ?? Find(terminal), arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         var exitCode = await NativePrograms.RunAsync(start, lines.Add, lines.Add, cancel);
-        IReadOnlyList<string> said = [.. lines.Where(line => line.StartsWith(Indent, StringComparison.Ordinal)).Select(line => line[Indent.Length..])];
+        var said = After(Indent);
         return exitCode == ExitCode.Ok || (exitCode == BadConfiguration && said.Count > 0)
-            ? said
+            ? (said, After(Warning))
             : throw new CliFailure(ExitCode.LocalFile, $"{start.FileName} ended with {exitCode}: {string.Join(' ', lines)}", "is it of this release?");
+
+        IReadOnlyList<string> After(string prefix) => [.. lines.Where(line => line.StartsWith(prefix, StringComparison.Ordinal)).Select(line => line[prefix.Length..])];
     }
 
     private static string Find(Terminal terminal)
