@@ -57,6 +57,7 @@ install_missing() {
   fi
   { command -v gcc >/dev/null && command -v make >/dev/null && [ -e /usr/include/stdio.h ]; } || install_packages "the C library and its tests" gcc make libc6-dev
   command -v shellcheck >/dev/null || install_packages "a linter, and the test of the linters" shellcheck
+  command -v python3 >/dev/null || install_packages "one test runs the export script for old clusters" python3
   command -v strace >/dev/null || install_packages "tests of export watch its fsync" strace
   command -v dpkg-buildflags >/dev/null || install_packages "one test makes the Debian packages" dpkg-dev
   [ -e /usr/bin/chromium-headless-shell ] || [ -e /usr/bin/chromium ] || install_packages "a browser, for one test" chromium-headless-shell

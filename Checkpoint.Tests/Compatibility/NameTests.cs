@@ -1,0 +1,80 @@
+using System.CommandLine;
+using System.Reflection;
+using System.Text.RegularExpressions;
+using Akka.Configuration;
+using Checkpoint.Actors.Configuration;
+using Checkpoint.Cli;
+using Checkpoint.Host.Configuration;
+using Checkpoint.Tests.Host.Configuration;
+using Checkpoint.Tests.Tidy;
+using Checkpoint.Transport;
+
+namespace Checkpoint.Tests.Compatibility;
+
+/// <summary>The names that programs and scripts use may grow and may not shrink.</summary>
+public sealed partial class NameTests
+{
+    private const int ArgumentsMax = 4;
+
+    public static TheoryData<string> Releases => Release.All;
+
+    [Theory(DisplayName = "Each command, option, alias and number of arguments of an earlier release is accepted")]
+    [MemberData(nameof(Releases))]
+    public void Command_line(string release)
+    {
+        var terminal = new Terminal(Stream.Null, TextWriter.Null, Stream.Null, false, false, _ => null, TimeProvider.System);
+
+        Release.AssertKept(release, "command-line.txt", Accepted(new CommandTree(terminal).Root, "checkpoint", []));
+    }
+
+    [Theory(DisplayName = "Each exit code of an earlier release has the same meaning")]
+    [MemberData(nameof(Releases))]
+    public void Exit_codes(string release) => Release.AssertKept(
+        release, "exit-codes.txt", [.. Constants("checkpoint", typeof(ExitCode)), .. Constants("checkpointd", typeof(Checkpoint.Host.Lifecycle.ExitCode))]);
+
+    [Theory(DisplayName = "Each configuration key of an earlier release is accepted with the default that it had")]
+    [MemberData(nameof(Releases))]
+    public void Keys(string release)
+    {
+        var defaults = ConfigurationFactory.ParseString(File.ReadAllText(Release.PathOf(release, "defaults.conf")));
+        var node = NodeText.Parse($"{NodeText.Right}checkpoint.faults.enabled = on\n");
+
+        Assert.True(ConfigKeys.Below(defaults, "checkpoint").Count > 40, "the keys were not recognized");
+        Assert.Empty(NodeText.FaultsOf(() => HostConfiguration.From(node.WithFallback(defaults))));
+    }
+
+    [Fact(DisplayName = "Each key of the transport of an earlier release exists")]
+    public void Transport_keys() => Release.AssertKept(Release.Second, "transport-keys.txt", ConfigKeys.Of(SocketTransportOptions.Reference.Root, SocketTransport.Section));
+
+    /// <summary>For what no quick test can run, such as the JSON of <c>bench</c> or the variables of systemd.</summary>
+    [Theory(DisplayName = "Each JSON field, environment variable, client metric and checkpointd option of an earlier release is still named in the product's source")]
+    [MemberData(nameof(Releases))]
+    public void Source_names(string release)
+    {
+        var sources = Repository.Files.Where(file => Path.GetExtension(file) is ".cs" or ".c" && !file.Contains("Tests/", StringComparison.OrdinalIgnoreCase));
+
+        Release.AssertKept(release, "source-names.txt", sources.SelectMany(file => Literal().Matches(Repository.Read(file)).Select(name => $"{ProgramOf(file)} {name.Groups[1]}")));
+    }
+
+    private static string ProgramOf(string file) => file.Split('/').First(part => part is not ("src" or "tools"));
+
+    private static IEnumerable<string> Constants(string program, Type type) =>
+        type.GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => $"{program} {field.Name} {field.GetRawConstantValue()}");
+
+    private static IEnumerable<string> Accepted(Command command, string path, Option[] inherited)
+    {
+        Option[] options = [.. command.Options, .. inherited];
+        var least = command.Arguments.Sum(argument => argument.Arity.MinimumNumberOfValues);
+        var most = command.Arguments.Sum(argument => argument.Arity.MaximumNumberOfValues);
+        return
+        [
+            .. Enumerable.Range(0, ArgumentsMax + 1).Where(count => count >= least && count <= most).Select(count => $"{path} with {count} arguments"),
+            .. options.SelectMany(option => option.Aliases.Append(option.Name).Select(name => $"{path} {name}{(option.Arity.MinimumNumberOfValues > 0 ? " VALUE" : "")}")),
+            .. command.Subcommands.SelectMany(below => below.Aliases.Append(below.Name)
+                .SelectMany(name => Accepted(below, $"{path} {name}", [.. options.Where(option => option.Recursive)]))),
+        ];
+    }
+
+    [GeneratedRegex(@"""([\w.-]+)(?="")")]
+    private static partial Regex Literal();
+}

@@ -1,0 +1,31 @@
+using Checkpoint.Tests.Processes;
+
+namespace Checkpoint.Tests.Compatibility;
+
+/// <summary>Three of today's hosts, started from the first release's node1.conf to node3.conf and its includes.</summary>
+public sealed class OldFileCluster : IAsyncLifetime
+{
+    private FileHost[] _hosts = [];
+
+    public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("ckpt-").FullName;
+
+    /// <summary>Remoting of the three hosts, then HTTP of each.</summary>
+    internal int[] Ports { get; } = HostCluster.FreePorts(6);
+
+    internal IReadOnlyList<FileHost> Hosts => _hosts;
+
+    public async Task InitializeAsync()
+    {
+        _hosts = [.. Enumerable.Range(1, 3).Select(node => new FileHost(node, Directory, Ports[..3], "checkpoint.faults.enabled=on", $"checkpoint.http.endpoint={Ports[2 + node]}"))];
+        await Task.WhenAll(_hosts.Select(host => host.ReadyAsync()));
+        await _hosts[0].RunAsync("status", "--expect", "3");
+        await _hosts[0].RunAsync("put", "safCkpt=page", "text", "--text", "hello");
+    }
+
+    public async Task DisposeAsync()
+    {
+        foreach (var host in _hosts)
+            await host.DisposeAsync();
+        System.IO.Directory.Delete(Directory, recursive: true);
+    }
+}

@@ -1,0 +1,93 @@
+using System.Text.Json;
+using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Existence;
+using Checkpoint.Actors.Serialization;
+using Checkpoint.Actors.Views;
+using Checkpoint.Protocol;
+using Checkpoint.Tests.Cluster;
+using Checkpoint.Tests.Journal;
+using Checkpoint.Tests.Processes;
+
+namespace Checkpoint.Tests.Compatibility;
+
+/// <summary>
+/// Journals that real hosts of earlier releases wrote open whole. Each has every kind of event, a compacted name, and checkpoints that are open, unlinked and
+/// deleted. The <c>*-shown.jsonl</c> fixtures are what that release's <c>show --json</c> said at the time of the dump.
+/// </summary>
+[Collection(ClusterCollection.Name)]
+public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IDisposable
+{
+    /// <summary>Later than every row. With both clocks equal, decoded times are times since 1970.</summary>
+    private const long Now = 2_000_000_000_000_000_000;
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;
+
+    public static TheoryData<string, string> Journals => new()
+    {
+        { Release.First, "sqlite" }, { Release.First, "postgresql" }, { Release.Second, "sqlite" }, { Release.Second, "postgresql" },
+    };
+
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    [Theory(DisplayName = "Every row decodes to its last byte, to what its own release read, and the events give the checkpoints that this release showed")]
+    [MemberData(nameof(Journals))]
+    public async Task Rows(string release, string kind)
+    {
+        using var journal = await OldJournal.LoadAsync(release, _directory, PostgreSql(kind), movesHosts: false);
+        var rows = await journal.RowsAsync();
+
+        Assert.Equal(Release.Lines(release, $"{kind}-rows.txt"), rows.Select(row => $"{Decode(row).GetType().Name} {row.Sequence} {RowText.Of(Decode(row))}"));
+        var linked = rows.Where(row => row is { Serializer: CheckpointJournalSerializer.Id, IsDeleted: false })
+            .GroupBy(row => row.Id, row => (CheckpointEvents.IEvent)Decode(row))
+            .Select(events => events.Aggregate(CheckpointState.Absent, (state, happened) => state.Apply(happened)))
+            .Where(state => state.Linked is not null);
+        Assert.Equal(Release.Documents(release, $"{kind}-shown.jsonl").Select(Shown).Order(), linked.Select(Replayed).Order());
+    }
+
+    [Theory(DisplayName = "A host starts on the journal, continues its views, reports each checkpoint as lost, and creates each name again")]
+    [MemberData(nameof(Journals))]
+    public async Task Start(string release, string kind)
+    {
+        using var journal = await OldJournal.LoadAsync(release, _directory, PostgreSql(kind));
+        var names = Release.Documents(release, $"{kind}-shown.jsonl").Select(shown => shown.GetProperty("safCkpt").GetString()!).ToList();
+        var views = await ViewsAsync(journal);
+        string[] settings = PostgreSql(kind) is { } connection
+            ? ["checkpoint.journal.kind=postgresql", "checkpoint.journal.file=", $"checkpoint.journal.connection-string={connection}"]
+            : [];
+
+        await using var host = new FileHost(1, _directory, HostCluster.FreePorts(1), settings);
+        await host.ReadyAsync();
+
+        await host.LogsAsync($"Lost {names.Count} checkpoints");
+        var continued = await ViewsAsync(journal);
+        Assert.Equal(views, continued.Take(views.Count));
+        Assert.True(continued.Count > views.Count, "no view was added");
+        foreach (var name in names.Concat(["safCkpt=unlinked", "safCkpt=ends", "safCkpt=gone"]))
+            Assert.Contains("checkpoint created", (await host.RunAsync("put", name, "s", "--text", "new")).Out, StringComparison.Ordinal);
+        Assert.DoesNotContain(" ERROR ", host.Log, StringComparison.Ordinal);
+    }
+
+    private static async Task<List<string>> ViewsAsync(OldJournal journal) =>
+        [.. (await journal.RowsAsync()).Where(row => row.Serializer == HostSerializer.Id).Select(row => Convert.ToHexString(row.Message))];
+
+    /// <summary>Both codecs throw when bytes are left over. The other rows are plain bytes that a starting host writes.</summary>
+    private static object Decode(OldJournal.Row row) => row.Serializer switch
+    {
+        CheckpointJournalSerializer.Id => CheckpointEventCodec.Decode(row.Manifest, row.Message, new JournalTimes(null, Now, Now, new HostClocks())),
+        HostSerializer.Id => ViewCodec.Decode(((ViewRow)new HostSerializer(null!).FromBinary(row.Message, row.Manifest)).Encoded),
+        _ => Convert.ToHexString(row.Message),
+    };
+
+    private static string Shown(JsonElement shown) => string.Join(
+        ' ',
+        "safCkpt incarnation CreationTimestamp CreationFlags Size RetDuration MaxSections MaxSectionSize MaxSectionIdSize".Split(' ').Select(field => shown.GetProperty(field)));
+
+    private static string Replayed(CheckpointState state)
+    {
+        var (life, attributes) = (state.Linked!, state.Linked!.Attributes);
+        return $"{state.Name} {life.Id} {life.CreationTime} {attributes.Flags:D} {attributes.CheckpointSize} {life.RetentionDuration} "
+            + $"{attributes.MaxSections} {attributes.MaxSectionSize} {attributes.MaxSectionIdSize}";
+    }
+
+    private string? PostgreSql(string kind) => kind == "postgresql" ? server.ConnectionString : null;
+}

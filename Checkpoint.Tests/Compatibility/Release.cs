@@ -1,0 +1,28 @@
+using System.Text.Json;
+using Checkpoint.Tests.Tidy;
+
+namespace Checkpoint.Tests.Compatibility;
+
+/// <summary>The fixtures of earlier releases. They come from real builds and sources of those releases: never edit one to make a test pass.</summary>
+internal static class Release
+{
+    public const string First = "fba2b72";
+    public const string Second = "79e0d2f";
+
+    public static TheoryData<string> All => [First, Second];
+
+    public static string PathOf(string release, string file) => Repository.PathOf($"Checkpoint.Tests/Compatibility/testdata/{release}/{file}");
+
+    public static string[] Lines(string release, string file) =>
+        File.ReadAllLines(PathOf(release, file)) is { Length: > 0 } lines ? lines : throw new InvalidDataException($"{release}/{file} is empty");
+
+    /// <summary>Of a file with one JSON document per line.</summary>
+    public static JsonElement[] Documents(string release, string file) => [.. Lines(release, file).Select(line => JsonSerializer.Deserialize<JsonElement>(line))];
+
+    /// <summary>Fails with the lines of the fixture that today's build lacks.</summary>
+    public static void AssertKept(string release, string file, IEnumerable<string> today)
+    {
+        var missing = Lines(release, file).Except(today).ToList();
+        Assert.True(missing.Count == 0, $"{release}/{file} has these, and today's build does not:\n{string.Join('\n', missing)}");
+    }
+}

@@ -1,0 +1,32 @@
+using System.Collections;
+using System.Globalization;
+
+namespace Checkpoint.Tests.Compatibility;
+
+/// <summary>
+/// Writes every field of a decoded journal row. The <c>*-rows.txt</c> fixtures are this text of what each release's own decoder read. Empty fields are
+/// omitted, so a field that is added later changes nothing.
+/// </summary>
+internal static class RowText
+{
+    public static string Of(object? value) => value switch
+    {
+        null => "",
+        Guid guid => guid == Guid.Empty ? "" : guid.ToString("N"),
+        Enum number => number.ToString("D"),
+        IConvertible simple => simple.ToString(CultureInfo.InvariantCulture),
+        _ when value.GetType().Name == "CheckpointName" => $"\"{value}\"",
+        IDictionary pairs => List(pairs.Keys.Cast<object>().Select(key => $"{Of(key)}:{Of(pairs[key])}").Order(StringComparer.Ordinal), "[", "]"),
+        IEnumerable items => List(items.Cast<object>().Select(Of), "[", "]"),
+        _ => List(Fields(value), "(", ")"),
+    };
+
+    private static IEnumerable<string> Fields(object value) => value.GetType().GetProperties()
+        .Where(property => property.CanWrite)
+        .OrderBy(property => property.Name, StringComparer.Ordinal)
+        .Select(property => (property.Name, Text: Of(property.GetValue(value))))
+        .Where(field => field.Text.Length > 0)
+        .Select(field => field.Name == "Value" ? field.Text : $"{field.Name}={field.Text}");
+
+    private static string List(IEnumerable<string> items, string open, string close) => string.Join(' ', items) is { Length: > 0 } text ? open + text + close : "";
+}
