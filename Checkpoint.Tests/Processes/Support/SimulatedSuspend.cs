@@ -33,7 +33,7 @@ internal sealed class SimulatedSuspend : IDisposable
     {
         var suspend = new SimulatedSuspend();
         var compiled = await NativeRun.OfAsync(
-            "cc", ["-shared", "-fPIC", "-o", suspend.Library, Repository.PathOf("Checkpoint.Tests/Processes/suspend.c")], socket: "", HostUnderTest.Patience);
+            "cc", ["-shared", "-fPIC", "-o", suspend.Library, Repository.PathOf("Checkpoint.Tests/Processes/Support/suspend.c")], socket: "", HostUnderTest.Patience);
         Assert.Equal((0, ""), (compiled.ExitCode, compiled.Error));
         return suspend;
     }
