@@ -57,6 +57,10 @@ public sealed partial class ProgramSpecs(OldFileCluster cluster) : IClassFixture
         var checkpoint = JsonSerializer.Deserialize<JsonElement>((await First.RunAsync("show", "safCkpt=page", "--json")).Out).GetProperty("incarnation").GetString();
         using var http = new HttpClient();
 
+        // A host asks the others for the addresses of their pages when its own is first requested.
+        await Eventually.TrueAsync("/cluster names a page", async () =>
+            (await http.GetStringAsync(new Uri($"http://{Page}/cluster"))).Split("\"page\":\"http").Length > 1);
+
         foreach (var step in RecordedStep.Read(Release.Second, "http.txt"))
         {
             using var answer = await http.GetAsync(new Uri($"http://{Page}{step.Words[1].Replace("{proof}", proof).Replace("{checkpoint}", checkpoint)}"));
@@ -92,7 +96,7 @@ public sealed partial class ProgramSpecs(OldFileCluster cluster) : IClassFixture
         await socket.ConnectAsync(IPAddress.Loopback, cluster.Ports[0]);
         await socket.SendAsync(ReplayedHost.Frame("association"));
 
-        await First.LogsAsync("was refused: the other side gives no proof of the secret");
+        await First.LogsAsync("gives no proof of the secret. It is a .NET client without SecretFile, or a client or host of a release without secrets");
         await First.RunAsync("put", "safCkpt=page", "text", "--text", "hello");
     }
 

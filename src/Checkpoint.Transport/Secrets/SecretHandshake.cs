@@ -69,6 +69,12 @@ internal static class SecretHandshake
 
     private static Role RoleOf(ReadOnlySpan<byte> hello)
     {
+        if (hello is [_, _, 0, 0, 0x12, _, 0x08, 0x01, ..]) // The length and the start of Akka's own first frame, an association.
+        {
+            throw new AuthenticationException(
+                "the other side gives no proof of the secret. It is a .NET client without SecretFile, or a client or host of a release without secrets (docs/UPGRADING.md)");
+        }
+
         if (!hello.StartsWith("CKPT"u8))
             throw new AuthenticationException("the other side gives no proof of the secret");
         if (hello[4] != Version)
