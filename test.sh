@@ -105,9 +105,9 @@ wait "$installer" || { cat "$results/lint-install.log"; broken "the linters coul
 
 if [ -z "$filter" ]; then
   # They use the time that the tests leave idle. Job control gives them a process group, so that they can be ended together.
-  # The compiler server that the build left running is not nice, so they must not use it.
+  # The compiler server that the build left running is not nice, so they start one of their own.
   set -m
-  TMPDIR=$temporary UseSharedCompilation=false nice -n 19 tools/lint/run.sh >"$results/lint.log" 2>&1 </dev/null &
+  TMPDIR=$temporary SharedCompilationId=lint-$$ nice -n 19 tools/lint/run.sh >"$results/lint.log" 2>&1 </dev/null &
   linters=$!
   set +m
 fi

@@ -8,6 +8,7 @@ namespace Checkpoint.Client;
 /// Former members of the current types. They are extensions, which the compiler considers only where no current member fits,
 /// so they cannot change the meaning of a current program.
 /// </summary>
+[System.Diagnostics.CodeAnalysis.SuppressMessage("Naming", "CA1708", Justification = "The analyzer takes extension blocks for members of one name.")]
 public static class ObsoleteMembers
 {
     private const string AwaitChanges = "Await ChangesAsync, then enumerate and dispose of its result.";

@@ -96,7 +96,7 @@ analyze_csharp() {
   local workspace=$1 output
   shift
   if ! output=$(dotnet build "$workspace" --no-restore -v quiet -tl:off -clp:NoSummary -p:AnalysisMode=Recommended \
-    -p:TreatWarningsAsErrors=false -p:MSBuildTreatWarningsAsErrors=false 2>&1); then
+    -p:PublishReadyToRun=false -p:TreatWarningsAsErrors=false -p:MSBuildTreatWarningsAsErrors=false 2>&1); then
     grep -v ': warning ' <<<"$output"
     return 1
   fi

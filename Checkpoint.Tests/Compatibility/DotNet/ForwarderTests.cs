@@ -112,6 +112,7 @@ public sealed class ForwarderTests(ForwarderTests.OneHost one) : IClassFixture<F
         {
             if (form == "plain")
             {
+#pragma warning disable CA2012 // Each task is consumed once, through the obsolete extension under test.
                 await foreach (var _ in checkpoint.ChangesAsync(stop.Token))
                     await stop.CancelAsync();
             }
@@ -119,6 +120,7 @@ public sealed class ForwarderTests(ForwarderTests.OneHost one) : IClassFixture<F
             {
                 await foreach (var _ in checkpoint.ChangesAsync(stop.Token).ConfigureAwait(false))
                     await stop.CancelAsync();
+#pragma warning restore CA2012
             }
             else
             {
