@@ -19,6 +19,9 @@ public sealed class FolderRules
     /// <summary>Folders that list like things, and may have any number of them.</summary>
     private static readonly string[] Lists = ["Checkpoint.Native/kit", "src/Checkpoint.Cli/Commands"];
 
+    /// <summary>Forwarders for earlier releases. They are parts of the types that they forward to, so they cannot be ordered.</summary>
+    private const string Forwarders = "Checkpoint.Client/Compatibility/";
+
     public static TheoryData<string> Projects => [.. Repository.Files
         .Where(file => file.EndsWith(".csproj", StringComparison.Ordinal) && !file.StartsWith("Checkpoint.Tests/", StringComparison.Ordinal))
         .Select(file => Path.GetDirectoryName(file)!)];
@@ -29,6 +32,7 @@ public sealed class FolderRules
     {
         var graph = new FolderGraph(Repository.Files
             .Where(file => file.StartsWith(project + "/", StringComparison.Ordinal) && file.EndsWith(".cs", StringComparison.Ordinal))
+            .Where(file => !file.StartsWith(Forwarders, StringComparison.Ordinal))
             .Select(file => (file, Repository.Read(file))));
         var circles = graph.Circles().ToDictionary(circle => string.Join(' ', circle));
 
