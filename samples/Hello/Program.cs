@@ -6,7 +6,7 @@ await using var client = await CheckpointClient.ConnectAsync(
     new CheckpointClientOptions { ContactPoints = ["127.0.0.1:4711", "127.0.0.1:4712"], SecretFile = ".run/secret" });
 await using var calls = await client.OpenOrCreateAsync("safCkpt=calls");
 
-// What an earlier run has left, be it on a host that is dead by now; or a new call.
+// Read the call that an earlier run saved, even if its host has died since. Otherwise start a new call.
 var call = await calls.TryReadAsync("call-7", CallJson.Default.Call) ?? new Call("Alice", Seconds: 0);
 call = call with { Seconds = call.Seconds + 10 };
 await calls.SetAsync("call-7", call, CallJson.Default.Call); // In the memory of every host when it returns.
