@@ -34,7 +34,8 @@ public sealed partial class ConfigurationRules
     public void Defaults_are_legal()
     {
         List<string> faults = [];
-        HostOptions.Read(new OptionsReader(CheckpointReference.Defaults(), faults));
+        var reader = new OptionsReader(CheckpointReference.Defaults(), faults);
+        NodeOptions.Read("n", HostOptions.Read(reader).Replication.ForMachine(AgentOptions.Read(reader)), reader);
 
         Assert.Equal(
             ["checkpoint.data-directory", "checkpoint.journal.file", "checkpoint.node-name"],
