@@ -62,6 +62,9 @@ groups:
       - alert: CheckpointSetAside
         expr: checkpoint_checkpoints_set_aside > 0
         annotations: { summary: "{{ $labels.instance }} has lost the content of a checkpoint to a fault" }
+      - alert: CheckpointReplicasDiffer
+        expr: checkpoint_replica_differences_total > 0
+        annotations: { summary: "{{ $labels.instance }} has found replicas with different content; 'checkpoint verify' names the checkpoints" }
       - alert: CheckpointCallsFail
         expr: rate(checkpoint_call_seconds_count{code=~"TIMEOUT|NO_RESOURCES|NO_MEMORY|LIBRARY"}[5m]) > 0
         for: 5m

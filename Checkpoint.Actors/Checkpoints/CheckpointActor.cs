@@ -20,7 +20,9 @@ public sealed class CheckpointActor : UntypedPersistentActor
 
     private readonly NodeServices _node;
     private readonly Func<HostId, ICanTell> _registryOf;
+    private readonly string _entityId;
     private readonly IActorRef _waker;
+    private readonly IActorRef _admission;
     private readonly EntityMachine _machine;
     private readonly ITimer _timer;
     private readonly List<(long Sequence, IEvent Row)> _recovered = [];
@@ -28,17 +30,19 @@ public sealed class CheckpointActor : UntypedPersistentActor
 
     /// <param name="registryOf">Where a host's session registry is.</param>
     /// <param name="waker">Is told when an entity with rows in the journal stops, so that one starts wherever it belongs now.</param>
+    /// <param name="admission">Is told when this run begins and ends.</param>
     public CheckpointActor(
         string entityId,
         NodeServices node,
         CheckpointEntityOptions options,
         Func<HostId, ICanTell> registryOf,
         Func<IncarnationId> newIncarnation,
-        IActorRef waker)
+        IActorRef waker,
+        IActorRef admission)
     {
         PersistenceId = CheckpointEntityId.PersistenceIdOf(entityId);
-        (_node, _registryOf, _waker) = (node, registryOf, waker);
-        _machine = new EntityMachine(node.Self, options, newIncarnation, node.RefusedUnlinks);
+        (_entityId, _node, _registryOf, _waker, _admission) = (entityId, node, registryOf, waker, admission);
+        _machine = new EntityMachine(node.Self, options, newIncarnation, node.RefusedUnlinks) { Hold = node.ReattachHold };
         var self = Self;
         _timer = node.Clock.CreateTimer(_ => self.Tell(EntityInput.Tick.Instance, ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -54,8 +58,11 @@ public sealed class CheckpointActor : UntypedPersistentActor
         CheckpointEntityOptions options,
         Func<HostId, ICanTell> registryOf,
         Func<IncarnationId> newIncarnation,
-        IActorRef waker) =>
-        Akka.Actor.Props.Create<CheckpointActor>(entityId, node, options, registryOf, newIncarnation, waker).WithDispatcher(CheckpointEntities.Dispatcher);
+        IActorRef waker,
+        IActorRef admission) =>
+        Akka.Actor.Props.Create<CheckpointActor>(entityId, node, options, registryOf, newIncarnation, waker, admission).WithDispatcher(CheckpointEntities.Dispatcher);
+
+    protected override void PreStart() => _admission.Tell(new EntityAdmission.Running(_entityId));
 
     protected override void OnRecover(object message)
     {
@@ -81,6 +88,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
 
     protected override void PostStop()
     {
+        _admission.Tell(new EntityAdmission.Stopped(_entityId));
         Step(EntityInput.Stopped.Instance);
         _timer.Dispose();
         base.PostStop();
@@ -148,7 +156,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
                 DeleteMessages(delete.ToSequence);
                 break;
             case EntityEffect.Started:
-                Context.Parent.Tell(CheckpointRegion.Started.Instance);
+                _admission.Tell(new EntityAdmission.Started(_entityId));
                 break;
             case EntityEffect.Stop:
                 Context.Stop(Self);

@@ -7,8 +7,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Checkpoints;
 
 /// <summary>
-/// One a host, between all that ask entities (sessions, administration, the waker, a starting host) and the hosts' regions: the thin half of
-/// <see cref="EntityQuestions{TAsker}"/>. A command goes to the region of the host where this host's view has its entity; what was on its way to a host
+/// One a host, between all that ask entities (sessions, administration, the waker, a starting host) and the names' homes: the thin half of
+/// <see cref="EntityQuestions{TAsker}"/>. A command goes to the admission of the host where this host's view has its entity; what was on its way to a host
 /// that died is lost without a word, and comes again with the next view. Between hosts commands and replies are letters on the agents' links, from caller to
 /// caller. It runs where sessions do, on the thread that wakes it.
 /// </summary>
@@ -22,17 +22,17 @@ internal sealed class CheckpointCaller : ReceiveActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly TimeProvider _clock;
     private readonly NodeServices _node;
-    private readonly IActorRef _region;
+    private readonly IActorRef _admission;
     private readonly ITimer _timer;
     private readonly EntityQuestions<IActorRef> _questions = new(new SessionId(Guid.NewGuid()));
     private ReplicaAgentProtocol.ViewServing _view = new(0, []);
     private bool _isLeaving;
     private long _armedFor = long.MaxValue;
 
-    /// <param name="region">This host's.</param>
-    public CheckpointCaller(NodeServices node, IActorRef region)
+    /// <param name="admission">This host's.</param>
+    public CheckpointCaller(NodeServices node, IActorRef admission)
     {
-        (_node, _clock, _region) = (node, node.Clock, region);
+        (_node, _clock, _admission) = (node, node.Clock, admission);
         var self = Self;
         _timer = _clock.CreateTimer(_ => self.Tell(Round.Instance), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Receive<CheckpointCommand>(OnCommand);
@@ -40,27 +40,27 @@ internal sealed class CheckpointCaller : ReceiveActor
         Receive<ReplicaAgent.Delivered>(OnLetter);
         Receive<ReplicaAgentProtocol.ViewServing>(OnView);
         Receive<ReplicaAgentProtocol.AgentStatus>(status => OnView(new ReplicaAgentProtocol.ViewServing(status.ViewNumber, status.ViewHosts)));
-        Receive<CheckpointRegion.LeaveNow>(leave =>
+        Receive<EntityAdmission.LeaveNow>(leave =>
         {
             _isLeaving = true;
             OnView(_view);
-            _region.Forward(leave);
+            _admission.Forward(leave);
         });
         Receive<Round>(_ => OnRound());
-        Receive<Terminated>(_ => Context.Stop(Self)); // Without the region the host cannot serve: its guardian watches.
+        Receive<Terminated>(_ => Context.Stop(Self)); // Without the admission the host cannot serve: its guardian watches.
     }
 
     private long Monotonic => _clock.GetTimestamp();
 
-    public static Props Props(NodeServices node, IActorRef region) =>
-        Akka.Actor.Props.Create(() => new CheckpointCaller(node, region)).WithDispatcher(Sessions.Session.Dispatcher);
+    public static Props Props(NodeServices node, IActorRef admission) =>
+        Akka.Actor.Props.Create(() => new CheckpointCaller(node, admission)).WithDispatcher(Sessions.Session.Dispatcher);
 
     protected override void PreStart()
     {
-        Context.Watch(_region);
+        Context.Watch(_admission);
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.ViewServing));
         _node.Agent.Tell(ReplicaAgent.TakeLetters.Instance, Self);
-        _node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0), Self); // A view may have begun before this actor listened.
+        _node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, ListsAll: false), Self); // A view may have begun before this actor listened.
     }
 
     protected override void PostStop()
@@ -69,22 +69,29 @@ internal sealed class CheckpointCaller : ReceiveActor
         _timer.Dispose();
     }
 
-    /// <summary>A host that leaves is still in the view, and no entity's home any more. The region hears the view before commands that follow from it.</summary>
+    /// <summary>A host that leaves is still in the view, and no entity's home any more. The admission hears the view before commands that follow from it.</summary>
     private void OnView(ReplicaAgentProtocol.ViewServing view)
     {
         _view = _isLeaving ? view with { Hosts = [.. view.Hosts.Where(host => host != _node.Self)] } : view;
-        _region.Tell(_view);
+        _admission.Tell(_view);
         _questions.AskAllAgain(Monotonic);
         OnRound();
     }
 
-    /// <summary>Where no view serves yet, this host's region says so.</summary>
+    /// <summary>Where no view serves yet, this host's admission says so.</summary>
     private void Send(CheckpointCommand command)
     {
         if (CheckpointHome.Of(command.Name, _view.Hosts) is { } home && home != _node.Self)
             RemoteCaller.Post(_node, home, command);
         else
-            _region.Tell(command, Self);
+            Admit(command, Self);
+    }
+
+    private void Admit(CheckpointCommand command, IActorRef asker)
+    {
+        if (command is CheckpointProtocol.Open { Reattach: not null })
+            _node.ReattachHold.OnReattach(Monotonic);
+        _admission.Tell(command, asker);
     }
 
     private void OnLetter(ReplicaAgent.Delivered letter)
@@ -95,7 +102,7 @@ internal sealed class CheckpointCaller : ReceiveActor
             if (message is CheckpointReply reply)
                 OnReply(reply, letter.From);
             else if (message is CheckpointCommand command)
-                _region.Tell(command, new RemoteCaller(letter.From, _node, (IInternalActorRef)Self));
+                Admit(command, new RemoteCaller(letter.From, _node, (IInternalActorRef)Self));
             else
                 throw new WireFormatException($"a {message.GetType().Name} is no letter");
         }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Checkpoint.Actors.Node;
+using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Sessions;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
@@ -14,30 +15,40 @@ public static class CheckpointEntities
 
     private const string RehearsalPrefix = "safCkpt=rehearsal-";
 
-    /// <summary>Of the region and its entities.</summary>
+    /// <summary>Of the shard and its entities.</summary>
     internal const string Dispatcher = "checkpoint-entity-dispatcher";
 
     /// <summary>
-    /// This host's region and caller, and the waker of the names that the host orders. Needs hocon/actors.conf and cluster.conf in the system's
+    /// This host's shard region, admission and caller, and the waker of the names that the host orders. Needs hocon/actors.conf and cluster.conf in the system's
     /// configuration, and <see cref="NodeServices.Agent"/> set.
     /// </summary>
-    /// <returns>Whom to ask: it asks the hosts' regions until the answer comes, and stops when this host's region does.</returns>
+    /// <returns>Whom to ask: it asks the name's home until the answer comes, and stops when this host's shard region does.</returns>
     public static IActorRef Start(ActorSystem system, NodeServices node, CheckpointEntityOptions options)
     {
         if (node.Agent.IsNobody())
             throw new ArgumentException("the agent must be there before the entities", nameof(node));
 
+        node = node with { ReattachHold = new(options.ReattachGrace) };
         var own = Akka.Cluster.Cluster.Get(system).SelfAddress;
-        IActorRef? caller = null;
+        var resident = options with { IsResident = true };
+        IActorRef? admission = null, caller = null;
         var waker = new Lazy<IActorRef>(() => system.ActorOf(CheckpointWaker.Props(node, options, caller!), "checkpoint-waker"));
-        var region = system.ActorOf(CheckpointRegion.Props(node.Self, node.Memory, Entity), "checkpoint-region");
-        system.ActorOf(LostCommands.Props(region.Path), "checkpoint-lost-commands");
-        caller = system.ActorOf(CheckpointCaller.Props(node, region), "checkpoint-caller");
+        var region = HostShard.Start(system, node.Self, Entity, OnShardStarted);
+        admission = system.ActorOf(EntityAdmission.Props(node.Self, node.Memory, node.Counters, region), "checkpoint-admission");
+        system.ActorOf(LostCommands.Props(HostShard.PathOf(region, node.Self), admission), "checkpoint-lost-commands");
+        caller = system.ActorOf(CheckpointCaller.Props(node, admission), "checkpoint-caller");
         _ = waker.Value;
         return caller;
 
-        // The region starts none before the caller has told it of a view.
-        Props Entity(string id) => CheckpointActor.Props(id, node, options, RegistryOf, () => new IncarnationId(Guid.NewGuid()), waker.Value);
+        // No command is admitted before the caller has told of a view.
+        Props Entity(string id) => CheckpointActor.Props(
+            id, node, node.Counters.Entities < options.ResidentMax ? resident : options, RegistryOf, () => new IncarnationId(Guid.NewGuid()), waker.Value, admission!);
+
+        void OnShardStarted()
+        {
+            node.Agent.Tell(MachineInput.ShardStarted.Instance, ActorRefs.NoSender);
+            system.EventStream.Publish(MachineInput.ShardStarted.Instance);
+        }
 
         // It has the same path on every host (design: actor tree of a host).
         ActorSelection RegistryOf(HostId host) => system.ActorSelection(MemberHost.RegistryPath(MemberHost.AddressOf(host, own)));
@@ -50,7 +61,7 @@ public static class CheckpointEntities
         var node = new NodeServices(HostIds.Of(Akka.Cluster.Cluster.Get(system).SelfUniqueAddress), options.NodeName, clock) { ProvesUnwritten = options.ProvesUnwritten };
         var name = new CheckpointName(RehearsalPrefix + node.Self.Address);
         Func<IActorRef, Props> entity = agent => CheckpointActor.Props(
-            CheckpointEntityId.Of(name), node with { Agent = agent }, options.Entities, _ => agent, () => new IncarnationId(Guid.NewGuid()), ActorRefs.Nobody);
+            CheckpointEntityId.Of(name), node with { Agent = agent }, options.Entities, _ => agent, () => new IncarnationId(Guid.NewGuid()), ActorRefs.Nobody, ActorRefs.Nobody);
         system.ActorOf(EntityRehearsal.Props(node.Self, name, entity, over), "checkpoint-rehearsal");
         return over.Task;
     }

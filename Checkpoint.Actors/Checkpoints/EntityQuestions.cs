@@ -29,6 +29,9 @@ internal sealed class EntityQuestions<TAsker>(SessionId ownId)
     /// </summary>
     public const long DeadlineMax = RequestOrigin.TimeMax;
 
+    /// <summary>No client waits for a ping, so its copies come ever more rarely.</summary>
+    private const int PingDoublingsMax = 4;
+
     private readonly Dictionary<ulong, Question> _open = [];
     private readonly Dictionary<SessionId, SortedSet<ulong>> _numbers = [];
     private readonly Dictionary<OpenerKey, ulong> _opens = [];
@@ -147,7 +150,7 @@ internal sealed class EntityQuestions<TAsker>(SessionId ownId)
     private CheckpointCommand Send(Question question, long now)
     {
         question.CopiesOut++;
-        Plan(question, now + Interval);
+        Plan(question, now + (question.Command is CheckpointProtocol.Ping ? Interval << Math.Min(question.CopiesOut - 1, PingDoublingsMax) : Interval));
         return question.Command with { AnsweredTo = _numbers[question.Command.Asker].Min - 1 };
     }
 

@@ -37,7 +37,6 @@ internal sealed class EntityRehearsal : ReceiveActor
         Receive<ReplicaAgentProtocol.ICommand>(OnAgentCommand);
         Receive<SessionRegistryProtocol.RollCall>(call => Sender.Tell(new SessionRegistryProtocol.Present(call.Name, call.Term, call.Number, self, 1, [])));
         Receive<CheckpointProtocol.IReply>(OnReply);
-        Receive<CheckpointRegion.Started>(_ => { });
         Receive<Terminated>(_ => Context.Stop(Self));
     }
 

@@ -11,14 +11,17 @@ namespace Checkpoint.Actors.Checkpoints;
 /// </summary>
 internal sealed class LostCommands : ReceiveActor
 {
-    /// <param name="region">Of this host's entities: each is a child of it.</param>
-    public LostCommands(ActorPath region) => Receive<DeadLetter>(letter =>
+    /// <param name="shard">Of this host's entities: each is a child of it.</param>
+    /// <param name="admission">It may have counted the command as the start of an entity.</param>
+    public LostCommands(ActorPath shard, IActorRef admission) => Receive<DeadLetter>(letter =>
     {
-        if (letter.Message is CheckpointProtocol.ICommand command && region.Equals(letter.Recipient.Path.Parent))
-            letter.Sender.Tell(new CheckpointProtocol.Refused(command.Number, AisStatus.TryAgain, "the checkpoint's owner stopped before it came to this"));
+        if (letter.Message is not CheckpointProtocol.ICommand command || !shard.Equals(letter.Recipient.Path.Parent))
+            return;
+        admission.Tell(new EntityAdmission.Started(letter.Recipient.Path.Name));
+        letter.Sender.Tell(new CheckpointProtocol.Refused(command.Number, AisStatus.TryAgain, "the checkpoint's owner stopped before it came to this"));
     });
 
-    public static Props Props(ActorPath region) => Akka.Actor.Props.Create(() => new LostCommands(region));
+    public static Props Props(ActorPath shard, IActorRef admission) => Akka.Actor.Props.Create(() => new LostCommands(shard, admission));
 
     protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
 

@@ -21,6 +21,15 @@ public sealed record CheckpointEntityOptions
     /// <value>From 0 s to 10 min.</value>
     public required TimeSpan AbsentLinger { get; init; }
 
+    /// <value>1 ms to 1 day.</value>
+    public required TimeSpan PassivateAfter { get; init; }
+
+    /// <value>Entities, 0 to 1,000,000.</value>
+    public int ResidentMax { get; init; }
+
+    /// <summary>This run of an entity is not passivated while its checkpoint is open. Set for each run by <see cref="ResidentMax"/>.</summary>
+    public bool IsResident { get; init; }
+
     /// <value>1 ms to 1 h.</value>
     public required TimeSpan SweepInterval { get; init; }
 
@@ -46,6 +55,8 @@ public sealed record CheckpointEntityOptions
             RecheckInterval = reader.Duration("entity.recheck-interval", TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(10)),
             AgentPatience = reader.Duration("entity.agent-patience", TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1)),
             AbsentLinger = reader.Duration("entity.absent-linger", TimeSpan.Zero, TimeSpan.FromMinutes(10)),
+            PassivateAfter = reader.Duration("entity.passivate-after", TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(1)),
+            ResidentMax = reader.Number("entity.resident-max", 0, 1_000_000),
             SweepInterval = reader.Duration("entity.sweep-interval", TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1)),
             QueuedCommandsMax = reader.Number("entity.queued-commands-max", 1, 1_000_000),
             JournalRowsMax = reader.Number("entity.journal-rows-max", 4, 100_000),

@@ -5,7 +5,12 @@ namespace Checkpoint.Actors.Content;
 /// <summary>The ephemeral sections of a table, by owner. A section has one owner from its creation to its end.</summary>
 internal sealed class EphemeralSections
 {
+    /// <summary>For a table that has never had one.</summary>
+    public static readonly EphemeralSections None = new();
+
     private readonly Dictionary<SessionId, (HostId Host, HashSet<SectionId> Ids)> _owners = [];
+
+    public bool IsEmpty => _owners.Count == 0;
 
     public void Move(SectionId id, SectionOwner? from, SectionOwner? to)
     {

@@ -11,8 +11,9 @@ namespace Checkpoint.Actors.Content;
 public sealed class SectionTable
 {
     private readonly Dictionary<SectionId, Section> _sections = new(SectionIdBytes.Comparer);
-    private readonly ExpiryQueue _expiry = new();
     private readonly MapShare? _share;
+    private ExpiryQueue? _expiry;
+    private EphemeralSections? _ephemeral;
     private Deletions? _deletions;
     private long _filledAt;
     private long _idBytes;
@@ -48,11 +49,11 @@ public sealed class SectionTable
     public int CorruptCount { get; private set; }
 
     /// <value>Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> when nothing expires.</value>
-    public long NextExpiration => _expiry.Next;
+    public long NextExpiration => _expiry?.Next ?? AisTime.End;
 
     internal IReadOnlyDictionary<SectionId, Section> Sections => _sections;
 
-    internal EphemeralSections Ephemeral { get; } = new();
+    internal EphemeralSections Ephemeral => _ephemeral ?? EphemeralSections.None;
 
     /// <summary>The oldest first.</summary>
     internal IReadOnlyCollection<MissedChange> LastDeletions => _deletions?.Last ?? [];
@@ -147,7 +148,7 @@ public sealed class SectionTable
     }
 
     /// <summary>At most <paramref name="max"/> sections whose time has come, the earliest first. They stay until an ordered update expires them.</summary>
-    public IReadOnlyList<SectionId> DueAt(long wallTime, int max) => _expiry.DueAt(wallTime, max);
+    public IReadOnlyList<SectionId> DueAt(long wallTime, int max) => _expiry?.DueAt(wallTime, max) ?? [];
 
     /// <summary>A consistent state to fill a newcomer from, while updates go on: references to immutable sections.</summary>
     public TableSnapshot Snapshot() => new(Attributes, Sequence, _sections.Values.ToArray());
@@ -254,8 +255,12 @@ public sealed class SectionTable
         BytesUsed += (after?.Size ?? 0) - (before?.Size ?? 0);
         _idBytes += (after is null ? 0 : id.Length) - (before is null ? 0 : id.Length);
         CorruptCount += (after is { IsCorrupted: true } ? 1 : 0) - (before is { IsCorrupted: true } ? 1 : 0);
-        _expiry.Move(id, before?.ExpirationTime ?? AisTime.End, after?.ExpirationTime ?? AisTime.End);
-        Ephemeral.Move(id, before?.Owner, after?.Owner);
+        if (after is { ExpirationTime: not AisTime.End })
+            _expiry ??= new();
+        if (after is { Owner: not null })
+            _ephemeral ??= new();
+        _expiry?.Move(id, before?.ExpirationTime ?? AisTime.End, after?.ExpirationTime ?? AisTime.End);
+        _ephemeral?.Move(id, before?.Owner, after?.Owner);
         _share?.Changed(id, before?.Size ?? -1, after?.Size ?? -1, (after ?? before)!.Owner);
         if (pages is not null)
             SectionPageChanges.Add(pages, id, before, after);

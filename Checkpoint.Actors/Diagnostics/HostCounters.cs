@@ -7,6 +7,7 @@ namespace Checkpoint.Actors.Diagnostics;
 public sealed class HostCounters
 {
     private int _clients;
+    private int _entities;
     private volatile IReadOnlyList<SessionProtocol.MissingRow> _missing = [];
     private volatile SessionProtocol.Loss? _lastLoss;
 
@@ -15,11 +16,21 @@ public sealed class HostCounters
     /// <summary>From rows that an entity gives to the journal until it is told that they are there.</summary>
     public Durations JournalWrites { get; } = new();
 
+    /// <summary>How often this host has found replicas with different content after the same update.</summary>
+    public Func<long> ReplicaDifferences { get; init; } = () => 0;
+
     /// <summary>Programs that have a session here.</summary>
     public int Clients
     {
         get => Volatile.Read(ref _clients);
         set => Volatile.Write(ref _clients, value);
+    }
+
+    /// <summary>Entities that run here.</summary>
+    public int Entities
+    {
+        get => Volatile.Read(ref _entities);
+        set => Volatile.Write(ref _entities, value);
     }
 
     /// <summary>Hosts that were there, as <c>status</c> shows them.</summary>

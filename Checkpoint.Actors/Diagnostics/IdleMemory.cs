@@ -62,7 +62,8 @@ public sealed class IdleMemory(Func<long> allocated, Action giveBack, Action col
 
     private static void Collect()
     {
-        if (GC.GetGCMemoryInfo(GCKind.Any).HeapSizeBytes > HeapBytesMax)
+        // Not the size after the last collection: while one runs in the background, that is the size after the background one before it.
+        if (GC.GetTotalMemory(forceFullCollection: false) > HeapBytesMax)
             return;
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         NativeHeap.GiveBack();

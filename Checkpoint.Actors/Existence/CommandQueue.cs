@@ -20,6 +20,8 @@ internal sealed class CommandQueue(int countMax, RefusedUnlinks refused, Action<
 
     public bool AnyWaits => _waiting.Count > 0;
 
+    public bool AnyClientWaits => _waiting.Any(pending => pending.Command is not CheckpointProtocol.Ping);
+
     /// <summary>A copy of a command that is known gets that one's answer, now or with it.</summary>
     public bool IsCopy(CheckpointProtocol.ICommand command, object caller)
     {

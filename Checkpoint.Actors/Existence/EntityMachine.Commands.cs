@@ -182,6 +182,7 @@ internal sealed partial class EntityMachine
     /// </summary>
     private void Opened(IncarnationId incarnation, CheckpointProtocol.Opener opener)
     {
+        _hasUnconfirmedOpeners = true;
         Answer(n => new CheckpointProtocol.Opened(n, incarnation, State.Lives[incarnation].Attributes));
         if (!_view.Hosts.Contains(opener.Host))
             Lost(opener.Host); // The view changed while it was opened.

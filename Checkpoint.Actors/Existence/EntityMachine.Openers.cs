@@ -31,6 +31,9 @@ internal sealed partial class EntityMachine
 
     /// <summary>When who has not answered the roll call is asked again.</summary>
     private long _callAt = AisTime.End;
+
+    /// <summary>Doubles with each repetition.</summary>
+    private TimeSpan _callPause;
     private long _calledAt = long.MinValue;
     private long _recheckAt = AisTime.End;
 
@@ -49,10 +52,17 @@ internal sealed partial class EntityMachine
         yield return (_recheckAt, Recheck);
         yield return (Math.Max(State.NextRetentionEnd, _heldBackUntil), EndRetentions);
         if (_awaitedSince.Count > 0)
-            yield return (Math.Max(After(_options.ReattachGrace, _awaitedSince.Values.Min()), _heldBackUntil), CloseOrphans);
+            yield return (Math.Max(AwaitedUntil, _heldBackUntil), CloseOrphans);
         foreach (var (host, lostAt) in _lostAt)
-            yield return (After(_options.ReattachGrace, lostAt), () => CloseLost(host));
+            yield return (Math.Max(GraceEnd(lostAt), _lostKeptUntil), () => CloseLost(host));
     }
+
+    /// <summary>Not held while all is open: no entity of a program that has attached its handle again would be passivated before the program's last handle.</summary>
+    private long AwaitedUntil => _awaitedSince.Values.Min() is var since && State.Lives.Values.Any(life => life.Openers.IsEmpty)
+        ? GraceEnd(since)
+        : After(_options.ReattachGrace, since);
+
+    private long GraceEnd(long since) => Math.Max(After(_options.ReattachGrace, since), Hold?.Until ?? long.MinValue);
 
     /// <summary>
     /// The term is fenced by the journal: from here on no older run of this entity writes. What retention counts from is written anew by this host's
@@ -61,7 +71,7 @@ internal sealed partial class EntityMachine
     private IEnumerable<Wait?> Start()
     {
         Phase = EntityPhase.Starting;
-        _absentSince = AisTime.End;
+        (_absentSince, _formerTerm) = (AisTime.End, State.Term);
         yield return Record([Term(), .. State.ClosedAgain()], AisStatus.TryAgain);
         foreach (var wait in LookAround())
             yield return wait;
@@ -88,7 +98,15 @@ internal sealed partial class EntityMachine
         yield return Record(_memory.Missing(State, live.Held, _errands.BeingDeleted), AisStatus.TryAgain);
         yield return Record(Compare(live), AisStatus.TryAgain);
         SendErrands(again: false);
-        if (!State.IsAbsent) // Else no opener can be of interest.
+        var notes = NotesIn(live);
+        foreach (var wait in Claim())
+            yield return wait;
+        if (notes is not null)
+        {
+            yield return Record(RetentionsBy(notes), AisStatus.TryAgain);
+            Resume(notes);
+        }
+        else if (!State.IsAbsent) // Else no opener can be of interest.
             foreach (var wait in HearEveryHost())
                 yield return wait;
 
@@ -98,7 +116,7 @@ internal sealed partial class EntityMachine
         foreach (var life in State.Lives.Values)
         {
             _undercounted.Add(life.Id);
-            if (life.ClosedAt is null)
+            if (life.ClosedAt is null && (notes is null || life.Openers.IsEmpty))
                 Await(life.Id, _now);
             if (life.Unlinked)
                 _errands.MarkUnlinked(life.Id);
@@ -212,10 +230,12 @@ internal sealed partial class EntityMachine
         State = State.Leave(leaves, time);
     }
 
-    private void CallRoll()
+    private void CallRoll() => CallRoll(_view.Hosts);
+
+    private void CallRoll(IReadOnlyCollection<HostId> hosts)
     {
-        _rollCall = new RollCallRound(++_number, _view.Hosts, State);
-        _calledAt = _now;
+        _rollCall = new RollCallRound(++_number, hosts, State);
+        (_calledAt, _callPause, _hasUnconfirmedOpeners) = (_now, _options.RetryInterval, false);
         CallMissing();
     }
 
@@ -223,7 +243,8 @@ internal sealed partial class EntityMachine
     {
         foreach (var host in _rollCall!.Missing)
             _effects.Add(new EntityEffect.CallRoll(host, new SessionRegistryProtocol.RollCall(Name!, State.Term, _rollCall.Number)));
-        _callAt = After(_options.RetryInterval);
+        _callAt = After(_callPause);
+        _callPause = 2 * _callPause < _options.AgentPatience ? 2 * _callPause : _options.AgentPatience;
         RefuseExpired();
     }
 

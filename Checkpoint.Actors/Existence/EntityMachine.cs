@@ -14,6 +14,7 @@ namespace Checkpoint.Actors.Existence;
 ///        `------ incarnations ----------------------------------------------------------^  |
 ///   Starting: term journaled -> agent says what lives -> every host of the view answers the roll call -> Ready
 ///   Ready:    a new view is compared with (agent, roll call) while the work goes on
+///   Ready --nobody asks--> leaves a note with the replicas --> Ended; the next run needs no roll call
 ///   Dormant, Ready without incarnations --linger--> Ended
 ///   any --a view in which the name's home is another host, a view that it has missed, or this host leaves--> Moving: finishes the piece under way --> Ended
 /// </code>
@@ -63,6 +64,9 @@ internal sealed partial class EntityMachine
 
     /// <summary>Null until the journal or a command says it.</summary>
     public CheckpointName? Name { get; private set; }
+
+    /// <summary>That of this run's host; null where no client attaches again.</summary>
+    public ReattachHold? Hold { get; init; }
 
     public long ViewNumber => _view.ViewNumber;
 
@@ -144,7 +148,7 @@ internal sealed partial class EntityMachine
         foreach (var (_, row) in recovered.Rows)
             _memory.Add(row);
         (_rows, _lastSequence, Name) = (recovered.Rows.Count, recovered.LastSequence, State.Name);
-        Phase = EntityPhase.Dormant;
+        (Phase, _usedAt) = (EntityPhase.Dormant, _now);
         if (!State.IsAbsent)
             _work = Start().GetEnumerator();
     }
@@ -160,6 +164,8 @@ internal sealed partial class EntityMachine
             Refuse(AisStatus.TryAgain, MovingText);
         else
             _commands.Add(command, caller);
+        if (command is not CheckpointProtocol.Ping)
+            _usedAt = _now;
         if (_wait is Wait.Deletion && _commands.AnyWaits)
             _wait = null;
 
@@ -236,6 +242,8 @@ internal sealed partial class EntityMachine
             yield return (_rows > _options.JournalRowsMax && !_errands.SetsRetention ? _now : AisTime.End, Shorten);
         else if (_errands.IsEmpty && !_commands.AnyWaits)
             yield return (Math.Max(After(_options.AbsentLinger, _absentSince), State.Requests.Until), End); // The rows that go take along what was done.
+        if (Phase == EntityPhase.Ready)
+            yield return (PassivationTime, Passivate);
     }
 
     /// <summary>One row takes the place of all.</summary>
@@ -299,7 +307,7 @@ internal sealed partial class EntityMachine
         AnswerUnknown("the checkpoint's owner stopped while at it");
         _commands.RefuseWaiting(MovingText);
         // Rows of an absent name, too: only its entity takes them away.
-        if (Name is not null && (_rows > 0 || !_errands.IsEmpty))
+        if (Name is not null && !_isPassivated && (_rows > 0 || !_errands.IsEmpty))
             _effects.Add(new EntityEffect.Wake(Name));
         Phase = EntityPhase.Ended;
     }

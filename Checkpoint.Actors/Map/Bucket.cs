@@ -48,7 +48,9 @@ public sealed class Bucket : IReplicatedData<Bucket>
         var isOwn = true;
         foreach (var (incarnation, part) in other.Parts)
         {
-            if (merged.TryGetValue(incarnation, out var own) && part.Stamp <= own.Stamp)
+            if (merged.TryGetValue(incarnation, out var own) && part.Contradicts(own))
+                _held.CountDifference();
+            if (own is not null && part.Stamp <= own.Stamp)
                 continue;
             merged[incarnation] = part;
             isOwn = false;

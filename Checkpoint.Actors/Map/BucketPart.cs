@@ -21,6 +21,11 @@ public sealed record BucketPart(long Stamp, ImmutableDictionary<PageKey, ReadOnl
 
     public BucketPart LeftOut() => None with { Stamp = Stamp, IsLeftOut = true };
 
+    /// <summary>Both are as of the same update, and have different pages. One order of updates never leads to that.</summary>
+    public bool Contradicts(BucketPart other) =>
+        Stamp == other.Stamp && !IsLeftOut && !other.IsLeftOut && !ReferenceEquals(Pages, other.Pages)
+        && (Pages.Count != other.Pages.Count || Pages.Any(page => !other.Pages.TryGetValue(page.Key, out var bytes) || !bytes.Span.SequenceEqual(page.Value.Span)));
+
     /// <summary>This part after the changes that it has not seen yet.</summary>
     internal BucketPart With(PartChange change)
     {

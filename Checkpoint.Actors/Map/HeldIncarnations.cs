@@ -15,6 +15,7 @@ public sealed class HeldIncarnations
     private long _partsRefused;
     private long _partsLeftOut;
     private long _valuesRefused;
+    private long _differences;
 
     public int Count => _held.Count;
 
@@ -26,6 +27,9 @@ public sealed class HeldIncarnations
 
     /// <summary>Values of another type that came under a bucket's key.</summary>
     public long ValuesRefused => Interlocked.Read(ref _valuesRefused);
+
+    /// <summary>How often replicas had different content after the same update, in a merge or in a comparison.</summary>
+    public long Differences => Interlocked.Read(ref _differences);
 
     public bool Contains(IncarnationId incarnation) => _held.ContainsKey(incarnation);
 
@@ -42,6 +46,8 @@ public sealed class HeldIncarnations
         Interlocked.Increment(ref _partsRefused);
         return false;
     }
+
+    internal void CountDifference() => Interlocked.Increment(ref _differences);
 
     internal void CountPartLeftOut() => Interlocked.Increment(ref _partsLeftOut);
 

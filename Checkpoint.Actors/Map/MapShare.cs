@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Checkpoint.Actors.Content;
 using Checkpoint.Protocol;
 
@@ -11,7 +10,7 @@ public sealed class MapShare(MapCapacity capacity, IncarnationId incarnation, Cr
     public const long Absent = -1;
 
     /// <summary>What is in the accounts for this incarnation, so that all of it can be given back even when a change broke off half-way.</summary>
-    private readonly Dictionary<int, int> _own = [];
+    private BucketValues<int> _own;
     private readonly BucketSpread _spread = capacity.Pool.SpreadOf(incarnation, attributes);
 
     /// <summary>The accounts follow one section from one size to another; <see cref="Absent"/> before a create and after a delete.</summary>
@@ -22,7 +21,7 @@ public sealed class MapShare(MapCapacity capacity, IncarnationId incarnation, Cr
             return;
         foreach (var (bucket, bytes) in Differences(id, sizeBefore, sizeAfter, owner))
         {
-            ref var own = ref CollectionsMarshal.GetValueRefOrAddDefault(_own, bucket, out _);
+            ref var own = ref _own.At(bucket);
             capacity.Add(bucket, bytes);
             own += bytes;
         }
@@ -32,9 +31,9 @@ public sealed class MapShare(MapCapacity capacity, IncarnationId incarnation, Cr
 
     internal void Release()
     {
-        foreach (var (bucket, bytes) in _own)
+        foreach (var (bucket, bytes) in _own.All)
             capacity.Add(bucket, -bytes);
-        _own.Clear();
+        _own = default;
     }
 
     internal IEnumerable<(int Bucket, int Bytes)> Differences(SectionId id, long sizeBefore, long sizeAfter, SectionOwner? owner)

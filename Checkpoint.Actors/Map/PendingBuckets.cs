@@ -32,7 +32,7 @@ internal sealed class PendingBuckets(BucketPool pool)
         foreach (var page in changed.Pages)
         {
             var bucket = place.Spread.BucketOf(page.Key);
-            place.Buckets.TryAdd(bucket, false);
+            _ = place.WasWritten(bucket);
             DirtyOf(bucket).ChangeOf(changed.Incarnation).Set(page, changed.Sequence, isWhole: isNew);
         }
 
@@ -82,7 +82,7 @@ internal sealed class PendingBuckets(BucketPool pool)
             _inFlight.Add(bucket);
             foreach (var (incarnation, change) in taken.Parts)
                 if (!change.IsDropped)
-                    _places[incarnation].Buckets[bucket] = true;
+                    _places[incarnation].WasWritten(bucket) = true;
             changes = taken.Parts;
             return true;
         }
@@ -122,9 +122,16 @@ internal sealed class PendingBuckets(BucketPool pool)
         }
     }
 
-    private sealed record Place(BucketSpread Spread)
+    private sealed class Place(BucketSpread spread)
     {
+        private BucketValues<bool> _buckets;
+
+        public BucketSpread Spread => spread;
+
         /// <summary>Those that it has pages in; true for one that was written.</summary>
-        public Dictionary<int, bool> Buckets { get; } = [];
+        public IEnumerable<KeyValuePair<int, bool>> Buckets => _buckets.All;
+
+        /// <summary>Adds the bucket if it is new.</summary>
+        public ref bool WasWritten(int bucket) => ref _buckets.At(bucket);
     }
 }

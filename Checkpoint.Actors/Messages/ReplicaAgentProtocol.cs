@@ -116,12 +116,36 @@ public static class ReplicaAgentProtocol
 
     /// <param name="IsEmpty">This host knows that it has no content.</param>
     /// <param name="IsCatchingUp">This host has no table of it yet, so it cannot tell.</param>
-    public sealed record HeldIncarnation(IncarnationState State, bool IsEmpty, bool IsCatchingUp = false);
+    public sealed record HeldIncarnation(IncarnationState State, bool IsEmpty, bool IsCatchingUp = false)
+    {
+        /// <summary>Null if no passivated entity has left one, or this host cannot be sure of it.</summary>
+        public HeldNote? Note { get; init; }
+    }
+
+    /// <summary>An <see cref="EntityNote"/>, with times of this host's monotonic clock.</summary>
+    /// <param name="Term">Of the run that left it.</param>
+    /// <param name="LostAt">The latest loss of an opener's host; null if all of them are in the view.</param>
+    public sealed record HeldNote(long Term, long WakeAt, IReadOnlyList<NotedOpener> Openers, long? LostAt);
+
+    /// <summary>Which entities of the incarnations that are ordered here have to run before that time? Answered by <see cref="WakeUps"/>.</summary>
+    public sealed record GetWakeUps(ulong Number, long Before) : ICommand;
+
+    public sealed record WakeUps(ulong Number, IReadOnlyList<WakeUp> Due) : IReply
+    {
+        public AisStatus Status => AisStatus.Ok;
+
+        public string? Reason => null;
+    }
+
+    /// <summary>A name's entity has to run at that time. Also on the EventStream of the primary's host, when an entity passivates during a retention.</summary>
+    /// <param name="HasLostOpeners">The time is that of the loss of their host, and the grace for lost openers has to pass first.</param>
+    public sealed record WakeUp(CheckpointName Name, long At, bool HasLostOpeners = false);
 
     // ---- administration ----
 
     /// <summary>Answered by <see cref="AgentStatus"/>.</summary>
-    public sealed record GetAgentStatus(ulong Number) : ICommand;
+    /// <param name="ListsAll">Every incarnation is listed, which takes long where there are many. Else only those of <paramref name="Name"/>, if there is one.</param>
+    public sealed record GetAgentStatus(ulong Number, bool ListsAll = true, CheckpointName? Name = null) : ICommand;
 
     /// <param name="JournalAway">The last attempt at the journal failed: what needs it waits.</param>
     public sealed record AgentStatus(
@@ -135,6 +159,12 @@ public static class ReplicaAgentProtocol
         long BytesUsed,
         long BytesMax) : IReply
     {
+        /// <summary>Incarnations, listed or not.</summary>
+        public int Count { get; init; }
+
+        /// <summary>How many of them each host of the view orders.</summary>
+        public IReadOnlyDictionary<HostId, int> Ordered { get; init; } = System.Collections.ObjectModel.ReadOnlyDictionary<HostId, int>.Empty;
+
         /// <summary>Of each other host of the view whose wall clock was compared with this one's.</summary>
         public IReadOnlyList<SessionProtocol.ClockRow> Clocks { get; init; } = [];
 
@@ -230,6 +260,8 @@ public static class ReplicaAgentProtocol
     /// <summary>On the EventStream: this host is out of the view for good. Sessions say farewell, the process ends non-zero.</summary>
     public sealed record LeftOut(long ViewNumber, string Reason);
 
-    /// <summary>On the EventStream: this host orders these incarnations after a change of view; their names' entities are to be pinged.</summary>
-    public sealed record Ordering(IReadOnlyList<CheckpointName> Names);
+    /// <summary>On the EventStream: this host has applied a <see cref="LogBody.Compare"/>.</summary>
+    /// <param name="Sections">The content as of <paramref name="Sequence"/>; null if this host's copy is quarantined.</param>
+    /// <param name="FullHosts">The hosts that will apply it too.</param>
+    public sealed record ToCompare(LogBody.Compare Comparison, long Sequence, IReadOnlyList<HostId> FullHosts, Content.Section[]? Sections);
 }

@@ -35,7 +35,7 @@ public sealed class CheckpointNode
 
     public NodeServices Services { get; }
 
-    /// <summary>Completes when a view first serves on this host: it can take requests.</summary>
+    /// <summary>Completes when a view first serves on this host and its shard runs: it can take requests.</summary>
     public Task Serving { get; }
 
     /// <summary>Completes when the host first holds every checkpoint of its view whole: another one may go then, and nothing is lost.</summary>
@@ -52,7 +52,7 @@ public sealed class CheckpointNode
     public static async Task<CheckpointNode> StartAsync(ActorSystem system, NodeOptions options, TimeProvider clock)
     {
         var exit = new TaskCompletionSource<NodeExit>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var serving = First<ReplicaAgentProtocol.ViewServing>(system);
+        var serving = Task.WhenAll(First<ReplicaAgentProtocol.ViewServing>(system), First<MachineInput.ShardStarted>(system));
         var filled = First<ReplicaAgentProtocol.HoldsAll>(system);
         var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
         var transport = SocketTransport.Of(system) ?? throw new ConfigurationException($"akka.remote.enabled-transports must name {SocketTransport.Section}");
@@ -91,7 +91,7 @@ public sealed class CheckpointNode
             Services.Sessions.Ask<SessionRegistry.Left>(SessionRegistry.LeaveNow.Instance, FarewellPatience));
         // Before the view changes: so no entity writes here while its next run begins elsewhere.
         await StepAsync("let its entities finish", () =>
-            Services.Checkpoints.Ask<CheckpointRegion.Left>(CheckpointRegion.LeaveNow.Instance, TimeSpan.FromSeconds(1)));
+            Services.Checkpoints.Ask<EntityAdmission.Left>(EntityAdmission.LeaveNow.Instance, TimeSpan.FromSeconds(1)));
         // When it answers, "retired" is on its way to every host, on the connections that the rest of the leave uses as well, and the
         // agent goes on saying so: the others need not wait for this host's lease.
         await StepAsync("retire", () => Services.Agent.Ask<ReplicaAgent.RetireNow>(ReplicaAgent.RetireNow.Instance, TimeSpan.FromSeconds(1)));

@@ -4,6 +4,7 @@ using Akka.Cluster.Tools.Client;
 using Akka.DistributedData;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Comparison;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Replication;
@@ -67,8 +68,9 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
         var clocks = NodeClocks.Get(Context.System);
         clocks.Use(self, clock);
         var machine = new MachineGate(
-            new HostMachine(self, MachineOptionsOf(options), seed, new MapCapacity(pool), clocks.Hosts, options.Shown), clock);
+            new HostMachine(self, MachineOptionsOf(options) with { AwaitsShard = true }, seed, new MapCapacity(pool), clocks.Hosts, options.Shown), clock);
         var memory = MemoryWatch.OfProcess();
+        var held = MapExtension.Get(Context.System).Held;
         var agent = Watched(
             ReplicaAgent.Props(machine, self, clock, options.Agent, new AgentNeighbours(views, map), options.Faults, memory, sockets), "agent");
         var services = new NodeServices(self, options.NodeName, clock)
@@ -77,9 +79,11 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
             Machine = machine,
             ProvesUnwritten = options.ProvesUnwritten,
             Memory = memory,
+            Counters = new() { ReplicaDifferences = () => held.Differences },
             Transit = new TransitBudgets(options.Sessions.NodeInFlightBytesMax, clock),
         };
         services = services with { Checkpoints = Context.Watch(CheckpointEntities.Start(Context.System, services, options.Entities)) };
+        Watched(DigestMaker.Props(services), DigestMaker.Name);
         var settings = new SessionSettings(options.Sessions, options.Journal, options.Faults) 
         {
             NodeLimits = options.Limits, SocketPath = options.SocketPath, Endpoint = options.Endpoint,

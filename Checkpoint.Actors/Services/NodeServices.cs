@@ -42,4 +42,6 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
     public IActorRef Sessions { get; init; } = ActorRefs.Nobody;
 
     internal RefusedUnlinks RefusedUnlinks { get; } = new();
+
+    internal ReattachHold ReattachHold { get; init; } = new(TimeSpan.Zero);
 }

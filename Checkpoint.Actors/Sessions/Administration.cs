@@ -45,7 +45,8 @@ public sealed class Administration : ReceiveActor
 
     protected override void PreStart()
     {
-        _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0), Self);
+        var listsAll = _order.Command is SessionProtocol.GetActivity or SessionProtocol.ListCheckpoints or SessionProtocol.Drain or SessionProtocol.InjectFault;
+        _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, listsAll, (_order.Command as SessionProtocol.ShowCheckpoint)?.Name), Self);
         _setup.Registry.Tell(new SessionRegistry.GetNodes(), Self);
     }
 

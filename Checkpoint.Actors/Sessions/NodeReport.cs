@@ -18,7 +18,7 @@ internal sealed class NodeReport(SessionSetup setup, ReplicaAgentProtocol.AgentS
         status.JournalAway,
         cluster.Members.Select(member => Row(member, cluster)).OrderBy(row => row.NodeName, StringComparer.Ordinal).ToList(),
         nodes.Sessions,
-        status.Incarnations.Count,
+        status.Count,
         status.BytesUsed,
         status.BytesMax);
 
@@ -45,7 +45,7 @@ internal sealed class NodeReport(SessionSetup setup, ReplicaAgentProtocol.AgentS
             member.Status.ToString(),
             reachability,
             status.ViewHosts.Contains(host),
-            status.Incarnations.Count(held => held.Orderer == host));
+            status.Ordered.GetValueOrDefault(host));
     }
 
     /// <summary>By its address while it has not introduced itself.</summary>

@@ -264,6 +264,11 @@ public sealed class Session : ReceiveActor
             case SessionEffect.Owns owns:
                 _setup.Openers.Own(_setup.Id, owns.Incarnation);
                 break;
+            case SessionEffect.Administer { Command: SessionProtocol.CompareReplicas compare } order:
+                var self = Self;
+                Context.ActorOf(Comparison.ReplicaComparison.Props(
+                    _setup.Node, compare.Incarnation, order.Deadline, (status, reason, body) => self.Tell(new Administration.Done(order.Number, status, reason, body))));
+                break;
             case SessionEffect.Administer order:
                 Context.ActorOf(Administration.Props(_setup, order, Self));
                 break;

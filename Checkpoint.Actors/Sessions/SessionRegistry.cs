@@ -87,7 +87,7 @@ public sealed class SessionRegistry : ReceiveActor
             Cluster.Get(Context.System).Subscribe(
                 Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberUp), typeof(ClusterEvent.MemberRemoved),
                 typeof(ClusterEvent.MemberLeft), typeof(ClusterEvent.IReachabilityEvent));
-        _node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0), Self);
+        _node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, ListsAll: false), Self);
     }
 
     private void OnStartLocal(StartLocal start)

@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
+using Checkpoint.Actors.Comparison;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Sessions;
@@ -18,6 +19,7 @@ public sealed class SessionSerializer(ExtendedActorSystem system) : SerializerWi
         SessionProtocol.IMessage message => SessionCodec.ManifestOf(message),
         Parcel => Parcel.Manifest,
         Admitted => Admitted.Manifest,
+        ReplicaDigest => ReplicaDigest.Manifest,
         NodeProtocol.IMessage node => NodeProtocol.ManifestOf(node),
         _ => throw new ArgumentException($"{o.GetType().Name} is no message of a session", nameof(o)),
     };
@@ -27,6 +29,7 @@ public sealed class SessionSerializer(ExtendedActorSystem system) : SerializerWi
         SessionProtocol.IMessage message => SessionCodec.Encode(message),
         Parcel piece => piece.Encode(),
         Admitted admitted => admitted.Encode(),
+        ReplicaDigest digest => digest.Encode(),
         NodeProtocol.IMessage node => NodeProtocol.Encode(node),
         _ => throw new ArgumentException($"{obj.GetType().Name} is no message of a session", nameof(obj)),
     };
@@ -40,6 +43,8 @@ public sealed class SessionSerializer(ExtendedActorSystem system) : SerializerWi
                 return Parcel.Read(bytes);
             if (manifest == Admitted.Manifest)
                 return Admitted.Read(bytes);
+            if (manifest == ReplicaDigest.Manifest)
+                return ReplicaDigest.Read(bytes);
             if (NodeProtocol.Read(manifest, bytes) is { } node)
                 return node;
             var message = SessionCodec.Read(bytes);

@@ -1,3 +1,4 @@
+using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
@@ -23,8 +24,7 @@ internal static class OldHostFile
     public static Config Translate(IReadOnlyList<Config> sources, List<string> faults, List<string> warnings)
     {
         var config = sources.Select(source => OldTransportKeys.Forward(source, faults, warnings)).Aggregate((above, below) => above.WithFallback(below));
-        if (HoconLeaves.Below(config, Sharding).Count > 0)
-            warnings.Add($"{Sharding}.* is ignored: hosts no longer use Akka's sharding");
+        config = IgnoreSharding(config, warnings);
         if (HoconLeaves.Below(config, OldTransportKeys.Block).Count == 0)
             return HoconLeaves.Text(config, PubSubRole) is null or Role ? config : Ignore(config, [PubSubRole], warnings);
 
@@ -36,6 +36,17 @@ internal static class OldHostFile
 
         var completed = HoconLeaves.Of([(ShutdownHook, "off")]).WithFallback(config).WithFallback(HoconLeaves.Of(OldDefaults(config)));
         return completed.WithFallback(new Config(BuiltIn("host.conf")));
+    }
+
+    private static Config IgnoreSharding(Config config, List<string> warnings)
+    {
+        var keys = HoconLeaves.Below(config, Sharding);
+        if (keys.Count == 0)
+            return config;
+
+        warnings.Add($"{Sharding}.* is ignored: the host configures Akka's sharding itself");
+        var own = CheckpointReference.Actors().WithFallback(ClusterSharding.DefaultConfig());
+        return HoconLeaves.Of(keys.Where(key => HoconLeaves.Text(own, key) is [not '[', ..] or "").Select(key => (key, HoconLeaves.Text(own, key)!))).WithFallback(config);
     }
 
     private static Config Ignore(Config config, IReadOnlyList<string> pubSubKeys, List<string> warnings)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
@@ -123,7 +124,8 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     /// </summary>
     public static Config ExtensionDefaults() => DistributedData.DefaultConfig()
         .WithFallback(ClusterClientReceptionist.DefaultConfig())
-        .WithFallback(DistributedPubSub.DefaultConfig());
+        .WithFallback(DistributedPubSub.DefaultConfig())
+        .WithFallback(ClusterSharding.DefaultConfig());
 
     private static string Transport(HostOptions options)
     {

@@ -71,7 +71,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         await JoinedAsync(node, joining, seeds, late);
         _joined = node;
         _ = EndWithAsync(node);
-        var status = node.Services.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(new ReplicaAgentProtocol.GetAgentStatus(0), waiting.Token);
+        var status = node.Services.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(new ReplicaAgentProtocol.GetAgentStatus(0, ListsAll: false), waiting.Token);
         await Within("got its agent's status", status, waiting.Token);
         ThrowIfRefused(seeds);
         RuntimeLibraries.LoadAll();
@@ -93,7 +93,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         await Within("read the journal's views", seeds.AnswerAsync(state.Http is { } http ? [Http.PageOrigins.Told(http)] : [], waiting), waiting);
         await Within("looked for hosts of an older release", RefuseOlderViewAsync(journal, waiting), waiting);
         await Within("played a checkpoint's life through", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
-        var losses = await LossSurvey.BeginAsync(system, _options.Journal, clock, waiting);
+        var losses = await LossSurvey.BeginAsync(system, _options.Journal, seeds.MemberFound, clock, waiting);
         try
         {
             await seeds.Cleared.WaitAsync(waiting);

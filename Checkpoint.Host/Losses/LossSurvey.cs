@@ -43,10 +43,11 @@ public sealed class LossSurvey
     }
 
     /// <summary>Reads the journal. Call it before the host joins: from then on an open of a lost name removes its rows.</summary>
-    public static async Task<LossSurvey> BeginAsync(ActorSystem system, JournalOptions journal, TimeProvider clock, CancellationToken waiting)
+    /// <param name="clusterRuns">Once this has completed there is no reason to wait for the read: other hosts answer such opens already.</param>
+    public static async Task<LossSurvey> BeginAsync(ActorSystem system, JournalOptions journal, Task clusterRuns, TimeProvider clock, CancellationToken waiting)
     {
         var survey = new LossSurvey(system, journal, clock);
-        await survey.BrieflyAsync(survey._hasRead.Task, waiting);
+        await survey.BrieflyAsync(Task.WhenAny(survey._hasRead.Task, clusterRuns), waiting);
         return survey;
     }
 

@@ -16,7 +16,8 @@ public sealed class StrangerSpecs
     private static readonly string[] Vital =
     [
         "/user", "/user/checkpoint", "/user/checkpoint/agent", "/user/checkpoint/sessions", "/user/checkpoint/sessions/*", "/user/checkpoint/door",
-        "/system/receptionist", "/system/cluster/core/daemon", "/user/checkpoint-region", "/system/distributedPubSubMediator",
+        "/system/receptionist", "/system/cluster/core/daemon", "/user/checkpoint-admission", "/system/distributedPubSubMediator",
+        "/system/sharding/checkpoint-entities", "/system/sharding/checkpoint-entitiesCoordinator",
     ];
 
     [Fact(DisplayName = "Who does not know the secret reaches nothing by the port, and who knows it as a client only door and session: orders to stop, to whomever, stop nobody")]

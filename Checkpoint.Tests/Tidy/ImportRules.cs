@@ -29,7 +29,7 @@ public sealed partial class ImportRules
     /// </summary>
     private static readonly string[] Thin =
     [
-        "Checkpoints/CheckpointActor", "Checkpoints/CheckpointCaller", "Checkpoints/CheckpointEntities", "Checkpoints/CheckpointJournalSerializer", "Checkpoints/CheckpointMessageSerializer", "Checkpoints/CheckpointRegion",
+        "Checkpoints/CheckpointActor", "Checkpoints/CheckpointCaller", "Checkpoints/CheckpointEntities", "Checkpoints/CheckpointJournalSerializer", "Checkpoints/CheckpointMessageSerializer", "Checkpoints/EntityAdmission", "Checkpoints/HostShard",
         "Checkpoints/CheckpointWaker", "Checkpoints/ClockTimers", "Checkpoints/EntityRehearsal", "Checkpoints/LostCommands", "Checkpoints/RemoteCaller",
         "Map/BucketSerializer", "Map/MapExtension", "Map/SectionMap.cs",
         "Replication/Agent/", "Replication/Links/",

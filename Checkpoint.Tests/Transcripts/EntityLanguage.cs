@@ -25,6 +25,8 @@ namespace Checkpoint.Tests.Transcripts;
 ///   journal loses 2                    its newest rows, as in a failover of the database
 ///   late creation                      the next one ends in TIMEOUT, and comes to the replicas at "deliver"
 ///   attach r at a                      a program of a lost host comes back, as r    end p     it is gone, and no close comes
+///   passivate after 200                milliseconds, for runs that begin from now on      ping    as the waker does
+///   many attach                        a program attaches many handles of other names again
 ///   openers                            who has it open
 ///   wait 300                           milliseconds
 /// </code>
@@ -36,6 +38,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private static readonly CheckpointName Name = new("x");
 
     private readonly Dictionary<HostId, RefusedUnlinks> _refused = [];
+    private readonly ReattachHold _hold = new(EntityRun.Options.ReattachGrace);
     private readonly TranscriptTime _time = new();
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _journal = [];
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _written = [];
@@ -49,6 +52,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private readonly List<Action> _held = [];
     private readonly List<string> _said = [];
     private ReplicaAgentProtocol.ViewServing _view = new(0, []);
+    private CheckpointEntityOptions _options = EntityRun.Options;
     private ulong _number;
     private int _incarnations;
     private bool _isCreationLate;
@@ -101,6 +105,9 @@ internal sealed class EntityLanguage : ITranscriptLanguage
                 Begin(program, host);
                 Ask(line, new CheckpointProtocol.Open(Name, ++_number, Deadline, _programs[program].Opener, null, false, _replicas.Keys.Single()), program);
                 break;
+            case ["ping"]:
+                Send(line, new CheckpointProtocol.Ping(Name, ++_number, Deadline));
+                break;
             case ["openers"]:
                 Send(line, new CheckpointProtocol.Describe(Name, ++_number, Deadline));
                 break;
@@ -114,6 +121,13 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     {
         switch (words)
         {
+            case ["passivate", "after", var idle]:
+                _options = _options with { PassivateAfter = TimeSpan.FromMilliseconds(long.Parse(idle, CultureInfo.InvariantCulture)) };
+                break;
+            case ["many", "attach"]:
+                for (var attach = 0; attach < ReattachHold.SeriesMin; attach++)
+                    _hold.OnReattach(_time.Now);
+                break;
             case ["end", var program]:
                 _programs.Remove(program);
                 break;
@@ -199,7 +213,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private EntityRun Start(HostId home)
     {
         _refused.TryAdd(home, new RefusedUnlinks());
-        var run = new EntityRun(home, _time, () => new IncarnationId(new Guid(++_incarnations, 0, 0, new byte[8])), _refused[home], CarryOut);
+        var run = new EntityRun(home, _options, _time, () => new IncarnationId(new Guid(++_incarnations, 0, 0, new byte[8])), _refused[home], _hold, CarryOut);
         run.LastSequence = _written.Keys.LastOrDefault();
         run.Tell(new EntityInput.Recovered([.. _journal.Select(row => (row.Key, row.Value))], run.LastSequence));
         return run;
@@ -226,7 +240,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             case EntityEffect.Reply { Caller: Action<CheckpointReply> caller } reply:
                 caller((CheckpointReply)reply.Message);
                 break;
-            case EntityEffect.ToAgent ask when !_silent.Contains(NameOf(run.Host)) && !(_areControlsLost && ask.Command is ReplicaAgentProtocol.Control):
+            case EntityEffect.ToAgent ask when !_silent.Contains(NameOf(run.Host)) && !(_areControlsLost && ask.Command is ReplicaAgentProtocol.Control { Body: not ControlBody.SetNote }):
                 _time.At(Millisecond, () => run.Tell(new EntityInput.FromAgent(Do(ask.Command))));
                 break;
             case EntityEffect.CallRoll call when _view.Hosts.Contains(call.Host):
@@ -266,6 +280,8 @@ internal sealed class EntityLanguage : ITranscriptLanguage
         if (command is ReplicaAgentProtocol.GetLive)
             return new ReplicaAgentProtocol.Live(command.Number, AisStatus.Ok, null, _view.ViewNumber, _view.Hosts, [.. _replicas.Keys.Order()]) { Held = [.. _replicas.Values] };
         var control = (ReplicaAgentProtocol.Control)command;
+        if (control.Body is ControlBody.SetNote set)
+            return Note(control, set);
         if (control.Body is ControlBody.Create && _isCreationLate)
         {
             _isCreationLate = false;
@@ -281,6 +297,19 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             _replicas.Remove(control.Incarnation);
         Say($"the replicas: {control.Body.GetType().Name}");
         return ReplicaAgentProtocol.Done.Ok(command.Number);
+    }
+
+    private ReplicaAgentProtocol.Done Note(ReplicaAgentProtocol.Control control, ControlBody.SetNote set)
+    {
+        if (!_replicas.TryGetValue(control.Incarnation, out var held))
+            return new ReplicaAgentProtocol.Done(control.Number, AisStatus.NotExist);
+        var note = set.Note is { } left ? new ReplicaAgentProtocol.HeldNote(set.Term, Remaining.From(left.WakeAfter, _time.Now), left.Openers, null) : null;
+        _replicas[control.Incarnation] = held with { Note = note };
+        if (note is not null)
+            Say($"the replicas: a note of {note.Openers.Count} openers{(note.WakeAt == AisTime.End ? "" : $", to be woken in {(note.WakeAt - _time.Now) / Millisecond} ms")}");
+        else if (held.Note is not null)
+            Say("the replicas: no note");
+        return ReplicaAgentProtocol.Done.Ok(control.Number);
     }
 
     /// <summary>What that host says is as of now, whenever it arrives.</summary>

@@ -6,7 +6,9 @@ namespace Checkpoint.Tests.Transcripts;
 
 /// <summary>One run of a name's entity in a transcript, and what its actor does around it.</summary>
 /// <param name="carryOut">Told of every effect; a <see cref="EntityEffect.Persist"/> is answered by <see cref="Written"/>.</param>
-internal sealed class EntityRun(HostId host, TranscriptTime time, Func<IncarnationId> newIncarnation, RefusedUnlinks refused, Action<EntityRun, EntityEffect> carryOut)
+internal sealed class EntityRun(
+    HostId host, CheckpointEntityOptions options, TranscriptTime time, Func<IncarnationId> newIncarnation, RefusedUnlinks refused, ReattachHold hold,
+    Action<EntityRun, EntityEffect> carryOut)
 {
     public static readonly CheckpointEntityOptions Options = new()
     {
@@ -15,13 +17,14 @@ internal sealed class EntityRun(HostId host, TranscriptTime time, Func<Incarnati
         RecheckInterval = TimeSpan.FromMilliseconds(100),
         AgentPatience = TimeSpan.FromMilliseconds(500),
         AbsentLinger = TimeSpan.FromMilliseconds(5000),
+        PassivateAfter = TimeSpan.FromDays(1),
         SweepInterval = TimeSpan.FromSeconds(1),
         QueuedCommandsMax = 256,
         JournalRowsMax = 20,
         PingsPerSecond = 1000,
     };
 
-    private readonly EntityMachine _machine = new(host, Options, newIncarnation, refused);
+    private readonly EntityMachine _machine = new(host, options, newIncarnation, refused) { Hold = hold };
     private readonly Queue<EntityInput> _held = [];
     private bool _isWriting;
     private long _armedFor = AisTime.End;

@@ -33,6 +33,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   reboot a   its machine is back, and tells who asks that the process is gone
 ///   slow a by 5                  its clock loses so many percent   throw Apply at a         that work on content throws there
 ///   cut a b [from c]     heal    no message passes between them    journal away [a]  journal back
+///   replicas idle                before the hosts start: after 100 ms without use, instead of never
 ///   journal in a server          before the hosts start            journal loses 2          its newest rows
 ///   yield a    a seed of it serves another cluster                 resume a      not any more         alarms      those of all hosts
 ///   lose KIND [from a] [to b]    such messages are lost; hold: they wait; copy: they arrive, and a copy waits
@@ -122,6 +123,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["journal", "back"]:
                 _hosts.WithoutJournal.Clear();
+                break;
+            case ["replicas", "idle"]:
+                _hosts.LetReplicasIdle();
                 break;
             case ["journal", "in", "a", "server"]:
                 _hosts.UseDatabaseServer();

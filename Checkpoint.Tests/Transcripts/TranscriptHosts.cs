@@ -21,6 +21,7 @@ internal sealed class TranscriptHosts
         IncarnationsMax = 100,
         JournalPatience = 5_000 * Millisecond,
         ArrivalPatience = 0,
+        IdleAfter = 3_600_000 * Millisecond,
         GatherAfter = 2,
         GatherInterval = 20 * Millisecond,
         TombstoneTime = 10_000 * Millisecond,
@@ -77,6 +78,8 @@ internal sealed class TranscriptHosts
 
     /// <summary>Hosts that start from now on treat the journal as one in a database server.</summary>
     public void UseDatabaseServer() => _options = Options with { JournalLook = 1_000 * Millisecond, JournalSettling = 2_000 * Millisecond };
+
+    public void LetReplicasIdle() => _options = _options with { IdleAfter = 100 * Millisecond };
 
     /// <summary>A failover of the database: the newest rows are gone.</summary>
     public void LoseRows(int count) => _rows.RemoveRange(Math.Max(0, _rows.Count - count), Math.Min(count, _rows.Count));

@@ -22,7 +22,8 @@ internal sealed class FakeEntity : IAsker
     public FakeEntity(FakeHost host, CheckpointEntityOptions options, OpenerDirectory openers)
     {
         (_host, _openers) = (host, openers);
-        _machine = new EntityMachine(FakeHost.Self, options, () => new IncarnationId(Guid.NewGuid()), new RefusedUnlinks()); // No call comes twice here.
+        var resident = options with { PassivateAfter = TimeSpan.MaxValue }; // There would be no rows to start from again.
+        _machine = new EntityMachine(FakeHost.Self, resident, () => new IncarnationId(Guid.NewGuid()), new RefusedUnlinks()); // No call comes twice here.
         Step(new EntityInput.Recovered([], 0));
     }
 

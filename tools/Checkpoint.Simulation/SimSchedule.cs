@@ -218,7 +218,7 @@ public sealed class SimSchedule
         {
             foreach (var checkpoint in World.Checker.Checkpoints)
             {
-                var replica = client.Host.Machine.Replicas.Find(checkpoint.Incarnation);
+                var replica = client.Host.Machine.Replicas.Peek(checkpoint.Incarnation);
                 if (replica is null || replica.LacksActive || checkpoint.States[^1].Contains(null))
                     continue;
                 work.Add(client.Write(checkpoint, isVector: true));

@@ -160,8 +160,8 @@ public sealed partial class ReplicaAgent : UntypedActor
             case ViewJournalProtocol.Appended appended:
                 Step(new MachineInput.ViewAppended(appended.Number, appended.Won, Newest(appended.Kept)) { Kept = Views(appended.Kept) });
                 break;
-            case MachineInput.Yield yield:
-                Step(yield);
+            case MachineInput.Yield or MachineInput.ShardStarted:
+                Step((MachineInput)message);
                 break;
             case ViewJournalProtocol.Away away:
                 _log.Warning("The journal of views is away: {0}", away.Reason);

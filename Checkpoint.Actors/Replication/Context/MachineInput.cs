@@ -81,6 +81,12 @@ public abstract record MachineInput
     /// </summary>
     public sealed record Memory(bool IsExhausted) : MachineInput;
 
+    /// <summary>This host can run entities, so a view may take it in. Also on the EventStream.</summary>
+    public sealed record ShardStarted : MachineInput
+    {
+        public static readonly ShardStarted Instance = new();
+    }
+
     /// <summary>The start of this host is over: from now on it is missed as soon as any other.</summary>
     public sealed record Arrived : MachineInput
     {

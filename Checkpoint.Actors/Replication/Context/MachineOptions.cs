@@ -152,6 +152,18 @@ public sealed record MachineOptions
     /// <summary>Incarnations that one orderer's host fills at a time for one newcomer.</summary>
     public int FillsMax { get; init; } = 4;
 
+    /// <summary>So many small incarnations count as one for <see cref="FillsMax"/>.</summary>
+    public int SmallFillsPerFill { get; init; } = 64;
+
+    /// <summary>Incarnations whose primary a draining host hands over at a time.</summary>
+    public int HandOversMax { get; init; } = 256;
+
+    /// <summary>A replica that nobody has used for so long becomes idle.</summary>
+    public long IdleAfter { get; init; } = 1_000 * Millisecond;
+
+    /// <summary>This host stays out of the others' views until <see cref="MachineInput.ShardStarted"/>.</summary>
+    public bool AwaitsShard { get; init; }
+
     /// <summary>Trackers of one incarnation on this host.</summary>
     public int TrackersMax { get; init; } = 10_000;
 

@@ -10,13 +10,21 @@ namespace Checkpoint.Actors.Replication;
 internal sealed class Drain(
     MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Repeats repeats, Controls controls, ViewStart recovery)
 {
+    /// <summary>Nanoseconds. The search takes about a tenth of this.</summary>
+    private const long SearchPausePerReplica = 2_000;
+
     private readonly List<(ReplicaAgentProtocol.DrainHost Command, object Caller)> _waiting = [];
+
+    /// <summary>Idle replicas that were ordered here at the last search, and have an heir.</summary>
+    private readonly Queue<Replica> _idle = new();
+    private int _idleLonely;
+    private long _searchAt;
 
     public bool IsOn { get; private set; }
 
     public void Begin(ReplicaAgentProtocol.DrainHost command, object caller)
     {
-        IsOn = true;
+        (IsOn, _searchAt) = (true, long.MinValue);
         _waiting.Add((command, caller));
         Tick();
     }
@@ -33,7 +41,8 @@ internal sealed class Drain(
 
         var (left, lonely) = (0, 0);
         var isAlone = !keeper.Up.Any(host => host != context.Self && heartbeats.IsHeard(host));
-        foreach (var replica in replicas.All.Where(replica => replica.Orderer is not null).ToArray())
+        var isSearched = ActivateIdle();
+        foreach (var replica in replicas.Active.Where(replica => replica.Orderer is not null).ToArray())
         {
             if (replica.Orderer!.Aside.IsUndecided)
             {
@@ -50,10 +59,33 @@ internal sealed class Drain(
             }
         }
 
-        if (left + lonely == 0 && repeats.IsEmpty)
+        (left, lonely) = (left + _idle.Count, lonely + (isAlone ? 0 : _idleLonely));
+        if (left + lonely == 0 && repeats.IsEmpty && isSearched)
             Answer(AisStatus.Ok, null, all: true);
         else
             Answer(AisStatus.Timeout, $"{left} checkpoints are still ordered here, and {lonely} are held whole by no other host yet", all: false);
+    }
+
+    /// <summary>Only as many as may be handed over at a time.</summary>
+    /// <returns>True if all replicas were searched just now.</returns>
+    private bool ActivateIdle()
+    {
+        var isSearched = _idle.Count == 0 && context.Now >= _searchAt;
+        if (isSearched)
+        {
+            _idleLonely = 0;
+            foreach (var replica in replicas.All.Where(replica => replica is { IsIdle: true, IsFull: true } && replica.OrdererHost == context.Self))
+                if (Heir(replica) is null)
+                    _idleLonely++;
+                else
+                    _idle.Enqueue(replica);
+            _searchAt = context.Now + ((replicas.All.Count - replicas.Active.Count) * SearchPausePerReplica);
+        }
+
+        var room = context.Options.HandOversMax - repeats.Count - replicas.Active.Count(replica => replica.Orderer is { IsClosing: true });
+        for (; room > 0 && _idle.TryDequeue(out var next); room--)
+            replicas.Find(next.Id);
+        return isSearched;
     }
 
     /// <summary>When nobody waits any more the drain is over: what comes back later is the view's business.</summary>
@@ -72,7 +104,7 @@ internal sealed class Drain(
     {
         var heirs = replica.FullHosts
             .Where(host => host != context.Self && keeper.Current!.Contains(host) && heartbeats.IsHeard(host)
-                && (replica.IsSetAside || !replica.Orderer!.Aside.IsKnownAt(host)))
+                && (replica.IsSetAside || replica.Orderer?.Aside.IsKnownAt(host) != true))
             .Order()
             .ToArray();
         return heirs.Length == 0 ? null : heirs[(int)((uint)replica.State.Name.GetHashCode() % (uint)heirs.Length)];

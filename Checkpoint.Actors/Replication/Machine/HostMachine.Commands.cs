@@ -11,7 +11,10 @@ public sealed partial class HostMachine
         switch (command)
         {
             case GetAgentStatus status:
-                _context.Reply(caller, Status(status.Number));
+                _context.Reply(caller, Status(status.Number, status.ListsAll ? null : replicas => status.Name is { } name ? replicas.Named(name) : []));
+                break;
+            case GetWakeUps wakeUps:
+                _context.Reply(caller, new WakeUps(wakeUps.Number, _recovery.IsStarted ? _notes.Due(wakeUps.Before) : []));
                 break;
             case GetAgentFigures figures:
                 _context.Reply(caller, FiguresReport.Make(_context, figures.Number, _keeper, _heartbeats, _journal, _replicas, _recovery) with
@@ -21,7 +24,8 @@ public sealed partial class HostMachine
                 });
                 break;
             case Untrack untrack:
-                _replicas.Find(untrack.Incarnation)?.Trackers.Remove(caller);
+                if (_replicas.Peek(untrack.Incarnation) is { IsTracked: true } tracked)
+                    tracked.Trackers.Remove(caller);
                 _context.Reply(caller, Done.Ok(untrack.Number));
                 break;
             case DeclareDead dead:
@@ -108,7 +112,7 @@ public sealed partial class HostMachine
     private Live LiveOf(GetLive live, IReadOnlyList<Replica> replicas) =>
         new(live.Number, AisStatus.Ok, null, _keeper.Number, _keeper.Current!.Hosts, [.. replicas.Select(replica => replica.Id)])
         {
-            Held = [.. replicas.Select(replica => new HeldIncarnation(replica.State, IsEmpty(replica), replica.Table is null))],
+            Held = [.. replicas.Select(replica => new HeldIncarnation(replica.State, IsEmpty(replica), replica.Table is null) { Note = _notes.Of(replica) })],
         };
 
     /// <summary>A checkpoint of one section is created with that section.</summary>

@@ -50,6 +50,7 @@ public sealed partial class HostMachine
         peer.HearsUs = beat.Heard.Contains(_context.Self);
         peer.IsOutOfMemory = beat.IsOutOfMemory;
         peer.HasArrived = beat.IsFull;
+        peer.LacksShard = beat.LacksShard;
         peer.MeasureClock(beat.SentAt, _context.Now, _context.Options.LeaseMarginPercent);
         _clocks?.Set(from, peer.ClockOffset!.Value, _context.Now);
         foreach (var host in beat.KnownDead)
@@ -83,8 +84,8 @@ public sealed partial class HostMachine
             case HostMessage.BeatAck ack:
                 OnAck(from, ack);
                 break;
-            case HostMessage.Recover:
-                _recovery.OnRecover(from);
+            case HostMessage.Recover recover:
+                _recovery.OnRecover(from, recover);
                 break;
             case HostMessage.Logs logs:
                 _recovery.OnLogs(from, logs);
@@ -176,6 +177,12 @@ public sealed partial class HostMachine
                 break;
             case HostMessage.FillAck ack:
                 _replicas.Find(ack.Incarnation)?.Orderer?.Fills.OnAck(from, ack);
+                break;
+            case HostMessage.IdleCopies batch:
+                _idleFills.OnCopies(from, batch, _updates.OrdererChanged);
+                break;
+            case HostMessage.IdleCopiesAck ack:
+                _idleFills.OnAck(from, ack);
                 break;
             default:
                 throw new InvalidOperationException($"No rule takes {message.GetType().Name}.");

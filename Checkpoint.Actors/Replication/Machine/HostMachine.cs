@@ -32,8 +32,10 @@ public sealed partial class HostMachine
     private readonly Queries _queries;
     private readonly Tracking _tracking;
     private readonly Controls _controls;
+    private readonly IdleFills _idleFills;
     private readonly Fills _fills;
     private readonly Drain _drain;
+    private readonly EntityNotes _notes;
     private readonly HostClocks? _clocks;
     private readonly ShownSections? _shown;
     private readonly SkewWatch _skews;
@@ -43,6 +45,7 @@ public sealed partial class HostMachine
     private readonly Expirations _expirations;
     private long _unservedSince = long.MinValue;
     private bool _hasHeldAll;
+    private bool _hasShard;
 
     /// <summary>Filled in by the machine, and with the first calls after each by whoever answers clients.</summary>
     public TakeoverLog Takeovers => _context.Takeovers;
@@ -68,7 +71,9 @@ public sealed partial class HostMachine
         _replicas = new Replicas(_context, map, shown);
         _repeats = new Repeats(_context);
         _updates = new Updates(_context, _keeper, _replicas, _repeats);
-        _recovery = new ViewStart(_context, _keeper, _heartbeats, _replicas) { Started = OnStarted };
+        _idleFills = new IdleFills(_context, _keeper, _heartbeats, _replicas, _repeats);
+        _fills = new Fills(_context, _keeper, _heartbeats, _replicas, _idleFills);
+        _recovery = new ViewStart(_context, _keeper, _heartbeats, _replicas, _fills) { Started = OnStarted };
         _quota = new Quota(_context, _keeper, _heartbeats, _replicas, _updates);
         _requests = new Requests(_context);
         _executor = new ChangeExecutor(_context, _keeper, _heartbeats, _replicas, _quota);
@@ -76,9 +81,10 @@ public sealed partial class HostMachine
         _queries = new Queries(_context, _keeper, _heartbeats, _replicas, _recovery, _requests);
         _tracking = new Tracking(_context, _replicas, _recovery);
         _controls = new Controls(_context, _keeper, _heartbeats, _replicas, _recovery, _quota, _requests);
-        _fills = new Fills(_context, _keeper, _heartbeats, _replicas);
         _expirations = new Expirations(_context, _replicas);
         _drain = new Drain(_context, _keeper, _heartbeats, _replicas, _repeats, _controls, _recovery);
+        _notes = new EntityNotes(_context, _replicas);
+        _hasShard = !options.AwaitsShard;
         Connect();
     }
 
@@ -90,8 +96,8 @@ public sealed partial class HostMachine
 
     private IReadOnlyList<Alarm> Alarms => [.. new[] { _keeper.Yielding, _repair.Alarm }.OfType<Alarm>()];
 
-    internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0) =>
-        StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options) with { Alarms = Alarms };
+    internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0, Func<Replicas, IEnumerable<Replica>>? listed = null) =>
+        StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options, listed?.Invoke(_replicas) ?? _replicas.All) with { Alarms = Alarms };
 
     /// <param name="now">Monotonic nanoseconds of this host; never less than at the step before.</param>
     /// <param name="wall">Nanoseconds since 1970 UTC (<see cref="AisTime"/>).</param>
@@ -118,7 +124,12 @@ public sealed partial class HostMachine
                 break;
             case MachineInput.Forget forget:
                 foreach (var replica in _replicas.All)
-                    replica.Trackers.Remove(forget.Caller);
+                    if (replica.IsTracked)
+                        replica.Trackers.Remove(forget.Caller);
+                break;
+            case MachineInput.ShardStarted:
+                _hasShard = true;
+                _heartbeats.Hurry();
                 break;
             case MachineInput.Memory memory:
                 _quota.IsOutOfMemory = memory.IsExhausted;
@@ -291,7 +302,7 @@ public sealed partial class HostMachine
         _early.Clear();
         _shown?.HideAll();
         _recovery.OnAdopted(view);
-        foreach (var replica in _replicas.All)
+        foreach (var replica in _replicas.Active)
             replica.StopOrdering(); // Nobody orders between a view and its START.
         _replicas.Busy.Clear();
         _updates.OnAdopted();
@@ -305,6 +316,7 @@ public sealed partial class HostMachine
 
     private void OnStarted(HostMessage.Start start)
     {
+        _notes.OnStarted(_keeper.Current!);
         while (_early.TryDequeue(out var early))
             OnMessage(early.From, early.Message);
         _changes.OnStarted();
@@ -323,7 +335,8 @@ public sealed partial class HostMachine
     private void SendBeats()
     {
         _heartbeats.Sent();
-        _replicas.RecountUnlessCalm();
+        _replicas.IdleUnused();
+        _replicas.Recount();
         _replicas.Dropped.ForgetOld();
         var heard = _heartbeats.Heard();
         HostId[] dead = [.. _keeper.Mattering.Where(_heartbeats.IsDead)];
@@ -343,5 +356,8 @@ public sealed partial class HostMachine
             dead,
             _quota.CreditOf(host),
             _quota.IsOutOfMemory,
-            _quota.ReceivedFrom(host)));
+            _quota.ReceivedFrom(host))
+        {
+            LacksShard = !_hasShard,
+        });
 }

@@ -7,10 +7,16 @@ namespace Checkpoint.Actors.Replication;
 internal static class StatusReport
 {
     public static ReplicaAgentProtocol.AgentStatus Make(
-        HostId self, ulong number, ViewKeeper keeper, Heartbeats heartbeats, ViewJournalGate journal, Replicas replicas, ViewStart recovery, MachineOptions options)
+        HostId self, ulong number, ViewKeeper keeper, Heartbeats heartbeats, ViewJournalGate journal, Replicas replicas, ViewStart recovery, MachineOptions options,
+        IEnumerable<Replica> listed)
     {
         var hosts = keeper.Current?.Hosts ?? [];
         replicas.Recount();
+        Dictionary<IReadOnlyList<HostId>, HostId[]> sorted = new(ReferenceEqualityComparer.Instance);
+        var ordered = new int[hosts.Length];
+        foreach (var replica in replicas.All)
+            if (keeper.Current?.IndexOf(replica.OrdererHost) is >= 0 and { } index)
+                ordered[index]++;
         return new ReplicaAgentProtocol.AgentStatus(
             number,
             keeper.Number,
@@ -18,10 +24,12 @@ internal static class StatusReport
             recovery.IsStarted && keeper.HasLease,
             journal.IsAway,
             [.. hosts.Where(host => !heartbeats.IsHeard(host))],
-            [.. replicas.All.Select(Of)],
+            [.. listed.Select(replica => Of(replica, sorted))],
             replicas.BytesUsed,
             options.BytesMax)
         {
+            Count = replicas.All.Count,
+            Ordered = hosts.Zip(ordered).ToDictionary(),
             Clocks = [.. hosts.Select(host => ClockOf(host, heartbeats)).OfType<SessionProtocol.ClockRow>()],
             Links = [.. LinksOf(self, keeper, heartbeats)],
         };
@@ -45,7 +53,20 @@ internal static class StatusReport
                 yield return full.Host;
     }
 
-    private static ReplicaAgentProtocol.IncarnationStatus Of(Replica replica)
+    /// <param name="sorted">Idle replicas share their lists of full hosts, and so do their statuses.</param>
+    private static HostId[] ReplicaHostsOf(Replica replica, Dictionary<IReadOnlyList<HostId>, HostId[]> sorted)
+    {
+        if (!replica.IsIdle || replica.IsCollocated)
+            return Sorted(replica);
+        if (!sorted.TryGetValue(replica.FullHosts, out var hosts))
+            sorted.Add(replica.FullHosts, hosts = Sorted(replica));
+        return hosts;
+    }
+
+    private static HostId[] Sorted(Replica replica) =>
+        [.. replica.FullHosts.Except(StillBehind(replica)).Where(host => !replica.IsCollocated || replica.State.Replicas.Contains(host)).Order()];
+
+    private static ReplicaAgentProtocol.IncarnationStatus Of(Replica replica, Dictionary<IReadOnlyList<HostId>, HostId[]> sorted)
     {
         var state = replica.State;
         HostId? active = replica.IsSynchronous ? null : replica.IsCollocated ? state.Active : replica.OrdererHost;
@@ -58,7 +79,7 @@ internal static class StatusReport
             state.Unlinked,
             replica.OrdererHost,
             active,
-            [.. replica.FullHosts.Except(StillBehind(replica)).Where(host => !replica.IsCollocated || state.Replicas.Contains(host)).Order()],
+            ReplicaHostsOf(replica, sorted),
             replica.Mark,
             replica.Table?.Count ?? 0,
             replica.Table?.CorruptCount ?? 0,

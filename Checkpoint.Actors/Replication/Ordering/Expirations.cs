@@ -24,9 +24,10 @@ internal sealed class Expirations(MachineContext context, Replicas replicas)
     private void Look()
     {
         _lookAt = context.Now + context.Options.ExpiryInterval;
-        (_calm, _next) = (context.Calm, long.MaxValue);
+        replicas.ActivateExpiring();
+        (_calm, _next) = (context.Calm, replicas.NextIdleExpiration);
         _expiring.Clear();
-        foreach (var replica in replicas.All)
+        foreach (var replica in replicas.Active)
         {
             if (replica.Orderer is null)
                 continue;

@@ -25,7 +25,7 @@ internal sealed class OrdererAside(MachineContext context, Replicas replicas, Re
     {
         if (!replica.IsSetAside || !orderer.CanOrder)
             return;
-        if (Heir() is { } heir)
+        if (orderer.CanHandOver && Heir() is { } heir)
         {
             // As when its host leaves: of a collocated asynchronous checkpoint an application chooses the active replica anew.
             orderer.Order(new LogBody.HandOver(heir, MakesActive: false));

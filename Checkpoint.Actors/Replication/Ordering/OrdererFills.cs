@@ -144,7 +144,11 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
         var fill = peer.Fill!;
         fill.ResendAt = context.Now + Patience;
         context.Send(peer.Host, new HostMessage.FillStart(
-            view, replica.Id, replica.Tenure, fill.Id, fill.Snapshot.Sequence, replica.State, [.. replica.FullHosts], fill.IsSetAside));
+            view, replica.Id, replica.Tenure, fill.Id, fill.Snapshot.Sequence, replica.State, replica.FullHosts, fill.IsSetAside)
+        {
+            NoteTerm = replica.NoteTerm,
+            Note = replica.NoteAt(context.Now),
+        });
     }
 
     /// <summary>As far as the window is open: a piece in each step.</summary>

@@ -3,25 +3,30 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>Something that every host of the view has to confirm: said again until it has.</summary>
-internal sealed class Repeat(HostMessage message, HashSet<HostId> unconfirmed, Action confirmed)
+internal sealed class Repeat(Func<HostId, HostMessage> message, HashSet<HostId> unconfirmed, Action confirmed)
 {
     public HashSet<HostId> Unconfirmed { get; } = unconfirmed;
 
     public long ResendAt { get; set; } = long.MinValue;
 
-    public HostMessage Message { get; } = message;
+    public HostMessage MessageFor(HostId host) => message(host);
 
     public void Confirmed() => confirmed();
 }
 
-/// <summary>What the old orderer of a hand-over, and the orderer of a deletion, still have to tell in this view.</summary>
+/// <summary>Hand-overs, deletions and batches of idle replicas that this host still has to tell of in this view. A batch has no incarnation.</summary>
 internal sealed class Repeats(MachineContext context)
 {
     private readonly Dictionary<(IncarnationId Incarnation, long Sequence), Repeat> _open = [];
 
     public bool IsEmpty => _open.Count == 0;
 
-    public void Begin(IncarnationId incarnation, long sequence, IEnumerable<HostId> hosts, HostMessage message, Action confirmed)
+    public int Count => _open.Count;
+
+    public void Begin(IncarnationId incarnation, long sequence, IEnumerable<HostId> hosts, HostMessage message, Action confirmed) =>
+        Begin(incarnation, sequence, hosts, _ => message, confirmed);
+
+    public void Begin(IncarnationId incarnation, long sequence, IEnumerable<HostId> hosts, Func<HostId, HostMessage> message, Action confirmed)
     {
         var repeat = new Repeat(message, [.. hosts.Where(host => host != context.Self)], confirmed);
         if (repeat.Unconfirmed.Count == 0)
@@ -56,6 +61,6 @@ internal sealed class Repeats(MachineContext context)
     {
         repeat.ResendAt = context.Now + context.Options.Resend;
         foreach (var host in repeat.Unconfirmed)
-            context.Send(host, repeat.Message);
+            context.Send(host, repeat.MessageFor(host));
     }
 }

@@ -115,9 +115,10 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
         if (replica.Fill?.Id != start.Fill)
         {
             replica.Empty();
-            (replica.State, replica.OrdererHost, replica.Tenure) = (start.State, from, start.Tenure);
-            replica.Fill = new FillTarget(start.Fill, start.State.Attributes, start.Sequence);
-            replica.FullHosts.UnionWith(start.FullHosts.Where(host => host != context.Self));
+            (replica.State, replica.OrdererHost, replica.Tenure) = (replicas.Shared(start.State), from, start.Tenure);
+            replica.TakeNote(start.NoteTerm, start.Note, context.Now);
+            replica.Fill = new FillTarget(start.Fill, replica.State.Attributes, start.Sequence);
+            replica.FullHosts = [.. start.FullHosts.Where(host => host != context.Self)];
             replica.Stage = ReplicaStage.Filling;
             replica.Log.Reset(start.Sequence);
             replica.Mark = start.Sequence;

@@ -9,11 +9,15 @@ namespace Checkpoint.Actors.Replication;
 ///   adopted --every host's logs and may serve--> START told --every beat says started--> all started
 /// </code>
 /// </summary>
-internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas)
+internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Fills fills)
 {
     private readonly Dictionary<HostId, HostMessage.Logs> _logs = [];
     private readonly Takeover _takeover = new(context, keeper, heartbeats);
-    private HostMessage.Start? _start;
+
+    /// <summary>The START as each other host gets it; null until this host, as the first of the view, has made it.</summary>
+    private Dictionary<HostId, HostMessage.Start>? _starts;
+    private HostMessage.Recover _question = new(0);
+    private (IdleForm Form, long Until) _answered;
     private long _askAt = long.MinValue;
     private long _tellAt = long.MinValue;
 
@@ -44,18 +48,26 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         WasFullForAll = IsFullForAll;
         IsStarted = false;
         _logs.Clear();
-        _start = null;
-        _askAt = _tellAt = long.MinValue;
+        (_starts, replicas.Serving) = (null, null);
+        fills.OnAdopted();
+        _question = new(view.Number, view.Hosts.Length > IdleItem.HostsMax ? IdleForm.Summaries : IdleForm.Digest);
+        _askAt = _tellAt = _answered.Until = long.MinValue;
     }
 
-    public void OnRecover(HostId from)
+    /// <summary>The question is repeated at each heartbeat, and a long answer may still be on its way.</summary>
+    public void OnRecover(HostId from, HostMessage.Recover question)
     {
-        if (keeper.Current?.Hosts[0] == from)
-            context.Send(from, OwnLogs());
+        if (keeper.Current?.Hosts[0] != from || (_answered.Form == question.Form && context.Now < _answered.Until))
+            return;
+        var logs = OwnLogs(question);
+        _answered = (question.Form, context.Now + TravelTime(logs));
+        context.Send(from, logs);
     }
 
     public void OnLogs(HostId from, HostMessage.Logs logs)
     {
+        if (logs.Form != _question.Form)
+            return;
         if (keeper.Current is { } view && view.Hosts[0] == context.Self && view.Contains(from) && _logs.TryAdd(from, logs))
             TryStart(view);
     }
@@ -71,7 +83,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
     {
         if (keeper.Current is not { } view || view.Hosts[0] != context.Self || keeper.IsLeftOut)
             return;
-        if (_start is null)
+        if (_starts is null)
         {
             if (context.Now >= _askAt)
                 Ask(view);
@@ -88,34 +100,106 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         _askAt = context.Now + context.Options.Heartbeat;
         foreach (var host in view.Hosts)
             if (host != context.Self && !_logs.ContainsKey(host))
-                context.Send(host, new HostMessage.Recover(view.Number));
+                context.Send(host, _question);
     }
 
     private void TryStart(View view)
     {
-        if (_start is not null || _logs.Count < view.Hosts.Length - 1 || !keeper.MayServe())
+        if (_starts is not null || _logs.Count < view.Hosts.Length - 1 || !keeper.MayServe())
             return;
-        _logs[context.Self] = OwnLogs();
-        _start = StartPlan.Make(view, _logs);
+        _logs[context.Self] = OwnLogs(_question);
+        var start = _question.Form >= IdleForm.List ? IdlePlan.Make(view, _logs, id => replicas.Peek(id)!.State) : PlanByDigest(view);
+        if (start is null)
+        {
+            _question = new(view.Number, _question.Form + 1) { Named = _question.Form == IdleForm.Digest ? [.. Summarized().Distinct()] : [] };
+            _logs.Clear();
+            Ask(view);
+            return;
+        }
+
         _logs.Clear();
-        CarryOut(view, _start);
+        _starts = view.Hosts.Index().Skip(1).ToDictionary(host => host.Item, host => StartFor(host.Index, view, start));
+        if (replicas.Active.Count == replicas.All.Count)
+        {
+            CarryOut(view, start);
+            Tell(view);
+            heartbeats.Hurry();
+            return;
+        }
+
+        // A pass over many idle replicas takes long. Messages leave at the end of a step, so this lets all hosts make it at the same time.
         Tell(view);
-        heartbeats.Hurry();
+        context.Jobs.Begin(new BatchJob(() =>
+        {
+            if (keeper.Current == view && !keeper.IsLeftOut)
+                OnStart(context.Self, start);
+        }));
     }
+
+    private IEnumerable<IncarnationId> Summarized() => _logs.Values.SelectMany(logs => logs.Summaries).Select(summary => summary.State.Incarnation);
+
+    /// <returns>Null unless each host has the same digest as this one or none, and no host knows anything else of a replica in it.</returns>
+    private HostMessage.Start? PlanByDigest(View view)
+    {
+        var hosts = 0UL;
+        foreach (var (index, host) in view.Hosts.Index())
+            if (_logs[host].Digest == replicas.Digest.Value)
+                hosts |= 1UL << index;
+            else if (_logs[host].Digest != 0)
+                return null;
+        if (Summarized().Concat(_logs.Values.SelectMany(logs => logs.Dropped)).Any(id => replicas.Peek(id) is { Fingerprint: not 0 }))
+            return null;
+        return StartPlan.Make(view, _logs) with { DigestHosts = hosts };
+    }
+
+    /// <summary>A host that lacks idle replicas is told their states.</summary>
+    private HostMessage.Start StartFor(int host, View view, HostMessage.Start start)
+    {
+        if ((start.DigestHosts >> host & 1) != 0)
+            return start;
+        List<IdleItem> idle = [.. start.Idle];
+        if (start.DigestHosts != 0)
+            foreach (var replica in replicas.All)
+                if (replica.Fingerprint != 0 && IdlePlan.ItemOf(view, replica.State, replica.Mark, start.DigestHosts) is { } item)
+                    idle.Add(item);
+
+        // The receiver gives each state its new primary.
+        return start with { DigestHosts = 0, Idle = idle, States = [.. idle.Where(item => !item.IsFullAt(host)).Select(item => replicas.Peek(item.Incarnation)!.State)] };
+    }
+
+    /// <summary>0 for a message that travels whole.</summary>
+    private long TravelTime(HostMessage message) =>
+        HostMessageCodec.EstimateBytes(message) is var bytes && bytes > LinkCodec.WholeMaxBytes ? bytes * context.Options.ResendPerByte : 0;
 
     private void Tell(View view)
     {
         _tellAt = context.Now + context.Options.Resend;
-        foreach (var host in view.Hosts)
-            if (host != context.Self && !(heartbeats.Of(host).View == view.Number && heartbeats.Of(host).IsStarted))
-                context.Send(host, _start!);
+        foreach (var (host, start) in _starts!.ToArray())
+        {
+            if (heartbeats.Of(host).View == view.Number && heartbeats.Of(host).IsStarted)
+            {
+                _starts!.Remove(host);
+                continue;
+            }
+
+            context.Send(host, start);
+            _tellAt = Math.Max(_tellAt, context.Now + context.Options.Resend + TravelTime(start));
+        }
     }
 
-    private HostMessage.Logs OwnLogs()
+    private HostMessage.Logs OwnLogs(HostMessage.Recover question)
     {
+        foreach (var id in question.Named)
+            if (replicas.Find(id) is { } named)
+                replicas.Digest.Remove(named);
+
         List<LogSummary> summaries = [];
-        foreach (var replica in replicas.All)
-            if (replica.IsFull)
+        List<IdleLog> idle = [];
+        var isDigest = question.Form < IdleForm.List;
+        foreach (var replica in isDigest ? replicas.Active.Where(replica => replica.Fingerprint == 0) : replicas.All)
+            if (replica is { IsFull: true, IsIdle: true } && question.Form == IdleForm.List)
+                idle.Add(new IdleLog(replica.Id, replica.Mark));
+            else if (replica.IsFull)
                 summaries.Add(new LogSummary(
                     replica.State,
                     true,
@@ -123,36 +207,38 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
                     replica.Mark,
                     replica.IsDeleted,
                     replica.IsSetAside));
-        return new HostMessage.Logs(keeper.Number, summaries, replicas.Dropped.ToArray());
+        return new HostMessage.Logs(keeper.Number, summaries, replicas.Dropped.ToArray()) { Form = question.Form, Digest = isDigest ? replicas.Digest.Value : 0, Idle = idle };
     }
 
     private void CarryOut(View view, HostMessage.Start start)
     {
-        var listed = start.Items.Select(item => item.State.Incarnation).ToHashSet();
-        foreach (var replica in replicas.All.Where(replica => !listed.Contains(replica.Id)).ToArray())
-            replicas.Drop(replica, isForGood: true);
-        replicas.Dropped.Reset(start.Deleted);
+        var idle = new IdleStart(replicas, fills, view, context.Self);
+        idle.CarryOut(start);
+        List<StartItem> items = [.. start.Items, .. idle.Active];
+        var listed = idle.Count;
+        foreach (var replica in items.Select(item => replicas.Find(item.State.Incarnation)).OfType<Replica>())
+            (replica.ListedIn, listed) = (view.Number, listed + 1);
+        if (listed < replicas.All.Count)
+            foreach (var replica in replicas.All.Where(replica => replica.ListedIn != view.Number).ToArray())
+                replicas.Drop(replica, isForGood: true);
+        replicas.Dropped.Reset(start.Deleted.Concat(idle.Deleted));
 
-        List<CheckpointName> ordered = [];
-        foreach (var item in start.Items)
-        {
+        replicas.Serving = view;
+        foreach (var item in items)
             CarryOut(view, item);
-            if (item.Orderer == context.Self)
-                ordered.Add(item.State.Name);
-        }
 
         IsStarted = true;
         WasFullForAll = replicas.IsFullForAll();
-        context.Log(MachineOutput.LogLevel.Info, $"{view} is started{_takeover.OnStarted()}: {start.Items.Count} checkpoints, {ordered.Count} ordered here");
+        var ordered = items.Count(item => item.Orderer == context.Self) + idle.OrderedHere;
+        context.Log(MachineOutput.LogLevel.Info, $"{view} is started{_takeover.OnStarted()}: {items.Count + idle.Count} checkpoints, {ordered} ordered here");
         Started(start);
         context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.ViewServing(view.Number, view.Hosts)));
-        if (ordered.Count > 0)
-            context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.Ordering(ordered)));
     }
 
     private void CarryOut(View view, StartItem item)
     {
         var replica = replicas.Find(item.State.Incarnation) ?? replicas.Add(item.State);
+        replicas.Digest.Remove(replica);
         var isFull = item.Full.Any(full => full.Host == context.Self);
         if (!isFull)
         {
@@ -160,12 +246,11 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             replica.Empty(); // Partial fills are thrown away at each change of view, and so is a copy without content when another has it.
         }
 
-        replica.State = item.State;
+        replica.State = replicas.Shared(item.State);
         replica.OrdererHost = item.Orderer;
         (replica.Tenure, replica.StartEnd) = (item.LogEnd, item.LogEnd);
         replica.Orderer = null;
-        replica.FullHosts.Clear();
-        replica.FullHosts.UnionWith(item.Full.Select(full => full.Host));
+        replica.FullHosts = [.. item.Full.Select(full => full.Host)];
 
         // What every full host has is stable: that is what the word means.
         var stable = item.Full.Min(full => full.LogEnd);

@@ -23,10 +23,46 @@ internal enum ReplicaStage
 /// </summary>
 internal sealed class Replica(IncarnationState state)
 {
+    // Made when they are first needed, and given up when the replica becomes idle.
+    private Queue<ChangeRequest>? _incoming;
+    private PumpTurn? _incomingTurn;
+    private PendingSections? _pending;
+    private Queue<Waiter>? _waiters;
+    private List<QueryRequest>? _waitingReads;
+    private OutgoingChanges? _outgoing;
+    private List<object>? _trackers;
+    private Orderer? _orderer;
+
     public IncarnationId Id { get; } = state.Incarnation;
 
+    /// <summary>Its index in <see cref="Replicas.Active"/>; -1 while it is idle.</summary>
+    public int ActiveIndex { get; set; } = -1;
+
+    public bool IsIdle => ActiveIndex < 0;
+
+    /// <summary>Its share of the <see cref="IdleDigest"/>; 0 if it is not in it.</summary>
+    public ulong Fingerprint { get; set; }
+
+    /// <summary>When it was last looked up.</summary>
+    public long UsedAt { get; set; }
+
+    /// <summary>The last view whose START listed it.</summary>
+    public long ListedIn { get; set; }
+
+    /// <summary>The next incarnation of the same name.</summary>
+    public Replica? Namesake { get; set; }
+
+    /// <summary>The run of the entity that last left or removed a note; 0 if none has.</summary>
+    public long NoteTerm { get; private set; }
+
+    /// <summary>From the entity's note; null while there is none.</summary>
+    public IReadOnlyList<NotedOpener>? NotedOpeners { get; private set; }
+
+    /// <summary>From the entity's note: the end of the retention by this host's monotonic clock.</summary>
+    public long WakeAt { get; private set; }
+
     /// <summary>Given at its creation, for good.</summary>
-    public CheckpointName Name { get; } = state.Name;
+    public CheckpointName Name => State.Name;
 
     /// <summary>As of the log's end; on a host without a log, as last told.</summary>
     public IncarnationState State { get; set; } = state;
@@ -53,9 +89,9 @@ internal sealed class Replica(IncarnationState state)
     public bool IsPublishing => Job is { IsPublishing: true };
 
     /// <summary>Changes of other hosts' sessions that wait until this orderer can look at them.</summary>
-    public Queue<ChangeRequest> Incoming { get; } = new();
+    public Queue<ChangeRequest> Incoming => _incoming ??= new();
 
-    public PumpTurn IncomingTurn { get; } = new();
+    public PumpTurn IncomingTurn => _incomingTurn ??= new();
 
     /// <summary>More work than this is done in slices.</summary>
     public long StepWorkMax { get; init; } = long.MaxValue;
@@ -63,7 +99,7 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>Null unless the stage is Full, or the last piece of a fill has come.</summary>
     public SectionTable? Table { get; private set; }
 
-    public PendingSections? Pending { get; private set; }
+    public PendingSections? Pending => _pending ??= Table is null ? null : new(Table, Saturating.ToInt32(StepWorkMax / ContentWork.PerElement), StepWorkMax);
 
     /// <summary>An update could not be taken in or applied here: the table is an empty one, and only the log and the control state go on.</summary>
     public bool IsSetAside { get; private set; }
@@ -83,36 +119,47 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>Entries up to here were rolled forward by START: they are history and act no more.</summary>
     public long StartEnd { get; set; }
 
-    /// <summary>Hosts whose acknowledgement makes an update stable, as of the log's end.</summary>
-    public HashSet<HostId> FullHosts { get; } = [];
+    /// <summary>Hosts whose acknowledgement makes an update stable, as of the log's end. Replicas share these lists.</summary>
+    public IReadOnlyList<HostId> FullHosts { get; set; } = [];
 
-    /// <summary>Set while this host orders.</summary>
+    /// <summary>Set while this host orders, unless the replica is idle.</summary>
     public Orderer? Orderer
     {
-        get;
+        get => _orderer;
         set
         {
-            field = value;
+            _orderer = value;
             Shown?.HideAll(Id); // An asynchronous checkpoint is read where it is ordered.
         }
     }
+
+    /// <summary>This host has sent it in a batch of idle replicas that some host has not confirmed yet.</summary>
+    public bool IsBeingCopied { get; set; }
 
     /// <summary>Set while this host is being filled.</summary>
     public FillTarget? Fill { get; set; }
 
     /// <summary>Who waits for an entry of this log to become stable, by rising sequence.</summary>
-    public Queue<Waiter> Waiters { get; } = new();
+    public Queue<Waiter> Waiters => _waiters ??= new();
 
     /// <summary>Reads that wait for the mark.</summary>
-    public List<QueryRequest> WaitingReads { get; } = [];
+    public List<QueryRequest> WaitingReads => _waitingReads ??= [];
 
     /// <summary>A job goes on with them.</summary>
     public bool IsServing { get; set; }
 
     /// <summary>Changes of this host's sessions, on their way or not yet.</summary>
-    public OutgoingChanges Outgoing => field ??= new(this);
+    public OutgoingChanges Outgoing => _outgoing ??= new(this);
 
-    public List<object> Trackers { get; } = [];
+    public List<object> Trackers => _trackers ??= [];
+
+    public bool IsTracked => _trackers is { Count: > 0 };
+
+    /// <summary>Its whole log is applied, and no request or job needs it.</summary>
+    public bool IsSettled =>
+        Stage != ReplicaStage.Filling && !IsSetAside && Log.IsEmpty && Mark == Log.End && Log.End >= (IsFull ? StartEnd : 0) && Job is null && !IsServing
+        && _incoming is null or { Count: 0 } && _incomingTurn is null or { IsFree: true } && _waiters is null or { Count: 0 }
+        && _waitingReads is null or { Count: 0 } && _outgoing is null or { IsAnySent: false, Held.Count: 0, Turn.IsFree: true };
 
     /// <summary>Where clients of this machine see sections of it; null: nowhere.</summary>
     public ShownSections? Shown { get; init; }
@@ -131,7 +178,7 @@ internal sealed class Replica(IncarnationState state)
     public long FootprintBytes => (Table?.FootprintBytes ?? Fill?.BytesTaken ?? 0) + (Table?.DeletionsBytes ?? 0) + Math.Max(Log.Bytes, PendingGrowth);
 
     /// <summary>Bytes by which what is taken in will make the sections longer. A write far beyond a section's end adds more than it has.</summary>
-    public long PendingGrowth => Pending is { } pending ? pending.BytesUsed - Table!.BytesUsed : 0;
+    public long PendingGrowth => _pending is { } pending ? pending.BytesUsed - Table!.BytesUsed : 0;
 
     /// <summary>The next entry of the order enters the log, and what it says of the state counts at once; content waits to be taken in, and for the mark.</summary>
     public void Append(LogEntry entry)
@@ -139,7 +186,8 @@ internal sealed class Replica(IncarnationState state)
         Log.Append(entry);
         if (entry.Body is LogBody.Content)
             return;
-        Shown?.HideAll(Id);
+        if (entry.Body is not (LogBody.Noted or LogBody.Compare))
+            Shown?.HideAll(Id);
         Learn(entry);
     }
 
@@ -159,10 +207,10 @@ internal sealed class Replica(IncarnationState state)
         Shown?.HideAll(Id);
         Table = table;
         Mark = table.Sequence;
-        Pending = new PendingSections(table, Saturating.ToInt32(StepWorkMax / ContentWork.PerElement), StepWorkMax);
+        _pending = null;
         for (var sequence = Math.Max(Log.First, Mark + 1); sequence <= Log.End; sequence++)
             if (Log[sequence].Body is LogBody.Content content)
-                Pending.Add(content.Op, sequence, Log[sequence].Time);
+                Pending!.Add(content.Op, sequence, Log[sequence].Time);
     }
 
     /// <summary>The content is lost here, at <see cref="Mark"/>: its memory and its share of the map are given back.</summary>
@@ -175,7 +223,7 @@ internal sealed class Replica(IncarnationState state)
         Fill?.GiveUp(); // Its last piece would bring a table that is behind the log.
         (IsSetAside, SetAsideAt) = (true, sequence);
         Table = SectionTable.Restore(State.Attributes, Mark, null, 0);
-        Pending = new PendingSections(Table);
+        _pending = new PendingSections(Table);
     }
 
     /// <summary>Throws away a partial copy, or what a lost one left.</summary>
@@ -186,13 +234,31 @@ internal sealed class Replica(IncarnationState state)
         Shown?.HideAll(Id);
         StableTo = 0;
         Table?.Release();
-        (Table, Pending, Fill, Orderer) = (null, null, null, null);
+        (Table, _pending, Fill, Orderer) = (null, null, null, null);
         (IsSetAside, SetAsideAt) = (false, 0);
         Stage = ReplicaStage.Absent;
         Log.Reset(0);
         Mark = 0;
-        FullHosts.Clear();
+        FullHosts = [];
     }
+
+    /// <summary>Gives up all that only a replica in use needs. This host remains the primary if it was, so cached sections stay valid.</summary>
+    public void Shrink()
+    {
+        (_incoming, _incomingTurn, _pending, _waiters, _waitingReads, _outgoing, _orderer) = (null, null, null, null, null, null, null);
+        if (!IsTracked)
+            _trackers = null;
+        Log.Trim();
+    }
+
+    /// <summary>The primary of a replica that was idle goes on ordering.</summary>
+    public void Resume(Orderer orderer) => _orderer = orderer;
+
+    public void TakeNote(long term, EntityNote? note, long now) =>
+        (NoteTerm, NotedOpeners, WakeAt) = (term, note?.Openers, note is null ? 0 : Remaining.From(note.WakeAfter, now));
+
+    /// <summary>The note as it is sent to another host now.</summary>
+    public EntityNote? NoteAt(long now) => NotedOpeners is null ? null : new(Remaining.Of(WakeAt, now), NotedOpeners);
 
     /// <summary>
     /// Between a view and its START nothing more is begun: a hand-over would act in a view that did not write it. What is being applied goes on, since it is
@@ -220,6 +286,8 @@ internal sealed class Replica(IncarnationState state)
         {
             case LogBody.Created:
             case LogBody.Deleted:
+            case LogBody.Noted:
+            case LogBody.Compare:
                 break;
             case LogBody.Retention retention:
                 State = State with { RetentionDuration = retention.Duration };
@@ -232,7 +300,8 @@ internal sealed class Replica(IncarnationState state)
                     State = State with { Replicas = [.. State.Replicas, added.Host] };
                 break;
             case LogBody.Full full:
-                FullHosts.Add(full.Host);
+                if (!FullHosts.Contains(full.Host))
+                    FullHosts = [.. FullHosts, full.Host];
                 break;
             case LogBody.HandOver over:
                 State = State.After(over);

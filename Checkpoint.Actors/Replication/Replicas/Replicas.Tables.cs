@@ -91,6 +91,18 @@ internal sealed partial class Replicas
 
     public MapShare? Share(IncarnationState state) => map is null ? null : new MapShare(map, state.Incarnation, state.Attributes);
 
+    /// <summary>Makes a small table from its only piece, and shows it to the map.</summary>
+    private void MakeAtOnce(Replica replica, ReadOnlyMemory<byte> piece) => Hold(replica, share =>
+    {
+        context.Options.ContentFault?.Invoke(ContentStep.Fill, replica.Name, null);
+        var builder = new TableBuilder(replica.State.Attributes, replica.Mark);
+        builder.Take(piece);
+        var maker = builder.Begin(share);
+        maker.Step(int.MaxValue);
+        ShowAll(replica, maker.Pages);
+        return maker.Table;
+    });
+
     private void Hold(Replica replica, TableMaker maker, Exception? failure)
     {
         if (failure is not null)
@@ -108,6 +120,6 @@ internal sealed partial class Replicas
         context.Out(new MachineOutput.Map(new SectionMapProtocol.Dropped(replica.Id)));
         if (pages.Count > 0)
             context.Out(new MachineOutput.Map(
-                new SectionMapProtocol.PagesChanged(replica.Id, replica.State.Attributes, replica.Table!.Sequence, pages)));
+                new SectionMapProtocol.PagesChanged(replica.Id, replica.State.Attributes, replica.Table?.Sequence ?? replica.Mark, pages)));
     }
 }

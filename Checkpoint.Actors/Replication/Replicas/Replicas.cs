@@ -9,11 +9,11 @@ namespace Checkpoint.Actors.Replication;
 internal sealed partial class Replicas(MachineContext context, MapCapacity? map, ShownSections? shown = null)
 {
     private readonly Dictionary<IncarnationId, Replica> _all = [];
-    private readonly Dictionary<CheckpointName, List<Replica>> _byName = [];
+    private readonly Dictionary<CheckpointName, Replica> _byName = [];
     private bool _isStale;
-    private long _countedIn;
     private (long Calm, bool IsFull) _fullIn;
 
+    /// <summary>Idle ones too. Periodic work uses <see cref="Active"/>.</summary>
     public Dictionary<IncarnationId, Replica>.ValueCollection All => _all.Values;
 
     /// <summary>Those that have something under way which time may move on.</summary>
@@ -42,19 +42,41 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
     /// <summary>The replica is gone; what its own host still has under way for it has to be answered.</summary>
     public Action<Replica> Gone { get; set; } = _ => { };
 
-    public Replica? Find(IncarnationId id) => _all.GetValueOrDefault(id);
+    /// <summary>An idle replica becomes active.</summary>
+    public Replica? Find(IncarnationId id)
+    {
+        if (!_all.TryGetValue(id, out var replica))
+            return null;
+        Activate(replica);
+        return replica;
+    }
+
+    /// <summary>An idle replica stays so, and may only be looked at.</summary>
+    public Replica? Peek(IncarnationId id) => _all.GetValueOrDefault(id);
 
     /// <summary>The incarnations of one name, deleted ones too as long as they are here. Their number is small: the linked one, and unlinked ones still open.</summary>
-    public IReadOnlyList<Replica> Named(CheckpointName name) => _byName.TryGetValue(name, out var named) ? named : [];
+    public IReadOnlyList<Replica> Named(CheckpointName name)
+    {
+        List<Replica> named = [];
+        for (var replica = _byName.GetValueOrDefault(name); replica is not null; replica = replica.Namesake)
+            named.Insert(0, replica);
+        return named;
+    }
 
     public Replica Add(IncarnationState state)
     {
-        var replica = new Replica(state) { StepWorkMax = context.Options.StepWorkMax, Shown = shown };
+        var replica = AddIdle(state);
+        Enlist(replica);
+        return replica;
+    }
+
+    /// <summary>An incarnation of which this host holds nothing yet.</summary>
+    public Replica AddIdle(IncarnationState state)
+    {
+        var replica = new Replica(Shared(state)) { StepWorkMax = context.Options.StepWorkMax, Shown = shown, Namesake = _byName.GetValueOrDefault(state.Name) };
         _all.Add(replica.Id, replica);
-        if (_byName.TryGetValue(replica.Name, out var named))
-            named.Add(replica);
-        else
-            _byName.Add(replica.Name, [replica]);
+        _byName[replica.Name] = replica;
+        _idleLacking++;
         return replica;
     }
 
@@ -63,8 +85,8 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
     {
         var replica = Add(state);
         replica.Stage = ReplicaStage.Full;
-        replica.FullHosts.UnionWith(fullHosts);
-        Hold(replica, share => new SectionTable(state.Attributes, state.CreationTime, share));
+        replica.FullHosts = [.. fullHosts];
+        Hold(replica, share => new SectionTable(replica.State.Attributes, state.CreationTime, share));
         return replica;
     }
 
@@ -72,6 +94,8 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
     public void Append(Replica replica, LogEntry entry)
     {
         replica.Append(entry);
+        if (entry.Body is LogBody.Noted noted)
+            replica.TakeNote(noted.Term, noted.Note, context.Now);
         if (replica.Outgoing.IsAnySent && entry.Body is LogBody.Content update)
             replica.Outgoing.See(entry, update);
         try
@@ -134,18 +158,9 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
     public void Recount()
     {
         _isStale = false;
-        BytesUsed = 0;
-        foreach (var replica in _all.Values)
+        BytesUsed = _idleBytes;
+        foreach (var replica in _active)
             BytesUsed += replica.FootprintBytes;
-    }
-
-    /// <summary>At each heartbeat: once in a calm, since nothing changes in it.</summary>
-    public void RecountUnlessCalm()
-    {
-        if (context.Calm != 0 && _countedIn == context.Calm)
-            return;
-        _countedIn = context.Calm;
-        Recount();
     }
 
     public bool IsFullForAll()
@@ -157,7 +172,9 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
 
     private bool AreAllFull()
     {
-        foreach (var replica in _all.Values)
+        if (_idleLacking > 0)
+            return false;
+        foreach (var replica in _active)
             if (!replica.IsFull)
                 return false;
         return true;
@@ -238,7 +255,13 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
     public void Drop(Replica replica, bool isForGood)
     {
         if (_all.Remove(replica.Id))
+        {
             RemoveName(replica);
+            Digest.Remove(replica);
+            Enlist(replica);
+            Delist(replica);
+        }
+
         Busy.Remove(replica);
         if (isForGood)
             Dropped.Add(replica.Id);
@@ -254,9 +277,16 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
 
     private void RemoveName(Replica replica)
     {
-        var named = _byName[replica.Name];
-        named.Remove(replica);
-        if (named.Count == 0)
+        var before = _byName[replica.Name];
+        if (before != replica)
+        {
+            while (before.Namesake != replica)
+                before = before.Namesake!;
+            before.Namesake = replica.Namesake;
+        }
+        else if (replica.Namesake is { } next)
+            _byName[replica.Name] = next;
+        else
             _byName.Remove(replica.Name);
     }
 
@@ -301,6 +331,19 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
         table.Advance(entry.Sequence);
         if (entry.Body is LogBody.Created)
             ShowAll(replica, replica.Table!.AllPages()); // The default section.
+        if (entry.Body is LogBody.Compare compare)
+            context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.ToCompare(
+                compare, entry.Sequence, FullHostsAt(replica, entry.Sequence), replica.IsSetAside ? null : [.. table.Sections.Values])));
+    }
+
+    /// <summary>A host that a later update declares full may have got its snapshot after this one.</summary>
+    private static List<HostId> FullHostsAt(Replica replica, long sequence)
+    {
+        var hosts = replica.FullHosts.ToList();
+        for (var later = sequence + 1; later <= replica.Log.End; later++)
+            if (replica.Log[later].Body is LogBody.Full full)
+                hosts.Remove(full.Host);
+        return hosts;
     }
 
     /// <returns>True when the replica is gone.</returns>

@@ -5,7 +5,7 @@ namespace Checkpoint.Actors.Replication;
 /// <summary>A stretch of an incarnation's one order, without holes: a ring that grows. Entries enter at the end and leave at the front.</summary>
 internal sealed class UpdateLog
 {
-    private LogEntry[] _ring = new LogEntry[8];
+    private LogEntry[] _ring = [];
 
     /// <summary>The sequence of the oldest entry that is still here; End + 1 when there is none.</summary>
     public long First { get; private set; } = 1;
@@ -33,6 +33,13 @@ internal sealed class UpdateLog
     {
         Array.Clear(_ring);
         (First, End, Bytes) = (end + 1, end, 0);
+    }
+
+    /// <summary>An empty log gives its memory back.</summary>
+    public void Trim()
+    {
+        if (IsEmpty)
+            _ring = [];
     }
 
     /// <exception cref="InvalidOperationException">A hole would come about.</exception>
@@ -79,7 +86,7 @@ internal sealed class UpdateLog
 
     private void Grow()
     {
-        var ring = new LogEntry[_ring.Length * 2];
+        var ring = new LogEntry[Math.Max(8, _ring.Length * 2)];
         for (var sequence = First; sequence <= End; sequence++)
             ring[(int)(sequence & (ring.Length - 1))] = _ring[(int)(sequence & (_ring.Length - 1))];
         _ring = ring;

@@ -189,7 +189,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
     public void OnAdopted()
     {
         _ahead.Clear();
-        foreach (var replica in replicas.All)
+        foreach (var replica in replicas.Active)
             while (replica.Incoming.TryDequeue(out var incoming))
                 Forget(incoming);
     }

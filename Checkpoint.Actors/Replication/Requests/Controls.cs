@@ -89,6 +89,10 @@ internal sealed class Controls(
                     : Order(control, replica, orderer, new LogBody.ReplicaAdded(add.Host));
             case ControlBody.SetActive set:
                 return SetActive(control, replica, orderer, set.To);
+            case ControlBody.SetNote set:
+                return SetNote(control, replica, orderer, set);
+            case ControlBody.Compare compare:
+                return Order(control, replica, orderer, new LogBody.Compare(compare.Asker, compare.Number));
             default:
                 throw new InvalidOperationException($"No rule executes {control.Body.GetType().Name}.");
         }
@@ -97,7 +101,7 @@ internal sealed class Controls(
     /// <summary>Gives an orderer away (drain). False when nobody else is full, or it is closing already.</summary>
     public bool HandOver(Replica replica, HostId to, bool makesActive)
     {
-        if (replica.Orderer is not { CanOrder: true } orderer || !replica.FullHosts.Contains(to))
+        if (replica.Orderer is not { CanHandOver: true } orderer || !replica.FullHosts.Contains(to))
             return false;
         orderer.Order(new LogBody.HandOver(to, makesActive));
         orderer.Settle();
@@ -128,6 +132,24 @@ internal sealed class Controls(
         return true;
     }
 
+    /// <summary>A late note of an earlier run would hide that an entity runs, and nobody would start it again after a crash.</summary>
+    private bool SetNote(ControlRequest control, Replica replica, Orderer orderer, ControlBody.SetNote set)
+    {
+        if (set.Note is not null && replica.NoteTerm != 0 && replica.NoteTerm != set.Term)
+        {
+            control.Answer(new(AisStatus.BadOperation, $"the entity of term {replica.NoteTerm} has started since"));
+            return true;
+        }
+
+        if (set.Term == replica.NoteTerm && (set.Note is null) == (replica.NotedOpeners is null))
+            return Attach(control, replica);
+        if (!Order(control, replica, orderer, new LogBody.Noted(set.Term, set.Note)))
+            return false;
+        if (set.Note is { WakeAfter: not AisTime.End })
+            context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.WakeUp(replica.Name, replica.WakeAt)));
+        return true;
+    }
+
     private bool SetActive(ControlRequest control, Replica replica, Orderer orderer, HostId to)
     {
         var isActive = replica.OrdererHost == to && (!replica.IsCollocated || replica.IsSynchronous || replica.State.Active == to);
@@ -139,7 +161,7 @@ internal sealed class Controls(
             return true;
         }
 
-        if (!orderer.CanOrder)
+        if (!orderer.CanHandOver)
             return false;
         requests.Put(control, RequestStage.Taken);
         control.HandOver = orderer.Order(new LogBody.HandOver(to, MakesActive: true)).Sequence;

@@ -57,6 +57,9 @@ internal sealed class Peer(HostId host)
     /// <summary>Its last heartbeat said that its start is over, and that it is full for every checkpoint.</summary>
     public bool HasArrived { get; set; }
 
+    /// <summary>Its last heartbeat said that it cannot run entities yet.</summary>
+    public bool LacksShard { get; set; }
+
     /// <summary>It has the START of <see cref="View"/>.</summary>
     public bool IsStarted { get; set; }
 

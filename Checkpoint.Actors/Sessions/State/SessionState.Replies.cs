@@ -65,6 +65,8 @@ public sealed partial class SessionState
                 RemoveHandle(pending.Handle!, effects);
             Finish(pending, reply.Status, reason, effects);
         }
+
+        AttachMore(now, effects);
     }
 
     /// <summary>The answer to an administration command.</summary>

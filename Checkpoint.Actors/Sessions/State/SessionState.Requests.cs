@@ -123,8 +123,24 @@ public sealed partial class SessionState
         return pending.Slice.Count > 0;
     }
 
+    private bool MayAttach => _asked.Values.Count(asked => asked.Command is Attach) < AttachesMax;
+
+    private void AttachMore(SessionNow now, List<SessionEffect> effects)
+    {
+        while (_toAttach.Count > 0 && MayAttach)
+            if (_toAttach.Dequeue() is var next && _pending.Contains(next))
+                Ask(next, now, effects);
+    }
+
     private void Ask(PendingRequest pending, SessionNow now, List<SessionEffect> effects)
     {
+        if (pending.Command is Attach && !MayAttach)
+        {
+            pending.RetryAt = AisTime.End;
+            _toAttach.Enqueue(pending);
+            return;
+        }
+
         if (pending.Command is Read or IterationNext && !_held.MayAsk(pending))
             return;
         pending.Room = pending.Command switch

@@ -28,6 +28,10 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     /// <summary>Above every number that a session gives in its life: what takes its place goes on behind it.</summary>
     private const ulong AdoptedNumberMin = 1UL << 56;
 
+    /// <summary>Attaches on their way at a time. Each may start an entity, and the opens of other clients would wait behind thousands.</summary>
+    private const int AttachesMax = 32;
+
+    private readonly Queue<PendingRequest> _toAttach = new();
     private readonly Dictionary<ulong, OpenHandle> _handles = [];
     private readonly Dictionary<ulong, SectionIteration> _iterations = [];
     private readonly Dictionary<ulong, PendingRequest> _asked = [];
@@ -100,6 +104,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
         foreach (var lane in _lanes.Values.ToList())
             foreach (var change in lane.Resume(now.Monotonic))
                 Ask(change, now, effects);
+        AttachMore(now, effects);
         _closings.Proceed(NextNumber, now, effects);
         _owned.Proceed(id, NextNumber, now, effects);
         if (_isLeaving && !IsEnded && _pending.Count == 0 && now.Monotonic >= _leaveBy)
@@ -204,6 +209,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
         _pending.Clear();
         _lanes.Clear();
         _held.Clear();
+        _toAttach.Clear();
     }
 
     private void FinishIfDone(List<SessionEffect> effects)

@@ -44,12 +44,22 @@ internal sealed partial class ConnectionState
             return;
 
         if (_handles.Unsettled.Count > 0)
-            foreach (var handle in _handles.Unsettled.Where(handle => handle.OwnRequestAt <= now).ToList())
-                SendOwn(handle, now, effects);
+            SettleHandles(now, effects);
 
         while (_pending.Count < OutstandingMax && _ready.TryDequeue(out var call))
             if (!call.IsAnswered)
                 SendCall(call, now, effects);
+    }
+
+    /// <summary>Handles for which a call waits go first. The others go a few at a time, so that they leave room for calls however many they are.</summary>
+    private void SettleHandles(long now, List<ConnectionEffect> effects)
+    {
+        _wanted.RemoveWhere(handle => handle.Phase != HandlePhase.Detached);
+        foreach (var handle in _wanted.Where(handle => handle.OwnRequestAt <= now))
+            SendOwn(handle, now, effects);
+        var room = OwnRequestsMax - _pending.Values.Count(request => request.Handle?.OwnRequestAt > now);
+        foreach (var handle in _handles.Unsettled.Where(handle => handle.OwnRequestAt <= now).Take(room))
+            SendOwn(handle, now, effects);
     }
 
     private void SendCall(Call call, long now, List<ConnectionEffect> effects)

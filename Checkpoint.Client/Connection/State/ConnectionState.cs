@@ -16,7 +16,12 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
 {
     private const string NoAnswer = "no contact point has answered";
 
+    private const int OwnRequestsMax = 4;
+
     private readonly HandleTable _handles = new();
+
+    /// <summary>Detached handles that the application has called.</summary>
+    private readonly HashSet<OpenHandle> _wanted = [];
     private readonly DeadlineTable<Call> _deadlines = new();
     private readonly Dictionary<ulong, PendingRequest> _pending = [];
     private readonly Queue<SessionProtocol.Command> _toGiveBackAgain = new();
@@ -93,8 +98,13 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
             call.Answer(Refusal(AisStatus.BadHandle, "the handle is closed, or its checkpoint no longer exists"));
         else if (handle.Phase == HandlePhase.Detached && call.Command is SessionProtocol.Close)
             CloseDetached(handle, call, effects);
+        else if (handle.Phase == HandlePhase.Attached)
+            Enqueue(_ready, call, now, effects);
         else
-            Enqueue(handle.Phase == HandlePhase.Attached ? _ready : handle.Waiting, call, now, effects);
+        {
+            _wanted.Add(handle);
+            Enqueue(handle.Waiting, call, now, effects);
+        }
     }
 
     /// <summary>The application no longer waits. What was sent may still be done.</summary>

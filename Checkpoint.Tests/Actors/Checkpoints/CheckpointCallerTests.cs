@@ -91,10 +91,10 @@ public sealed class CheckpointCallerTests : TestKit
     {
         await SettleAsync(); // It listens now.
         Sys.EventStream.Publish(new ReplicaAgentProtocol.ViewServing(2, [A, B]));
-        _caller.Tell(CheckpointRegion.LeaveNow.Instance, TestActor);
-        await _region.ExpectMsgAsync<CheckpointRegion.LeaveNow>(Patience);
-        _region.Reply(CheckpointRegion.Left.Instance);
-        await ExpectMsgAsync<CheckpointRegion.Left>(Patience);
+        _caller.Tell(EntityAdmission.LeaveNow.Instance, TestActor);
+        await _region.ExpectMsgAsync<EntityAdmission.LeaveNow>(Patience);
+        _region.Reply(EntityAdmission.Left.Instance);
+        await ExpectMsgAsync<EntityAdmission.Left>(Patience);
         _caller.Tell(Unlink(), TestActor);
         var question = await PostedAsync<Unlink>(B);
         Sys.EventStream.Publish(new ReplicaAgentProtocol.ViewServing(3, [A, B, C]));

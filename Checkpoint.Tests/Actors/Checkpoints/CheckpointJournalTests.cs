@@ -53,7 +53,7 @@ public sealed class CheckpointJournalTests : EntityTestKit
         {
             var over = new TaskCompletionSource();
             Func<IActorRef, Props> entity = agent => CheckpointActor.Props(
-                CheckpointEntityId.Of(Name), new NodeServices(A, "a", Clock) { Agent = agent }, Options, _ => agent, () => new IncarnationId(Guid.NewGuid()), ActorRefs.Nobody);
+                CheckpointEntityId.Of(Name), new NodeServices(A, "a", Clock) { Agent = agent }, Options, _ => agent, () => new IncarnationId(Guid.NewGuid()), ActorRefs.Nobody, ActorRefs.Nobody);
             Sys.ActorOf(EntityRehearsal.Props(A, Name, entity, over));
             await over.Task.WaitAsync(Patience);
         }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster.Sharding;
 using Akka.TestKit;
 using Akka.TestKit.Xunit2;
 using Checkpoint.Actors.Checkpoints;
@@ -11,7 +12,7 @@ using static Checkpoint.Tests.Actors.Checkpoints.Some;
 
 namespace Checkpoint.Tests.Actors.Checkpoints;
 
-/// <summary>The regions of two hosts whose views change at different times.</summary>
+/// <summary>The admissions of two hosts whose views change at different times.</summary>
 public sealed class CheckpointMoveTests : TestKit
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -29,7 +30,6 @@ public sealed class CheckpointMoveTests : TestKit
     {
         _memory = new MemoryWatch(() => (_percent, 100), () => { });
         (_a, _b) = (Region(A), Region(B));
-        EntityTestKit.StartLostCommands(this, _a.Path);
     }
 
     [Fact(DisplayName = "Hosts that know different views refuse what is not at home on them; nobody passes a command on, and no view means no home")]
@@ -66,10 +66,10 @@ public sealed class CheckpointMoveTests : TestKit
     {
         View(_a, 1, A);
         await AskAsync(_a);
-        await _a.Ask<CheckpointRegion.Left>(CheckpointRegion.LeaveNow.Instance, Patience);
+        await _a.Ask<EntityAdmission.Left>(EntityAdmission.LeaveNow.Instance, Patience);
         View(_a, 1); // As the caller tells it.
         await RefusedAsync(_a);
-        await _b.Ask<CheckpointRegion.Left>(CheckpointRegion.LeaveNow.Instance, Patience);
+        await _b.Ask<EntityAdmission.Left>(EntityAdmission.LeaveNow.Instance, Patience);
     }
 
     [Fact(DisplayName = "A host whose memory is nearly over opens no checkpoint for anybody; closes, unlinks and re-attached handles find their entity")]
@@ -87,7 +87,7 @@ public sealed class CheckpointMoveTests : TestKit
     public async Task Many_starts()
     {
         View(_a, 1, A);
-        foreach (var i in Enumerable.Range(0, CheckpointRegion.StartsMax))
+        foreach (var i in Enumerable.Range(0, EntityAdmission.StartsMax))
             Assert.IsType<Done>(await AskAsync(_a, OpenOf(i)));
         await RefusedAsync(_a);
         Assert.IsType<Done>(await AskAsync(_a, OpenOf(0)));
@@ -108,15 +108,42 @@ public sealed class CheckpointMoveTests : TestKit
 
     private static async Task RefusedAsync(IActorRef region) => Assert.Equal(AisStatus.TryAgain, Assert.IsType<Refused>(await AskAsync(region)).Status);
 
-    private IActorRef Region(HostId host) => Sys.ActorOf(CheckpointRegion.Props(host, _memory, _ => Props.Create(() => new StandInEntity())));
+    private IActorRef Region(HostId host)
+    {
+        var shard = Sys.ActorOf(Props.Create(() => new StandInShard()));
+        var admission = Sys.ActorOf(EntityAdmission.Props(host, _memory, new HostCounters(), shard));
+        EntityTestKit.StartLostCommands(this, shard.Path, admission);
+        shard.Tell(admission);
+        return admission;
+    }
+
+    private sealed class StandInShard : ReceiveActor
+    {
+        private IActorRef _admission = ActorRefs.Nobody;
+
+        public StandInShard()
+        {
+            Receive<IActorRef>(admission => _admission = admission);
+            Receive<ShardingEnvelope>(envelope =>
+                (Context.Child(envelope.EntityId) is var child && !child.IsNobody() ? child : Context.ActorOf(Props.Create<StandInEntity>(_admission), envelope.EntityId))
+                .Forward(envelope.Message));
+        }
+    }
 
     private sealed class StandInEntity : ReceiveActor
     {
-        public StandInEntity()
+        private readonly IActorRef _admission;
+
+        protected override void PreStart() => _admission.Tell(new EntityAdmission.Running(Self.Path.Name));
+
+        protected override void PostStop() => _admission.Tell(new EntityAdmission.Stopped(Self.Path.Name));
+
+        public StandInEntity(IActorRef admission)
         {
+            _admission = admission;
             Receive<Unlink>(unlink =>
             {
-                Context.Parent.Tell(CheckpointRegion.Started.Instance);
+                admission.Tell(new EntityAdmission.Started(Self.Path.Name));
                 Sender.Tell(new Done(unlink.Number));
             });
             Receive<Open>(open => Sender.Tell(new Done(open.Number)));

@@ -25,7 +25,7 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
     {
         var (_, host, _) = await StartAsync(TimeSpan.Zero);
         // Not through the caller, which asks again, and for which an entity stays until no copy can come any more.
-        var region = await Sys.ActorSelection("/user/checkpoint-region").ResolveOne(Patience);
+        var region = await Sys.ActorSelection("/user/checkpoint-admission").ResolveOne(Patience);
         for (ulong i = 1; i <= 40; i++)
         {
             var opener = Opener(host, handle: i);
@@ -56,7 +56,7 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
     public async Task Broken_history()
     {
         await StartAsync(TimeSpan.FromHours(1));
-        var region = await Sys.ActorSelection("/user/checkpoint-region").ResolveOne(Patience);
+        var region = await Sys.ActorSelection("/user/checkpoint-admission").ResolveOne(Patience);
         foreach (var row in (CheckpointEvents.IEvent[])[new CheckpointEvents.TermStarted(Name, 1), new CheckpointEvents.Unlinked(Incarnation(1))])
             await Sys.ActorOf(Props.Create(() => new Historian())).Ask<CheckpointEvents.IEvent>(row, Patience);
         for (ulong i = 1; i <= 2; i++)
@@ -87,7 +87,7 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
         var (_, _, agent) = await StartAsync(TimeSpan.FromHours(1));
         agent.Lives[Incarnation(9)] = true;
         await Sys.ActorSelection("/user/checkpoint-waker").Ask<ActorIdentity>(new Identify(null), Patience); // It listens now.
-        Sys.EventStream.Publish(new ReplicaAgentProtocol.Ordering([Name]));
+        Sys.EventStream.Publish(new ReplicaAgentProtocol.WakeUp(Name, At: 0));
         await AwaitConditionAsync(() => Task.FromResult(agent.Lives.IsEmpty), Patience);
     }
 

@@ -35,12 +35,12 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
 
     private protected StandInAgent Agent => _agent ??= new StandInAgent(CreateTestProbe("agent"));
 
-    private protected TestProbe Region => _region ??= NewRegion();
+    private protected TestProbe Region => _region ??= CreateTestProbe("shard");
 
     private protected TestProbe Waker => _waker ??= CreateTestProbe("waker");
 
     private protected CheckpointEntityOptions Options { get; set; } =
-        CheckpointEntityOptions.From(Akka.Configuration.Config.Empty) with { AbsentLinger = TimeSpan.FromHours(1) };
+        CheckpointEntityOptions.From(Akka.Configuration.Config.Empty) with { AbsentLinger = TimeSpan.FromHours(1), PassivateAfter = TimeSpan.FromDays(1000) };
 
     private protected IActorRef Entity { get; private set; } = ActorRefs.Nobody;
 
@@ -55,20 +55,13 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
     }
 
     /// <summary>Returns when it listens: a dead letter that comes before its start is answered by nobody.</summary>
-    internal static IActorRef StartLostCommands(TestKitBase kit, ActorPath region)
+    internal static IActorRef StartLostCommands(TestKitBase kit, ActorPath shard, IActorRef? admission = null)
     {
-        var lostCommands = kit.Sys.ActorOf(LostCommands.Props(region));
+        var lostCommands = kit.Sys.ActorOf(LostCommands.Props(shard, admission ?? ActorRefs.Nobody));
         var asker = kit.CreateTestProbe();
         asker.Send(lostCommands, new Identify(null));
         asker.ExpectMsg<ActorIdentity>(Patience);
         return lostCommands;
-    }
-
-    private TestProbe NewRegion()
-    {
-        var region = CreateTestProbe("region");
-        region.IgnoreMessages(message => message is CheckpointRegion.Started);
-        return region;
     }
 
     /// <param name="home">The host that it is on; A unless told.</param>
@@ -84,7 +77,8 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
             Options,
             host => _registries[host].Ref,
             () => Some.Incarnation(Interlocked.Increment(ref _incarnations)),
-            Waker.Ref));
+            Waker.Ref,
+            ActorRefs.Nobody));
     }
 
     /// <summary>As a host's death would: nothing is finished.</summary>

@@ -21,8 +21,8 @@ internal sealed class StandInAgent
         probe.IgnoreMessages(_ => true);
         probe.SetAutoPilot(new DelegateAutoPilot((sender, message) =>
         {
-            if (message is not ReplicaAgent.TakeLetters)
-                Hear((ICommand)message, sender);
+            if (message is ICommand command)
+                Hear(command, sender);
             return AutoPilot.KeepRunning;
         }));
     }
@@ -53,6 +53,12 @@ internal sealed class StandInAgent
         _heard.Enqueue(command);
         if (_rule(command) is not { } status)
             return;
+        if (command is GetWakeUps)
+        {
+            sender.Tell(new WakeUps(command.Number, []));
+            return;
+        }
+
         if (command is GetLive)
         {
             sender.Tell(status == AisStatus.Ok

@@ -1,6 +1,8 @@
 using Akka.Configuration;
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Existence;
+using Checkpoint.Actors.Replication;
+using Checkpoint.Protocol;
 using Xunit;
 using static Checkpoint.Tests.Actors.Checkpoints.Some;
 
@@ -18,6 +20,24 @@ public sealed class EntityMachineTests
 
         Assert.Null(refused.Of(new RequestId(default, 0)));
         Assert.Equal(1UL, refused.Of(new RequestId(default, 1))!.Number);
+    }
+
+    [Theory(DisplayName = "A resident entity has nothing planned while its checkpoint is open; any other one is passivated")]
+    [InlineData(true, AisTime.End)]
+    [InlineData(false, 2 * Second)]
+    public void Resident(bool isResident, long due)
+    {
+        var machine = new EntityMachine(A, CheckpointEntityOptions.From(Config.Empty) with { IsResident = isResident }, () => Incarnation(1), new RefusedUnlinks());
+        EntityInput[] creation =
+        [
+            new EntityInput.Recovered([], 0), new EntityInput.Asked(Create(Opener(A)), this),
+            new EntityInput.FromAgent(new ReplicaAgentProtocol.Live(1, AisStatus.Ok, null, 1, [A], [])), EntityInput.Stored.Instance,
+            new EntityInput.FromAgent(ReplicaAgentProtocol.Done.Ok(2)),
+        ];
+        foreach (var input in creation)
+            machine.Step(input, now: 0, wall: 0);
+
+        Assert.Equal((1, due), (machine.State.OpenerCount, machine.NextDue));
     }
 
     [Fact(DisplayName = "An entity that leaves does not wait until the journal has deleted the rows of its absent name")]

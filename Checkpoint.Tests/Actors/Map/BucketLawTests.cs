@@ -43,6 +43,22 @@ public sealed class BucketLawTests
         }
     });
 
+    [Fact(DisplayName = "Merge counts a part whose bytes differ at the same stamp, and none that one order has made")]
+    public void Counts_differences() => Check(2, (held, a, b, _) =>
+    {
+        a.Merge(BucketCodec.Decode(BucketCodec.Encode(a, held), held)).Merge(b);
+        Assert.Equal(0, held.Differences);
+        if (a.Parts.FirstOrDefault(one => one.Value.Pages.Count > 0) is not { Value: { } part } first)
+            return;
+
+        var (key, page) = part.Pages.First();
+        var parts = a.Parts.ToBuilder();
+        parts[first.Key] = part with { Pages = part.Pages.SetItem(key, (byte[])[.. page.Span, 1]) };
+
+        Assert.Same(a, a.Merge(Bucket.Of(held, parts, null)));
+        Assert.Equal(1, held.Differences);
+    });
+
     [Fact(DisplayName = "Bytes and back: the decoder makes the same bucket, and the size is the one announced")]
     public void Round_trip() => Check(1, (held, a, _, _) =>
     {

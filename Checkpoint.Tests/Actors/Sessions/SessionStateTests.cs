@@ -11,6 +11,22 @@ public sealed class SessionStateTests
 {
     private static readonly ContentResult Again = new(AisStatus.TryAgain, "no lease");
 
+    [Fact(DisplayName = "Only so many attaches of one client are on their way to the entities, and each answer lets the next one go")]
+    public void Attaches_take_turns()
+    {
+        var driver = new SessionDriver();
+        List<CheckpointProtocol.ICommand> asked = [];
+        for (var number = 0; number < 40; number++)
+        {
+            driver.Send(new Attach($"safCkpt={number}", SessionDriver.IncarnationOf($"{number}"), OpenFlags.Read));
+            asked.AddRange(driver.Effects.OfType<SessionEffect.ToEntity>().Select(effect => effect.Command));
+        }
+
+        Assert.Equal(32, asked.Count);
+        driver.FromEntity(new CheckpointProtocol.Opened(asked[0].Number, SessionDriver.IncarnationOf("0"), SessionDriver.Synchronous));
+        Assert.Equal(new CheckpointName("safCkpt=32"), driver.ToEntity<CheckpointProtocol.Open>().Name);
+    }
+
     [Fact(DisplayName = "TRY_AGAIN is asked again inside the budget, under a new number, and the client sees only the result")]
     public void Retry()
     {

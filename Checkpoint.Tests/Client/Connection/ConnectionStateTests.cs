@@ -183,6 +183,21 @@ public sealed class ConnectionStateTests
         Assert.Equal(AisStatus.NotExist, ConnectionScript.StatusOf(read));
     }
 
+    [Fact(DisplayName = "Of many handles a few are attached at a time, and one that the application calls goes first")]
+    public void Reattaches_few_at_a_time()
+    {
+        _script.Welcome();
+        var handles = Enumerable.Range(0, 50).Select(_ => _script.Open()).ToList();
+        _script.Lose();
+        _script.Welcome();
+        Assert.Equal(4, _script.TakeRequests().Count);
+
+        _script.Submit(new SessionProtocol.GetStatus(handles[^1]));
+        _script.AnswerOpened(Assert.Single(_script.TakeRequests()), remote: 77);
+
+        Assert.Equal(new SessionProtocol.GetStatus(77), Assert.Single(_script.TakeRequests()).Command);
+    }
+
     [Fact(DisplayName = "A handle is attached by its incarnation, without CREATE, and keeps its number for the application")]
     public void Reattaches_by_incarnation()
     {

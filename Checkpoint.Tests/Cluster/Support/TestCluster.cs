@@ -10,7 +10,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>
-/// Several hosts in one process: each an ActorSystem with the configuration of real hosts, joined over loopback on ports that the
+/// Several hosts in one process: each an ActorSystem with a <see cref="NodeKit"/> and the configuration of real hosts, joined over loopback on ports that the
 /// kernel chooses, with one SQLite journal. Faults by name: Cut and Heal (the transport's failure injector), Stop, Kill.
 /// </summary>
 public sealed class TestCluster : IAsyncDisposable
@@ -88,7 +88,7 @@ public sealed class TestCluster : IAsyncDisposable
         var system = ActorSystem.Create("checkpoint", Config(name));
         var cluster = Akka.Cluster.Cluster.Get(system);
         cluster.Join(_hosts.Find(host => host.IsRunning)?.Address ?? cluster.SelfAddress);
-        var events = TestEvents.Of(system);
+        var kit = new NodeKit(system);
         var endpoint = Gateways is null ? null : await Gateways.OpenEndpointAsync(name, system);
         var options = NodeOptions.From(name, _machine, system.Settings.Config) with
         {
@@ -97,7 +97,7 @@ public sealed class TestCluster : IAsyncDisposable
             Endpoint = endpoint?.Address ?? "",
         };
         var node = await CheckpointNode.StartAsync(system, options, TimeProvider.System);
-        var host = new TestHost(name, node, events, options.Faults);
+        var host = new TestHost(name, node, kit, options.Faults);
         _hosts.Add(host);
         Gateways?.Start(name, host, endpoint: endpoint);
         return host;
@@ -107,9 +107,7 @@ public sealed class TestCluster : IAsyncDisposable
     public async Task<long> ServingAsync(params TestHost[] hosts)
     {
         var ids = hosts.Select(host => host.Id).Order().ToList();
-        var views = await Task.WhenAll(hosts.Select(host => host.Events.OfAsync<ReplicaAgentProtocol.ViewServing>(
-            $"{host.Name} serves a view of {string.Join(", ", hosts.Select(other => other.Name))}",
-            serving => serving.Hosts.Order().SequenceEqual(ids))));
+        var views = await Task.WhenAll(hosts.Select(host => host.Kit.ServesAsync(ids, $"{host.Name} serves a view of {string.Join(", ", hosts.Select(other => other.Name))}")));
         return views.Max(view => view.ViewNumber);
     }
 

@@ -11,7 +11,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>One host of a <see cref="TestCluster"/>.</summary>
-public sealed class TestHost(string name, CheckpointNode node, TestEvents events, FaultSwitch faults)
+public sealed class TestHost(string name, CheckpointNode node, NodeKit kit, FaultSwitch faults)
 {
     private static long _lastNumber;
 
@@ -21,8 +21,7 @@ public sealed class TestHost(string name, CheckpointNode node, TestEvents events
 
     public ActorSystem System => node.System;
 
-    /// <summary>What the host published, in order.</summary>
-    public TestEvents Events => events;
+    public NodeKit Kit => kit;
 
     /// <summary>Can be set in a cluster that <see cref="TestCluster.HasFaults"/>.</summary>
     public FaultSwitch Faults => faults;

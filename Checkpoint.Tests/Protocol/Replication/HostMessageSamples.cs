@@ -20,17 +20,19 @@ internal static class HostMessageSamples
 
     private static readonly IncarnationState Bare = State with { Incarnation = Two, Unlinked = true, Active = null, Replicas = [] };
 
+    private static readonly EntityNote Note = new(60, [new(B, Session, 2, OpenFlags.Read)]);
+
     public static IEnumerable<(string Name, HostMessage Message)> All() =>
         [.. Views(), .. Updates(), .. Bodies(), .. Ops(), .. Requests(), .. Queries(), .. Answers(), .. Controls()];
 
     private static IEnumerable<(string, HostMessage)> Views() =>
     [
-        ("beat", new Beat(7, 100, true, false, true, [A, B], [B], 1L << 40, true, 99)),
+        ("beat", new Beat(7, 100, true, false, true, [A, B], [B], 1L << 40, true, 99) { LacksShard = true }),
         ("beat-ack", new BeatAck(7, 100, 1_700)),
         ("row", new Row(7, new View(7, [A, B], [1, 7], [A], [], A) { Cluster = new Guid("00112233-4455-6677-8899-aabbccddeeff") })),
-        ("recover", new Recover(7)),
-        ("logs", new Logs(7, [new LogSummary(State, true, 5, 4, false, true), new LogSummary(Bare, false, 9, 9, true, false)], [Two])),
-        ("start", new Start(7, [new StartItem(State, A, 5, B, [new FullHost(A, 5), new FullHost(B, 4)])], [Two])),
+        ("recover", new Recover(7, IdleForm.NarrowedDigest) { Named = [Two] }),
+        ("logs", new Logs(7, [new LogSummary(State, true, 5, 4, false, true), new LogSummary(Bare, false, 9, 9, true, false)], [Two]) { Form = IdleForm.List, Digest = 3, Idle = [new(Two, 6)] }),
+        ("start", new Start(7, [new StartItem(State, A, 5, B, [new FullHost(A, 5), new FullHost(B, 4)])], [Two]) { DigestHosts = 3, Idle = [new(Two, 6, 1, 0, true)], States = [Bare] }),
     ];
 
     private static IEnumerable<(string, HostMessage)> Updates() =>
@@ -43,7 +45,9 @@ internal static class HostMessageSamples
         ("handed-over-ack", new HandedOverAck(7, One, 14)),
         ("drop", new Drop(7, One)),
         ("drop-ack", new DropAck(7, One)),
-        ("fill-start", new FillStart(7, One, 3, 2, 13, State, [A, B], true)),
+        ("fill-start", new FillStart(7, One, 3, 2, 13, State, [A, B], true) { NoteTerm = 4, Note = Note }),
+        ("idle-copies", new IdleCopies(7, 2, [new(One, 5, new(60, []), new byte[] { 1, 2, 3 }), new(One, 0, null, default)])),
+        ("idle-copies-ack", new IdleCopiesAck(7, 2)),
         ("fill-piece", new FillPiece(7, One, 2, 4, true, new byte[] { 1, 2, 3 })),
         ("fill-ack", new FillAck(7, One, 2, 5, true)),
     ];
@@ -57,6 +61,8 @@ internal static class HostMessageSamples
             ("replica-added", new LogBody.ReplicaAdded(B)),
             ("full", new LogBody.Full(B)),
             ("hand-over", new LogBody.HandOver(B, true)),
+            ("noted", new LogBody.Noted(4, Note)),
+            ("compare", new LogBody.Compare(B, 21)),
             ("deleted", new LogBody.Deleted()),
         }.Select(body => ($"append-{body.Name}", (HostMessage)new Append(7, One, 3, 12, [new LogEntry(13, 7, 1_701, body.Body)])));
 
@@ -122,5 +128,7 @@ internal static class HostMessageSamples
             ("unlinked", new ControlBody.MarkUnlinked()),
             ("set-active", new ControlBody.SetActive(B)),
             ("add-replica", new ControlBody.AddReplica(B)),
+            ("remove-note", new ControlBody.SetNote(4, null)),
+            ("compare", new ControlBody.Compare(B, 21)),
         }.Select(control => ($"control-{control.Name}", (HostMessage)new Control(7, One, 21, 9_000, control.Body)));
 }

@@ -88,6 +88,7 @@ internal static class SessionSamples
         new GetNodeLoss(),
         new Drain("node2", IsForced: true),
         new GetNodeAlarms(),
+        new CompareReplicas(Incarnation),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -114,5 +115,6 @@ internal static class SessionSamples
         new NodeLoss(null),
         new NodeLoss(new(1_700_000_000_000_000_000, 7, [Name])),
         new NodeAlarms([new(Alarm.JournalDiverged, "what", "cure", [Host])]),
+        new ReplicasCompared(99, [new("node1", 2, 1000, "0a1b"), new("node2", 0, 0, null)]),
     ];
 }

@@ -31,7 +31,7 @@ public sealed class CommandTree
         Root.Options.Add(_timeout);
         foreach (var build in (Func<CommandTree, Command>[])
             [
-                StatusCommand.Build, TopCommand.Build, ListCommand.Build, ShowCommand.Build, GetCommand.Build, DumpCommand.Build, PutCommand.Build,
+                StatusCommand.Build, TopCommand.Build, ListCommand.Build, ShowCommand.Build, VerifyCommand.Build, GetCommand.Build, DumpCommand.Build, PutCommand.Build,
                 DeleteCommand.Build, UnlinkCommand.Build, RetentionCommand.Build, ExportCommand.Build, ImportCommand.Build,
                 WatchCommand.Build, DrainCommand.Build, ForceCommand.Build, FaultCommand.Build, RunCommand.Build,
                 ConfigCommand.Build, DoctorCommand.Build, CertsCommand.Build, CompletionCommand.Build, ManualCommand.Build, BenchCommand.Build, ConformanceCommand.Build, FaultsCommand.Build,

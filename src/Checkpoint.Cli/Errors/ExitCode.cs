@@ -26,6 +26,9 @@ public static class ExitCode
     /// <summary><c>status --expect</c>: the host serves, and others are missing.</summary>
     public const int HostsMissing = 7;
 
+    /// <summary><c>verify</c>: the replicas of a checkpoint differ.</summary>
+    public const int ReplicasDiffer = 8;
+
     /// <summary>A fault of this program. The only exit code that comes with a stack trace.</summary>
     public const int Internal = 70;
 

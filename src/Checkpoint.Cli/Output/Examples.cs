@@ -15,6 +15,7 @@ public static class Examples
         ["dump"] = ["checkpoint dump safCkpt=calls"],
         ["put"] = ["checkpoint put safCkpt=calls call-7 --text talking", "checkpoint put safCkpt=calls picture --file picture.png"],
         ["delete"] = ["checkpoint delete safCkpt=calls call-7"],
+        ["verify"] = ["checkpoint verify", "checkpoint verify safCkpt=calls"],
         ["unlink"] = ["checkpoint unlink safCkpt=calls"],
         ["retention"] = ["checkpoint retention safCkpt=calls 7d"],
         ["export"] = ["checkpoint export calls.ckpt 'safCkpt=calls*'"],

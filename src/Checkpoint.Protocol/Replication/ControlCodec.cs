@@ -9,6 +9,8 @@ internal static class ControlCodec
     private const byte MarkUnlinkedTag = 4;
     private const byte SetActiveTag = 5;
     private const byte AddReplicaTag = 6;
+    private const byte SetNoteTag = 7;
+    private const byte CompareTag = 8;
 
     public static void Write(WireWriter to, ControlBody body)
     {
@@ -36,6 +38,16 @@ internal static class ControlCodec
                 to.U8(AddReplicaTag);
                 to.Host(replica.Host);
                 break;
+            case ControlBody.SetNote note:
+                to.U8(SetNoteTag);
+                to.I64(note.Term);
+                EntityNote.Write(to, note.Note);
+                break;
+            case ControlBody.Compare compare:
+                to.U8(CompareTag);
+                to.Host(compare.Asker);
+                to.U64(compare.Number);
+                break;
             default:
                 throw new InvalidOperationException($"no bytes for {body.GetType().Name}");
         }
@@ -52,6 +64,8 @@ internal static class ControlCodec
             MarkUnlinkedTag => new ControlBody.MarkUnlinked(),
             SetActiveTag => new ControlBody.SetActive(from.Host()),
             AddReplicaTag => new ControlBody.AddReplica(from.Host()),
+            SetNoteTag => new ControlBody.SetNote(from.I64(), EntityNote.Read(ref from)),
+            CompareTag => new ControlBody.Compare(from.Host(), from.U64()),
             _ => throw new WireFormatException($"{tag} is no change of existence"),
         };
     }

@@ -30,7 +30,11 @@ public abstract record HostMessage(long View)
         IReadOnlyList<HostId> KnownDead,
         long Credit,
         bool IsOutOfMemory,
-        long Received) : HostMessage(View);
+        long Received) : HostMessage(View)
+    {
+        /// <summary>The sender cannot run entities yet, so no view may take it in.</summary>
+        public bool LacksShard { get; init; }
+    }
 
     /// <param name="SentAt">As in the beat that it answers: the clock of that beat's sender.</param>
     /// <param name="Wall">The wall clock of the host that answers, as it answers: nanoseconds since 1970 UTC.</param>
@@ -42,13 +46,40 @@ public abstract record HostMessage(long View)
     // ---- START ----
 
     /// <summary>The first host of the view asks for everybody's logs. Answered by <see cref="Logs"/>; repeated until then.</summary>
-    public sealed record Recover(long View) : HostMessage(View);
+    public sealed record Recover(long View, IdleForm Form = IdleForm.Digest) : HostMessage(View)
+    {
+        /// <summary>For <see cref="IdleForm.NarrowedDigest"/>: these are to have a summary, and are left out of the digest.</summary>
+        public IReadOnlyList<IncarnationId> Named { get; init; } = [];
+    }
 
     /// <param name="Dropped">Incarnations whose deletion became stable here since the START before.</param>
-    public sealed record Logs(long View, IReadOnlyList<LogSummary> Summaries, IReadOnlyList<IncarnationId> Dropped) : HostMessage(View);
+    public sealed record Logs(long View, IReadOnlyList<LogSummary> Summaries, IReadOnlyList<IncarnationId> Dropped) : HostMessage(View)
+    {
+        /// <summary>As asked for.</summary>
+        public IdleForm Form { get; init; }
+
+        /// <summary>In the two digest forms: stands for the full replicas that have no summary; 0 if there are none.</summary>
+        public ulong Digest { get; init; }
+
+        /// <summary>In <see cref="IdleForm.List"/>: the full replicas that have no summary.</summary>
+        public IReadOnlyList<IdleLog> Idle { get; init; } = [];
+    }
 
     /// <summary>The incarnations of the view. What is not listed is dropped. Repeated until the receiver's beat says that it has it.</summary>
-    public sealed record Start(long View, IReadOnlyList<StartItem> Items, IReadOnlyList<IncarnationId> Deleted) : HostMessage(View);
+    public sealed record Start(long View, IReadOnlyList<StartItem> Items, IReadOnlyList<IncarnationId> Deleted) : HostMessage(View)
+    {
+        /// <summary>
+        /// One bit for each host of the view whose digest is equal to the receiver's. The replicas in that digest belong to the view, and are not listed.
+        /// 0 if the receiver's digest does not count.
+        /// </summary>
+        public ulong DigestHosts { get; init; }
+
+        /// <summary>Incarnations whose full replicas are all idle at the same sequence. They have no item.</summary>
+        public IReadOnlyList<IdleItem> Idle { get; init; } = [];
+
+        /// <summary>The states of those of <see cref="Idle"/> for which the receiver is not full, in the same order.</summary>
+        public IReadOnlyList<IncarnationState> States { get; init; } = [];
+    }
 
     // ---- updates ----
 
@@ -88,7 +119,13 @@ public abstract record HostMessage(long View)
     /// <param name="IsSetAside">There is no content to be had: no piece follows, and the copy is set aside.</param>
     public sealed record FillStart(
         long View, IncarnationId Incarnation, long Tenure, long Fill, long Sequence, IncarnationState State, IReadOnlyList<HostId> FullHosts,
-        bool IsSetAside) : HostMessage(View);
+        bool IsSetAside) : HostMessage(View)
+    {
+        /// <summary>As in <see cref="LogBody.Noted"/>.</summary>
+        public long NoteTerm { get; init; }
+
+        public EntityNote? Note { get; init; }
+    }
 
     /// <param name="Index">From 0. At most a window of pieces is on its way.</param>
     /// <param name="IsLast">No piece follows.</param>
@@ -97,6 +134,12 @@ public abstract record HostMessage(long View)
 
     /// <param name="Pieces">So many pieces are there, in order: the credit for more.</param>
     public sealed record FillAck(long View, IncarnationId Incarnation, long Fill, int Pieces, bool IsComplete) : HostMessage(View);
+
+    /// <summary>Every host of the view counts as full for these from now on. Sent to all of them until each has answered with <see cref="IdleCopiesAck"/>.</summary>
+    /// <param name="Number">Chosen by the sender; matches the answer.</param>
+    public sealed record IdleCopies(long View, long Number, IReadOnlyList<IdleCopy> Copies) : HostMessage(View);
+
+    public sealed record IdleCopiesAck(long View, long Number) : HostMessage(View);
 
     // ---- requests ----
 
@@ -152,6 +195,40 @@ public sealed record LogSummary(IncarnationState State, bool IsFull, long LogEnd
 /// <param name="Holder">Has it all.</param>
 /// <param name="Full">Who counts, and how far each one's log reaches.</param>
 public sealed record StartItem(IncarnationState State, HostId Orderer, long LogEnd, HostId Holder, IReadOnlyList<FullHost> Full);
+
+/// <summary>How hosts report their idle replicas in a view change. The first host asks for the next form when one is not enough.</summary>
+public enum IdleForm : byte
+{
+    /// <summary>One number for all of them.</summary>
+    Digest,
+
+    /// <summary>The same, without those that are active on any host.</summary>
+    NarrowedDigest,
+
+    /// <summary>An <see cref="IdleLog"/> for each.</summary>
+    List,
+
+    /// <summary>A <see cref="LogSummary"/> for each.</summary>
+    Summaries,
+}
+
+/// <summary>A full replica that has applied its whole log.</summary>
+public readonly record struct IdleLog(IncarnationId Incarnation, long LogEnd)
+{
+    public const int WireBytes = 24;
+}
+
+/// <summary>The short form of a <see cref="StartItem"/>. Hosts are named by their index in the view.</summary>
+/// <param name="Full">One bit for each host that counts.</param>
+/// <param name="IsActive">The orderer is the active replica that an application chose.</param>
+public readonly record struct IdleItem(IncarnationId Incarnation, long LogEnd, ulong Full, byte Orderer, bool IsActive)
+{
+    public const int WireBytes = 34;
+
+    public const int HostsMax = 64;
+
+    public bool IsFullAt(int host) => (Full >> host & 1) != 0;
+}
 
 public readonly record struct FullHost(HostId Host, long LogEnd);
 
@@ -242,4 +319,14 @@ public abstract record ControlBody
 
     /// <summary>Collocated: <paramref name="Host"/> becomes an AIS replica (its first open there).</summary>
     public sealed record AddReplica(HostId Host) : ControlBody;
+
+    /// <summary>
+    /// Without a note, a starting entity removes the present one and claims the next. With a note, an entity passivates; this is BAD_OPERATION if another run
+    /// has the claim.
+    /// </summary>
+    /// <param name="Term">Names the run of the entity.</param>
+    public sealed record SetNote(long Term, EntityNote? Note) : ControlBody;
+
+    /// <summary>Orders a <see cref="LogBody.Compare"/>.</summary>
+    public sealed record Compare(HostId Asker, ulong Number) : ControlBody;
 }

@@ -64,6 +64,8 @@ public static partial class HostMessageCodec
                 to.State(start.State);
                 to.Hosts(start.FullHosts);
                 to.Bool(start.IsSetAside);
+                to.I64(start.NoteTerm);
+                EntityNote.Write(to, start.Note);
                 return true;
             case FillPiece piece:
                 to.Incarnation(piece.Incarnation);
@@ -77,6 +79,13 @@ public static partial class HostMessageCodec
                 to.I64(ack.Fill);
                 to.I32(ack.Pieces);
                 to.Bool(ack.IsComplete);
+                return true;
+            case IdleCopies batch:
+                to.I64(batch.Number);
+                to.List(batch.Copies, IdleCopy.Write);
+                return true;
+            case IdleCopiesAck ack:
+                to.I64(ack.Number);
                 return true;
             default:
                 return false;
@@ -93,9 +102,15 @@ public static partial class HostMessageCodec
         Kind.HandedOverAck => new HandedOverAck(view, from.Incarnation(), from.I64()),
         Kind.Drop => new Drop(view, from.Incarnation()),
         Kind.DropAck => new DropAck(view, from.Incarnation()),
-        Kind.FillStart => new FillStart(view, from.Incarnation(), from.I64(), from.I64(), from.I64(), from.State(), from.Hosts(), from.Bool()),
+        Kind.FillStart => new FillStart(view, from.Incarnation(), from.I64(), from.I64(), from.I64(), from.State(), from.Hosts(), from.Bool())
+        {
+            NoteTerm = from.I64(),
+            Note = EntityNote.Read(ref from),
+        },
         Kind.FillPiece => new FillPiece(view, from.Incarnation(), from.I64(), from.I32(), from.Bool(), from.Bytes()),
         Kind.FillAck => new FillAck(view, from.Incarnation(), from.I64(), from.I32(), from.Bool()),
+        Kind.IdleCopies => new IdleCopies(view, from.I64(), from.List(IdleCopy.MinBytes, IdleCopy.Read)),
+        Kind.IdleCopiesAck => new IdleCopiesAck(view, from.I64()),
         _ => null,
     };
 

@@ -19,6 +19,7 @@ public static partial class HostMessageCodec
                 to.I64(beat.Credit);
                 to.Bool(beat.IsOutOfMemory);
                 to.I64(beat.Received);
+                to.Bool(beat.LacksShard);
                 return true;
             case BeatAck ack:
                 to.I64(ack.SentAt);
@@ -27,15 +28,23 @@ public static partial class HostMessageCodec
             case Row row:
                 ViewCodec.Write(to, row.Latest);
                 return true;
-            case Recover:
+            case Recover recover:
+                to.U8((byte)recover.Form);
+                to.List(recover.Named, static (to, item) => to.Incarnation(item));
                 return true;
             case Logs logs:
                 to.List(logs.Summaries, static (to, item) => Write(to, item));
                 to.List(logs.Dropped, static (to, item) => to.Incarnation(item));
+                to.U8((byte)logs.Form);
+                to.U64(logs.Digest);
+                to.List(logs.Idle, static (to, item) => Write(to, item));
                 return true;
             case Start start:
                 to.List(start.Items, static (to, item) => Write(to, item));
                 to.List(start.Deleted, static (to, item) => to.Incarnation(item));
+                to.U64(start.DigestHosts);
+                to.List(start.Idle, static (to, item) => Write(to, item));
+                to.List(start.States, static (to, item) => to.State(item));
                 return true;
             default:
                 return false;
@@ -45,16 +54,47 @@ public static partial class HostMessageCodec
     private static HostMessage? ReadView(Kind kind, long view, ref WireReader from) => kind switch
     {
         Kind.Beat => new Beat(
-            view, from.I64(), from.Bool(), from.Bool(), from.Bool(), from.Hosts(), from.Hosts(), from.I64(), from.Bool(), from.I64()),
+            view, from.I64(), from.Bool(), from.Bool(), from.Bool(), from.Hosts(), from.Hosts(), from.I64(), from.Bool(), from.I64())
+        {
+            LacksShard = from.Bool(),
+        },
         Kind.BeatAck => new BeatAck(view, from.I64(), from.I64()),
         Kind.Row => new Row(view, ViewCodec.Read(ref from)),
-        Kind.Recover => new Recover(view),
+        Kind.Recover => new Recover(view, ReadForm(ref from)) { Named = from.List(16, static (ref from) => from.Incarnation()) },
         Kind.Logs => new Logs(
-            view, from.List(64, static (ref from) => ReadSummary(ref from)), from.List(16, static (ref from) => from.Incarnation())),
+            view, from.List(64, static (ref from) => ReadSummary(ref from)), from.List(16, static (ref from) => from.Incarnation()))
+        {
+            Form = ReadForm(ref from),
+            Digest = from.U64(),
+            Idle = from.List(IdleLog.WireBytes, static (ref from) => new IdleLog(from.Incarnation(), from.I64())),
+        },
         Kind.Start => new Start(
-            view, from.List(64, static (ref from) => ReadStartItem(ref from)), from.List(16, static (ref from) => from.Incarnation())),
+            view, from.List(64, static (ref from) => ReadStartItem(ref from)), from.List(16, static (ref from) => from.Incarnation()))
+        {
+            DigestHosts = from.U64(),
+            Idle = from.List(IdleItem.WireBytes, static (ref from) => new IdleItem(from.Incarnation(), from.I64(), from.U64(), from.U8(), from.Bool())),
+            States = from.List(64, static (ref from) => from.State()),
+        },
         _ => null,
     };
+
+    private static IdleForm ReadForm(ref WireReader from) =>
+        (IdleForm)from.U8() is var form && form <= IdleForm.Summaries ? form : throw new WireFormatException($"{form} is no form of idle replicas");
+
+    private static void Write(WireWriter to, IdleLog log)
+    {
+        to.Incarnation(log.Incarnation);
+        to.I64(log.LogEnd);
+    }
+
+    private static void Write(WireWriter to, IdleItem item)
+    {
+        to.Incarnation(item.Incarnation);
+        to.I64(item.LogEnd);
+        to.U64(item.Full);
+        to.U8(item.Orderer);
+        to.Bool(item.IsActive);
+    }
 
     private static void Write(WireWriter to, LogSummary summary)
     {

@@ -50,6 +50,8 @@ public static partial class HostMessageCodec
         QueryAnswer { Result: QueryResult.Read read } => read.Data.Count,
         QueryAnswer { Result: QueryResult.Listed listed } => listed.Ids.Count,
         QueryAnswer { Result: QueryResult.SectionsDescribed described } => described.Descriptors.Count,
+        Logs logs => logs.Summaries.Count + logs.Idle.Count,
+        Start start => start.Items.Count + start.Idle.Count,
         _ => 0,
     };
 
@@ -69,7 +71,8 @@ public static partial class HostMessageCodec
         _ => 0,
     };
 
-    private static int EstimateBytes(HostMessage message)
+    /// <summary>About how many bytes the encoder copies.</summary>
+    public static int EstimateBytes(HostMessage message)
     {
         var data = message switch
         {
@@ -78,6 +81,10 @@ public static partial class HostMessageCodec
             Change change => EstimateBytes(change.Op),
             QueryAnswer { Result: QueryResult.Read read } => read.Data.Sum(part => 4L + Copied(part.Length)),
             FillPiece fill => Copied(fill.Piece.Length),
+            IdleCopies batch => batch.Copies.Sum(copy => copy.WireBytes),
+            Recover recover => recover.Named.Count * 16L,
+            Logs logs => (logs.Summaries.Count * 160L) + (logs.Dropped.Count * 16L) + ((long)logs.Idle.Count * IdleLog.WireBytes),
+            Start start => (start.Items.Count * 320L) + (start.Deleted.Count * 16L) + ((long)start.Idle.Count * IdleItem.WireBytes) + (start.States.Count * 144L),
             _ => 0,
         };
         return (int)Math.Min(256 + data, int.MaxValue / 2);
@@ -131,6 +138,8 @@ public static partial class HostMessageCodec
         FillStart => Kind.FillStart,
         FillPiece => Kind.FillPiece,
         FillAck => Kind.FillAck,
+        IdleCopies => Kind.IdleCopies,
+        IdleCopiesAck => Kind.IdleCopiesAck,
         Change => Kind.Change,
         ChangeAnswer => Kind.ChangeAnswer,
         Inquire => Kind.Inquire,
@@ -163,6 +172,8 @@ public static partial class HostMessageCodec
         FillStart = 20,
         FillPiece = 21,
         FillAck = 22,
+        IdleCopies = 23,
+        IdleCopiesAck = 24,
         ChangeAnswer = 31,
         Inquire = 32,
         Fates = 33,

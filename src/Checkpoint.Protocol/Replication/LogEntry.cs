@@ -54,6 +54,14 @@ public abstract record LogBody
     /// <param name="MakesActive">Set by an application: <paramref name="To"/> is the active replica. Else (a drain) a collocated one has none.</param>
     public sealed record HandOver(HostId To, bool MakesActive) : LogBody;
 
+    /// <summary>An entity has left a note, or has removed it.</summary>
+    /// <param name="Term">The run of the entity that did so.</param>
+    public sealed record Noted(long Term, EntityNote? Note) : LogBody;
+
+    /// <summary>Each host reports a digest of its content as of this update to <paramref name="Asker"/>.</summary>
+    /// <param name="Number">The asker's number of this comparison.</param>
+    public sealed record Compare(HostId Asker, ulong Number) : LogBody;
+
     /// <summary>The last update of all.</summary>
     public sealed record Deleted : LogBody;
 }

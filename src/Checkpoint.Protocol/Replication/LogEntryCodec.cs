@@ -14,6 +14,8 @@ internal static class LogEntryCodec
     private const byte FullTag = 6;
     private const byte HandOverTag = 7;
     private const byte DeletedTag = 8;
+    private const byte NotedTag = 9;
+    private const byte CompareTag = 10;
 
     public static void Write(WireWriter to, LogEntry entry)
     {
@@ -56,6 +58,16 @@ internal static class LogEntryCodec
             case LogBody.Deleted:
                 to.U8(DeletedTag);
                 break;
+            case LogBody.Noted noted:
+                to.U8(NotedTag);
+                to.I64(noted.Term);
+                EntityNote.Write(to, noted.Note);
+                break;
+            case LogBody.Compare compare:
+                to.U8(CompareTag);
+                to.Host(compare.Asker);
+                to.U64(compare.Number);
+                break;
             default:
                 throw new InvalidOperationException($"no bytes for {entry.Body.GetType().Name}");
         }
@@ -76,6 +88,8 @@ internal static class LogEntryCodec
             FullTag => new LogBody.Full(from.Host()),
             HandOverTag => new LogBody.HandOver(from.Host(), from.Bool()),
             DeletedTag => new LogBody.Deleted(),
+            NotedTag => new LogBody.Noted(from.I64(), EntityNote.Read(ref from)),
+            CompareTag => new LogBody.Compare(from.Host(), from.U64()),
             _ => throw new WireFormatException($"{tag} is no update"),
         };
     }

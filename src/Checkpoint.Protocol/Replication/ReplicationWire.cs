@@ -17,7 +17,8 @@ internal static class ReplicationWire
     /// <param name="itemMinBytes">The least that an item takes: no count makes us allocate more than the message could hold.</param>
     public static IReadOnlyList<T> List<T>(this ref WireReader from, int itemMinBytes, ReadItem<T> read)
     {
-        var items = new T[from.Count(itemMinBytes)];
+        var count = from.Count(itemMinBytes);
+        var items = count == 0 ? [] : new T[count];
         for (var index = 0; index < items.Length; index++)
             items[index] = read(ref from);
         return items;

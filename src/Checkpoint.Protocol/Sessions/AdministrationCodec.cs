@@ -59,6 +59,10 @@ internal static class AdministrationCodec
                 to.U8(42);
                 AlarmCodec.Write(to, alarms);
                 break;
+            case ReplicasCompared compared:
+                to.U8(43);
+                ComparisonCodec.Write(to, compared);
+                break;
             case NodeLoss loss:
                 to.U8(41);
                 to.Bool(loss.Last is not null);
@@ -86,6 +90,7 @@ internal static class AdministrationCodec
         Takeovers takeovers => takeovers.Rows.Sum(row => 96L + (4L * row.Without.Address.Length)),
         Activity activity => (8L * activity.Bounds.Count) + activity.Calls.Sum(row => 16L + (4L * row.Call.Length) + (8L * row.Counts.Count)) + (24L * activity.Updates.Count),
         NodeAlarms alarms => AlarmCodec.SizeOf(alarms),
+        ReplicasCompared compared => 16L + compared.Replicas.Sum(replica => 96L + (4L * replica.NodeName.Length)),
         NodeLoss loss => 24L + (loss.Last?.Names.Sum(name => 4L + name.Bytes.Length) ?? 0),
         _ => 0,
     };

@@ -101,6 +101,7 @@ internal static class CommandCodec
             43 => new GetActivity(),
             44 => new GetNodeLoss(),
             45 => new GetNodeAlarms(),
+            46 => new CompareReplicas(from.Incarnation()),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -179,6 +180,10 @@ internal static class CommandCodec
                 break;
             case GetNodeAlarms:
                 to.U8(45);
+                break;
+            case CompareReplicas compare:
+                to.U8(46);
+                to.Incarnation(compare.Incarnation);
                 break;
             case DeclareDead dead:
                 to.U8(41);

@@ -159,6 +159,9 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="NodeAlarms"/>. Likewise.</summary>
     public sealed record GetNodeAlarms : Command;
 
+    /// <summary>Ok with <see cref="ReplicasCompared"/>, or NOT_EXIST. Likewise.</summary>
+    public sealed record CompareReplicas(IncarnationId Incarnation) : Command;
+
     /// <summary>Ok with <see cref="CheckpointList"/>: every checkpoint this host knows, by name.</summary>
     public sealed record ListCheckpoints : Command;
 
@@ -283,6 +286,16 @@ public static class SessionProtocol
 
     /// <summary>What the answering host cannot put right by itself; empty when all is well.</summary>
     public sealed record NodeAlarms(IReadOnlyList<Alarm> Rows) : Report;
+
+    /// <summary>The content of all full replicas as of one update.</summary>
+    public sealed record ReplicasCompared(long Position, IReadOnlyList<ComparedReplica> Replicas) : Report
+    {
+        /// <summary>A quarantined replica has no content that could differ.</summary>
+        public bool Differ => Replicas.Select(replica => replica.Digest).OfType<string>().Distinct().Skip(1).Any();
+    }
+
+    /// <param name="Digest">SHA-256 of all sections, in hexadecimal digits; null if the replica is quarantined.</param>
+    public sealed record ComparedReplica(string NodeName, int Sections, long Bytes, string? Digest);
 
     /// <summary>Checkpoints that ended because no running host had a replica.</summary>
     /// <param name="FoundAt">When a starting host found it, in nanoseconds since 1970 UTC.</param>

@@ -186,7 +186,7 @@ public sealed class SimChecker(SimWorld world)
     {
         foreach (var checkpoint in Checkpoints)
         {
-            var copies = hosts.Select(host => host.Machine.Replicas.Find(checkpoint.Incarnation)).ToArray();
+            var copies = hosts.Select(host => host.Machine.Replicas.Peek(checkpoint.Incarnation)).ToArray();
             var held = copies.Count(copy => copy is not null);
             if (held != 0 && held != hosts.Count)
                 Fail("S18", $"{checkpoint} is on {held} of {hosts.Count} hosts");
@@ -226,7 +226,7 @@ public sealed class SimChecker(SimWorld world)
 
     /// <summary>Does some host of those that run have its content, opened there or not?</summary>
     public bool IsHeld(SimCheckpoint checkpoint) =>
-        world.Alive.Any(host => host.Machine.Replicas.Find(checkpoint.Incarnation) is { IsFull: true, IsSetAside: false });
+        world.Alive.Any(host => host.Machine.Replicas.Peek(checkpoint.Incarnation) is { IsFull: true, IsSetAside: false });
 
     private bool IsThrowing => world.Profile.Throws > 0 || world.Profile.PoisonPerMille > 0;
 
@@ -259,7 +259,7 @@ public sealed class SimChecker(SimWorld world)
         if (world.AloneSince(operation.Host.Slot) is not { } since || since > operation.InvokedAt)
             return;
         var others = world.Alive.Where(host => host != operation.Host && world.Journal.Newest!.Hosts.Contains(host.Id)
-            && host.Machine.Replicas.Find(operation.Checkpoint.Incarnation) is { IsFull: true, IsSetAside: false }).ToList();
+            && host.Machine.Replicas.Peek(operation.Checkpoint.Incarnation) is { IsFull: true, IsSetAside: false }).ToList();
         if (others.Count > 0)
             Fail("S14", $"{operation} is acknowledged by {operation.Host.Id}, alone since {since / 1_000_000} ms; full are {string.Join(", ", others.Select(host => host.Id))}");
     }
@@ -282,7 +282,7 @@ public sealed class SimChecker(SimWorld world)
 
     /// <summary>All that counts of it: of a collocated one only the copies of hosts that opened it do.</summary>
     public static bool Holds(SimHost host, IncarnationId incarnation) =>
-        host.Machine.Replicas.Find(incarnation) is { IsFull: true, IsSetAside: false } replica
+        host.Machine.Replicas.Peek(incarnation) is { IsFull: true, IsSetAside: false } replica
         && (!replica.IsCollocated || replica.State.Replicas.Contains(host.Id));
 
     private static string Bytes(SectionTable table) => string.Join(";", table.Select(SectionsChosen.Any, 0)

@@ -23,7 +23,8 @@ internal sealed class SimEntity
     public SimEntity(SimNode node, CheckpointName name)
     {
         (_node, _name) = (node, name);
-        _machine = new EntityMachine(node.Host.Id, SimNames.Options, () => new IncarnationId(node.World.Random.Guid()), node.RefusedUnlinks);
+        var options = World.Profile.Idles ? SimNames.Options with { PassivateAfter = TimeSpan.FromMilliseconds(5) } : SimNames.Options;
+        _machine = new EntityMachine(node.Host.Id, options, () => new IncarnationId(node.World.Random.Guid()), node.RefusedUnlinks);
         World.At(World.JournalDelay(), Read);
     }
 

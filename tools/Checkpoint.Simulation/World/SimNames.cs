@@ -21,6 +21,7 @@ public sealed class SimNames(SimWorld world)
         RecheckInterval = TimeSpan.FromMilliseconds(400),
         AgentPatience = TimeSpan.FromMilliseconds(500),
         AbsentLinger = TimeSpan.FromMilliseconds(200),
+        PassivateAfter = TimeSpan.FromMilliseconds(200),
         SweepInterval = TimeSpan.FromSeconds(1),
         QueuedCommandsMax = 256,
         JournalRowsMax = 8,

@@ -7,12 +7,14 @@ using static Checkpoint.Simulation.SimProfile;
 
 namespace Checkpoint.Simulation.Names;
 
-/// <summary>What one run of a host has around its machine for checkpoint names: caller, region, waker and registry, as their actors are, and its sessions.</summary>
+/// <summary>What one run of a host has around its machine for checkpoint names: caller, admission, shard, waker and registry, as their actors are, and its sessions.</summary>
 internal sealed class SimNode
 {
     private readonly EntityQuestions<Action<CheckpointReply>> _questions;
     private readonly Dictionary<CheckpointName, SimEntity> _entities = [];
     private readonly RollCallTerms _terms;
+    private readonly WakeQueue _wakeUps = new(SimNames.Options, new(SimNames.Options.ReattachGrace));
+    private long _wakeAt = AisTime.End;
     private ReplicaAgentProtocol.ViewServing _view = new(0, []);
     private bool _isLeaving;
     private ulong _number;
@@ -50,10 +52,13 @@ internal sealed class SimNode
                 break;
             case MachineOutput.Publish { Event: ReplicaAgentProtocol.ViewServing view }:
                 OnView(view);
+                AskForWakeUps();
                 break;
-            case MachineOutput.Publish { Event: ReplicaAgentProtocol.Ordering ordering }:
-                foreach (var name in ordering.Names)
-                    Wake(name);
+            case MachineOutput.Publish { Event: ReplicaAgentProtocol.WakeUp wakeUp }:
+                Add([wakeUp]);
+                break;
+            case MachineOutput.Reply { Message: ReplicaAgentProtocol.WakeUps wakeUps }:
+                Add(wakeUps.Due);
                 break;
         }
     }
@@ -102,11 +107,27 @@ internal sealed class SimNode
         if (!Host.IsAlive)
             return;
         if (!Host.IsPaused)
-            foreach (var replica in Host.Machine.Replicas.All)
-                if (replica.OrdererHost == Host.Id)
-                    Wake(replica.Name);
+            AskForWakeUps();
         Sweep();
     });
+
+    private void AskForWakeUps() => World.At(0, () => World.Step(Host, new MachineInput.Local(new ReplicaAgentProtocol.GetWakeUps(++_number, _wakeUps.HorizonAt(Now)), this)));
+
+    private void Add(IReadOnlyList<ReplicaAgentProtocol.WakeUp> wakeUps)
+    {
+        foreach (var wakeUp in wakeUps)
+            _wakeUps.Add(wakeUp, Now);
+        while (_wakeUps.Take(Now) is { } name)
+            Wake(name);
+        if (_wakeUps.NextDue >= _wakeAt)
+            return;
+        _wakeAt = _wakeUps.NextDue;
+        World.At(Math.Max(Millisecond, _wakeAt - Now), () => Do(() =>
+        {
+            _wakeAt = AisTime.End;
+            Add([]);
+        }));
+    }
 
     private void OnView(ReplicaAgentProtocol.ViewServing view)
     {
@@ -133,7 +154,7 @@ internal sealed class SimNode
         });
     }
 
-    /// <summary>As CheckpointRegion.</summary>
+    /// <summary>As EntityAdmission.</summary>
     private void Take(CheckpointCommand command, Action<CheckpointReply> caller)
     {
         if (CheckpointHome.Of(command.Name, _view.Hosts) != Host.Id)

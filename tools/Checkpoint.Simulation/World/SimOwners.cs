@@ -80,7 +80,7 @@ public sealed class SimOwners(SimWorld world)
                     Fail("left behind", $"{host.Id} holds {section.Id} of {replica.Name}, and {section.Owner} is no more");
         foreach (var session in _sessions.Where(session => session is { IsEnded: false, Host.IsAlive: true }))
             foreach (var (checkpoint, section) in session.Created.Where(created => created.Checkpoint is { MayBeLost: false, WasDeletionAsked: false }))
-                if (hosts.Any(host => host.Machine.Replicas.Find(checkpoint.Incarnation)!.Table!.Find(section)?.Owner?.Session != session.Id))
+                if (hosts.Any(host => host.Machine.Replicas.Peek(checkpoint.Incarnation)!.Table!.Find(section)?.Owner?.Session != session.Id))
                     Fail("lost", $"{session.Id} lives on {session.Host.Id} and has lost {section} of {checkpoint}");
     }
 

@@ -84,10 +84,13 @@ public sealed record SimProfile
     /// <summary>Inputs wait in the hosts' mailboxes (<see cref="SimMailbox"/>).</summary>
     public bool Queues { get; init; }
 
+    /// <summary>Replicas become idle, and entities are passivated, between any two calls.</summary>
+    public bool Idles { get; init; }
+
     /// <summary>That of a schedule in a long run: the seed says all.</summary>
     public static SimProfile Of(ScheduleKind kind, ulong seed)
     {
-        var drawn = Draw(new SimRandom(seed ^ 0xC0FFEE)) with { Gathers = seed % 3 == 0, Queues = seed % 5 == 0 };
+        var drawn = Draw(new SimRandom(seed ^ 0xC0FFEE)) with { Gathers = seed % 3 == 0, Queues = seed % 5 == 0, Idles = seed % 7 < 4 };
         return kind switch
         {
             ScheduleKind.Faulty => drawn,

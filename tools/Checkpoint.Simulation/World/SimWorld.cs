@@ -236,6 +236,8 @@ public sealed partial class SimWorld
             ContentFault = (step, _, op) => Throw(host, step, op),
             ArrivalPatience = Profile.ArrivalPatience,
         };
+        if (Profile.Idles)
+            options = options with { IdleAfter = Millisecond };
         if (Profile.Gathers)
             options = options with { GatherAfter = 1, GatherInterval = 100 * Millisecond };
         host = new SimHost(id, slot, options, Random.Next(), Profile.Programs > 0 ? null : new SimShown(), this, Random.Between(1, 1000) * Second, rate);

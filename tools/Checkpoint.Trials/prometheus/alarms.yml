@@ -200,3 +200,15 @@ tests:
           - { labels: '{alertname="CheckpointJournalBehind"}', value: 1 }
           - { labels: '{alertname="CheckpointSecondCluster"}', value: 1 }
       - { expr: "ALERTS", eval_time: 17m, exp_samples: [] }
+
+  - name: A host finds replicas that differ
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x20" }
+      - { series: 'checkpoint_replica_differences_total{job="checkpoint", instance="a"}', values: "0x3 1x16" }
+    promql_expr_test:
+      - { expr: "ALERTS", eval_time: 30s, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="CheckpointReplicasDiffer"}', value: 1 }

@@ -1,0 +1,29 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Views;
+
+namespace Checkpoint.Actors.Comparison;
+
+/// <summary>
+/// <c>/user/checkpoint/digests</c>: hashes this host's content for a comparison, one checkpoint at a time and away from the agent's thread, and sends the digest to the
+/// same actor of the host that asked. There it is published for the <see cref="ReplicaComparison"/> that waits for it.
+/// </summary>
+internal sealed class DigestMaker : ReceiveActor
+{
+    public const string Name = "digests";
+
+    public DigestMaker(NodeServices node)
+    {
+        Receive<ReplicaAgentProtocol.ToCompare>(content =>
+        {
+            var asker = HostIds.AddressOf(content.Comparison.Asker, Cluster.Get(Context.System).SelfAddress);
+            Context.ActorSelection(Self.Path.ToStringWithAddress(asker)).Tell(ReplicaDigest.Of(content, node.Self, node.NodeName), ActorRefs.NoSender);
+        });
+        Receive<ReplicaDigest>(Context.System.EventStream.Publish);
+    }
+
+    public static Props Props(NodeServices node) => Akka.Actor.Props.Create(() => new DigestMaker(node));
+
+    protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.ToCompare));
+}

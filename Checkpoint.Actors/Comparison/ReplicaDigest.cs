@@ -1,0 +1,72 @@
+using System.Security.Cryptography;
+using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Replication;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Comparison;
+
+/// <summary>What one host had of a checkpoint when it applied a <see cref="LogBody.Compare"/>.</summary>
+/// <param name="Number">The asker's number of the comparison.</param>
+/// <param name="FullHosts">The hosts from which such a digest will come.</param>
+public sealed record ReplicaDigest(ulong Number, long Sequence, HostId Host, IReadOnlyList<HostId> FullHosts, SessionProtocol.ComparedReplica Replica)
+{
+    public const string Manifest = "rd";
+
+    private const int HostMinBytes = 12;
+
+    /// <summary>Reads all content. Sections are immutable, so any thread may do it.</summary>
+    public static ReplicaDigest Of(ReplicaAgentProtocol.ToCompare content, HostId host, string nodeName) => new(
+        content.Comparison.Number,
+        content.Sequence,
+        host,
+        content.FullHosts,
+        content.Sections is { } sections ? new(nodeName, sections.Length, sections.Sum(section => section.Size), Hash(sections)) : new(nodeName, 0, 0, null));
+
+    /// <exception cref="WireFormatException">The bytes are something else.</exception>
+    public static ReplicaDigest Read(ReadOnlyMemory<byte> bytes)
+    {
+        var from = new WireReader(bytes);
+        var (number, sequence, host) = (from.U64(), from.I64(), from.Host());
+        var fullHosts = new HostId[from.Count(HostMinBytes)];
+        for (var i = 0; i < fullHosts.Length; i++)
+            fullHosts[i] = from.Host();
+        var replica = ComparisonCodec.ReadReplica(ref from);
+        from.End();
+        return new ReplicaDigest(number, sequence, host, fullHosts, replica);
+    }
+
+    public byte[] Encode()
+    {
+        var to = new WireWriter();
+        to.U64(Number);
+        to.I64(Sequence);
+        to.Host(Host);
+        to.U32((uint)FullHosts.Count);
+        foreach (var host in FullHosts)
+            to.Host(host);
+        ComparisonCodec.Write(to, Replica);
+        return to.ToArray();
+    }
+
+    private static string Hash(Section[] sections)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var head = new WireWriter();
+        foreach (var section in sections.Order(Comparer<Section>.Create((one, other) => one.Id.Bytes.Span.SequenceCompareTo(other.Id.Bytes.Span))))
+        {
+            head.Clear();
+            head.Section(section.Id);
+            head.I64(section.Size);
+            head.I64(section.ExpirationTime);
+            head.I64(section.LastUpdate);
+            head.I64(section.Stamp);
+            head.Bool(section.IsCorrupted);
+            head.Session(section.Owner?.Session ?? default);
+            hash.AppendData(head.Written.Span);
+            foreach (var page in section.Pages)
+                hash.AppendData(page);
+        }
+
+        return Convert.ToHexStringLower(hash.GetCurrentHash());
+    }
+}

@@ -1,0 +1,19 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
+
+namespace Checkpoint.Actors.Map;
+
+/// <summary>A value for each bucket that an incarnation has pages in. A small one has a single bucket, and a dictionary would cost it 190 bytes.</summary>
+internal struct BucketValues<T>
+    where T : struct
+{
+    private int? _firstBucket;
+    private T _first;
+    private Dictionary<int, T>? _others;
+
+    public readonly IEnumerable<KeyValuePair<int, T>> All => _firstBucket is { } bucket ? (_others ?? []).Prepend(new(bucket, _first)) : [];
+
+    /// <summary>Adds the default value if the bucket has none.</summary>
+    [UnscopedRef]
+    public ref T At(int bucket) => ref (_firstBucket ??= bucket) == bucket ? ref _first : ref CollectionsMarshal.GetValueRefOrAddDefault(_others ??= [], bucket, out _);
+}

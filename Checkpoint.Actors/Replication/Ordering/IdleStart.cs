@@ -1,0 +1,74 @@
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Replication;
+
+/// <summary>
+/// Carries out what a START says of idle replicas. Those that are idle here stay so. One with ephemeral sections does not, because its primary has to look
+/// for the sections of lost hosts.
+/// </summary>
+internal sealed class IdleStart(Replicas replicas, Fills fills, View view, HostId self)
+{
+    private readonly int _self = view.IndexOf(self);
+    private readonly Dictionary<ulong, HostId[]> _fullHosts = [];
+
+    /// <summary>Those that do not stay idle, in long form.</summary>
+    public List<StartItem> Active { get; } = [];
+
+    /// <summary>Collocated checkpoints of the digest whose last AIS replica is gone.</summary>
+    public List<IncarnationId> Deleted { get; } = [];
+
+    /// <summary>Of those that stay idle.</summary>
+    public int Count { get; private set; }
+
+    public int OrderedHere { get; private set; }
+
+    public void CarryOut(HostMessage.Start start)
+    {
+        if (start.DigestHosts != 0)
+            foreach (var replica in replicas.All)
+                if (replica.Fingerprint != 0)
+                    CarryOutDigested(replica, start.DigestHosts);
+
+        var states = 0;
+        foreach (var item in start.Idle)
+        {
+            var replica = replicas.Peek(item.Incarnation);
+            var state = IdlePlan.StateIn(view, item, item.IsFullAt(_self) ? replica!.State : replicas.Shared(start.States[states++]));
+            CarryOut(replica ?? replicas.AddIdle(state), item, state);
+        }
+    }
+
+    private void CarryOutDigested(Replica replica, ulong full)
+    {
+        if (IdlePlan.ItemOf(view, replica.State, replica.Mark, full) is { } item)
+            CarryOut(replica, item, IdlePlan.StateIn(view, item, replica.State));
+        else
+            Deleted.Add(replica.Id);
+    }
+
+    private void CarryOut(Replica replica, IdleItem item, IncarnationState state)
+    {
+        if (!_fullHosts.TryGetValue(item.Full, out var full))
+            _fullHosts.Add(item.Full, full = HostsOf(item));
+        if (!replica.IsIdle || replica.Table is { Ephemeral.IsEmpty: false })
+        {
+            Active.Add(LongForm(state, item.LogEnd, full));
+            return;
+        }
+
+        (replica.State, replica.OrdererHost, replica.FullHosts) = (state, view.Hosts[item.Orderer], full);
+        (replica.Tenure, replica.StartEnd, replica.ListedIn) = (item.LogEnd, item.LogEnd, view.Number);
+        replicas.Digest.Add(replica, view);
+        Count++;
+        if (item.Orderer != _self)
+            return;
+        OrderedHere++;
+        if (full.Length < view.Hosts.Length)
+            fills.Add(replica);
+    }
+
+    private HostId[] HostsOf(IdleItem item) => [.. view.Hosts.Where((_, index) => item.IsFullAt(index))];
+
+    private static StartItem LongForm(IncarnationState state, long end, HostId[] full) =>
+        new(state, state.NamedOrderer, end, full[0], [.. full.Select(host => new FullHost(host, end))]);
+}

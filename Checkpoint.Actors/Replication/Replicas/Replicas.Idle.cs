@@ -1,0 +1,149 @@
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Replication;
+
+/// <content>
+/// A replica that nobody has used for <see cref="MachineOptions.IdleAfter"/> becomes idle: no periodic work looks at it, it has no <see cref="Orderer"/> and no queues,
+/// and a view change reports it as a part of the <see cref="Digest"/>. Each host decides this for itself, and the next <see cref="Find"/> undoes it.
+/// </content>
+internal sealed partial class Replicas
+{
+    private readonly List<Replica> _active = [];
+    private long _idleBytes;
+
+    /// <summary>Idle replicas that are not full.</summary>
+    private int _idleLacking;
+
+    /// <summary>No section of an idle replica expires before this wall time.</summary>
+    private long _idleExpiration = AisTime.End;
+    private CreationAttributes? _lastAttributes;
+
+    /// <summary>Those that are not idle, in no order.</summary>
+    public IReadOnlyList<Replica> Active => _active;
+
+    /// <summary>The view whose START this host has; null between a view and its START, when nobody orders.</summary>
+    public View? Serving
+    {
+        get;
+        set
+        {
+            field = value;
+            AllHosts = value is null ? [] : [.. value.Hosts];
+        }
+    }
+
+    public IdleDigest Digest { get; } = new();
+
+    /// <summary>Of the view that serves. Idle replicas share this list.</summary>
+    public IReadOnlyList<HostId> AllHosts { get; private set; } = [];
+
+    /// <summary>The wall time at which <see cref="ActivateExpiring"/> has work.</summary>
+    public long NextIdleExpiration => Saturating.Subtract(_idleExpiration, ExpiryHorizon / 2);
+
+    /// <summary>A replica with a section that expires within this time is active. So all replicas are searched for such sections at most once in half of it.</summary>
+    private long ExpiryHorizon => Saturating.Multiply(context.Options.IdleAfter, 4);
+
+    /// <summary>At each heartbeat.</summary>
+    public void IdleUnused()
+    {
+        for (var index = _active.Count - 1; index >= 0; index--)
+            if (MayIdle(_active[index]))
+                Idle(_active[index]);
+    }
+
+    public void ActivateExpiring()
+    {
+        if (context.Wall < NextIdleExpiration)
+            return;
+        _idleExpiration = AisTime.End;
+        foreach (var replica in _all.Values)
+        {
+            if (!replica.IsIdle || replica.Table is not { } table)
+                continue;
+            if (ExpiresSoon(replica))
+                Activate(replica);
+            else
+                _idleExpiration = Math.Min(_idleExpiration, table.NextExpiration);
+        }
+    }
+
+    public void Activate(Replica replica)
+    {
+        replica.UsedAt = context.Now;
+        if (replica.IsIdle)
+            Resume(replica);
+    }
+
+    private void Resume(Replica replica)
+    {
+        Enlist(replica);
+        if (Serving is not { } view)
+            return;
+        Digest.Remove(replica);
+        if (!replica.IsFull || replica.OrdererHost != context.Self)
+            return;
+        var end = replica.Log.End;
+        replica.Resume(new Orderer(context, this, replica, view, replica.FullHosts.Select(host => new FullHost(host, end)), null, markKnown: end));
+        Busy.Add(replica);
+    }
+
+    /// <summary>A replica of which this host holds nothing becomes a full one, and stays idle if it was.</summary>
+    public void TakeCopy(Replica replica, IdleCopy copy)
+    {
+        var wasIdle = replica.IsIdle;
+        Enlist(replica);
+        replica.Log.Reset(replica.StartEnd);
+        (replica.Stage, replica.Mark) = (ReplicaStage.Full, replica.StartEnd);
+        replica.TakeNote(copy.NoteTerm, copy.Note, context.Now);
+        MakeAtOnce(replica, copy.Content);
+        if (wasIdle && replica.IsSettled && !ExpiresSoon(replica))
+            Idle(replica);
+    }
+
+    /// <summary>The same state, made of objects that other replicas have too. Each decoded message has copies of its own.</summary>
+    public IncarnationState Shared(IncarnationState state)
+    {
+        if (state.Attributes != _lastAttributes)
+            _lastAttributes = state.Attributes;
+        var index = Serving?.IndexOf(state.NamedOrderer) ?? -1;
+        return state with { Attributes = _lastAttributes!, NamedOrderer = index < 0 ? state.NamedOrderer : AllHosts[index] };
+    }
+
+    private bool ExpiresSoon(Replica replica) => replica.Table is { } table && table.NextExpiration <= Saturating.Add(context.Wall, ExpiryHorizon);
+
+    /// <summary>A primary waits until every host of the view has all of it, so that <see cref="Activate"/> can make the same <see cref="Orderer"/> again.</summary>
+    private bool MayIdle(Replica replica) =>
+        context.Now - replica.UsedAt >= context.Options.IdleAfter && Serving is { } view && replica.IsSettled && !ExpiresSoon(replica) && !Busy.Contains(replica)
+        && (replica.Orderer is not { } orderer
+            || (orderer.IsQuiet && orderer.Peers.Count == view.Hosts.Length - 1 && orderer.Peers.TrueForAll(peer => peer is { IsFull: true, IsSetAside: not true })));
+
+    private void Idle(Replica replica)
+    {
+        Delist(replica);
+        replica.Shrink();
+        Digest.Add(replica, Serving!);
+        if (replica.FullHosts.Count == AllHosts.Count && replica.FullHosts.All(AllHosts.Contains))
+            replica.FullHosts = AllHosts;
+        _idleBytes += replica.FootprintBytes;
+        _idleLacking += replica.IsFull ? 0 : 1;
+        _idleExpiration = Math.Min(_idleExpiration, replica.Table?.NextExpiration ?? AisTime.End);
+    }
+
+    private void Enlist(Replica replica)
+    {
+        if (!replica.IsIdle)
+            return;
+        _idleBytes -= replica.FootprintBytes;
+        _idleLacking -= replica.IsFull ? 0 : 1;
+        (replica.ActiveIndex, replica.UsedAt) = (_active.Count, context.Now);
+        _active.Add(replica);
+    }
+
+    private void Delist(Replica replica)
+    {
+        var last = _active[^1];
+        (_active[replica.ActiveIndex], last.ActiveIndex) = (last, replica.ActiveIndex);
+        _active.RemoveAt(_active.Count - 1);
+        replica.ActiveIndex = -1;
+    }
+}
