@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Checkpoint.Trials;
 using Checkpoint.Trials.Faults;
 using Checkpoint.Trials.Handshakes;
+using Checkpoint.Trials.Limits;
 using Checkpoint.Trials.Partitions;
 using Checkpoint.Trials.Peers;
 using Checkpoint.Trials.Restarts;
@@ -14,6 +15,7 @@ const string Usage = """
     Checkpoint.Trials restarts --rounds N --busy LOOPS [--other-host FILE] --programs DIR COMMON
     Checkpoint.Trials handshakes --rounds N --points N --programs DIR --certificates DIR --postgresql DIR COMMON
     Checkpoint.Trials takeovers --kills N --hosts N --stops 0|1 [--postgresql DIR] COMMON
+    Checkpoint.Trials limits --kills N [--only LIMIT,...] COMMON
     Checkpoint.Trials partitions --hosts N --rounds N --postgresql DIR COMMON
     Checkpoint.Trials peers --rounds N --row NAME --json 0|1 --programs DIR COMMON
     Checkpoint.Trials mortal SOCKET       the program that dies in the faults trial
@@ -68,6 +70,9 @@ try
             var takeovers = await takeover.RunAsync(stop.Token);
             takeovers.Print(Console.Out);
             return takeovers.Faults.Count == 0 ? 0 : 1;
+        case "limits":
+            var only = given.GetValueOrDefault("--only", "").Split(',', StringSplitOptions.RemoveEmptyEntries);
+            return await new LimitTrial(Number("--kills"), site, Console.Out).RunAsync(only, stop.Token) ? 0 : 1;
         case "partitions":
             var cut = await new PartitionTrial(Number("--hosts"), Number("--rounds"), site with { Journal = TrialSite.PostgreSql(One("--postgresql")) }, Console.Out).RunAsync(stop.Token);
             cut.Print(Console.Out);

@@ -53,6 +53,16 @@ public sealed class TrialHost : IAsyncDisposable
     /// <summary>It has become ready, has not been started anew since, and has not gone seconds without serving.</summary>
     public bool IsReady => File.Exists(_launch.ReadyFile);
 
+    /// <summary>Of the process that runs now.</summary>
+    public (TimeSpan Cpu, long ResidentBytes) Usage
+    {
+        get
+        {
+            _run!.Process.Refresh();
+            return (_run.Process.TotalProcessorTime, _run.Process.WorkingSet64);
+        }
+    }
+
     /// <summary>What all its runs have printed.</summary>
     public string LogFile => _launch.LogFile;
 
