@@ -113,8 +113,9 @@ if [ -z "$filter" ]; then
 fi
 
 step "testing${filter:+ ($filter)}"
-# Under nohup SIGHUP would be ignored by everything below, also by the hosts whose reload on SIGHUP is tested.
-TMPDIR=$temporary env --default-signal=HUP dotnet test Checkpoint.Tests --no-build -nologo --results-directory "$results" \
+# Under nohup or in the background these signals would be ignored by everything below, also by the hosts whose answer to them is tested.
+# Most processes of the tests end before profile-guided compilation would have paid for itself.
+TMPDIR=$temporary DOTNET_TieredPGO=0 env --default-signal=HUP,INT,QUIT dotnet test Checkpoint.Tests --no-build -nologo --results-directory "$results" \
   --logger "trx;LogFileName=tests.trx" --logger "console;verbosity=normal" \
   --blame-hang-timeout 10m --blame-hang-dump-type none ${filter:+--filter "$filter"}
 code=$?
