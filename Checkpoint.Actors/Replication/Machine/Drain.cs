@@ -79,7 +79,7 @@ internal sealed class Drain(
                     _idleLonely++;
                 else
                     _idle.Enqueue(replica);
-            _searchAt = context.Now + ((replicas.All.Count - replicas.Active.Count) * SearchPausePerReplica);
+            _searchAt = context.Now + ((replicas.Total - replicas.Active.Count) * SearchPausePerReplica);
         }
 
         var room = context.Options.HandOversMax - repeats.Count - replicas.Active.Count(replica => replica.Orderer is { IsClosing: true });

@@ -28,7 +28,7 @@ internal static class StatusReport
             replicas.BytesUsed,
             options.BytesMax)
         {
-            Count = replicas.All.Count,
+            Count = replicas.Total,
             Ordered = hosts.Zip(ordered).ToDictionary(),
             Clocks = [.. hosts.Select(host => ClockOf(host, heartbeats)).OfType<SessionProtocol.ClockRow>()],
             Links = [.. LinksOf(self, keeper, heartbeats)],

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
@@ -20,14 +21,10 @@ internal sealed class IdleStart(Replicas replicas, Fills fills, View view, HostI
     /// <summary>Of those that stay idle.</summary>
     public int Count { get; private set; }
 
-    public int OrderedHere { get; private set; }
-
     public void CarryOut(HostMessage.Start start)
     {
         if (start.DigestHosts != 0)
-            foreach (var replica in replicas.All)
-                if (replica.Fingerprint != 0)
-                    CarryOutDigested(replica, start.DigestHosts);
+            CarryOutDigest(start.DigestHosts);
 
         var states = 0;
         foreach (var item in start.Idle)
@@ -38,8 +35,22 @@ internal sealed class IdleStart(Replicas replicas, Fills fills, View view, HostI
         }
     }
 
+    /// <summary>If no host has to be filled, most replicas only get a new primary. That can wait until somebody looks.</summary>
+    private void CarryOutDigest(ulong full)
+    {
+        var isDeferred = BitOperations.PopCount(full) == view.Hosts.Length;
+        foreach (var replica in isDeferred ? replicas.Active.Concat(replicas.HostBound) : replicas.All)
+            if (replica.Fingerprint != 0)
+                CarryOutDigested(replica, full);
+        if (Count == replicas.Digest.Count)
+            return;
+        Count = replicas.Digest.Count;
+        replicas.Defer(view, replica => CarryOutDigested(replica, full));
+    }
+
     private void CarryOutDigested(Replica replica, ulong full)
     {
+        replicas.Digest.Remove(replica);
         if (IdlePlan.ItemOf(view, replica.State, replica.Mark, full) is { } item)
             CarryOut(replica, item, IdlePlan.StateIn(view, item, replica.State));
         else
@@ -60,10 +71,7 @@ internal sealed class IdleStart(Replicas replicas, Fills fills, View view, HostI
         (replica.Tenure, replica.StartEnd, replica.ListedIn) = (item.LogEnd, item.LogEnd, view.Number);
         replicas.Digest.Add(replica, view);
         Count++;
-        if (item.Orderer != _self)
-            return;
-        OrderedHere++;
-        if (full.Length < view.Hosts.Length)
+        if (item.Orderer == _self && full.Length < view.Hosts.Length)
             fills.Add(replica);
     }
 

@@ -119,7 +119,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
 
         _logs.Clear();
         _starts = view.Hosts.Index().Skip(1).ToDictionary(host => host.Item, host => StartFor(host.Index, view, start));
-        if (replicas.Active.Count == replicas.All.Count)
+        if (replicas.Active.Count == replicas.Total)
         {
             CarryOut(view, start);
             Tell(view);
@@ -218,7 +218,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         var listed = idle.Count;
         foreach (var replica in items.Select(item => replicas.Find(item.State.Incarnation)).OfType<Replica>())
             (replica.ListedIn, listed) = (view.Number, listed + 1);
-        if (listed < replicas.All.Count)
+        if (listed < replicas.Total)
             foreach (var replica in replicas.All.Where(replica => replica.ListedIn != view.Number).ToArray())
                 replicas.Drop(replica, isForGood: true);
         replicas.Dropped.Reset(start.Deleted.Concat(idle.Deleted));
@@ -229,8 +229,9 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
 
         IsStarted = true;
         WasFullForAll = replicas.IsFullForAll();
-        var ordered = items.Count(item => item.Orderer == context.Self) + idle.OrderedHere;
-        context.Log(MachineOutput.LogLevel.Info, $"{view} is started{_takeover.OnStarted()}: {items.Count + idle.Count} checkpoints, {ordered} ordered here");
+        var ordered = items.Count(item => item.Orderer == context.Self);
+        var counts = $"{items.Count + idle.Count} checkpoints, {items.Count} in use, {ordered} of those ordered here";
+        context.Log(MachineOutput.LogLevel.Info, $"{view} is started{_takeover.OnStarted()}: {counts}");
         Started(start);
         context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.ViewServing(view.Number, view.Hosts)));
     }

@@ -13,6 +13,8 @@ internal sealed class IdleDigest
     /// <summary>0 when no replica is in it.</summary>
     public ulong Value { get; private set; }
 
+    public int Count { get; private set; }
+
     /// <param name="view">The view whose START gave the replica its primary, or a later one that this host has started.</param>
     public void Add(Replica replica, View view)
     {
@@ -25,10 +27,13 @@ internal sealed class IdleDigest
         var hash = Mix(Mix(BinaryPrimitives.ReadUInt64LittleEndian(id)) ^ BinaryPrimitives.ReadUInt64LittleEndian(id[8..]));
         replica.Fingerprint = Mix(Mix(hash ^ (ulong)replica.Mark) ^ (ulong)primary) | 1;
         Value += replica.Fingerprint;
+        Count++;
     }
 
     public void Remove(Replica replica)
     {
+        if (replica.Fingerprint != 0)
+            Count--;
         Value -= replica.Fingerprint;
         replica.Fingerprint = 0;
     }

@@ -46,7 +46,7 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>When it was last looked up.</summary>
     public long UsedAt { get; set; }
 
-    /// <summary>The last view whose START listed it.</summary>
+    /// <summary>The last view whose START listed it, or in which it became idle.</summary>
     public long ListedIn { get; set; }
 
     /// <summary>The next incarnation of the same name.</summary>

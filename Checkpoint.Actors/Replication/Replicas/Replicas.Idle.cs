@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Content;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
@@ -9,6 +10,8 @@ namespace Checkpoint.Actors.Replication;
 internal sealed partial class Replicas
 {
     private readonly List<Replica> _active = [];
+    private readonly HashSet<Replica> _hostBound = [];
+    private DeferredStart? _deferred;
     private long _idleBytes;
 
     /// <summary>Idle replicas that are not full.</summary>
@@ -21,12 +24,21 @@ internal sealed partial class Replicas
     /// <summary>Those that are not idle, in no order.</summary>
     public IReadOnlyList<Replica> Active => _active;
 
+    /// <summary>Idle ones that the loss of a host may delete or change: those that are collocated or have ephemeral sections.</summary>
+    public IReadOnlyCollection<Replica> HostBound => _hostBound;
+
     /// <summary>The view whose START this host has; null between a view and its START, when nobody orders.</summary>
     public View? Serving
     {
         get;
         set
         {
+            if (value is null)
+            {
+                _deferred?.Finish();
+                _deferred = null;
+            }
+
             field = value;
             AllHosts = value is null ? [] : [.. value.Hosts];
         }
@@ -49,6 +61,13 @@ internal sealed partial class Replicas
         for (var index = _active.Count - 1; index >= 0; index--)
             if (MayIdle(_active[index]))
                 Idle(_active[index]);
+    }
+
+    /// <inheritdoc cref="DeferredStart"/>
+    public void Defer(View view, Action<Replica> carryOut)
+    {
+        var perSlice = Math.Max(1, Saturating.ToInt32(context.Options.SliceWork / ContentWork.PerElement));
+        context.Jobs.Begin(_deferred = new DeferredStart(view, [.. _all.Values], perSlice, carryOut));
     }
 
     public void ActivateExpiring()
@@ -76,6 +95,7 @@ internal sealed partial class Replicas
 
     private void Resume(Replica replica)
     {
+        _deferred?.CatchUp(replica);
         Enlist(replica);
         if (Serving is not { } view)
             return;
@@ -121,7 +141,10 @@ internal sealed partial class Replicas
     {
         Delist(replica);
         replica.Shrink();
-        Digest.Add(replica, Serving!);
+        replica.ListedIn = Serving!.Number;
+        Digest.Add(replica, Serving);
+        if (replica.IsCollocated || replica.Table is { Ephemeral.IsEmpty: false })
+            _hostBound.Add(replica);
         if (replica.FullHosts.Count == AllHosts.Count && replica.FullHosts.All(AllHosts.Contains))
             replica.FullHosts = AllHosts;
         _idleBytes += replica.FootprintBytes;
@@ -133,6 +156,7 @@ internal sealed partial class Replicas
     {
         if (!replica.IsIdle)
             return;
+        _hostBound.Remove(replica);
         _idleBytes -= replica.FootprintBytes;
         _idleLacking -= replica.IsFull ? 0 : 1;
         (replica.ActiveIndex, replica.UsedAt) = (_active.Count, context.Now);

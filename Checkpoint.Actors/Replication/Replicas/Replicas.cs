@@ -14,7 +14,16 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
     private (long Calm, bool IsFull) _fullIn;
 
     /// <summary>Idle ones too. Periodic work uses <see cref="Active"/>.</summary>
-    public Dictionary<IncarnationId, Replica>.ValueCollection All => _all.Values;
+    public Dictionary<IncarnationId, Replica>.ValueCollection All
+    {
+        get
+        {
+            _deferred?.Finish();
+            return _all.Values;
+        }
+    }
+
+    public int Total => _all.Count;
 
     /// <summary>Those that have something under way which time may move on.</summary>
     public HashSet<Replica> Busy { get; } = [];
@@ -52,14 +61,23 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
     }
 
     /// <summary>An idle replica stays so, and may only be looked at.</summary>
-    public Replica? Peek(IncarnationId id) => _all.GetValueOrDefault(id);
+    public Replica? Peek(IncarnationId id)
+    {
+        if (_all.TryGetValue(id, out var replica))
+            _deferred?.CatchUp(replica);
+        return replica;
+    }
 
     /// <summary>The incarnations of one name, deleted ones too as long as they are here. Their number is small: the linked one, and unlinked ones still open.</summary>
     public IReadOnlyList<Replica> Named(CheckpointName name)
     {
         List<Replica> named = [];
         for (var replica = _byName.GetValueOrDefault(name); replica is not null; replica = replica.Namesake)
+        {
+            _deferred?.CatchUp(replica);
             named.Insert(0, replica);
+        }
+
         return named;
     }
 

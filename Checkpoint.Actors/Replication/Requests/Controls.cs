@@ -179,9 +179,9 @@ internal sealed class Controls(
 
         if (state.NamedOrderer != context.Self)
             return false;
-        if (replicas.All.Count >= context.Options.IncarnationsMax)
+        if (replicas.Total >= context.Options.IncarnationsMax)
         {
-            control.Answer(new(AisStatus.NoResources, $"this host holds {replicas.All.Count} checkpoints, which is its limit"));
+            control.Answer(new(AisStatus.NoResources, $"this host holds {replicas.Total} checkpoints, which is its limit"));
             return true;
         }
 
