@@ -67,7 +67,7 @@ public sealed class OldExportTests(ExportHost host)
 
     private static string Values(JsonElement of, string[] fields) => string.Join(' ', fields.Select(field => of.GetProperty(field)));
 
-    private static IEnumerable<string> Sections(JsonElement dump) => dump.GetProperty("sections").EnumerateArray().Select(section => Values(section, SectionFields));
+    internal static IEnumerable<string> Sections(JsonElement dump) => dump.GetProperty("sections").EnumerateArray().Select(section => Values(section, SectionFields));
 
     private async Task<JsonElement> JsonAsync(params string[] arguments) => JsonSerializer.Deserialize<JsonElement>((await host.OkAsync([.. arguments, "--json"])).Out);
 }

@@ -67,6 +67,26 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
         Assert.DoesNotContain(" ERROR ", host.Log, StringComparison.Ordinal);
     }
 
+    [Fact(DisplayName = "The upgrade from host protocol 2: a host on the old journal imports the old export, and has every byte")]
+    public async Task Upgrade()
+    {
+        using var journal = await OldJournal.LoadAsync(Release.Second, _directory, null);
+        var export = Path.Combine(_directory, "content.export");
+        await File.WriteAllBytesAsync(export, Convert.FromBase64String(string.Concat(Release.Lines(Release.Second, "export.base64"))));
+        await using var host = new FileHost(1, _directory, HostCluster.FreePorts(1));
+        await host.ReadyAsync();
+
+        await host.RunAsync("import", export, "--retention", "1h");
+
+        foreach (var recorded in Release.Documents(Release.Second, "export-shown.jsonl").Chunk(2))
+        {
+            var dump = await host.RunAsync("dump", recorded[0].GetProperty("safCkpt").GetString()!, "--json");
+            Assert.Equal(OldExportTests.Sections(recorded[1]), OldExportTests.Sections(JsonSerializer.Deserialize<JsonElement>(dump.Out)));
+        }
+
+        Assert.DoesNotContain(" ERROR ", host.Log, StringComparison.Ordinal);
+    }
+
     private static async Task<List<string>> ViewsAsync(OldJournal journal) =>
         [.. (await journal.RowsAsync()).Where(row => row.Serializer == HostSerializer.Id).Select(row => Convert.ToHexString(row.Message))];
 
