@@ -14,8 +14,8 @@ public sealed class LimitTrial(int kills, TrialSite site, TextWriter output)
     private const int IterationsMax = 1_000;
     private const int OwnedCheckpointsMax = 1_024;
 
-    /// <summary>The failovers create checkpoints of their own.</summary>
-    private const int RoomForProbes = 4;
+    /// <summary>The failovers create checkpoints of their own, which stay until the grace for lost openers is over.</summary>
+    private const int RoomForProbes = 8;
 
     private const int CallsAtATime = 16;
 
@@ -87,7 +87,7 @@ public sealed class LimitTrial(int kills, TrialSite site, TextWriter output)
             await using var checkpoint = await reader.OpenAsync(NameOf(sample * 99), cancel: stop);
             await ExpectAsync(checkpoint, sample * 99, stop);
         }, cancel);
-        var count = await cluster.CountAsync();
+        var count = (await reader.ListAsync(cancel)).IntersectBy(Names(CheckpointsMax), checkpoint => checkpoint.Name).Count();
         _figures.Check(count == CheckpointsMax - RoomForProbes, $"{count} checkpoints are left, and a sample of 1000 has its content");
     }
 
