@@ -6,7 +6,7 @@ namespace Checkpoint.Actors.Diagnostics;
 /// that collects its last bytes again and again answers nobody, and one that has none ends. It says so until there is clearly room again.
 /// One thread tells it of the time, any may ask.
 /// </summary>
-/// <param name="look">How large the heap was after the last collection, and how large it may become.</param>
+/// <param name="look">How much of the heap was in use after the last collection, and how large it may become. Gaps do not count: a background collection leaves them, and new objects fill them.</param>
 /// <param name="collect">Asks for a collection in the background: what was counted may be garbage.</param>
 public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Action collect)
 {
@@ -23,7 +23,7 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
 
     /// <summary>Of this process.</summary>
     public static MemoryWatch OfProcess() => new(
-        () => GC.GetGCMemoryInfo(GCKind.Any) is var info ? (info.HeapSizeBytes, info.TotalAvailableMemoryBytes) : default,
+        () => GC.GetGCMemoryInfo(GCKind.Any) is var info ? (info.HeapSizeBytes - info.FragmentedBytes, info.TotalAvailableMemoryBytes) : default,
         () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false));
 
     /// <summary>No section may be made or become longer.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
@@ -221,6 +222,8 @@ public sealed class Administration : ReceiveActor
         NativeHeap.GiveBack();
         var heap = GC.GetGCMemoryInfo();
         Context.GetLogger().Info("Collected: {0} bytes of objects, {1} committed, {2} pinned.", heap.HeapSizeBytes, heap.TotalCommittedBytes, heap.PinnedObjectsCount);
+        var settings = GC.GetConfigurationVariables().Select(setting => $"{setting.Key}={setting.Value}");
+        Context.GetLogger().Info("Collector: {0} {1}", GCSettings.LatencyMode, string.Join(' ', settings));
     }
 
     /// <summary>The argument is "NAME SECTION"; names may hold blanks, these sections not.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime;
 using System.Runtime.InteropServices;
 using System.Text;
 
@@ -15,13 +16,26 @@ internal static class CollectorSettings
     /// <summary>16 MiB, in hexadecimal digits as the runtime wants them. By itself it takes 2 to 6. With 8 a host at rest is 2 MiB smaller, and small writes take some 8 % longer.</summary>
     private const string Default = "1000000";
 
+    /// <summary>
+    /// The most that generations 0 and 1 may grow before they are collected. The server collector would take ten times as much, and pause for half a second.
+    /// </summary>
+    private const string YoungBytesMax = "DOTNET_GCGen0MaxBudget", MiddleBytesMax = "DOTNET_GCGen1MaxBudget";
+
+    /// <summary>6 MiB, as the workstation collector has it.</summary>
+    private const string MiddleDefault = "600000";
+
     /// <summary>In /proc/PID/stat, counted from 0 behind the program's name.</summary>
     private const int StartTimeField = 19;
 
     /// <summary>Does not return where the host has to be replaced, unless the system refuses: then it goes on, only slower.</summary>
     public static void Apply()
     {
-        if (Environment.GetEnvironmentVariable(YoungBytes) is not null || setenv(YoungBytes, Default, 1) != 0)
+        // Otherwise the runtime compacts a fragmented heap while all threads stand still: 2 s with 100,000 checkpoints, which is more than the detection time.
+        GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
+        if (Environment.GetEnvironmentVariable(YoungBytesMax) is not null)
+            return;
+        var young = Environment.GetEnvironmentVariable(YoungBytes) ?? Default;
+        if (setenv(YoungBytes, young, 0) != 0 || setenv(MiddleBytesMax, MiddleDefault, 0) != 0 || setenv(YoungBytesMax, young, 1) != 0)
             return;
         var arguments = Encoding.UTF8.GetString(File.ReadAllBytes("/proc/self/cmdline")).Split('\0')[..^1];
         RemoveDiagnosticPorts();

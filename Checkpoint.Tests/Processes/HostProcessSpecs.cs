@@ -100,6 +100,25 @@ public sealed partial class HostProcessSpecs
         HostLogs.AssertGood(cluster);
     }
 
+    [Theory(DisplayName = "The runtime has taken the host's settings for its garbage collector, and an operator's size of generation 0")]
+    [InlineData(null, 16 << 20)]
+    [InlineData("2000000", 32 << 20)]
+    public async Task Collector(string? given, int youngBytes)
+    {
+        await using var cluster = HostCluster.Of(1);
+        if (given is not null)
+            cluster.Variables["DOTNET_GCgen0size"] = given;
+        var host = cluster.Start(0, "checkpoint.faults.enabled=on");
+        await host.ReadyAsync();
+
+        await new Administrator(cluster.SocketPath(0)).InjectAsync("collect");
+
+        var line = await host.LineAsync("the collector's settings", line => line.Contains("Collector: ", StringComparison.Ordinal));
+        Assert.Superset(
+            new HashSet<string>(["SustainedLowLatency", "ServerGC=True", "HeapCount=1", $"GCGen0MaxBudget={youngBytes}"]),
+            line.Split(' ').ToHashSet());
+    }
+
     [Fact(DisplayName = "After the SIGKILL of one host the others go on, and it comes back at its address")]
     [Trait("Category", "Long")]
     public async Task Kill_and_return()
