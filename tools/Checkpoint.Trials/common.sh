@@ -76,10 +76,10 @@ build_host() {
   (cd "$1" && dotnet build Checkpoint.Host -c Release --artifacts-path "$build" -v quiet -nologo "-clp:ErrorsOnly;NoSummary" "${@:2}")
 }
 
-# OPTION...: the trial itself, by way of $inside where that is set. Where nothing is to be tidied up after it, this process becomes it: signals reach it.
+# OPTION...: the trial itself, with the hosts of the checkout $hosts_of and by way of $inside where that is set. Where nothing is to be tidied up after it, this process becomes it: signals reach it.
 run_trial() {
   local command=("${inside[@]}" "$build/bin/Checkpoint.Trials/release/Checkpoint.Trials" "$trial" "$@" --seed "$seed"
-    --directory "$run" --host-program "$build/bin/Checkpoint.Host/release/checkpointd" --config "$config")
+    --directory "$run" --host-program "${hosts_of:+$hosts_of/}$build/bin/Checkpoint.Host/release/checkpointd" --config "$config")
   [ -n "$(trap -p EXIT)" ] || exec "${command[@]}"
   "${command[@]}"
 }

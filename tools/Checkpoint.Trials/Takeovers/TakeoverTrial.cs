@@ -7,9 +7,9 @@ using Checkpoint.Trials.Restarts;
 namespace Checkpoint.Trials.Takeovers;
 
 /// <summary>
-/// One host after the other is killed, or stopped (SIGSTOP). It has all that there is to take over: it orders the checkpoint and <see cref="ActiveNames"/>, is the home of
-/// the checkpoint's name, and serves the active program. A standby at another host opens the checkpoint by its name and reads it, another one becomes the active
-/// program, and a third client writes all the time.
+/// One host after the other is killed, or stopped (SIGSTOP). It orders the checkpoint, is the home of the checkpoint's name, and serves the active program.
+/// Every second victim is the oldest host, which has Sharding's coordinator. The others order <see cref="ActiveNames"/>, unless the oldest does.
+/// A standby at another host opens the checkpoint by its name and reads it, another one becomes the active program, and a third client writes all the time.
 /// </summary>
 /// <param name="kills">How many.</param>
 /// <param name="places">Of 2 or 3 hosts.</param>
@@ -43,9 +43,12 @@ public sealed class TakeoverTrial(int kills, IReadOnlyList<TrialPlace> places, b
                 await host.ReadyAsync(cancel);
             }
 
+            var byAge = Enumerable.Range(0, hosts.Count).ToList();
             for (var kill = 0; kill < kills; kill++)
             {
-                var at = await OrdererOfActiveNamesAsync(hosts, cancel);
+                var orderer = await OrdererOfActiveNamesAsync(hosts, cancel);
+                var at = kill % 2 == 0 ? byAge[0] : orderer == byAge[0] ? byAge[^1] : orderer;
+                byAge = [.. byAge.Where(host => host != at), at];
                 var name = NameAtHome(kill, hosts[at], hosts);
                 await TakeOverAsync(kill, name, hosts[at], hosts[(at + 1) % hosts.Count], hosts[(at + hosts.Count - 1) % hosts.Count], cancel);
             }
