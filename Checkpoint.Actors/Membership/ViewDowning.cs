@@ -31,6 +31,9 @@ public sealed class ViewDowning(ActorSystem system, Cluster cluster) : IDowningP
     {
         private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(500);
 
+        /// <summary>The calls that have waited for a view go before the work that a downed member causes in Akka.Cluster and in Sharding.</summary>
+        private static readonly TimeSpan AfterView = TimeSpan.FromMilliseconds(150);
+
         /// <summary>Five rounds of gossip.</summary>
         private static readonly TimeSpan GoingAfter = TimeSpan.FromSeconds(1);
 
@@ -68,7 +71,7 @@ public sealed class ViewDowning(ActorSystem system, Cluster cluster) : IDowningP
         private void OnServing(ViewServing serving)
         {
             _rules.Serving(serving.Hosts);
-            DownWhatIsDue();
+            Timers.StartSingleTimer("served", Look.Instance, AfterView);
         }
 
         private void OnLeftOut(LeftOut leftOut)

@@ -12,19 +12,22 @@ internal static class StartPlan
         foreach (var answer in logs.Values)
             deleted.UnionWith(answer.Dropped);
 
-        Dictionary<IncarnationId, List<(HostId Host, LogSummary Log)>> copies = [];
+        Dictionary<IncarnationId, List<Copy>> copies = [];
         foreach (var host in view.Hosts)
             foreach (var log in logs[host].Summaries)
                 if (log.IsFull)
                 {
                     if (!copies.TryGetValue(log.State.Incarnation, out var list))
                         copies.Add(log.State.Incarnation, list = []);
-                    list.Add((host, log));
+                    list.Add(new Copy(host, log));
                 }
 
         List<StartItem> items = [];
-        foreach (var (incarnation, full) in copies.OrderBy(copy => copy.Key))
+        List<List<Copy>> sorted = [.. copies.Values];
+        sorted.Sort((x, y) => x[0].Log.State.Incarnation.CompareTo(y[0].Log.State.Incarnation));
+        foreach (var full in sorted)
         {
+            var incarnation = full[0].Log.State.Incarnation;
             if (deleted.Contains(incarnation))
                 continue;
             if (Item(view, full) is { } item)
@@ -37,7 +40,7 @@ internal static class StartPlan
     }
 
     /// <summary>The longest log of a full host wins and is rolled forward, never back. Null when it ends in the deletion, or no AIS replica is left.</summary>
-    private static StartItem? Item(View view, List<(HostId Host, LogSummary Log)> full)
+    private static StartItem? Item(View view, List<Copy> full)
     {
         // A host that set its copy aside lost the content. While another one has it that copy does not count, and is filled anew; when none
         // has it the checkpoint is set aside, and lives on without content until it is deleted.
@@ -45,7 +48,9 @@ internal static class StartPlan
         if (full.Exists(copy => !copy.Log.IsSetAside))
             full = full.FindAll(copy => !copy.Log.IsSetAside);
         // What every full host has is stable. Who has less did not count in a view that it missed, since its copy was set aside; nobody may have the rest any more.
-        var stable = full.Max(copy => copy.Log.Mark);
+        var stable = long.MinValue;
+        foreach (var copy in full)
+            stable = Math.Max(stable, copy.Log.Mark);
         full = full.FindAll(copy => copy.Log.LogEnd >= stable);
         var winner = full[0];
         foreach (var copy in full)
@@ -75,6 +80,8 @@ internal static class StartPlan
     }
 
     /// <summary>Computed from the name, so that the orderers of a lost host spread over the rest.</summary>
-    private static HostId Chosen(CheckpointName name, List<(HostId Host, LogSummary Log)> full) =>
+    private static HostId Chosen(CheckpointName name, List<Copy> full) =>
         full[(int)((uint)name.GetHashCode() % (uint)full.Count)].Host;
+
+    private sealed record Copy(HostId Host, LogSummary Log);
 }

@@ -9,6 +9,7 @@ namespace Checkpoint.Actors.Replication;
 ///   adopted --every host's logs and may serve--> START told --every beat says started--> all started
 /// </code>
 /// </summary>
+/// <remarks>A host often does this for the first time in a failover. LINQ over value types is not precompiled and would add some 30 ms, so it is avoided here and in <see cref="StartPlan"/>.</remarks>
 internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Fills fills)
 {
     private readonly Dictionary<HostId, HostMessage.Logs> _logs = [];
@@ -111,14 +112,16 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         var start = _question.Form >= IdleForm.List ? IdlePlan.Make(view, _logs, id => replicas.Peek(id)!.State) : PlanByDigest(view);
         if (start is null)
         {
-            _question = new(view.Number, _question.Form + 1) { Named = _question.Form == IdleForm.Digest ? [.. Summarized().Distinct()] : [] };
+            _question = new(view.Number, _question.Form + 1) { Named = _question.Form == IdleForm.Digest ? Summarized() : [] };
             _logs.Clear();
             Ask(view);
             return;
         }
 
         _logs.Clear();
-        _starts = view.Hosts.Index().Skip(1).ToDictionary(host => host.Item, host => StartFor(host.Index, view, start));
+        _starts = [];
+        for (var index = 1; index < view.Hosts.Length; index++)
+            _starts.Add(view.Hosts[index], StartFor(index, view, start));
         if (replicas.Active.Count == replicas.Total)
         {
             CarryOut(view, start);
@@ -136,18 +139,36 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         }));
     }
 
-    private IEnumerable<IncarnationId> Summarized() => _logs.Values.SelectMany(logs => logs.Summaries).Select(summary => summary.State.Incarnation);
+    private IncarnationId[] Summarized()
+    {
+        HashSet<IncarnationId> ids = [];
+        foreach (var summary in _logs.Values.SelectMany(logs => logs.Summaries))
+            ids.Add(summary.State.Incarnation);
+        var all = new IncarnationId[ids.Count];
+        ids.CopyTo(all);
+        return all;
+    }
+
+    private bool NamesDigested(HostMessage.Logs logs)
+    {
+        foreach (var id in logs.Dropped)
+            if (IsDigested(id))
+                return true;
+        return logs.Summaries.Any(summary => IsDigested(summary.State.Incarnation));
+
+        bool IsDigested(IncarnationId id) => replicas.Peek(id) is { Fingerprint: not 0 };
+    }
 
     /// <returns>Null unless each host has the same digest as this one or none, and no host knows anything else of a replica in it.</returns>
     private HostMessage.Start? PlanByDigest(View view)
     {
         var hosts = 0UL;
-        foreach (var (index, host) in view.Hosts.Index())
+        foreach (var host in view.Hosts)
             if (_logs[host].Digest == replicas.Digest.Value)
-                hosts |= 1UL << index;
+                hosts |= 1UL << view.IndexOf(host);
             else if (_logs[host].Digest != 0)
                 return null;
-        if (Summarized().Concat(_logs.Values.SelectMany(logs => logs.Dropped)).Any(id => replicas.Peek(id) is { Fingerprint: not 0 }))
+        if (_logs.Values.Any(NamesDigested))
             return null;
         return StartPlan.Make(view, _logs) with { DigestHosts = hosts };
     }
@@ -174,11 +195,11 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
     private void Tell(View view)
     {
         _tellAt = context.Now + context.Options.Resend;
-        foreach (var (host, start) in _starts!.ToArray())
+        foreach (var (host, start) in _starts!)
         {
             if (heartbeats.Of(host).View == view.Number && heartbeats.Of(host).IsStarted)
             {
-                _starts!.Remove(host);
+                _starts.Remove(host);
                 continue;
             }
 
