@@ -71,7 +71,7 @@ public sealed class ViewDowning(ActorSystem system, Cluster cluster) : IDowningP
         private void OnServing(ViewServing serving)
         {
             _rules.Serving(serving.Hosts);
-            Timers.StartSingleTimer("served", Look.Instance, AfterView);
+            Timers.StartPeriodicTimer("look", Look.Instance, AfterView, LookInterval);
         }
 
         private void OnLeftOut(LeftOut leftOut)

@@ -5,8 +5,8 @@ using System.Text;
 namespace Checkpoint.Host.Lifecycle;
 
 /// <summary>
-/// The room for young objects, in which a large write's buffers live and die. The runtime reads it from the environment and nowhere else, so a
-/// host that was started without it replaces itself once: the same process, with the same arguments. A synchronous write of 256 KiB then takes a third of the time.
+/// The room for young objects, in which a large write's buffers live and die. The runtime reads its size from the environment and nowhere else, so a
+/// host that was started without these limits replaces itself once: the same process, with the same arguments. A synchronous write of 256 KiB then takes a third of the time.
 /// </summary>
 internal static class CollectorSettings
 {

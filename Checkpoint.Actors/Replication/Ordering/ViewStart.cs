@@ -251,7 +251,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         IsStarted = true;
         WasFullForAll = replicas.IsFullForAll();
         var ordered = items.Count(item => item.Orderer == context.Self);
-        var counts = $"{items.Count + idle.Count} checkpoints, {items.Count} in use, {ordered} of those ordered here";
+        var counts = $"{replicas.Total} checkpoints, {items.Count} in use, {ordered} of those ordered here";
         context.Log(MachineOutput.LogLevel.Info, $"{view} is started{_takeover.OnStarted()}: {counts}");
         Started(start);
         context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.ViewServing(view.Number, view.Hosts)));

@@ -4,7 +4,7 @@ namespace Checkpoint.Actors.Replication;
 
 /// <summary>
 /// Brings the idle replicas of the digest up to a START while its view already serves: each one when it is first looked up, and the others in slices.
-/// So the time of a failover does not grow with their number.
+/// Whoever looks at <see cref="Replicas.All"/> finishes it at once; the calls that wait for a view do not.
 /// </summary>
 /// <param name="replicas">All that there were at the START.</param>
 /// <param name="carryOut">Its result depends only on the replica and the START, so every host gets the same, whenever it is called.</param>
