@@ -61,6 +61,10 @@ internal sealed class SimJudge(SimWorld world)
                 Fail("fence", $"{row} of {name} is of an older run than term {_terms.GetValueOrDefault(name).Term}");
             OnRow(name, row);
         }
+
+        // The rows of one write take effect together.
+        if (_lives.Values.Where(life => life.Name.Equals(name) && life.LinkedUntil == long.MaxValue).ToList() is [var one, var other, ..])
+            Fail("one linked", $"{other} beside {one}");
     }
 
     /// <summary>Hosts have gone, or a view was decided: what only they held may be lost, and who had something open there has so long to come back.</summary>
@@ -163,8 +167,9 @@ internal sealed class SimJudge(SimWorld world)
         switch (row)
         {
             case Created created:
-                if (_lives.Values.FirstOrDefault(life => life.Name.Equals(name) && life.LinkedUntil == long.MaxValue) is { } other)
-                    Fail("one linked", $"{created} beside {other}");
+                // A creation that was given up and reached the replicas late may be taken over (LIMITS.md). No other checkpoint comes back.
+                if (_lives.Remove(created.Incarnation, out var former) && former is not { Reason: DeletionReason.Lost, OpenedAt: long.MaxValue })
+                    Fail("created again", $"{former}");
                 _lives.Add(created.Incarnation, new SimLife(created.Incarnation, name, created.Attributes, world.Time) { LastHeld = world.Time });
                 break;
             case Unlinked unlinked:
