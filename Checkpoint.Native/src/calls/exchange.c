@@ -95,7 +95,7 @@ static enum sent send_once(struct exchange *exchange, const struct target *targe
     struct client *client = target->client;
     struct call *call = &exchange->call;
     atomic_store_explicit(&call->state, CALL_WAITS, memory_order_relaxed);
-    call->is_reader = false;
+    call->is_reader = call->is_resuming = false;
     if (!calls_add(client, call, false))
         return SENT_NOTHING;
     int64_t left = deadline_left(deadline);
@@ -111,18 +111,34 @@ static enum sent send_once(struct exchange *exchange, const struct target *targe
     return sent;
 }
 
+/* How long a request waits for the other threads that are resuming. One of them may be in a signal handler, or have a low priority. */
+#define GATHER_PATIENCE (5 * NS_PER_MS)
+
+/* False: the call still waits. With the lock, but not while it sleeps. */
+static bool sleep_until(struct call *call, struct client *client, int64_t deadline)
+{
+    pthread_mutex_unlock(&client->lock);
+    bool is_over = deadline_wait_word(&call->state, CALL_WAITS, deadline);
+    pthread_mutex_lock(&client->lock);
+    return is_over;
+}
+
 /* The state after the answer, or CALL_WAITS when it is given up. With the lock, but not while it waits. */
 static enum call_state wait_for_answer(struct exchange *exchange, struct client *client, int64_t deadline)
 {
     struct call *call = &exchange->call;
     call->is_reader = link_may_read(client);
-    if (call->is_reader) {
-        link_read_until(client, &call->state, CALL_WAITS, deadline);
-    } else {
-        pthread_mutex_unlock(&client->lock);
-        deadline_wait_word(&call->state, CALL_WAITS, deadline);
-        pthread_mutex_lock(&client->lock);
+    if (client->resuming > 0 && client->outbox.length > 0) {
+        int64_t patience = deadline_after(GATHER_PATIENCE);
+        if (call->is_reader || !sleep_until(call, client, patience < deadline ? patience : deadline))
+            outbox_send_gathered(client);
     }
+    if (call->is_reader)
+        link_read_until(client, &call->state, CALL_WAITS, deadline);
+    else if (atomic_load_explicit(&call->state, memory_order_acquire) == CALL_WAITS)
+        sleep_until(call, client, deadline);
+    if (call->is_resuming && --client->resuming == 0)
+        outbox_send_gathered(client);
     enum call_state state = (enum call_state)atomic_load_explicit(&call->state, memory_order_acquire);
     if (state != CALL_WAITS)
         return state;

@@ -111,7 +111,21 @@ void calls_answer(struct client *client, struct call *call, const struct frame_m
         memcpy(call->owned, message->bytes, message->length);
         call->bytes = call->owned;
     }
-    complete(call, CALL_ANSWERED);
+    if (call->is_reader || client->wakes == WAKES_MAX) {
+        complete(call, CALL_ANSWERED);
+        return;
+    }
+    call->is_resuming = true;
+    client->resuming++;
+    client->to_wake[client->wakes++] = &call->state;
+    atomic_store_explicit(&call->state, CALL_ANSWERED, memory_order_release);
+}
+
+void calls_wake(struct client *client)
+{
+    for (unsigned i = 0; i < client->wakes; i++)
+        deadline_wake_word(client->to_wake[i]);
+    client->wakes = 0;
 }
 
 void calls_lose_all(struct client *client)

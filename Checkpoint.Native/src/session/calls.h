@@ -1,5 +1,5 @@
 /*
- * Requests on their way, and how their answers find those who wait. All with the client's lock held, except calls_wait.
+ * Requests on their way, and how their answers find those who wait. All with the client's lock held, except calls_wake.
  */
 #ifndef CKPT_CALLS_H
 #define CKPT_CALLS_H
@@ -20,6 +20,8 @@ struct call {
     bool is_async;
     /* The caller looks at the state itself, after each read: it needs not be woken. */
     bool is_reader;
+    /* It is counted in the client's resuming threads. */
+    bool is_resuming;
     uint64_t id;
     uint64_t session;
     /* The answer, with its type; in the buffer or in a block of its own. */
@@ -46,6 +48,9 @@ struct call *calls_find(struct client *client, uint64_t id);
 
 /* Hands an answer, or that it is lost, to a thread that waits, and removes the call. */
 void calls_answer(struct client *client, struct call *call, const struct frame_message *message);
+
+/* Wakes the threads that calls_answer has served. By the reader, without the lock. */
+void calls_wake(struct client *client);
 
 /* The connection is gone, or the handle: no answer will come for those who wait. */
 void calls_lose_all(struct client *client);

@@ -69,7 +69,7 @@ struct call_table {
     uint64_t counter;
 };
 
-enum { REASON_BYTES = 256 };
+enum { REASON_BYTES = 256, WAKES_MAX = 32 };
 
 /* The last refusal that reason_note noted. Written only by the one thread that reads the socket. */
 struct reason {
@@ -129,11 +129,16 @@ struct client {
     unsigned senders_waiting;
     struct outbox outbox;
     uint64_t parcels_sent;
+    /* Threads that have their answer and have not run since. Requests gather in the outbox until the last of them has. */
+    unsigned resuming;
 
     /* Receiving: used by the one who reads. */
     enum reader reader;
     int64_t last_call;
     struct frame_parser parser;
+    /* The states of answered calls. Their threads are woken when the lock is free, since each needs it at once. */
+    atomic_uint *to_wake[WAKES_MAX];
+    unsigned wakes;
     /* Read from with the lock while the link is up. */
     struct shown shown;
 

@@ -201,6 +201,7 @@ bool inbox_receive(struct client *client)
         pthread_mutex_lock(&client->lock);
         bool useful = take_messages(client);
         pthread_mutex_unlock(&client->lock);
+        calls_wake(client);
         reason_tell(client);
         if (!useful)
             return false;

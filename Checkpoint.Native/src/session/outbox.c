@@ -57,8 +57,8 @@ static bool reserve(struct outbox *outbox, size_t more)
     return true;
 }
 
-/* Drops the first `skip` bytes of the pieces, leaves the others to the thread. False when there is no memory. */
-static bool outbox_append(struct client *client, const struct iovec *pieces, unsigned count, size_t skip)
+/* Drops the first `skip` bytes of the pieces, and keeps the others. False when there is no memory. */
+static bool outbox_keep(struct client *client, const struct iovec *pieces, unsigned count, size_t skip)
 {
     size_t total = 0;
     for (unsigned i = 0; i < count; i++)
@@ -74,6 +74,14 @@ static bool outbox_append(struct client *client, const struct iovec *pieces, uns
         memcpy(client->outbox.bytes + client->outbox.start + client->outbox.length, (char *)pieces[i].iov_base + dropped, length);
         client->outbox.length += length;
     }
+    return true;
+}
+
+/* As outbox_keep; the client's thread sends them. */
+static bool outbox_append(struct client *client, const struct iovec *pieces, unsigned count, size_t skip)
+{
+    if (!outbox_keep(client, pieces, count, skip))
+        return false;
     link_wake(client);
     return true;
 }
@@ -150,6 +158,13 @@ void outbox_flush(struct client *client)
         return;
     if (outbox_write_waiting(client, client->outbox.length) < 0)
         link_give_up(client);
+}
+
+void outbox_send_gathered(struct client *client)
+{
+    outbox_flush(client);
+    if (client->outbox.length > 0)
+        link_wake(client);
 }
 
 void outbox_clear(struct client *client)
@@ -355,16 +370,14 @@ static enum sent large_send(struct client *client, const struct request *request
         return nothing ? SENT_NOTHING_LOST : SENT_LOST;
     }
     if (outcome == 0 && nothing) {
-        outbox_flush(client);
+        outbox_send_gathered(client);
         return SENT_NOTHING;
     }
     if (outcome == 0 && !leave_rest(client, &large)) {
         link_give_up(client);
         return SENT_LOST;
     }
-    outbox_flush(client);
-    if (client->outbox.length > 0)
-        link_wake(client);
+    outbox_send_gathered(client);
     return SENT;
 }
 
@@ -394,6 +407,8 @@ enum sent outbox_send(struct client *client, const struct request *request, int6
     bool is_small = request->length <= SMALL_MAX && request->segment_count < OUTBOX_PIECES;
     if (is_small ? client->outbox.length >= OUTBOX_MAX : client->sending || client->outbox.length > 0) {
         uint64_t session = client->session;
+        if (client->resuming > 0)
+            link_wake(client); /* What has gathered must not wait for a thread that resumes. */
         if (!wait_for_room(client, is_small, deadline))
             return client->session == session && client->link == LINK_UP ? SENT_NOTHING : SENT_NOTHING_LOST;
     }
@@ -405,5 +420,7 @@ enum sent outbox_send(struct client *client, const struct request *request, int6
     pieces[0] = (struct iovec){.iov_base = header, .iov_len = sizeof header};
     for (unsigned i = 0; i < request->segment_count; i++)
         pieces[i + 1] = request->segments[i];
+    if (client->resuming > 0)
+        return outbox_keep(client, pieces, request->segment_count + 1, 0) ? SENT : SENT_NOTHING;
     return send_small(client, pieces, request->segment_count + 1);
 }

@@ -31,6 +31,9 @@ enum sent outbox_send(struct client *client, const struct request *request, int6
 /* Writes what the socket takes now. */
 void outbox_flush(struct client *client);
 
+/* Sends the requests that have gathered while threads were resuming, and leaves to the client's thread what the socket does not take. */
+void outbox_send_gathered(struct client *client);
+
 /* Forgets what waits; the connection is gone. */
 void outbox_clear(struct client *client);
 
