@@ -21,6 +21,9 @@ public sealed class InputThread
     [ThreadStatic]
     private static InputThread? _current;
 
+    [ThreadStatic]
+    private static InputThread? _spare;
+
     private readonly List<IOutlet> _outlets = [];
     private readonly Queue<(IRunnable Turn, Action<IRunnable> Elsewhere)> _next = new();
     private IRunnable? _running;
@@ -66,6 +69,24 @@ public sealed class InputThread
             thread.Take(turn, elsewhere);
         else
             elsewhere(turn);
+    }
+
+    /// <summary>
+    /// A thread that was given a turn runs the actors that this wakes, too. Otherwise a session and the agent that have once left the reader's thread
+    /// go on waking each other's threads for as long as the load lasts.
+    /// </summary>
+    internal static void RunAsOne(IRunnable turn)
+    {
+        _current = _spare ??= new InputThread();
+        try
+        {
+            _current.Take(turn, static _ => throw new InvalidOperationException("The first turn is never left over."));
+        }
+        finally
+        {
+            Pause();
+            _current = null;
+        }
     }
 
     /// <summary>The turns that wait for the calling thread run elsewhere.</summary>

@@ -15,10 +15,15 @@ public sealed class OwnThreadExecutor(Config config, IDispatcherPrerequisites pr
     {
         private readonly object _gate = new();
         private readonly Queue<IRunnable> _turns = new();
+        private readonly Thread _thread;
         private bool _isShutDown;
 
         public Service(string id)
-            : base(id) => new Thread(RunAll) { IsBackground = true, Name = id }.Start();
+            : base(id)
+        {
+            _thread = new Thread(RunAll) { IsBackground = true, Name = id };
+            _thread.Start();
+        }
 
         public override void Execute(IRunnable run) => InputThread.Run(run, Enqueue);
 
@@ -33,6 +38,8 @@ public sealed class OwnThreadExecutor(Config config, IDispatcherPrerequisites pr
 
         private void Enqueue(IRunnable turn)
         {
+            if (Thread.CurrentThread == _thread)
+                InputThread.GiveAway(); // The actor has more to do: those that it has woken must not go first.
             lock (_gate)
             {
                 _turns.Enqueue(turn);
@@ -44,7 +51,7 @@ public sealed class OwnThreadExecutor(Config config, IDispatcherPrerequisites pr
         {
             TimeSlice.Shorten();
             while (Next() is { } turn)
-                turn.Run();
+                InputThread.RunAsOne(turn);
         }
 
         private IRunnable? Next()

@@ -10,7 +10,9 @@ public sealed class PoolExecutor(Config config, IDispatcherPrerequisites prerequ
 
     private sealed class Service(string id, Action<IRunnable> elsewhere) : ExecutorService(id)
     {
-        public override void Execute(IRunnable run) => InputThread.Run(run, elsewhere);
+        private readonly Action<IRunnable> _elsewhere = turn => elsewhere(new ActionRunnable(() => InputThread.RunAsOne(turn)));
+
+        public override void Execute(IRunnable run) => InputThread.Run(run, _elsewhere);
 
         public override void Shutdown()
         {

@@ -44,6 +44,17 @@ public sealed class InputThreadTests() : TestKit(ConfigurationFactory.ParseStrin
         Assert.Equal([$"caused {InputThread.TurnsMax} elsewhere", "again elsewhere", "outer", .. caused, "next input"], ran);
     }
 
+    [Fact(DisplayName = "A thread that is given a turn also runs what that turn causes, and nothing afterwards")]
+    public void Given_a_turn()
+    {
+        List<string> ran = [];
+
+        InputThread.RunAsOne(new Turn(() => InputThread.Run(new Turn(() => ran.Add("caused")), _ => ran.Add("caused elsewhere"))));
+        InputThread.Run(new Turn(() => ran.Add("later")), _ => ran.Add("later elsewhere"));
+
+        Assert.Equal(["caused", "later elsewhere"], ran);
+    }
+
     [Fact(DisplayName = "A thread that brings no inputs runs nothing; when a turn throws, what it caused runs elsewhere")]
     public void Elsewhere()
     {
