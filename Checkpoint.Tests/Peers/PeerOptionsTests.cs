@@ -10,7 +10,7 @@ public sealed class PeerOptionsTests
     [Fact(DisplayName = "Rows are chosen by how their names begin; without a name all are")]
     public void Rows()
     {
-        Assert.Equal(["c-sync-1k-1", "c-sync-1k-8"], PeerOptions.Of(5, "c-sync-1k", "programs", Site).Rows.Select(row => row.Name));
+        Assert.Equal(["c-sync-1k-1", "c-sync-1k-8", "c-sync-1k-8-threads"], PeerOptions.Of(5, "c-sync-1k", "programs", Site).Rows.Select(row => row.Name));
         Assert.Equal(PeerRow.All, PeerOptions.Of(5, "", "programs", Site).Rows);
         Assert.Distinct(PeerRow.All.Select(row => row.Name));
     }

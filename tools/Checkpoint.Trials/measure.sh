@@ -16,6 +16,12 @@ install_missing() {
   fi
 }
 
+# As $run/programs/redis-server.
+link_redis() {
+  install_missing
+  ln -s "$(command -v redis-server || command -v redis-check-rdb)" "$run/programs/redis-server"
+}
+
 # As $run/programs/measure.
 build_measure() {
   install_missing

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The same operations on three hosts of ours and on Redis (a primary and two replicas), by turns on an otherwise quiet machine.
+# The same operations on three hosts of ours and on Redis (a primary and two replicas), and on Valkey if valkey-server is on the PATH, by turns on an otherwise quiet machine.
 # usage: ./checkpoint bench --peers [--rounds N] [--row NAME] [--json]     (5 rounds, all rows; --row takes those whose names begin so)
 # Prints medians and how they compare; every measurement on standard error. Everything it starts ends with it; logs of our hosts are in .run/peers.
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -11,5 +11,6 @@ trap 'exit 143' TERM # A build is not left alone; the trial itself takes the sig
 
 build_all >&2
 build_measure >&2
-ln -s "$(command -v redis-server || command -v redis-check-rdb)" "$run/programs/redis-server"
+link_redis >&2
+if valkey=$(command -v valkey-server); then ln -s "$valkey" "$run/programs/valkey-server"; fi
 run_trial --rounds "$rounds" --row "$row" --json "$json" --programs "$run/programs"

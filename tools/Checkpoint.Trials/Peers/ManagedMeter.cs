@@ -6,10 +6,8 @@ using StackExchange.Redis;
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>Measures with .NET clients in this process, as <c>measure.c</c> does with those of C.</summary>
-public sealed class ManagedMeter(TrialHost host, RedisServers redis) : IPeerMeter
+public sealed class ManagedMeter(TrialHost host, Func<PeerService, RedisServers> serversOf) : IPeerMeter
 {
-    private static readonly TimeSpan WarmUp = TimeSpan.FromMilliseconds(200);
-
     public async Task<PeerSample> MeasureAsync(PeerRow row, PeerService service, string name, CancellationToken cancel)
     {
         try
@@ -17,7 +15,7 @@ public sealed class ManagedMeter(TrialHost host, RedisServers redis) : IPeerMete
             await using var connection = await ConnectAsync(row, service, name, cancel);
             var contents = Enumerable.Range(0, row.Clients).Select(section => Content(section, row.Bytes)).ToList();
             await Task.WhenAll(contents.Select((content, section) => connection.OverwriteAsync(section, content)));
-            await LoopsAsync(row, connection, contents, WarmUp, cancel);
+            await LoopsAsync(row, connection, contents, PeerOptions.WarmUp, cancel);
             var sample = await LoopsAsync(row, connection, contents, PeerOptions.Duration, cancel);
             for (var section = 0; section < row.Clients; section++)
                 if (!(await connection.ReadAsync(section)).Span.SequenceEqual(contents[section]))
@@ -32,7 +30,7 @@ public sealed class ManagedMeter(TrialHost host, RedisServers redis) : IPeerMete
 
     private async Task<IPeerConnection> ConnectAsync(PeerRow row, PeerService service, string name, CancellationToken cancel) => service == PeerService.Checkpoint
         ? await CheckpointConnection.ConnectAsync(host, name, row.Clients, row.Bytes, cancel)
-        : await RedisConnection.ConnectAsync(redis.Port, name, row.Clients, service == PeerService.RedisPool ? PeerRow.PoolSize : 1);
+        : await RedisConnection.ConnectAsync(serversOf(service).Port, name, row.Clients, service == PeerService.RedisPool ? PeerRow.PoolSize : 1);
 
     private static async Task<PeerSample> LoopsAsync(PeerRow row, IPeerConnection connection, List<byte[]> contents, TimeSpan duration, CancellationToken cancel)
     {

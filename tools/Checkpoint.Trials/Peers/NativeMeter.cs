@@ -4,7 +4,7 @@ using System.Globalization;
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>Measures with C clients: one process a measurement.</summary>
-public sealed class NativeMeter(string program, TrialHost host, RedisServers redis) : IPeerMeter
+public sealed class NativeMeter(string program, TrialHost host, Func<PeerService, RedisServers> serversOf) : IPeerMeter
 {
     public async Task<PeerSample> MeasureAsync(PeerRow row, PeerService service, string name, CancellationToken cancel)
     {
@@ -30,20 +30,22 @@ public sealed class NativeMeter(string program, TrialHost host, RedisServers red
         service switch
         {
             PeerService.Checkpoint => host.Socket,
-            PeerService.Redis => Number(redis.Port),
-            _ => redis.Socket,
+            PeerService.RedisSocket => serversOf(service).Socket,
+            _ => Number(serversOf(service).Port),
         },
         name,
         row.Operation switch
         {
             PeerOperation.SyncWrite => "sync-write",
             PeerOperation.AsyncWrite => "async-write",
-            PeerOperation.Read => "read",
+            PeerOperation.Read or PeerOperation.UncachedRead => "read",
+            PeerOperation.Mix => "mix",
             _ => "create",
         },
         Number(row.Bytes),
         Number(row.Clients),
         Number((int)PeerOptions.Duration.TotalMilliseconds),
+        .. row.SharesHandle ? ["threads"] : Array.Empty<string>(),
     ];
 
     private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);

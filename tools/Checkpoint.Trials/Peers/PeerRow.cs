@@ -11,18 +11,35 @@ public sealed record PeerRow(string Name, PeerClient Client, PeerOperation Opera
         new("c-sync-64b-1", PeerClient.C, PeerOperation.SyncWrite, 64, 1),
         new("c-sync-1k-1", PeerClient.C, PeerOperation.SyncWrite, 1024, 1),
         new("c-sync-1k-8", PeerClient.C, PeerOperation.SyncWrite, 1024, 8),
+        new("c-sync-1k-8-threads", PeerClient.C, PeerOperation.SyncWrite, 1024, 8) { SharesHandle = true },
         new("c-sync-16k-1", PeerClient.C, PeerOperation.SyncWrite, 16 * 1024, 1),
         new("c-sync-256k-1", PeerClient.C, PeerOperation.SyncWrite, 256 * 1024, 1),
         new("c-sync-256k-8", PeerClient.C, PeerOperation.SyncWrite, 256 * 1024, 8),
         new("c-async-1k-1", PeerClient.C, PeerOperation.AsyncWrite, 1024, 1),
         new("c-read-1k-1", PeerClient.C, PeerOperation.Read, 1024, 1),
         new("c-read-1k-8", PeerClient.C, PeerOperation.Read, 1024, 8),
+        new("c-read-16k-1", PeerClient.C, PeerOperation.UncachedRead, 16 * 1024, 1),
+        new("c-mix-1k-8", PeerClient.C, PeerOperation.Mix, 1024, 8),
         new("net-sync-1k-1", PeerClient.DotNet, PeerOperation.SyncWrite, 1024, 1),
         new("net-sync-1k-64", PeerClient.DotNet, PeerOperation.SyncWrite, 1024, 64),
         new("net-read-1k-1", PeerClient.DotNet, PeerOperation.Read, 1024, 1),
         new("net-read-1k-64", PeerClient.DotNet, PeerOperation.Read, 1024, 64),
         new("c-create-64b-8", PeerClient.C, PeerOperation.Create, 64, 8),
+        new("c-create-200b-8-threads", PeerClient.C, PeerOperation.Create, 200, 8) { SharesHandle = true },
+        new("c-sync-200b-8-threads", PeerClient.C, PeerOperation.SyncWrite, 200, 8) { SharesHandle = true },
+        new("memory-200b", PeerClient.DotNet, PeerOperation.Memory, 200, 64),
     ];
+
+    /// <summary>The clients are threads with one library handle. Otherwise each has a connection of its own, as a process would.</summary>
+    public bool SharesHandle { get; init; }
+
+    /// <summary>The name, and for reads whether they hit the shared-memory cache.</summary>
+    public string Label => Operation switch
+    {
+        PeerOperation.Read => $"{Name} (cache hit)",
+        PeerOperation.UncachedRead => $"{Name} (cache miss)",
+        _ => Name,
+    };
 
     /// <summary>Multiplexers of StackExchange.Redis, where one is not enough.</summary>
     public const int PoolSize = 8;
@@ -31,6 +48,7 @@ public sealed record PeerRow(string Name, PeerClient Client, PeerOperation Opera
     public IReadOnlyList<PeerService> Services => (Client, Operation) switch
     {
         (_, PeerOperation.Create) => [PeerService.Checkpoint],
+        (_, PeerOperation.Memory) => [PeerService.Checkpoint, PeerService.Redis],
         (PeerClient.C, _) => [PeerService.Checkpoint, PeerService.Redis, PeerService.RedisSocket],
         (_, PeerOperation.SyncWrite) when Clients > 1 => [PeerService.Checkpoint, PeerService.Redis, PeerService.RedisPool],
         _ => [PeerService.Checkpoint, PeerService.Redis],

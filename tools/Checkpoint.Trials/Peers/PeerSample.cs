@@ -3,14 +3,22 @@ using System.Globalization;
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>One measurement of one service, or the medians of several.</summary>
-public sealed record PeerSample(double P50Microseconds, double OperationsPerSecond)
+public sealed record PeerSample(double P50Microseconds, double P99Microseconds, double OperationsPerSecond)
 {
+    /// <summary>Processor time of the three servers for one operation, including any that they spend polling.</summary>
+    public double CpuMicroseconds { get; init; }
+
     /// <summary>Each value by itself.</summary>
     public static PeerSample MedianOf(IReadOnlyCollection<PeerSample> samples) =>
-        new(Median(samples.Select(sample => sample.P50Microseconds)), Median(samples.Select(sample => sample.OperationsPerSecond)));
+        new(Median(samples.Select(sample => sample.P50Microseconds)), Median(samples.Select(sample => sample.P99Microseconds)), Median(samples.Select(sample => sample.OperationsPerSecond)))
+        {
+            CpuMicroseconds = Median(samples.Select(sample => sample.CpuMicroseconds)),
+        };
 
-    public static PeerSample Of(IReadOnlyCollection<TimeSpan> latencies, TimeSpan elapsed) =>
-        new(Median(latencies.Select(latency => latency.TotalMicroseconds)), latencies.Count / elapsed.TotalSeconds);
+    public static PeerSample Of(IReadOnlyCollection<TimeSpan> latencies, TimeSpan elapsed) => new(
+        Median(latencies.Select(latency => latency.TotalMicroseconds)),
+        latencies.Order().ElementAt((int)Math.Ceiling(latencies.Count * 0.99) - 1).TotalMicroseconds,
+        latencies.Count / elapsed.TotalSeconds);
 
     /// <summary>What <c>measure.c</c> prints.</summary>
     /// <exception cref="FormatException">It is something else.</exception>
@@ -21,9 +29,13 @@ public sealed record PeerSample(double P50Microseconds, double OperationsPerSeco
             throw new FormatException($"no measurement: {line}");
         var buckets = words.Skip(3).Select(word => word.Split(':')).Select(pair => (Value: Number(pair[0]), Count: Number(pair[^1]))).ToList();
         var operations = buckets.Sum(bucket => bucket.Count);
-        var below = 0L;
-        var middle = buckets.First(bucket => (below += bucket.Count) * 2 >= operations).Value;
-        return new PeerSample(middle / 1000.0, operations * 1e9 / Number(words[0]));
+        return new PeerSample(Percentile(50), Percentile(99), operations * 1e9 / Number(words[0]));
+
+        double Percentile(int percent)
+        {
+            var below = 0L;
+            return buckets.First(bucket => (below += bucket.Count) * 100 >= operations * percent).Value / 1000.0;
+        }
     }
 
     private static long Number(string word) => long.Parse(word, NumberStyles.None, CultureInfo.InvariantCulture);

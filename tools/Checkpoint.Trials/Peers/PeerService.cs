@@ -12,4 +12,7 @@ public enum PeerService
 
     /// <summary>The same servers, the client with <see cref="PeerRow.PoolSize"/> connections.</summary>
     RedisPool,
+
+    /// <summary>Servers of its own, set up and called as <see cref="Redis"/>.</summary>
+    Valkey,
 }

@@ -19,11 +19,13 @@ public sealed class PeerTrial(PeerOptions options, TextWriter progress)
             foreach (var host in hosts)
                 host.Start();
             await using var redis = await RedisServers.StartAsync(options.RedisServer, Path.Combine(options.Site.Directory, "redis"), cancel);
+            await using var valkey = options.ValkeyServer is { } program
+                ? await RedisServers.StartAsync(program, Path.Combine(options.Site.Directory, "valkey"), cancel)
+                : null;
             await Task.WhenAll(hosts.Select(host => host.ReadyAsync(cancel)));
             if (await OneView.FaultAsync(hosts, options.Site.StartPatience, cancel) is { } fault)
                 throw new TrialException(fault);
-            return await MeasureAsync(
-                new() { [PeerClient.C] = new NativeMeter(options.Measure, hosts[0], redis), [PeerClient.DotNet] = new ManagedMeter(hosts[0], redis) }, cancel);
+            return await MeasureAsync(hosts, service => service == PeerService.Valkey ? valkey! : redis, cancel);
         }
         finally
         {
@@ -32,26 +34,44 @@ public sealed class PeerTrial(PeerOptions options, TextWriter progress)
         }
     }
 
-    private async Task<PeerReport> MeasureAsync(Dictionary<PeerClient, IPeerMeter> meters, CancellationToken cancel)
+    private IEnumerable<PeerService> ServicesOf(PeerRow row) =>
+        options.ValkeyServer is not null && row.Services.Contains(PeerService.Redis) ? row.Services.Append(PeerService.Valkey) : row.Services;
+
+    private async Task<PeerReport> MeasureAsync(IReadOnlyList<TrialHost> hosts, Func<PeerService, RedisServers> serversOf, CancellationToken cancel)
     {
-        var report = new PeerReport(options.Rows);
+        Dictionary<PeerClient, IPeerMeter> meters = new()
+        {
+            [PeerClient.C] = new NativeMeter(options.Measure, hosts[0], serversOf), [PeerClient.DotNet] = new ManagedMeter(hosts[0], serversOf),
+        };
+        var timed = options.Rows.Where(row => row.Operation != PeerOperation.Memory).ToList();
+        var report = new PeerReport(timed);
+        foreach (var row in options.Rows.Except(timed)) // First: no server has freed anything yet that it could reuse.
+            foreach (var service in ServicesOf(row))
+                report.AddMemory(row, service, await (service == PeerService.Checkpoint
+                    ? MemoryMeter.OfHostsAsync(row, hosts, cancel)
+                    : MemoryMeter.OfServersAsync(row, serversOf(service), cancel)));
         for (var round = 1 - WarmRounds; round <= options.Rounds; round++)
-            foreach (var row in options.Rows)
+            foreach (var row in timed)
             {
                 var told = new List<string>();
-                foreach (var service in row.Services)
+                foreach (var service in ServicesOf(row))
                 {
                     // A name of its own: the checkpoint of the round before may still be going.
                     var name = string.Create(CultureInfo.InvariantCulture, $"safCkpt={row.Name}-{round}");
+                    var before = CpuOf(service);
                     var sample = await meters[row.Client].MeasureAsync(row, service, name, cancel);
+                    var operations = sample.OperationsPerSecond * (PeerOptions.WarmUp + PeerOptions.Duration).TotalSeconds;
+                    sample = sample with { CpuMicroseconds = (CpuOf(service) - before).TotalMicroseconds / operations };
                     if (round > 0)
                         report.Add(row, service, sample);
                     told.Add($"{service} {PeerReport.TextOf(row, sample)}");
                 }
 
-                progress.WriteLine($"round {round}/{options.Rounds}{(round <= 0 ? " (does not count)" : "")}  {row.Name,-15}{string.Join("   ", told)}");
+                progress.WriteLine($"round {round}/{options.Rounds}{(round <= 0 ? " (does not count)" : "")}  {row.Name,-24}{string.Join("   ", told)}");
             }
 
         return report;
+
+        TimeSpan CpuOf(PeerService service) => service == PeerService.Checkpoint ? TimeSpan.FromTicks(hosts.Sum(host => host.Usage.Cpu.Ticks)) : serversOf(service).Cpu;
     }
 }

@@ -22,7 +22,20 @@ public sealed class RedisServers : IAsyncDisposable
     /// <summary>The primary's Unix socket.</summary>
     public string Socket => Path.Combine(_directory, "primary", "redis.sock");
 
-    /// <param name="program">redis-server</param>
+    /// <value>Of the primary.</value>
+    public long ResidentBytes
+    {
+        get
+        {
+            _processes[0].Refresh();
+            return _processes[0].WorkingSet64;
+        }
+    }
+
+    /// <summary>Of all three servers so far.</summary>
+    public TimeSpan Cpu => TimeSpan.FromTicks(_processes.Sum(process => process.TotalProcessorTime.Ticks));
+
+    /// <param name="program">redis-server, or a program that takes its options.</param>
     /// <param name="directory">Short, since it is the head of a socket's path; made and deleted.</param>
     /// <exception cref="TrialException">They do not replicate in time.</exception>
     public static async Task<RedisServers> StartAsync(string program, string directory, CancellationToken cancel)
@@ -42,6 +55,26 @@ public sealed class RedisServers : IAsyncDisposable
             await servers.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Sets keys by their numbers, and waits until the replicas have them.</summary>
+    public async Task FillAsync(int keys, Func<int, string> keyOf, Func<int, byte[]> valueOf, CancellationToken cancel)
+    {
+        await using var connection = await ConnectionMultiplexer.ConnectAsync(new ConfigurationOptions { EndPoints = { { "127.0.0.1", Port } } });
+        foreach (var numbers in Enumerable.Range(0, keys).Chunk(1_000))
+            await connection.GetDatabase().StringSetAsync([.. numbers.Select(number => KeyValuePair.Create((RedisKey)keyOf(number), (RedisValue)valueOf(number)))]).WaitAsync(cancel);
+        await ReplicatingAsync(cancel);
+    }
+
+    /// <summary>Kills a replica and starts it empty. Ends when it has everything again.</summary>
+    public async Task RestartReplicaAsync(CancellationToken cancel)
+    {
+        using var old = _processes[^1];
+        old.Kill();
+        await old.WaitForExitAsync(cancel);
+        File.Delete(Path.Combine(_directory, $"replica{Replicas}", "dump.rdb"));
+        _processes[^1] = Process.Start(old.StartInfo)!;
+        await ReplicatingAsync(cancel);
     }
 
     public async ValueTask DisposeAsync()
@@ -73,6 +106,7 @@ public sealed class RedisServers : IAsyncDisposable
         {
             try
             {
+                await connection.GetDatabase().StringIncrementAsync("replicating"); // A replica that still loads has not confirmed this.
                 if ((int)await connection.GetDatabase().ExecuteAsync("WAIT", Replicas, 100) == Replicas)
                     return;
             }

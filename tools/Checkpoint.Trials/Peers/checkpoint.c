@@ -5,28 +5,38 @@
 #include "service.h"
 
 /* Of all sections together: more than any measurement creates. */
-#define CONTENT_BYTES_MAX (32u << 20)
+#define CONTENT_BYTES_MAX (256u << 20)
 
 struct connection {
     SaCkptCheckpointHandleT h;
     uint64_t section;
+    bool is_borrowed;
 };
 
-static void *connect_one(const char *address, const char *name, enum durability durability, unsigned client, size_t bytes) {
+static void turn_to(void *connection, unsigned client) {
+    struct connection *c = connection;
+    c->section = UINT64_MAX - client; /* Created ones are counted from 0. */
+}
+
+static void *connect_one(const char *address, const char *name, enum durability durability, unsigned client, size_t bytes, bool shares) {
+    static SaCkptCheckpointHandleT last;
     struct connection *c = malloc(sizeof *c);
     if (c == NULL)
         service_give_up(0, "out of memory");
     setenv("CHECKPOINT_SOCKET", address, 1);
-    service_begin(); /* A connection of its own. */
+    c->is_borrowed = shares && client > 0;
+    if (!c->is_borrowed)
+        service_begin(); /* A connection of its own. */
     unsigned sections = (unsigned)(CONTENT_BYTES_MAX / bytes);
     if (client == 0) /* With one section at most there would be the default section alone. */
         c->h = service_create(name, durability == ALL_REPLICAS ? SA_CKPT_WR_ALL_REPLICAS : SA_CKPT_WR_ACTIVE_REPLICA | SA_CKPT_CHECKPOINT_COLLOCATED,
                               sections < 2 ? 2 : sections, bytes);
     else
-        c->h = service_open(name);
+        c->h = shares ? last : service_open(name);
+    last = c->h;
     if (client == 0 && durability == ONE_REPLICA)
         service_set_active(c->h);
-    c->section = UINT64_MAX - client; /* Created ones are counted from 0. */
+    turn_to(c, client);
     service_create_section(c->h, c->section, "", 0);
     return c;
 }
@@ -53,8 +63,9 @@ static void read_created(void *connection, uint64_t number, void *buffer, size_t
 
 static void disconnect(void *connection) {
     struct connection *c = connection;
-    service_close(c->h);
+    if (!c->is_borrowed)
+        service_close(c->h);
     free(c);
 }
 
-const struct peer checkpoint_peer = {connect_one, overwrite, read_one, create, read_created, disconnect};
+const struct peer checkpoint_peer = {connect_one, turn_to, overwrite, read_one, create, read_created, disconnect};

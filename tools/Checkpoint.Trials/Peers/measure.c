@@ -1,6 +1,6 @@
 /* One measurement of ./checkpoint bench --peers: so many clients of one service, each in a closed loop, for so long.
  *
- *     measure checkpoint|redis ADDRESS NAME sync-write|async-write|read|create BYTES CLIENTS MILLISECONDS
+ *     measure checkpoint|redis ADDRESS NAME sync-write|async-write|read|mix|create BYTES CLIENTS MILLISECONDS [threads]
  *
  * Prints "ELAPSED RETRIES HISTOGRAM" (nanoseconds; HISTOGRAM is MAX VALUE:COUNT...), or "error CODE WHAT" and ends with 1. What each client
  * wrote last is read back and compared before anything is printed. */
@@ -22,10 +22,12 @@ struct client {
     unsigned char *data;
     uint64_t writes, created;
     bool has_created;
+    unsigned seed;
 };
 
 static const struct peer *peer;
 static size_t bytes;
+static unsigned clients;
 static uint64_t created_before;
 
 /* No two writes of a client have the same bytes: their number is at both ends. */
@@ -48,6 +50,13 @@ static void read_one(void *context, uint64_t number, void *buffer) {
     peer->read(c->connection, buffer, bytes);
 }
 
+/* Nine reads to one write, each of any client's section. */
+static void mix_one(void *context, uint64_t number, void *buffer) {
+    struct client *c = context;
+    peer->turn_to(c->connection, (unsigned)rand_r(&c->seed) % clients);
+    (rand_r(&c->seed) % 10 == 0 ? write_one : read_one)(context, number, buffer);
+}
+
 static void create_one(void *context, uint64_t number, void *buffer) {
     struct client *c = context;
     (void)buffer;
@@ -58,7 +67,8 @@ static void create_one(void *context, uint64_t number, void *buffer) {
 }
 
 static void connect_client(struct client *c, unsigned number, char **argv, enum durability durability) {
-    c->connection = peer->connect(argv[2], argv[3], durability, number, bytes);
+    c->connection = peer->connect(argv[2], argv[3], durability, number, bytes, argv[8] != NULL);
+    c->seed = number;
     c->data = malloc(bytes);
     if (c->data == NULL)
         service_give_up(0, "out of memory");
@@ -83,15 +93,16 @@ static void check_and_disconnect(struct client *c) {
 }
 
 int main(int argc, char **argv) {
-    if (argc != 8) {
+    if (argc != 8 && argc != 9) {
         fprintf(stderr, "measure: this program is run by ./checkpoint bench --peers\n");
         return 2;
     }
     const char *operation = argv[4];
-    unsigned clients = (unsigned)atoi(argv[6]);
+    clients = (unsigned)atoi(argv[6]);
     peer = strcmp(argv[1], "redis") == 0 ? &redis_peer : &checkpoint_peer;
     bytes = strtoul(argv[5], NULL, 10);
     bool creates = strcmp(operation, "create") == 0;
+    bool mixes = strcmp(operation, "mix") == 0;
     struct client *all = calloc(clients, sizeof *all);
     if (all == NULL || bytes < sizeof(uint64_t))
         service_give_up(0, "no memory, or no such size");
@@ -99,7 +110,7 @@ int main(int argc, char **argv) {
         connect_client(&all[i], i, argv, strcmp(operation, "async-write") == 0 ? ONE_REPLICA : ALL_REPLICAS);
 
     struct loop loop = {
-        .operation = creates ? create_one : strcmp(operation, "read") == 0 ? read_one : write_one,
+        .operation = creates ? create_one : mixes ? mix_one : strcmp(operation, "read") == 0 ? read_one : write_one,
         .context = all,
         .context_step = sizeof *all,
         .buffer_bytes = bytes,
@@ -112,8 +123,13 @@ int main(int argc, char **argv) {
     free(outcome);
     loop.nanoseconds = strtoul(argv[7], NULL, 10) * MILLISECOND;
     outcome = loop_run(&loop);
-    for (unsigned i = 0; i < clients; i++)
+    for (unsigned i = clients; i-- > 0;) { /* The first one may own the handle of all. */
+        if (mixes) {
+            peer->turn_to(all[i].connection, i);
+            write_one(&all[i], 0, NULL);
+        }
         check_and_disconnect(&all[i]);
+    }
     printf("%" PRIu64 " %" PRIu64, outcome->elapsed, outcome->retries);
     histogram_print(stdout, &outcome->latencies);
     printf("\n");

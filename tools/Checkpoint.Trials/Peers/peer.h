@@ -3,6 +3,7 @@
 #ifndef PEERS_PEER_H
 #define PEERS_PEER_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -12,8 +13,11 @@ enum durability {
 };
 
 struct peer {
-    /* Returns the client's connection. Called for one client after the other, from 0; its section has so many bytes. */
-    void *(*connect)(const char *address, const char *name, enum durability durability, unsigned client, size_t bytes);
+    /* Returns the client's connection. Called for one client after the other, from 0; its section has so many bytes.
+     * With `shares`, all clients use one library handle and one checkpoint handle, where the service's library allows it. */
+    void *(*connect)(const char *address, const char *name, enum durability durability, unsigned client, size_t bytes, bool shares);
+    /* From now on the connection reads and writes the section of that client. */
+    void (*turn_to)(void *connection, unsigned client);
     void (*overwrite)(void *connection, const void *data, size_t bytes);
     void (*read)(void *connection, void *buffer, size_t bytes);
     /* One more section, never created before. NULL where there is no such thing. */

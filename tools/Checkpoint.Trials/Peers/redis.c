@@ -14,8 +14,14 @@
 struct connection {
     redisContext *redis;
     enum durability durability;
+    const char *name;
     char key[128];
 };
+
+static void turn_to(void *connection, unsigned client) {
+    struct connection *c = connection;
+    snprintf(c->key, sizeof c->key, "%s-%u", c->name, client);
+}
 
 static redisReply *answer(struct connection *c, int type) {
     redisReply *reply = NULL;
@@ -26,16 +32,17 @@ static redisReply *answer(struct connection *c, int type) {
     return reply;
 }
 
-static void *connect_one(const char *address, const char *name, enum durability durability, unsigned client, size_t bytes) {
+static void *connect_one(const char *address, const char *name, enum durability durability, unsigned client, size_t bytes, bool shares) {
     struct connection *c = calloc(1, sizeof *c);
-    (void)bytes;
+    (void)bytes, (void)shares; /* A connection of hiredis is for one thread. */
     if (c == NULL)
         service_give_up(0, "out of memory");
     c->redis = address[0] == '/' || address[0] == '.' ? redisConnectUnix(address) : redisConnect("127.0.0.1", atoi(address));
     if (c->redis == NULL || c->redis->err != 0)
         service_give_up(0, c->redis == NULL ? "out of memory" : c->redis->errstr);
     c->durability = durability;
-    snprintf(c->key, sizeof c->key, "%s-%u", name, client);
+    c->name = name;
+    turn_to(c, client);
     return c;
 }
 
@@ -72,4 +79,4 @@ static void disconnect(void *connection) {
     free(c);
 }
 
-const struct peer redis_peer = {connect_one, overwrite, read_one, NULL, NULL, disconnect};
+const struct peer redis_peer = {connect_one, turn_to, overwrite, read_one, NULL, NULL, disconnect};
