@@ -17,6 +17,7 @@ internal sealed class DigestMaker : ReceiveActor
     {
         Receive<ReplicaAgentProtocol.ToCompare>(content =>
         {
+            using var snapshot = content.Content;
             var asker = HostIds.AddressOf(content.Comparison.Asker, Cluster.Get(Context.System).SelfAddress);
             Context.ActorSelection(Self.Path.ToStringWithAddress(asker)).Tell(ReplicaDigest.Of(content, node.Self, node.NodeName), ActorRefs.NoSender);
         });

@@ -14,13 +14,13 @@ public sealed record ReplicaDigest(ulong Number, long Sequence, HostId Host, IRe
 
     private const int HostMinBytes = 12;
 
-    /// <summary>Reads all content. Sections are immutable, so any thread may do it.</summary>
+    /// <summary>Reads all content. A snapshot is immutable, so any thread may do it.</summary>
     public static ReplicaDigest Of(ReplicaAgentProtocol.ToCompare content, HostId host, string nodeName) => new(
         content.Comparison.Number,
         content.Sequence,
         host,
         content.FullHosts,
-        content.Sections is { } sections ? new(nodeName, sections.Length, sections.Sum(section => section.Size), Hash(sections)) : new(nodeName, 0, 0, null));
+        content.Content is { } table ? new(nodeName, table.SectionCount, table.BytesUsed, Hash(table)) : new(nodeName, 0, 0, null));
 
     /// <exception cref="WireFormatException">The bytes are something else.</exception>
     public static ReplicaDigest Read(ReadOnlyMemory<byte> bytes)
@@ -48,23 +48,16 @@ public sealed record ReplicaDigest(ulong Number, long Sequence, HostId Host, IRe
         return to.ToArray();
     }
 
-    private static string Hash(Section[] sections)
+    /// <summary>Part by part: all hosts have the same parts.</summary>
+    private static string Hash(TableSnapshot table)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var head = new WireWriter();
-        foreach (var section in sections.Order(Comparer<Section>.Create((one, other) => one.Id.Bytes.Span.SequenceCompareTo(other.Id.Bytes.Span))))
+        var pages = new WireWriter();
+        foreach (var part in table.Parts)
         {
-            head.Clear();
-            head.Section(section.Id);
-            head.I64(section.Size);
-            head.I64(section.ExpirationTime);
-            head.I64(section.LastUpdate);
-            head.I64(section.Stamp);
-            head.Bool(section.IsCorrupted);
-            head.Session(section.Owner?.Session ?? default);
-            hash.AppendData(head.Written.Span);
-            foreach (var page in section.Pages)
-                hash.AppendData(page);
+            pages.Clear();
+            ObjectDisposedException.ThrowIf(!part.TryWriteSorted(pages), table);
+            hash.AppendData(pages.Written.Span);
         }
 
         return Convert.ToHexStringLower(hash.GetCurrentHash());

@@ -1,4 +1,3 @@
-using Checkpoint.Actors.Map;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
@@ -16,7 +15,7 @@ public readonly record struct ContentVerdict(ContentResult Result, ContentOp? Co
 /// ais-ckpt 1.6; the order of the checks is that of 1.3: arguments, then presence, then capacity, a vector element by element. The elements of a
 /// vector apply in order, so each is checked against the sizes that those before it give. For one change; used once.
 /// </summary>
-internal sealed class ContentCheck(CreationAttributes attributes, PendingSections sections, MapShareGrowth? growth)
+internal sealed class ContentCheck(CreationAttributes attributes, PendingSections sections)
 {
     /// <summary>The sizes of sections that earlier elements of the vector have made longer.</summary>
     private SlicedIds<long>? _grown;
@@ -94,8 +93,8 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
             return new(AisStatus.Exist, $"section {create.Id} exists");
         if ((uint)sections.Count >= attributes.MaxSections)
             return new(AisStatus.NoSpace, $"all {attributes.MaxSections} sections of max-sections are in use");
-        _growthBytes = create.Id.Length + LogEntry.SectionOverheadBytes;
-        return Grow(create.Id, MapShare.Absent, new(0, (ulong)create.Data.Length), create.Owner) ?? ContentResult.Ok;
+        _growthBytes = SectionPages.FootprintOf(create.Id.Length, 0);
+        return Grow(create.Id, 0, new(0, (ulong)create.Data.Length)) ?? ContentResult.Ok;
     }
 
     private ContentResult SetExpiration(ContentOp.SetExpiration set)
@@ -150,14 +149,12 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
 
     internal static string CorruptedReason(SectionId id) => $"section {id} is corrupted; only overwrite and delete work on it";
 
-    /// <summary>May the section reach to the end of the range? What it grows by is counted, and taken into the accounts of the map.</summary>
-    private ContentResult? Grow(SectionId id, long sizeBefore, ByteRange range, SectionOwner? owner = null)
+    /// <summary>May the section reach to the end of the range? What it grows by is counted.</summary>
+    private ContentResult? Grow(SectionId id, long sizeBefore, ByteRange range)
     {
         if (!range.IsWithin((ulong)ContentLimits.SectionSizeMaxBytes))
             return new(AisStatus.NoResources, $"a section of {range.End} bytes is above the service's limit of {ContentLimits.SectionSizeMaxBytes}");
-        if (growth?.Refuse(id, sizeBefore, range.EndSize, owner) is { } reason)
-            return new(AisStatus.NoResources, reason);
-        _growthBytes += Math.Max(0, range.EndSize - Math.Max(0, sizeBefore));
+        _growthBytes += Math.Max(0, SectionPages.FootprintOf(id.Length, range.EndSize) - SectionPages.FootprintOf(id.Length, sizeBefore));
         return null;
     }
 

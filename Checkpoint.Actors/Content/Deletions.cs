@@ -8,10 +8,10 @@ internal sealed class Deletions
     private const int CountMax = 512;
     private const int IdBytesMax = 16 * 1024;
 
-    /// <summary>An entry, its change and the array of its id; less than what the deleted section cost.</summary>
-    private const int OverheadBytes = 128;
+    /// <summary>An entry and the array of its id; less than what the deleted section cost.</summary>
+    private const int OverheadBytes = 64;
 
-    private readonly Queue<MissedChange> _last = new();
+    private readonly Queue<Entry> _last = new();
     private long _idBytes;
 
     /// <value>The position of the newest one that is forgotten: of what came after it all are here.</value>
@@ -21,17 +21,19 @@ internal sealed class Deletions
     public long Bytes => _idBytes + (_last.Count * OverheadBytes);
 
     /// <summary>The oldest first.</summary>
-    public IReadOnlyCollection<MissedChange> Last => _last;
+    public IEnumerable<MissedChange> Last => _last.Select(entry => new MissedChange(entry.Position, new(entry.Kind, entry.Id, 0, 0)));
 
     public void Add(long position, SectionChange change)
     {
-        _last.Enqueue(new(position, change));
+        _last.Enqueue(new(position, change.Id, change.Kind));
         _idBytes += change.Id.Length;
         while (_last.Count > CountMax || _idBytes > IdBytesMax)
         {
             var forgotten = _last.Dequeue();
-            _idBytes -= forgotten.Change.Id.Length;
+            _idBytes -= forgotten.Id.Length;
             ForgottenTo = forgotten.Position;
         }
     }
+
+    private readonly record struct Entry(long Position, SectionId Id, SectionChangeKind Kind);
 }

@@ -1,38 +1,66 @@
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
-/// <summary>The sections that have an end, the earliest first. Those that never expire are not in it.</summary>
+/// <summary>The parts of a table in which a section has an end, the earliest first. It keeps nothing for a single section: it looks through the part.</summary>
 internal sealed class ExpiryQueue
 {
-    private readonly SortedSet<(long Time, SectionId Id)> _entries = new(new ByTimeThenId());
+    private readonly Dictionary<TablePart, Entry> _ofPart = [];
+    private readonly SortedSet<Entry> _entries = new(Comparer<Entry>.Create(
+        (x, y) => x.Time != y.Time ? x.Time.CompareTo(y.Time) : x.Part.Number.CompareTo(y.Part.Number)));
 
     /// <value>Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> when nothing expires.</value>
-    public long Next => _entries.Count == 0 ? AisTime.End : _entries.Min.Time;
+    public long Next => _entries.Min?.Time ?? AisTime.End;
 
-    public void Move(SectionId id, long from, long to)
+    /// <summary>A section of the part has got another expiration time.</summary>
+    public void Move(TablePart part, long from, long to)
     {
-        if (from == to)
-            return;
-        if (from != AisTime.End)
-            _entries.Remove((from, id));
-        if (to != AisTime.End)
-            _entries.Add((to, id));
+        var earliest = _ofPart.GetValueOrDefault(part)?.Time ?? AisTime.End;
+        if (to < earliest)
+            Set(part, to);
+        else if (from == earliest && from != to)
+            LookThrough(part);
     }
 
+    public void LookThrough(TablePart part)
+    {
+        var earliest = AisTime.End;
+        foreach (var record in part.Records)
+            if (record.Page == PageRecord.Header)
+                earliest = Math.Min(earliest, SectionHeader.ExpirationOf(record.Value));
+        Set(part, earliest);
+    }
+
+    /// <summary>Part by part, and in each the earliest first.</summary>
     public IReadOnlyList<SectionId> DueAt(long time, int max)
     {
-        if (Next > time)
-            return [];
-        return _entries.TakeWhile(entry => entry.Time <= time).Take(max).Select(entry => entry.Id).ToList();
+        List<SectionId> ids = [];
+        foreach (var entry in _entries)
+        {
+            if (entry.Time > time || ids.Count >= max)
+                break;
+            List<Due> due = [];
+            foreach (var record in entry.Part.Records)
+                if (record.Page == PageRecord.Header && SectionHeader.ExpirationOf(record.Value) is var end and not AisTime.End && end <= time)
+                    due.Add(new(end, record.Id.ToArray()));
+            due.Sort((x, y) => x.Time != y.Time ? x.Time.CompareTo(y.Time) : x.Id.AsSpan().SequenceCompareTo(y.Id));
+            for (var index = 0; index < due.Count && ids.Count < max; index++)
+                ids.Add(new(due[index].Id));
+        }
+
+        return ids;
     }
 
-    private sealed class ByTimeThenId : IComparer<(long Time, SectionId Id)>
+    private void Set(TablePart part, long time)
     {
-        public int Compare((long Time, SectionId Id) x, (long Time, SectionId Id) y)
-        {
-            var byTime = x.Time.CompareTo(y.Time);
-            return byTime != 0 ? byTime : x.Id.Bytes.Span.SequenceCompareTo(y.Id.Bytes.Span);
-        }
+        if (_ofPart.Remove(part, out var old))
+            _entries.Remove(old);
+        if (time != AisTime.End)
+            _entries.Add(_ofPart[part] = new(time, part));
     }
+
+    private sealed record Entry(long Time, TablePart Part);
+
+    private sealed record Due(long Time, byte[] Id);
 }

@@ -2,8 +2,8 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
-/// <summary>A query in slices.</summary>
-internal interface IQuerySteps
+/// <summary>A query in slices. One that is given up is disposed of.</summary>
+internal interface IQuerySteps : IDisposable
 {
     /// <summary>It still looks at the table, which must not change until it has seen all that it needs.</summary>
     bool NeedsTable { get; }

@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
@@ -16,35 +17,37 @@ internal sealed class MissedChanges(SectionTable table, long after)
     private const long LooksPerElement = 4;
 
     private readonly List<MissedChange> _found = [];
-    private IEnumerator<Section>? _sections;
+    private int _part;
 
     /// <summary>When it is done; null when there are too many.</summary>
     public IReadOnlyList<MissedChange>? Found => _found.Count <= CountMax ? _found : null;
 
-    public long Work => ContentWork.Of(table.Count / LooksPerElement, 0);
+    public long Work => ContentWork.Of(table.Store.Count / LooksPerElement, 0);
 
     /// <summary>About so much work (<see cref="ContentWork"/>); the table must not change between two steps.</summary>
     /// <returns>True when it is done.</returns>
     public bool Step(long work)
     {
-        _sections ??= table.Sections.Values.GetEnumerator();
-        for (; work > 0; work -= ContentWork.PerElement / LooksPerElement)
+        for (var parts = table.Store.Parts; _part < parts.Count; _part++)
         {
-            if (!_sections.MoveNext())
-            {
-                AddDeletions();
-                return true;
-            }
-
-            var section = _sections.Current;
-            if (section.Stamp <= after)
-                continue;
-            _found.Add(new(section.Stamp, new(SectionChangeKind.Overwritten, section.Id, 0, section.Size)));
+            if (work <= 0)
+                return false;
+            if (parts[_part].Stamp > after)
+                LookThrough(parts[_part]);
             if (_found.Count > CountMax)
                 return true;
+            work -= (parts[_part].Count + 1) * (ContentWork.PerElement / LooksPerElement);
         }
 
-        return false;
+        AddDeletions();
+        return true;
+    }
+
+    private void LookThrough(TablePart part)
+    {
+        foreach (var record in part.Records)
+            if (record.Page == PageRecord.Header && SectionHeader.Read(record.Value) is var section && section.Sequence > after)
+                _found.Add(new(section.Sequence, new(SectionChangeKind.Overwritten, new(record.Id.ToArray()), 0, section.Size)));
     }
 
     /// <summary>Not of those that are there again, and of several of one id the last.</summary>
@@ -52,7 +55,7 @@ internal sealed class MissedChanges(SectionTable table, long after)
     {
         HashSet<SectionId> seen = new(SectionIdBytes.Comparer);
         foreach (var deletion in table.LastDeletions.Reverse())
-            if (deletion.Position > after && table.Find(deletion.Change.Id) is null && seen.Add(deletion.Change.Id))
+            if (deletion.Position > after && table.Outline(deletion.Change.Id) is null && seen.Add(deletion.Change.Id))
                 _found.Add(deletion);
     }
 }

@@ -12,7 +12,7 @@ namespace Checkpoint.Actors.Content;
 /// A change of more elements is not taken in: until it is stable and applied, every section counts as touched and nothing is known of the head. Nor is
 /// what comes after it, until then.
 /// </param>
-/// <param name="bytesMax">With more data a section's head is not made: who wants to read it waits until the change is applied.</param>
+/// <param name="bytesMax">Whoever wants to read a section that gets more data waits until the change is applied.</param>
 public sealed class PendingSections(SectionTable table, int elementsMax = int.MaxValue, long bytesMax = long.MaxValue)
 {
     private readonly Queue<OrderedChange> _changes = new();
@@ -113,13 +113,13 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
         return false;
     }
 
-    /// <summary>The section after every pending change; null when it is then absent.</summary>
-    public Section? Head(SectionId id) => _overlays.TryGetValue(id, out var overlay) ? overlay.Head(table) : table.Find(id);
+    /// <summary>Null when no pending change touches the section.</summary>
+    internal SectionOverlay? Overlay(SectionId id) => _overlays.GetValueOrDefault(id);
 
     /// <summary>Size and state after every pending change, without making the content; null when the section is then absent.</summary>
     internal SectionOutline? Outline(SectionId id) => _overlays.TryGetValue(id, out var overlay)
         ? overlay.Outline
-        : SectionOutline.Of(table.Find(id));
+        : table.Outline(id);
 
     /// <summary>Ephemeral sections of a session after every pending change, as many as one update deletes.</summary>
     internal IReadOnlyList<SectionId> EphemeralOf(SessionId session) => Ephemeral(table.Ephemeral.Of(session), owner => owner.Session == session);
@@ -153,27 +153,23 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
     private void Touch(SectionId id, OrderedChange change)
     {
         var overlay = OverlayOf(id);
-        if (overlay.PartOf(change.Sequence) is not null)
+        if (overlay.Last == change.Sequence)
             return;
-        overlay.Add(new PendingPart(change, null, change.Op.DataBytes > bytesMax));
+        overlay.Add(change.Op, change.Sequence, change.Op.DataBytes > bytesMax);
         Become(overlay, SectionOutline.After(overlay.Outline, change.Op, change.Sequence, change.WallTime));
     }
 
     private void Touch(WriteElement element, ContentOp.Write write, OrderedChange change)
     {
         var overlay = OverlayOf(element.Id);
-        if (overlay.PartOf(change.Sequence) is { } part)
-            part.Add(element);
-        else
-            overlay.Add(new PendingPart(
-                change, write.Elements.Count == 1 ? write.Elements : new List<WriteElement> { element }, write.DataBytes > bytesMax));
+        overlay.Add(element, change.Sequence, write.DataBytes > bytesMax);
         Become(overlay, SectionOutline.After(overlay.Outline, element, change.Sequence, change.WallTime));
     }
 
     private SectionOverlay OverlayOf(SectionId id)
     {
         ref var overlay = ref CollectionsMarshal.GetValueRefOrAddDefault(_overlays, id, out _);
-        return overlay ??= new SectionOverlay(id, SectionOutline.Of(table.Find(id)));
+        return overlay ??= new SectionOverlay(table.Outline(id));
     }
 
     private void Become(SectionOverlay overlay, SectionOutline? after)

@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
@@ -5,51 +6,57 @@ namespace Checkpoint.Actors.Content;
 /// <summary>The ids that an iteration walks, all of one state. <paramref name="time"/> counts for LEQ and GEQ only, both inclusive (ais-ckpt 2.8).</summary>
 internal sealed class SectionLister(SectionTable table, SectionsChosen chosen, long time, PendingSections? pending) : IQuerySteps
 {
-    private readonly List<SectionId> _ids = [];
+    /// <summary>A section in a list costs less than one that is checked or read.</summary>
+    private const long ListsPerElement = 4;
+
     private readonly bool _isPending = pending is { Changes: > 0 };
-    private IEnumerator<Section>? _stable;
+    private PackedIds? _ids;
+    private int _part;
     private IEnumerator<SectionId>? _touched;
 
     public bool NeedsTable { get; private set; } = true;
 
-    public IReadOnlyList<SectionId> Ids => _ids;
+    public PackedIds Ids => _ids ??= chosen == SectionsChosen.Any ? new(CountMax, (int)IdBytesMax) : [];
 
-    public long Work => ContentWork.Of(table.Count / ListsPerElement, 0);
+    public long Work => ContentWork.Of(table.Store.Count / ListsPerElement, 0);
 
-    public QueryResult Result => new QueryResult.Listed(_ids);
+    /// <value>Bytes that the list has if all sections match.</value>
+    public long BytesMax => PackedIds.BytesOf(CountMax, IdBytesMax);
+
+    public QueryResult Result => new QueryResult.Listed(Ids);
+
+    private int CountMax => table.Count + (pending?.TouchedIds.Count ?? 0);
+
+    private long IdBytesMax => table.IdBytes + (pending?.TouchedIds.Sum(id => (long)id.Length) ?? 0);
 
     public bool Step(long work)
     {
-        _stable ??= table.Sections.Values.GetEnumerator();
-        for (; work > 0; work -= ContentWork.PerElement / ListsPerElement)
-            if (!Next())
-            {
-                NeedsTable = false;
-                return true;
-            }
-
-        return false;
-    }
-
-    /// <summary>A section in a list costs less than one that is checked or read.</summary>
-    private const long ListsPerElement = 4;
-
-    private bool Next()
-    {
-        if (_touched is null && _stable!.MoveNext())
+        for (var parts = table.Store.Parts; work > 0 && _part < parts.Count; _part++)
         {
-            var section = _stable.Current;
-            if (!(_isPending && pending!.Touches(section.Id)) && Matches(section.ExpirationTime, section.IsCorrupted))
-                _ids.Add(section.Id);
-            return true;
+            List(parts[_part]);
+            work -= (parts[_part].Count + 1) * (ContentWork.PerElement / ListsPerElement);
         }
 
         _touched ??= (_isPending ? pending!.TouchedIds : []).GetEnumerator();
-        if (!_touched.MoveNext())
-            return false;
-        if (pending!.Outline(_touched.Current) is { } outline && Matches(outline.ExpirationTime, outline.IsCorrupted))
-            _ids.Add(_touched.Current);
-        return true;
+        for (; work > 0 && NeedsTable; work -= ContentWork.PerElement / ListsPerElement)
+            if (!_touched.MoveNext())
+                NeedsTable = false;
+            else if (pending!.Outline(_touched.Current) is { } outline && Matches(outline.ExpirationTime, outline.IsCorrupted))
+                Ids.Add(_touched.Current);
+        if (!NeedsTable)
+            Ids.Trim();
+        return !NeedsTable;
+    }
+
+    public void Dispose() => _touched?.Dispose();
+
+    private void List(TablePart part)
+    {
+        var ids = Ids;
+        foreach (var record in part.Records)
+            if (record.Page == PageRecord.Header && !(_isPending && pending!.TouchesBytes(record.Id))
+                && SectionHeader.Read(record.Value) is var section && Matches(section.ExpirationTime, section.IsCorrupted))
+                ids.Add(record.Id);
     }
 
     private bool Matches(long expirationTime, bool isCorrupted) => chosen switch

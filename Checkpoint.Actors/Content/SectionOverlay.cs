@@ -5,70 +5,61 @@ namespace Checkpoint.Actors.Content;
 /// <summary>A change that is ordered and not yet applied.</summary>
 internal sealed record OrderedChange(ContentOp Op, long Sequence, long WallTime);
 
-/// <summary>One pending change as one section sees it.</summary>
-/// <param name="elements">Of a vector: those of this section, in order. Null for every other change.</param>
-/// <param name="isLarge">So much data that nobody makes a head of it.</param>
-internal sealed class PendingPart(OrderedChange change, IReadOnlyList<WriteElement>? elements, bool isLarge)
+/// <summary>What the pending changes of one section make of it: its outline, and the writes that lie over its bytes in the table.</summary>
+internal sealed class SectionOverlay(SectionOutline? outline)
 {
-    public long Sequence => change.Sequence;
+    /// <summary>A read does not go through more writes than these: it waits until they are applied.</summary>
+    private const int WritesMax = 1_024;
 
-    public bool IsLarge { get; } = isLarge;
-
-    /// <summary>One more element of the same vector.</summary>
-    public void Add(WriteElement element) => ((List<WriteElement>)elements!).Add(element);
-
-    public Section? Apply(Section? before, SectionId id) => elements is null
-        ? SectionOps.Apply(before, id, change.Op, Sequence, change.WallTime)
-        : SectionOps.Write(before, id, elements, Sequence, change.WallTime);
-}
-
-/// <summary>
-/// What the pending changes of one section make of it. Each change is taken in once and applied to the head at most once, however many are pending
-/// and however often the section is read.
-/// </summary>
-internal sealed class SectionOverlay(SectionId id, SectionOutline? outline)
-{
-    private readonly Queue<PendingPart> _changes = new();
-    private readonly Queue<PendingPart> _notInHead = new();
-    private PendingPart? _newest;
-    private Section? _head;
-    private long _headSequence = -1;
-    private int _large;
+    private readonly Queue<(long Sequence, WriteElement Element)> _writes = new(1);
+    private long _applied;
+    private long _lastReplacement;
+    private long _lastLarge;
 
     /// <summary>After every pending change; null when the section is then absent.</summary>
     public SectionOutline? Outline { get; set; } = outline;
 
-    public bool IsEmpty => _changes.Count == 0;
+    /// <value>The sequence of the newest change.</value>
+    public long Last { get; private set; }
 
-    public bool HasLarge => _large > 0;
+    public bool IsEmpty => _applied >= Last;
 
-    /// <summary>The part that a vector has here already, or null.</summary>
-    public PendingPart? PartOf(long sequence) => _newest?.Sequence == sequence ? _newest : null;
+    public bool HasLarge => _lastLarge > _applied || _writes.Count > WritesMax;
 
-    public void Add(PendingPart part)
+    /// <summary>Nothing is left of the bytes that the table has.</summary>
+    public bool IsReplaced => _lastReplacement > _applied;
+
+    /// <summary>The oldest first.</summary>
+    public WriteElement[] Writes => [.. _writes.Select(write => write.Element)];
+
+    /// <summary>A change that is no vector.</summary>
+    /// <param name="isLarge">So much data that a read waits until it is applied.</param>
+    public void Add(ContentOp op, long sequence, bool isLarge)
     {
-        _changes.Enqueue(part);
-        _notInHead.Enqueue(part);
-        _newest = part;
-        _large += part.IsLarge ? 1 : 0;
+        if (SectionOps.ContentOf(op) is { } content)
+        {
+            _writes.Clear();
+            _lastReplacement = sequence;
+            Add(content, sequence, isLarge);
+        }
+
+        Last = sequence;
+    }
+
+    public void Add(WriteElement element, long sequence, bool isLarge)
+    {
+        if (!element.Data.IsEmpty)
+            _writes.Enqueue((sequence, element));
+        if (isLarge)
+            _lastLarge = sequence;
+        Last = sequence;
     }
 
     /// <summary>The table has applied everything up to here.</summary>
     public void Remove(long sequence)
     {
-        while (_changes.TryPeek(out var oldest) && oldest.Sequence <= sequence)
-            _large -= _changes.Dequeue().IsLarge ? 1 : 0;
-        while (_notInHead.TryPeek(out var oldest) && oldest.Sequence <= sequence)
-            _notInHead.Dequeue();
-    }
-
-    /// <summary>Kept, since a later read needs only the changes after it; it stays right when the table catches up with it.</summary>
-    public Section? Head(SectionTable table)
-    {
-        if (_headSequence < table.Sequence)
-            (_head, _headSequence) = (table.Find(id), table.Sequence);
-        while (_notInHead.TryDequeue(out var change))
-            (_head, _headSequence) = (change.Apply(_head, id), change.Sequence);
-        return _head;
+        _applied = sequence;
+        while (_writes.TryPeek(out var oldest) && oldest.Sequence <= sequence)
+            _writes.Dequeue();
     }
 }

@@ -4,7 +4,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Content;
 
 /// <summary>
-/// One vector read: first every element is looked up in one state, then the bytes are copied out of what was found, which nobody writes to.
+/// One vector read: first every element is looked up in one state, and copied if it is short. Long ones are frozen then, and copied afterwards.
 /// <code>
 ///   looking up --every element--> copying --every byte--> done          looking up --an element is wrong--> done (refused)
 /// </code>
@@ -15,13 +15,14 @@ namespace Checkpoint.Actors.Content;
 internal sealed class SectionReader(
     SectionTable table, IReadOnlyList<ReadElement> elements, PendingSections? pending, Reservation? room = null, bool withHead = false) : IQuerySteps
 {
-    private readonly Section[] _found = new Section[elements.Count];
+    /// <summary>To freeze a page costs as much as to copy so many bytes.</summary>
+    private const long FreezeWork = 512;
+
+    private readonly Queue<(int Index, FrozenRange Range)> _long = new();
     private readonly ReadOnlyMemory<byte>[] _data = new ReadOnlyMemory<byte>[elements.Count];
     private ReadResult? _refused = elements.Count == 0 ? ReadResult.Refused(AisStatus.InvalidParam, "a vector of 0 elements") : null;
     private int _looked;
-    private int _copied;
-    private byte[]? _buffer;
-    private int _filled;
+    private SectionOutline _last;
 
     public bool NeedsTable => _refused is null && _looked < elements.Count;
 
@@ -32,35 +33,48 @@ internal sealed class SectionReader(
 
     public QueryResult Result => _refused is { } refused
         ? new QueryResult.Refused(refused.Status, refused.Reason, refused.ErroneousIndex)
-        : new QueryResult.Read(withHead ? [HeadOf(_found[0]), .. _data] : _data);
+        : new QueryResult.Read(withHead ? [HeadOf(_last), .. _data] : _data);
 
-    /// <summary>All elements, in one step.</summary>
-    public void LookUp()
+    /// <summary>Elements, for about so much work (<see cref="ContentWork"/>).</summary>
+    /// <returns>The work that is left.</returns>
+    public long LookUp(long work)
     {
-        while (NeedsTable)
-            Look(_looked);
+        while (work > 0 && NeedsTable)
+            work -= ContentWork.PerElement + Look(_looked);
+        return work;
     }
 
     public bool Step(long work)
     {
-        for (; work > 0 && NeedsTable; work -= ContentWork.PerElement)
-            Look(_looked);
-        if (_refused is not null)
-            return true;
-        while (work > 0 && _copied < elements.Count)
-            work -= ContentWork.PerElement + Copy(Math.Max(work, ContentLimits.PageSizeBytes));
-        return _copied == elements.Count;
+        work = LookUp(work);
+        while (work > 0 && _long.TryPeek(out var next))
+        {
+            work -= next.Range.CopyNext();
+            if (next.Range.IsCopied)
+                _data[_long.Dequeue().Index] = next.Range.Bytes;
+        }
+
+        return !NeedsTable && _long.Count == 0;
     }
 
-    private static byte[] HeadOf(Section section) => new SectionHead(section.Stamp, section.ExpirationTime, section.LastUpdate).ToArray();
+    public void Dispose()
+    {
+        while (_long.TryDequeue(out var next))
+            next.Range.Dispose();
+    }
 
-    private void Look(int index)
+    private static byte[] HeadOf(SectionOutline section) => new SectionHead(section.Sequence, section.ExpirationTime, section.LastUpdate).ToArray();
+
+    /// <returns>The work that it took beyond that of any element.</returns>
+    private long Look(int index)
     {
         var element = elements[index];
         var range = element.Range;
+        var overlay = pending?.Overlay(element.Id);
+        var stable = overlay is { IsReplaced: true } ? default : table.Find(element.Id.Bytes.Span);
         if (!element.IsWhole && range.Length > table.Attributes.MaxSectionSize)
             Refuse(AisStatus.InvalidParam, $"{range.Length} bytes are above max-section-size {table.Attributes.MaxSectionSize}", index);
-        else if ((pending is null ? table.Find(element.Id) : pending.Head(element.Id)) is not { } section)
+        else if ((overlay is not null ? overlay.Outline : stable.Exists ? stable.Outline : null) is not { } section)
             Refuse(AisStatus.NotExist, $"section {element.Id} does not exist", index);
         else if (section.IsCorrupted)
             Refuse(AisStatus.NotExist, ContentCheck.CorruptedReason(element.Id), index);
@@ -68,34 +82,38 @@ internal sealed class SectionReader(
             Refuse(AisStatus.InvalidParam, $"offset {range.Offset} is beyond the section's {section.Size} bytes", index);
         else if (room?.TryReserve(section.LengthIn(range) + (withHead ? SectionHead.SizeBytes : 0)) == false)
             Refuse(AisStatus.NoMemory, room.Refused!, -1);
+        else if (room is null && Bytes + section.LengthIn(range) > LinkCodec.UpdateMaxBytes)
+            Refuse(AisStatus.NoMemory, $"the answer is longer than one message between hosts, which has at most {LinkCodec.UpdateMaxBytes} bytes", -1);
         else
         {
-            _found[_looked++] = section;
-            Bytes += section.LengthIn(range);
+            _last = section;
+            var length = section.LengthIn(range);
+            return Take(stable, (long)range.Offset, length, overlay?.Writes ?? []) + (ContentWork.OfId(element.Id) * (1 + SectionPages.CountOf(length)));
         }
+
+        return 0;
     }
 
-    private void Refuse(AisStatus status, string reason, int index) => _refused = ReadResult.Refused(status, reason, index);
-
-    /// <returns>Bytes.</returns>
-    private long Copy(long bytesMax)
+    private long Take(Section stable, long offset, int length, WriteElement[] writes)
     {
-        var (section, range) = (_found[_copied], elements[_copied].Range);
-        var length = section.LengthIn(range);
-        if (length <= ContentLimits.PageSizeBytes || length >= PagedMemory.BytesMin) // Not copied: where it lies.
+        Bytes += length;
+        if (length > ContentLimits.PageSizeBytes)
         {
-            _data[_copied++] = section.Read(range);
-            return 0;
+            _long.Enqueue((_looked++, new FrozenRange(stable, offset, length, writes)));
+            return length / ContentLimits.PageSizeBytes * FreezeWork;
         }
 
-        _buffer ??= GC.AllocateUninitializedArray<byte>(length);
-        var part = (int)Math.Min(bytesMax, length - _filled);
-        section.CopyTo((long)range.Offset + _filled, _buffer.AsSpan(_filled, part));
-        _filled += part;
-        if (_filled < length)
-            return part;
-        _data[_copied++] = _buffer;
-        (_buffer, _filled) = (null, 0);
-        return part;
+        var bytes = length == 0 ? [] : new byte[length];
+        if (stable.Exists)
+            stable.CopyTo(offset, bytes);
+        SectionPages.Cover(bytes, offset, writes);
+        _data[_looked++] = bytes;
+        return length / ContentWork.PerElement * ContentWork.PerElement;
+    }
+
+    private void Refuse(AisStatus status, string reason, int index)
+    {
+        _refused = ReadResult.Refused(status, reason, index);
+        Dispose();
     }
 }

@@ -17,7 +17,7 @@ public static class SectionReads
     public static ReadResult Read(
         this SectionTable table, IReadOnlyList<ReadElement> elements, PendingSections? pending = null, Reservation? room = null)
     {
-        var reader = new SectionReader(table, elements, pending, room);
+        using var reader = new SectionReader(table, elements, pending, room);
         reader.Step(long.MaxValue);
         return reader.Read;
     }
@@ -31,7 +31,16 @@ public static class SectionReads
         return lister.Ids;
     }
 
+    /// <summary>A copy of a whole stable section, corrupted or not: for those who judge.</summary>
+    internal static byte[] BytesOf(this SectionTable table, SectionId id)
+    {
+        var section = table.Find(id.Bytes.Span);
+        var bytes = new byte[section.Outline.Size];
+        section.CopyTo(0, bytes);
+        return bytes;
+    }
+
     /// <summary>Null when the section is absent.</summary>
     public static SectionDescriptor? Describe(this SectionTable table, SectionId id, PendingSections? pending = null) =>
-        pending is null ? table.Find(id)?.Describe() : pending.Outline(id)?.Describe(id);
+        (pending is null ? table.Outline(id) : pending.Outline(id))?.Describe(id);
 }

@@ -1,71 +1,73 @@
-using System.Runtime.InteropServices;
-using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
 /// <summary>
 /// The stable content of one incarnation on one host: what the one order of updates has made so far. Deterministic, without clock
-/// or I/O, for one thread; every host that applied the same updates holds the same bytes.
+/// or I/O, for one thread; every host that applied the same updates holds the same bytes. It has no object for a section.
 /// </summary>
 public sealed class SectionTable
 {
-    private readonly Dictionary<SectionId, Section> _sections = new(SectionIdBytes.Comparer);
-    private readonly MapShare? _share;
+    /// <summary>A longer vector is applied in slices whatever its ids are.</summary>
+    private const int LookedAtMax = 1_024;
+
     private ExpiryQueue? _expiry;
     private EphemeralSections? _ephemeral;
     private Deletions? _deletions;
     private long _filledAt;
-    private long _idBytes;
 
     /// <param name="creationTime">Nanoseconds since 1970 UTC: the default section's last update.</param>
-    /// <param name="share">This incarnation's room in the host's section map; null where no map stands behind the table.</param>
-    public SectionTable(CreationAttributes attributes, long creationTime = 0, MapShare? share = null)
-        : this(attributes, share)
+    /// <param name="memory">The host's; null for one of its own.</param>
+    public SectionTable(CreationAttributes attributes, long creationTime = 0, ContentMemory? memory = null)
+        : this(attributes, memory ?? new())
     {
         if (attributes.HasDefaultSection)
-            Put(null, Section.Create(SectionId.Default, default, AisTime.End, creationTime, stamp: 0), null);
+            Put(SectionId.Default, null, new(0, AisTime.End, false, creationTime, 0, null), null);
     }
 
-    private SectionTable(CreationAttributes attributes, MapShare? share) => (Attributes, _share) = (attributes, share);
+    private SectionTable(CreationAttributes attributes, ContentMemory memory) => (Attributes, Store) = (attributes, new(memory));
 
     public CreationAttributes Attributes { get; }
 
     /// <value>Sections; the default one counts.</value>
-    public int Count => _sections.Count;
+    public int Count { get; private set; }
 
     /// <value>Bytes: the sum of the section sizes (ais-ckpt 2.2).</value>
     public long BytesUsed { get; private set; }
 
-    /// <value>Bytes of memory that the content costs this host, to an upper bound; what the host's quota counts.</value>
-    public long FootprintBytes => BytesUsed + _idBytes + ((long)Count * LogEntry.SectionOverheadBytes);
+    /// <value>Bytes of all section ids.</value>
+    public long IdBytes { get; private set; }
+
+    /// <value>Bytes of memory that the content costs this host; what the host's quota counts.</value>
+    public long FootprintBytes { get; private set; }
 
     /// <value>Bytes of memory that go to <see cref="LastDeletions"/>.</value>
     internal long DeletionsBytes => _deletions?.Bytes ?? 0;
 
     /// <value>The update applied last.</value>
-    public long Sequence { get; private set; }
+    public long Sequence => Store.Sequence;
 
     public int CorruptCount { get; private set; }
 
     /// <value>Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> when nothing expires.</value>
     public long NextExpiration => _expiry?.Next ?? AisTime.End;
 
-    internal IReadOnlyDictionary<SectionId, Section> Sections => _sections;
+    internal RecordStore Store { get; }
 
     internal EphemeralSections Ephemeral => _ephemeral ?? EphemeralSections.None;
 
     /// <summary>The oldest first.</summary>
-    internal IReadOnlyCollection<MissedChange> LastDeletions => _deletions?.Last ?? [];
+    internal IEnumerable<MissedChange> LastDeletions => _deletions?.Last ?? [];
 
     /// <summary>Whether this table can tell every section that was changed or deleted after an update: not from before it was filled, and only so many deletions.</summary>
     internal bool KnowsChangesAfter(long sequence) => sequence >= Math.Max(_filledAt, _deletions?.ForgottenTo ?? 0);
 
-    public Section? Find(SectionId id) => _sections.GetValueOrDefault(id);
+    /// <summary>Null when the section is absent.</summary>
+    public SectionOutline? Outline(SectionId id) => Find(id.Bytes.Span) is { Exists: true } section ? section.Outline : null;
 
     /// <param name="id">The bytes of an id.</param>
-    public Section? Find(ReadOnlySpan<byte> id) =>
-        _sections.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(id, out var section) ? section : null;
+    public Section Find(ReadOnlySpan<byte> id) => new(Store, new(id));
 
     /// <summary>
     /// May <paramref name="op"/> be ordered after everything in <paramref name="pending"/>? The result is Ok, or the exact refusal with
@@ -92,7 +94,7 @@ public sealed class SectionTable
         if (GeneratedIds.Next(Attributes.MaxSectionIdSize, pending.Count, Exists, random) is not { } id)
             return ContentVerdict.Refused(new(AisStatus.NoSpace, $"every id of {Attributes.MaxSectionIdSize} bytes is in use"));
 
-        // Once more with its own id: where in the map there has to be room depends on it.
+        // Once more with its own id, which takes memory too.
         verdict = BeginCheck(pending).Run(create with { Id = id });
         return verdict.Concrete is null ? verdict : verdict with { Result = verdict.Result with { GeneratedId = id } };
 
@@ -110,30 +112,37 @@ public sealed class SectionTable
     }
 
     /// <summary>For a vector that is checked in slices, during which neither the table nor what is pending changes.</summary>
-    internal ContentCheck BeginCheck(PendingSections pending) => new(Attributes, pending, _share?.Growth());
+    internal ContentCheck BeginCheck(PendingSections pending) => new(Attributes, pending);
 
     /// <summary>Applies one stable update. Never fails for a change that <see cref="Check"/> let through in the same order.</summary>
     /// <param name="sequence">Above <see cref="Sequence"/>; holes are updates that changed no section.</param>
     /// <param name="wallTime">The update's own time in nanoseconds since 1970 UTC: the same on every host.</param>
-    /// <param name="pages">Gets the pages that changed; null when nobody wants them.</param>
     /// <returns>What trackers are told, in the order of the vector.</returns>
     /// <exception cref="BrokenOrderException">The update cannot follow the ones before it.</exception>
     /// <exception cref="Exception">Any other: the table is half changed, and must not be used any more.</exception>
-    public IReadOnlyList<SectionChange> Apply(
-        ContentOp op, long sequence, long wallTime, ICollection<SectionMapProtocol.PageChange>? pages)
+    public IReadOnlyList<SectionChange> Apply(ContentOp op, long sequence, long wallTime)
     {
-        Advance(sequence);
-        switch (op)
+        var update = Begin(op, sequence, wallTime);
+        update.Step(long.MaxValue);
+        return update.Changes;
+    }
+
+    /// <summary>What applying a change costs (<see cref="ContentWork"/>), including the pages that it removes.</summary>
+    internal long WorkOf(ContentOp op)
+    {
+        var work = ContentWork.Of(op);
+        if (op is ContentOp.Write write)
+            return Attributes.MaxSectionIdSize < ContentWork.IdBytesPerElement ? work : work + write.Elements.Take(LookedAtMax).Sum(element => IdWorkOf(element.Id, element.Data.Length));
+        foreach (var id in SectionOps.IdsOf(op))
         {
-            case ContentOp.Write write:
-                return Write(write, wallTime, pages);
-            case ContentOp.ExpireSections expire:
-                return Expire(expire, pages);
-            default:
-                foreach (var id in SectionOps.IdsOf(op))
-                    Put(Find(id), SectionOps.Apply(Find(id), id, op, sequence, wallTime), pages, id);
-                return op is ContentOp.DeleteSection or ContentOp.DeleteEphemeral ? Remember(ChangeOf(op)) : ChangeOf(op);
+            var paged = op is ContentOp.CreateSection || Attributes.MaxSectionSize <= ContentLimits.PageSizeBytes ? 0 : SectionPages.CountOf(Outline(id)?.Size ?? 0);
+            var removed = Math.Max(0, ((long)paged * ContentLimits.PageSizeBytes) - op.DataBytes);
+            work += removed + IdWorkOf(id, removed + op.DataBytes);
         }
+
+        return work;
+
+        static long IdWorkOf(SectionId id, long bytes) => ContentWork.OfId(id) * (1 + SectionPages.CountOf(bytes));
     }
 
     /// <summary>As <see cref="Apply"/>, in slices; until it is done no other update is applied.</summary>
@@ -144,125 +153,76 @@ public sealed class SectionTable
     {
         if (sequence <= Sequence)
             throw new BrokenOrderException($"Update {sequence} comes after update {Sequence}.");
-        Sequence = sequence;
+        Store.Sequence = sequence;
     }
 
-    /// <summary>At most <paramref name="max"/> sections whose time has come, the earliest first. They stay until an ordered update expires them.</summary>
+    /// <summary>At most <paramref name="max"/> sections whose time has come. They stay until an ordered update expires them.</summary>
     public IReadOnlyList<SectionId> DueAt(long wallTime, int max) => _expiry?.DueAt(wallTime, max) ?? [];
 
-    /// <summary>A consistent state to fill a newcomer from, while updates go on: references to immutable sections.</summary>
-    public TableSnapshot Snapshot() => new(Attributes, Sequence, _sections.Values.ToArray());
+    /// <summary>A consistent state, to be read while updates go on. Not during an update in slices.</summary>
+    public TableSnapshot Snapshot() => new(this, [.. Store.Parts.Select(part => part.Snapshot())]);
 
-    /// <summary>Every page, for a map that has none of them yet: a new checkpoint's, or a filled newcomer's.</summary>
-    public IReadOnlyList<SectionMapProtocol.PageChange> AllPages()
+    /// <summary>Gives its memory back; the table is not used afterwards.</summary>
+    public void Release()
     {
-        List<SectionMapProtocol.PageChange> pages = [];
-        foreach (var section in _sections.Values)
-            SectionPageChanges.Add(pages, section.Id, null, section);
-        return pages;
+        Store.Release();
+        _expiry = null;
     }
-
-    /// <summary>Gives the room in the map's accounts back; the table is not used afterwards.</summary>
-    public void Release() => _share?.Release();
 
     /// <summary>Without sections, not even a default one.</summary>
-    /// <param name="count">Sections that are to come.</param>
-    internal static SectionTable Restore(CreationAttributes attributes, long sequence, MapShare? share, int count)
-    {
-        var table = new SectionTable(attributes, share) { Sequence = sequence, _filledAt = sequence };
-        table._sections.EnsureCapacity(count);
-        return table;
-    }
+    internal static SectionTable Empty(CreationAttributes attributes, long sequence, ContentMemory memory) =>
+        new(attributes, memory) { Store = { Sequence = sequence }, _filledAt = sequence };
 
-    private List<SectionChange> Write(ContentOp.Write write, long wallTime, ICollection<SectionMapProtocol.PageChange>? pages)
+    internal void RememberDeletion(SectionChange deletion) => (_deletions ??= new()).Add(Sequence, deletion);
+
+    /// <summary>Writes or removes a section's header page.</summary>
+    /// <param name="written">Goes behind the header if the section is that short.</param>
+    internal void Put(SectionId id, SectionOutline? before, SectionOutline? after, WriteElement? written)
     {
-        if (write.Elements is [var only])
-            return WriteOnly(only, write.Elements, wallTime, pages);
-        List<SectionChange> changes = new(write.Elements.Count);
-        Dictionary<SectionId, SectionEdit> edits = new(write.Elements.Count);
-        foreach (var element in write.Elements)
+        var key = new RecordKey(id.Bytes.Span);
+        if (after is { } section)
         {
-            ref var edit = ref CollectionsMarshal.GetValueRefOrAddDefault(edits, element.Id, out _);
-            edit ??= new SectionEdit(Find(element.Id)
-                ?? throw new InvalidOperationException($"Update {Sequence} writes section {element.Id}, which does not exist."));
-            edit.Cover(element);
+            var header = SectionHeader.Encode(section, stackalloc byte[SectionHeader.LengthBytes]);
+            var behind = SectionHeader.BytesBehind(section.Size);
+            var (at, data) = behind > 0 && written is not null ? ((int)written.Offset, written.Data) : default;
+            Store.Write(key, header.Length + behind, header, header.Length + at, data.Span);
         }
-
-        foreach (var element in write.Elements)
-        {
-            edits[element.Id].Write(element);
-            if (!element.Data.IsEmpty)
-                changes.Add(new(SectionChangeKind.Written, element.Id, element.Offset, element.Data.Length));
-        }
-
-        foreach (var (id, edit) in edits)
-            Put(Find(id), edit.Build(wallTime, Sequence), pages, id);
-        return changes;
-    }
-
-    /// <summary>Most writes have one element; they need no table of edits.</summary>
-    private List<SectionChange> WriteOnly(
-        WriteElement element, IReadOnlyList<WriteElement> vector, long wallTime, ICollection<SectionMapProtocol.PageChange>? pages)
-    {
-        var before = Find(element.Id);
-        Put(before, SectionOps.Write(before, element.Id, vector, Sequence, wallTime), pages, element.Id);
-        return element.Data.IsEmpty ? [] : [new(SectionChangeKind.Written, element.Id, element.Offset, element.Data.Length)];
-    }
-
-    private IReadOnlyList<SectionChange> Expire(ContentOp.ExpireSections expire, ICollection<SectionMapProtocol.PageChange>? pages)
-    {
-        List<SectionChange> changes = [];
-        foreach (var id in expire.Ids)
-        {
-            var section = Find(id);
-            if (!SectionOps.IsDue(section, expire))
-                continue;
-            Put(section, null, pages, id);
-            changes.Add(new(SectionChangeKind.Expired, id, 0, 0));
-        }
-
-        return Remember(changes);
-    }
-
-    private IReadOnlyList<SectionChange> Remember(IReadOnlyList<SectionChange> deletions)
-    {
-        foreach (var deletion in deletions)
-            (_deletions ??= new()).Add(Sequence, deletion);
-        return deletions;
-    }
-
-    private static IReadOnlyList<SectionChange> ChangeOf(ContentOp op) => op switch
-    {
-        ContentOp.CreateSection create => [new(SectionChangeKind.Created, create.Id, 0, create.Data.Length)],
-        ContentOp.DeleteSection delete => [new(SectionChangeKind.Deleted, delete.Id, 0, 0)],
-        ContentOp.Overwrite overwrite => [new(SectionChangeKind.Overwritten, overwrite.Id, 0, overwrite.Data.Length)],
-        ContentOp.DeleteEphemeral owned => [.. owned.Ids.Select(id => new SectionChange(SectionChangeKind.OwnerEnded, id, 0, 0))],
-        _ => [],
-    };
-
-    private void Put(Section? before, Section after, ICollection<SectionMapProtocol.PageChange>? pages) =>
-        Put(before, after, pages, after.Id);
-
-    internal void Put(Section? before, Section? after, ICollection<SectionMapProtocol.PageChange>? pages, SectionId id)
-    {
-        if (ReferenceEquals(before, after))
-            return;
-        if (after is null)
-            _sections.Remove(id);
         else
-            _sections[id] = after;
+            Store.Remove(key);
+        Account(key.Id, Store.PartOf(key), before, after);
+    }
 
+    /// <summary>A section grows beyond one page: the bytes behind its header become its first page.</summary>
+    internal void MakePaged(SectionId id, SectionOutline before)
+    {
+        var bytes = new byte[SectionHeader.BytesBehind(before.Size)];
+        Find(id.Bytes.Span).CopyTo(0, bytes);
+        if (bytes.Length > 0)
+            WritePage(id, 0, 0, bytes, isWhole: true);
+    }
+
+    /// <param name="isWhole">Nothing stays of what the page had.</param>
+    internal void WritePage(SectionId id, int page, int start, ReadOnlySpan<byte> data, bool isWhole)
+    {
+        var key = new RecordKey(id.Bytes.Span).Of(page);
+        Store.Write(key, Math.Max(start + data.Length, isWhole ? 0 : Store.Find(key).Value.Length), default, start, data);
+    }
+
+    internal void RemovePage(SectionId id, int page) => Store.Remove(new RecordKey(id.Bytes.Span).Of(page));
+
+    /// <summary>The sums and indexes follow a section whose header page in <paramref name="part"/> has changed.</summary>
+    internal void Account(ReadOnlySpan<byte> id, TablePart part, SectionOutline? before, SectionOutline? after)
+    {
+        var added = (after is null ? 0 : 1) - (before is null ? 0 : 1);
+        Count += added;
+        IdBytes += added * id.Length;
         BytesUsed += (after?.Size ?? 0) - (before?.Size ?? 0);
-        _idBytes += (after is null ? 0 : id.Length) - (before is null ? 0 : id.Length);
+        FootprintBytes += (after is { } now ? SectionPages.FootprintOf(id.Length, now.Size) : 0) - (before is { } old ? SectionPages.FootprintOf(id.Length, old.Size) : 0);
         CorruptCount += (after is { IsCorrupted: true } ? 1 : 0) - (before is { IsCorrupted: true } ? 1 : 0);
-        if (after is { ExpirationTime: not AisTime.End })
-            _expiry ??= new();
-        if (after is { Owner: not null })
-            _ephemeral ??= new();
-        _expiry?.Move(id, before?.ExpirationTime ?? AisTime.End, after?.ExpirationTime ?? AisTime.End);
-        _ephemeral?.Move(id, before?.Owner, after?.Owner);
-        _share?.Changed(id, before?.Size ?? -1, after?.Size ?? -1, (after ?? before)!.Owner);
-        if (pages is not null)
-            SectionPageChanges.Add(pages, id, before, after);
+        if (after is { ExpirationTime: not AisTime.End } && _expiry is null)
+            Store.Reshaped = (_expiry = new()).LookThrough;
+        _expiry?.Move(part, before?.ExpirationTime ?? AisTime.End, after?.ExpirationTime ?? AisTime.End);
+        if (added != 0 && (after ?? before)?.Owner is not null)
+            (_ephemeral ??= new()).Move(new(id.ToArray()), before?.Owner, after?.Owner);
     }
 }

@@ -1,112 +1,88 @@
-using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
-/// <summary>The newcomer's side of a fill: takes the chunks of one <see cref="TableSnapshot"/>, in any order, until all are there.</summary>
+/// <summary>The newcomer's side of a fill: puts the chunks of one <see cref="TableSnapshot"/> into a new table, in their order.</summary>
 /// <param name="sequence">Of the snapshot; a chunk of another one is refused.</param>
-public sealed class TableBuilder(CreationAttributes attributes, long sequence)
+public sealed class TableBuilder(CreationAttributes attributes, long sequence, ContentMemory memory)
 {
-    private SlicedIds<Section> _sections = new(0);
-    private readonly List<(SectionId Id, int Index, byte[] Bytes)> _early = [];
-    private readonly HashSet<int> _taken = [];
-    private int _chunkCount = -1;
-    private int _sectionCount;
-    private int _headers;
+    private readonly SectionTable _table = SectionTable.Empty(attributes, sequence, memory);
+    private TablePart? _part;
+    private int _parts;
+    private int _records;
+    private int _bytes;
 
-    public bool IsComplete => _taken.Count == _chunkCount;
+    /// <value>Chunks.</value>
+    public int Taken { get; private set; }
+
+    public bool IsComplete { get; private set; }
 
     /// <value>Bytes taken so far, to hold against the host's quota.</value>
     public long BytesTaken { get; private set; }
 
-    /// <summary>Takes one chunk; one that was taken before changes nothing.</summary>
-    /// <returns>The chunk's index.</returns>
-    /// <exception cref="WireFormatException">It is no chunk of this snapshot.</exception>
-    public int Take(ReadOnlyMemory<byte> chunk)
+    /// <exception cref="WireFormatException">It is not the next chunk of this snapshot. The builder is of no use then.</exception>
+    public void Take(ReadOnlyMemory<byte> chunk)
     {
         var reader = new WireReader(chunk);
-        var index = ReadChunkHeader(ref reader);
-        if (!_taken.Add(index))
-            return index;
-        BytesTaken += chunk.Length;
-        for (var items = reader.Count(TableSnapshotItemMinBytes); items > 0; items--)
-            TakeItem(ref reader);
+        ReadChunkHeader(ref reader);
+        byte kind;
+        while ((kind = reader.U8()) is not (TableSnapshot.EndOfChunk or TableSnapshot.EndOfTable))
+            if (kind == TableSnapshot.PartItem)
+                TakePart(reader.I64(), reader.I32(), reader.I32());
+            else if (kind == TableSnapshot.PageItem)
+                TakePage(reader.Raw(reader.U16()).Span, reader.I32(), reader.Bytes().Span);
+            else
+                throw new WireFormatException($"item kind {kind}");
         reader.End();
-        return index;
+        if (kind == TableSnapshot.EndOfTable && NextPart() != _parts)
+            throw new WireFormatException($"{NextPart()} of {_parts} parts are here");
+        (Taken, BytesTaken, IsComplete) = (Taken + 1, BytesTaken + chunk.Length, kind == TableSnapshot.EndOfTable);
     }
 
-    /// <summary>In one step.</summary>
-    /// <exception cref="WireFormatException">Chunks, sections or pages are missing.</exception>
-    public SectionTable Build()
-    {
-        var maker = Begin(null);
-        maker.Step(int.MaxValue);
-        return maker.Table;
-    }
+    /// <exception cref="WireFormatException">Chunks are missing.</exception>
+    public SectionTable Build() => IsComplete ? _table : throw new WireFormatException($"the table goes on after {Taken} chunks");
 
-    /// <exception cref="WireFormatException">Chunks or sections are missing.</exception>
-    internal TableMaker Begin(MapShare? share)
-    {
-        if (!IsComplete)
-            throw new WireFormatException($"{_taken.Count} of {_chunkCount} chunks are here");
-        foreach (var (id, index, bytes) in _early)
-            Place(_sections.TryGetValue(id, out var section) ? section : throw new WireFormatException($"pages of section {id}, but not its header"), index, bytes);
-        if (_headers != _sectionCount)
-            throw new WireFormatException($"{_headers} of {_sectionCount} sections are here");
-        return new TableMaker(SectionTable.Restore(attributes, sequence, share, _sectionCount), _sections.All.Select(entry => entry.Value));
-    }
+    /// <summary>Nobody gets the table.</summary>
+    public void Release() => _table.Release();
 
-    /// <summary>For more than these no parts are made beforehand, whatever number a chunk says.</summary>
-    private const int SectionsAtOnceMax = 1 << 24;
-
-    /// <summary>A page of an empty id without bytes.</summary>
-    private const int TableSnapshotItemMinBytes = 1 + 2 + 8;
-
-    private static void Place(Section section, int index, byte[] bytes)
-    {
-        if (index < 0 || index >= section.Pages.Length || bytes.Length != SectionPages.LengthOf(section.Size, index))
-            throw new WireFormatException($"page {index} of {bytes.Length} bytes in a section of {section.Size}");
-        section.Pages[index] = bytes;
-    }
-
-    private int ReadChunkHeader(ref WireReader reader)
+    private void ReadChunkHeader(ref WireReader reader)
     {
         var version = reader.U8();
         if (version != TableSnapshot.Version)
             throw new WireFormatException($"chunk version {version}, this host knows {TableSnapshot.Version}");
-        var (index, count, ofSequence, sections) = (reader.I32(), reader.I32(), reader.I64(), reader.I32());
+        var (index, ofSequence, parts) = (reader.I32(), reader.I64(), reader.I32());
         if (ofSequence != sequence)
             throw new WireFormatException($"a chunk of update {ofSequence} in the fill of update {sequence}");
-        if (_chunkCount == -1)
-            (_chunkCount, _sectionCount, _sections) = (count, sections, new(Math.Clamp(sections, 0, SectionsAtOnceMax)));
-        if (count != _chunkCount || sections != _sectionCount || index < 0 || index >= count)
-            throw new WireFormatException($"chunk {index} of {count} with {sections} sections in a fill of {_chunkCount} with {_sectionCount}");
-        return index;
+        if (index != Taken || IsComplete || parts < 1 || parts > memory.PartsMax || (index > 0 && parts != _parts))
+            throw new WireFormatException($"chunk {index} of a table with {parts} parts after {Taken} chunks of one with {_parts}");
+        _parts = parts;
     }
 
-    private void TakeItem(ref WireReader reader)
+    /// <summary>The number of the part that comes next; the present one must be whole.</summary>
+    private int NextPart() => _part is null ? 0 : _part.Count == _records && _part.LiveBytes == _bytes
+        ? _part.Number + 1
+        : throw new WireFormatException($"part {_part.Number} has {_part.Count} of {_records} pages");
+
+    private void TakePart(long stamp, int records, int bytes)
     {
-        var kind = reader.U8();
-        var id = reader.Section();
-        switch (kind)
-        {
-            case TableSnapshot.HeaderItem:
-                ref var place = ref _sections.At(id);
-                if (place is not null)
-                    throw new WireFormatException($"section {id} twice");
-                place = SectionHeader.Decode(id, ref reader);
-                _headers++;
-                break;
-            case TableSnapshot.PageItem:
-                var index = reader.I32();
-                var bytes = reader.Bytes().ToArray(); // A copy: the page outlives the message.
-                if (_sections.TryGetValue(id, out var section))
-                    Place(section, index, bytes);
-                else
-                    _early.Add((id, index, bytes));
-                break;
-            default:
-                throw new WireFormatException($"item kind {kind}");
-        }
+        var number = NextPart();
+        if (number >= _parts || stamp < 0 || stamp > sequence || records < 0 || bytes is < 0 or > ContentLimits.PartSizeMaxBytes || records > bytes / PageRecord.OverheadBytes)
+            throw new WireFormatException($"part {number} of {_parts} with {records} pages of {bytes} bytes, as of update {stamp}");
+        (_part, _records, _bytes) = (_table.Store.Restore(number, stamp, records, bytes), records, bytes);
+    }
+
+    private void TakePage(ReadOnlySpan<byte> id, int page, ReadOnlySpan<byte> value)
+    {
+        var isHeader = page == PageRecord.Header;
+        if (page < PageRecord.Header || page >= SectionPages.CountOf(ContentLimits.SectionSizeMaxBytes) || value.Length > (isHeader ? ushort.MaxValue : ContentLimits.PageSizeBytes))
+            throw new WireFormatException($"page {page} of {value.Length} bytes");
+        var key = new RecordKey(id).Of(page);
+        if (_part is null || _part.Count == _records || RecordStore.NumberOf(key.Hash, _parts) != _part.Number || _part.Find(key).Exists)
+            throw new WireFormatException($"page {page} of section {new SectionId(id.ToArray())} is in the wrong part, or there twice");
+        var outline = isHeader ? SectionHeader.Check(value) : default(SectionOutline?);
+        value.CopyTo(_part.Edit(key, value.Length, isKept: false));
+        if (isHeader)
+            _table.Account(id, _part, null, outline);
     }
 }

@@ -1,115 +1,96 @@
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
 /// <summary>
-/// One state of a table, frozen: it refers to immutable sections, so updates go on meanwhile. A newcomer is filled with its chunks,
-/// each of which can be made again when it was lost on the way. Chunks may arrive in any order and more than once.
+/// One state of a table, frozen: it shares the table's blocks, so updates go on meanwhile. A newcomer is filled with its chunks, in their order.
+/// A chunk can be made again when it was lost on the way.
 /// </summary>
-public sealed class TableSnapshot
+public sealed class TableSnapshot : IDisposable
 {
     /// <summary>First byte of a chunk.</summary>
-    public const byte Version = 1;
+    public const byte Version = 2;
 
-    internal const byte HeaderItem = 1;
+    internal const byte PartItem = 1;
     internal const byte PageItem = 2;
+    internal const byte EndOfChunk = 3;
+    internal const byte EndOfTable = 4;
 
-    /// <summary>Version, chunk's index, number of chunks, sequence, number of sections, number of items.</summary>
-    private const int ChunkHeaderBytes = 1 + 4 + 4 + 8 + 4 + 4;
+    /// <summary>More than a part's item and the chunk's end take.</summary>
+    private const int ReserveBytes = 32;
 
-    private readonly Section[] _sections;
-    private readonly List<Position> _starts = [new Position(0, PageKeyHeader, 0)];
-    private Position _planned = new(0, PageKeyHeader, 0);
-    private int _length = ChunkHeaderBytes;
+    private readonly PartSnapshot[] _parts;
 
-    internal TableSnapshot(CreationAttributes attributes, long sequence, Section[] sections)
-    {
-        Attributes = attributes;
-        Sequence = sequence;
-        _sections = sections;
-    }
+    /// <summary>Where the chunks begin, as far as that is known: a part, and the offset of a record in it or 0.</summary>
+    private readonly List<(int Part, int Offset)> _starts = [(0, 0)];
+
+    internal TableSnapshot(SectionTable table, PartSnapshot[] parts) =>
+        (Attributes, Sequence, SectionCount, BytesUsed, _parts) = (table.Attributes, table.Sequence, table.Count, table.BytesUsed, parts);
 
     public CreationAttributes Attributes { get; }
 
     /// <value>The update applied last.</value>
     public long Sequence { get; }
 
-    /// <value>At least 1: an empty table has a chunk that says so.</value>
-    public int ChunkCount
-    {
-        get
-        {
-            Plan(int.MaxValue);
-            return _starts.Count;
-        }
-    }
+    public int SectionCount { get; }
 
-    public int SectionCount => _sections.Length;
+    /// <value>Bytes: the sum of the section sizes.</value>
+    public long BytesUsed { get; }
+
+    public IReadOnlyList<PartSnapshot> Parts => _parts;
+
+    /// <summary>There is always a chunk 0. Of a later one it is known when the one before it has been encoded.</summary>
+    public bool HasChunk(int index) => index >= 0 && index < _starts.Count;
 
     /// <summary>Writes chunk <paramref name="index"/>, at most <see cref="ContentLimits.ChunkSizeMaxBytes"/> long.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such chunk.</exception>
-    public byte[] EncodeChunk(int index)
+    public ReadOnlyMemory<byte> EncodeChunk(int index)
     {
-        ArgumentOutOfRangeException.ThrowIfNegative(index);
-        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, ChunkCount);
-        var writer = new WireWriter(index + 1 < ChunkCount ? ContentLimits.ChunkSizeMaxBytes : _length); // Most tables have one chunk, far below the limit.
+        var start = _starts[index];
+        var writer = new WireWriter(_parts is [var only] ? Math.Min(only.LiveBytes + (2 * ReserveBytes), ContentLimits.ChunkSizeMaxBytes) : ContentLimits.ChunkSizeMaxBytes);
         writer.U8(Version);
         writer.I32(index);
-        writer.I32(ChunkCount);
         writer.I64(Sequence);
-        writer.I32(_sections.Length);
-        var end = index + 1 < ChunkCount ? _starts[index + 1] : new Position(_sections.Length, PageKeyHeader, 0);
-        writer.I32((index + 1 < ChunkCount ? _starts[index + 1].Item : _planned.Item) - _starts[index].Item);
-        for (var at = _starts[index]; at.Section != end.Section || at.Page != end.Page; at = Next(at))
-            Write(writer, _sections[at.Section], at.Page);
-        return writer.ToArray();
+        writer.I32(_parts.Length);
+        var next = WriteItems(writer, start.Part, start.Offset);
+        writer.U8(next is null ? EndOfTable : EndOfChunk);
+        if (next is { } position && !HasChunk(index + 1))
+            _starts.Add(position);
+        return writer.Written;
     }
 
-    private const int PageKeyHeader = -1;
-
-    private static void Write(WireWriter writer, Section section, int page)
+    public void Dispose()
     {
-        if (page == PageKeyHeader)
-        {
-            writer.U8(HeaderItem);
-            writer.Section(section.Id);
-            writer.Raw(SectionHeader.Encode(section));
-            return;
-        }
-
-        writer.U8(PageItem);
-        writer.Section(section.Id);
-        writer.I32(page);
-        writer.Bytes(section.Pages[page]);
+        foreach (var part in _parts)
+            part.Dispose();
     }
 
-    private static int LengthOf(Section section, int page) =>
-        1 + 2 + section.Id.Length + (page == PageKeyHeader ? SectionHeader.LengthOf(section) : 8 + section.Pages[page].Length);
-
-    /// <summary>Finds out where the next chunks begin, which <see cref="ChunkCount"/> and <see cref="EncodeChunk"/> need to know of all.</summary>
-    /// <param name="items">Headers and pages to look at.</param>
-    /// <returns>True when it is known.</returns>
-    internal bool Plan(int items)
+    /// <returns>Where the next chunk begins; null if all is written.</returns>
+    private (int Part, int Offset)? WriteItems(WireWriter writer, int number, int offset)
     {
-        for (; items > 0 && _planned.Section < _sections.Length; items--)
+        for (; number < _parts.Length; number++, offset = 0)
         {
-            var item = LengthOf(_sections[_planned.Section], _planned.Page);
-            if (_length + item > ContentLimits.ChunkSizeMaxBytes)
+            var part = _parts[number];
+            if (offset == 0)
             {
-                _starts.Add(_planned);
-                _length = ChunkHeaderBytes;
+                if (writer.Length + ReserveBytes > ContentLimits.ChunkSizeMaxBytes)
+                    return (number, 0);
+                writer.U8(PartItem);
+                writer.I64(part.Stamp);
+                writer.I32(part.Count);
+                writer.I32(part.LiveBytes);
             }
 
-            _length += item;
-            _planned = Next(_planned);
+            for (var walk = part.From(offset); walk.MoveNext();)
+            {
+                if (writer.Length + walk.Current.WireSize + ReserveBytes > ContentLimits.ChunkSizeMaxBytes)
+                    return (number, walk.Offset);
+                writer.U8(PageItem);
+                walk.Current.WriteTo(writer);
+            }
         }
 
-        return _planned.Section == _sections.Length;
+        return null;
     }
-
-    private Position Next(Position at) => at.Page + 1 < _sections[at.Section].Pages.Length
-        ? new(at.Section, at.Page + 1, at.Item + 1)
-        : new(at.Section + 1, PageKeyHeader, at.Item + 1);
-
-    private readonly record struct Position(int Section, int Page, int Item);
 }

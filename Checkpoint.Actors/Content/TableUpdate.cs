@@ -1,124 +1,116 @@
-using Checkpoint.Actors.Map;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
 /// <summary>
-/// One stable update of a table in slices. New sections are made beside the table, which goes on to show the old ones; then they take their places.
-/// <code>
-///   covering --every element--> copying --every byte--> publishing --every section--> done
-/// </code>
-/// While it is publishing, the sections that it touches may not be read: whoever reads would see a part of the update.
+/// Applies one stable update to a table, a page at a time, so that it can be cut into slices.
+/// Until it is done, the sections that it touches may not be read: whoever reads would see a part of the update.
 /// </summary>
 internal sealed class TableUpdate
 {
     private readonly SectionTable _table;
-    private readonly long _sequence;
     private readonly long _wallTime;
-    private readonly IReadOnlyList<WriteElement> _elements;
-    private readonly SlicedIds<SectionEdit> _edits;
-    private readonly List<SectionChange> _changes = [];
-    private readonly Func<SectionId, SectionEdit> _begin;
-    private IEnumerator<KeyValuePair<SectionId, SectionEdit>>? _toPublish;
-    private int _covered;
-    private int _copied;
-    private int _bytesCopied;
+    private readonly IEnumerator<long> _steps;
+    private readonly List<SectionChange> _changes = new(1);
 
-    /// <param name="op">A write, an overwrite or a create.</param>
     public TableUpdate(SectionTable table, ContentOp op, long sequence, long wallTime)
     {
-        (_table, _sequence, _wallTime) = (table, sequence, wallTime);
-        switch (op)
-        {
-            case ContentOp.Write write:
-                _elements = write.Elements;
-                _begin = id => new SectionEdit(_table.Find(id) ?? throw SectionOps.Absent(id, _sequence));
-                break;
-            case ContentOp.Overwrite overwrite:
-                _elements = [new(overwrite.Id, 0, overwrite.Data)];
-                _begin = id => _table.Find(id) is { } old ? Anew(id, (op as ContentOp.Set)?.ExpirationTime ?? old.ExpirationTime, old.Owner) : throw SectionOps.Absent(id, _sequence);
-                _changes.Add(new(SectionChangeKind.Overwritten, overwrite.Id, 0, overwrite.Data.Length));
-                break;
-            case ContentOp.CreateSection create:
-                _elements = [new(create.Id, 0, create.Data)];
-                _begin = id => _table.Find(id) is null ? Anew(id, create.ExpirationTime, create.Owner) : throw SectionOps.Present(id, _sequence);
-                _changes.Add(new(SectionChangeKind.Created, create.Id, 0, create.Data.Length));
-                break;
-            default:
-                throw SectionOps.Unknown(op);
-        }
-
-        IsVector = op is ContentOp.Write;
-        _edits = new(_elements.Count);
+        (_table, Sequence, _wallTime) = (table, sequence, wallTime);
+        _steps = (op is ContentOp.Write write ? Write(write) : Change(op)).GetEnumerator();
     }
 
     /// <summary>What trackers are told, when it is done.</summary>
     public IReadOnlyList<SectionChange> Changes => _changes;
 
-    /// <summary>What the section map is told, when it is done.</summary>
-    public List<SectionMapProtocol.PageChange> Pages { get; } = [];
+    public long Sequence { get; }
 
-    public long Sequence => _sequence;
+    /// <summary>It has begun to change the table.</summary>
+    public bool IsPublishing { get; private set; }
 
-    public bool IsPublishing => _toPublish is not null;
-
-    private bool IsVector { get; }
-
-    /// <summary>About so much work (<see cref="ContentWork"/>), one element or section at least.</summary>
+    /// <summary>About so much work (<see cref="ContentWork"/>), one page at least.</summary>
     /// <returns>True when the update is applied.</returns>
     public bool Step(long work)
     {
-        while (work > 0)
-        {
-            if (_covered < _elements.Count)
-                Cover(_elements[_covered++]);
-            else if (_copied < _elements.Count)
-                work -= Copy(_elements[_copied], work);
-            else if (!Publish())
+        if (!IsPublishing)
+            _table.Advance(Sequence);
+        IsPublishing = true;
+        for (; work > 0; work -= _steps.Current)
+            if (!_steps.MoveNext())
                 return true;
-            work -= ContentWork.PerElement;
-        }
-
         return false;
     }
 
-    private SectionEdit Anew(SectionId id, long expirationTime, SectionOwner? owner) =>
-        new(Section.Create(id, default, expirationTime, _wallTime, _sequence, owner));
-
-    private void Cover(WriteElement element)
+    /// <summary>Yields the work of each step. An element without data neither grows nor changes its section (ais-ckpt 1.6).</summary>
+    private IEnumerable<long> Write(ContentOp.Write write)
     {
-        ref var edit = ref _edits.At(element.Id);
-        edit ??= _begin(element.Id);
-        edit.Cover(element);
-    }
-
-    /// <returns>Bytes.</returns>
-    private long Copy(WriteElement element, long bytesMax)
-    {
-        var length = (int)Math.Min(Math.Max(bytesMax, ContentLimits.PageSizeBytes), element.Data.Length - _bytesCopied);
-        _edits[element.Id].Write(element, _bytesCopied, length);
-        _bytesCopied += length;
-        if (_bytesCopied < element.Data.Length)
-            return length;
-        if (IsVector && !element.Data.IsEmpty)
-            _changes.Add(new(SectionChangeKind.Written, element.Id, element.Offset, element.Data.Length));
-        (_copied, _bytesCopied) = (_copied + 1, 0);
-        return length;
-    }
-
-    /// <returns>False when there was nothing left.</returns>
-    private bool Publish()
-    {
-        if (_toPublish is null)
+        for (var index = 0; index < write.Elements.Count; index++)
         {
-            _table.Advance(_sequence);
-            _toPublish = _edits.All.GetEnumerator();
-        }
+            var element = write.Elements[index];
+            var before = _table.Outline(element.Id) ?? throw SectionOps.Absent(element.Id, Sequence);
+            if (!element.Data.IsEmpty)
+            {
+                var after = SectionOutline.After(before, element, Sequence, _wallTime)!.Value;
+                _changes.Add(new(SectionChangeKind.Written, element.Id, element.Offset, element.Data.Length));
+                if (SectionPages.CountOf(after.Size) > 0)
+                {
+                    _table.MakePaged(element.Id, before);
+                    foreach (var work in WritePages(element, isWhole: false))
+                        yield return work;
+                }
 
-        if (!_toPublish.MoveNext())
-            return false;
-        var (id, edit) = _toPublish.Current;
-        _table.Put(_table.Find(id), edit.Build(_wallTime, _sequence), Pages, id);
-        return true;
+                _table.Put(element.Id, before, after, element);
+            }
+
+            yield return ContentWork.PerElement + ContentWork.OfId(element.Id);
+        }
+    }
+
+    private IEnumerable<long> Change(ContentOp op)
+    {
+        foreach (var id in SectionOps.IdsOf(op))
+        {
+            var before = _table.Outline(id);
+            if (op is ContentOp.ExpireSections expire && !SectionOps.IsDue(before, expire))
+                continue;
+            if (before.HasValue == op is ContentOp.CreateSection)
+                throw before is null ? SectionOps.Absent(id, Sequence) : SectionOps.Present(id, Sequence);
+            var after = SectionOutline.After(before, op, Sequence, _wallTime);
+            var pages = SectionPages.CountOf(after?.Size ?? 0);
+            for (var page = SectionPages.CountOf(before?.Size ?? 0) - 1; page >= pages; page--)
+            {
+                _table.RemovePage(id, page);
+                yield return ContentLimits.PageSizeBytes + ContentWork.OfId(id);
+            }
+
+            var content = SectionOps.ContentOf(op);
+            if (content is { } whole && pages > 0)
+                foreach (var work in WritePages(whole, isWhole: true))
+                    yield return work;
+            _table.Put(id, before, after, content);
+            Tell(op, id, after);
+            yield return ContentWork.PerElement + ContentWork.OfId(id);
+        }
+    }
+
+    /// <param name="isWhole">Nothing stays of what the pages had.</param>
+    private IEnumerable<long> WritePages(WriteElement element, bool isWhole)
+    {
+        for (var done = 0; done < element.Data.Length;)
+        {
+            var (page, start, length) = SectionPages.FirstOf(element.Offset + done, element.Data.Length - done);
+            _table.WritePage(element.Id, page, start, element.Data.Span.Slice(done, length), isWhole);
+            done += length;
+            yield return length + ContentWork.OfId(element.Id);
+        }
+    }
+
+    private void Tell(ContentOp op, SectionId id, SectionOutline? after)
+    {
+        if (SectionOps.KindOf(op) is not { } kind)
+            return;
+        var change = new SectionChange(kind, id, 0, after?.Size ?? 0);
+        _changes.Add(change);
+        if (after is null)
+            _table.RememberDeletion(change);
     }
 }

@@ -19,6 +19,11 @@ public sealed class HostCounters
     /// <summary>How often this host has found replicas with different content after the same update.</summary>
     public Func<long> ReplicaDifferences { get; init; } = () => 0;
 
+    /// <summary>Bytes of native memory that hold content.</summary>
+    public Func<long> ContentBytes { get; init; } = () => 0;
+
+    public CollectorPauses Pauses { get; init; } = new(() => TimeSpan.Zero);
+
     /// <summary>Programs that have a session here.</summary>
     public int Clients
     {

@@ -30,9 +30,10 @@ public sealed class IdleMemory(Func<long> allocated, Action giveBack, Action col
     private long _allocatedAtYoung;
 
     /// <summary>Of this process. It stands still for the collection, which another thread begins.</summary>
-    public static IdleMemory OfProcess() => new(
+    /// <param name="contentBytes">A host with much content is not stopped to save a few megabytes.</param>
+    public static IdleMemory OfProcess(Func<long> contentBytes) => new(
         () => GC.GetTotalAllocatedBytes(),
-        () => ThreadPool.UnsafeQueueUserWorkItem(static _ => Collect(), null),
+        () => ThreadPool.UnsafeQueueUserWorkItem(_ => Collect(contentBytes()), null),
         () => ThreadPool.UnsafeQueueUserWorkItem(static _ => GC.Collect(0, GCCollectionMode.Forced, blocking: false), null));
 
     /// <param name="now">Monotonic nanoseconds.</param>
@@ -60,10 +61,10 @@ public sealed class IdleMemory(Func<long> allocated, Action giveBack, Action col
         giveBack();
     }
 
-    private static void Collect()
+    private static void Collect(long contentBytes)
     {
         // Not the size after the last collection: while one runs in the background, that is the size after the background one before it.
-        if (GC.GetTotalMemory(forceFullCollection: false) > HeapBytesMax)
+        if (GC.GetTotalMemory(forceFullCollection: false) + contentBytes > HeapBytesMax)
             return;
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         NativeHeap.GiveBack();

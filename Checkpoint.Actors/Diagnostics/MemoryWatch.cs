@@ -1,7 +1,7 @@
 namespace Checkpoint.Actors.Diagnostics;
 
 /// <summary>
-/// Says when the managed heap comes close to what it may have (its own limit, or the container's share), in two steps. First nothing may grow any
+/// Says when the managed heap and the content come close to what the heap may have (its own limit, or the container's share), in two steps. First nothing may grow any
 /// more; what programs have open goes on, and a standby can still open its checkpoint. Then nothing may be opened either, since a host
 /// that collects its last bytes again and again answers nobody, and one that has none ends. It says so until there is clearly room again.
 /// One thread tells it of the time, any may ask.
@@ -16,15 +16,22 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
     private const int ExhaustedPercent = 85;
     private const int NearlyOverPercent = 90;
 
+    private readonly FreedContent _freed = new(static () => ThreadPool.UnsafeQueueUserWorkItem(static _ => NativeHeap.GiveBack(), null));
     private long _lookAt = long.MinValue;
     private long _collectAt = long.MinValue;
     private volatile bool _isExhausted;
     private volatile bool _isNearlyOver;
 
     /// <summary>Of this process.</summary>
-    public static MemoryWatch OfProcess() => new(
-        () => GC.GetGCMemoryInfo(GCKind.Any) is var info ? (info.HeapSizeBytes - info.FragmentedBytes, info.TotalAvailableMemoryBytes) : default,
-        () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false));
+    /// <param name="contentBytes">Native memory that holds content. It counts as a part of the heap.</param>
+    public static MemoryWatch OfProcess(Func<long> contentBytes) => new(
+        () => GC.GetGCMemoryInfo(GCKind.Any) is var info ? (info.HeapSizeBytes - info.FragmentedBytes + contentBytes(), info.TotalAvailableMemoryBytes) : default,
+        () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false)) { ContentBytes = contentBytes };
+
+    /// <summary>Bytes of native memory that hold content.</summary>
+    public Func<long> ContentBytes { get; private init; } = () => 0;
+
+    public CollectorPauses Pauses { get; } = new(GC.GetTotalPauseDuration);
 
     /// <summary>No section may be made or become longer.</summary>
     public bool IsExhausted => _isExhausted;
@@ -35,9 +42,11 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
     /// <param name="now">Monotonic nanoseconds.</param>
     public void Tick(long now)
     {
+        Pauses.Look();
         if (now < _lookAt)
             return;
         _lookAt = now + LookInterval;
+        _freed.Look(ContentBytes());
         var (heap, max) = look();
         _isExhausted = IsAbove(heap, max, _isExhausted ? RoomPercent : ExhaustedPercent);
         _isNearlyOver = IsAbove(heap, max, _isNearlyOver ? ExhaustedPercent : NearlyOverPercent);

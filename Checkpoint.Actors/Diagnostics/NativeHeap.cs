@@ -12,6 +12,11 @@ public static class NativeHeap
     private const int Arenas = 2;
     private const int MappedFrom = -3; // M_MMAP_THRESHOLD
 
+    private const int MappingsMax = -4; // M_MMAP_MAX
+
+    /// <summary>Blocks of content are mapped too, and the kernel allows a process 65,530 mappings. Further blocks come from the arenas.</summary>
+    private const int Mappings = 1_024;
+
     /// <summary>The compiler takes its working memory in blocks of this size.</summary>
     private const int MappedBytesMin = 64 * 1024;
 
@@ -23,6 +28,7 @@ public static class NativeHeap
     {
         Call("mallopt", static entry => Marshal.GetDelegateForFunctionPointer<MallocOption>(entry)(ArenaMax, Arenas));
         Call("mallopt", static entry => Marshal.GetDelegateForFunctionPointer<MallocOption>(entry)(MappedFrom, MappedBytesMin));
+        Call("mallopt", static entry => Marshal.GetDelegateForFunctionPointer<MallocOption>(entry)(MappingsMax, Mappings));
     }
 
     /// <summary>Gives back what is free.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.DistributedData;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Map;
@@ -8,7 +9,6 @@ namespace Checkpoint.Actors.Map;
 /// The CRDT of the section map: a set of parts, one an incarnation, each taken whole from the higher stamp. Stamps are sequences of the
 /// checkpoint's one order, so a part is a function of its stamp and merging is a maximum over a total order: it commutes, associates and
 /// repeats safely. Parts of incarnations that this host does not hold are left out of every result, hence no tombstones. Immutable.
-/// The laws hold below <see cref="MapLimits.BucketSizeMaxBytes"/>, where <see cref="MapCapacity"/> keeps buckets.
 /// </summary>
 public sealed class Bucket : IReplicatedData<Bucket>
 {
@@ -24,13 +24,9 @@ public sealed class Bucket : IReplicatedData<Bucket>
         _held = held;
         Parts = parts;
         _origin = origin is null ? null : new WeakReference<Bucket>(origin);
-        SizeBytes = MapLimits.BucketOverheadBytes + parts.Values.Sum(part => part.SizeBytes);
     }
 
     public ImmutableSortedDictionary<IncarnationId, BucketPart> Parts { get; }
-
-    /// <value>Bytes, encoded.</value>
-    public int SizeBytes { get; }
 
     public static Bucket Empty(HeldIncarnations held) => new(held, ImmutableSortedDictionary<IncarnationId, BucketPart>.Empty, null);
 
@@ -68,51 +64,21 @@ public sealed class Bucket : IReplicatedData<Bucket>
     }
 
     /// <summary>This bucket after some updates. Only the Replicator's own copy may be changed: the result names it as its origin.</summary>
-    internal Bucket With(IReadOnlyDictionary<IncarnationId, PartChange> changes)
+    /// <param name="changes">Null: the incarnation's part goes.</param>
+    internal Bucket With(IReadOnlyDictionary<IncarnationId, PartSnapshot?> changes)
     {
         var parts = Parts.ToBuilder();
-        foreach (var (incarnation, change) in changes)
-            if (change.IsDropped)
+        foreach (var (incarnation, snapshot) in changes)
+            if (snapshot is null)
                 parts.Remove(incarnation);
-            else
-                parts[incarnation] = After(parts.GetValueOrDefault(incarnation, BucketPart.None)!, change);
+            else if (!parts.TryGetValue(incarnation, out var old) || old.Own is not null || old.Stamp <= snapshot.Stamp)
+                parts[incarnation] = new(snapshot);
         return Of(_held, parts, this);
-    }
-
-    /// <summary>One incarnation's part that cannot be made costs that part: other incarnations lie in the same bucket.</summary>
-    private BucketPart After(BucketPart before, PartChange change)
-    {
-        try
-        {
-            return before.With(change);
-        }
-        catch (Exception)
-        {
-            _held.CountPartLeftOut();
-            return (before with { Stamp = Math.Max(before.Stamp, change.Stamp) }).LeftOut();
-        }
     }
 
     internal static Bucket Of(HeldIncarnations held, ImmutableSortedDictionary<IncarnationId, BucketPart>.Builder parts, Bucket? origin)
     {
-        var size = MapLimits.BucketOverheadBytes;
-        foreach (var (incarnation, part) in parts.ToArray())
-        {
-            if (!held.Admits(incarnation, isGossip: origin is null))
-            {
-                parts.Remove(incarnation);
-                continue;
-            }
-
-            if (size + part.SizeBytes > MapLimits.BucketSizeMaxBytes)
-            {
-                held.CountPartLeftOut();
-                parts[incarnation] = part.LeftOut();
-            }
-
-            size += parts[incarnation].SizeBytes;
-        }
-
+        parts.RemoveRange([.. parts.Keys.Where(incarnation => !held.Admits(incarnation, isGossip: origin is null))]);
         return new(held, parts.ToImmutable(), origin);
     }
 

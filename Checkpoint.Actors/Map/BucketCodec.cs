@@ -9,35 +9,29 @@ namespace Checkpoint.Actors.Map;
 /// </summary>
 public static class BucketCodec
 {
-    public const byte Version = 1;
+    public const byte Version = 2;
 
-    private const byte LeftOutFlag = 1;
+    /// <summary>Of a part: the incarnation, its stamp, the length of its pages.</summary>
+    private const int PartOverheadBytes = 28;
 
-    /// <summary>Length of a page's id, index, length of its bytes.</summary>
-    private const int PageSizeMinBytes = MapLimits.PageOverheadBytes;
-
+    /// <summary>A part that does not fit into <see cref="MapLimits.BucketSizeMaxBytes"/> is omitted. It stays in this host's map.</summary>
     public static byte[] Encode(Bucket bucket, HeldIncarnations held)
     {
-        var parts = bucket.Parts.Where(part => held.Contains(part.Key)).ToArray();
-        var writer = new WireWriter(Math.Max(64, bucket.SizeBytes));
+        var writer = new WireWriter();
         writer.U8(Version);
-        writer.I32(parts.Length);
-        foreach (var (incarnation, part) in parts)
+        var (countAt, count) = (writer.Length, 0u);
+        writer.U32(count);
+        foreach (var (incarnation, part) in bucket.Parts)
         {
+            if (!held.Contains(incarnation) || part.Encode() is not { } pages || writer.Length + PartOverheadBytes + pages.Length > MapLimits.BucketSizeMaxBytes)
+                continue;
             writer.Incarnation(incarnation);
             writer.I64(part.Stamp);
-            writer.U8(part.IsLeftOut ? LeftOutFlag : (byte)0);
-            var pages = part.Pages.ToArray();
-            Array.Sort(pages, static (x, y) => Compare(x.Key, y.Key));
-            writer.I32(pages.Length);
-            foreach (var (key, bytes) in pages)
-            {
-                writer.Section(key.Section);
-                writer.I32(key.Index);
-                writer.Bytes(bytes.Span);
-            }
+            writer.Bytes(pages.Span);
+            count++;
         }
 
+        writer.PatchU32(countAt, count);
         return writer.ToArray();
     }
 
@@ -53,11 +47,11 @@ public static class BucketCodec
             throw new WireFormatException($"bucket version {version}, this host knows {Version}");
 
         var parts = ImmutableSortedDictionary.CreateBuilder<IncarnationId, BucketPart>();
-        for (var count = reader.Count(MapLimits.PartOverheadBytes); count > 0; count--)
+        for (var count = reader.Count(PartOverheadBytes); count > 0; count--)
         {
-            var incarnation = reader.Incarnation();
-            var part = DecodePart(ref reader, held.Contains(incarnation));
-            if (!parts.TryAdd(incarnation, part))
+            var (incarnation, stamp, pages) = (reader.Incarnation(), reader.I64(), reader.Bytes());
+            CheckPages(pages);
+            if (!parts.TryAdd(incarnation, new(stamp, pages.ToArray())))
                 throw new WireFormatException($"incarnation {incarnation} twice");
         }
 
@@ -65,31 +59,9 @@ public static class BucketCodec
         return Bucket.Of(held, parts, null);
     }
 
-    private static BucketPart DecodePart(ref WireReader reader, bool isKept)
+    private static void CheckPages(ReadOnlyMemory<byte> pages)
     {
-        var stamp = reader.I64();
-        var flags = reader.U8();
-        if (flags > LeftOutFlag)
-            throw new WireFormatException($"part flags {flags}");
-        var pages = ImmutableDictionary.CreateBuilder<PageKey, ReadOnlyMemory<byte>>();
-        var size = MapLimits.PartOverheadBytes;
-        for (var count = reader.Count(PageSizeMinBytes); count > 0; count--)
-        {
-            var key = new PageKey(reader.Section(), reader.I32());
-            var page = reader.Bytes();
-            if (!isKept)
-                continue;
-            if (!pages.TryAdd(key, page.ToArray()))
-                throw new WireFormatException($"page {key.Index} of section {key.Section} twice");
-            size += BucketPart.SizeOf(key, page.Length);
-        }
-
-        return new(stamp, pages.ToImmutable(), size, flags == LeftOutFlag);
-    }
-
-    private static int Compare(PageKey x, PageKey y)
-    {
-        var bySection = x.Section.Bytes.Span.SequenceCompareTo(y.Section.Bytes.Span);
-        return bySection != 0 ? bySection : x.Index.CompareTo(y.Index);
+        for (var reader = new WireReader(pages); reader.Remaining > 0;)
+            _ = (reader.Raw(reader.U16()), reader.I32(), reader.Bytes());
     }
 }

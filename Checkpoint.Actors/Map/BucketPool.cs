@@ -1,5 +1,3 @@
-using System.Numerics;
-using Checkpoint.Actors.Content;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Map;
@@ -27,39 +25,11 @@ public sealed class BucketPool
     public static BucketPool ForQuota(long quotaBytes) =>
         new((int)Math.Clamp(quotaBytes / MapLimits.BucketSizeMeanBytes, 1, CountMax));
 
-    /// <summary>The buckets among which an incarnation's pages lie.</summary>
-    public BucketSpread SpreadOf(IncarnationId incarnation, CreationAttributes attributes)
+    /// <summary>The parts of an incarnation's table lie in buckets in a row, round the pool's end.</summary>
+    public int BucketOf(IncarnationId incarnation, int part)
     {
         Span<byte> bytes = stackalloc byte[16];
         incarnation.Value.TryWriteBytes(bytes);
-        var hash = StableHash.Of64(bytes);
-        return new(Count, (int)(hash % (ulong)Count), WidthOf(attributes), hash);
-    }
-
-    /// <summary>As many buckets as the declared sizes can fill with <see cref="MapLimits.SpreadUnitBytes"/> each.</summary>
-    private int WidthOf(CreationAttributes attributes)
-    {
-        var section = (BigInteger)Math.Min(attributes.MaxSectionSize, (ulong)ContentLimits.SectionSizeMaxBytes)
-            + Math.Min(attributes.MaxSectionIdSize, SectionId.LengthMaxBytes)
-            + SectionHeader.LengthBytes + (2 * MapLimits.PageOverheadBytes);
-        var declared = section * attributes.MaxSections;
-        return (int)BigInteger.Min(Count, (declared + MapLimits.SpreadUnitBytes - 1) / MapLimits.SpreadUnitBytes);
-    }
-}
-
-/// <summary>Where the pages of one incarnation lie: <paramref name="Width"/> buckets in a row from <paramref name="First"/>, round the pool's end.</summary>
-/// <param name="Salt">Of the incarnation, so that ids which collide in one checkpoint do not collide in the next.</param>
-public readonly record struct BucketSpread(int PoolCount, int First, int Width, ulong Salt)
-{
-    /// <summary>
-    /// A section's header and first page share a bucket, so that a small section is in one part; the pages that follow take the buckets
-    /// that follow, which fills them evenly.
-    /// </summary>
-    public int BucketOf(PageKey page)
-    {
-        if (Width == 1)
-            return First;
-        var start = (StableHash.Of64(page.Section.Bytes.Span) ^ Salt) * 0x9E3779B97F4A7C15UL >> 20;
-        return (int)(((ulong)First + ((start + (ulong)Math.Max(0, page.Index)) % (ulong)Width)) % (ulong)PoolCount);
+        return (int)(((StableHash.Of64(bytes) % (ulong)Count) + (ulong)part) % (ulong)Count);
     }
 }

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Checkpoint.Actors.Map;
 
-/// <summary>A value for each bucket that an incarnation has pages in. A small one has a single bucket, and a dictionary would cost it 190 bytes.</summary>
+/// <summary>A value for each bucket that an incarnation has a part in. A small one has a single bucket, and a dictionary would cost it 190 bytes.</summary>
 internal struct BucketValues<T>
     where T : struct
 {

@@ -13,7 +13,6 @@ public sealed class HeldIncarnations
     /// <summary>True for one of which gossip has brought a part.</summary>
     private readonly ConcurrentDictionary<IncarnationId, bool> _held = new();
     private long _partsRefused;
-    private long _partsLeftOut;
     private long _valuesRefused;
     private long _differences;
 
@@ -21,9 +20,6 @@ public sealed class HeldIncarnations
 
     /// <summary>Parts that gossip brought of incarnations which are not held.</summary>
     public long PartsRefused => Interlocked.Read(ref _partsRefused);
-
-    /// <summary>Parts that a bucket had no room for. Orderers keep this at 0 (<see cref="MapCapacity"/>).</summary>
-    public long PartsLeftOut => Interlocked.Read(ref _partsLeftOut);
 
     /// <summary>Values of another type that came under a bucket's key.</summary>
     public long ValuesRefused => Interlocked.Read(ref _valuesRefused);
@@ -48,8 +44,6 @@ public sealed class HeldIncarnations
     }
 
     internal void CountDifference() => Interlocked.Increment(ref _differences);
-
-    internal void CountPartLeftOut() => Interlocked.Increment(ref _partsLeftOut);
 
     internal void CountValueRefused() => Interlocked.Increment(ref _valuesRefused);
 }

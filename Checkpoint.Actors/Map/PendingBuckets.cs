@@ -1,19 +1,22 @@
+using System.Collections.Immutable;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Map;
 
 /// <summary>
-/// The pure half of <see cref="SectionMap"/>: gathers what changed for each bucket until it may be written. Of a page only the newest
-/// state waits, so this never holds more than the content itself. A bucket is written by one update at a time.
+/// The pure half of <see cref="SectionMap"/>: gathers what changed for each bucket until it may be written. Of a part only the newest
+/// snapshot waits, and one that frees a block does not wait for a flush. A bucket is written by one update at a time. This class owns the map's snapshots.
 /// </summary>
 internal sealed class PendingBuckets(BucketPool pool)
 {
     private readonly Dictionary<IncarnationId, Place> _places = [];
     private readonly Dictionary<int, Dirty> _dirty = [];
-    private readonly Queue<int> _ready = new();
+
+    /// <summary>Each dirty bucket is in one of these two, the oldest first.</summary>
+    private readonly LinkedList<Dirty> _waiting = new(), _ready = new();
+
     private readonly HashSet<int> _inFlight = [];
-    private long _flushes;
-    private bool _hasChanged;
 
     /// <value>Buckets with changes that are not yet on their way.</value>
     public int DirtyCount => _dirty.Count;
@@ -23,17 +26,18 @@ internal sealed class PendingBuckets(BucketPool pool)
     public int IncarnationCount => _places.Count;
 
     /// <returns>True when the incarnation was not held before.</returns>
-    public bool Take(SectionMapProtocol.PagesChanged changed)
+    public bool Take(SectionMapProtocol.PartsChanged changed)
     {
-        _hasChanged = true;
         var isNew = !_places.TryGetValue(changed.Incarnation, out var place);
         if (place is null)
-            _places.Add(changed.Incarnation, place = new Place(pool.SpreadOf(changed.Incarnation, changed.Attributes)));
-        foreach (var page in changed.Pages)
+            _places.Add(changed.Incarnation, place = new Place());
+        foreach (var part in changed.Parts)
         {
-            var bucket = place.Spread.BucketOf(page.Key);
-            _ = place.WasWritten(bucket);
-            DirtyOf(bucket).ChangeOf(changed.Incarnation).Set(page, changed.Sequence, isWhole: isNew);
+            var bucket = pool.BucketOf(changed.Incarnation, part.Number);
+            var dirty = DirtyOf(bucket);
+            dirty.Set(changed.Incarnation, part);
+            if (place.At(bucket).Written?.HoldsMoreThan(part) == true)
+                MakeReady(dirty);
         }
 
         return isNew;
@@ -45,49 +49,54 @@ internal sealed class PendingBuckets(BucketPool pool)
     {
         if (!_places.Remove(incarnation, out var place))
             return;
-        foreach (var (bucket, wasWritten) in place.Buckets)
+        foreach (var (bucket, slot) in place.Buckets)
         {
+            slot.Written?.Dispose();
             var dirty = DirtyOf(bucket);
-            var change = dirty.ChangeOf(incarnation);
-            if (wasWritten || wasGossiped || change.IsReset)
+            var mayBeThere = slot.Written is not null || wasGossiped || dirty.Dropped.Contains(incarnation);
+            dirty.Set(incarnation, null);
+            if (mayBeThere)
             {
-                change.Drop();
-                dirty.FreesMemory = true;
+                dirty.Dropped.Add(incarnation);
+                MakeReady(dirty);
             }
             else if (dirty.Parts.Remove(incarnation) && dirty.Parts.Count == 0)
-                _dirty.Remove(bucket);
+                Forget(dirty);
         }
     }
 
-    /// <summary>What has gathered so far may be written now.</summary>
+    /// <summary>The map has stopped.</summary>
+    public void DropAll()
+    {
+        foreach (var incarnation in _places.Keys.ToArray())
+            Drop(incarnation, wasGossiped: false);
+    }
+
+    /// <summary>The buckets that have waited longest may be written now.</summary>
     /// <param name="bucketsMax">See <see cref="SectionMapOptions.BucketsPerFlushMax"/>.</param>
     public void Flush(int bucketsMax)
     {
-        var changed = _dirty.Where(bucket => !bucket.Value.FreesMemory);
-        if (_hasChanged)
-            changed = changed.OrderBy(bucket => bucket.Value.Since).Take(bucketsMax);
-        _ready.Clear();
-        foreach (var (bucket, _) in _dirty.Where(bucket => bucket.Value.FreesMemory).Concat(changed))
-            _ready.Enqueue(bucket);
-        (_flushes, _hasChanged) = (_flushes + 1, false);
+        for (; bucketsMax > 0 && _waiting.First is { } oldest; bucketsMax--)
+            MakeReady(oldest.Value);
     }
 
-    /// <summary>The next bucket to write. One that an update is on its way to stays for a later flush.</summary>
-    public bool TryTake(out int bucket, out IReadOnlyDictionary<IncarnationId, PartChange> changes)
+    /// <summary>The next bucket to write. One that an update is on its way to waits for the end of that update.</summary>
+    public bool TryTake(out int bucket, out IReadOnlyDictionary<IncarnationId, PartSnapshot?> changes)
     {
-        while (_ready.TryDequeue(out bucket))
+        for (var node = _ready.First; node is not null; node = node.Next)
         {
-            if (_inFlight.Contains(bucket) || !_dirty.Remove(bucket, out var taken))
+            var taken = node.Value;
+            if (!_inFlight.Add(bucket = taken.Bucket))
                 continue;
-            _inFlight.Add(bucket);
-            foreach (var (incarnation, change) in taken.Parts)
-                if (!change.IsDropped)
-                    _places[incarnation].WasWritten(bucket) = true;
+            Forget(taken);
+            foreach (var (incarnation, part) in taken.Parts)
+                if (part is not null)
+                    _places[incarnation].Write(bucket, part);
             changes = taken.Parts;
             return true;
         }
 
-        changes = new Dictionary<IncarnationId, PartChange>();
+        (bucket, changes) = (0, ImmutableDictionary<IncarnationId, PartSnapshot?>.Empty);
         return false;
     }
 
@@ -100,38 +109,64 @@ internal sealed class PendingBuckets(BucketPool pool)
     private Dirty DirtyOf(int bucket)
     {
         if (!_dirty.TryGetValue(bucket, out var dirty))
-            _dirty.Add(bucket, dirty = new Dirty(_flushes));
+        {
+            _dirty.Add(bucket, dirty = new Dirty(bucket));
+            _waiting.AddLast(dirty.Node);
+        }
+
         return dirty;
     }
 
-    /// <param name="since">The number of flushes before its first change.</param>
-    private sealed class Dirty(long since)
+    private void MakeReady(Dirty dirty)
     {
-        public long Since => since;
+        if (dirty.Node.List == _ready)
+            return;
+        _waiting.Remove(dirty.Node);
+        _ready.AddLast(dirty.Node);
+    }
 
-        public Dictionary<IncarnationId, PartChange> Parts { get; } = [];
+    private void Forget(Dirty dirty)
+    {
+        _dirty.Remove(dirty.Bucket);
+        dirty.Node.List!.Remove(dirty.Node);
+    }
 
-        /// <summary>A part of it was dropped.</summary>
-        public bool FreesMemory { get; set; }
+    private sealed class Dirty(int bucket)
+    {
+        public int Bucket => bucket;
 
-        public PartChange ChangeOf(IncarnationId incarnation)
+        public LinkedListNode<Dirty> Node => field ??= new(this);
+
+        /// <summary>Null: the part goes.</summary>
+        public Dictionary<IncarnationId, PartSnapshot?> Parts { get; } = [];
+
+        /// <summary>Those of which the Replicator may have a part from before a drop.</summary>
+        public HashSet<IncarnationId> Dropped => field ??= [];
+
+        public void Set(IncarnationId incarnation, PartSnapshot? part)
         {
-            if (!Parts.TryGetValue(incarnation, out var change))
-                Parts.Add(incarnation, change = new PartChange());
-            return change;
+            Parts.GetValueOrDefault(incarnation)?.Dispose();
+            Parts[incarnation] = part;
         }
     }
 
-    private sealed class Place(BucketSpread spread)
+    /// <param name="Written">What the Replicator was given last; null if nothing.</param>
+    private readonly record struct Slot(PartSnapshot? Written);
+
+    private sealed class Place
     {
-        private BucketValues<bool> _buckets;
+        private BucketValues<Slot> _buckets;
 
-        public BucketSpread Spread => spread;
-
-        /// <summary>Those that it has pages in; true for one that was written.</summary>
-        public IEnumerable<KeyValuePair<int, bool>> Buckets => _buckets.All;
+        /// <summary>Those that it has a part in.</summary>
+        public IEnumerable<KeyValuePair<int, Slot>> Buckets => _buckets.All;
 
         /// <summary>Adds the bucket if it is new.</summary>
-        public ref bool WasWritten(int bucket) => ref _buckets.At(bucket);
+        public ref Slot At(int bucket) => ref _buckets.At(bucket);
+
+        public void Write(int bucket, PartSnapshot part)
+        {
+            At(bucket).Written?.Dispose();
+            At(bucket) = new(part);
+        }
     }
 }

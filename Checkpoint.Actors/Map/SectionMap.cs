@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.DistributedData;
 using Akka.Event;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Map;
@@ -8,12 +9,12 @@ namespace Checkpoint.Actors.Map;
 /// <summary>
 /// Puts the stable content of this host's agent into its DistributedData map.
 /// <code>
-///   PagesChanged, Dropped --gather by bucket--> flush timer --Update(WriteLocal)--> Replicator
+///   PartsChanged, Dropped --gather by bucket--> flush timer --Update(WriteLocal)--> Replicator
 ///                                                  ^  at most N on their way            |
 ///                                                  `------------ UpdateSuccess ---------'
 /// </code>
 /// WriteLocal, because every host's agent writes the same stable content to its own Replicator; gossip repairs what then still differs.
-/// Nobody waits for this actor: behind a slow Replicator it gathers, of each page the newest state only.
+/// Nobody waits for this actor: behind a slow Replicator it gathers, of each part the newest snapshot only.
 /// </summary>
 public sealed class SectionMap : ReceiveActor
 {
@@ -26,7 +27,6 @@ public sealed class SectionMap : ReceiveActor
     private readonly HashSet<IncarnationId> _leftOut = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private ITimer? _flushTimer;
-    private long _partsLeftOut;
 
     public SectionMap(IActorRef replicator, BucketPool pool, SectionMapOptions options, TimeProvider clock)
     {
@@ -36,7 +36,7 @@ public sealed class SectionMap : ReceiveActor
         _clock = clock;
         _held = MapExtension.Get(Context.System).Held;
         _pending = new PendingBuckets(pool);
-        Receive<SectionMapProtocol.PagesChanged>(OnPagesChanged);
+        Receive<SectionMapProtocol.PartsChanged>(OnPartsChanged);
         Receive<SectionMapProtocol.Dropped>(OnDropped);
         Receive<SectionMapProtocol.Batch>(OnBatch);
         Receive<Flush>(OnFlush);
@@ -48,7 +48,11 @@ public sealed class SectionMap : ReceiveActor
     public static Props Props(IActorRef replicator, BucketPool pool, SectionMapOptions options, TimeProvider clock) =>
         Akka.Actor.Props.Create(() => new SectionMap(replicator, pool, options, clock));
 
-    protected override void PostStop() => _flushTimer?.Dispose();
+    protected override void PostStop()
+    {
+        _flushTimer?.Dispose();
+        _pending.DropAll();
+    }
 
     private void OnBatch(SectionMapProtocol.Batch batch)
     {
@@ -56,13 +60,18 @@ public sealed class SectionMap : ReceiveActor
             if (message is SectionMapProtocol.Dropped dropped)
                 OnDropped(dropped);
             else
-                OnPagesChanged((SectionMapProtocol.PagesChanged)message);
+                OnPartsChanged((SectionMapProtocol.PartsChanged)message);
     }
 
-    private void OnPagesChanged(SectionMapProtocol.PagesChanged changed)
+    private void OnPartsChanged(SectionMapProtocol.PartsChanged changed)
     {
         if (_leftOut.Contains(changed.Incarnation))
+        {
+            foreach (var part in changed.Parts)
+                part.Dispose();
             return;
+        }
+
         try
         {
             if (_pending.Take(changed))
@@ -70,16 +79,17 @@ public sealed class SectionMap : ReceiveActor
         }
         catch (Exception e)
         {
-            LeaveOut(changed.Incarnation, changed.Sequence, e);
+            LeaveOut(changed.Incarnation, e);
         }
 
+        SendUpdates();
         ArmFlush();
     }
 
     /// <summary>Half of its pages would be worse than none. The agent's table has them all; nobody is served from the map.</summary>
-    private void LeaveOut(IncarnationId incarnation, long sequence, Exception cause)
+    private void LeaveOut(IncarnationId incarnation, Exception cause)
     {
-        _log.Error("{0} is left out of the section map from update {1} on: {2}: {3}", incarnation, sequence, cause.GetType().Name, cause.Message);
+        _log.Error("{0} is left out of the section map: {1}: {2}", incarnation, cause.GetType().Name, cause.Message);
         OnDropped(new SectionMapProtocol.Dropped(incarnation));
         _leftOut.Add(incarnation);
     }
@@ -99,7 +109,6 @@ public sealed class SectionMap : ReceiveActor
         _pending.Flush(_options.BucketsPerFlushMax);
         SendUpdates();
         ArmFlush();
-        WarnOfPartsLeftOut();
     }
 
     private void OnUpdateSuccess(UpdateSuccess success)
@@ -113,9 +122,9 @@ public sealed class SectionMap : ReceiveActor
     {
         var update = (BucketUpdate)failure.Request!;
         _pending.Written(update.Bucket);
-        foreach (var (incarnation, change) in update.Changes)
+        foreach (var incarnation in update.Changes.Keys)
             if (_held.Contains(incarnation))
-                LeaveOut(incarnation, change.Stamp, failure.Cause);
+                LeaveOut(incarnation, failure.Cause);
         SendUpdates();
         ArmFlush();
     }
@@ -127,15 +136,6 @@ public sealed class SectionMap : ReceiveActor
                 BucketKey.Of(_pool, bucket), Bucket.Empty(_held), WriteLocal.Instance, new BucketUpdate(bucket, changes), value => value.With(changes)));
     }
 
-    /// <summary>Orderers keep this from happening; where they could not, the map lacks pages that the agents' tables have.</summary>
-    private void WarnOfPartsLeftOut()
-    {
-        if (_held.PartsLeftOut == _partsLeftOut)
-            return;
-        _partsLeftOut = _held.PartsLeftOut;
-        _log.Warning("{0} parts are left out of the section map: their bucket is at its limit of {1} bytes, or they could not be made", _partsLeftOut, MapLimits.BucketSizeMaxBytes);
-    }
-
     private void ArmFlush()
     {
         if (_flushTimer is not null || _pending.DirtyCount == 0)
@@ -145,7 +145,7 @@ public sealed class SectionMap : ReceiveActor
             _ => self.Tell(Flush.Instance), null, _options.FlushInterval, Timeout.InfiniteTimeSpan);
     }
 
-    private sealed record BucketUpdate(int Bucket, IReadOnlyDictionary<IncarnationId, PartChange> Changes) : INoSerializationVerificationNeeded;
+    private sealed record BucketUpdate(int Bucket, IReadOnlyDictionary<IncarnationId, PartSnapshot?> Changes) : INoSerializationVerificationNeeded;
 
     private sealed record Flush : INoSerializationVerificationNeeded
     {

@@ -5,13 +5,13 @@ public sealed record SectionMapOptions
 {
     public static readonly SectionMapOptions Default = new();
 
-    /// <summary>How long changes of a bucket gather before they are written: a page written ten times meanwhile is written once.</summary>
+    /// <summary>How long changes of a bucket gather before they are written: a part that changes ten times meanwhile is written once.</summary>
     /// <value>Above 0 s.</value>
     public TimeSpan FlushInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// Buckets that one flush writes while content keeps changing, those that have waited longest. The Replicator takes more for a bucket than the agent
-    /// does for an update, and nobody waits for the map. What was dropped is not held back, and nothing is once the changes pause.
+    /// Buckets that one flush writes, those that have waited longest. The Replicator takes more for a bucket than the agent
+    /// does for an update, and nobody waits for the map. What frees memory is not held back.
     /// </summary>
     /// <value>Buckets, above 0.</value>
     public int BucketsPerFlushMax { get; init; } = 128;

@@ -261,7 +261,7 @@ public static class ReplicaAgentProtocol
     public sealed record LeftOut(long ViewNumber, string Reason);
 
     /// <summary>On the EventStream: this host has applied a <see cref="LogBody.Compare"/>.</summary>
-    /// <param name="Sections">The content as of <paramref name="Sequence"/>; null if this host's copy is quarantined.</param>
+    /// <param name="Content">As of <paramref name="Sequence"/>, for the receiver to dispose of; null if this host's copy is quarantined.</param>
     /// <param name="FullHosts">The hosts that will apply it too.</param>
-    public sealed record ToCompare(LogBody.Compare Comparison, long Sequence, IReadOnlyList<HostId> FullHosts, Content.Section[]? Sections);
+    public sealed record ToCompare(LogBody.Compare Comparison, long Sequence, IReadOnlyList<HostId> FullHosts, Content.TableSnapshot? Content);
 }

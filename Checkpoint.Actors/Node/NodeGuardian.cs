@@ -9,6 +9,7 @@ using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Sessions;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Actors.Transit;
 using Checkpoint.Actors.Views;
 using Checkpoint.Transport.Links;
@@ -65,11 +66,12 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
         var views = Watched(ViewJournal.Props(options.Agent.JournalTimeout, options.ConfirmView), "views");
         var pool = BucketPool.ForQuota(options.MapBytes ?? options.Machine.BytesMax);
         var map = Watched(SectionMap.Props(replicator, pool, options.Map, clock), "map");
+        var content = new ContentMemory { PartsMax = pool.Count };
         var clocks = NodeClocks.Get(Context.System);
         clocks.Use(self, clock);
         var machine = new MachineGate(
-            new HostMachine(self, MachineOptionsOf(options) with { AwaitsShard = true }, seed, new MapCapacity(pool), clocks.Hosts, options.Shown), clock);
-        var memory = MemoryWatch.OfProcess();
+            new HostMachine(self, MachineOptionsOf(options) with { AwaitsShard = true }, seed, content, clocks.Hosts, options.Shown), clock);
+        var memory = MemoryWatch.OfProcess(() => content.Bytes);
         var held = MapExtension.Get(Context.System).Held;
         var agent = Watched(
             ReplicaAgent.Props(machine, self, clock, options.Agent, new AgentNeighbours(views, map), options.Faults, memory, sockets), "agent");
@@ -79,7 +81,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
             Machine = machine,
             ProvesUnwritten = options.ProvesUnwritten,
             Memory = memory,
-            Counters = new() { ReplicaDifferences = () => held.Differences },
+            Counters = new() { ReplicaDifferences = () => held.Differences, ContentBytes = memory.ContentBytes, Pauses = memory.Pauses },
             Transit = new TransitBudgets(options.Sessions.NodeInFlightBytesMax, clock),
         };
         services = services with { Checkpoints = Context.Watch(CheckpointEntities.Start(Context.System, services, options.Entities)) };

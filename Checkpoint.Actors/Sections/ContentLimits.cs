@@ -3,7 +3,7 @@ namespace Checkpoint.Actors.Content;
 /// <summary>Constants that must be equal on every node: they decide what replicas apply.</summary>
 public static class ContentLimits
 {
-    /// <summary>A section's content is kept in immutable pages of this size: a small write copies one page, and pages are shared with the map and with fills.</summary>
+    /// <summary>A section's content is kept in pages of this size: a small write copies one page at most.</summary>
     public const int PageSizeBytes = 16 * 1024;
 
     /// <summary>Above this size a checkpoint's section is refused (NO_RESOURCES), whatever max-section-size says.</summary>
@@ -11,6 +11,9 @@ public static class ContentLimits
 
     /// <summary>Ephemeral sections that one update deletes: as many as a slice of work has elements. More take several.</summary>
     public const int EphemeralAtOnceMax = 64;
+
+    /// <summary>A fill that announces a larger part is refused. A table that fills the largest quota has parts of about 1 MiB.</summary>
+    public const int PartSizeMaxBytes = 512 * 1024 * 1024;
 
     /// <summary>A piece of a fill, encoded: well below the 256 KiB that a link which carries heartbeats takes.</summary>
     public const int ChunkSizeMaxBytes = 128 * 1024;

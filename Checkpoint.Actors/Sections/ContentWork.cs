@@ -14,10 +14,16 @@ public static class ContentWork
     /// </summary>
     public const long PerElement = 4096;
 
+    /// <summary>So many bytes of an id cost as much as an element.</summary>
+    public const int IdBytesPerElement = 1024;
+
     /// <param name="op">Null: an update of something else than content.</param>
     public static long Of(ContentOp? op) => op is null ? PerElement : Of(ElementsOf(op), op.DataBytes);
 
     public static long Of(long elements, long bytes) => Saturating.Add(Saturating.Multiply(elements, PerElement), bytes);
+
+    /// <summary>A long id is hashed, compared and copied for each page that is touched. 0 for a usual one.</summary>
+    public static long OfId(SectionId id) => id.Length / IdBytesPerElement * PerElement;
 
     public static int ElementsOf(ContentOp op) => op switch
     {

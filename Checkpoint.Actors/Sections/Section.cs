@@ -1,69 +1,55 @@
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
 /// <summary>
-/// One section after one update. Immutable: a change makes another one, which shares the pages that did not change.
+/// A section in its table, valid until the table changes. One of at most a page has its bytes behind its header. A longer one has a record for each
+/// page that was written; what no record has reads as zeros (ais-ckpt 2.9).
 /// </summary>
-public sealed class Section
+public readonly ref struct Section
 {
-    internal Section(SectionId id, long size, byte[][] pages, long expirationTime, SectionState state, long lastUpdate, long stamp)
+    private readonly RecordStore _store;
+    private readonly RecordKey _key;
+    private readonly ReadOnlySpan<byte> _header;
+
+    internal Section(RecordStore store, RecordKey key)
     {
-        Id = id;
-        Size = size;
-        Pages = pages;
-        ExpirationTime = expirationTime;
-        State = state;
-        LastUpdate = lastUpdate;
-        Stamp = stamp;
+        _store = store;
+        _key = key;
+        _header = store.Find(key).Value;
+        Outline = Exists ? SectionHeader.Read(_header) : default;
     }
 
-    public SectionId Id { get; }
+    public bool Exists => !_header.IsEmpty;
 
-    /// <value>Bytes.</value>
-    public long Size { get; }
+    public SectionOutline Outline { get; }
 
-    /// <value>Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> is never.</value>
-    public long ExpirationTime { get; }
+    /// <summary>Fills <paramref name="to"/> with the bytes from <paramref name="offset"/> on, and with zeros behind the end.</summary>
+    public void CopyTo(long offset, Span<byte> to)
+    {
+        while (!to.IsEmpty)
+        {
+            var (page, start, length) = SectionPages.FirstOf(offset, to.Length);
+            SectionPages.Copy(PageOf(page), start, to[..length]);
+            to = to[length..];
+            offset += length;
+        }
 
-    public SectionState State { get; }
+        GC.KeepAlive(_store); // Its blocks have finalizers.
+    }
 
-    /// <value>Nanoseconds since 1970 UTC, by create, write or overwrite (ais-ckpt 2.7).</value>
-    public long LastUpdate { get; }
+    internal FrozenBytes Freeze(int page)
+    {
+        if (SectionPages.CountOf(Outline.Size) > 0)
+            return _store.PartOf(_key.Of(page)).Freeze(_key.Of(page), 0);
+        return page == 0 ? _store.PartOf(_key).Freeze(_key, _header.Length - (int)Outline.Size) : default;
+    }
 
-    /// <value>The sequence of the update that made this state.</value>
-    public long Stamp { get; }
-
-    /// <summary>Set for an ephemeral section, from its creation to its end.</summary>
-    public SectionOwner? Owner { get; init; }
-
-    internal byte[][] Pages { get; }
-
-    public bool IsCorrupted => State == SectionState.Corrupted;
-
-    public SectionDescriptor Describe() => new(Id, ExpirationTime, Size, State, LastUpdate);
-
-    /// <summary>The bytes of a range, clipped at the section's end. Never written to afterwards.</summary>
-    /// <param name="range">It begins inside the section or at its end.</param>
-    public ReadOnlyMemory<byte> Read(ByteRange range) => SectionPages.Read(Pages, (long)range.Offset, LengthIn(range));
-
-    /// <summary>How many bytes of a range, which begins inside or at the end, the section has.</summary>
-    public int LengthIn(ByteRange range) => (int)Math.Min(range.Length, (ulong)Size - range.Offset);
-
-    /// <summary>The bytes from <paramref name="offset"/> on, all inside the section.</summary>
-    public void CopyTo(long offset, Span<byte> to) => SectionPages.CopyTo(Pages, offset, to);
-
-    internal static Section Create(
-        SectionId id, ReadOnlyMemory<byte> data, long expirationTime, long lastUpdate, long stamp, SectionOwner? owner = null) =>
-        new(id, data.Length, SectionPages.From(data.Span), expirationTime, SectionState.Valid, lastUpdate, stamp) { Owner = owner };
-
-    /// <summary>Content and size are replaced; a corrupted section is valid again (ais-ckpt 2.3).</summary>
-    internal Section Overwrite(ReadOnlyMemory<byte> data, long expirationTime, long lastUpdate, long stamp) =>
-        new(Id, data.Length, SectionPages.From(data.Span), expirationTime, SectionState.Valid, lastUpdate, stamp) { Owner = Owner };
-
-    internal Section WithExpiration(long expirationTime, long stamp) =>
-        new(Id, Size, Pages, expirationTime, State, LastUpdate, stamp) { Owner = Owner };
-
-    internal Section Corrupt(long stamp) =>
-        new(Id, Size, Pages, ExpirationTime, SectionState.Corrupted, LastUpdate, stamp) { Owner = Owner };
+    private ReadOnlySpan<byte> PageOf(int page)
+    {
+        if (SectionPages.CountOf(Outline.Size) > 0)
+            return _store.Find(_key.Of(page)).Value;
+        return page == 0 ? _header[^(int)Outline.Size..] : default;
+    }
 }

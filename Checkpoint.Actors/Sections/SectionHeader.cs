@@ -1,12 +1,11 @@
 using System.Buffers.Binary;
-using System.Text;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
 /// <summary>
-/// A section's header page: i64 size, i64 expiration time, i64 last update, i64 stamp, u8 state, little-endian; an ephemeral section's has a bit more in
-/// the state, and its owner behind it. The same bytes stand in the section map and in a fill.
+/// The start of a section's header page: i64 size, i64 expiration time, i64 last update, i64 stamp, u8 state, little-endian; an ephemeral section's has a bit
+/// more in the state, and its owner behind it. The same bytes stand in the table, in the section map and in a fill.
 /// </summary>
 internal static class SectionHeader
 {
@@ -15,50 +14,64 @@ internal static class SectionHeader
 
     private const byte OwnedBit = 0x10;
 
-    public static int LengthOf(Section section) => LengthBytes + LengthOf(section.Owner);
-
-    /// <value>Bytes: session, host (u32 length, address, uid), view and sequence.</value>
-    public static int LengthOf(SectionOwner? owner) => owner is null ? 0 : 16 + 4 + Encoding.UTF8.GetByteCount(owner.Host.Address) + 8 + 8 + 8;
-
-    public static byte[] Encode(Section section)
+    /// <param name="buffer">Of <see cref="LengthBytes"/>; used unless there is an owner.</param>
+    public static ReadOnlySpan<byte> Encode(SectionOutline section, Span<byte> buffer)
     {
-        var bytes = new byte[LengthOf(section)];
-        var span = bytes.AsSpan();
-        BinaryPrimitives.WriteInt64LittleEndian(span, section.Size);
-        BinaryPrimitives.WriteInt64LittleEndian(span[8..], section.ExpirationTime);
-        BinaryPrimitives.WriteInt64LittleEndian(span[16..], section.LastUpdate);
-        BinaryPrimitives.WriteInt64LittleEndian(span[24..], section.Stamp);
-        span[32] = (byte)section.State;
+        BinaryPrimitives.WriteInt64LittleEndian(buffer, section.Size);
+        BinaryPrimitives.WriteInt64LittleEndian(buffer[8..], section.ExpirationTime);
+        BinaryPrimitives.WriteInt64LittleEndian(buffer[16..], section.LastUpdate);
+        BinaryPrimitives.WriteInt64LittleEndian(buffer[24..], section.Sequence);
+        buffer[32] = (byte)(section.IsCorrupted ? SectionState.Corrupted : SectionState.Valid);
         if (section.Owner is not { } owner)
-            return bytes;
-        span[32] |= OwnedBit;
-        var writer = new WireWriter(bytes.Length);
+            return buffer;
+        buffer[32] |= OwnedBit;
+        var writer = new WireWriter();
+        writer.Raw(buffer);
         writer.Owner(owner);
-        writer.ToArray().CopyTo(span[LengthBytes..]);
-        return bytes;
+        return writer.Written.Span;
     }
 
-    /// <summary>The section with room for its pages, none of them there yet.</summary>
-    /// <exception cref="WireFormatException">No such state, or a size that no section has.</exception>
-    public static Section Decode(SectionId id, ref WireReader reader)
+    public static long ExpirationOf(ReadOnlySpan<byte> page) => BinaryPrimitives.ReadInt64LittleEndian(page[8..]);
+
+    public static SectionOutline Read(ReadOnlySpan<byte> page)
     {
-        var bytes = reader.Raw(LengthBytes).Span;
-        var size = BinaryPrimitives.ReadInt64LittleEndian(bytes);
+        var size = BinaryPrimitives.ReadInt64LittleEndian(page);
+        return new(
+            size,
+            ExpirationOf(page),
+            StateOf(page) == SectionState.Corrupted,
+            BinaryPrimitives.ReadInt64LittleEndian(page[16..]),
+            BinaryPrimitives.ReadInt64LittleEndian(page[24..]),
+            (page[32] & OwnedBit) == 0 ? null : OwnerOf(page[LengthBytes..^BytesBehind(size)]));
+    }
+
+    /// <summary>Reads a header page that another host has sent.</summary>
+    /// <exception cref="WireFormatException">No such state, a size that no section has, or a length that does not fit it.</exception>
+    public static SectionOutline Check(ReadOnlySpan<byte> page)
+    {
+        if (page.Length < LengthBytes)
+            throw new WireFormatException($"a header page of {page.Length} bytes");
+        var size = BinaryPrimitives.ReadInt64LittleEndian(page);
         if (size is < 0 or > ContentLimits.SectionSizeMaxBytes)
             throw new WireFormatException($"a section of {size} bytes");
-        var state = (SectionState)(bytes[32] & ~OwnedBit);
-        if (state is not (SectionState.Valid or SectionState.Corrupted))
-            throw new WireFormatException($"a section in state {(byte)state}");
-        return new(
-            id,
-            size,
-            new byte[SectionPages.CountOf(size)][],
-            BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]),
-            state,
-            BinaryPrimitives.ReadInt64LittleEndian(bytes[16..]),
-            BinaryPrimitives.ReadInt64LittleEndian(bytes[24..]))
-        {
-            Owner = (bytes[32] & OwnedBit) != 0 ? reader.Owner() : null,
-        };
+        if (StateOf(page) is not (SectionState.Valid or SectionState.Corrupted))
+            throw new WireFormatException($"a section in state {page[32]}");
+        var owner = page.Length - LengthBytes - BytesBehind(size);
+        if (owner < 0 || (owner > 0) != ((page[32] & OwnedBit) != 0))
+            throw new WireFormatException($"a header page of {page.Length} bytes for a section of {size}");
+        return Read(page);
+    }
+
+    /// <summary>How many of a section's bytes lie behind its header: all or none.</summary>
+    public static int BytesBehind(long size) => SectionPages.CountOf(size) == 0 ? (int)size : 0;
+
+    private static SectionState StateOf(ReadOnlySpan<byte> page) => (SectionState)(page[32] & ~OwnedBit);
+
+    private static SectionOwner OwnerOf(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new WireReader(bytes.ToArray());
+        var owner = reader.Owner();
+        reader.End();
+        return owner;
     }
 }

@@ -2,7 +2,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
-/// <summary>What one change does to one section: the same function makes the stable state and the head that pending changes will give.</summary>
+/// <summary>What a change says of the sections that it names.</summary>
 internal static class SectionOps
 {
     /// <summary>Every section that <paramref name="op"/> names; a vector may name one several times.</summary>
@@ -20,23 +20,27 @@ internal static class SectionOps
         _ => throw Unknown(op),
     };
 
-    /// <summary>The section <paramref name="id"/>, which <paramref name="op"/> names, after it; null when it is then absent. Vectors are <see cref="Write"/>'s.</summary>
-    public static Section? Apply(Section? before, SectionId id, ContentOp op, long sequence, long wallTime) => op switch
+    /// <summary>The whole new content that a change gives its section, or null.</summary>
+    public static WriteElement? ContentOf(ContentOp op) => op switch
     {
-        ContentOp.CreateSection create => before is null
-            ? Section.Create(id, create.Data, create.ExpirationTime, wallTime, sequence, create.Owner)
-            : throw Present(id, sequence),
-        ContentOp.DeleteSection or ContentOp.DeleteEphemeral => Existing(before, id, sequence, null),
-        ContentOp.SetExpiration set => Existing(before, id, sequence, before?.WithExpiration(set.ExpirationTime, sequence)),
-        ContentOp.Set set => Existing(before, id, sequence, before?.Overwrite(set.Data, set.ExpirationTime, wallTime, sequence)),
-        ContentOp.Overwrite overwrite => Existing(before, id, sequence, before?.Overwrite(overwrite.Data, before.ExpirationTime, wallTime, sequence)),
-        ContentOp.Corrupt => Existing(before, id, sequence, before?.Corrupt(sequence)),
-        ContentOp.ExpireSections expire => IsDue(before, expire) ? null : before,
-        _ => throw Unknown(op),
+        ContentOp.CreateSection create => new(create.Id, 0, create.Data),
+        ContentOp.Overwrite overwrite => new(overwrite.Id, 0, overwrite.Data),
+        _ => null,
+    };
+
+    /// <summary>What trackers are told of a change that is no vector; null if nothing.</summary>
+    public static SectionChangeKind? KindOf(ContentOp op) => op switch
+    {
+        ContentOp.CreateSection => SectionChangeKind.Created,
+        ContentOp.DeleteSection => SectionChangeKind.Deleted,
+        ContentOp.Overwrite => SectionChangeKind.Overwritten,
+        ContentOp.DeleteEphemeral => SectionChangeKind.OwnerEnded,
+        ContentOp.ExpireSections => SectionChangeKind.Expired,
+        _ => null,
     };
 
     /// <summary>The orderer's clock found it due, but its time may have been set anew since (ais-ckpt 2.7).</summary>
-    public static bool IsDue(Section? section, ContentOp.ExpireSections expire) => section is not null && section.ExpirationTime <= expire.Time;
+    public static bool IsDue(SectionOutline? section, ContentOp.ExpireSections expire) => section?.ExpirationTime <= expire.Time;
 
     public static Exception Absent(SectionId id, long sequence) =>
         new InvalidOperationException($"Update {sequence} changes section {id}, which does not exist.");
@@ -45,19 +49,4 @@ internal static class SectionOps
         new InvalidOperationException($"Update {sequence} creates section {id}, which exists.");
 
     public static Exception Unknown(ContentOp op) => new InvalidOperationException($"No rule applies {op.GetType().Name}.");
-
-    /// <summary>The section <paramref name="id"/> after a vector of which these are its elements, in order.</summary>
-    public static Section Write(Section? before, SectionId id, IReadOnlyList<WriteElement> elements, long sequence, long wallTime)
-    {
-        var edit = new SectionEdit(Existing(before, id, sequence, before)!);
-        foreach (var element in elements)
-            edit.Cover(element);
-        foreach (var element in elements)
-            edit.Write(element);
-        return edit.Build(wallTime, sequence);
-    }
-
-    private static Section? Existing(Section? before, SectionId id, long sequence, Section? after) => before is not null
-        ? after
-        : throw Absent(id, sequence);
 }

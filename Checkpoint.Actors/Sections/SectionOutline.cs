@@ -2,13 +2,15 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
-/// <summary>What a check and an iteration need to know of a section: everything but its bytes.</summary>
-internal readonly record struct SectionOutline(long Size, long ExpirationTime, bool IsCorrupted, long LastUpdate, long Sequence, SectionOwner? Owner)
+/// <summary>Everything of a section but its bytes. The same rules make the stable state and the head that pending changes will give.</summary>
+/// <param name="Size">Bytes.</param>
+/// <param name="ExpirationTime">Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> is never.</param>
+/// <param name="LastUpdate">Nanoseconds since 1970 UTC, by create, write or overwrite (ais-ckpt 2.7).</param>
+/// <param name="Sequence">Of the update that made this state.</param>
+/// <param name="Owner">Set for an ephemeral section, from its creation to its end.</param>
+public readonly record struct SectionOutline(long Size, long ExpirationTime, bool IsCorrupted, long LastUpdate, long Sequence, SectionOwner? Owner)
 {
-    public static SectionOutline? Of(Section? section) =>
-        section is null ? null : new(section.Size, section.ExpirationTime, section.IsCorrupted, section.LastUpdate, section.Stamp, section.Owner);
-
-    /// <summary>The same rules as <see cref="SectionOps.Apply"/>, for sizes and states alone.</summary>
+    /// <summary>Null when it is then absent. An overwrite makes a corrupted section valid again (ais-ckpt 2.3).</summary>
     public static SectionOutline? After(SectionOutline? before, ContentOp op, long sequence, long wallTime) => op switch
     {
         ContentOp.CreateSection create => new(create.Data.Length, create.ExpirationTime, false, wallTime, sequence, create.Owner),
@@ -21,15 +23,18 @@ internal readonly record struct SectionOutline(long Size, long ExpirationTime, b
             ? old with { Size = overwrite.Data.Length, IsCorrupted = false, LastUpdate = wallTime, Sequence = sequence }
             : null,
         ContentOp.Corrupt => before is { } old ? old with { IsCorrupted = true, Sequence = sequence } : null,
-        ContentOp.ExpireSections expire => before is { } old && old.ExpirationTime > expire.Time ? old : null,
+        ContentOp.ExpireSections expire => SectionOps.IsDue(before, expire) ? null : before,
         _ => throw SectionOps.Unknown(op),
     };
 
-    /// <summary>The same rule as <see cref="SectionOps.Write"/>, for one element.</summary>
+    /// <summary>After one element of a vector.</summary>
     public static SectionOutline? After(SectionOutline? before, WriteElement element, long sequence, long wallTime) =>
         before is { } old && !element.Data.IsEmpty
         ? old with { Size = Math.Max(old.Size, element.Range.EndSize), LastUpdate = wallTime, Sequence = sequence }
         : before;
+
+    /// <summary>How many bytes of a range, which begins inside or at the end, the section has.</summary>
+    public int LengthIn(ByteRange range) => (int)Math.Min(range.Length, (ulong)Size - range.Offset);
 
     public SectionDescriptor Describe(SectionId id) =>
         new(id, ExpirationTime, Size, IsCorrupted ? SectionState.Corrupted : SectionState.Valid, LastUpdate);

@@ -1,60 +1,49 @@
+using Checkpoint.Actors.Storage;
+
 namespace Checkpoint.Actors.Content;
 
-/// <summary>
-/// A section's bytes as immutable pages. Every page but the last has <see cref="ContentLimits.PageSizeBytes"/>, the last exactly what is
-/// left: a checkpoint of many small sections would otherwise pay a page for each. Nobody writes to a page once it is in a section.
-/// </summary>
+/// <summary>The arithmetic of a section's pages.</summary>
 internal static class SectionPages
 {
-    /// <summary>What a gap beyond the old end reads as (ais-ckpt 2.9); one page serves all, so that a write far out costs no memory.</summary>
-    public static readonly byte[] Zero = new byte[ContentLimits.PageSizeBytes];
+    /// <summary>A record's share of its part's index, which is between three eighths and three quarters full.</summary>
+    private const int IndexBytes = 12;
 
-    public static int CountOf(long size) => (int)((size + ContentLimits.PageSizeBytes - 1) / ContentLimits.PageSizeBytes);
+    /// <summary>Dead records are counted for small sections in full, and for larger ones up to this: see docs/LIMITS.md.</summary>
+    private const int SlackBytesMax = 448;
 
-    /// <summary>Bytes of page <paramref name="index"/> of a section of <paramref name="size"/> bytes; 0 when it has no such page.</summary>
-    public static int LengthOf(long size, int index) =>
-        (int)Math.Clamp(size - ((long)index * ContentLimits.PageSizeBytes), 0, ContentLimits.PageSizeBytes);
+    /// <summary>Pages that are records of their own: none if the bytes fit behind the header.</summary>
+    public static int CountOf(long size) => size <= ContentLimits.PageSizeBytes ? 0 : (int)((size + ContentLimits.PageSizeBytes - 1) / ContentLimits.PageSizeBytes);
 
-    public static byte[][] From(ReadOnlySpan<byte> data)
+    /// <summary>The beginning of a range, as far as it lies in one page.</summary>
+    public static (int Page, int Start, int Length) FirstOf(long offset, int length)
     {
-        if (data.IsEmpty)
-            return [];
-        var pages = new byte[CountOf(data.Length)][];
-        for (var index = 0; index < pages.Length; index++)
-            pages[index] = data.Slice(index * ContentLimits.PageSizeBytes, LengthOf(data.Length, index)).ToArray();
-        return pages;
-    }
-
-    /// <summary>
-    /// The bytes [offset, offset + length), which must be inside; a slice of the page when one page holds them all, and where they lie when they are
-    /// many.
-    /// </summary>
-    public static ReadOnlyMemory<byte> Read(byte[][] pages, long offset, int length)
-    {
-        if (length == 0)
-            return ReadOnlyMemory<byte>.Empty;
-        var index = (int)(offset / ContentLimits.PageSizeBytes);
         var start = (int)(offset % ContentLimits.PageSizeBytes);
-        if (start + length <= pages[index].Length)
-            return new ReadOnlyMemory<byte>(pages[index], start, length);
-
-        if (length >= PagedMemory.BytesMin)
-            return new PagedMemory(pages, offset, length).Memory;
-
-        var bytes = GC.AllocateUninitializedArray<byte>(length);
-        CopyTo(pages, offset, bytes);
-        return bytes;
+        return ((int)(offset / ContentLimits.PageSizeBytes), start, Math.Min(length, ContentLimits.PageSizeBytes - start));
     }
 
-    /// <summary>Fills <paramref name="to"/> with the bytes from <paramref name="offset"/> on, which must be inside.</summary>
-    public static void CopyTo(byte[][] pages, long offset, Span<byte> to)
+    /// <summary>Fills <paramref name="to"/> from a page, and with zeros where that is too short.</summary>
+    public static void Copy(ReadOnlySpan<byte> page, int start, Span<byte> to)
     {
-        var index = (int)(offset / ContentLimits.PageSizeBytes);
-        for (var start = (int)(offset % ContentLimits.PageSizeBytes); !to.IsEmpty; start = 0, index++)
+        var bytes = page[Math.Min(start, page.Length)..Math.Min(start + to.Length, page.Length)];
+        bytes.CopyTo(to);
+        to[bytes.Length..].Clear();
+    }
+
+    /// <summary>Lays writes over bytes that begin at <paramref name="offset"/> of their section.</summary>
+    public static void Cover(Span<byte> bytes, long offset, WriteElement[] writes)
+    {
+        foreach (var write in writes)
         {
-            var part = pages[index].AsSpan(start, Math.Min(pages[index].Length - start, to.Length));
-            part.CopyTo(to);
-            to = to[part.Length..];
+            var (from, to) = (Math.Max(offset, write.Offset), Math.Min(offset + bytes.Length, write.Offset + write.Data.Length));
+            if (from < to)
+                write.Data.Span[(int)(from - write.Offset)..(int)(to - write.Offset)].CopyTo(bytes[(int)(from - offset)..]);
         }
+    }
+
+    /// <summary>Bytes of memory that a section costs a host. Gaps count, since a write into them is never refused.</summary>
+    public static long FootprintOf(int idLength, long size)
+    {
+        var header = PageRecord.OverheadBytes + idLength + SectionHeader.LengthBytes + size;
+        return header + IndexBytes + Math.Min(header / TablePart.SlackDivisor, SlackBytesMax) + ((long)CountOf(size) * PageRecord.SizeOf(idLength, 0));
     }
 }

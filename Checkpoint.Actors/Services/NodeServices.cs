@@ -30,7 +30,7 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
     public Func<Exception, bool> ProvesUnwritten { get; init; } = _ => false;
 
     /// <summary>Whether this host may take what it has to keep. The agent tells it of the time.</summary>
-    public MemoryWatch Memory { get; init; } = MemoryWatch.OfProcess();
+    public MemoryWatch Memory { get; init; } = MemoryWatch.OfProcess(() => 0);
 
     /// <summary>What the clients of this host may hold of its memory.</summary>
     public TransitBudgets Transit { get; init; } = new(SessionOptions.Defaults.NodeInFlightBytesMax, Clock);

@@ -6,9 +6,6 @@ public sealed class TransitBudgets(long bytesMax, TimeProvider clock)
     /// <summary>Iterations live for as long as a client likes, so they have a part of their own and keep no answer waiting.</summary>
     private const int IterationsDivisor = 4;
 
-    /// <summary>What a section id costs that an iteration holds, besides its bytes.</summary>
-    public const int IdOverheadBytes = 48;
-
     /// <summary>Content on its way from clients.</summary>
     public ByteBudget Requests { get; } = new("of requests", bytesMax, clock);
 

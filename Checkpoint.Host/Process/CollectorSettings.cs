@@ -21,8 +21,8 @@ internal static class CollectorSettings
     /// </summary>
     private const string YoungBytesMax = "DOTNET_GCGen0MaxBudget", MiddleBytesMax = "DOTNET_GCGen1MaxBudget";
 
-    /// <summary>6 MiB, as the workstation collector has it.</summary>
-    private const string MiddleDefault = "600000";
+    /// <summary>2 MiB. A collection of generation 1 takes about 10 ms for each MiB that survives, while all cores are busy.</summary>
+    private const string MiddleDefault = "200000";
 
     /// <summary>In /proc/PID/stat, counted from 0 behind the program's name.</summary>
     private const int StartTimeField = 19;

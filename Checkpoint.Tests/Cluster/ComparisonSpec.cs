@@ -1,4 +1,3 @@
-using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Cluster;
@@ -11,7 +10,6 @@ public sealed class ComparisonSpec(SharedCluster cluster)
     {
         await using var checkpoint = await cluster.A.OpenAsync("safCkpt=compared", new CreationAttributes(CreationFlags.WriteAllReplicas, 0, 0, 4, 1024, 16));
         await checkpoint.SetAsync("still", new byte[100]);
-        var applied = cluster.Hosts[2].Kit.Subscribe<ReplicaAgentProtocol.ToCompare>();
         var writing = Task.Run(async () =>
         {
             for (var number = 0; number < 200; number++)
@@ -27,8 +25,7 @@ public sealed class ComparisonSpec(SharedCluster cluster)
         await writing;
         Assert.Equal(0, cluster.Hosts[1].Node.Services.Counters.ReplicaDifferences());
 
-        var content = await applied.ExpectMsgAsync<ReplicaAgentProtocol.ToCompare>(TestCluster.Patience);
-        content.Sections!.Single(section => section.Id == new SectionId("still")).Pages[0][99] ^= 1;
+        cluster.Hosts[2].Node.Services.Machine!.Machine.Replicas.Peek(checkpoint.Incarnation)!.Table!.Store.Find(new("still"u8)).Value[^1] ^= 1;
         var different = await CompareAsync(checkpoint);
 
         Assert.True(different.Differ);

@@ -67,8 +67,8 @@ public sealed class ShownTests : IDisposable
     {
         var table = new SectionTable(Attributes, 0);
         var section = new SectionId(id);
-        table.Apply(new ContentOp.CreateSection(section, expiration, System.Text.Encoding.ASCII.GetBytes(text)), 1, 5, null);
-        _shown.Sections.Show(_checkpoint, section.Bytes.Span, table.Find(section)!, Attributes.MaxSectionSize);
+        table.Apply(new ContentOp.CreateSection(section, expiration, System.Text.Encoding.ASCII.GetBytes(text)), 1, 5);
+        _shown.Sections.Show(_checkpoint, section.Bytes.Span, table.Find(section.Bytes.Span), Attributes.MaxSectionSize);
     }
 
     private async Task<string[]> ReadAsync(params string[][] ranges)

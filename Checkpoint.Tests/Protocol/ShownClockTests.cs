@@ -27,8 +27,8 @@ public sealed class ShownClockTests
     public void Earlier_host()
     {
         var table = new SectionTable(new(CreationFlags.WriteAllReplicas, 1024, 0, 4, 16, 16), 0);
-        table.Apply(new ContentOp.CreateSection("id", AisTime.End, new byte[] { 7 }), 1, 5, null);
-        _shown.Sections.Show(_checkpoint, "id"u8, table.Find("id")!, 16);
+        table.Apply(new ContentOp.CreateSection("id", AisTime.End, new byte[] { 7 }), 1, 5);
+        _shown.Sections.Show(_checkpoint, "id"u8, table.Find("id"u8), 16);
         _shown.Memory.Write(ShownLayout.HasBootTimesAt, 0u);
         _shown.Memory.Write(ShownLayout.GivenAt, 90L);
         _shown.Memory.Write(ShownLayout.UntilAt, 500L);

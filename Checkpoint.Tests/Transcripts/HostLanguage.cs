@@ -259,7 +259,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
             return " set aside";
         if (replica.Table is not { } table)
             return " without content";
-        var sections = table.Select(SectionsChosen.Any, 0).OrderBy(id => id.ToString(), StringComparer.Ordinal).Select(id => $" {id}={Encoding.ASCII.GetString(table.Find(id)!.Read(ByteRange.Of(0, ReadElement.Whole)).Span)}");
+        var sections = table.Select(SectionsChosen.Any, 0).OrderBy(id => id.ToString(), StringComparer.Ordinal).Select(id => $" {id}={Encoding.ASCII.GetString(table.BytesOf(id))}");
         return string.Concat(sections);
     }
 

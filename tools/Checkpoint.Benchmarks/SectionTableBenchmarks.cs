@@ -1,6 +1,5 @@
 using BenchmarkDotNet.Attributes;
 using Checkpoint.Actors.Content;
-using Checkpoint.Actors.Map;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Benchmarks;
@@ -15,7 +14,6 @@ public class SectionTableBenchmarks
     private const int SectionSizeBytes = 64;
 
     private readonly byte[] _data = new byte[SectionSizeBytes];
-    private readonly List<SectionMapProtocol.PageChange> _pages = [];
     private SectionTable _table = null!;
     private PendingSections _pending = null!;
     private ContentOp[] _writes = [];
@@ -30,12 +28,11 @@ public class SectionTableBenchmarks
     public void Setup()
     {
         var attributes = new CreationAttributes(CreationFlags.WriteAllReplicas, 0, 0, (uint)Sections, 1024, 16);
-        var share = new MapShare(new MapCapacity(BucketPool.ForQuota(1L << 30)), new IncarnationId(Guid.Empty), attributes);
-        _table = new SectionTable(attributes, 0, share);
+        _table = new SectionTable(attributes);
         _pending = new PendingSections(_table);
         var ids = Enumerable.Range(0, Sections).Select(number => new SectionId($"section-{number}")).ToArray();
         foreach (var id in ids)
-            _table.Apply(new ContentOp.CreateSection(id, AisTime.End, _data), ++_sequence, _sequence, null);
+            _table.Apply(new ContentOp.CreateSection(id, AisTime.End, _data), ++_sequence, _sequence);
 
         new Random(1).Shuffle(ids);
         _writes = [.. ids.Select(id => new ContentOp.Write([new(id, 0, _data)]))];
@@ -48,10 +45,9 @@ public class SectionTableBenchmarks
         var op = _writes[_next++ % _writes.Length];
         var (_, concrete, _) = _table.Check(op, _pending, static () => 0);
         _pending.Add(concrete!, ++_sequence, _sequence);
-        _pages.Clear();
-        _table.Apply(concrete!, _sequence, _sequence, _pages);
+        var changes = _table.Apply(concrete!, _sequence, _sequence);
         _pending.Remove(_sequence);
-        return _pages.Count;
+        return changes.Count;
     }
 
     [Benchmark]

@@ -4,6 +4,7 @@ using Checkpoint.Trials;
 using Checkpoint.Trials.Faults;
 using Checkpoint.Trials.Handshakes;
 using Checkpoint.Trials.Limits;
+using Checkpoint.Trials.Millions;
 using Checkpoint.Trials.Partitions;
 using Checkpoint.Trials.Peers;
 using Checkpoint.Trials.Restarts;
@@ -16,9 +17,11 @@ const string Usage = """
     Checkpoint.Trials handshakes --rounds N --points N --programs DIR --certificates DIR --postgresql DIR COMMON
     Checkpoint.Trials takeovers --kills N --hosts N --stops 0|1 [--postgresql DIR] COMMON
     Checkpoint.Trials limits --kills N [--only LIMIT,...] COMMON
+    Checkpoint.Trials millions --sections N --minutes N --programs DIR [--only STAGE,...] COMMON
     Checkpoint.Trials partitions --hosts N --rounds N --postgresql DIR COMMON
     Checkpoint.Trials peers --rounds N --row NAME --json 0|1 --programs DIR COMMON
     Checkpoint.Trials mortal SOCKET       the program that dies in the faults trial
+    Checkpoint.Trials embedded KEY=VALUE...   the application with a host in the millions trial
     COMMON: --seed N --directory DIR --host-program FILE --config FILE
     """;
 
@@ -34,8 +37,15 @@ try
         return 0;
     }
 
+    if (args is ["embedded", .. var settings])
+    {
+        await EmbeddedHost.RunAsync(settings, stop.Token);
+        return 0;
+    }
+
     var given = Given(args);
     var site = new TrialSite(One("--directory"), [One("--host-program")], One("--config"));
+    var only = given.GetValueOrDefault("--only", "").Split(',', StringSplitOptions.RemoveEmptyEntries);
     switch (args.FirstOrDefault())
     {
         case "calls":
@@ -71,8 +81,10 @@ try
             takeovers.Print(Console.Out);
             return takeovers.Faults.Count == 0 ? 0 : 1;
         case "limits":
-            var only = given.GetValueOrDefault("--only", "").Split(',', StringSplitOptions.RemoveEmptyEntries);
             return await new LimitTrial(Number("--kills"), site, Console.Out).RunAsync(only, stop.Token) ? 0 : 1;
+        case "millions":
+            var sections = Number("--sections") >= 1_000 ? Number("--sections") : throw new FormatException("--sections has to be 1000 at least");
+            return await new MillionsTrial(sections, TimeSpan.FromMinutes(Number("--minutes")), One("--programs"), Number("--seed"), site, Console.Out).RunAsync(only, stop.Token) ? 0 : 1;
         case "partitions":
             var cut = await new PartitionTrial(Number("--hosts"), Number("--rounds"), site with { Journal = TrialSite.PostgreSql(One("--postgresql")) }, Console.Out).RunAsync(stop.Token);
             cut.Print(Console.Out);

@@ -22,7 +22,7 @@ build_player() {
     <AssemblyName>Checkpoint.Tests</AssemblyName>
   </PropertyGroup>
   <ItemGroup>
-    <Compile Include="../Checkpoint.Tests/Transcripts/*.cs" Exclude="../Checkpoint.Tests/Transcripts/*Tests.cs" />
+    <Compile Include="../Checkpoint.Tests/Transcripts/*.cs;../Checkpoint.Tests/Actors/Map/MapParts.cs" Exclude="../Checkpoint.Tests/Transcripts/*Tests.cs" />
     <ProjectReference Include="../tools/Checkpoint.Simulation/Checkpoint.Simulation.csproj" />
   </ItemGroup>
 </Project>

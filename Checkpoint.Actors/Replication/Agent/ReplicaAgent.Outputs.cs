@@ -9,7 +9,7 @@ namespace Checkpoint.Actors.Replication;
 /// <content>What the machine wants done.</content>
 public sealed partial class ReplicaAgent
 {
-    /// <summary>Updates that wait for the map: they hold pages that may be replaced by then.</summary>
+    /// <summary>Messages that wait for the map.</summary>
     private const int ToMapMax = 256;
 
     private const long MapInterval = 50 * AisTime.NanosecondsPerMillisecond;

@@ -77,7 +77,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     {
         var agent = Self;
         (_machine, _self, _clock, _options, _neighbours, _faults, _memory) = (machine, self, clock, options, neighbours, faults, memory);
-        _idleMemory = options.OwnsProcess ? IdleMemory.OfProcess() : null;
+        _idleMemory = options.OwnsProcess ? IdleMemory.OfProcess(memory.ContentBytes) : null;
         machine.Takeovers.Told = line => _log.Info("{0}", line);
         _pace = new JobPace(options.Tick.Ticks * 100);
         _members = new ClusterWatch(Cluster.Get(Context.System));

@@ -103,6 +103,9 @@ public sealed record MachineOptions
     /// </summary>
     public long TombstoneTime { get; init; } = 300_000 * Millisecond;
 
+    /// <summary>A table's changes gather for so long before the section map gets a snapshot. Meanwhile a section is overwritten in place.</summary>
+    public long MapInterval { get; init; } = 250 * Millisecond;
+
     /// <summary>Between two looks for expired sections.</summary>
     public long ExpiryInterval { get; init; } = 50 * Millisecond;
 

@@ -1,4 +1,4 @@
-using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
@@ -51,11 +51,11 @@ public sealed partial class HostMachine
     public TakeoverLog Takeovers => _context.Takeovers;
 
     /// <param name="seed">For ids that the machine makes up.</param>
-    /// <param name="map">The accounts of this host's section map; null when there is no map (simulation).</param>
+    /// <param name="memory">Where the tables are; null for one with the default settings.</param>
     /// <param name="clocks">Is told what heartbeats say of the other hosts' clocks; null when nobody wants to know.</param>
     /// <param name="shown">Where clients of this machine read without asking; null: nowhere.</param>
     public HostMachine(
-        HostId self, MachineOptions options, ulong seed, MapCapacity? map = null, HostClocks? clocks = null, ShownSections? shown = null)
+        HostId self, MachineOptions options, ulong seed, ContentMemory? memory = null, HostClocks? clocks = null, ShownSections? shown = null)
     {
         (_clocks, _shown) = (clocks, shown);
         _context = new MachineContext(self, options, seed);
@@ -68,7 +68,7 @@ public sealed partial class HostMachine
         _leases = new LeaseWatch(_context, _keeper);
         _proposer = new ViewProposer(_context, _keeper, _heartbeats, _journal, _repair);
         _adviser = new JoinAdviser(_context, _keeper, _heartbeats);
-        _replicas = new Replicas(_context, map, shown);
+        _replicas = new Replicas(_context, memory ?? new(), shown);
         _repeats = new Repeats(_context);
         _updates = new Updates(_context, _keeper, _replicas, _repeats);
         _idleFills = new IdleFills(_context, _keeper, _heartbeats, _replicas, _repeats);
@@ -167,7 +167,12 @@ public sealed partial class HostMachine
     }
 
     /// <summary>Nobody steps it any more.</summary>
-    internal void Close() => _shown?.ServeUntil(long.MinValue);
+    internal void Close()
+    {
+        _shown?.ServeUntil(long.MinValue);
+        _queries.Stop();
+        _replicas.ReleaseTables();
+    }
 
     /// <param name="now">Monotonic nanoseconds of this host.</param>
     internal bool HasLeaseAt(long now) => _keeper.HasLeaseAt(now);
@@ -337,6 +342,7 @@ public sealed partial class HostMachine
         _heartbeats.Sent();
         _replicas.IdleUnused();
         _replicas.Recount();
+        _replicas.TellMap();
         _replicas.Dropped.ForgetOld();
         var heard = _heartbeats.Heard();
         HostId[] dead = [.. _keeper.Mattering.Where(_heartbeats.IsDead)];

@@ -30,6 +30,9 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     /// </summary>
     public TimeSpan Silence => _isClosed ? TimeSpan.Zero : clock.GetElapsedTime(Volatile.Read(ref _steppedAt));
 
+    /// <summary>For those who judge: nothing guards it.</summary>
+    internal HostMachine Machine => machine;
+
     /// <summary>Reads that were done beside the agent's steps.</summary>
     internal long Served { get; private set; }
 

@@ -1,16 +1,17 @@
 using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>The newcomer's side of a fill: pieces of one state, taken in order.</summary>
-internal sealed class FillTarget(long id, CreationAttributes attributes, long sequence)
+internal sealed class FillTarget(long id, CreationAttributes attributes, long sequence, ContentMemory memory)
 {
-    private TableBuilder? _builder = new(attributes, sequence);
+    private TableBuilder? _builder = new(attributes, sequence, memory);
 
     public long Id { get; } = id;
 
-    /// <summary>Pieces; the last one counts when the table is made, so that it is sent again if the answer that says so is lost.</summary>
+    /// <summary>Pieces.</summary>
     public int Taken { get; private set; }
 
     /// <summary>There is a table, or none is wanted any more.</summary>
@@ -22,24 +23,24 @@ internal sealed class FillTarget(long id, CreationAttributes attributes, long se
     public long Mark { get; set; }
 
     /// <summary>No more pieces are wanted.</summary>
-    public void GiveUp() => _builder = null;
+    public void GiveUp()
+    {
+        _builder?.Release();
+        _builder = null;
+    }
 
-    /// <returns>What makes the table, when this was the last piece.</returns>
+    /// <returns>The table, when this was the last piece.</returns>
     /// <exception cref="WireFormatException">It is no piece of this state.</exception>
-    public TableBuilder? Take(int index, bool isLast, ReadOnlyMemory<byte> piece)
+    public SectionTable? Take(int index, bool isLast, ReadOnlyMemory<byte> piece)
     {
         if (_builder is not { } builder || index != Taken)
             return null;
         builder.Take(piece);
-        if (isLast)
-            return builder;
         Taken++;
-        return null;
-    }
-
-    public void Complete()
-    {
+        if (!isLast)
+            return null;
+        var table = builder.Build();
         _builder = null;
-        Taken++;
+        return table;
     }
 }

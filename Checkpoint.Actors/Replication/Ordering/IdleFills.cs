@@ -95,8 +95,10 @@ internal sealed class IdleFills(MachineContext context, ViewKeeper keeper, Heart
         try
         {
             context.Options.ContentFault?.Invoke(ContentStep.Snapshot, replica.Name, null);
-            if (replica.Table!.Snapshot() is { ChunkCount: 1 } snapshot)
-                return new IdleCopy(replica.Id, replica.NoteTerm, replica.NoteAt(context.Now), snapshot.EncodeChunk(0));
+            using var snapshot = replica.Table!.Snapshot();
+            var chunk = snapshot.EncodeChunk(0);
+            if (!snapshot.HasChunk(1))
+                return new IdleCopy(replica.Id, replica.NoteTerm, replica.NoteAt(context.Now), chunk);
         }
         catch (Exception e)
         {

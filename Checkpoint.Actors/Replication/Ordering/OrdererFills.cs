@@ -10,9 +10,6 @@ namespace Checkpoint.Actors.Replication;
 /// </summary>
 internal sealed class OrdererFills(MachineContext context, Replicas replicas, Replica replica, Orderer orderer, long view)
 {
-    /// <summary>Headers and pages whose lengths are looked up in one step.</summary>
-    private const int PlannedAtOnce = 4_096;
-
     private int _count;
 
     public bool Knows(HostId host) => host == context.Self || orderer.Peers.Exists(peer => peer.Host == host);
@@ -21,7 +18,15 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
     public void Count(HostId host)
     {
         var peer = orderer.Peers.Find(candidate => candidate.Host == host)!;
+        peer.Fill?.Snapshot.Dispose();
         (peer.IsFull, peer.Fill) = (true, null);
+    }
+
+    /// <summary>This host orders no more.</summary>
+    public void Release()
+    {
+        foreach (var peer in orderer.Peers)
+            peer.Fill?.Snapshot.Dispose();
     }
 
     public void Begin(HostId host)
@@ -43,6 +48,8 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
         }
 
         fill.IsComplete |= ack.IsComplete;
+        if (fill.IsComplete)
+            fill.Snapshot.Dispose();
         SendPieces(peer, fill);
         orderer.SendEntries(peer);
         Advance(peer);
@@ -119,7 +126,7 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
         }
     }
 
-    private byte[]? Encode(OrdererPeer peer, FillSource fill, int index)
+    private ReadOnlyMemory<byte>? Encode(OrdererPeer peer, FillSource fill, int index)
     {
         try
         {
@@ -128,14 +135,15 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
         catch (Exception e)
         {
             replicas.CallFailed(replica, "A filling", e);
+            fill.Snapshot.Dispose();
             peer.Fill = new FillSource(NextId(), Empty(peer.Acked), isSetAside: true);
             peer.Rewind(context.Now);
             SendStart(peer);
-            return null;
+            return default;
         }
     }
 
-    private TableSnapshot Empty(long sequence) => new(replica.State.Attributes, sequence, []);
+    private TableSnapshot Empty(long sequence) => SectionTable.Empty(replica.State.Attributes, sequence, replicas.Memory).Snapshot();
 
     private long Patience => context.Options.Resend + (context.Options.FillWindow * ContentLimits.ChunkSizeMaxBytes * context.Options.ResendPerByte);
 
@@ -156,18 +164,15 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
 
     private bool SendPiece(OrdererPeer peer, FillSource fill)
     {
-        if (replica.Orderer != orderer || peer.Fill != fill || fill.IsSetAside)
+        if (replica.Orderer != orderer || peer.Fill != fill || fill.IsSetAside || fill.IsComplete)
             return false;
-        if (!fill.Snapshot.Plan(PlannedAtOnce))
-            return true;
-        var count = fill.Snapshot.ChunkCount;
-        if (fill.Sent >= count || fill.Sent >= fill.Acked + context.Options.FillWindow)
+        if (!fill.Snapshot.HasChunk(fill.Sent) || fill.Sent >= fill.Acked + context.Options.FillWindow)
             return false;
         var index = fill.Sent++;
         fill.ResendAt = context.Now + Patience;
         if (Encode(peer, fill, index) is not { } piece)
             return false;
-        context.Send(peer.Host, new HostMessage.FillPiece(view, replica.Id, fill.Id, index, index == count - 1, piece));
+        context.Send(peer.Host, new HostMessage.FillPiece(view, replica.Id, fill.Id, index, !fill.Snapshot.HasChunk(index + 1), piece));
         return true;
     }
 }

@@ -114,10 +114,10 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
             return;
         if (replica.Fill?.Id != start.Fill)
         {
-            replica.Empty();
+            replicas.Empty(replica);
             (replica.State, replica.OrdererHost, replica.Tenure) = (replicas.Shared(start.State), from, start.Tenure);
             replica.TakeNote(start.NoteTerm, start.Note, context.Now);
-            replica.Fill = new FillTarget(start.Fill, replica.State.Attributes, start.Sequence);
+            replica.Fill = new FillTarget(start.Fill, replica.State.Attributes, start.Sequence, replicas.Memory);
             replica.FullHosts = [.. start.FullHosts.Where(host => host != context.Self)];
             replica.Stage = ReplicaStage.Filling;
             replica.Log.Reset(start.Sequence);
@@ -133,25 +133,21 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
     {
         if (replicas.Find(piece.Incarnation) is not { Fill: { } fill } replica || fill.Id != piece.Fill || replica.OrdererHost != from)
             return;
-        if (replica.Job is not null)
-            return; // The last piece once more: it is answered when the table is made.
-        if (Take(replica, fill, piece) is { } builder)
-            replicas.Make(replica, builder, () =>
-            {
-                fill.Complete();
-                replicas.Advance(replica, fill.Mark);
-                BecomeFull(replica);
-                AckFill(from, replica, piece.View);
-            });
-        else
-            AckFill(from, replica, piece.View);
+        if (Take(replica, fill, piece) is { } table)
+        {
+            replicas.HoldFilled(replica, () => table);
+            replicas.Advance(replica, fill.Mark);
+            BecomeFull(replica);
+        }
+
+        AckFill(from, replica, piece.View);
     }
 
     /// <summary>
     /// A piece that cannot be taken ends the filling: asked for again it would be the same. The copy counts for the log, without content, and
     /// the next view fills it anew.
     /// </summary>
-    private Content.TableBuilder? Take(Replica replica, FillTarget fill, HostMessage.FillPiece piece)
+    private Content.SectionTable? Take(Replica replica, FillTarget fill, HostMessage.FillPiece piece)
     {
         try
         {
@@ -232,7 +228,7 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
     private void Switch(Replica replica, long tenure, HostId to, IncarnationState state)
     {
         if (!replica.IsFull)
-            replica.Empty(); // The new orderer begins the filling again.
+            replicas.Empty(replica); // The new orderer begins the filling again.
         (replica.Tenure, replica.OrdererHost, replica.State, replica.Orderer) = (tenure, to, state, null);
     }
 

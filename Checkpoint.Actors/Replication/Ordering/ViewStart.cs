@@ -265,7 +265,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         if (!isFull)
         {
             Replicas.EndWaiters(replica, "this host's copy was set aside, and the view has another one");
-            replica.Empty(); // Partial fills are thrown away at each change of view, and so is a copy without content when another has it.
+            replicas.Empty(replica); // Partial fills are thrown away at each change of view, and so is a copy without content when another has it.
         }
 
         replica.State = replicas.Shared(item.State);

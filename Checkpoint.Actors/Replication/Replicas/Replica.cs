@@ -1,4 +1,5 @@
 using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
@@ -128,6 +129,7 @@ internal sealed class Replica(IncarnationState state)
         get => _orderer;
         set
         {
+            _orderer?.Fills.Release();
             _orderer = value;
             Shown?.HideAll(Id); // An asynchronous checkpoint is read where it is ordered.
         }
@@ -213,16 +215,16 @@ internal sealed class Replica(IncarnationState state)
                 Pending!.Add(content.Op, sequence, Log[sequence].Time);
     }
 
-    /// <summary>The content is lost here, at <see cref="Mark"/>: its memory and its share of the map are given back.</summary>
+    /// <summary>The content is lost here, at <see cref="Mark"/>: its memory is given back.</summary>
     /// <param name="sequence">The update that could not be taken in or applied.</param>
-    public void SetAside(long sequence)
+    public void SetAside(long sequence, ContentMemory memory)
     {
         StopJob();
         Shown?.HideAll(Id);
         Table?.Release();
         Fill?.GiveUp(); // Its last piece would bring a table that is behind the log.
         (IsSetAside, SetAsideAt) = (true, sequence);
-        Table = SectionTable.Restore(State.Attributes, Mark, null, 0);
+        Table = SectionTable.Empty(State.Attributes, Mark, memory);
         _pending = new PendingSections(Table);
     }
 
@@ -234,6 +236,7 @@ internal sealed class Replica(IncarnationState state)
         Shown?.HideAll(Id);
         StableTo = 0;
         Table?.Release();
+        Fill?.GiveUp();
         (Table, _pending, Fill, Orderer) = (null, null, null, null);
         (IsSetAside, SetAsideAt) = (false, 0);
         Stage = ReplicaStage.Absent;

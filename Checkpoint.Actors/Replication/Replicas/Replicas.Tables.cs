@@ -1,7 +1,6 @@
-using System.Runtime.ExceptionServices;
 using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Diagnostics;
-using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
@@ -9,51 +8,45 @@ namespace Checkpoint.Actors.Replication;
 /// <content>How a replica comes to its table, and how it is left without one.</content>
 internal sealed partial class Replicas
 {
+    /// <summary>Where the tables are.</summary>
+    public ContentMemory Memory => memory;
+
     /// <summary>A table comes into being; where it cannot, the replica is set aside.</summary>
-    public void Hold(Replica replica, Func<MapShare?, SectionTable> make)
+    public void Hold(Replica replica, Func<SectionTable> make)
     {
-        MapShare? share = null;
         try
         {
-            share = Share(replica.State);
-            replica.Hold(make(share));
+            replica.Hold(make());
         }
         catch (Exception e) when (e is not BrokenOrderException)
         {
-            share?.Release();
             SetAside(replica, replica.Mark, SetAsideText.Of(e));
         }
     }
 
-    /// <summary>The table of a newcomer comes into being in slices, and is shown to the map; where it cannot, the replica is set aside.</summary>
-    /// <param name="done">Called in either case, unless the copy is thrown away meanwhile.</param>
-    public void Make(Replica replica, TableBuilder builder, Action done)
+    /// <summary>A newcomer's table is whole: the map gets all its parts.</summary>
+    public void HoldFilled(Replica replica, Func<SectionTable> make)
     {
-        MapShare? share = null;
-        Attempt(() =>
-        {
-            share = Share(replica.State);
-            var maker = builder.Begin(share);
-            context.Jobs.Begin(replica.Job = new FillJob(replica, maker, context.Options.BatchMax, failure =>
-            {
-                Attempt(() => Hold(replica, maker, failure));
-                done();
-            }));
-        });
-        if (replica.IsSetAside)
-            done();
+        Hold(replica, make);
+        NoteForMap(replica);
+    }
 
-        void Attempt(Action work)
+    /// <summary>Throws away a partial copy, and what the map has of it.</summary>
+    public void Empty(Replica replica)
+    {
+        if (replica.Table is not null)
+            TakeFromMap(replica);
+        replica.Empty();
+    }
+
+    /// <summary>The host has stopped.</summary>
+    public void ReleaseTables()
+    {
+        foreach (var replica in _all.Values)
         {
-            try
-            {
-                work();
-            }
-            catch (Exception e) when (e is not BrokenOrderException)
-            {
-                share?.Release();
-                SetAside(replica, replica.Mark, SetAsideText.Of(e));
-            }
+            replica.Orderer = null;
+            replica.Table?.Release();
+            replica.Fill?.GiveUp();
         }
     }
 
@@ -66,11 +59,11 @@ internal sealed partial class Replicas
     {
         if (replica.IsSetAside)
             return;
-        replica.SetAside(sequence);
+        replica.SetAside(sequence, memory);
         Stopped(replica);
         context.Log(
             MachineOutput.LogLevel.Error, $"{replica.Name}, incarnation {replica.Id}, is set aside here at update {replica.SetAsideAt}: {why}");
-        context.Out(new MachineOutput.Map(new SectionMapProtocol.Dropped(replica.Id)));
+        TakeFromMap(replica);
         foreach (var tracker in replica.Trackers)
             context.Out(new MachineOutput.Push(tracker, new ReplicaAgentProtocol.Gone(replica.Id)));
         replica.Trackers.Clear();
@@ -89,37 +82,20 @@ internal sealed partial class Replicas
         return text;
     }
 
-    public MapShare? Share(IncarnationState state) => map is null ? null : new MapShare(map, state.Incarnation, state.Attributes);
-
-    /// <summary>Makes a small table from its only piece, and shows it to the map.</summary>
-    private void MakeAtOnce(Replica replica, ReadOnlyMemory<byte> piece) => Hold(replica, share =>
+    /// <summary>Makes a small table from its only piece.</summary>
+    private void MakeAtOnce(Replica replica, ReadOnlyMemory<byte> piece) => HoldFilled(replica, () =>
     {
         context.Options.ContentFault?.Invoke(ContentStep.Fill, replica.Name, null);
-        var builder = new TableBuilder(replica.State.Attributes, replica.Mark);
-        builder.Take(piece);
-        var maker = builder.Begin(share);
-        maker.Step(int.MaxValue);
-        ShowAll(replica, maker.Pages);
-        return maker.Table;
+        var builder = new TableBuilder(replica.State.Attributes, replica.Mark, memory);
+        try
+        {
+            builder.Take(piece);
+            return builder.Build();
+        }
+        catch
+        {
+            builder.Release();
+            throw;
+        }
     });
-
-    private void Hold(Replica replica, TableMaker maker, Exception? failure)
-    {
-        if (failure is not null)
-            ExceptionDispatchInfo.Throw(failure);
-        replica.Hold(maker.Table);
-        ShowAll(replica, maker.Pages);
-    }
-
-    /// <summary>
-    /// Gives the whole table to the map. What a fill that was thrown away had left there goes first, since it may have pages that are
-    /// deleted by now; without any the Dropped does nothing.
-    /// </summary>
-    private void ShowAll(Replica replica, IReadOnlyList<SectionMapProtocol.PageChange> pages)
-    {
-        context.Out(new MachineOutput.Map(new SectionMapProtocol.Dropped(replica.Id)));
-        if (pages.Count > 0)
-            context.Out(new MachineOutput.Map(
-                new SectionMapProtocol.PagesChanged(replica.Id, replica.State.Attributes, replica.Table?.Sequence ?? replica.Mark, pages)));
-    }
 }

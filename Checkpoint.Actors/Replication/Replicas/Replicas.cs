@@ -1,12 +1,12 @@
 using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Diagnostics;
-using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>Every incarnation that this host knows in the present view, and the one place where what is in a log and stable is applied.</summary>
-internal sealed partial class Replicas(MachineContext context, MapCapacity? map, ShownSections? shown = null)
+internal sealed partial class Replicas(MachineContext context, ContentMemory memory, ShownSections? shown = null)
 {
     private readonly Dictionary<IncarnationId, Replica> _all = [];
     private readonly Dictionary<CheckpointName, Replica> _byName = [];
@@ -104,7 +104,7 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
         var replica = Add(state);
         replica.Stage = ReplicaStage.Full;
         replica.FullHosts = [.. fullHosts];
-        Hold(replica, share => new SectionTable(replica.State.Attributes, state.CreationTime, share));
+        Hold(replica, () => new SectionTable(replica.State.Attributes, state.CreationTime, memory));
         return replica;
     }
 
@@ -224,11 +224,12 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
         for (var work = context.Options.SliceWork; replica.Job is null && replica.Mark < replica.StableTo;)
         {
             var entry = replica.Log[replica.Mark + 1];
+            var cost = entry.Body is LogBody.Content content && !replica.IsSetAside ? replica.Table!.WorkOf(content.Op) : ContentWork.PerElement;
             if (work <= 0)
                 context.Jobs.Begin(replica.Job = new AdvanceJob(replica, OnJobEnded));
-            else if (!BeginLarge(replica, entry) && TakeEffect(replica, entry, null))
+            else if (!BeginLarge(replica, entry, cost) && TakeEffect(replica, entry, null))
                 return;
-            work -= ContentWork.Of(entry.Body is LogBody.Content content ? content.Op : null);
+            work -= cost;
         }
 
         TellWaiters(replica); // After a hand-over they hear what they could not before.
@@ -238,10 +239,9 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
     }
 
     /// <returns>False when it may be applied in one step.</returns>
-    private bool BeginLarge(Replica replica, LogEntry entry)
+    private bool BeginLarge(Replica replica, LogEntry entry, long work)
     {
-        if (entry.Body is not LogBody.Content { Op: ContentOp.Write or ContentOp.Overwrite or ContentOp.CreateSection } content
-            || replica.IsSetAside || ContentWork.Of(content.Op) <= context.Options.StepWorkMax)
+        if (entry.Body is not LogBody.Content content || replica.IsSetAside || work <= context.Options.StepWorkMax)
             return false;
         var update = replica.Table!.Begin(content.Op, entry.Sequence, entry.Time);
         var before = replica.Table.BytesUsed;
@@ -285,9 +285,10 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
             Dropped.Add(replica.Id);
         foreach (var tracker in replica.Trackers)
             context.Out(new MachineOutput.Push(tracker, new ReplicaAgentProtocol.Gone(replica.Id)));
-        context.Out(new MachineOutput.Map(new SectionMapProtocol.Dropped(replica.Id)));
+        TakeFromMap(replica);
         replica.StopJob();
         replica.Table?.Release();
+        replica.Fill?.GiveUp();
         replica.Orderer = null;
         EndWaiters(replica, "the checkpoint is gone");
         Gone(replica);
@@ -329,14 +330,11 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
 
     private void Apply(Replica replica, SectionTable table, LogEntry entry, LogBody.Content content, TableUpdate? made)
     {
-        var pages = made?.Pages ?? [];
-        var changes = made?.Changes ?? table.Apply(content.Op, entry.Sequence, entry.Time, pages);
+        var changes = made?.Changes ?? table.Apply(content.Op, entry.Sequence, entry.Time);
         replica.Pending!.Remove(entry.Sequence);
         if (made is null)
             context.Jobs.OnSmallUpdate();
-        if (pages.Count > 0)
-            context.Out(new MachineOutput.Map(
-                new SectionMapProtocol.PagesChanged(replica.Id, replica.State.Attributes, entry.Sequence, pages)));
+        NoteForMap(replica);
         if (changes.Count == 0)
             return;
         foreach (var tracker in replica.Trackers)
@@ -348,10 +346,10 @@ internal sealed partial class Replicas(MachineContext context, MapCapacity? map,
     {
         table.Advance(entry.Sequence);
         if (entry.Body is LogBody.Created)
-            ShowAll(replica, replica.Table!.AllPages()); // The default section.
+            NoteForMap(replica); // The default section.
         if (entry.Body is LogBody.Compare compare)
             context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.ToCompare(
-                compare, entry.Sequence, FullHostsAt(replica, entry.Sequence), replica.IsSetAside ? null : [.. table.Sections.Values])));
+                compare, entry.Sequence, FullHostsAt(replica, entry.Sequence), replica.IsSetAside ? null : table.Snapshot())));
     }
 
     /// <summary>A host that a later update declares full may have got its snapshot after this one.</summary>

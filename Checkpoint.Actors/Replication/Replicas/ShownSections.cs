@@ -53,22 +53,23 @@ public sealed class ShownSections
     /// <param name="rangeMax">Bytes: max-section-size.</param>
     public void Show(IncarnationId incarnation, ReadOnlySpan<byte> id, Section section, ulong rangeMax)
     {
-        if (id.Length > ShownLayout.IdMaxBytes || section.Size > uint.MaxValue)
+        var outline = section.Outline;
+        if (id.Length > ShownLayout.IdMaxBytes || outline.Size > uint.MaxValue)
             return;
         var incarnationHash = ShownLayout.HashOf(incarnation);
         var hash = ShownLayout.Hash(incarnationHash, id);
         var slot = SlotFor(hash);
         var head = _slot.AsSpan(0, ShownLayout.DataAt);
-        BinaryPrimitives.WriteUInt32LittleEndian(head[ShownLayout.SizeAt..], (uint)section.Size);
+        BinaryPrimitives.WriteUInt32LittleEndian(head[ShownLayout.SizeAt..], (uint)outline.Size);
         BinaryPrimitives.WriteUInt64LittleEndian(head[ShownLayout.SlotEpochAt..], _epoch);
         BinaryPrimitives.WriteUInt32LittleEndian(head[ShownLayout.SlotStampAt..], _stamps[ShownLayout.StampOf(incarnationHash)]);
         BinaryPrimitives.WriteUInt32LittleEndian(head[ShownLayout.IdLengthAt..], (uint)id.Length);
         incarnation.Value.TryWriteBytes(head[ShownLayout.IncarnationAt..]);
         BinaryPrimitives.WriteUInt64LittleEndian(head[ShownLayout.RangeMaxAt..], rangeMax);
-        BinaryPrimitives.WriteInt64LittleEndian(head[ShownLayout.ExpirationAt..], section.ExpirationTime);
-        BinaryPrimitives.WriteInt64LittleEndian(head[ShownLayout.LastUpdateAt..], section.LastUpdate);
+        BinaryPrimitives.WriteInt64LittleEndian(head[ShownLayout.ExpirationAt..], outline.ExpirationTime);
+        BinaryPrimitives.WriteInt64LittleEndian(head[ShownLayout.LastUpdateAt..], outline.LastUpdate);
         id.CopyTo(head[ShownLayout.IdAt..]);
-        var size = section.Size <= ShownLayout.DataMaxBytes ? (int)section.Size : 0;
+        var size = outline.Size <= ShownLayout.DataMaxBytes ? (int)outline.Size : 0;
         section.CopyTo(0, _slot.AsSpan(ShownLayout.DataAt, size));
 
         var at = (ulong)ShownLayout.SlotAt(slot);

@@ -33,9 +33,9 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         foreach (var element in elements)
         {
             var id = element.Id.Span;
-            if (replica.Pending!.TouchesBytes(id) || table.Find(id) is not { } section || !TableReader.IsPlain(element, section, table.Attributes))
+            if (replica.Pending!.TouchesBytes(id) || table.Find(id) is not { Exists: true } section || !TableReader.IsPlain(element, section.Outline, table.Attributes))
                 return false;
-            var length = section.LengthIn(element.Range);
+            var length = section.Outline.LengthIn(element.Range);
             bytesMax -= sizeof(uint) + length;
             if (bytesMax < 0)
                 return false;
@@ -66,7 +66,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
     {
         QueryResult.Read read when room?.TryReserve(read.Data.Sum(data => (long)data.Length)) == false =>
             new QueryResult.Refused(AisStatus.NoMemory, room.Refused),
-        QueryResult.Listed listed when room?.TryReserve(TableReader.BytesOf(listed.Ids.Count)) == false =>
+        QueryResult.Listed listed when room?.TryReserve(listed.Ids.Bytes) == false =>
             new QueryResult.Refused(AisStatus.NoResources, room.Refused),
         _ => result,
     };
@@ -173,7 +173,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
     {
         if (query.Body is not QueryBody.FindOwner asked || !keeper.HasLease
             || replicas.Find(query.Incarnation) is not { IsFull: true, Table: { } table } replica || IsTouched(replica, asked)
-            || table.Find(asked.Id)?.Owner is not { } owner || owner.Host != context.Self)
+            || table.Outline(asked.Id)?.Owner is not { } owner || owner.Host != context.Self)
             return false;
         query.Answer(new QueryResult.OwnerFound(owner));
         return true;
@@ -247,10 +247,10 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             return;
         var work = Math.Min(replica.StepWorkMax, ShownWorkMax);
         foreach (var id in describe.Ids)
-            if (work > 0 && !replica.Pending!.Touches(id) && replica.Table!.Find(id) is { IsCorrupted: false } section)
+            if (work > 0 && !replica.Pending!.Touches(id) && replica.Table!.Find(id.Bytes.Span) is { Exists: true, Outline.IsCorrupted: false } section)
             {
                 shown.Show(replica.Id, id.Bytes.Span, section, replica.State.Attributes.MaxSectionSize);
-                work -= section.Size <= ShownLayout.DataMaxBytes ? section.Size : 0;
+                work -= section.Outline.Size <= ShownLayout.DataMaxBytes ? section.Outline.Size : 0;
             }
     }
 

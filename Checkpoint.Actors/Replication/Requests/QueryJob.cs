@@ -40,8 +40,12 @@ internal sealed class QueryJob(
         }
 
         isDone |= failure is not null;
+        if (isDone)
+            steps.Dispose();
         if (isDone && !IsCancelled)
             done(this, failure);
         return isDone;
     }
+
+    protected override void OnCancelled() => steps.Dispose();
 }

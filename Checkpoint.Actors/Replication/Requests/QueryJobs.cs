@@ -39,6 +39,7 @@ internal sealed class QueryJobs(
 
         if (steps.NeedsTable && replica.Job is { Yields: false })
         {
+            steps.Dispose();
             query.WaitFor = Math.Max(query.WaitFor, 0);
             wait(query, replica);
             return;

@@ -69,7 +69,7 @@ internal sealed class QueryRequest(MachineContext context, Queries queries, Repl
         var bytes = result switch
         {
             QueryResult.Read read => read.Data.Sum(data => 4L + data.Length),
-            QueryResult.Listed listed => listed.Ids.Sum(id => 2L + id.Length),
+            QueryResult.Listed listed => (2L * listed.Ids.Count) + listed.Ids.IdBytes,
             QueryResult.SectionsDescribed described => described.Descriptors.Sum(one => 27L + (one?.Id.Length ?? 0)),
             _ => 0,
         };

@@ -7,17 +7,17 @@ namespace Checkpoint.Actors.Replication;
 /// <summary>One state of a replica, as a query asks for it.</summary>
 internal static class TableReader
 {
+    /// <summary>A look-up may take the work of so many steps: in slices it would have to wait for a large update, which the longest section's must not.</summary>
+    private const int LookUpSteps = 8;
+
     /// <summary>Data for every profile, without a look at its rules: a valid section, and a buffer and a range that none of them refuses.</summary>
-    public static bool IsPlain(ReadRequest.Element element, Section section, CreationAttributes attributes)
+    public static bool IsPlain(ReadRequest.Element element, SectionOutline section, CreationAttributes attributes)
     {
         var range = element.Range;
         if (section.IsCorrupted || range.Offset > (ulong)section.Size)
             return false;
         return element.Size == ReadElement.Whole || (!range.IsEmpty && range.IsWithin(attributes.MaxSectionSize));
     }
-
-    /// <summary>What the section ids cost that an iteration holds.</summary>
-    public static long BytesOf(int ids) => (long)TransitBudgets.IdOverheadBytes * ids;
 
     /// <summary>Must a read of the head wait until what is pending is applied? It is too much to be made for a read.</summary>
     public static bool NeedsMark(QueryBody body, PendingSections pending) =>
@@ -40,15 +40,16 @@ internal static class TableReader
                     pending?.Count ?? table.Count,
                     pending?.BytesUsed ?? table.BytesUsed)), null);
             case QueryBody.List list:
-                // By the places that the list can have; the ids' own bytes are shared with the table.
-                if (room?.TryReserve(BytesOf(pending?.Count ?? table.Count)) == false)
-                    return (new QueryResult.Refused(AisStatus.NoResources, room.Refused), null);
                 var lister = new SectionLister(table, list.Chosen, list.Time, pending);
+                if (lister.BytesMax > (room is null && list.Chosen == SectionsChosen.Any ? LinkCodec.UpdateMaxBytes : Array.MaxLength / 2))
+                    return (new QueryResult.Refused(AisStatus.NoResources, $"the section ids have {lister.BytesMax} bytes, which is too much for one answer"), null);
+                if (room?.TryReserve(lister.BytesMax) == false)
+                    return (new QueryResult.Refused(AisStatus.NoResources, room.Refused), null);
                 return lister.Work > replica.StepWorkMax ? (null, lister) : Whole(lister);
             case QueryBody.DescribeSections describe:
                 return (new QueryResult.SectionsDescribed([.. describe.Ids.Select(id => table.Describe(id, pending))]), null);
             case QueryBody.FindOwner find:
-                return (FindOwner(find.Id, pending is null ? SectionOutline.Of(table.Find(find.Id)) : pending.Outline(find.Id)), null);
+                return (FindOwner(find.Id, pending is null ? table.Outline(find.Id) : pending.Outline(find.Id)), null);
             default:
                 throw new InvalidOperationException($"No rule reads {body.GetType().Name}.");
         }
@@ -59,8 +60,8 @@ internal static class TableReader
         var reader = new SectionReader(table, read.Elements, pending, room, withHead: read is QueryBody.ReadSection);
         if (ContentWork.Of(read.Elements.Count, 0) > workMax)
             return (null, reader);
-        reader.LookUp();
-        return reader.Bytes > workMax ? (null, reader) : Whole(reader);
+        reader.LookUp(LookUpSteps * Math.Min(workMax, long.MaxValue / LookUpSteps));
+        return reader.NeedsTable || reader.Bytes > workMax ? (null, reader) : Whole(reader);
     }
 
     private static QueryResult FindOwner(SectionId id, SectionOutline? section) => section switch

@@ -203,7 +203,7 @@ public sealed partial class SessionState
         }
     }
 
-    private void CompleteList(PendingRequest pending, IReadOnlyList<SectionId> ids, Reservation? room, List<SessionEffect> effects)
+    private void CompleteList(PendingRequest pending, PackedIds ids, Reservation? room, List<SessionEffect> effects)
     {
         if (_iterationIds + ids.Count > limits.IterationIdsMax)
         {
@@ -213,7 +213,7 @@ public sealed partial class SessionState
             return;
         }
 
-        room?.Trim((long)TransitBudgets.IdOverheadBytes * ids.Count);
+        room?.Trim(ids.Bytes);
         var iteration = new SectionIteration(++_lastIteration, pending.Handle!, ids, room);
         _iterations.Add(iteration.Id, iteration);
         pending.Handle!.Iterations.Add(iteration.Id);

@@ -38,7 +38,7 @@ public sealed class ConditionTests
 
         Assert.Equal(moves ? AisStatus.FailedOperation : AisStatus.Ok, result.Status);
         driver.ApplyAll();
-        Assert.Equal(!moves, driver.Table.Find(A)!.Size == 3);
+        Assert.Equal(!moves, driver.Table.Outline(A)!.Value.Size == 3);
     }
 
     [Fact(DisplayName = "Of several who have read the same, one gets through, though nothing is applied yet")]
@@ -92,9 +92,9 @@ public sealed class ConditionTests
             Assert.Equal(AisStatus.Ok, driver.Order(op).Status);
             var pending = driver.Pending.Outline(A)!.Value;
             driver.ApplyAll();
-            var section = driver.Table.Find(A)!;
-            Assert.Equal((pending.Size, pending.ExpirationTime, pending.Sequence), (section.Size, section.ExpirationTime, section.Stamp));
-            return (section.Size, section.ExpirationTime, section.Stamp);
+            var section = driver.Table.Outline(A)!.Value;
+            Assert.Equal((pending.Size, pending.ExpirationTime, pending.Sequence), (section.Size, section.ExpirationTime, section.Sequence));
+            return (section.Size, section.ExpirationTime, section.Sequence);
         }
     }
 
@@ -106,5 +106,5 @@ public sealed class ConditionTests
         Assert.Equal(AisStatus.InvalidParam, driver.Status(new ContentOp.Set(default, Bytes(3), 9_000)));
     }
 
-    private static long PositionOf(TableDriver driver) => driver.Table.Find(A)!.Stamp;
+    private static long PositionOf(TableDriver driver) => driver.Table.Outline(A)!.Value.Sequence;
 }

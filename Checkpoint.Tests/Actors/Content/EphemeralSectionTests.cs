@@ -25,7 +25,7 @@ public sealed class EphemeralSectionTests
         for (var before = 0; before < 4; before++)
             driver.Apply();
         Assert.Equal([new(SectionChangeKind.OwnerEnded, Id("c"), 0, 0), new(SectionChangeKind.OwnerEnded, Id("d"), 0, 0)], driver.Apply());
-        Assert.Equal(["a", "b", "ordinary"], driver.Table.Sections.Keys.Select(id => id.ToString()).Order(StringComparer.Ordinal));
+        Assert.Equal(["a", "b", "ordinary"], driver.Table.Select(SectionsChosen.Any, 0).Select(id => id.ToString()).Order(StringComparer.Ordinal));
     }
 
     [Fact(DisplayName = "A section keeps its owner through every change, and a newcomer is told of it")]
@@ -37,15 +37,11 @@ public sealed class EphemeralSectionTests
         driver.Do(new ContentOp.SetExpiration(Id("a"), 9_000));
         driver.Do(Write((Id("a"), 3, Bytes(5))));
         driver.Do(new ContentOp.Corrupt(Id("a")));
-        Assert.Equal(First, driver.Table.Find(Id("a"))!.Owner);
+        Assert.Equal(First, driver.Table.Outline(Id("a"))?.Owner);
 
-        var snapshot = driver.Table.Snapshot();
-        var builder = new TableBuilder(snapshot.Attributes, snapshot.Sequence);
-        for (var chunk = 0; chunk < snapshot.ChunkCount; chunk++)
-            builder.Take(snapshot.EncodeChunk(chunk));
-        var filled = builder.Build();
+        var filled = FillTests.Fill(driver.Table);
 
-        Assert.Equal(First, filled.Find(Id("a"))!.Owner);
+        Assert.Equal(First, filled.Outline(Id("a"))?.Owner);
         Assert.Equal([Id("a")], filled.Ephemeral.Of(First.Session));
     }
 

@@ -1,5 +1,5 @@
 using Checkpoint.Actors.Content;
-using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 using static Checkpoint.Tests.Actors.Content.TableDriver;
 
@@ -33,7 +33,7 @@ public sealed class ExtremeContentTests
                 Assert.Equal((offset, length, expected), (offset, length, driver.Status(Write((A, offset, Bytes(length))))));
 
                 driver.ApplyAll();
-                Assert.Equal(expected == AisStatus.Ok && length > 0 ? Math.Max(1, (long)end) : 1, driver.Table.Find(A)!.Size);
+                Assert.Equal(expected == AisStatus.Ok && length > 0 ? Math.Max(1, (long)end) : 1, driver.Table.Outline(A)!.Value.Size);
             }
     }
 
@@ -56,13 +56,12 @@ public sealed class ExtremeContentTests
     public void Growth_is_counted_once()
     {
         var attributes = Attributes(maxSectionSize: 4096);
-        var capacity = new MapCapacity(new BucketPool(1));
-        var driver = new TableDriver(attributes, new MapShare(capacity, new IncarnationId(new Guid(1, 2, 3, new byte[8])), attributes)).Create("a");
+        var driver = new TableDriver(attributes).Create("a");
         var vector = Enumerable.Range(0, 1000).Select(index => (A, 4L * index, Bytes(4, (byte)index))).ToArray();
 
         var (result, _, growth) = driver.Table.Check(Write(vector), driver.Pending, () => 0);
 
-        Assert.Equal((AisStatus.Ok, 4000L), (result.Status, growth));
+        Assert.Equal((AisStatus.Ok, SectionPages.FootprintOf(1, 4000) - SectionPages.FootprintOf(1, 0)), (result.Status, growth));
         driver.Do(Write(vector));
         Assert.Equal(4000, driver.Pending.BytesUsed);
         Assert.Equal(vector.SelectMany(element => element.Item3), driver.ReadWhole(A));
@@ -79,8 +78,7 @@ public sealed class ExtremeContentTests
         {
             var attributes = Attributes(
                 (uint)Pick(random, 1, 2, 3, 8, uint.MaxValue), random.Next(2) == 0 ? ulong.MaxValue : (ulong)Number(random), (ulong)Pick(random, 0, 1, 2, 16, 65_535, -1));
-            var share = new MapShare(new MapCapacity(new BucketPool(1 << random.Next(13))), new IncarnationId(new Guid(seed, 0, 0, new byte[8])), attributes);
-            var driver = new TableDriver(attributes, random.Next(4) == 0 ? null : share);
+            var driver = new TableDriver(attributes, new ContentMemory { PartsMax = 1 << random.Next(13), IsPoisoned = true });
             for (var step = 0; step < 40; step++)
             {
                 driver.Time += random.Next(3);
@@ -108,7 +106,8 @@ public sealed class ExtremeContentTests
     private static void AssertHead(TableDriver driver)
     {
         foreach (var id in driver.Table.Select(SectionsChosen.Any, 0, driver.Pending))
-            Assert.Equal(driver.Pending.Head(id)!.Describe(), driver.Table.Describe(id, driver.Pending));
+            if (driver.Table.Describe(id, driver.Pending) is { State: SectionState.Valid, Size: var size })
+                Assert.Equal(Math.Min(size, 1), driver.Table.Read([new(id, Math.Max(0, size - 1), ReadElement.Whole)], driver.Pending).Data[0].Length);
     }
 
     private static string Describe(TableDriver driver) => string.Join('\n', driver.Table.Select(SectionsChosen.Any, 0, driver.Pending)

@@ -21,7 +21,7 @@ public sealed class LinearCostTests
         Assert.Equal(AisStatus.Ok, driver.Status(new ContentOp.Write(vector)));
         Assert.Equal(2 * count, driver.Pending.BytesUsed);
         for (var index = 0; index < count; index++)
-            Assert.Equal(2, driver.Pending.Head(Id($"s{index}"))!.Size);
+            Assert.Equal(2, driver.Pending.Outline(Id($"s{index}"))!.Value.Size);
         driver.ApplyAll();
 
         Assert.InRange(vector.Looks, count, Looks * count);
@@ -35,7 +35,7 @@ public sealed class LinearCostTests
         var vector = new CountedElements([.. Enumerable.Range(0, count).Select(index => new WriteElement(Id("a"), index, Bytes(1)))]);
 
         Assert.Equal(AisStatus.Ok, driver.Status(new ContentOp.Write(vector)));
-        Assert.Equal(count, driver.Pending.Head(Id("a"))!.Size);
+        Assert.Equal(count, driver.Pending.Outline(Id("a"))!.Value.Size);
         driver.ApplyAll();
 
         Assert.InRange(vector.Looks, count, Looks * count);
@@ -51,7 +51,7 @@ public sealed class LinearCostTests
         foreach (var vector in vectors)
         {
             Assert.Equal(AisStatus.Ok, driver.Status(new ContentOp.Write(vector)));
-            Assert.Equal(10, driver.Pending.Head(Id("a"))!.Size);
+            Assert.Equal(10, driver.Pending.Outline(Id("a"))!.Value.Size);
         }
 
         for (var read = 0; read < count; read++)

@@ -19,7 +19,7 @@ public sealed class MissedChangesTests
         while (states.Count <= Updates)
         {
             Change(driver, Id($"s{random.Next(40)}"), random);
-            states.Add(driver.Table.Sections.Values.ToDictionary(section => section.Id, section => section.Stamp));
+            states.Add(driver.Table.Select(SectionsChosen.Any, 0).ToDictionary(id => id, id => driver.Table.Outline(id)!.Value.Sequence));
         }
 
         var known = Enumerable.Range(0, states.Count).Where(after => driver.Table.KnowsChangesAfter(after)).ToList();
@@ -44,7 +44,7 @@ public sealed class MissedChangesTests
     public void Does_not_know()
     {
         var driver = new TableDriver(Attributes(maxIdSize: 20_000)).Create("a").Create("b");
-        var copy = SectionTable.Restore(driver.Table.Attributes, driver.Table.Sequence, null, 0);
+        var copy = SectionTable.Empty(driver.Table.Attributes, driver.Table.Sequence, new());
         Assert.Equal((true, false, true), (driver.Table.KnowsChangesAfter(0), copy.KnowsChangesAfter(1), copy.KnowsChangesAfter(2)));
 
         var huge = new SectionId(new byte[20_000]);
@@ -74,7 +74,7 @@ public sealed class MissedChangesTests
 
     private static void Change(TableDriver driver, SectionId id, Random random)
     {
-        if (driver.Table.Find(id) is null)
+        if (driver.Table.Outline(id) is null)
             driver.Do(new ContentOp.CreateSection(id, AisTime.End, Bytes(3)));
         else if (random.Next(3) == 0)
             driver.Do(new ContentOp.DeleteSection(id));

@@ -1,5 +1,5 @@
 using Checkpoint.Actors.Content;
-using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 using CsCheck;
 using static Checkpoint.Tests.Actors.Content.TableDriver;
@@ -8,7 +8,8 @@ namespace Checkpoint.Tests.Actors.Content;
 
 /// <summary>
 /// Random changes, ordered and applied at random times, against a naive model that copies whole sections. After each step every
-/// section is compared, of the stable state and of the head; at the end also a fill, the map's pages and the map's accounts.
+/// section is compared, of the stable state and of the head; at the end also a fill, and snapshots that were taken on the way.
+/// Freed memory is poisoned, and all of it must be free at the end.
 /// </summary>
 public sealed class SectionTableModelTests
 {
@@ -20,9 +21,9 @@ public sealed class SectionTableModelTests
     [Fact(DisplayName = "The table does what a naive model does, whatever comes in whatever order")]
     public void Model() => Gen.Select(Gen.Int[0, int.MaxValue], Step.Array[1, 60]).Sample((seed, steps) =>
     {
-        var capacity = new MapCapacity(new BucketPool(64));
-        var driver = new TableDriver(
-            Attributes(MaxSections, MaxSectionSize), new MapShare(capacity, new IncarnationId(new Guid(seed, 0, 0, new byte[8])), Attributes(MaxSections, MaxSectionSize)));
+        var memory = new ContentMemory { PartBytes = 4096 << (seed % 5), IsPoisoned = true };
+        var driver = new TableDriver(Attributes(MaxSections, MaxSectionSize), memory);
+        List<(PartSnapshot Part, string Pages)> snapshots = [];
         var (stable, head) = (new Naive(), new Naive());
         Queue<(ContentOp Op, long Time)> ordered = new();
         foreach (var step in steps)
@@ -33,6 +34,8 @@ public sealed class SectionTableModelTests
             {
                 driver.Apply();
                 stable.Apply(oldest.Op, oldest.Time);
+                if (random.Next(3) == 0)
+                    snapshots.AddRange(driver.Table.Store.TakeChanges().Select(part => (part, PagesOf(part))));
             }
             else
             {
@@ -52,13 +55,11 @@ public sealed class SectionTableModelTests
         }
 
         driver.ApplyAll();
-        driver.AssertShownUntouched();
+        Assert.All(snapshots, taken => Assert.Equal(taken.Pages, PagesOf(taken.Part)));
         Assert.Equal(FillTests.Describe(driver.Table), FillTests.Describe(FillTests.Fill(driver.Table)));
-        Assert.Equal(driver.Table.AllPages().ToDictionary(page => page.Key, page => Convert.ToHexString(page.Bytes!.Value.Span)),
-            driver.Pages.ToDictionary(page => page.Key, page => Convert.ToHexString(page.Value)));
-        Assert.Equal(driver.Pages.Sum(page => (long)BucketPart.SizeOf(page.Key, page.Value.Length)), capacity.UsedBytes);
+        snapshots.ForEach(taken => taken.Part.Dispose());
         driver.Table.Release();
-        Assert.Equal(0, capacity.UsedBytes);
+        Assert.Equal(0, memory.Bytes);
     }, iter: 300);
 
     private static ContentOp RandomOp(Random random)

@@ -1,4 +1,5 @@
 using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 using static Checkpoint.Tests.Actors.Content.TableDriver;
 
@@ -127,9 +128,9 @@ public sealed class SectionTableTests
     public void Out_of_order()
     {
         var driver = new TableDriver().Create("a");
-        Assert.Throws<BrokenOrderException>(() => driver.Table.Apply(new ContentOp.DeleteSection(A), 1, 0, null));
+        Assert.Throws<BrokenOrderException>(() => driver.Table.Apply(new ContentOp.DeleteSection(A), 1, 0));
         driver.Table.Advance(9);
-        Assert.Throws<InvalidOperationException>(() => driver.Table.Apply(new ContentOp.DeleteSection(B), 10, 0, null));
+        Assert.Throws<InvalidOperationException>(() => driver.Table.Apply(new ContentOp.DeleteSection(B), 10, 0));
     }
 
     [Fact(DisplayName = "64 bytes written to one of 10,000 sections allocate what they do with 10")]
@@ -147,19 +148,22 @@ public sealed class SectionTableTests
             var before = GC.GetAllocatedBytesForCurrentThread();
             for (var round = 0; round < 1_000; round++)
                 foreach (var write in writes)
-                    driver.Table.Apply(write, ++sequence, sequence, null);
+                    driver.Table.Apply(write, ++sequence, sequence);
             return GC.GetAllocatedBytesForCurrentThread() - before;
         }
     }
 
-    [Fact(DisplayName = "A vector of thousands of elements on one section copies each page once")]
+    [Fact(DisplayName = "A vector of thousands of elements on one section changes its pages in place")]
     public void Vector_on_one_section()
     {
-        var driver = new TableDriver().Create("a", 100_000);
+        var memory = new ContentMemory();
+        var driver = new TableDriver(memory: memory).Create("a", 100_000);
+        var held = memory.Bytes;
         var write = Write([.. Enumerable.Range(0, 5000).Select(number => (A, (long)number * 20, Bytes(8, (byte)number)))]);
         var before = GC.GetAllocatedBytesForCurrentThread();
-        driver.Table.Apply(write, 2, 0, null);
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 100_000, 1_500_000);
+        driver.Table.Apply(write, 2, 0);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_500_000);
+        Assert.Equal(held, memory.Bytes);
         Assert.Equal(unchecked((byte)4999), driver.ReadWhole(A)[4999 * 20]);
     }
 }

@@ -1,5 +1,5 @@
 using Checkpoint.Actors.Content;
-using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Actors.Content;
@@ -9,21 +9,17 @@ internal sealed class TableDriver
 {
     private readonly Queue<(ContentOp Op, long Sequence, long Time)> _ordered = new();
     private readonly Random _random = new(7);
-    private readonly List<(ReadOnlyMemory<byte> Page, byte[] Copy)> _shown = [];
     private long _sequence;
 
-    public TableDriver(CreationAttributes? attributes = null, MapShare? share = null)
+    public TableDriver(CreationAttributes? attributes = null, ContentMemory? memory = null)
     {
-        Table = new SectionTable(attributes ?? Attributes(), creationTime: 5, share);
+        Table = new SectionTable(attributes ?? Attributes(), creationTime: 5, memory ?? new() { IsPoisoned = true });
         Pending = new PendingSections(Table);
     }
 
     public SectionTable Table { get; }
 
     public PendingSections Pending { get; }
-
-    /// <summary>Every page change of every applied update, as the map would have them.</summary>
-    public Dictionary<PageKey, byte[]> Pages { get; } = [];
 
     public long Time { get; set; } = 1000;
 
@@ -49,23 +45,17 @@ internal sealed class TableDriver
     public IReadOnlyList<SectionChange> Apply()
     {
         var (op, sequence, time) = _ordered.Dequeue();
-        List<SectionMapProtocol.PageChange> pages = [];
-        var changes = Table.Apply(op, sequence, time, pages);
+        var changes = Table.Apply(op, sequence, time);
         Pending.Remove(sequence);
-        Show(pages);
         return changes;
     }
 
-    /// <summary>Nothing that the map was ever shown has been written to since.</summary>
-    public void AssertShownUntouched() => Assert.All(_shown, shown => Assert.True(shown.Page.Span.SequenceEqual(shown.Copy)));
-
-    private void Show(List<SectionMapProtocol.PageChange> pages)
+    /// <summary>The pages of a snapshot, as gossip would have them.</summary>
+    public static string PagesOf(PartSnapshot part)
     {
-        foreach (var page in pages)
-            if (page.Bytes is { } bytes)
-                _shown.Add((bytes, Pages[page.Key] = bytes.ToArray()));
-            else
-                Pages.Remove(page.Key);
+        var writer = new WireWriter();
+        Assert.True(part.TryWriteSorted(writer));
+        return Convert.ToHexString(writer.Written.Span);
     }
 
     public void ApplyAll()

@@ -1,5 +1,4 @@
 using Checkpoint.Actors.Content;
-using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Sessions;
 using Checkpoint.Actors.Transit;
 using Checkpoint.Protocol;
@@ -7,7 +6,7 @@ using static Checkpoint.Tests.Actors.Content.TableDriver;
 
 namespace Checkpoint.Tests.Actors.Content;
 
-/// <summary>An update in slices, a read in slices: the same as in one step, and nothing of an update shows before it takes its place.</summary>
+/// <summary>An update in slices, a read in slices: the same as in one step.</summary>
 public sealed class TableUpdateTests
 {
     private static readonly CreationAttributes Attributes = TableDriver.Attributes(maxSections: 6, maxSectionSize: 200_000);
@@ -19,9 +18,7 @@ public sealed class TableUpdateTests
     public void Same(int seed, long slice)
     {
         var random = new Random(seed);
-        var capacities = new[] { new MapCapacity(new BucketPool(64)), new MapCapacity(new BucketPool(64)) };
-        var tables = Array.ConvertAll(capacities, capacity =>
-            new SectionTable(Attributes, 5, new MapShare(capacity, new IncarnationId(new Guid(seed, 0, 0, new byte[8])), Attributes)));
+        SectionTable[] tables = [new(Attributes, 5), new(Attributes, 5)];
         for (var sequence = 1; sequence <= 60; sequence++)
         {
             var op = AnyOp(random);
@@ -31,25 +28,31 @@ public sealed class TableUpdateTests
                 continue;
             }
 
-            List<SectionMapProtocol.PageChange> pages = [];
-            var changes = tables[0].Apply(op, sequence, 1000 + sequence, pages);
-            var update = tables[1].Begin(op, sequence, 1000 + sequence);
-            var (before, steps) = (FillTests.Describe(tables[1]), 0);
-            while (!update.Step(slice))
-            {
-                steps++;
-                if (!update.IsPublishing)
-                    Assert.Equal(before, FillTests.Describe(tables[1]));
-            }
+            var work = tables[0].WorkOf(op);
+            var changes = tables[0].Apply(op, sequence, 1000 + sequence);
+            var (update, steps) = (tables[1].Begin(op, sequence, 1000 + sequence), 0);
+            for (; !update.Step(slice); steps++)
+                Assert.True(update.IsPublishing);
 
-            Assert.InRange(steps, 0, 1 + (3 * ContentWork.Of(op) / Math.Min(slice, ContentWork.PerElement)));
+            Assert.InRange(steps, 0, 1 + (3 * work / Math.Min(slice, ContentWork.PerElement)));
             Assert.Equal(changes, update.Changes);
-            Assert.Equal(
-                pages.ToDictionary(page => page.Key, page => Convert.ToHexString((page.Bytes ?? default).Span)),
-                update.Pages.ToDictionary(page => page.Key, page => Convert.ToHexString((page.Bytes ?? default).Span)));
             Assert.Equal(FillTests.Describe(tables[0]), FillTests.Describe(tables[1]));
-            Assert.Equal(capacities[0].UsedBytes, capacities[1].UsedBytes);
+            Assert.Equal(FillTests.PartsOf(tables[0]), FillTests.PartsOf(tables[1]));
         }
+    }
+
+    [Fact(DisplayName = "The deletion of a large section counts as the work of its pages, and is cut into slices")]
+    public void Large_deletion()
+    {
+        var table = new TableDriver(Attributes).Create("a", 200_000).Table;
+        var delete = new ContentOp.DeleteSection(Id("a"));
+        Assert.InRange(table.WorkOf(delete), 200_000, 220_000);
+
+        var (update, steps) = (table.Begin(delete, 2, 0), 1);
+        while (!update.Step(2 * ContentLimits.PageSizeBytes))
+            steps++;
+
+        Assert.Equal((7, 0), (steps, table.Count));
     }
 
     [Fact(DisplayName = "A read in slices has one state, which it has found when it has looked everything up")]
@@ -102,7 +105,7 @@ public sealed class TableUpdateTests
         List<(bool IsOpaque, long Size, bool NeedsMark)> seen = [];
         for (var index = 0; index < ops.Length; index++)
         {
-            table.Apply(ops[index], index + 1, 10, null);
+            table.Apply(ops[index], index + 1, 10);
             pending.Remove(index + 1);
             seen.Add((pending.IsOpaque, pending.BytesUsed, pending.NeedsMark([new(Id("a"), 0, 1)])));
             Assert.Equal(index < ops.Length - 1, pending.Touches(Id("zzz")) || pending.Touches(Id("a")));

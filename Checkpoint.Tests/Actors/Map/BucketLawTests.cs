@@ -1,5 +1,6 @@
 using Akka.DistributedData;
 using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 using CsCheck;
 
@@ -48,35 +49,25 @@ public sealed class BucketLawTests
     {
         a.Merge(BucketCodec.Decode(BucketCodec.Encode(a, held), held)).Merge(b);
         Assert.Equal(0, held.Differences);
-        if (a.Parts.FirstOrDefault(one => one.Value.Pages.Count > 0) is not { Value: { } part } first)
+        if (a.Parts.FirstOrDefault() is not { Value: { } part } first)
             return;
 
-        var (key, page) = part.Pages.First();
         var parts = a.Parts.ToBuilder();
-        parts[first.Key] = part with { Pages = part.Pages.SetItem(key, (byte[])[.. page.Span, 1]) };
+        parts[first.Key] = new(MapParts.Part(part.Stamp, ("other", [1])));
 
         Assert.Same(a, a.Merge(Bucket.Of(held, parts, null)));
         Assert.Equal(1, held.Differences);
     });
 
-    [Fact(DisplayName = "Bytes and back: the decoder makes the same bucket, and the size is the one announced")]
-    public void Round_trip() => Check(1, (held, a, _, _) =>
-    {
-        var bytes = BucketCodec.Encode(a, held);
-        Assert.Equal(a.SizeBytes, bytes.Length);
-        Same(a, BucketCodec.Decode(bytes, held), held);
-    });
+    [Fact(DisplayName = "Bytes and back: the decoder makes the same bucket")]
+    public void Round_trip() => Check(1, (held, a, _, _) => Same(a, a.Gossiped(held), held));
 
     [Fact(DisplayName = "A removal survives the Replicator's own merge of the old value with the new one, and late gossip of the old one")]
     public void Removal_survives() => Check(1, (held, a, _, _) =>
     {
         foreach (var incarnation in a.Parts.Keys)
         {
-            var drop = new PartChange();
-            drop.Drop();
-            var changes = new Dictionary<IncarnationId, PartChange> { [incarnation] = drop };
-
-            var removed = a.With(changes); // Still held: only the origin protects it.
+            var removed = a.With(incarnation, null); // Still held: only the origin protects it.
             Assert.Same(removed, a.Merge(removed));
             Assert.False(removed.Parts.ContainsKey(incarnation));
 
@@ -95,21 +86,12 @@ public sealed class BucketLawTests
         var incarnation = Incarnations[0];
         held.Add(incarnation);
         var (behind, ahead) = (random.Next(UpdatesMax), random.Next(UpdatesMax));
-        var mine = history.Replica(held, incarnation, behind).Merge(history.Replica(held, incarnation, ahead));
+        var mine = history.Replica(held, incarnation, behind).Merge(history.Replica(held, incarnation, ahead).Gossiped(held));
         for (var update = behind + 1; update <= UpdatesMax; update++)
         {
-            mine = mine.With(history.Change(incarnation, update, update));
+            mine = mine.With(incarnation, history.Part(incarnation, update));
             Same(history.Replica(held, incarnation, Math.Max(update, ahead)), mine, held);
         }
-    });
-
-    [Fact(DisplayName = "Coalesced or one by one: the same updates make the same bucket")]
-    public void Coalescing() => Histories.Sample(history =>
-    {
-        var held = history.Held();
-        held.Add(Incarnations[0]);
-        var gathered = Bucket.Empty(held).With(history.Change(Incarnations[0], 1, UpdatesMax));
-        Same(history.Replica(held, Incarnations[0], UpdatesMax), gathered, held);
     });
 
     [Fact(DisplayName = "A value of another type under a bucket's key is kept out, counted, and nothing is thrown")]
@@ -152,43 +134,27 @@ public sealed class BucketLawTests
             return held;
         }
 
-        /// <summary>A host that has seen some prefix of each incarnation's updates, flushed at some points.</summary>
-        public Bucket Replica(HeldIncarnations held, Random random)
-        {
-            var bucket = Bucket.Empty(held);
-            foreach (var incarnation in Incarnations)
-                for (int from = 1, to, end = random.Next(UpdatesMax + 1); from <= end; from = to + 1)
-                {
-                    to = random.Next(from, end + 1);
-                    bucket = bucket.With(Change(incarnation, from, to));
-                }
+        /// <summary>A host that has seen some prefix of each incarnation's updates.</summary>
+        public Bucket Replica(HeldIncarnations held, Random random) => Incarnations.Aggregate(
+            Bucket.Empty(held), (bucket, incarnation) => random.Next(UpdatesMax + 1) is > 0 and var updates ? bucket.With(incarnation, Part(incarnation, updates)) : bucket);
 
-            return bucket;
-        }
+        public Bucket Replica(HeldIncarnations held, IncarnationId incarnation, int updates) =>
+            updates == 0 ? Bucket.Empty(held) : Bucket.Empty(held).With(incarnation, Part(incarnation, updates));
 
-        public Bucket Replica(HeldIncarnations held, IncarnationId incarnation, int updates)
+        public PartSnapshot Part(IncarnationId incarnation, int updates)
         {
-            var bucket = Bucket.Empty(held);
+            Dictionary<string, byte[]> pages = [];
             for (var update = 1; update <= updates; update++)
-                bucket = bucket.With(Change(incarnation, update, update));
-            return bucket;
-        }
-
-        internal Dictionary<IncarnationId, PartChange> Change(IncarnationId incarnation, int from, int to)
-        {
-            var change = new PartChange();
-            for (var update = from; update <= to; update++)
             {
                 var random = new Random(unchecked((Seed * 7919) + (incarnation.Value.GetHashCode() * 31) + update));
                 for (var page = 0; page < 2; page++)
-                {
-                    var key = new PageKey(new SectionId($"s{random.Next(5)}"), PageKey.Header);
-                    var bytes = random.Next(4) == 0 ? default(ReadOnlyMemory<byte>?) : new[] { (byte)update, (byte)page };
-                    change.Set(new(key, bytes), update, isWhole: false);
-                }
+                    if ($"s{random.Next(5)}" is var section && random.Next(4) == 0)
+                        pages.Remove(section);
+                    else
+                        pages[section] = [(byte)update, (byte)page];
             }
 
-            return new() { [incarnation] = change };
+            return MapParts.Part(updates, [.. pages.Select(page => (page.Key, page.Value))]);
         }
     }
 }

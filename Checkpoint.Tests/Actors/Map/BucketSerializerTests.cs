@@ -24,12 +24,10 @@ public sealed class BucketSerializerTests : IAsyncLifetime
     public void Registered()
     {
         Assert.False(_system.Settings.Config.GetBoolean("akka.actor.serialization-settings.allow-unregistered-types"));
-        var change = new PartChange();
-        change.Set(new(new PageKey(new SectionId("s"), 0), new byte[] { 1, 2 }), 5, isWhole: true);
-        var bucket = Bucket.Empty(MapExtension.Get(_system).Held).With(new Dictionary<IncarnationId, PartChange> { [Held] = change });
+        var bucket = Bucket.Empty(MapExtension.Get(_system).Held).With(Held, MapParts.Part(5, ("s", [1, 2])));
 
         var back = Assert.IsType<Bucket>(RoundTrip(bucket, BucketSerializer.BucketManifest));
-        Assert.Equal("0102", Convert.ToHexString(back.Parts[Held].Pages[new PageKey(new SectionId("s"), 0)].Span));
+        Assert.Equal("0102", Convert.ToHexString(MapParts.PagesOf(back.Parts[Held]).Single().Bytes));
         Assert.Equal(5, back.Parts[Held].Stamp);
 
         Assert.Equal("checkpoint-bucket-64-3", Assert.IsType<BucketKey>(RoundTrip(BucketKey.Of(new BucketPool(64), 3), BucketSerializer.KeyManifest)).Id);
@@ -37,14 +35,14 @@ public sealed class BucketSerializerTests : IAsyncLifetime
 
     [Fact(DisplayName = "A type without serializer is refused, not written as JSON")]
     public void Unregistered() =>
-        Assert.ThrowsAny<Exception>(() => _system.Serialization.FindSerializerFor(new PageKey(new SectionId("s"), 0)));
+        Assert.ThrowsAny<Exception>(() => _system.Serialization.FindSerializerFor(new BucketPool(1)));
 
     [Fact(DisplayName = "An unknown manifest, version or size is refused")]
     public void Refused()
     {
         var serializer = new BucketSerializer((ExtendedActorSystem)_system);
         Assert.Throws<WireFormatException>(() => serializer.FromBinary([], "X"));
-        Assert.Throws<WireFormatException>(() => serializer.FromBinary([2, 0, 0, 0, 0], BucketSerializer.BucketManifest));
+        Assert.Throws<WireFormatException>(() => serializer.FromBinary([1, 0, 0, 0, 0], BucketSerializer.BucketManifest));
         Assert.Throws<WireFormatException>(() => serializer.FromBinary(new byte[MapLimits.BucketSizeMaxBytes + 1], BucketSerializer.BucketManifest));
         Assert.Throws<ArgumentException>(() => serializer.ToBinary("text"));
     }

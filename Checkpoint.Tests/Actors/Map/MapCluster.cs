@@ -3,9 +3,7 @@ using Akka.Cluster;
 using Akka.Configuration;
 using Akka.DistributedData;
 using Checkpoint.Actors.Configuration;
-using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Map;
-using Checkpoint.Protocol;
 using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace Checkpoint.Tests.Actors.Map;
@@ -76,15 +74,6 @@ internal sealed class MapCluster : IAsyncDisposable
         return string.Join('\n', buckets.OrderBy(bucket => bucket.Key, StringComparer.Ordinal)
             .Select(bucket => $"{bucket.Key} {Convert.ToHexString(BucketCodec.Encode(bucket.Value, held))}"));
     }
-
-    /// <summary>A page of a section named by its content, for an update.</summary>
-    public static SectionMapProtocol.PagesChanged Changed(IncarnationId incarnation, long sequence, params (string Section, byte[]? Bytes)[] pages) =>
-        new(
-            incarnation,
-            new CreationAttributes(CreationFlags.WriteAllReplicas, 0, 0, 1000, 1000, 16),
-            sequence,
-            [.. pages.Select(page => new SectionMapProtocol.PageChange(
-                new PageKey(new SectionId(page.Section), 0), page.Bytes is { } bytes ? bytes : default(ReadOnlyMemory<byte>?)))]);
 
     public async Task UntilAsync(string what, Func<Task<bool>> condition)
     {

@@ -3,8 +3,10 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.DistributedData;
 using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 using static Checkpoint.Tests.Actors.Map.MapCluster;
+using static Checkpoint.Tests.Actors.Map.MapParts;
 
 namespace Checkpoint.Tests.Actors.Map;
 
@@ -21,7 +23,7 @@ public sealed class SectionMapFaultTests
         await using var cluster = await StartAsync(1, new BucketPool(1));
         var map = cluster.Maps[0];
         map.Tell(Changed(Bad, 1, ("s", [1])));
-        map.Tell(Changed(Bad, 2, ("s", [2])) with { Pages = new Unreadable() });
+        map.Tell(Changed(Bad, 2, ("s", [2])) with { Parts = new Unreadable() });
         map.Tell(Changed(Bad, 3, ("s", [3])));
         map.Tell(Changed(Good, 1, ("t", [1])));
 
@@ -53,21 +55,6 @@ public sealed class SectionMapFaultTests
         await system.Terminate();
     }
 
-    [Fact(DisplayName = "What a table took of the map's accounts is given back whole, though the table broke off before it knew of it")]
-    public void Accounts()
-    {
-        var capacity = new MapCapacity(new BucketPool(64));
-        var attributes = new CreationAttributes(CreationFlags.WriteAllReplicas, 1 << 20, 0, 64, 1 << 20, 64);
-        var share = new MapShare(capacity, Good, attributes);
-        share.Changed(new SectionId("a"), MapShare.Absent, 100_000);
-        share.Changed(new SectionId("a"), 100_000, 40_000);
-        Assert.InRange(capacity.UsedBytes, 40_000, 50_000);
-
-        share.Release();
-
-        Assert.Equal(0, capacity.UsedBytes);
-    }
-
     private static async Task<long?> StampAsync(MapCluster cluster, IncarnationId incarnation) =>
         (await cluster.BucketsAsync(0)).Values.Select(bucket => bucket.Parts.GetValueOrDefault(incarnation)?.Stamp).Max();
 
@@ -85,13 +72,13 @@ public sealed class SectionMapFaultTests
         });
     }
 
-    private sealed class Unreadable : IReadOnlyList<SectionMapProtocol.PageChange>
+    private sealed class Unreadable : IReadOnlyList<PartSnapshot>
     {
         public int Count => 1;
 
-        public SectionMapProtocol.PageChange this[int index] => throw new NotFiniteNumberException("the test throws");
+        public PartSnapshot this[int index] => throw new NotFiniteNumberException("the test throws");
 
-        public IEnumerator<SectionMapProtocol.PageChange> GetEnumerator() => throw new NotFiniteNumberException("the test throws");
+        public IEnumerator<PartSnapshot> GetEnumerator() => throw new NotFiniteNumberException("the test throws");
 
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }

@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 using static Checkpoint.Tests.Actors.Map.MapCluster;
+using static Checkpoint.Tests.Actors.Map.MapParts;
 
 namespace Checkpoint.Tests.Actors.Map;
 
@@ -17,7 +19,7 @@ public sealed class SectionMapTests
         var (a, b) = (cluster.Maps[0], cluster.Maps[1]);
         cluster.TellAll(Changed(First, 1, ("s1", [1]), ("s2", [1])));
         cluster.TellAll(Changed(Second, 1, ("t", [1])));
-        a.Tell(Changed(First, 2, ("s1", [2]), ("s2", null)));
+        a.Tell(Changed(First, 2, ("s1", [2])));
 
         await cluster.UntilAsync("all three hold update 2", async () => await StampsAsync(cluster, First) is [2, 2, 2]);
         Assert.Equal(await cluster.DescribeAsync(0), await cluster.DescribeAsync(1));
@@ -51,22 +53,59 @@ public sealed class SectionMapTests
         Assert.Equal([null], await StampsAsync(cluster, First));
     }
 
-    [Fact(DisplayName = "A newcomer's first pages replace what gossip had brought of an older state, and it goes on from there")]
-    public void First_message_is_whole()
+    [Fact(DisplayName = "A copy that gossip has brought stays while it is ahead, and then gives way to the host's own part")]
+    public void Gossiped_copy_goes()
     {
         var held = new HeldIncarnations();
         held.Add(First);
-        var pool = new BucketPool(1);
-        var byGossip = Flushed(Bucket.Empty(held), new PendingBuckets(pool), Changed(First, 3, ("old", [1]), ("both", [1])));
-        var pending = new PendingBuckets(pool);
+        var pending = new PendingBuckets(new BucketPool(1));
+        var byGossip = Bucket.Empty(held).With(First, Part(8, ("s", [8]))).Gossiped(held);
 
-        var filled = Flushed(byGossip, pending, Changed(First, 7, ("both", [7])), Changed(First, 8, ("new", [8])));
-        Assert.Equal("both 07, new 08 as of 8", Describe(filled));
+        var behind = Flushed(byGossip, pending, Changed(First, 7, ("s", [7])));
+        Assert.Equal(("s 08 as of 8", false), (Describe(behind), behind.Parts[First].Own is not null));
 
-        // The next flush: what is older than the part is in it already, what is newer is added.
-        var ahead = Flushed(filled, new PendingBuckets(pool), Changed(First, 12, ("both", [12])));
-        Assert.Equal("both 0C as of 12", Describe(ahead));
-        Assert.Equal("both 0C, newest 0D as of 13", Describe(Flushed(ahead, pending, Changed(First, 9, ("new", [9])), Changed(First, 13, ("newest", [13])))));
+        var level = Flushed(behind, pending, Changed(First, 8, ("s", [8])));
+        Assert.Equal(("s 08 as of 8", true), (Describe(level), level.Parts[First].Own is not null));
+    }
+
+    [Fact(DisplayName = "A snapshot that frees a large block is written without a flush; the map holds one snapshot of a part, and none after a drop")]
+    public void Frees_memory()
+    {
+        var (memory, pending) = (new ContentMemory(), new PendingBuckets(new BucketPool(1)));
+        pending.Take(Large(1));
+        var one = memory.Bytes;
+        pending.Take(Large(2));
+        Assert.Equal((one, false), (memory.Bytes, pending.TryTake(out _, out _)));
+        Flush(pending, 1);
+
+        pending.Take(Large(3));
+        Assert.Equal(2 * one, memory.Bytes);
+        Assert.True(pending.TryTake(out _, out _));
+        Assert.Equal(one, memory.Bytes);
+
+        pending.Take(Large(4));
+        pending.Drop(First, wasGossiped: false);
+        Assert.Equal(0, memory.Bytes);
+
+        SectionMapProtocol.PartsChanged Large(long stamp) => new(First, [Part(0, stamp, memory, ("s", new byte[ContentMemory.LargeBytes]))]);
+    }
+
+    [Fact(DisplayName = "Gossip omits a part that does not fit into its message, and one that is freed; the bucket keeps the first")]
+    public void Omitted()
+    {
+        var held = new HeldIncarnations();
+        var (bucket, parts) = (Bucket.Empty(held), new List<PartSnapshot>());
+        for (var number = 1; number <= 4; number++)
+        {
+            held.Add(Number(number));
+            parts.Add(Part(1, [.. Enumerable.Range(0, number == 4 ? 1 : 6).Select(page => ($"s{page}", new byte[16_384]))]));
+            bucket = bucket.With(Number(number), parts[^1]);
+        }
+
+        Assert.Equal([Number(1), Number(2), Number(4)], bucket.Gossiped(held).Parts.Keys);
+        Assert.Equal(6, PagesOf(bucket.Parts[Number(3)]).Count);
+        parts[0].Dispose();
+        Assert.Equal([Number(2), Number(3), Number(4)], bucket.Gossiped(held).Parts.Keys);
     }
 
     [Fact(DisplayName = "A second fill after one that was thrown away leaves nothing of the first")]
@@ -81,7 +120,7 @@ public sealed class SectionMapTests
         Assert.Equal("both 07 as of 7", Describe(Flushed(first, pending, Changed(First, 7, ("both", [7])))));
     }
 
-    [Fact(DisplayName = "While content keeps changing a flush takes the buckets that have waited longest, and no more; in a pause it takes all")]
+    [Fact(DisplayName = "A flush takes the buckets that have waited longest, and no more")]
     public void Paced()
     {
         var pending = new PendingBuckets(new BucketPool(1_000));
@@ -94,7 +133,7 @@ public sealed class SectionMapTests
 
         Assert.Equal((10, 10), (first.Count, second.Count));
         Assert.Empty(first.Intersect(second));
-        Assert.Equal(all - 10, Flush(pending, 10).Count);
+        Assert.Equal(all - 10, pending.DirtyCount);
     }
 
     [Fact(DisplayName = "What was dropped leaves the map with the next flush, however much else changes")]
@@ -158,8 +197,8 @@ public sealed class SectionMapTests
         Assert.Equal(isBrought ? 1 : 0, pending.DirtyCount);
     }
 
-    private static SectionMapProtocol.PagesChanged Spread(IncarnationId incarnation, long sequence) =>
-        Changed(incarnation, sequence, [.. Enumerable.Range(0, 500).Select(number => ($"s{number}", (byte[]?)[1]))]);
+    private static SectionMapProtocol.PartsChanged Spread(IncarnationId incarnation, long sequence) =>
+        new(incarnation, [.. Enumerable.Range(0, 200).Select(number => Part(number, sequence, new ContentMemory(), ("s", [1])))]);
 
     private static HashSet<int> Flush(PendingBuckets pending, int bucketsMax)
     {
@@ -174,7 +213,7 @@ public sealed class SectionMapTests
         return written;
     }
 
-    private static Bucket Flushed(Bucket bucket, PendingBuckets pending, params SectionMapProtocol.PagesChanged[] changes)
+    private static Bucket Flushed(Bucket bucket, PendingBuckets pending, params SectionMapProtocol.PartsChanged[] changes)
     {
         foreach (var change in changes)
             pending.Take(change);
@@ -185,7 +224,7 @@ public sealed class SectionMapTests
     }
 
     private static string Describe(Bucket bucket) =>
-        string.Join(", ", bucket.Parts[First].Pages.Select(page => $"{page.Key.Section} {Convert.ToHexString(page.Value.Span)}").Order())
+        string.Join(", ", PagesOf(bucket.Parts[First]).Select(page => $"{page.Section} {Convert.ToHexString(page.Bytes)}"))
         + $" as of {bucket.Parts[First].Stamp}";
 
     [Fact(DisplayName = "20,000 incarnations that came and went leave keys and values where they were")]

@@ -7,7 +7,7 @@ public sealed class PagedMemoryTests
 {
     private const int Page = ContentLimits.PageSizeBytes;
 
-    [Theory(DisplayName = "A large read refers to the section's pages: its parts, its span and its slices are the section's bytes")]
+    [Theory(DisplayName = "A large read is copied into pages: its parts, its span and its slices are the section's bytes")]
     [InlineData(0, 10 * Page)]
     [InlineData(0, (9 * Page) + 5)]
     [InlineData(Page - 1, 5 * Page)]
@@ -16,10 +16,9 @@ public sealed class PagedMemoryTests
     {
         var content = new byte[10 * Page];
         new Random(5).NextBytes(content);
-        var pages = SectionPages.From(content);
         var expected = content.AsMemory(offset, length);
 
-        var read = SectionPages.Read(pages, offset, length);
+        var read = Read(content, offset, length);
         Assert.Equal(length, read.Length);
         Assert.True(ScatteredMemory.PartsOf(read).SelectMany(part => part.ToArray()).SequenceEqual(expected.ToArray()));
         var slice = read[3..^4];
@@ -28,15 +27,22 @@ public sealed class PagedMemoryTests
         Assert.True(read.Span.SequenceEqual(expected.Span));
     }
 
-    [Fact(DisplayName = "What is sent of 64 MiB is read where it lies: no copy of the whole is made")]
+    [Fact(DisplayName = "What is sent of 64 MiB is taken from those pages: no copy of the whole is made")]
     public void No_copy()
     {
-        var pages = SectionPages.From(new byte[64 << 20]);
+        var read = Read(new byte[64 << 20], 0, 64 << 20);
         var space = new byte[ParcelSplitter.PieceMaxBytes];
         var before = GC.GetAllocatedBytesForCurrentThread();
-        var answer = new SessionProtocol.Answer(1, AisStatus.Ok, Body: new SessionProtocol.Data([SectionPages.Read(pages, 0, 64 << 20)]));
+        var answer = new SessionProtocol.Answer(1, AisStatus.Ok, Body: new SessionProtocol.Data([read]));
         var bytes = AnswerPieces.Cut(1, answer, space).Sum(piece => (long)piece.Bytes.Length);
         Assert.InRange(bytes, 64 << 20, (64 << 20) + 100);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
+    }
+
+    private static ReadOnlyMemory<byte> Read(byte[] content, int offset, int length)
+    {
+        var driver = new TableDriver(TableDriver.Attributes(maxSectionSize: 64 << 20));
+        driver.Do(new ContentOp.CreateSection("a", AisTime.End, content));
+        return driver.Table.Read([new("a", offset, length)]).Data[0];
     }
 }

@@ -78,7 +78,7 @@ public sealed class SessionRoomTests
         var list = _driver.ToAgent<Agent.Query>();
         Assert.True(list.Room!.TryReserve(100));
         _driver.FromAgent(new Agent.QueryAnswer(list.Number, new QueryResult.Listed([new SectionId("a"), new SectionId("b")]), list.Room));
-        Assert.Equal(2 * TransitBudgets.IdOverheadBytes, _driver.Room.Iterations.Reserved);
+        Assert.Equal(PackedIds.BytesOf(2, 2), _driver.Room.Iterations.Reserved);
 
         _driver.Send(new Close(handle));
         _driver.FromEntity(new Checkpoint.Actors.Checkpoints.CheckpointProtocol.Done(_driver.ToEntity<Checkpoint.Actors.Checkpoints.CheckpointProtocol.Close>().Number));

@@ -388,7 +388,7 @@ public sealed class SessionStateTests
     private static ulong Iterate(SessionDriver driver, ulong handle, params string[] ids)
     {
         driver.Send(new IterationInitialize(handle, SectionsChosen.Any, 0));
-        driver.FromAgent(new Agent.QueryAnswer(driver.ToAgent<Agent.Query>().Number, new QueryResult.Listed(ids.Select(id => new SectionId(id)).ToList())));
+        driver.FromAgent(new Agent.QueryAnswer(driver.ToAgent<Agent.Query>().Number, new QueryResult.Listed([.. ids.Select(id => new SectionId(id))])));
         return Assert.IsType<IterationOpened>(driver.Answered.Body).Iteration;
     }
 

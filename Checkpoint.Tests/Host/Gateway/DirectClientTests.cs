@@ -101,7 +101,7 @@ public sealed class DirectClientTests : TestKit
     {
         var link = (await ExpectMsgAsync<SessionRegistry.StartLocal>(TimeSpan.FromSeconds(20))).Link;
         link.Opened(TestActor, new SessionRoom(
-            new TransitBudgets(SessionOptions.Defaults.NodeInFlightBytesMax, TimeProvider.System), MemoryWatch.OfProcess(), SessionOptions.Defaults, _ => { }));
+            new TransitBudgets(SessionOptions.Defaults.NodeInFlightBytesMax, TimeProvider.System), MemoryWatch.OfProcess(() => 0), SessionOptions.Defaults, _ => { }));
         link.Direct!.Add(Handle, _checkpoint, OpenFlags.Read | OpenFlags.Write);
         link.Send(new SessionProtocol.Welcome(
             SessionProtocol.Version, new SessionId(Guid.NewGuid()), "node1", _pump.Hosts[0], 1, 1, 64, Profile.Strict));

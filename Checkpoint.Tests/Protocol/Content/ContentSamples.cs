@@ -1,5 +1,6 @@
 using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Protocol.Content;
@@ -35,8 +36,8 @@ internal static class ContentSamples
         ("changes", Encode(writer => SectionCodec.WriteChanges(writer, [new(SectionChangeKind.Written, A, 4, 2), new(SectionChangeKind.Expired, Binary, 0, 0)]))),
         ("section-head", new SectionHead(12, AisTime.End, 1_000).ToArray()),
         ("descriptor", Encode(writer => SectionCodec.WriteDescriptor(writer, new(A, AisTime.End, 3, SectionState.Corrupted, 1_000)))),
-        ("table-chunk", Table().Snapshot().EncodeChunk(0)),
-        ("ephemeral-chunk", Table(Owner).Snapshot().EncodeChunk(0)),
+        ("table-chunk", Table().Snapshot().EncodeChunk(0).ToArray()),
+        ("ephemeral-chunk", Table(Owner).Snapshot().EncodeChunk(0).ToArray()),
         ("bucket", Bucket()),
     ];
 
@@ -50,7 +51,7 @@ internal static class ContentSamples
     private static SectionTable Table(SectionOwner? owner = null)
     {
         var table = new SectionTable(new(CreationFlags.WriteAllReplicas, 100, 0, 4, 100, 10));
-        table.Apply(new ContentOp.CreateSection(A, 9_000, new byte[] { 1, 2, 3 }) { Owner = owner }, 7, 1_000, null);
+        table.Apply(new ContentOp.CreateSection(A, 9_000, new byte[] { 1, 2, 3 }) { Owner = owner }, 7, 1_000);
         return table;
     }
 
@@ -59,9 +60,6 @@ internal static class ContentSamples
         var incarnation = new IncarnationId(new Guid("00112233-4455-6677-8899-aabbccddeeff"));
         var held = new HeldIncarnations();
         held.Add(incarnation);
-        var change = new PartChange();
-        foreach (var page in Table().AllPages().Reverse()) // The codec sorts.
-            change.Set(page, 7, isWhole: true);
-        return BucketCodec.Encode(Checkpoint.Actors.Map.Bucket.Empty(held).With(new Dictionary<IncarnationId, PartChange> { [incarnation] = change }), held);
+        return BucketCodec.Encode(Checkpoint.Actors.Map.Bucket.Empty(held).With(new Dictionary<IncarnationId, PartSnapshot?> { [incarnation] = Table().Snapshot().Parts[0] }), held);
     }
 }

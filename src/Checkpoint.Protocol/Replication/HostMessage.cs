@@ -282,7 +282,7 @@ public abstract record QueryResult
 
     public sealed record Described(CheckpointDescriptor Descriptor) : QueryResult;
 
-    public sealed record Listed(IReadOnlyList<SectionId> Ids) : QueryResult;
+    public sealed record Listed(PackedIds Ids) : QueryResult;
 
     public sealed record SectionsDescribed(IReadOnlyList<SectionDescriptor?> Descriptors) : QueryResult;
 

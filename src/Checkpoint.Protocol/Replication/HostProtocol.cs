@@ -7,5 +7,5 @@ public static class HostProtocol
     /// Releases of one version may be mixed in a cluster, so it is upgraded host by host. To be raised when a host of the release before would not read,
     /// or would take otherwise, what a host of this one says.
     /// </summary>
-    public const int Version = 3;
+    public const int Version = 4;
 }

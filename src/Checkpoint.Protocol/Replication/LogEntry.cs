@@ -15,8 +15,7 @@ public sealed record LogEntry(long Sequence, long View, long Time, LogBody Body)
     public const long OverheadBytes = 128;
 
     /// <summary>
-    /// What a section costs a host besides its bytes and its id: table entry, expiry entry, pages' headers, its place in the map (measured,
-    /// rounded up). Without it empty sections would be free.
+    /// What a section costs a host at most besides its bytes and its id: its header, its index entry and its share of dead records.
     /// </summary>
     public const long SectionOverheadBytes = 512;
 }

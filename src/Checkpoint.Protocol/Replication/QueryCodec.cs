@@ -92,7 +92,7 @@ internal static class QueryCodec
                 break;
             case QueryResult.Listed listed:
                 to.U8(ListTag);
-                to.List(listed.Ids, static (to, id) => to.Section(id));
+                listed.Ids.Write(to);
                 break;
             case QueryResult.SectionsDescribed described:
                 to.U8(DescribeSectionsTag);
@@ -118,7 +118,7 @@ internal static class QueryCodec
             RefusedTag => new QueryResult.Refused(from.Status(), from.OptionalText(), from.I32()),
             ReadTag => new QueryResult.Read(from.List(4, static (ref from) => from.Bytes())),
             DescribeTag => new QueryResult.Described(new CheckpointDescriptor(from.Attributes(), from.I32(), from.I64())),
-            ListTag => new QueryResult.Listed(from.List(2, static (ref from) => from.Section())),
+            ListTag => new QueryResult.Listed(PackedIds.Read(ref from)),
             DescribeSectionsTag => new QueryResult.SectionsDescribed(from.List(1, static (ref from) => ReadOptional(ref from))),
             SynchronizeTag => new QueryResult.Synchronized(),
             OwnerTag => new QueryResult.OwnerFound(from.Owner()),

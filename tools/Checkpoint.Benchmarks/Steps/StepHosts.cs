@@ -1,5 +1,4 @@
 using System.Buffers;
-using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Replication.Links;
 using Checkpoint.Protocol;
@@ -37,7 +36,7 @@ internal sealed class StepHosts
     {
         _hosts = [.. Enumerable.Range(0, hosts).Select(index => new HostId($"host{index}:1", 100 + index))];
         _machines = [.. _hosts.Select((host, index) => new HostMachine(
-            host, Options, (ulong)index + 1, new MapCapacity(BucketPool.ForQuota(Options.BytesMax))))];
+            host, Options, (ulong)index + 1))];
         (_out, _in) = (new OutgoingLink[hosts, hosts], new IncomingLink[hosts, hosts]);
         for (var from = 0; from < hosts; from++)
             for (var to = 0; to < hosts; to++)

@@ -16,7 +16,7 @@ public sealed class SimHost
     {
         (Id, Slot, Shown) = (id, slot, shown);
         (_startedAt, _clockBase, _clockRate) = (world.Time, clockBase, clockRate);
-        Machine = new HostMachine(id, options, seed, clocks: Clocks, shown: shown?.Sections);
+        Machine = new HostMachine(id, options, seed, SimMap.NewMemory(), clocks: Clocks, shown: shown?.Sections);
         Clock = new HostClock(this, world);
         Gate = new MachineGate(Machine, Clock);
     }

@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 using static Checkpoint.Simulation.SimProfile;
@@ -75,12 +76,12 @@ public sealed class SimOwners(SimWorld world)
             Fail("never answered", $"{_sessions.Count(session => !session.IsQuiet)} sessions still wait");
         world.RunUntil(world.Time + Second);
         foreach (var (host, replica) in hosts.SelectMany(host => host.Machine.Replicas.All.Select(replica => (host, replica))))
-            foreach (var section in replica.Table!.Sections.Values.Where(section => section.Owner is not null))
-                if (SessionOf(section.Owner!) is not { IsEnded: false, Host.IsAlive: true })
-                    Fail("left behind", $"{host.Id} holds {section.Id} of {replica.Name}, and {section.Owner} is no more");
+            foreach (var id in replica.Table!.Select(SectionsChosen.Any, 0))
+                if (replica.Table!.Outline(id)?.Owner is { } owner && SessionOf(owner) is not { IsEnded: false, Host.IsAlive: true })
+                    Fail("left behind", $"{host.Id} holds {id} of {replica.Name}, and {owner} is no more");
         foreach (var session in _sessions.Where(session => session is { IsEnded: false, Host.IsAlive: true }))
             foreach (var (checkpoint, section) in session.Created.Where(created => created.Checkpoint is { MayBeLost: false, WasDeletionAsked: false }))
-                if (hosts.Any(host => host.Machine.Replicas.Peek(checkpoint.Incarnation)!.Table!.Find(section)?.Owner?.Session != session.Id))
+                if (hosts.Any(host => host.Machine.Replicas.Peek(checkpoint.Incarnation)!.Table!.Outline(section)?.Owner?.Session != session.Id))
                     Fail("lost", $"{session.Id} lives on {session.Host.Id} and has lost {section} of {checkpoint}");
     }
 

@@ -34,6 +34,7 @@ public sealed partial class SimWorld
     /// <summary>Sixteen million events, and nine minutes.</summary>
     private const int OrderBits = 24;
 
+    private readonly SimMap _map;
     private ulong _lastReadId;
     /// <summary>Moments, and for events of one moment the order in which they were asked for.</summary>
     private readonly PriorityQueue<int, long> _events = new();
@@ -52,6 +53,7 @@ public sealed partial class SimWorld
     {
         (Seed, Profile, Random) = (seed, profile, new SimRandom(seed));
         (Checker, Owners, Counters, Names) = (new SimChecker(this), new SimOwners(this), new SimCounters(this), new SimNames(this));
+        _map = new SimMap(Checker);
         for (var slot = 0; slot < profile.Hosts; slot++)
             Start(slot, Random.Between(0, 200) * Millisecond);
     }
@@ -297,6 +299,9 @@ public sealed partial class SimWorld
                 Checker.OnEnded(host);
                 Names.OnEnded(host);
                 At(Random.Between(5, 50) * Millisecond, () => Crash(host));
+                break;
+            case MachineOutput.Map map:
+                _map.Take(host, map.Message);
                 break;
             case MachineOutput.Log log:
                 Trace?.Add($"{Time / 1000,10} {host.Id} LOG {log.Text}");

@@ -51,7 +51,7 @@ internal sealed class AgentHost : IAsyncDisposable
         var neighbours = new AgentNeighbours(system.ActorOf(Props.Create(() => new Journal(rows))), system.ActorOf(Props.Create(() => new Ear(Map))));
         var machine = new MachineGate(new HostMachine(Id, Options with { ContentFault = Faults.Throw }, (ulong)Id.Uid), _clock);
         var options = AgentOptions.From(CheckpointReference.Defaults()) with { OwnsProcess = false };
-        Agent = system.ActorOf(Props.Create(() => new Parent(ReplicaAgent.Props(machine, Id, _clock, options, neighbours, Faults, MemoryWatch.OfProcess(), sockets))), "checkpoint")
+        Agent = system.ActorOf(Props.Create(() => new Parent(ReplicaAgent.Props(machine, Id, _clock, options, neighbours, Faults, MemoryWatch.OfProcess(() => 0), sockets))), "checkpoint")
             .Ask<IActorRef>("agent").Result;
         Agent.Tell(ReplicaAgent.HasArrived.Instance);
     }

@@ -48,8 +48,8 @@ public sealed class ReplicaAgentTests
         Assert.Equal([7], await a.ReadAsync(checkpoint, Section));
         foreach (var host in new[] { a, b })
         {
-            var batch = await host.Map.OfAsync<SectionMapProtocol.Batch>(batch => batch.Messages.OfType<SectionMapProtocol.PagesChanged>().Any());
-            Assert.Equal(checkpoint, batch.Messages.OfType<SectionMapProtocol.PagesChanged>().First().Incarnation);
+            var batch = await host.Map.OfAsync<SectionMapProtocol.Batch>(batch => batch.Messages.OfType<SectionMapProtocol.PartsChanged>().Any());
+            Assert.Equal(checkpoint, batch.Messages.OfType<SectionMapProtocol.PartsChanged>().First().Incarnation);
         }
 
         var figures = await b.AskAsync<AgentFigures>((number, _) => new GetAgentFigures(number));

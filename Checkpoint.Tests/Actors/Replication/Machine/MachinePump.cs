@@ -1,5 +1,5 @@
-using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Actors.Replication;
@@ -38,11 +38,11 @@ internal sealed class MachinePump
         MachineOptions? options = null,
         int? members = null,
         Func<int, MachineOptions>? optionsOf = null,
-        IReadOnlyList<MapCapacity>? maps = null,
+        IReadOnlyList<ContentMemory>? memories = null,
         IReadOnlyList<ShownSections>? shown = null)
     {
         Hosts = [.. Enumerable.Range(0, hosts).Select(index => new HostId($"host{index}:1", 100 + index))];
-        Machines = [.. Hosts.Select((host, index) => new HostMachine(host, optionsOf?.Invoke(index) ?? options ?? Options, (ulong)index + 1, maps?[index], shown: shown?[index]))];
+        Machines = [.. Hosts.Select((host, index) => new HostMachine(host, optionsOf?.Invoke(index) ?? options ?? Options, (ulong)index + 1, memories?[index] ?? new() { IsPoisoned = true }, shown: shown?[index]))];
         Gates = [.. Machines.Select((machine, index) => new MachineGate(machine, new PumpClock(this, host: index)))];
         Join(Hosts[..(members ?? hosts)]);
     }

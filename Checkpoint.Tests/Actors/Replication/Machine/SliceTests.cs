@@ -1,6 +1,6 @@
 using Checkpoint.Actors.Content;
-using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Actors.Content;
 
@@ -202,34 +202,32 @@ public sealed class SliceTests
         }
     }
 
-    [Theory(DisplayName = "A newcomer's table is made in slices; one that a new view throws away gives back its room in the map")]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Newcomer(bool isThrownAway)
+    [Fact(DisplayName = "A newcomer's table that a new view throws away gives back its memory")]
+    public void Newcomer()
     {
-        MapCapacity[] maps = [.. Enumerable.Range(0, 3).Select(_ => new MapCapacity(BucketPool.ForQuota(MachinePump.Options.BytesMax)))];
-        var (pump, checkpoint) = Filled(3, CreationFlags.WriteAllReplicas, members: 2, maps);
-        var (slices, fillings) = (0, new HashSet<object>());
+        ContentMemory[] memories = [new(), new(), new()];
+        var (pump, checkpoint) = Filled(3, CreationFlags.WriteAllReplicas, members: 2, memories);
+        pump.Give(0, new ReplicaAgentProtocol.Change(
+            pump.NextNumber(), checkpoint, new SessionId(new Guid(1, 0, 0, new byte[8])), 7,
+            new ContentOp.Write([.. Ids.Select(id => new WriteElement(id, 0, new byte[200]))]), pump.Now + AisTime.NanosecondsPerSecond));
+        pump.Pass(TimeSpan.FromSeconds(0.5));
+        (long Before, long After)? thrownAway = null;
         pump.Stepped = (host, _) =>
         {
-            if (host != 2 || pump.Machines[2].Replicas.Find(checkpoint)?.Job is not FillJob job)
+            if (thrownAway is not null || host != 2 || pump.Machines[2].Replicas.Find(checkpoint) is not { Fill: { Taken: 1, IsComplete: false } } replica)
                 return;
-            slices++;
-            fillings.Add(job);
-            if (isThrownAway && fillings.Count == 1 && slices == 5)
-                pump.Machines[2].Replicas.Find(checkpoint)!.Empty(); // As START does with what is not full.
+            var before = memories[2].Bytes;
+            replica.Empty(); // As START does with what is not full.
+            thrownAway = (before, memories[2].Bytes);
         };
 
         pump.Announce(pump.Hosts);
         pump.Pass(TimeSpan.FromSeconds(2));
-        if (isThrownAway)
-            pump.CutOff.Add(1);
+        pump.CutOff.Add(1);
         pump.Pass(TimeSpan.FromSeconds(2));
 
-        Assert.Equal(isThrownAway ? 2 : 1, fillings.Count);
-        Assert.InRange(slices, Count / MachinePump.Options.BatchMax, 3 * Count / MachinePump.Options.BatchMax);
-        Assert.Equal(2L * Count, pump.Status(2, checkpoint).BytesUsed);
-        Assert.Equal(maps[0].UsedBytes, maps[2].UsedBytes);
+        Assert.True(thrownAway is { Before: > 100_000, After: 0 }, $"{thrownAway}");
+        Assert.Equal(Count * 200L, pump.Status(2, checkpoint).BytesUsed);
     }
 
     private static SectionId[] Ids { get; } = [.. Enumerable.Range(0, Count).Select(index => new SectionId($"s{index}"))];
@@ -237,9 +235,9 @@ public sealed class SliceTests
     private static ReadElement[] All { get; } = [.. Ids.Select(id => new ReadElement(id, 0, 1))];
 
     private static (MachinePump Pump, IncarnationId Checkpoint) Filled(
-        int hosts, CreationFlags flags, int? members = null, IReadOnlyList<MapCapacity>? maps = null)
+        int hosts, CreationFlags flags, int? members = null, IReadOnlyList<ContentMemory>? memories = null)
     {
-        var pump = new MachinePump(hosts, members: members, maps: maps);
+        var pump = new MachinePump(hosts, members: members, memories: memories);
         var checkpoint = pump.Create(0, Attributes with { Flags = flags });
         foreach (var id in Ids)
             pump.Give(0, new ReplicaAgentProtocol.Change(

@@ -12,7 +12,7 @@ public sealed class ReplicasTests
     public void By_name() => Gen.Select(Gen.Int[0, 4], Gen.Int[0, 19], Gen.Bool).Array[0, 60].Sample(steps =>
     {
         var context = new MachineContext(Host, MachinePump.Options, 1);
-        var replicas = new Replicas(context, map: null);
+        var replicas = new Replicas(context, new());
         foreach (var (name, number, isForGood) in steps)
         {
             var id = new IncarnationId(new Guid(number, 0, 0, new byte[8]));
@@ -31,7 +31,7 @@ public sealed class ReplicasTests
     public void Tombstones_end()
     {
         var context = new MachineContext(Host, MachinePump.Options, 1);
-        var dropped = new Replicas(context, map: null).Dropped;
+        var dropped = new Replicas(context, new()).Dropped;
         var (first, second) = (new IncarnationId(Guid.NewGuid()), new IncarnationId(Guid.NewGuid()));
         var time = MachinePump.Options.TombstoneTime;
         dropped.Add(first);

@@ -23,10 +23,10 @@ public sealed class ShownRaceTests
         for (var version = 1; version <= Versions; version++)
         {
             var table = new SectionTable(Attributes, 0);
-            table.Apply(new ContentOp.CreateSection(id, AisTime.End, Content(version)), 1, 0, null);
+            table.Apply(new ContentOp.CreateSection(id, AisTime.End, Content(version)), 1, 0);
             shown.Sections.Hide(checkpoint, new ContentOp.DeleteSection(id));
             Volatile.Write(ref acknowledged, version);
-            shown.Sections.Show(checkpoint, id.Bytes.Span, table.Find(id)!, Attributes.MaxSectionSize);
+            shown.Sections.Show(checkpoint, id.Bytes.Span, table.Find(id.Bytes.Span), Attributes.MaxSectionSize);
         }
 
         Assert.All(await Task.WhenAll(readers), found => Assert.True(found > 0, "nothing was ever read"));

@@ -35,7 +35,7 @@ public sealed class AnswerTests
     {
         var pump = new MachinePump(2);
         var checkpoint = pump.Create(0, Synchronous with { Flags = CreationFlags.WriteActiveReplica });
-        for (var section = 0; section < 10; section++)
+        for (var section = 0; section < 50; section++)
             Assert.Equal(AisStatus.Ok, pump.Change(0, checkpoint, new ContentOp.CreateSection(new SectionId($"s{section}"), AisTime.End, new byte[200])).Status);
         var account = new ByteBudget("of answers", 1 << 20, new MachinePump.PumpClock(pump)).Open(300, _ => { });
 

@@ -1,0 +1,38 @@
+using Checkpoint.Actors.Map;
+
+namespace Checkpoint.Actors.Replication;
+
+/// <content>When the section map gets snapshots of the tables.</content>
+internal sealed partial class Replicas
+{
+    /// <summary>The replicas with changes that the map lacks, and when it gets them.</summary>
+    private readonly Dictionary<Replica, long> _mapDueAt = [];
+
+    /// <summary>With each heartbeat. A table in the middle of an update has its turn when that is applied.</summary>
+    public void TellMap()
+    {
+        foreach (var (replica, dueAt) in _mapDueAt)
+            if (context.Now >= dueAt && !replica.IsPublishing)
+                TellMap(replica);
+    }
+
+    /// <summary>Between two updates.</summary>
+    private void NoteForMap(Replica replica)
+    {
+        if (!_mapDueAt.TryAdd(replica, context.Now + context.Options.MapInterval) && context.Now >= _mapDueAt[replica])
+            TellMap(replica);
+    }
+
+    private void TellMap(Replica replica)
+    {
+        _mapDueAt.Remove(replica);
+        if (replica.Table is { Store: { HasChanges: true } store })
+            context.Out(new MachineOutput.Map(new SectionMapProtocol.PartsChanged(replica.Id, store.TakeChanges())));
+    }
+
+    private void TakeFromMap(Replica replica)
+    {
+        _mapDueAt.Remove(replica);
+        context.Out(new MachineOutput.Map(new SectionMapProtocol.Dropped(replica.Id)));
+    }
+}

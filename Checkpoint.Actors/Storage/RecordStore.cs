@@ -1,0 +1,153 @@
+using System.Numerics;
+
+namespace Checkpoint.Actors.Storage;
+
+/// <summary>
+/// The records of one table, spread over parts by linear hashing: one part is split or merged at a time, so no update moves more than a few of them.
+/// The number of parts depends on the order of updates alone, so it is the same on all hosts. For one thread.
+/// </summary>
+internal sealed class RecordStore(ContentMemory memory)
+{
+    /// <summary>Parts are merged when they have shrunk to one in so many of <see cref="ContentMemory.PartBytes"/>.</summary>
+    private const int MergeDivisor = 4;
+
+    /// <summary>More parts are freed by another thread: each takes a system call.</summary>
+    private const int FreedAtOnceMax = 64;
+
+    private List<TablePart> _parts = [new(memory, 0)];
+    private List<TablePart>? _changed;
+    private long _liveBytes;
+
+    public IReadOnlyList<TablePart> Parts => _parts;
+
+    /// <summary>The update that is being applied. It stamps the parts that change.</summary>
+    public long Sequence { get; set; }
+
+    /// <summary>Told of both parts after a split or a merge.</summary>
+    public Action<TablePart>? Reshaped { get; set; }
+
+    /// <value>Records.</value>
+    public long Count => _parts.Sum(part => (long)part.Count);
+
+    public bool HasChanges => _changed is not null;
+
+    public TablePart PartOf(RecordKey key) => _parts[NumberOf(key.Hash, _parts.Count)];
+
+    public PageRecord Find(RecordKey key) => PartOf(key).Find(key);
+
+    /// <summary>Of the part that has a hash, in a table of so many parts.</summary>
+    public static int NumberOf(uint hash, int parts)
+    {
+        var range = BitOperations.RoundUpToPowerOf2((uint)parts);
+        var number = hash & (range - 1);
+        return (int)(number < parts ? number : number - (range / 2));
+    }
+
+    /// <summary>Makes or changes a record. Neither span may lie in the store.</summary>
+    /// <param name="length">Of its value afterwards. Bytes that neither span covers stay, and new ones are zeros.</param>
+    /// <param name="front">Goes to the start of the value.</param>
+    /// <param name="at">Where <paramref name="data"/> goes.</param>
+    public void Write(RecordKey key, int length, ReadOnlySpan<byte> front, int at, ReadOnlySpan<byte> data)
+    {
+        var part = PartOf(key);
+        var before = part.LiveBytes;
+        var value = part.Edit(key, length, isKept: front.Length + data.Length < length);
+        front.CopyTo(value);
+        data.CopyTo(value[at..]);
+        Settle(part, before);
+    }
+
+    public void Remove(RecordKey key)
+    {
+        var part = PartOf(key);
+        var before = part.LiveBytes;
+        part.Remove(key);
+        if (part.LiveBytes != before)
+            Settle(part, before);
+    }
+
+    /// <summary>For a state transfer, which brings the parts in their order.</summary>
+    public TablePart Restore(int number, long stamp, int records, int bytes)
+    {
+        if (number > 0)
+            _parts.Add(new(memory, number));
+        var part = _parts[number];
+        part.Reserve(records, bytes);
+        _liveBytes += bytes;
+        if (stamp > 0 || records > 0)
+            Note(part);
+        part.Stamp = stamp;
+        return part;
+    }
+
+    /// <summary>The parts that have changed since the last call. One that was merged into another is empty.</summary>
+    public PartSnapshot[] TakeChanges()
+    {
+        Dictionary<int, TablePart> newest = []; // A number that was merged away may have been split off again.
+        foreach (var part in _changed ?? [])
+            (newest[part.Number], part.IsChanged) = (part, false);
+        _changed = null;
+        return [.. newest.Values.Select(part => part.Snapshot())];
+    }
+
+    /// <summary>Frees what no snapshot holds. The store is empty afterwards.</summary>
+    public void Release()
+    {
+        var parts = _parts;
+        (_parts, _changed, _liveBytes) = ([new(memory, 0)], null, 0);
+        if (parts.Count <= FreedAtOnceMax)
+            Release(parts);
+        else
+            ThreadPool.UnsafeQueueUserWorkItem(Release, parts, preferLocal: false);
+    }
+
+    private static void Release(List<TablePart> parts) => parts.ForEach(static part => part.Release());
+
+    /// <summary>The bit of the hash by which a part differs from the one that it was split from.</summary>
+    private static uint BitOf(int number) => 1u << BitOperations.Log2((uint)number);
+
+    private void Settle(TablePart part, int bytesBefore)
+    {
+        _liveBytes += part.LiveBytes - bytesBefore;
+        Note(part);
+        part.Compact();
+        while (_liveBytes > (long)_parts.Count * memory.PartBytes && _parts.Count < memory.PartsMax)
+            Split();
+        while (_liveBytes < (long)(_parts.Count - 1) * memory.PartBytes / MergeDivisor)
+            Merge();
+    }
+
+    private void Split()
+    {
+        var number = _parts.Count;
+        var (source, added) = (_parts[number - (int)BitOf(number)], new TablePart(memory, number));
+        source.MoveTo(added, BitOf(number));
+        _parts.Add(added);
+        NoteBoth(source, added);
+    }
+
+    private void Merge()
+    {
+        var last = _parts[^1];
+        var target = _parts[last.Number - (int)BitOf(last.Number)];
+        last.MoveTo(target, bits: 0);
+        _parts.RemoveAt(last.Number);
+        NoteBoth(target, last);
+    }
+
+    private void NoteBoth(TablePart one, TablePart other)
+    {
+        Note(one);
+        Note(other);
+        Reshaped?.Invoke(one);
+        Reshaped?.Invoke(other);
+    }
+
+    private void Note(TablePart part)
+    {
+        part.Stamp = Sequence;
+        if (!part.IsChanged)
+            (_changed ??= []).Add(part);
+        part.IsChanged = true;
+    }
+}
