@@ -30,7 +30,18 @@ public sealed class ContentMemory
     /// <exception cref="OutOfMemoryException">The system has none.</exception>
     internal unsafe byte* Allocate(int bytes)
     {
-        var block = (byte*)NativeMemory.Alloc((nuint)bytes);
+        byte* block;
+        try
+        {
+            block = (byte*)NativeMemory.Alloc((nuint)bytes);
+        }
+        catch (OutOfMemoryException)
+        {
+            // Under a limit of the process, the collector may hold what is missing as garbage. It would do the same for an allocation of its own.
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            block = (byte*)NativeMemory.Alloc((nuint)bytes);
+        }
+
         if (IsPoisoned)
             NativeMemory.Fill(block, (nuint)bytes, Poison);
         return block;

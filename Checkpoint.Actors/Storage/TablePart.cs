@@ -101,8 +101,16 @@ internal sealed class TablePart(ContentMemory memory, int number)
     /// <summary>After a change: gives up a block of which too much is dead.</summary>
     public void Compact()
     {
-        if (DeadBytes > LiveBytes / SlackDivisor)
+        if (DeadBytes <= LiveBytes / SlackDivisor)
+            return;
+        try
+        {
             Rebuild(Count, LiveBytes);
+        }
+        catch (OutOfMemoryException)
+        {
+            // The part is whole as it is, and its next change tries again. A deletion must not fail for want of memory.
+        }
     }
 
     /// <summary>Makes room for so many more.</summary>
@@ -194,7 +202,7 @@ internal sealed class TablePart(ContentMemory memory, int number)
         Appended(record.Size);
     }
 
-    /// <summary>A large block gets room to double: pages that were never written cost nothing.</summary>
+    /// <summary>A large block gets more room: pages that were never written are not resident.</summary>
     private void Rebuild(int records, int bytes)
     {
         if (records == 0)
@@ -204,7 +212,7 @@ internal sealed class TablePart(ContentMemory memory, int number)
         }
 
         var slots = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(SlotsMin, (records * 3 / 2) + 1));
-        var room = bytes >= ContentMemory.LargeBytes ? bytes : bytes / SlackDivisor;
+        var room = bytes >= ContentMemory.LargeBytes ? bytes / 2 : bytes / SlackDivisor;
         var block = new ContentBlock(memory, checked((slots * sizeof(int)) + bytes + room)) { Used = slots * sizeof(int) };
         var old = _block;
         var moved = Records;

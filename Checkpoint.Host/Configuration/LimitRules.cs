@@ -29,7 +29,7 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
     /// <summary>The runtime, Akka and the journal.</summary>
     public const long OwnBytes = 192L << 20;
 
-    /// <summary>Table, map and messages on their way, for each byte of <c>memory-max</c>.</summary>
+    /// <summary>Tables, snapshots and messages on their way, for each byte of <c>memory-max</c>.</summary>
     public const int MemoryFactor = 3;
 
     /// <summary>Requests and answers.</summary>

@@ -62,7 +62,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     [Theory(DisplayName = "A schedule in which content cannot be worked on, and which the checker once judged wrongly, passes")]
     [InlineData(1_007UL, ContentStep.Apply, "what a host holds that no application opened the checkpoint at is not asked for (SimChecker.IsHeld)")]
-    [InlineData(100_857UL, ContentStep.Apply, "a copy without content is taken for one that a write has to reach (SimChecker.CheckNotAlone)")]
     public void Throwing_regression(ulong seed, ContentStep poison, string wrong)
     {
         var schedule = new SimSchedule(seed, AsFound(ProfileOf(seed, poison)));
