@@ -18,7 +18,7 @@ public sealed record PeerRow(string Name, PeerClient Client, PeerOperation Opera
         new("c-async-1k-1", PeerClient.C, PeerOperation.AsyncWrite, 1024, 1),
         new("c-read-1k-1", PeerClient.C, PeerOperation.Read, 1024, 1),
         new("c-read-1k-8", PeerClient.C, PeerOperation.Read, 1024, 8),
-        new("c-read-16k-1", PeerClient.C, PeerOperation.UncachedRead, 16 * 1024, 1),
+        new("c-read-32k-1", PeerClient.C, PeerOperation.UncachedRead, 32 * 1024, 1),
         new("c-mix-1k-8", PeerClient.C, PeerOperation.Mix, 1024, 8),
         new("net-sync-1k-1", PeerClient.DotNet, PeerOperation.SyncWrite, 1024, 1),
         new("net-sync-1k-64", PeerClient.DotNet, PeerOperation.SyncWrite, 1024, 64),

@@ -34,8 +34,11 @@ public sealed class PeerTrial(PeerOptions options, TextWriter progress)
         }
     }
 
+    /// <summary>Not Valkey where many WAITs stand on one connection: it takes more than a minute to answer them.</summary>
     private IEnumerable<PeerService> ServicesOf(PeerRow row) =>
-        options.ValkeyServer is not null && row.Services.Contains(PeerService.Redis) ? row.Services.Append(PeerService.Valkey) : row.Services;
+        options.ValkeyServer is not null && row.Services.Contains(PeerService.Redis) && !row.Services.Contains(PeerService.RedisPool)
+            ? row.Services.Append(PeerService.Valkey)
+            : row.Services;
 
     private async Task<PeerReport> MeasureAsync(IReadOnlyList<TrialHost> hosts, Func<PeerService, RedisServers> serversOf, CancellationToken cancel)
     {

@@ -11,6 +11,9 @@ public sealed class RedisConnection : IPeerConnection
 {
     private const int WaitMilliseconds = 5000;
 
+    /// <summary>Redis 7 can take 100 ms for a WAIT that stood behind another one, and 64 of them stand on one connection.</summary>
+    private const int QueueMilliseconds = 60_000;
+
     private readonly IReadOnlyList<ConnectionMultiplexer> _multiplexers;
     private readonly IReadOnlyList<RedisKey> _keys;
 
@@ -18,7 +21,7 @@ public sealed class RedisConnection : IPeerConnection
 
     public static async Task<RedisConnection> ConnectAsync(int port, string name, int keys, int multiplexers)
     {
-        var options = new ConfigurationOptions { EndPoints = { { "127.0.0.1", port } } };
+        var options = new ConfigurationOptions { EndPoints = { { "127.0.0.1", port } }, AsyncTimeout = QueueMilliseconds };
         return new RedisConnection(
             await Task.WhenAll(Enumerable.Range(0, multiplexers).Select(_ => ConnectionMultiplexer.ConnectAsync(options))),
             [.. Enumerable.Range(0, keys).Select(key => (RedisKey)string.Create(CultureInfo.InvariantCulture, $"{name}-{key}"))]);
