@@ -36,7 +36,7 @@ public sealed class PeerTrial(PeerOptions options, TextWriter progress)
 
     /// <summary>Not Valkey where many WAITs stand on one connection: it takes more than a minute to answer them.</summary>
     private IEnumerable<PeerService> ServicesOf(PeerRow row) =>
-        options.ValkeyServer is not null && row.Services.Contains(PeerService.Redis) && !row.Services.Contains(PeerService.RedisPool)
+        options.ValkeyServer is not null && row.Services.Contains(PeerService.Redis) && row is not { Client: PeerClient.DotNet, Clients: > 1, Operation: not PeerOperation.Memory }
             ? row.Services.Append(PeerService.Valkey)
             : row.Services;
 
