@@ -7,6 +7,7 @@ using Checkpoint.Host.Doctor;
 using Checkpoint.Host.Lifecycle;
 using Checkpoint.Host.Logging;
 using Checkpoint.Host.Metrics;
+using Checkpoint.Host.Store;
 using Checkpoint.Protocol;
 
 CollectorSettings.Apply();
@@ -15,6 +16,14 @@ var orders = new HostOrders();
 HostSignals.Install(orders);
 NativeHeap.Bound();
 PoolThreads.StartAll();
+if (args is ["--dump-store", var store])
+{
+    if (StoreDump.Write(store, Console.OpenStandardOutput()) is not { } failure)
+        return ExitCode.Left;
+    ProcessEnd.Say(failure);
+    return ExitCode.StartFailed;
+}
+
 var config = new Option<FileInfo>("--config") { Description = "the node's HOCON file, as hocon/node1.conf", Required = true };
 var set = new Option<string[]>("--set") { Description = "key=value: overrides the file; may be given several times", DefaultValueFactory = _ => [] };
 var check = new Option<bool>("--check") { Description = "only say what is wrong with the configuration: exit code 0 or 2" };

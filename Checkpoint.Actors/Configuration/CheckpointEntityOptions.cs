@@ -9,6 +9,9 @@ public sealed record CheckpointEntityOptions
     /// <value>From 0 s to 10 min.</value>
     public required TimeSpan ReattachGrace { get; init; }
 
+    /// <value>From 0 s to 1 day.</value>
+    public TimeSpan RestoreGrace { get; init; }
+
     /// <value>1 ms to 10 s.</value>
     public required TimeSpan RetryInterval { get; init; }
 
@@ -51,6 +54,7 @@ public sealed record CheckpointEntityOptions
         var options = new CheckpointEntityOptions
         {
             ReattachGrace = reader.Duration("entity.reattach-grace", TimeSpan.Zero, TimeSpan.FromMinutes(10)),
+            RestoreGrace = reader.Duration("store.restore-grace", TimeSpan.Zero, TimeSpan.FromDays(1)),
             RetryInterval = reader.Duration("entity.retry-interval", TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(10)),
             RecheckInterval = reader.Duration("entity.recheck-interval", TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(10)),
             AgentPatience = reader.Duration("entity.agent-patience", TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1)),

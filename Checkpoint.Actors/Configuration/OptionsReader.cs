@@ -52,6 +52,21 @@ public sealed class OptionsReader(Config root, List<string> faults, string block
         return words[0];
     }
 
+    /// <summary>A list of texts, none of them empty.</summary>
+    public IReadOnlyList<string> Texts(string key, int countMax)
+    {
+        _keysRead.Add(key);
+        if (IsInFaultyBlock(key) || root.GetValue($"{block}.{key}") is not { } value)
+            return [];
+        if (!ConfigKeys.IsList(value) || value.GetArray().Any(item => item.IsObject() || ConfigKeys.IsList(item) || string.IsNullOrEmpty(item.GetString())))
+            Fault(key, "must be a list of texts that are not empty, as [\"orders-*\"]");
+        else if (value.GetArray().Count > countMax)
+            Fault(key, $"has {value.GetArray().Count} items, must have at most {countMax}");
+        else
+            return [.. value.GetArray().Select(item => item.GetString())];
+        return [];
+    }
+
     public bool Switch(string key) => OneOf(key, "off", "on", "false", "true") is "on" or "true";
 
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max)

@@ -29,6 +29,8 @@ public static class OwnKeys
 
     private static void Check(HoconValue value, HoconValue known, string path, List<string> names, List<string> faults)
     {
+        if (ConfigKeys.IsList(known))
+            return; // Its reader says what is wrong with it.
         if (!known.IsObject())
         {
             if (value.IsObject() || ConfigKeys.IsList(value))

@@ -66,6 +66,14 @@ public sealed class SectionTable
     /// <summary>Null when the section is absent.</summary>
     public SectionOutline? Outline(SectionId id) => Find(id.Bytes.Span) is { Exists: true } section ? section.Outline : null;
 
+    /// <summary>Of all sections, in no order. The table must not change meanwhile.</summary>
+    public IEnumerable<SectionId> Ids()
+    {
+        using var lister = new SectionLister(this, SectionsChosen.Any, 0, null);
+        lister.Step(long.MaxValue);
+        return lister.Ids;
+    }
+
     /// <param name="id">The bytes of an id.</param>
     public Section Find(ReadOnlySpan<byte> id) => new(Store, new(id));
 
@@ -154,6 +162,13 @@ public sealed class SectionTable
         if (sequence <= Sequence)
             throw new BrokenOrderException($"Update {sequence} comes after update {Sequence}.");
         Store.Sequence = sequence;
+    }
+
+    /// <summary>A restored table goes on from a later sequence. It cannot tell what changed before that.</summary>
+    internal void ContinueAt(long sequence)
+    {
+        Advance(sequence);
+        _filledAt = sequence;
     }
 
     /// <summary>At most <paramref name="max"/> sections whose time has come. They stay until an ordered update expires them.</summary>

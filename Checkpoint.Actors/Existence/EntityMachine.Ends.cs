@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 using static Checkpoint.Actors.Existence.CheckpointEvents;
 
@@ -9,6 +10,20 @@ namespace Checkpoint.Actors.Existence;
 /// </summary>
 internal sealed partial class EntityMachine
 {
+    /// <summary>Until then nothing of a restored checkpoint is deleted for its retention or for openers that are gone: its programs may still be starting.</summary>
+    private long _restoreGraceEnd = long.MinValue;
+
+    private bool IsInRestoreGrace => _now < _restoreGraceEnd;
+
+    private void NoteRestore(ReplicaAgentProtocol.Live live)
+    {
+        var grace = AisTime.FromTimeSpan(_options.RestoreGrace);
+        _restoreGraceEnd = long.MinValue;
+        foreach (var held in live.Held)
+            if (held.State.RestoredAt != 0 && held.State.RestoredAt + grace - _wall is > 0 and var left)
+                _restoreGraceEnd = Math.Max(_restoreGraceEnd, _now + Math.Min(left, grace));
+    }
+
     private void Await(IncarnationId incarnation, long since) => _awaitedSince[incarnation] = Math.Max(since, _awaitedSince.GetValueOrDefault(incarnation, since));
 
     private void AwaitNobody(IncarnationId incarnation)
@@ -33,6 +48,7 @@ internal sealed partial class EntityMachine
     /// </summary>
     private IReadOnlyList<IEvent> Spared(IReadOnlyList<IEvent> rows) => [.. rows.SelectMany(row => row switch
     {
+        Deleted { Reason: DeletionReason.Closed } closed when IsInRestoreGrace && _awaitedSince.ContainsKey(closed.Incarnation) && !State.Lives[closed.Incarnation].Unlinked => [],
         Deleted deleted when _awaitedSince.ContainsKey(deleted.Incarnation) => Hidden(State.Lives[deleted.Incarnation], deleted),
         ClosedLast closed when _awaitedSince.ContainsKey(closed.Incarnation) => [],
         _ => [row],
@@ -69,5 +85,5 @@ internal sealed partial class EntityMachine
         return _inFlight.Count > 0;
     }
 
-    private IReadOnlyList<IEvent> RetentionEnds() => _inFlight.Count > 0 ? [] : Spared(State.DecideRetentionEnds(_now).Events);
+    private IReadOnlyList<IEvent> RetentionEnds() => _inFlight.Count > 0 || IsInRestoreGrace ? [] : Spared(State.DecideRetentionEnds(_now).Events);
 }

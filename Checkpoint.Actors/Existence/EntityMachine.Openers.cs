@@ -50,9 +50,9 @@ internal sealed partial class EntityMachine
         if (_termSeen > State.Term && !State.IsAbsent)
             yield return (long.MinValue, RaiseTerm);
         yield return (_recheckAt, Recheck);
-        yield return (Math.Max(State.NextRetentionEnd, _heldBackUntil), EndRetentions);
+        yield return (Math.Max(State.NextRetentionEnd, Math.Max(_heldBackUntil, _restoreGraceEnd)), EndRetentions);
         if (_awaitedSince.Count > 0)
-            yield return (Math.Max(AwaitedUntil, _heldBackUntil), CloseOrphans);
+            yield return (Math.Max(AwaitedUntil, Math.Max(_heldBackUntil, _restoreGraceEnd)), CloseOrphans);
         foreach (var (host, lostAt) in _lostAt)
             yield return (Math.Max(GraceEnd(lostAt), _lostKeptUntil), () => CloseLost(host));
     }
@@ -164,6 +164,7 @@ internal sealed partial class EntityMachine
         if (_reply is not ReplicaAgentProtocol.Live { Status: AisStatus.Ok } live)
             return null;
         _hasLooked = true;
+        NoteRestore(live);
         Adopt(new ReplicaAgentProtocol.ViewServing(live.ViewNumber, live.Hosts));
         return Phase == EntityPhase.Moving ? null : live;
     }

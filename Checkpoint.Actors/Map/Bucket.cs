@@ -46,7 +46,7 @@ public sealed class Bucket : IReplicatedData<Bucket>
         {
             if (merged.TryGetValue(incarnation, out var own) && part.Contradicts(own))
                 _held.CountDifference();
-            if (own is not null && part.Stamp <= own.Stamp)
+            if (own is not null && (part.Stamp <= own.Stamp || (own.Own is not null && part.Own is null && _held.IsSaved(incarnation))))
                 continue;
             merged[incarnation] = part;
             isOwn = false;
@@ -71,7 +71,7 @@ public sealed class Bucket : IReplicatedData<Bucket>
         foreach (var (incarnation, snapshot) in changes)
             if (snapshot is null)
                 parts.Remove(incarnation);
-            else if (!parts.TryGetValue(incarnation, out var old) || old.Own is not null || old.Stamp <= snapshot.Stamp)
+            else if (!parts.TryGetValue(incarnation, out var old) || old.Own is not null || old.Stamp <= snapshot.Stamp || _held.IsSaved(incarnation))
                 parts[incarnation] = new(snapshot);
         return Of(_held, parts, this);
     }
@@ -90,6 +90,9 @@ public sealed class Bucket : IReplicatedData<Bucket>
 public sealed class BucketKey(string id) : Key<Bucket>(id)
 {
     public const string Prefix = "checkpoint-bucket-";
+
+    /// <summary>An update of this empty bucket ends a cut: the store commits what it has been given before.</summary>
+    public static readonly BucketKey Cut = new($"{Prefix}cut");
 
     public static BucketKey Of(BucketPool pool, int bucket) => new($"{Prefix}{pool.Count}-{bucket}");
 }

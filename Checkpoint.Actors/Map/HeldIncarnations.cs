@@ -12,6 +12,7 @@ public sealed class HeldIncarnations
 {
     /// <summary>True for one of which gossip has brought a part.</summary>
     private readonly ConcurrentDictionary<IncarnationId, bool> _held = new();
+    private readonly ConcurrentDictionary<IncarnationId, bool> _saved = new();
     private long _partsRefused;
     private long _valuesRefused;
     private long _differences;
@@ -31,8 +32,17 @@ public sealed class HeldIncarnations
 
     public void Add(IncarnationId incarnation) => _held.TryAdd(incarnation, false);
 
+    /// <summary>Its parts go to the store, which needs them all as of one update. So gossip never replaces this host's own.</summary>
+    public void AddSaved(IncarnationId incarnation) => _saved.TryAdd(incarnation, true);
+
+    public bool IsSaved(IncarnationId incarnation) => _saved.ContainsKey(incarnation);
+
     /// <returns>True when gossip may have brought parts of it, also into buckets that this host has not written yet.</returns>
-    public bool Remove(IncarnationId incarnation) => _held.TryRemove(incarnation, out var wasGossiped) && wasGossiped;
+    public bool Remove(IncarnationId incarnation)
+    {
+        _saved.TryRemove(incarnation, out _);
+        return _held.TryRemove(incarnation, out var wasGossiped) && wasGossiped;
+    }
 
     internal bool Admits(IncarnationId incarnation, bool isGossip)
     {

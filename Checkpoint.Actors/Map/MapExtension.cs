@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Checkpoint.Actors.Saving;
 
 namespace Checkpoint.Actors.Map;
 
@@ -10,6 +11,9 @@ public sealed class MapExtension : IExtension
     }
 
     public HeldIncarnations Held { get; } = new();
+
+    /// <summary>For the <see cref="DurableStore"/>, which Akka makes too. Set before the first cut; null on a host without a store.</summary>
+    public ContentStore? Store { get; set; }
 
     public static MapExtension Get(ActorSystem system) => system.WithExtension<MapExtension, Provider>();
 

@@ -80,6 +80,13 @@ internal sealed class PendingBuckets(BucketPool pool)
             MakeReady(oldest.Value);
     }
 
+    /// <summary>The bucket does not wait for a flush.</summary>
+    public void Hurry(int bucket)
+    {
+        if (_dirty.TryGetValue(bucket, out var dirty))
+            MakeReady(dirty);
+    }
+
     /// <summary>The next bucket to write. One that an update is on its way to waits for the end of that update.</summary>
     public bool TryTake(out int bucket, out IReadOnlyDictionary<IncarnationId, PartSnapshot?> changes)
     {

@@ -14,7 +14,7 @@ namespace Checkpoint.Actors.Map;
 ///                                                  `------------ UpdateSuccess ---------'
 /// </code>
 /// WriteLocal, because every host's agent writes the same stable content to its own Replicator; gossip repairs what then still differs.
-/// Nobody waits for this actor: behind a slow Replicator it gathers, of each part the newest snapshot only.
+/// Behind a slow Replicator it gathers, of each part the newest snapshot only. The buckets of a cut do not wait for the timer, and the cut's key follows them.
 /// </summary>
 public sealed class SectionMap : ReceiveActor
 {
@@ -26,6 +26,13 @@ public sealed class SectionMap : ReceiveActor
     private readonly PendingBuckets _pending;
     private readonly HashSet<IncarnationId> _leftOut = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
+
+    /// <summary>The buckets of the cut that the Replicator has yet to get.</summary>
+    private readonly HashSet<int> _cutBuckets = [];
+
+    /// <summary>Drops that wait for the end of the cut, whose parts the store reads until then.</summary>
+    private readonly List<SectionMapProtocol.Dropped> _afterCut = [];
+    private (SectionMapProtocol.Cut Cut, IActorRef Asker, bool IsSent)? _cut;
     private ITimer? _flushTimer;
 
     public SectionMap(IActorRef replicator, BucketPool pool, SectionMapOptions options, TimeProvider clock)
@@ -39,6 +46,7 @@ public sealed class SectionMap : ReceiveActor
         Receive<SectionMapProtocol.PartsChanged>(OnPartsChanged);
         Receive<SectionMapProtocol.Dropped>(OnDropped);
         Receive<SectionMapProtocol.Batch>(OnBatch);
+        Receive<SectionMapProtocol.CutEnded>(OnCutEnded);
         Receive<Flush>(OnFlush);
         Receive<UpdateSuccess>(OnUpdateSuccess);
         Receive<ModifyFailure>(OnModifyFailure);
@@ -59,8 +67,36 @@ public sealed class SectionMap : ReceiveActor
         foreach (var message in batch.Messages)
             if (message is SectionMapProtocol.Dropped dropped)
                 OnDropped(dropped);
+            else if (message is SectionMapProtocol.Cut cut)
+                OnCut(cut);
             else
                 OnPartsChanged((SectionMapProtocol.PartsChanged)message);
+    }
+
+    private void OnCut(SectionMapProtocol.Cut cut)
+    {
+        foreach (var copy in cut.Changes.Copies)
+        {
+            var incarnation = copy.State.Incarnation;
+            _held.AddSaved(incarnation);
+            _held.Add(incarnation);
+            _pending.Take(new(incarnation, copy.Parts));
+            foreach (var part in copy.Parts)
+                _cutBuckets.Add(_pool.BucketOf(incarnation, part.Number));
+        }
+
+        foreach (var bucket in _cutBuckets)
+            _pending.Hurry(bucket);
+        _cut = (cut, Sender, IsSent: false);
+        SendUpdates();
+    }
+
+    private void OnCutEnded(SectionMapProtocol.CutEnded ended)
+    {
+        _cut!.Value.Asker.Tell(ended);
+        _cut = null;
+        _afterCut.ForEach(OnDropped);
+        _afterCut.Clear();
     }
 
     private void OnPartsChanged(SectionMapProtocol.PartsChanged changed)
@@ -96,6 +132,12 @@ public sealed class SectionMap : ReceiveActor
 
     private void OnDropped(SectionMapProtocol.Dropped dropped)
     {
+        if (_cut is not null && _held.IsSaved(dropped.Incarnation))
+        {
+            _afterCut.Add(dropped);
+            return;
+        }
+
         _leftOut.Remove(dropped.Incarnation);
         var wasGossiped = _held.Remove(dropped.Incarnation); // At once: gossip must not bring it back while the removal waits.
         _pending.Drop(dropped.Incarnation, wasGossiped);
@@ -120,10 +162,15 @@ public sealed class SectionMap : ReceiveActor
     /// <summary>The bucket is as it was: there was no memory to change it. What it should have dropped goes with its next change or merge.</summary>
     private void OnModifyFailure(ModifyFailure failure)
     {
-        var update = (BucketUpdate)failure.Request!;
+        if (failure.Request is not BucketUpdate update)
+        {
+            OnCutEnded(new($"the section map: {failure.Cause.Message}", 0, 0));
+            return;
+        }
+
         _pending.Written(update.Bucket);
         foreach (var incarnation in update.Changes.Keys)
-            if (_held.Contains(incarnation))
+            if (_held.Contains(incarnation) && !_held.IsSaved(incarnation)) // The cut of a saved one fails, and is made again.
                 LeaveOut(incarnation, failure.Cause);
         SendUpdates();
         ArmFlush();
@@ -132,8 +179,16 @@ public sealed class SectionMap : ReceiveActor
     private void SendUpdates()
     {
         while (_pending.InFlightCount < _options.UpdatesInFlightMax && _pending.TryTake(out var bucket, out var changes))
+        {
+            _cutBuckets.Remove(bucket);
             _replicator.Tell(Dsl.Update(
                 BucketKey.Of(_pool, bucket), Bucket.Empty(_held), WriteLocal.Instance, new BucketUpdate(bucket, changes), value => value.With(changes)));
+        }
+
+        if (_cut is not { IsSent: false } open || _cutBuckets.Count > 0)
+            return;
+        _cut = open with { IsSent = true };
+        _replicator.Tell(Dsl.Update(BucketKey.Cut, Bucket.Empty(_held), WriteLocal.Instance, new DurableStore.CutRequest(open.Cut.Changes, _pool), value => value));
     }
 
     private void ArmFlush()

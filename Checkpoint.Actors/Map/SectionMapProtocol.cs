@@ -1,9 +1,10 @@
+using Checkpoint.Actors.Saving;
 using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Map;
 
-/// <summary>What the ReplicaAgent tells the host's section map: stable content only, in order. Not answered; the map applies it at its own pace.</summary>
+/// <summary>What the ReplicaAgent tells the host's section map: stable content only, in order. The map applies it at its own pace.</summary>
 public static class SectionMapProtocol
 {
     /// <summary>The parts of a table that have changed since the last such message, all as of one update. The map disposes of them.</summary>
@@ -12,6 +13,17 @@ public static class SectionMapProtocol
     /// <summary>The incarnation is gone from this host: its parts leave the map and are refused from now on.</summary>
     public sealed record Dropped(IncarnationId Incarnation);
 
-    /// <summary><see cref="PartsChanged"/> and <see cref="Dropped"/>, in order. A message for each would cost more than its work does.</summary>
+    /// <summary>
+    /// The only way by which parts of saved checkpoints come: they go into the map, and from there into the store. The map disposes of them.
+    /// Answered by <see cref="CutEnded"/>; one is under way at a time.
+    /// </summary>
+    public sealed record Cut(StoreCut Changes);
+
+    /// <param name="Failure">Null: the cut is on disk.</param>
+    /// <param name="Copies">In the store.</param>
+    /// <param name="Bytes">Of the store's files.</param>
+    public sealed record CutEnded(string? Failure, int Copies, long Bytes) : Akka.Actor.INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
+
+    /// <summary><see cref="PartsChanged"/>, <see cref="Dropped"/> and <see cref="Cut"/>, in order. A message for each would cost more than its work does.</summary>
     public sealed record Batch(IReadOnlyList<object> Messages);
 }

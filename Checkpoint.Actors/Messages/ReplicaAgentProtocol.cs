@@ -173,12 +173,15 @@ public static class ReplicaAgentProtocol
 
         public IReadOnlyList<Alarm> Alarms { get; init; } = [];
 
+        /// <summary>Null on a host without a store.</summary>
+        public SessionProtocol.StoreFigures? Store { get; init; }
+
         public AisStatus Status => AisStatus.Ok;
 
         public string? Reason => null;
     }
 
-    /// <summary>An operator knows that these hosts are dead. Answered by <see cref="Done"/>.</summary>
+    /// <summary>An operator knows that these hosts are dead, or gives up the missing stores of these hosts. Answered by <see cref="Done"/>.</summary>
     public sealed record DeclareDead(ulong Number, IReadOnlyList<HostId> Hosts) : ICommand;
 
     /// <summary>The same in figures, for who asks all the time: it costs no more with many checkpoints. Answered by <see cref="AgentFigures"/>.</summary>
@@ -213,6 +216,9 @@ public static class ReplicaAgentProtocol
 
         public IReadOnlyList<Alarm> Alarms { get; init; } = [];
 
+        /// <summary>Null on a host without a store.</summary>
+        public SessionProtocol.StoreFigures? Store { get; init; }
+
         /// <summary>How often this host has found that the journal lost its view.</summary>
         public long JournalLosses { get; init; }
 
@@ -246,10 +252,18 @@ public static class ReplicaAgentProtocol
     {
         /// <summary>Those of <see cref="ReplicaHosts"/> whose copy is quarantined, where this host is the primary and has the content.</summary>
         public IReadOnlyList<HostId> Quarantined { get; init; } = [];
+
+        public SaveLevel Level { get; init; }
     }
 
     /// <summary>Hands every orderer of this host over (graceful leave). Answered by <see cref="Done"/> when none is left, or at the deadline.</summary>
     public sealed record DrainHost(ulong Number, long Deadline) : ICommand;
+
+    /// <summary>Answered by <see cref="Done"/> when this host's store has all that the host has applied, or when a commit has failed.</summary>
+    public sealed record SaveAll(ulong Number) : ICommand;
+
+    /// <summary>On the EventStream: a view that is not recovering has started here, so this host knows which checkpoints exist.</summary>
+    public sealed record KnowsAll(long ViewNumber);
 
     /// <summary>On the EventStream of each host, whenever a view serves here (after START) and when the host is left out.</summary>
     public sealed record ViewServing(long ViewNumber, IReadOnlyList<HostId> Hosts) : IDeadLetterSuppression;

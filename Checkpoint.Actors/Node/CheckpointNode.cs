@@ -23,6 +23,9 @@ public sealed class CheckpointNode
     /// <summary>A stop waits this long for a peer to say that it stays, and only while no other one has.</summary>
     private static readonly TimeSpan PeerPatience = TimeSpan.FromSeconds(2);
 
+    /// <summary>For the last commit of the store. The default <c>shutdown-timeout</c> has room for it after the longest drain.</summary>
+    private static readonly TimeSpan SavePatience = TimeSpan.FromSeconds(15);
+
     private readonly TaskCompletionSource<NodeExit> _exit;
     private readonly TimeSpan _drainTimeout;
 
@@ -41,6 +44,9 @@ public sealed class CheckpointNode
     /// <summary>Completes when the host first holds every checkpoint of its view whole: another one may go then, and nothing is lost.</summary>
     public Task Filled { get; }
 
+    /// <summary>Completes when the host first waits for no store. Null on a host without a store.</summary>
+    public Task? Restored { get; private init; }
+
     /// <summary>Completes when the host cannot serve any more, with the reason. Never in a graceful leave.</summary>
     public Task<NodeExit> Exit => _exit.Task;
 
@@ -54,12 +60,13 @@ public sealed class CheckpointNode
         var exit = new TaskCompletionSource<NodeExit>(TaskCreationOptions.RunContinuationsAsynchronously);
         var serving = Task.WhenAll(First<ReplicaAgentProtocol.ViewServing>(system), First<MachineInput.ShardStarted>(system));
         var filled = First<ReplicaAgentProtocol.HoldsAll>(system);
+        var restored = options.Store is null ? null : First<ReplicaAgentProtocol.KnowsAll>(system);
         var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
         var transport = SocketTransport.Of(system) ?? throw new ConfigurationException($"akka.remote.enabled-transports must name {SocketTransport.Section}");
         var sockets = await transport.ListenForLinksAsync(options.Agent.LinkPort);
         var guardian = system.ActorOf(NodeGuardian.Props(options, NanosecondClock.Of(clock), seed, sockets, exit), NodeGuardian.Name);
         var services = await guardian.Ask<NodeServices>(NodeGuardian.GetServices.Instance, AnswerPatience);
-        var node = new CheckpointNode(system, services, exit, serving, filled, options.DrainTimeout);
+        var node = new CheckpointNode(system, services, exit, serving, filled, options.DrainTimeout) { Restored = restored };
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-host", async () =>
         {
             await node.DrainAsync();
@@ -95,6 +102,9 @@ public sealed class CheckpointNode
         // When it answers, "retired" is on its way to every host, on the connections that the rest of the leave uses as well, and the
         // agent goes on saying so: the others need not wait for this host's lease.
         await StepAsync("retire", () => Services.Agent.Ask<ReplicaAgent.RetireNow>(ReplicaAgent.RetireNow.Instance, TimeSpan.FromSeconds(1)));
+        if (Restored is not null
+            && await StepAsync("write its store", () => Services.Agent.Ask<ReplicaAgentProtocol.Done>(new ReplicaAgentProtocol.SaveAll(0), SavePatience)) is { Status: not AisStatus.Ok } unsaved)
+            System.Log.Warning("the store lacks the last updates: {0}", unsaved.Reason);
     }
 
     /// <summary>One step that is not answered is no reason to leave out the next ones: clients and hosts have to hear of the leave.</summary>

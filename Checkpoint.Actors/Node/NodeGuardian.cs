@@ -64,13 +64,14 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
         var self = HostIds.Of(Cluster.Get(Context.System).SelfUniqueAddress);
         var replicator = Context.Watch(DistributedData.Get(Context.System).Replicator);
         var views = Watched(ViewJournal.Props(options.Agent.JournalTimeout, options.ConfirmView), "views");
-        var pool = BucketPool.ForQuota(options.MapBytes ?? options.Machine.BytesMax);
+        var pool = options.Pool;
         var map = Watched(SectionMap.Props(replicator, pool, options.Map, clock), "map");
-        var content = new ContentMemory { PartsMax = pool.Count };
+        var content = options.Store?.Memory ?? new ContentMemory { PartsMax = pool.Count };
+        MapExtension.Get(Context.System).Store = options.Store?.Store;
         var clocks = NodeClocks.Get(Context.System);
         clocks.Use(self, clock);
         var machine = new MachineGate(
-            new HostMachine(self, MachineOptionsOf(options) with { AwaitsShard = true }, seed, content, clocks.Hosts, options.Shown), clock);
+            new HostMachine(self, MachineOptionsOf(options) with { AwaitsShard = true }, seed, content, clocks.Hosts, options.Shown, options.Store?.Contents), clock);
         var memory = MemoryWatch.OfProcess(() => content.Bytes);
         var held = MapExtension.Get(Context.System).Held;
         var agent = Watched(
@@ -88,7 +89,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
         Watched(DigestMaker.Props(services), DigestMaker.Name);
         var settings = new SessionSettings(options.Sessions, options.Journal, options.Faults) 
         {
-            NodeLimits = options.Limits, SocketPath = options.SocketPath, Endpoint = options.Endpoint,
+            NodeLimits = options.Limits, SocketPath = options.SocketPath, Endpoint = options.Endpoint, StoreDirectory = options.Store?.Directory ?? "",
         };
         services = services with { Sessions = Watched(SessionRegistry.Props(services, settings), SessionRegistry.Name) };
         ClusterClientReceptionist.Get(Context.System).RegisterService(Watched(Door.Props(services.Sessions), Door.Name));

@@ -7,6 +7,7 @@ using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Saving;
 using Checkpoint.Actors.Sessions;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
@@ -44,6 +45,9 @@ public sealed record NodeOptions(string NodeName, AgentOptions Agent, Checkpoint
     /// <summary>What the map's buckets follow from; null: what the machine may hold. Equal on all hosts.</summary>
     public long? MapBytes { get; init; }
 
+    /// <summary>The host's store, opened and read; null if it has none.</summary>
+    public NodeStore? Store { get; init; }
+
     /// <summary>For <c>status</c>: what was compared with what the process may have.</summary>
     public IReadOnlyList<SessionProtocol.LimitRow> Limits { get; init; } = [];
 
@@ -56,9 +60,13 @@ public sealed record NodeOptions(string NodeName, AgentOptions Agent, Checkpoint
         // Only the map's buckets have to be the same: what each host may hold, it tells the others.
         new HostLimit("checkpoint.replication.memory-max", string.Create(CultureInfo.InvariantCulture, $"{Math.Min(MapBytes ?? Machine.BytesMax, BucketPool.QuotaMaxBytes)} B")),
         new HostLimit("checkpoint.replication.lease", string.Create(CultureInfo.InvariantCulture, $"{Machine.Lease / AisTime.NanosecondsPerMillisecond}ms")),
+        new HostLimit("checkpoint.store", Machine.Levels.AnySaved ? "on" : "off"),
         new HostLimit(HelloRules.Protocol, HostProtocol.Version.ToString(CultureInfo.InvariantCulture)),
         new HostLimit(HelloRules.Release, Release),
     ];
+
+    /// <summary>The buckets of the section map.</summary>
+    public BucketPool Pool => BucketPool.ForQuota(MapBytes ?? Machine.BytesMax);
 
     /// <summary>Version and commit of this build.</summary>
     public static string Release { get; } = typeof(NodeOptions).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
@@ -74,7 +82,7 @@ public sealed record NodeOptions(string NodeName, AgentOptions Agent, Checkpoint
         CheckpointEntityOptions.Read(reader),
         reader.Duration("drain-timeout", TimeSpan.FromSeconds(0.1), TimeSpan.FromMinutes(5)))
     {
-        Machine = machine,
+        Machine = machine with { Levels = SaveLevels.Read(reader) },
         Sessions = SessionOptions.Read(reader),
         Journal = reader.Text("journal.kind"),
     };

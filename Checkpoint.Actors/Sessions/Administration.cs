@@ -47,7 +47,8 @@ public sealed class Administration : ReceiveActor
     protected override void PreStart()
     {
         var listsAll = _order.Command is SessionProtocol.GetActivity or SessionProtocol.ListCheckpoints or SessionProtocol.Drain or SessionProtocol.InjectFault;
-        _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, listsAll, (_order.Command as SessionProtocol.ShowCheckpoint)?.Name), Self);
+        var name = (_order.Command as SessionProtocol.ShowCheckpoint)?.Name ?? (_order.Command as SessionProtocol.GetNodeStore)?.Name;
+        _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, listsAll, name), Self);
         _setup.Registry.Tell(new SessionRegistry.GetNodes(), Self);
     }
 
@@ -95,6 +96,10 @@ public sealed class Administration : ReceiveActor
                 break;
             case SessionProtocol.GetNodeLoss:
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeLoss(_setup.Node.Counters.LastLoss));
+                break;
+            case SessionProtocol.GetNodeStore store:
+                var level = store.Name is { } name ? report.Find(name)?.Level : null;
+                Finish(AisStatus.Ok, body: new SessionProtocol.NodeStore(_setup.Settings.StoreDirectory, _status!.Store, level ?? SaveLevel.Memory));
                 break;
             case SessionProtocol.GetTakeovers:
                 Finish(AisStatus.Ok, body: new SessionProtocol.Takeovers(_setup.Node.Machine?.Takeovers.Read() ?? []));

@@ -3,7 +3,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Sessions;
 
-/// <summary>Which checkpoints would end if a host left now. Another host's replica counts only if it is complete, and that host stays.</summary>
+/// <summary>Which checkpoints would end if a host left now. Another host's replica counts only if it is complete, and that host stays. A saved one does not end.</summary>
 internal static class LastReplicas
 {
     /// <param name="unfit">Hosts whose replicas do not count, each with the reason.</param>
@@ -13,6 +13,7 @@ internal static class LastReplicas
         var staying = status.ViewHosts.Where(host => host != leaver && !unfit.ContainsKey(host)).ToHashSet();
         var last = status.Incarnations
             .Where(held => held.ReplicaHosts.Contains(leaver) && !held.ReplicaHosts.Except(held.Quarantined).Any(staying.Contains) && !ActiveNames.Checkpoint.Equals(held.Name))
+            .Where(held => held.Level == SaveLevel.Memory || status.Store is { IsFailing: true })
             .Select(held => held.Name)
             .ToList();
         if (last.Count == 0)

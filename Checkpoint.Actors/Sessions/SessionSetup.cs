@@ -16,6 +16,9 @@ public sealed record SessionSettings(SessionOptions Limits, string Journal, Faul
 
     /// <summary>The host's TCP endpoint, <c>host:port</c>; empty: it has none.</summary>
     public string Endpoint { get; init; } = "";
+
+    /// <summary>Empty on a host without a store.</summary>
+    public string StoreDirectory { get; init; } = "";
 }
 
 /// <summary>What one session is started with.</summary>

@@ -55,6 +55,26 @@ public sealed class PartSnapshot : IDisposable
         }
     }
 
+    /// <summary>Writes each record to the writer that its hash chooses. It may run while another thread disposes of the snapshot.</summary>
+    /// <returns>False if its block is freed; nothing is written then.</returns>
+    internal bool TryWriteEach(Func<uint, WireWriter> writerOf)
+    {
+        if (_block is not { } block)
+            return true;
+        if (!block.TryHold())
+            return false;
+        try
+        {
+            foreach (var record in new RecordWalk(block.Span, _start, _end, _generation))
+                record.WriteTo(writerOf(record.Hash));
+            return true;
+        }
+        finally
+        {
+            block.Release();
+        }
+    }
+
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)

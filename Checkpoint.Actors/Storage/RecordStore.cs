@@ -80,6 +80,22 @@ internal sealed class RecordStore(ContentMemory memory)
         return part;
     }
 
+    /// <summary>For a restore, where a stored part may be one of several that make up a part here.</summary>
+    public TablePart Extend(int number, int records, int bytes)
+    {
+        _parts[number].Reserve(records, bytes);
+        _liveBytes += bytes;
+        return _parts[number];
+    }
+
+    /// <summary>The next <see cref="TakeChanges"/> also has every part that has changed after this update.</summary>
+    public void TakeAgainAfter(long sequence)
+    {
+        foreach (var part in _parts)
+            if (part.Stamp > sequence)
+                List(part);
+    }
+
     /// <summary>The parts that have changed since the last call. One that was merged into another is empty.</summary>
     public PartSnapshot[] TakeChanges()
     {
@@ -146,6 +162,11 @@ internal sealed class RecordStore(ContentMemory memory)
     private void Note(TablePart part)
     {
         part.Stamp = Sequence;
+        List(part);
+    }
+
+    private void List(TablePart part)
+    {
         if (!part.IsChanged)
             (_changed ??= []).Add(part);
         part.IsChanged = true;

@@ -8,6 +8,7 @@ using Akka.DistributedData;
 using Akka.Persistence.Sql;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Diagnostics;
+using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Host.Compatibility;
@@ -75,7 +76,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
             throw new ConfigurationFaultsException([.. faults.Select(fault => OldTransportKeys.NameOldKey(fault, own))]);
 
         var seeds = own.GetStringList(NetworkRules.Seeds).Select(Address.Parse).ToImmutableList();
-        var configuration = new HostConfiguration(options, node, seeds, ForAkka(whole, options)) { Warnings = [.. warnings.Distinct()] };
+        var configuration = new HostConfiguration(options, node, seeds, ForAkka(whole, options, node.Machine.Levels.AnySaved)) { Warnings = [.. warnings.Distinct()] };
         if (process is not null)
             configuration = new LimitRules(process, own.HasPath, faults).Apply(configuration);
         return faults.Count == 0 ? configuration : throw new ConfigurationFaultsException(faults);
@@ -101,7 +102,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         Faults = options.Faults is { } faults ? new FaultSwitch(faults) : FaultSwitch.Off,
     };
 
-    private static Config ForAkka(Config configuration, HostOptions options)
+    private static Config ForAkka(Config configuration, HostOptions options, bool hasStore)
     {
         var journal = options.Journal;
         var kind = journal.IsSqlite
@@ -110,6 +111,10 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         var text = string.Join('\n', JournalPlugins.Select(plugin => $"{plugin} {{\n  {kind}\n  connection-string = {Quoted(journal.ConnectionString)}\n}}"));
         if (journal.IsSqlite)
             text += "\nakka.persistence.journal.sql.plugin-dispatcher = checkpoint-journal-dispatcher";
+        if (hasStore)
+            text += $"\n{DurableStore.Settings}";
+        if (hasStore && journal.IsSqlite)
+            text += string.Concat(JournalPlugins.Select(plugin => $"\n{plugin}.{SqliteJournal.SyncKey} = on"));
 
         return ConfigurationFactory.ParseString($"{NetworkRules.Seeds} = []\n{text}\n{Transport(options)}")
             .WithFallback(configuration)

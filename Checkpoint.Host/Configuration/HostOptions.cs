@@ -45,6 +45,9 @@ public sealed record HostOptions
 
     public required JournalOptions Journal { get; init; }
 
+    /// <value>An absolute path, also on a host without a store.</value>
+    public required string StoreDirectory { get; init; }
+
     public required LogOptions Log { get; init; }
 
     /// <value>An absolute path of at most 107 bytes.</value>
@@ -82,6 +85,7 @@ public sealed record HostOptions
             ShutdownTimeout = reader.Duration("shutdown-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10)),
             DrainTimeout = reader.Duration("drain-timeout", TimeSpan.FromSeconds(0.1), TimeSpan.FromMinutes(5)),
             Journal = JournalOptions.Read(reader),
+            StoreDirectory = PathRules.Folder(reader, "store.directory", reader.Required("store.directory"), beside),
             Log = LogOptions.Read(reader, beside),
             SocketPath = socketPath,
             Gateway = GatewayOptions.Read(reader, socketPath),
@@ -117,6 +121,7 @@ public sealed record HostOptions
         Take("gateway.socket", SocketPath, "");
         Take("log.file", Log.File, "", ".1");
         Take("secret-file", SecretFile, "");
+        Take("store.directory", StoreDirectory, "/content.db", "/content.db-wal");
         Take("journal.file", Journal.File, "", "-wal", "-shm");
 
         void Take(string key, string path, params string[] suffixes)

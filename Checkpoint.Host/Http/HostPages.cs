@@ -24,7 +24,8 @@ public sealed class HostPages(HostState state, ContentGuard guard)
             "/" => LivePage.Answer,
             "/metrics" => new HttpAnswer(200, PrometheusText.Of(HostMetrics.All, state.Read()), PrometheusText.ContentType),
             "/healthz" => state.WhyNotLive() is { } hang ? new HttpAnswer(503, $"{hang}\n") : new HttpAnswer(200, "ok\n"),
-            "/readyz" => state.WhyNotReady() is { } reason ? new HttpAnswer(503, $"{reason}\n") : new HttpAnswer(200, "ready\n"),
+            "/readyz" => state.WhyNotReady() is { } reason ? new HttpAnswer(503, $"{reason}\n")
+                : new HttpAnswer(200, state.WhyDegraded() is { } trouble ? $"ready\ndegraded: {trouble}\n" : "ready\n"),
             "/cluster" => state.Node is { } node && state.Read().Agent is { } agent ? ClusterPage.Answer(node.Services, agent, Hellos()) : NotYet,
             var path when path.StartsWith("/content/", StringComparison.Ordinal) => Content(request, isOfCluster),
             _ => new HttpAnswer(404, "there are /, /metrics, /healthz and /readyz\n"),

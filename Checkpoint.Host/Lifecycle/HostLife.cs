@@ -40,6 +40,9 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
     /// <summary>See <see cref="HostState.WhyNotLive"/>.</summary>
     public string? WhyNotLive() => _state.WhyNotLive();
 
+    /// <summary>See <see cref="HostState.WhyDegraded"/>.</summary>
+    public string? WhyDegraded() => _state.WhyDegraded();
+
     /// <returns>Why it has ended.</returns>
     /// <exception cref="StartFailedException">It did not become ready.</exception>
     public async Task<HostEnds> RunAsync()
@@ -56,14 +59,14 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
         using var late = new CancellationTokenSource(_options.StartupTimeout, clock);
         while (true)
         {
-            if (await RunOnceAsync(directory, log, late.Token) is { } end)
+            if (await RunOnceAsync(directory, log, late) is { } end)
                 return end;
             directory.BeginAnew();
         }
     }
 
     /// <returns>Why it has ended, or null: another actor system is to be tried.</returns>
-    private async Task<HostEnds?> RunOnceAsync(DataDirectory directory, IHostLog log, CancellationToken late)
+    private async Task<HostEnds?> RunOnceAsync(DataDirectory directory, IHostLog log, CancellationTokenSource late)
     {
         _state.Begins();
         var system = StartSystem(log);
@@ -86,7 +89,7 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
         var reload = new HostReload(system, owner.Load, log, FaultControlOf(configuration.Node.Faults, directory, system));
         owner.Orders.Lead(shutdown, _manager is { } manager ? () => manager.Reload(reload.Run) : reload.Run);
 
-        var run = new HostRun(system, configuration, _state, clock);
+        using var run = new HostRun(system, configuration, _state, clock);
         try
         {
             var line = await run.StartAsync(late);

@@ -26,11 +26,15 @@ namespace Checkpoint.Host.Lifecycle;
 /// </code>
 /// </summary>
 /// <param name="state">Is told how far it is.</param>
-public sealed class HostRun(ActorSystem system, HostConfiguration configuration, HostState state, TimeProvider clock)
+public sealed class HostRun(ActorSystem system, HostConfiguration configuration, HostState state, TimeProvider clock) : IDisposable
 {
     /// <summary>The first use takes one to five seconds of a calm machine.</summary>
     private static readonly TimeSpan JournalTry = TimeSpan.FromSeconds(15);
 
+    /// <summary>A host with a store that is in no view by then opens its socket all the same, for <c>status</c> and <c>force</c>.</summary>
+    private static readonly TimeSpan JoinPatience = TimeSpan.FromSeconds(5);
+
+    private readonly HostStore _store = new(configuration, system.Log, clock);
     private readonly HostOptions _options = configuration.Options;
     private readonly OlderHosts _older = new(system, configuration.Options.HasHandshake, clock);
     private CheckpointNode? _joined;
@@ -45,8 +49,10 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     /// <returns>The ready line.</returns>
     /// <exception cref="StartFailedException">It has not become ready, and another actor system would not either.</exception>
     /// <exception cref="StartAgainException">Another actor system may.</exception>
-    public async Task<string> StartAsync(CancellationToken late)
+    /// <param name="limit">Ends the start after <c>startup-timeout</c>. It stands still while a host waits for the stores of others.</param>
+    public async Task<string> StartAsync(CancellationTokenSource limit)
     {
+        var late = limit.Token;
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(late);
         _ = CancelAtEndAsync(waiting);
         var self = Cluster.Get(system).SelfUniqueAddress;
@@ -60,22 +66,29 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         await Task.WhenAny(prepared, seeds.Refused);
         ThrowIfRefused(seeds);
         var losses = await prepared;
+        var store = await OpenStoreAsync(journal, limit, waiting.Token);
 
         var joining = Joining.Start(system, clock);
         var shown = ShowSections();
         var endpoint = await GatewayEndpoint.OpenAsync(system, _options.Gateway);
-        var options = configuration.Node with { Shown = shown?.Sections, Endpoint = endpoint.Address };
+        var options = configuration.Node with { Shown = shown?.Sections, Endpoint = endpoint.Address, Store = store };
         var node = await StartNodeAsync(options);
         state.Joined(node);
         losses.Follow(node);
-        await JoinedAsync(node, joining, seeds, late);
+        var joined = JoinedAsync(node, joining, seeds, late);
+        var isEarly = state.AwaitsStores && await Task.WhenAny(joined, Task.Delay(JoinPatience, clock, late)) != joined;
+        if (isEarly)
+            OpenGateway(node, shown, endpoint);
+        await joined;
         _joined = node;
         _ = EndWithAsync(node);
         var status = node.Services.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(new ReplicaAgentProtocol.GetAgentStatus(0, ListsAll: false), waiting.Token);
         await Within("got its agent's status", status, waiting.Token);
         ThrowIfRefused(seeds);
         RuntimeLibraries.LoadAll();
-        OpenGateway(node, shown, endpoint);
+        if (!isEarly)
+            OpenGateway(node, shown, endpoint);
+        await RestoredAsync(node, limit, waiting.Token);
         await FilledAsync(node, waiting.Token);
         ThrowIfRefused(seeds);
         seeds.Guard(node.Services.Agent);
@@ -83,6 +96,32 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         node.HasArrived();
         _ = PurgeAsync();
         return $"ready node={_options.NodeName} address={address} uid={self.Uid} pid={Environment.ProcessId} socket={_options.SocketPath} view={(await status).ViewNumber}";
+    }
+
+    /// <summary>After the end of the actor system.</summary>
+    public void Dispose() => _store.Dispose();
+
+    private async Task<NodeStore?> OpenStoreAsync(SeedJournal journal, CancellationTokenSource limit, CancellationToken waiting)
+    {
+        if (!configuration.Node.Machine.Levels.AnySaved)
+            return _store.Open(null);
+        var views = journal.ViewsAsync(waiting);
+        await Within("read the journal's views", views, waiting);
+        var newest = await views is [.., var last] ? last : null;
+        state.AwaitsStores = newest is { Keepers.IsEmpty: false };
+        if (state.AwaitsStores)
+            limit.CancelAfter(Timeout.InfiniteTimeSpan);
+        return _store.Open(newest);
+    }
+
+    private async Task RestoredAsync(CheckpointNode node, CancellationTokenSource limit, CancellationToken waiting)
+    {
+        if (node.Restored is not { } restored)
+            return;
+        limit.CancelAfter(Timeout.InfiniteTimeSpan);
+        await Within("found the stores that it needs", restored, waiting);
+        state.AwaitsStores = false;
+        limit.CancelAfter(_options.StartupTimeout);
     }
 
     /// <summary>All that comes before the service's actors, which would found a cluster where the journal has none.</summary>
@@ -262,6 +301,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
                 _options.Gateway, configuration.Node.Sessions, node.Services.Sessions, node.Services.Machine, clock, node.System, shown, endpoint.Sockets,
                 node.Services.Counters.Calls);
             state.Opened();
+            _ = system.WhenTerminated.ContinueWith(_ => gateway.Dispose(), TaskScheduler.Default); // An abandoned run has no phases.
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or System.Net.Sockets.SocketException)
         {

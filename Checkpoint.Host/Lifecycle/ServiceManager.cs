@@ -12,7 +12,10 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan ExtendInterval = TimeSpan.FromSeconds(10);
+
     private readonly Lock _gate = new();
+    private ITimer? _extensions;
     private ITimer? _beats;
     private bool _hasFailed;
     private bool _isReady;
@@ -29,13 +32,16 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
         var watchdog = isOurs && long.TryParse(variable("WATCHDOG_USEC"), NumberStyles.None, CultureInfo.InvariantCulture, out var microseconds) && microseconds > 0
             ? TimeSpan.FromMicroseconds(microseconds)
             : (TimeSpan?)null;
-        return new ServiceManager(address, watchdog, state, clock, warn);
+        var manager = new ServiceManager(address, watchdog, state, clock, warn);
+        manager._extensions = clock.CreateTimer(_ => manager.ExtendStart(), null, ExtendInterval, ExtendInterval);
+        return manager;
     }
 
     /// <summary>The host is ready. From now on the manager hears of it four times in its watchdog's time, so that an answer of the agent may be late.</summary>
     public void Ready()
     {
         Send($"READY=1\n{Status()}");
+        _extensions?.Dispose();
         lock (_gate)
             _isReady = true;
         if (watchdog is { } time)
@@ -58,7 +64,18 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
         Send($"STOPPING=1\nSTATUS=leaving: {OneLine(why)}");
     }
 
-    public void Dispose() => _beats?.Dispose();
+    public void Dispose()
+    {
+        _beats?.Dispose();
+        _extensions?.Dispose();
+    }
+
+    /// <summary>A host that waits for the stores of others has not failed to start, however long that takes.</summary>
+    private void ExtendStart()
+    {
+        if (state.AwaitsStores && !_isStopping)
+            Send($"EXTEND_TIMEOUT_USEC={(long)(9 * ExtendInterval).TotalMicroseconds}\n{Status()}");
+    }
 
     /// <summary>
     /// While its agent makes progress the host lives, even if it does not serve: one that waits for the others may be the last that has the content, and the manager

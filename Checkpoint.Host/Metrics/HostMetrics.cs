@@ -63,6 +63,10 @@ public static class HostMetrics
         OfAgent("checkpoint_journal_losses_total", Counter, "", "Times that this host found the journal without its view.", agent => agent.JournalLosses),
         OfAgent("checkpoint_second_cluster", Gauge, "", "1 while this host does not serve because a seed serves another cluster.",
             agent => agent.Alarms.Any(alarm => alarm.Kind == Alarm.SecondCluster) ? 1 : 0),
+        OfStore("checkpoint_store_failing", "", "1 while this host's store cannot be written, or is more than 10 s behind.", store => store.IsFailing ? 1 : 0),
+        OfStore("checkpoint_store_lag_seconds", "s", "Age of the oldest change that this host's store lacks.", store => store.Lag / Nanoseconds),
+        OfStore("checkpoint_store_bytes", "By", "Size of this host's store.", store => store.Bytes),
+        OfStore("checkpoint_stores_missing", "", "Stores that a restore waits for.", store => store.Missing),
         new("checkpoint_journal_away", Gauge, "", "1 when the last attempt at the journal failed.",
             reading => reading.Agent is { } agent ? [new Sample(agent.JournalAway ? 1 : 0, "")] : reading.AwaitsJournal ? [new Sample(1, "")] : []),
         OfCounters("checkpoint_journal_write_seconds", Histogram, "s", "Writes of what exists to the journal.", counters => OfSpread(counters.JournalWrites.Read())),
@@ -77,6 +81,9 @@ public static class HostMetrics
 
     private static Metric OfAgent(string name, MetricKind kind, string unit, string help, Func<ReplicaAgentProtocol.AgentFigures, double> of) =>
         OfAgents(name, kind, unit, help, agent => [new Sample(of(agent), "")]);
+
+    private static Metric OfStore(string name, string unit, string help, Func<SessionProtocol.StoreFigures, double> of) =>
+        OfAgents(name, Gauge, unit, help, agent => [new Sample(agent.Store is { } store ? of(store) : 0, "")]);
 
     private static Metric OfCounters(string name, MetricKind kind, string unit, string help, Func<HostCounters, IEnumerable<Sample>> of) =>
         new(name, kind, unit, help, reading => reading.Counters is { } counters ? of(counters) : []);

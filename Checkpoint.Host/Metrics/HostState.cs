@@ -32,6 +32,9 @@ public sealed class HostState(TimeProvider clock)
     /// <value>Where it answers HTTP, known before its first actor system; null: nowhere.</value>
     public System.Net.IPEndPoint? Http { get; set; }
 
+    /// <summary>The start reads its store or waits for others, which has no time limit.</summary>
+    public bool AwaitsStores { get; set; }
+
     /// <summary>An actor system begins its start.</summary>
     public void Begins() => (_node, _isOpen, _leaving) = (null, false, null);
 
@@ -88,7 +91,7 @@ public sealed class HostState(TimeProvider clock)
         if (Figures() is not { } agent)
             return "its agent is silent";
         if (!agent.ViewHosts.Contains(node.Services.Self))
-            return "it is in no view yet";
+            return agent.Alarms.FirstOrDefault(alarm => alarm.Kind == Alarm.StoreMissing)?.What ?? "it is in no view yet";
         if (!agent.Serving)
             return WhyNotServing(agent);
         if (!_isOpen)
@@ -96,10 +99,14 @@ public sealed class HostState(TimeProvider clock)
         return node.Filled.IsCompleted ? null : "it does not hold every checkpoint yet";
     }
 
+    /// <summary>A host whose store fails stays ready: it serves from memory.</summary>
+    /// <returns>One line; null: nothing is wrong with its store.</returns>
+    public string? WhyDegraded() => Figures()?.Alarms.FirstOrDefault(alarm => alarm.Kind == Alarm.StoreFailing)?.What;
+
     /// <summary>A view that has served does so no more without a lease: a starved host may lose it though it hears all others.</summary>
     public static string WhyNotServing(ReplicaAgentProtocol.AgentFigures agent)
     {
-        if (agent.Alarms.FirstOrDefault(alarm => alarm.Kind != Alarm.JournalBehind) is { } alarm)
+        if (agent.Alarms.FirstOrDefault(alarm => alarm.StopsService) is { } alarm)
             return alarm.What.ReplaceLineEndings(" ");
         if (agent.Unheard.Count > 0)
             return $"view {agent.ViewNumber} does not serve: {string.Join(", ", agent.Unheard.Select(host => host.Address))} not heard";

@@ -96,6 +96,9 @@ public sealed class CheckpointHost : IAsyncDisposable
     /// <returns>One line; null: it serves and has everything.</returns>
     public string? WhyNotReady() => _life?.WhyNotReady() ?? (_running.IsCompleted ? "it has left" : _life is null ? "it starts again after a pause" : null);
 
+    /// <returns>One line when the host serves from memory because its store fails; else null.</returns>
+    internal string? WhyDegraded() => _life?.WhyDegraded();
+
     /// <summary>For a liveness probe. A host that starts, leaves, or waits for peers or the journal is live: it may have the last replica.</summary>
     /// <returns>One line when the host hangs, and only a restart of the application helps; else null.</returns>
     public string? WhyNotLive() => _life?.WhyNotLive();

@@ -70,5 +70,5 @@ internal sealed class CheckpointHostService(IOptions<CheckpointHostOptions> opti
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancel = default) =>
         await Task.Run(() => _host is { } host ? host.WhyNotReady() : "it starts", cancel).ConfigureAwait(false) is { } reason
             ? new HealthCheckResult(context.Registration.FailureStatus, reason)
-            : HealthCheckResult.Healthy();
+            : await Task.Run(() => _host?.WhyDegraded(), cancel).ConfigureAwait(false) is { } trouble ? HealthCheckResult.Degraded(trouble) : HealthCheckResult.Healthy();
 }

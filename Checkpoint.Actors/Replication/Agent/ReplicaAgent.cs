@@ -167,6 +167,9 @@ public sealed partial class ReplicaAgent : UntypedActor
                 _log.Warning("The journal of views is away: {0}", away.Reason);
                 Step(MachineInput.JournalAway.Instance);
                 break;
+            case Map.SectionMapProtocol.CutEnded ended:
+                Step(new MachineInput.Stored(ended));
+                break;
             case Probed probed:
                 OnProbed(probed);
                 break;

@@ -1,4 +1,5 @@
 using Checkpoint.Actors.Diagnostics;
+using Checkpoint.Actors.Saving;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
@@ -105,6 +106,15 @@ public sealed record MachineOptions
 
     /// <summary>A table's changes gather for so long before the section map gets a snapshot. Meanwhile a section is overwritten in place.</summary>
     public long MapInterval { get; init; } = 250 * Millisecond;
+
+    /// <summary>Of the checkpoints that are created on this host.</summary>
+    public SaveLevels Levels { get; init; } = SaveLevels.None;
+
+    /// <summary>Between two commits of the store that no caller waits for.</summary>
+    public long SaveInterval { get; init; } = 500 * Millisecond;
+
+    /// <summary>A store that is further behind raises an alarm, even if no commit has failed.</summary>
+    public long SaveLagMax { get; init; } = 10_000 * Millisecond;
 
     /// <summary>Between two looks for expired sections.</summary>
     public long ExpiryInterval { get; init; } = 50 * Millisecond;

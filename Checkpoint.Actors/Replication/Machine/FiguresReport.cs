@@ -26,7 +26,7 @@ internal static class FiguresReport
             keeper.Number,
             hosts,
             [.. hosts.Where(host => !heartbeats.IsHeard(host))],
-            recovery.IsStarted && keeper.HasLease,
+            recovery.IsStarted && keeper.HasLease && !recovery.IsRecovering,
             journal.IsAway,
             all,
             ordered,

@@ -20,6 +20,7 @@ public sealed partial class HostMachine
                 _context.Reply(caller, FiguresReport.Make(_context, figures.Number, _keeper, _heartbeats, _journal, _replicas, _recovery) with
                 {
                     Alarms = Alarms,
+                    Store = StoreFigures,
                     JournalLosses = _repair.Losses,
                 });
                 break;
@@ -29,7 +30,10 @@ public sealed partial class HostMachine
                 _context.Reply(caller, Done.Ok(untrack.Number));
                 break;
             case DeclareDead dead:
-                OnDeclaredDead(dead, caller);
+                OnDeclaredDead(dead with { Hosts = GiveUpStores(dead.Hosts) }, caller);
+                break;
+            case SaveAll save when _saver is not null:
+                _saver.SaveAll(save, caller);
                 break;
             case DrainHost drain:
                 _drain.Begin(drain, caller);
@@ -103,8 +107,9 @@ public sealed partial class HostMachine
 
     private void Live(GetLive live, object caller)
     {
-        if (!_recovery.IsStarted || !_keeper.HasLease)
-            _context.Reply(caller, new Live(live.Number, AisStatus.TryAgain, "no view serves", _keeper.Number, _keeper.Current?.Hosts ?? [], []));
+        if (!Serves.IsServing)
+            _context.Reply(caller, new Live(
+                live.Number, AisStatus.TryAgain, _recovery.IsRecovering ? _recovery.WhyRecovering : "no view serves", _keeper.Number, _keeper.Current?.Hosts ?? [], []));
         else
             _context.Reply(caller, LiveOf(live, [.. _replicas.Named(live.Name).Where(replica => !replica.IsDeleted).OrderBy(replica => replica.Id)]));
     }

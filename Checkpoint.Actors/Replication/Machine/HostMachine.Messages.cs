@@ -51,6 +51,7 @@ public sealed partial class HostMachine
         peer.IsOutOfMemory = beat.IsOutOfMemory;
         peer.HasArrived = beat.IsFull;
         peer.LacksShard = beat.LacksShard;
+        (peer.Store, peer.IsStoreFailing) = (beat.Store, beat.IsStoreFailing);
         peer.MeasureClock(beat.SentAt, _context.Now, _context.Options.LeaseMarginPercent);
         _clocks?.Set(from, peer.ClockOffset!.Value, _context.Now);
         foreach (var host in beat.KnownDead)
@@ -140,6 +141,13 @@ public sealed partial class HostMachine
                 break;
             case HostMessage.Fates fates:
                 _changes.OnFates(fates);
+                break;
+            case HostMessage.Save save:
+                OnSave(from, save);
+                break;
+            case HostMessage.Saved saved:
+                if (_replicas.Peek(saved.Incarnation) is { } replica)
+                    _barriers.OnSaved(from, replica, saved.Sequence, saved.IsExcused);
                 break;
             default:
                 OnReplicaMessage(from, message);

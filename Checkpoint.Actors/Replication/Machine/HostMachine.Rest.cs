@@ -34,6 +34,6 @@ public sealed partial class HostMachine
         input is MachineInput.Tick or MachineInput.FromHost { Message: HostMessage.Beat or HostMessage.BeatAck };
 
     private bool HasNothingUnderWay() =>
-        _replicas.Busy.Count == 0 && _repeats.IsEmpty && _requests.IsEmpty && _executor.IsEmpty
+        _replicas.Busy.Count == 0 && _repeats.IsEmpty && _requests.IsEmpty && _barriers.IsEmpty && _executor.IsEmpty
         && !_drain.IsOn && !_fills.IsAnyWanted && _hasHeldAll && _proposer.IsContent && _recovery.IsAllStarted();
 }

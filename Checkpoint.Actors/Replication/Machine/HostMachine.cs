@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Saving;
 using Checkpoint.Actors.Storage;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
@@ -54,8 +55,9 @@ public sealed partial class HostMachine
     /// <param name="memory">Where the tables are; null for one with the default settings.</param>
     /// <param name="clocks">Is told what heartbeats say of the other hosts' clocks; null when nobody wants to know.</param>
     /// <param name="shown">Where clients of this machine read without asking; null: nowhere.</param>
+    /// <param name="store">What this host's store has; null if it has none.</param>
     public HostMachine(
-        HostId self, MachineOptions options, ulong seed, ContentMemory? memory = null, HostClocks? clocks = null, ShownSections? shown = null)
+        HostId self, MachineOptions options, ulong seed, ContentMemory? memory = null, HostClocks? clocks = null, ShownSections? shown = null, StoreContents? store = null)
     {
         (_clocks, _shown) = (clocks, shown);
         _context = new MachineContext(self, options, seed);
@@ -73,7 +75,10 @@ public sealed partial class HostMachine
         _updates = new Updates(_context, _keeper, _replicas, _repeats);
         _idleFills = new IdleFills(_context, _keeper, _heartbeats, _replicas, _repeats);
         _fills = new Fills(_context, _keeper, _heartbeats, _replicas, _idleFills);
-        _recovery = new ViewStart(_context, _keeper, _heartbeats, _replicas, _fills) { Started = OnStarted };
+        _offers = new StoreOffers(store);
+        _recovery = new ViewStart(_context, _keeper, _heartbeats, _replicas, _fills, _offers) { Started = OnStarted };
+        _barriers = new Barriers(_context, _keeper, _recovery);
+        _saver = store is null ? null : new Saver(_context, _keeper, _replicas, _recovery, _offers, _barriers);
         _quota = new Quota(_context, _keeper, _heartbeats, _replicas, _updates);
         _requests = new Requests(_context);
         _executor = new ChangeExecutor(_context, _keeper, _heartbeats, _replicas, _quota);
@@ -92,12 +97,16 @@ public sealed partial class HostMachine
     internal Replicas Replicas => _replicas;
 
     /// <summary>The number of the view that this host has adopted, and whether it serves there.</summary>
-    internal (long View, bool IsServing) Serves => (_keeper.Number, _recovery.IsStarted && _keeper.HasLease);
+    internal (long View, bool IsServing) Serves => (_keeper.Number, _recovery.IsStarted && _keeper.HasLease && !_recovery.IsRecovering);
 
-    private IReadOnlyList<Alarm> Alarms => [.. new[] { _keeper.Yielding, _repair.Alarm }.OfType<Alarm>()];
+    private IReadOnlyList<Alarm> Alarms => [.. new[] { _keeper.Yielding, _repair.Alarm, StoreMissing(), StoreFailing() }.OfType<Alarm>()];
 
     internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0, Func<Replicas, IEnumerable<Replica>>? listed = null) =>
-        StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options, listed?.Invoke(_replicas) ?? _replicas.All) with { Alarms = Alarms };
+        StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options, listed?.Invoke(_replicas) ?? _replicas.All) with
+        {
+            Alarms = Alarms,
+            Store = StoreFigures,
+        };
 
     /// <param name="now">Monotonic nanoseconds of this host; never less than at the step before.</param>
     /// <param name="wall">Nanoseconds since 1970 UTC (<see cref="AisTime"/>).</param>
@@ -127,6 +136,9 @@ public sealed partial class HostMachine
                     if (replica.IsTracked)
                         replica.Trackers.Remove(forget.Caller);
                 break;
+            case MachineInput.Stored stored:
+                _saver!.OnEnded(stored.Outcome);
+                break;
             case MachineInput.ShardStarted:
                 _hasShard = true;
                 _heartbeats.Hurry();
@@ -149,6 +161,7 @@ public sealed partial class HostMachine
                 break;
         }
 
+        _saver?.Proceed();
         BeginRest(input);
         _shown?.ServeUntil(_recovery.IsStarted ? _keeper.LeaseUntil : long.MinValue);
     }
@@ -172,6 +185,8 @@ public sealed partial class HostMachine
         _shown?.ServeUntil(long.MinValue);
         _queries.Stop();
         _replicas.ReleaseTables();
+        _offers.Release();
+        _saver?.Release();
     }
 
     /// <param name="now">Monotonic nanoseconds of this host.</param>
@@ -203,6 +218,9 @@ public sealed partial class HostMachine
         _updates.DropConfirmed = _controls.OnDropConfirmed;
         _updates.HandOverConfirmed = _controls.OnHandOverConfirmed;
         _controls.Created = _executor.OnOrdererChanged;
+        _replicas.Acknowledge = _barriers.Acknowledge;
+        if (_saver is not null)
+            ConnectStore(_saver);
     }
 
     private void OnViewInput(MachineInput input)
@@ -280,6 +298,7 @@ public sealed partial class HostMachine
         if (_recovery.IsStarted && _keeper.HasLease)
             _expirations.Tick();
         _changes.Tick();
+        _barriers.Tick();
         if (_recovery.IsStarted)
             _requests.Retry();
         else
@@ -293,7 +312,7 @@ public sealed partial class HostMachine
     /// <summary>Once in its life: a host that comes in later is filled before it calls itself ready.</summary>
     private void TellWhenFilled()
     {
-        if (_hasHeldAll || !_recovery.IsStarted || !_recovery.IsFullForAll)
+        if (_hasHeldAll || !_recovery.IsStarted || !_recovery.IsFullForAll || _recovery.IsRecovering)
             return;
         _hasHeldAll = true;
         _context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.HoldsAll(_keeper.Number)));
@@ -313,6 +332,8 @@ public sealed partial class HostMachine
         _updates.OnAdopted();
         _quota.OnAdopted();
         _executor.OnAdopted();
+        _saver?.OnAdopted();
+        _barriers.OnAdopted();
         _queries.Stop();
         _requests.OnAdopted(view);
         SendBeats();
@@ -322,6 +343,8 @@ public sealed partial class HostMachine
     private void OnStarted(HostMessage.Start start)
     {
         _notes.OnStarted(_keeper.Current!);
+        if (_saver is not null)
+            OnStoreStarted(_saver);
         while (_early.TryDequeue(out var early))
             OnMessage(early.From, early.Message);
         _changes.OnStarted();
@@ -365,5 +388,7 @@ public sealed partial class HostMachine
             _quota.ReceivedFrom(host))
         {
             LacksShard = !_hasShard,
+            Store = _offers.Standing,
+            IsStoreFailing = _saver?.Failure is not null,
         });
 }

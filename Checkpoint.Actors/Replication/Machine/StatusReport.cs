@@ -21,7 +21,7 @@ internal static class StatusReport
             number,
             keeper.Number,
             hosts,
-            recovery.IsStarted && keeper.HasLease,
+            recovery.IsStarted && keeper.HasLease && !recovery.IsRecovering,
             journal.IsAway,
             [.. hosts.Where(host => !heartbeats.IsHeard(host))],
             [.. listed.Select(replica => Of(replica, sorted))],
@@ -86,6 +86,7 @@ internal static class StatusReport
             replica.Table?.BytesUsed ?? 0,
             replica.IsSetAside)
         {
+            Level = state.Level,
             Quarantined = replica is { IsSetAside: false, Orderer: { } orderer } ? [.. replica.FullHosts.Where(orderer.Aside.IsKnownAt)] : [],
         };
     }

@@ -51,7 +51,7 @@ internal sealed class IdlePlan
     /// <returns>Null for a collocated checkpoint whose last AIS replica is gone.</returns>
     public static IdleItem? ItemOf(View view, IncarnationState state, long end, ulong full)
     {
-        if (state.Attributes.Flags.IsCollocated() && !IsAnyAmong(view, state.Replicas, full))
+        if (state.Attributes.Flags.IsCollocated() && state.Level == SaveLevel.Memory && !IsAnyAmong(view, state.Replicas, full))
             return null;
         var orderer = IsAmong(view, state.NamedOrderer, full) ? view.IndexOf(state.NamedOrderer) : Chosen(view, state.Name, full);
         return new IdleItem(state.Incarnation, end, full, (byte)orderer, state.Active == view.Hosts[orderer]);

@@ -17,6 +17,9 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
     /// <summary>This host can hold no section that grows.</summary>
     public bool IsOutOfMemory { get; set; }
 
+    /// <summary>Of this host.</summary>
+    public Func<bool> IsStoreFailing { get; set; } = () => false;
+
     public void OnAdopted() => _sent.Clear();
 
     /// <summary>Kept for writes that make nothing longer, so that who fills a host up does not stop those who only update.</summary>
@@ -56,6 +59,17 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
         foreach (var host in keeper.Current!.Hosts)
             if (host == context.Self ? IsOutOfMemory : heartbeats.Of(host).IsOutOfMemory)
                 return $"{host} is out of memory";
+        return null;
+    }
+
+    /// <summary>Which host of the view cannot write its store, or null. What is saved may not grow then: it could not be restored.</summary>
+    public string? WithoutDisk(SaveLevel level)
+    {
+        if (level == SaveLevel.Memory)
+            return null;
+        foreach (var host in keeper.Current!.Hosts)
+            if (host == context.Self ? IsStoreFailing() : heartbeats.Of(host).IsStoreFailing)
+                return $"the store of {host.Address} cannot be written: saved checkpoints cannot grow";
         return null;
     }
 

@@ -62,8 +62,8 @@ internal static class StartPlan
         var state = winner.Log.State;
         if (state.Attributes.Flags.IsCollocated())
         {
-            // Copies on hosts that never opened it do not count, or data would outlive its last replica.
-            if (!state.Replicas.Any(holders.Contains))
+            // Copies on hosts that never opened it do not count, or data would outlive its last replica. A saved one is meant to.
+            if (state.Level == SaveLevel.Memory && !state.Replicas.Any(holders.Contains))
                 return null;
             state = state with { Replicas = [.. state.Replicas.Where(view.Contains)] };
         }

@@ -206,6 +206,7 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
             return;
         replica.Stage = ReplicaStage.Full;
         replica.Fill = null;
+        replicas.OnCaughtUp(replica);
         OrdererChanged(replica);
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
@@ -10,7 +11,7 @@ namespace Checkpoint.Actors.Replication;
 /// </code>
 /// </summary>
 /// <remarks>A host often does this for the first time in a failover. LINQ over value types is not precompiled and would add some 30 ms, so it is avoided here and in <see cref="StartPlan"/>.</remarks>
-internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Fills fills)
+internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Fills fills, StoreOffers offers)
 {
     private readonly Dictionary<HostId, HostMessage.Logs> _logs = [];
     private readonly Takeover _takeover = new(context, keeper, heartbeats);
@@ -21,6 +22,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
     private (IdleForm Form, long Until) _answered;
     private long _askAt = long.MinValue;
     private long _tellAt = long.MinValue;
+    private bool _wasWhole;
 
     /// <summary>This host has the START of its view.</summary>
     public bool IsStarted { get; private set; }
@@ -30,8 +32,26 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
 
     public bool IsFullForAll => IsStarted ? replicas.IsFullForAll() : WasFullForAll;
 
+    /// <summary>The stores that a restore waits for, as of the last START that this host had.</summary>
+    public ImmutableArray<Keeper> Missing { get; private set; } = [];
+
+    /// <summary>A checkpoint that this host does not know may exist in a store that is missing.</summary>
+    public bool IsRecovering => !Missing.IsEmpty;
+
+    /// <summary>This host knows which saved checkpoints exist, and has a full replica of each.</summary>
+    public bool IsWhole => IsStarted
+        ? !IsRecovering && (replicas.IsFullForAll() || !replicas.All.Any(replica => replica is { IsSaved: true, IsFull: false }))
+        : _wasWhole;
+
     /// <summary>Told after START has been carried out here.</summary>
     public Action<HostMessage.Start> Started { get; set; } = _ => { };
+
+    /// <summary>The answer to a call on an incarnation that this host does not have.</summary>
+    public ContentResult Unknown(IncarnationId incarnation) => IsRecovering
+        ? new(AisStatus.TryAgain, WhyRecovering)
+        : new(AisStatus.NotExist, $"view {keeper.Number} has no incarnation {incarnation}");
+
+    public string WhyRecovering => $"the restore waits for the store of {string.Join(", ", Missing.Select(missing => missing.Node).Distinct())}";
 
     public bool IsAllStarted()
     {
@@ -47,11 +67,13 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
     {
         _takeover.OnAdopted(view);
         WasFullForAll = IsFullForAll;
+        _wasWhole = offers.Standing is not null && IsWhole;
         IsStarted = false;
         _logs.Clear();
         (_starts, replicas.Serving) = (null, null);
         fills.OnAdopted();
-        _question = new(view.Number, view.Hosts.Length > IdleItem.HostsMax ? IdleForm.Summaries : IdleForm.Digest);
+        var wantsOffer = offers.Standing is not null && !_wasWhole;
+        _question = new(view.Number, wantsOffer || view.Hosts.Length > IdleItem.HostsMax ? IdleForm.Summaries : IdleForm.Digest) { WantsOffer = wantsOffer };
         _askAt = _tellAt = _answered.Until = long.MinValue;
     }
 
@@ -118,6 +140,8 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             return;
         }
 
+        if (_question.WantsOffer)
+            start = RestorePlan.Add(start, view, _logs, context.Wall);
         _logs.Clear();
         _starts = [];
         for (var index = 1; index < view.Hosts.Length; index++)
@@ -228,11 +252,19 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
                     replica.Mark,
                     replica.IsDeleted,
                     replica.IsSetAside));
-        return new HostMessage.Logs(keeper.Number, summaries, replicas.Dropped.ToArray()) { Form = question.Form, Digest = isDigest ? replicas.Digest.Value : 0, Idle = idle };
+        return new HostMessage.Logs(keeper.Number, summaries, replicas.Dropped.ToArray())
+        {
+            Form = question.Form,
+            Digest = isDigest ? replicas.Digest.Value : 0,
+            Idle = idle,
+            IsWhole = _wasWhole,
+            Offer = question.WantsOffer ? offers.Make(replicas) : null,
+        };
     }
 
     private void CarryOut(View view, HostMessage.Start start)
     {
+        Missing = start.Missing;
         var idle = new IdleStart(replicas, fills, view, context.Self);
         idle.CarryOut(start);
         List<StartItem> items = [.. start.Items, .. idle.Active];
@@ -253,6 +285,8 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         var ordered = items.Count(item => item.Orderer == context.Self);
         var counts = $"{replicas.Total} checkpoints, {items.Count} in use, {ordered} of those ordered here";
         context.Log(MachineOutput.LogLevel.Info, $"{view} is started{_takeover.OnStarted()}: {counts}");
+        if (items.Count(item => item.LogEnd == RestorePlan.FirstSequence(view)) is > 0 and var restored)
+            context.Log(MachineOutput.LogLevel.Info, $"Restored {restored} checkpoints from disk.");
         Started(start);
         context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.ViewServing(view.Number, view.Hosts)));
     }
@@ -269,6 +303,8 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         }
 
         replica.State = replicas.Shared(item.State);
+        if (isFull && item.LogEnd == RestorePlan.FirstSequence(view))
+            replicas.Restore(replica, offers.Take(replica.Id), item.LogEnd);
         replica.OrdererHost = item.Orderer;
         (replica.Tenure, replica.StartEnd) = (item.LogEnd, item.LogEnd);
         replica.Orderer = null;

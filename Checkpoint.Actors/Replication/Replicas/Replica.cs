@@ -166,6 +166,11 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>Where clients of this machine see sections of it; null: nowhere.</summary>
     public ShownSections? Shown { get; init; }
 
+    public bool IsSaved => State.Level != SaveLevel.Memory;
+
+    /// <summary>How far this host's store has it; null if the checkpoint is not saved, or nothing of it has come yet.</summary>
+    public SaveProgress? Saving { get; set; }
+
     public bool IsSynchronous => State.Attributes.Flags.IsSynchronous();
 
     public bool IsCollocated => State.Attributes.Flags.IsCollocated();

@@ -116,6 +116,7 @@ internal sealed partial class Replicas
         (replica.Stage, replica.Mark) = (ReplicaStage.Full, replica.StartEnd);
         replica.TakeNote(copy.NoteTerm, copy.Note, context.Now);
         MakeAtOnce(replica, copy.Content);
+        OnCaughtUp(replica);
         if (wasIdle && replica.IsSettled && !ExpiresSoon(replica))
             Idle(replica);
     }

@@ -2,11 +2,23 @@ using Checkpoint.Actors.Map;
 
 namespace Checkpoint.Actors.Replication;
 
-/// <content>When the section map gets snapshots of the tables.</content>
+/// <content>When the section map and the store get snapshots of the tables.</content>
 internal sealed partial class Replicas
 {
     /// <summary>The replicas with changes that the map lacks, and when it gets them.</summary>
     private readonly Dictionary<Replica, long> _mapDueAt = [];
+
+    /// <summary>Null on a host without a store.</summary>
+    public IReplicaSaver? Saver { get; set; }
+
+    /// <summary>A newcomer's replica counts from now on.</summary>
+    public void OnCaughtUp(Replica replica)
+    {
+        if (SaverOf(replica) is not { } saver)
+            return;
+        (replica.Saving ??= new()).IsFirstCopy = true;
+        saver.OnChanged(replica);
+    }
 
     /// <summary>With each heartbeat. A table in the middle of an update has its turn when that is applied.</summary>
     public void TellMap()
@@ -16,9 +28,13 @@ internal sealed partial class Replicas
                 TellMap(replica);
     }
 
+    private IReplicaSaver? SaverOf(Replica replica) => replica.IsSaved ? Saver : null;
+
     /// <summary>Between two updates.</summary>
     private void NoteForMap(Replica replica)
     {
+        if (replica.IsSaved && Saver is not null)
+            return; // Its parts reach the map with the store's cuts.
         if (!_mapDueAt.TryAdd(replica, context.Now + context.Options.MapInterval) && context.Now >= _mapDueAt[replica])
             TellMap(replica);
     }
@@ -34,5 +50,6 @@ internal sealed partial class Replicas
     {
         _mapDueAt.Remove(replica);
         context.Out(new MachineOutput.Map(new SectionMapProtocol.Dropped(replica.Id)));
+        SaverOf(replica)?.OnTableLost(replica);
     }
 }

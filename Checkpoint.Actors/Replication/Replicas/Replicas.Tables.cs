@@ -31,6 +31,18 @@ internal sealed partial class Replicas
         NoteForMap(replica);
     }
 
+    /// <summary>This host's copy on disk becomes a full replica that goes on from <paramref name="sequence"/>.</summary>
+    public void Restore(Replica replica, SectionTable table, long sequence)
+    {
+        Empty(replica);
+        table.ContinueAt(sequence);
+        replica.Log.Reset(sequence);
+        replica.Stage = ReplicaStage.Full;
+        replica.Hold(table);
+        Saver!.OnChanged(replica);
+        _isStale = true;
+    }
+
     /// <summary>Throws away a partial copy, and what the map has of it.</summary>
     public void Empty(Replica replica)
     {

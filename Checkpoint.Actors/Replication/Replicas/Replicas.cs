@@ -51,6 +51,9 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
     /// <summary>The replica is gone; what its own host still has under way for it has to be answered.</summary>
     public Action<Replica> Gone { get; set; } = _ => { };
 
+    /// <summary>Answers a request whose update is committed. Where the level asks for it, that waits for the stores.</summary>
+    public Action<Replica, Waiter> Acknowledge { get; set; } = (_, waiter) => waiter.Request.Answer(waiter.Result);
+
     /// <summary>An idle replica becomes active.</summary>
     public Replica? Find(IncarnationId id)
     {
@@ -140,7 +143,7 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         {
             replica.Waiters.Dequeue();
             context.Rounds.Record(context.Now - waiter.Since);
-            waiter.Request.Answer(isLost && waiter.Request is ChangeRequest ? SetAsideText.Result(replica) : waiter.Result);
+            Acknowledge(replica, isLost && waiter.Request is ChangeRequest ? waiter with { Result = SetAsideText.Result(replica) } : waiter);
         }
     }
 
@@ -264,6 +267,7 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         replica.Mark++;
         Apply(replica, entry, made);
         Applied?.Invoke(replica, entry);
+        SaverOf(replica)?.OnChanged(replica);
         TellWaiters(replica);
         return entry.Sequence > replica.StartEnd && Act(replica, entry);
     }
@@ -286,6 +290,8 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         foreach (var tracker in replica.Trackers)
             context.Out(new MachineOutput.Push(tracker, new ReplicaAgentProtocol.Gone(replica.Id)));
         TakeFromMap(replica);
+        if (Serving is not null)
+            SaverOf(replica)?.OnDeleted(replica); // That a START does not list it proves no deletion.
         replica.StopJob();
         replica.Table?.Release();
         replica.Fill?.GiveUp();

@@ -124,7 +124,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         {
             context.Options.ContentFault?.Invoke(ContentStep.Check, replica.Name, op);
             var (result, concrete, growth) = verdict ?? replica.Table!.Check(op, replica.Pending!, context.NextRandom);
-            return concrete is null ? (result, null) : Room(concrete, growth) is { } refused ? (refused, null) : (result, concrete);
+            return concrete is null ? (result, null) : Room(replica, concrete, growth) is { } refused ? (refused, null) : (result, concrete);
         }
         catch (Exception e)
         {
@@ -133,13 +133,15 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
     }
 
     /// <param name="growth">Bytes by which sections get longer.</param>
-    private ContentResult? Room(ContentOp concrete, long growth)
+    private ContentResult? Room(Replica replica, ContentOp concrete, long growth)
     {
         if (ContentOpCodec.TooBig(concrete) is { } tooBig)
             return new(AisStatus.NoResources, tooBig);
         var grows = growth > 0;
         if (grows && quota.WithoutMemory() is { } exhausted)
             return new(AisStatus.NoMemory, exhausted);
+        if (grows && quota.WithoutDisk(replica.State.Level) is { } failing)
+            return new(AisStatus.NoResources, failing);
         return (grows || concrete.DataBytes > 0) && quota.Refuse(Quota.DemandOf(concrete, growth), grows) is { } reason
             ? new(AisStatus.NoResources, reason)
             : null;

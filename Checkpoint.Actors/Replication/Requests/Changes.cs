@@ -172,7 +172,7 @@ internal sealed class Changes(
     {
         _active.Remove(replica);
         foreach (var request in requests.Open.Where(request => request is ChangeRequest change && change.Outgoing == replica.Outgoing).ToArray())
-            request.Answer(new(request.MayTakeEffect ? AisStatus.Timeout : AisStatus.NotExist, "the checkpoint is gone"));
+            request.Answer(new(request.MayTakeEffect ? AisStatus.Timeout : recovery.Unknown(replica.Id).Status, "the checkpoint is gone"));
     }
 
     public void Tick()
@@ -228,10 +228,19 @@ internal sealed class Changes(
         else if (change.Seen is { } entry ? replica.IsSynchronous && replica.Mark < entry.Sequence : replica.Log.End < Math.Max(replica.StartEnd, replica.Tenure))
             return false;
         else if (change.Seen is { } done)
-            change.Answer(ResultOf(change, (LogBody.Content)done.Body));
+            Acknowledge(replica, change, done);
         else
             Return(replica, change);
         return true;
+    }
+
+    private void Acknowledge(Replica replica, ChangeRequest change, LogEntry done)
+    {
+        var result = ResultOf(change, (LogBody.Content)done.Body);
+        if (replica.IsSynchronous)
+            replicas.Acknowledge(replica, new(done.Sequence, change, result, context.Now));
+        else
+            change.Answer(result);
     }
 
     private static ContentResult ResultOf(ChangeRequest change, LogBody.Content done) =>
@@ -246,7 +255,7 @@ internal sealed class Changes(
             if (replicas.Find(change.Incarnation) is { } replica)
                 Enter(replica, change);
             else if (keeper.HasLease)
-                change.Answer(new(AisStatus.NotExist, $"view {keeper.Number} has no incarnation {change.Incarnation}"));
+                change.Answer(recovery.Unknown(change.Incarnation));
     }
 
     private void Inquire()

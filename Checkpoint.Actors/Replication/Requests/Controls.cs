@@ -48,6 +48,9 @@ internal sealed class Controls(
             return replica.OrdererHost;
         switch (control.Body)
         {
+            case var _ when recovery.IsRecovering:
+                control.Answer(recovery.Unknown(control.Incarnation));
+                return null;
             case ControlBody.Create create when keeper.Current!.Contains(create.State.NamedOrderer):
                 return create.State.NamedOrderer;
             case ControlBody.Create create:
@@ -59,7 +62,7 @@ internal sealed class Controls(
             case ControlBody.Delete:
                 return null; // A host without the START might still bring it back.
             default:
-                control.Answer(new(AisStatus.NotExist, $"view {keeper.Number} has no incarnation {control.Incarnation}"));
+                control.Answer(recovery.Unknown(control.Incarnation));
                 return null;
         }
     }
@@ -191,6 +194,13 @@ internal sealed class Controls(
             return true;
         }
 
+        state = state with { Level = context.Options.Levels.Of(state.Name) };
+        if (quota.WithoutDisk(state.Level) is { } failing)
+        {
+            control.Answer(new(AisStatus.NoResources, failing));
+            return true;
+        }
+
         var replica = replicas.Create(state, keeper.Current!.Hosts);
         if (replica.IsSetAside)
         {
@@ -219,14 +229,15 @@ internal sealed class Controls(
     /// <summary>Answered when everything in the log is stable.</summary>
     private bool Attach(ControlRequest control, Replica replica)
     {
+        var waiter = new Waiter(replica.Log.End, control, ContentResult.Ok, context.Now);
+        requests.Put(control, RequestStage.Taken);
         if (replica.Mark >= replica.Log.End)
         {
-            control.Answer(ContentResult.Ok);
+            replicas.Acknowledge(replica, waiter);
             return true;
         }
 
-        requests.Put(control, RequestStage.Taken);
-        replica.Waiters.Enqueue(new(replica.Log.End, control, ContentResult.Ok, context.Now));
+        replica.Waiters.Enqueue(waiter);
         replica.Orderer?.SendGathered();
         return true;
     }

@@ -142,7 +142,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         else if (replicas.Find(query.Incarnation) is not { } replica)
         {
             if (keeper.HasLease)
-                query.Answer(new ContentResult(AisStatus.NotExist, $"view {keeper.Number} has no incarnation {query.Incarnation}"));
+                query.Answer(recovery.Unknown(query.Incarnation));
             else
                 requests.Hold(query); // Perhaps a later view has it.
         }
@@ -235,9 +235,15 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         if (replica.Mark < query.WaitFor)
             Wait(query, replica);
         else if (query.Body is QueryBody.Synchronize)
-            query.Answer(new QueryResult.Synchronized());
+            Synchronized(query, replica);
         else
             Jobs.Read(query, replica, pending: null); // All that was ordered when it came is in the table.
+    }
+
+    private void Synchronized(QueryRequest query, Replica replica)
+    {
+        requests.Put(query, RequestStage.Taken);
+        replicas.Acknowledge(replica, new(query.WaitFor, query, ContentResult.Ok, context.Now));
     }
 
     /// <summary>Who walks over the sections reads them next.</summary>

@@ -10,7 +10,7 @@ internal sealed class Tracking(MachineContext context, Replicas replicas, ViewSt
     public void Begin(Track track, object caller)
     {
         if (replicas.Find(track.Incarnation) is not { } replica)
-            Refuse(track, caller, recovery.IsStarted ? AisStatus.NotExist : AisStatus.TryAgain, "no such incarnation here");
+            Refuse(track, caller, recovery.IsStarted && !recovery.IsRecovering ? AisStatus.NotExist : AisStatus.TryAgain, "no such incarnation here");
         else if (!replica.IsFull)
             Refuse(track, caller, AisStatus.TryAgain, "this host's replica is being filled");
         else if (replica.IsSetAside)

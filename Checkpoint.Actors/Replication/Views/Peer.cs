@@ -78,6 +78,12 @@ internal sealed class Peer(HostId host)
     /// <summary>Its last heartbeat said that it has no memory for sections that grow.</summary>
     public bool IsOutOfMemory { get; set; }
 
+    /// <summary>As of its last heartbeat; null if it has no store.</summary>
+    public StoreStanding? Store { get; set; }
+
+    /// <summary>Its last heartbeat said that its store cannot be written.</summary>
+    public bool IsStoreFailing { get; set; }
+
     /// <summary>Our monotonic clock minus its own, at most the shortest delay too high; null before the first heartbeat.</summary>
     public long? ClockOffset { get; private set; }
 

@@ -9,16 +9,17 @@ namespace Checkpoint.Host.Journal;
 public static class SqliteConnections
 {
     /// <summary>
-    /// SQLite waits itself, in steps that begin with 1 ms, for a second; then the provider goes on until the connection's time-out. Rows are not waited for
-    /// on the disk: only a crash of the machine could lose the last ones, and with it all hosts that share the file have ended.
+    /// SQLite waits itself, in steps that begin with 1 ms, for a second; then the provider goes on until the connection's time-out. Without stores, rows are not
+    /// waited for on the disk: only a crash of the machine could lose the last ones, and with it all hosts that share the file have ended.
     /// </summary>
-    private const string Settings = "PRAGMA busy_timeout = 1000; PRAGMA synchronous = NORMAL";
+    private const string Settings = "PRAGMA busy_timeout = 1000; PRAGMA synchronous = ";
 
     /// <param name="connection">One that was just opened.</param>
-    public static void Prepare(DbConnection connection)
+    /// <param name="syncs">Each commit waits for the disk.</param>
+    public static void Prepare(DbConnection connection, bool syncs = false)
     {
         using var command = connection.CreateCommand();
-        command.CommandText = Settings;
+        command.CommandText = Settings + (syncs ? "FULL" : "NORMAL");
         command.ExecuteNonQuery();
     }
 }

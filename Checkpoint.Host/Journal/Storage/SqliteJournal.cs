@@ -21,12 +21,16 @@ namespace Checkpoint.Host.Journal;
 /// </summary>
 public sealed class SqliteJournal : AsyncWriteJournal
 {
+    /// <summary>In the plugin's block; <c>on</c>: a row is on disk before it is confirmed. Content in a store needs the views and names that lead to it.</summary>
+    public const string SyncKey = "sync";
+
     /// <summary>In one transaction: other hosts wait meanwhile.</summary>
     private const int ChangesMax = 256;
 
     private readonly IActorRef _self;
     private readonly Serialization _serialization;
     private readonly string _connectionString;
+    private readonly bool _syncs;
     private readonly ConcurrentQueue<Work> _asked = new();
     private readonly List<Work> _changes = [];
     private readonly List<Work> _reads = [];
@@ -42,6 +46,7 @@ public sealed class SqliteJournal : AsyncWriteJournal
         _self = Self;
         _serialization = Context.System.Serialization;
         _connectionString = config.GetString("connection-string");
+        _syncs = config.GetBoolean(SyncKey);
         Patience = TimeSpan.FromSeconds(new SqliteConnectionStringBuilder(_connectionString).DefaultTimeout);
     }
 
@@ -85,7 +90,7 @@ public sealed class SqliteJournal : AsyncWriteJournal
         EntityThreads.StepAside();
         try
         {
-            _rows ??= new SqliteRows(_connectionString);
+            _rows ??= new SqliteRows(_connectionString, _syncs);
             WriteChanges(_rows);
             AnswerReads(_rows);
         }

@@ -54,14 +54,14 @@ internal sealed class SqliteRows : IDisposable
     private readonly sqlite3_stmt _delete;
 
     /// <exception cref="SqliteException">The file cannot be used, or another host holds it longer than the connection's time-out.</exception>
-    public SqliteRows(string connectionString)
+    public SqliteRows(string connectionString, bool syncs = false)
     {
         // Not pooled: it is open as long as the host lives.
         _connection = new SqliteConnection(new SqliteConnectionStringBuilder(connectionString) { Pooling = false }.ConnectionString);
         try
         {
             _connection.Open();
-            SqliteConnections.Prepare(_connection);
+            SqliteConnections.Prepare(_connection, syncs);
             using (var command = _connection.CreateCommand())
             {
                 command.CommandText = Table;

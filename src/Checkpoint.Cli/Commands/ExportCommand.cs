@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Export;
+using Checkpoint.Cli.Hosts;
 using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Commands;
@@ -19,12 +20,17 @@ public static class ExportCommand
         var replace = new Option<bool>("--replace") { Description = "Replace FILE when it exists, unless it has content that the hosts may have lost" };
         var force = new Option<bool>("--force") { Description = "With --replace: replace it even then" };
         var skip = new Option<bool>("--skip-unreadable") { Description = "Leave out corrupted sections and checkpoints that cannot be read, instead of failing" };
-        var command = new Command("export", "Saves checkpoints with their sections into a file, while programs go on using them") { file, names, replace, force, skip };
+        var store = new Option<string?>("--store") { Description = "Read the store of a stopped host in this directory, and ask no host", HelpName = "DIRECTORY" };
+        var program = HostProgram.Option();
+        var command = new Command("export", "Saves checkpoints with their sections into a file, while programs go on using them") { file, names, replace, force, skip, store, program };
         tree.SetAction(command, (invocation, parsed, cancel) =>
         {
             tree.IsInterruptedByHangup = true;
             var patterns = new NamePatterns(parsed.GetValue(names) ?? []);
-            return new Run(invocation, parsed.GetRequiredValue(file), patterns, parsed.GetValue(replace), parsed.GetValue(force), parsed.GetValue(skip)).ExportAsync(cancel);
+            return new Run(invocation, parsed.GetRequiredValue(file), patterns, parsed.GetValue(replace), parsed.GetValue(force), parsed.GetValue(skip))
+            {
+                Store = parsed.GetValue(store) is { } directory ? (directory, parsed.GetValue(program) ?? HostProgram.Find(invocation.Terminal)) : null,
+            }.ExportAsync(cancel);
         });
         return command;
     }
@@ -33,6 +39,9 @@ public static class ExportCommand
     {
         private readonly ExportReport _report = new(path);
 
+        /// <summary>Null: a running host is asked.</summary>
+        public (string Directory, string Program)? Store { get; init; }
+
         public async Task ExportAsync(CancellationToken cancel)
         {
             bool isStandardOutput;
@@ -40,7 +49,7 @@ public static class ExportCommand
             {
                 using var output = new ExportOutput(invocation.Terminal, path, replaces, cancel);
                 isStandardOutput = output.IsStandardOutput;
-                await WriteAsync(output.Stream, cancel);
+                await (Store is var (directory, program) ? WriteStoreAsync(directory, program, output.Stream, cancel) : WriteAsync(output.Stream, cancel));
                 if (!forces && output.Replacement is var (old, successor))
                     Protect(old, successor);
                 output.Commit(_report.Notes);
@@ -66,6 +75,16 @@ public static class ExportCommand
 
             if (BackupGuard.KeepIfBeforeLoss(old, _report.LastLoss) is { } kept)
                 _report.Notes.Add($"the hosts have lost checkpoints since the previous export: it is kept as {kept}");
+        }
+
+        private async Task WriteStoreAsync(string directory, string program, Stream output, CancellationToken cancel)
+        {
+            using var writer = new ExportWriter(output);
+            await new StoreExporter(writer, patterns, _report).RunAsync(program, directory, cancel);
+            foreach (var checkpoint in _report.Checkpoints.Where(checkpoint => checkpoint.Corrupted > 0))
+                LeaveOut(AisStatus.NotExist, $"{checkpoint.Name} has {checkpoint.Corrupted} corrupted sections");
+            _report.Notes.AddRange(patterns.RequireIn(_report.Existing).Select(pattern => $"no checkpoint matches {pattern}"));
+            writer.Finish();
         }
 
         private async Task WriteAsync(Stream output, CancellationToken cancel)

@@ -13,7 +13,7 @@ public static class FaultsCommand
     {
         var arguments = new Argument<string[]>("ARGUMENT")
         {
-            Description = "The trial's: [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network]",
+            Description = "The trial's: [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network] [--store]",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var command = new Command("faults", "Has hosts of its own, their journal and their network fail under C and .NET clients, and checks every answer (linearizability)") { arguments };

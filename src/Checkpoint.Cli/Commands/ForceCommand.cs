@@ -13,7 +13,7 @@ public static class ForceCommand
     {
         var nodes = new Argument<string[]>("NODE") { Description = "The names of dead nodes, as 'checkpoint status' shows them, or the addresses that one of its alarms names", Arity = ArgumentArity.OneOrMore };
         var yes = new Option<bool>("--yes") { Description = "They are dead: without it the command says what it risks, and does nothing" };
-        var command = new Command("force", "Goes on without nodes that are dead, where too few are left to know it themselves") { nodes, yes };
+        var command = new Command("force", "Declares nodes dead, so that a minority can resume service, or gives up their missing stores") { nodes, yes };
         tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetRequiredValue(nodes), parsed.GetValue(yes), cancel));
         return command;
     }
@@ -24,12 +24,17 @@ public static class ForceCommand
         await using var link = await invocation.ConnectAsync(cancel);
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
         var known = status.Nodes.Where(node => node.InView).Select(node => (Name: node.NodeName, node.Host)).ToList();
-        if (!names.All(name => known.Exists(host => host.Name == name))
-            && await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel) is { } alarms)
-            known.AddRange(alarms.Rows.SelectMany(alarm => alarm.Hosts).Select(host => (host.Address, host)));
+        var alarms = (await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel))?.Rows ?? [];
+
+        // A node whose store is missing may run with an empty one. Then its store is meant.
+        var stores = alarms.Where(alarm => alarm.Kind == Alarm.StoreMissing).SelectMany(alarm => alarm.Hosts).Select(host => host.Address).Intersect(names).ToList();
+        known.RemoveAll(host => stores.Contains(host.Name));
+        known.AddRange(alarms.SelectMany(alarm => alarm.Hosts).Select(host => (host.Address, host)));
         if (names.FirstOrDefault(name => !known.Exists(host => host.Name == name)) is { } stranger)
             throw CliFailure.Refused(AisStatus.NotExist, $"no host of the view of {status.NodeName} is called {stranger}", "'checkpoint status' shows their names");
-        var risk = $"If {string.Join(" or ", names)} still runs and only cannot be reached, both sides go on, each with writes that the other lacks, and those of one side are lost in the end";
+        var risk = stores.Count > 0
+            ? $"What only the store of {string.Join(" or ", stores)} has is lost for good, even if that store returns. Its host must not be running with it"
+            : $"If {string.Join(" or ", names)} still runs and only cannot be reached, both sides go on, each with writes that the other lacks, and those of one side are lost in the end";
         if (!isSure)
             throw new CliFailure(ExitCode.Usage, $"nothing was done. {risk}", "switch them off, or make sure that their processes are gone; then add --yes");
 
@@ -46,7 +51,7 @@ public static class ForceCommand
     private static async ValueTask<SessionProtocol.NodeStatus> ServingAsync(CheckpointClient client, CancellationToken cancel)
     {
         var status = await client.Calls.CallAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
-        return status.Serving ? status : throw new CheckpointException(AisStatus.TryAgain, $"{status.NodeName} does not serve yet: too few of its view's hosts are left or known dead");
+        return status.Serving ? status : throw new CheckpointException(AisStatus.TryAgain, $"{status.NodeName} does not serve yet: too few of its view's hosts are left or known dead, or a store is still missing");
     }
 
     private static void WriteJson(Utf8JsonWriter json, SessionProtocol.NodeStatus status, TimeSpan took)

@@ -22,7 +22,9 @@ public static class ShowCommand
     {
         await using var link = await invocation.ConnectAsync(cancel);
         var detail = await link.CallAsync(client => client.ShowAsync(name, cancel), cancel);
-        var view = new DetailView(detail, withSections ? await SectionsAsync(link, name, cancel) : null);
+        var sections = withSections ? await SectionsAsync(link, name, cancel) : null;
+        var store = await link.AskNewerAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(name), cancel);
+        var view = new DetailView(detail, sections) { Level = store?.Figures is null ? null : store.Level };
         if (invocation.Json)
             JsonOutput.Document(invocation.Terminal, view.WriteJson);
         else

@@ -32,18 +32,21 @@ public static class StatusCommand
         var links = (await link.AskNewerAsync<SessionProtocol.NodeLinks>(new SessionProtocol.GetNodeLinks(), cancel))?.Rows;
         var missing = links is null ? null : (await link.AskNewerAsync<SessionProtocol.NodeMissing>(new SessionProtocol.GetNodeMissing(), cancel))?.Rows;
         var loss = missing is null ? null : await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel);
-        var alarms = (loss is null ? null : await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel))?.Rows ?? [];
+        var told = loss is null ? null : await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
+        var store = told is null ? null : await link.AskNewerAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(), cancel);
+        var alarms = told?.Rows ?? [];
         var view = new StatusView(status, list?.Rows ?? [], limits?.Rows ?? [], new ClocksView(status.Host, clocks?.Rows ?? []), links, missing)
         {
             LastLoss = loss?.Last,
             Alarms = alarms,
+            Store = store,
         };
         if (invocation.Json)
             JsonOutput.Document(invocation.Terminal, view.WriteJson);
         else
             view.WriteText(invocation.Terminal.Out, invocation.Terminal.Style);
         if (!status.Serving)
-            throw alarms.FirstOrDefault(alarm => alarm.Kind != Alarm.JournalBehind) is { } why
+            throw alarms.FirstOrDefault(alarm => alarm.StopsService) is { } why
                 ? new CliFailure(ExitCode.NotServing, $"{status.NodeName}: {why.What}", why.Cure)
                 : NotServing(status);
         if (expected > 0 && HostCount.Of(status, missing) is var hosts && (hosts.There < expected || hosts.Missing > 0))

@@ -21,7 +21,7 @@ public static class HostProgram
 
     public static Option<string?> Option() => new("--host-program")
     {
-        Description = $"The checkpointd that judges. Else: that of this checkout, which ./run.sh builds, or {Installed}",
+        Description = $"The checkpointd to ask. Else: that of this checkout, which ./run.sh builds, or {Installed}",
         HelpName = "PATH",
     };
 
@@ -41,7 +41,7 @@ public static class HostProgram
         IReadOnlyList<string> After(string prefix) => [.. lines.Where(line => line.StartsWith(prefix, StringComparison.Ordinal)).Select(line => line[prefix.Length..])];
     }
 
-    private static string Find(Terminal terminal)
+    public static string Find(Terminal terminal)
     {
         var home = terminal.Variable(SocketCandidates.HomeVariable);
         string[] places = home is { Length: > 0 } ? [Path.Combine(home, Built), Installed] : [Installed];

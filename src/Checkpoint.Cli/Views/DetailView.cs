@@ -11,6 +11,11 @@ namespace Checkpoint.Cli.Views;
 /// <param name="sections">Null unless they were asked for.</param>
 public sealed class DetailView(SessionProtocol.CheckpointDetail detail, IReadOnlyList<SectionDescriptor>? sections)
 {
+    /// <summary>Null on a host without a store.</summary>
+    public SaveLevel? Level { get; init; }
+
+    private string? LevelText => Level?.ToString().ToLowerInvariant();
+
     public void WriteText(TextWriter to, Style style)
     {
         to.WriteLine(style.Bold(detail.Name.ToString()));
@@ -36,6 +41,8 @@ public sealed class DetailView(SessionProtocol.CheckpointDetail detail, IReadOnl
         json.WriteString("kind", KindText.Of(detail.Attributes.Flags));
         foreach (var (name, value) in Numbers())
             json.WriteNumber(name, value);
+        if (LevelText is { } level)
+            json.WriteString("level", level);
         json.WriteString("orderer", detail.Orderer);
         json.WriteBoolean("setAside", detail.SetAside);
         json.WriteStartArray("replicas");
@@ -91,6 +98,8 @@ public sealed class DetailView(SessionProtocol.CheckpointDetail detail, IReadOnl
             });
         }
 
+        if (LevelText is { } level)
+            yield return ("level", level);
         yield return ("orderer", detail.Orderer);
         yield return ("incarnation", detail.Incarnation.ToString());
         if (detail.SetAside)

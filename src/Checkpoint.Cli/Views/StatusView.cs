@@ -24,6 +24,9 @@ public sealed class StatusView(
 
     public IReadOnlyList<Alarm> Alarms { get; init; } = [];
 
+    /// <summary>Null: the host is older than the question.</summary>
+    public SessionProtocol.NodeStore? Store { get; init; }
+
     private LinksView Links => new(links, host => status.Nodes.FirstOrDefault(node => node.Host == host)?.NodeName ?? host.Address);
 
     public void WriteText(TextWriter to, Style style)
@@ -31,6 +34,8 @@ public sealed class StatusView(
         var serving = status.Serving ? style.Good("serving") : style.Bad("not serving");
         to.WriteLine($"view {status.ViewNumber}, {serving}, {HostCount.Of(status, missing)}; answered by {style.Bold(status.NodeName)}");
         to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("away")}: {WhatWaits}" : "")}");
+        if (Store?.Figures is { } store)
+            to.WriteLine(FormattableString.Invariant($"store {Store.Directory}: {store.Checkpoints} checkpoints, {SizeText.Of(store.Bytes)}, {store.Lag / 1e9:0.0} s behind"));
         foreach (var alarm in Alarms)
             to.WriteLine($"{style.Bad("alarm")} {alarm.What}{Environment.NewLine}  next: {alarm.Cure}");
         to.WriteLine($"checkpoints {status.Checkpoints}, memory {SizeText.Of(status.BytesUsed)} of {SizeText.Of(status.BytesMax)}");
@@ -66,6 +71,7 @@ public sealed class StatusView(
         json.WriteBoolean("serving", status.Serving);
         json.WriteString("journal", status.Journal);
         json.WriteBoolean("journalAway", status.JournalAway);
+        WriteStore(json);
         WriteAlarms(json);
         json.WriteNumber("checkpoints", status.Checkpoints);
         json.WriteNumber("bytesUsed", status.BytesUsed);
@@ -161,6 +167,19 @@ public sealed class StatusView(
         foreach (var checkpoint in OrderedBy(node))
             json.WriteStringValue(checkpoint.Name.ToString());
         json.WriteEndArray();
+        json.WriteEndObject();
+    }
+
+    private void WriteStore(Utf8JsonWriter json)
+    {
+        if (Store?.Figures is not { } store)
+            return;
+        json.WriteStartObject("store");
+        json.WriteString("directory", Store.Directory);
+        json.WriteNumber("checkpoints", store.Checkpoints);
+        json.WriteNumber("bytes", store.Bytes);
+        json.WriteNumber("lag", store.Lag);
+        json.WriteBoolean("failing", store.IsFailing);
         json.WriteEndObject();
     }
 

@@ -34,6 +34,12 @@ public abstract record HostMessage(long View)
     {
         /// <summary>The sender cannot run entities yet, so no view may take it in.</summary>
         public bool LacksShard { get; init; }
+
+        /// <summary>Null if the sender has no store.</summary>
+        public StoreStanding? Store { get; init; }
+
+        /// <summary>The last commit of its store failed: nobody may order what makes a saved checkpoint larger.</summary>
+        public bool IsStoreFailing { get; init; }
     }
 
     /// <param name="SentAt">As in the beat that it answers: the clock of that beat's sender.</param>
@@ -50,6 +56,9 @@ public abstract record HostMessage(long View)
     {
         /// <summary>For <see cref="IdleForm.NarrowedDigest"/>: these are to have a summary, and are left out of the digest.</summary>
         public IReadOnlyList<IncarnationId> Named { get; init; } = [];
+
+        /// <summary>The first host may lack a saved checkpoint, so it asks what the stores have.</summary>
+        public bool WantsOffer { get; init; }
     }
 
     /// <param name="Dropped">Incarnations whose deletion became stable here since the START before.</param>
@@ -63,6 +72,12 @@ public abstract record HostMessage(long View)
 
         /// <summary>In <see cref="IdleForm.List"/>: the full replicas that have no summary.</summary>
         public IReadOnlyList<IdleLog> Idle { get; init; } = [];
+
+        /// <summary>The sender has a full replica of every saved checkpoint.</summary>
+        public bool IsWhole { get; init; }
+
+        /// <summary>Null unless it was asked for, and the sender can offer all that its store has.</summary>
+        public StoreOffer? Offer { get; init; }
     }
 
     /// <summary>The incarnations of the view. What is not listed is dropped. Repeated until the receiver's beat says that it has it.</summary>
@@ -79,6 +94,9 @@ public abstract record HostMessage(long View)
 
         /// <summary>The states of those of <see cref="Idle"/> for which the receiver is not full, in the same order.</summary>
         public IReadOnlyList<IncarnationState> States { get; init; } = [];
+
+        /// <summary>The stores that a restore waits for. Unless it is empty the view is recovering: a checkpoint that is not listed may exist.</summary>
+        public System.Collections.Immutable.ImmutableArray<Keeper> Missing { get; init; } = [];
     }
 
     // ---- updates ----
@@ -110,6 +128,13 @@ public abstract record HostMessage(long View)
     public sealed record Drop(long View, IncarnationId Incarnation) : HostMessage(View);
 
     public sealed record DropAck(long View, IncarnationId Incarnation) : HostMessage(View);
+
+    /// <summary>Updates up to <paramref name="Sequence"/> are committed, and a caller waits until they are on disk. Repeated until answered by <see cref="Saved"/>.</summary>
+    public sealed record Save(long View, IncarnationId Incarnation, long Sequence) : HostMessage(View);
+
+    /// <summary>The sender's store has the updates up to <paramref name="Sequence"/>.</summary>
+    /// <param name="IsExcused">It does not have them, and nobody is to wait for it: the sender is still catching up.</param>
+    public sealed record Saved(long View, IncarnationId Incarnation, long Sequence, bool IsExcused) : HostMessage(View);
 
     // ---- filling ----
 

@@ -44,6 +44,15 @@ public static partial class HostMessageCodec
             case Drop drop:
                 to.Incarnation(drop.Incarnation);
                 return true;
+            case Save save:
+                to.Incarnation(save.Incarnation);
+                to.I64(save.Sequence);
+                return true;
+            case Saved saved:
+                to.Incarnation(saved.Incarnation);
+                to.I64(saved.Sequence);
+                to.Bool(saved.IsExcused);
+                return true;
             case DropAck ack:
                 to.Incarnation(ack.Incarnation);
                 return true;
@@ -102,6 +111,8 @@ public static partial class HostMessageCodec
         Kind.HandedOverAck => new HandedOverAck(view, from.Incarnation(), from.I64()),
         Kind.Drop => new Drop(view, from.Incarnation()),
         Kind.DropAck => new DropAck(view, from.Incarnation()),
+        Kind.Save => new Save(view, from.Incarnation(), from.I64()),
+        Kind.Saved => new Saved(view, from.Incarnation(), from.I64(), from.Bool()),
         Kind.FillStart => new FillStart(view, from.Incarnation(), from.I64(), from.I64(), from.I64(), from.State(), from.Hosts(), from.Bool())
         {
             NoteTerm = from.I64(),

@@ -20,6 +20,10 @@ public static partial class HostMessageCodec
                 to.Bool(beat.IsOutOfMemory);
                 to.I64(beat.Received);
                 to.Bool(beat.LacksShard);
+                to.Bool(beat.Store is not null);
+                if (beat.Store is not null)
+                    StoreWire.Write(to, beat.Store);
+                to.Bool(beat.IsStoreFailing);
                 return true;
             case BeatAck ack:
                 to.I64(ack.SentAt);
@@ -31,13 +35,10 @@ public static partial class HostMessageCodec
             case Recover recover:
                 to.U8((byte)recover.Form);
                 to.List(recover.Named, static (to, item) => to.Incarnation(item));
+                to.Bool(recover.WantsOffer);
                 return true;
             case Logs logs:
-                to.List(logs.Summaries, static (to, item) => Write(to, item));
-                to.List(logs.Dropped, static (to, item) => to.Incarnation(item));
-                to.U8((byte)logs.Form);
-                to.U64(logs.Digest);
-                to.List(logs.Idle, static (to, item) => Write(to, item));
+                Write(to, logs);
                 return true;
             case Start start:
                 to.List(start.Items, static (to, item) => Write(to, item));
@@ -45,6 +46,7 @@ public static partial class HostMessageCodec
                 to.U64(start.DigestHosts);
                 to.List(start.Idle, static (to, item) => Write(to, item));
                 to.List(start.States, static (to, item) => to.State(item));
+                StoreWire.Write(to, start.Missing);
                 return true;
             default:
                 return false;
@@ -57,16 +59,20 @@ public static partial class HostMessageCodec
             view, from.I64(), from.Bool(), from.Bool(), from.Bool(), from.Hosts(), from.Hosts(), from.I64(), from.Bool(), from.I64())
         {
             LacksShard = from.Bool(),
+            Store = from.Bool() ? StoreWire.ReadStanding(ref from) : null,
+            IsStoreFailing = from.Bool(),
         },
         Kind.BeatAck => new BeatAck(view, from.I64(), from.I64()),
         Kind.Row => new Row(view, ViewCodec.Read(ref from)),
-        Kind.Recover => new Recover(view, ReadForm(ref from)) { Named = from.List(16, static (ref from) => from.Incarnation()) },
+        Kind.Recover => new Recover(view, ReadForm(ref from)) { Named = from.List(16, static (ref from) => from.Incarnation()), WantsOffer = from.Bool() },
         Kind.Logs => new Logs(
             view, from.List(64, static (ref from) => ReadSummary(ref from)), from.List(16, static (ref from) => from.Incarnation()))
         {
             Form = ReadForm(ref from),
             Digest = from.U64(),
             Idle = from.List(IdleLog.WireBytes, static (ref from) => new IdleLog(from.Incarnation(), from.I64())),
+            IsWhole = from.Bool(),
+            Offer = from.Bool() ? StoreWire.ReadOffer(ref from) : null,
         },
         Kind.Start => new Start(
             view, from.List(64, static (ref from) => ReadStartItem(ref from)), from.List(16, static (ref from) => from.Incarnation()))
@@ -74,12 +80,26 @@ public static partial class HostMessageCodec
             DigestHosts = from.U64(),
             Idle = from.List(IdleItem.WireBytes, static (ref from) => new IdleItem(from.Incarnation(), from.I64(), from.U64(), from.U8(), from.Bool())),
             States = from.List(64, static (ref from) => from.State()),
+            Missing = StoreWire.ReadKeepers(ref from),
         },
         _ => null,
     };
 
     private static IdleForm ReadForm(ref WireReader from) =>
         (IdleForm)from.U8() is var form && form <= IdleForm.Summaries ? form : throw new WireFormatException($"{form} is no form of idle replicas");
+
+    private static void Write(WireWriter to, Logs logs)
+    {
+        to.List(logs.Summaries, static (to, item) => Write(to, item));
+        to.List(logs.Dropped, static (to, item) => to.Incarnation(item));
+        to.U8((byte)logs.Form);
+        to.U64(logs.Digest);
+        to.List(logs.Idle, static (to, item) => Write(to, item));
+        to.Bool(logs.IsWhole);
+        to.Bool(logs.Offer is not null);
+        if (logs.Offer is not null)
+            StoreWire.Write(to, logs.Offer);
+    }
 
     private static void Write(WireWriter to, IdleLog log)
     {

@@ -82,6 +82,11 @@ public sealed record IncarnationState(
     HostId? Active,
     IReadOnlyList<HostId> Replicas)
 {
+    public SaveLevel Level { get; init; }
+
+    /// <summary>When it was last restored from a store, in nanoseconds since 1970 UTC; 0 if never.</summary>
+    public long RestoredAt { get; init; }
+
     /// <summary>As an application on <paramref name="creator"/> makes it.</summary>
     public static IncarnationState Of(IncarnationId incarnation, CheckpointName name, CreationAttributes attributes, HostId creator, long creationTime) => new(
         incarnation,

@@ -57,9 +57,21 @@ internal static class ReplicationWire
         if (state.Active is not null)
             to.Host(state.Active);
         to.Hosts(state.Replicas);
+        to.U8((byte)state.Level);
+        if (state.Level != SaveLevel.Memory)
+            to.I64(state.RestoredAt);
     }
 
-    public static IncarnationState State(this ref WireReader from) => new(
+    public static IncarnationState State(this ref WireReader from)
+    {
+        var state = Unsaved(ref from);
+        return from.Level() is not SaveLevel.Memory and var level ? state with { Level = level, RestoredAt = from.I64() } : state;
+    }
+
+    public static SaveLevel Level(this ref WireReader from) =>
+        (SaveLevel)from.U8() is var level && level <= SaveLevel.Fsync ? level : throw new WireFormatException($"{level} is no level");
+
+    private static IncarnationState Unsaved(ref WireReader from) => new(
         from.Incarnation(),
         from.Name(),
         from.Attributes(),

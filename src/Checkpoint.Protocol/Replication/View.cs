@@ -23,6 +23,9 @@ public sealed record View(
     /// <summary>The identity of the cluster: made with its first view, the same in every later row. Empty in rows of before there was one.</summary>
     public Guid Cluster { get; init; }
 
+    /// <summary>The stores of its hosts, and those of earlier views that may have content which no later one has. Empty where hosts have no store.</summary>
+    public ImmutableArray<Keeper> Keepers { get; init; } = [];
+
     public bool Contains(HostId host) => IndexOf(host) >= 0;
 
     /// <summary>The place of the host in the list, or -1.</summary>

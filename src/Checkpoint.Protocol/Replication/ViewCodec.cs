@@ -5,7 +5,10 @@ namespace Checkpoint.Protocol;
 /// <summary>Bytes of a <see cref="View"/>, on the wire and in the journal (docs/WIRE.md): u8 version, then the fields in order. Rows of version 1 load for ever.</summary>
 public static class ViewCodec
 {
-    public const byte Version = 2;
+    public const byte Version = 3;
+
+    /// <summary>A view without keepers is still written in it.</summary>
+    private const byte VersionWithoutKeepers = 2;
 
     /// <summary>Without the cluster's identity.</summary>
     private const byte VersionBefore = 1;
@@ -31,7 +34,7 @@ public static class ViewCodec
 
     public static void Write(WireWriter writer, View view)
     {
-        writer.U8(Version);
+        writer.U8(view.Keepers.IsEmpty ? VersionWithoutKeepers : Version);
         writer.Guid(view.Cluster);
         writer.I64(view.Number);
         Write(writer, view.Hosts);
@@ -40,20 +43,26 @@ public static class ViewCodec
         Write(writer, view.Previous);
         Write(writer, view.Dead);
         writer.Host(view.Proposer);
+        if (!view.Keepers.IsEmpty)
+            StoreWire.Write(writer, view.Keepers);
     }
 
     public static View Read(ref WireReader reader)
     {
         var version = reader.U8();
-        if (version is not (Version or VersionBefore))
-            throw new WireFormatException($"view of version {version}, this host reads {VersionBefore} and {Version}");
+        if (version is < VersionBefore or > Version)
+            throw new WireFormatException($"view of version {version}, this host reads {VersionBefore} to {Version}");
         var cluster = version == VersionBefore ? Guid.Empty : reader.Guid();
         var number = reader.I64();
         var hosts = ReadHosts(ref reader);
         var since = ImmutableArray.CreateBuilder<long>(hosts.Length);
         for (var index = 0; index < hosts.Length; index++)
             since.Add(reader.I64());
-        return new View(number, hosts, since.MoveToImmutable(), ReadHosts(ref reader), ReadHosts(ref reader), reader.Host()) { Cluster = cluster };
+        return new View(number, hosts, since.MoveToImmutable(), ReadHosts(ref reader), ReadHosts(ref reader), reader.Host())
+        {
+            Cluster = cluster,
+            Keepers = version == Version ? StoreWire.ReadKeepers(ref reader) : [],
+        };
     }
 
     private static void Write(WireWriter writer, ImmutableArray<HostId> hosts)

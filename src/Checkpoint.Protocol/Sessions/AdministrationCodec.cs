@@ -63,6 +63,10 @@ internal static class AdministrationCodec
                 to.U8(43);
                 ComparisonCodec.Write(to, compared);
                 break;
+            case NodeStore store:
+                to.U8(44);
+                StoreCodec.Write(to, store);
+                break;
             case NodeLoss loss:
                 to.U8(41);
                 to.Bool(loss.Last is not null);
@@ -91,6 +95,7 @@ internal static class AdministrationCodec
         Activity activity => (8L * activity.Bounds.Count) + activity.Calls.Sum(row => 16L + (4L * row.Call.Length) + (8L * row.Counts.Count)) + (24L * activity.Updates.Count),
         NodeAlarms alarms => AlarmCodec.SizeOf(alarms),
         ReplicasCompared compared => 16L + compared.Replicas.Sum(replica => 96L + (4L * replica.NodeName.Length)),
+        NodeStore store => 40L + (4L * store.Directory.Length),
         NodeLoss loss => 24L + (loss.Last?.Names.Sum(name => 4L + name.Bytes.Length) ?? 0),
         _ => 0,
     };

@@ -14,4 +14,13 @@ public sealed record Alarm(string Kind, string What, string Cure, IReadOnlyList<
 
     /// <summary>A seed serves another cluster. The host does not serve.</summary>
     public const string SecondCluster = "second-cluster";
+
+    /// <summary>A restore waits for a store. Checkpoints can be neither opened nor created.</summary>
+    public const string StoreMissing = "store-missing";
+
+    /// <summary>The host's store cannot be written, or is far behind. The host serves.</summary>
+    public const string StoreFailing = "store-failing";
+
+    /// <summary>Whether it is a reason why the host does not serve.</summary>
+    public bool StopsService => Kind is not (JournalBehind or StoreFailing);
 }

@@ -102,6 +102,7 @@ internal static class CommandCodec
             44 => new GetNodeLoss(),
             45 => new GetNodeAlarms(),
             46 => new CompareReplicas(from.Incarnation()),
+            47 => new GetNodeStore(from.Bool() ? from.Name() : null),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -180,6 +181,12 @@ internal static class CommandCodec
                 break;
             case GetNodeAlarms:
                 to.U8(45);
+                break;
+            case GetNodeStore store:
+                to.U8(47);
+                to.Bool(store.Name is not null);
+                if (store.Name is not null)
+                    to.Name(store.Name);
                 break;
             case CompareReplicas compare:
                 to.U8(46);

@@ -91,6 +91,7 @@ internal static class ResultCodec
             41 => new NodeLoss(from.Bool() ? LossCodec.Read(ref from) : null),
             42 => AlarmCodec.Read(ref from),
             43 => ComparisonCodec.Read(ref from),
+            44 => StoreCodec.Read(ref from),
             _ => throw new WireFormatException($"result {tag} is unknown"),
         };
     }

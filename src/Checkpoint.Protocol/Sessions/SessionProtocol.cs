@@ -156,6 +156,10 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="NodeLoss"/>. Likewise.</summary>
     public sealed record GetNodeLoss : Command;
 
+    /// <summary>Ok with <see cref="NodeStore"/>. Likewise.</summary>
+    /// <param name="Name">The checkpoint whose level is wanted; null: none.</param>
+    public sealed record GetNodeStore(CheckpointName? Name = null) : Command;
+
     /// <summary>Ok with <see cref="NodeAlarms"/>. Likewise.</summary>
     public sealed record GetNodeAlarms : Command;
 
@@ -283,6 +287,16 @@ public static class SessionProtocol
 
     /// <param name="Last">The newest loss that the journal had on record when the answering host started, or that its start found; null: there was none.</param>
     public sealed record NodeLoss(Loss? Last) : Report;
+
+    /// <param name="Directory">Empty on a host without a store.</param>
+    /// <param name="Level">Of the checkpoint that was asked for.</param>
+    public sealed record NodeStore(string Directory, StoreFigures? Figures, SaveLevel Level) : Report;
+
+    /// <param name="Checkpoints">Of which the store has a copy.</param>
+    /// <param name="Bytes">Of its files.</param>
+    /// <param name="Lag">Nanoseconds: the age of the oldest change that is not on disk.</param>
+    /// <param name="Missing">Stores that a restore waits for.</param>
+    public sealed record StoreFigures(int Checkpoints, long Bytes, long Lag, bool IsFailing, int Missing);
 
     /// <summary>What the answering host cannot put right by itself; empty when all is well.</summary>
     public sealed record NodeAlarms(IReadOnlyList<Alarm> Rows) : Report;

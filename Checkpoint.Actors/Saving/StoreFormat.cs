@@ -1,0 +1,111 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using System.Numerics;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Saving;
+
+/// <summary>
+/// The keys and values of a store's rows (docs/WIRE.md, "The content store"). They do not change with the host protocol.
+/// <code>
+///   0: header | n * 2^24: copy n | n * 2^24 + 1 + 64 * part + slice: the pages of one slice of one part
+/// </code>
+/// Each value ends in a checksum that is seeded with its key. The header has the sum of all others.
+/// </summary>
+internal static class StoreFormat
+{
+    public const ushort Version = 1;
+    public const long HeaderKey = 0;
+    public const int SlicesMax = 64;
+
+    private const int CopyShift = 24;
+
+    /// <summary>A change of one small section rewrites a row of this size at most, on average.</summary>
+    private const int SliceBytes = 1536;
+
+    public static long KeyOf(long copy) => copy << CopyShift;
+
+    public static long KeyOf(long copy, int part, int slice = 0) => KeyOf(copy) + 1 + ((long)part * SlicesMax) + slice;
+
+    /// <returns>The part is -1 for the row of the copy itself.</returns>
+    public static (long Copy, int Part, int Slice) PlaceOf(long key) => (int)(key & ((1 << CopyShift) - 1)) - 1 is >= 0 and var index
+        ? (key >> CopyShift, index / SlicesMax, index % SlicesMax)
+        : (key >> CopyShift, -1, 0);
+
+    /// <summary>A power of two. Readers do not depend on it, nor on <see cref="SliceOf"/>.</summary>
+    public static int SlicesFor(int partBytes) => (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp((partBytes + SliceBytes - 1) / SliceBytes, 1, SlicesMax));
+
+    /// <summary>The records of a part agree in the low bits of their hashes.</summary>
+    public static int SliceOf(uint hash, int slices) => (int)(((ulong)unchecked(hash * 0x9E3779B1u) * (uint)slices) >> 32);
+
+    /// <summary>Appends the checksum, which is never 0.</summary>
+    public static ulong Seal(long key, WireWriter value)
+    {
+        var checksum = ChecksumOf(key, value.Written.Span);
+        value.U64(checksum);
+        return checksum;
+    }
+
+    /// <returns>The value without its checksum.</returns>
+    /// <exception cref="StoreDamagedException">The checksum is another.</exception>
+    public static ReadOnlySpan<byte> Open(long key, ReadOnlySpan<byte> value, out ulong checksum)
+    {
+        if (value.Length < sizeof(ulong) || (checksum = BinaryPrimitives.ReadUInt64LittleEndian(value[^sizeof(ulong)..])) != ChecksumOf(key, value[..^sizeof(ulong)]))
+            throw new StoreDamagedException($"row {key} has a wrong checksum");
+        return value[..^sizeof(ulong)];
+    }
+
+    public static void Write(WireWriter to, StoreHeader header)
+    {
+        var store = header.Standing;
+        to.U16(Version);
+        to.Guid(store.Id);
+        to.Text(store.Node);
+        to.Guid(header.Cluster);
+        foreach (var number in (ReadOnlySpan<long>)[store.Written, store.CurrentIn, store.CompleteIn, header.Commit])
+            to.I64(number);
+        to.Bool(store.IsSuccessor);
+        to.U64(header.Sum);
+    }
+
+    /// <exception cref="NotSupportedException">A later release wrote it.</exception>
+    public static StoreHeader ReadHeader(ReadOnlySpan<byte> value)
+    {
+        var from = new WireReader(value.ToArray());
+        if (from.U16() is not Version and var version)
+            throw new NotSupportedException($"it has format {version}, and this release reads format {Version}");
+        var (id, node, cluster) = (from.Guid(), from.Text(), from.Guid());
+        var (written, currentIn, completeIn, commit) = (from.I64(), from.I64(), from.I64(), from.I64());
+        return new(new(id, node, written, currentIn, completeIn, from.Bool()), cluster, commit, from.U64());
+    }
+
+    /// <summary>Hosts are not written: no run of one outlives a restore.</summary>
+    public static void Write(WireWriter to, CopyChange copy)
+    {
+        to.Incarnation(copy.State.Incarnation);
+        to.Name(copy.State.Name);
+        to.Attributes(copy.State.Attributes);
+        to.I64(copy.State.CreationTime);
+        to.I64(copy.State.RetentionDuration);
+        to.Bool(copy.State.Unlinked);
+        to.U8((byte)copy.State.Level);
+        to.I64(copy.Sequence);
+        to.I32(copy.PartCount);
+    }
+
+    public static CopyChange ReadCopy(ReadOnlySpan<byte> value)
+    {
+        var from = new WireReader(value.ToArray());
+        var state = new IncarnationState(from.Incarnation(), from.Name(), from.Attributes(), from.I64(), from.I64(), from.Bool(), new HostId("", 0), null, [])
+        {
+            Level = (SaveLevel)from.U8(),
+        };
+        return new(state, from.I64(), from.I32(), []);
+    }
+
+    private static ulong ChecksumOf(long key, ReadOnlySpan<byte> bytes) => XxHash3.HashToUInt64(bytes, key) | 1;
+}
+
+/// <param name="Commit">The number of the last commit.</param>
+/// <param name="Sum">Of the checksums of all other rows.</param>
+internal sealed record StoreHeader(StoreStanding Standing, Guid Cluster, long Commit, ulong Sum);

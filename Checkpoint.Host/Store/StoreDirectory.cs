@@ -1,0 +1,98 @@
+using Checkpoint.Actors.Saving;
+using Checkpoint.Actors.Storage;
+
+namespace Checkpoint.Host.Store;
+
+/// <summary>A store's directory, opened and read.</summary>
+/// <param name="Contents">Null if the store has no rows.</param>
+public sealed record StoreDirectory(StoreFile File, ContentStore Store, StoreContents? Contents) : IDisposable
+{
+    /// <summary>Has the last damaged store. The one before it is in the same name with <c>.1</c>.</summary>
+    public const string DamagedName = "damaged";
+
+    private const UnixFileMode Private = StoreFile.Private | UnixFileMode.UserExecute;
+
+    /// <summary>Reads and checks what is there.</summary>
+    /// <exception cref="StoreDamagedException">It is damaged, and left as it was.</exception>
+    /// <exception cref="NotSupportedException">A later release wrote it.</exception>
+    /// <exception cref="IOException">It cannot be read, or another process has it.</exception>
+    public static StoreDirectory Read(string path, ContentMemory memory)
+    {
+        var file = new StoreFile(path);
+        try
+        {
+            var store = new ContentStore(file);
+            var contents = store.Load(memory);
+            if (store.Commits >= file.LastCommit)
+                return new(file, store, contents);
+            contents?.Release();
+            throw new StoreDamagedException($"it ends at commit {store.Commits}, and has had {file.LastCommit}");
+        }
+        catch
+        {
+            file.KeepLogOnClose();
+            file.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>For a host. A damaged store is moved aside, and a new one is made where there is none.</summary>
+    /// <param name="warn">Is told of damage.</param>
+    /// <returns>A store with <see cref="Contents"/>.</returns>
+    /// <exception cref="NotSupportedException">A later release wrote it.</exception>
+    /// <exception cref="IOException">It can be neither read nor made.</exception>
+    public static StoreDirectory Open(string path, string node, ContentMemory memory, Action<string> warn)
+    {
+        Directory.CreateDirectory(path, Private);
+        StoreDirectory opened;
+        var wasDamaged = false;
+        try
+        {
+            opened = Read(path, memory);
+        }
+        catch (StoreDamagedException e)
+        {
+            warn($"The store in {path} is damaged: {e.Message}. It is moved to {MoveAside(path)}, and this host gets the content from the others.");
+            (opened, wasDamaged) = (Read(path, memory), true);
+        }
+
+        return opened.Contents is null ? opened.With(new(new(Guid.NewGuid(), node, 0, 0, 0, wasDamaged), Guid.Empty, [])) : opened;
+    }
+
+    /// <summary>The same copies under a new id.</summary>
+    /// <exception cref="IOException">That cannot be committed; the store is closed.</exception>
+    public StoreDirectory Renamed(string node) => With(Contents! with { Standing = Contents.Standing with { Id = Guid.NewGuid(), Node = node } });
+
+    /// <summary>The tables belong to whoever took <see cref="Contents"/>.</summary>
+    public void Dispose() => File.Dispose();
+
+    private static string MoveAside(string path)
+    {
+        var (aside, older) = (Path.Combine(path, DamagedName), Path.Combine(path, $"{DamagedName}.1"));
+        if (Directory.Exists(aside))
+        {
+            if (Directory.Exists(older))
+                Directory.Delete(older, recursive: true);
+            Directory.Move(aside, older);
+        }
+
+        Directory.CreateDirectory(aside, Private);
+        foreach (var name in new[] { $"{StoreFile.Name}-wal", StoreFile.Name, StoreFile.LastCommitName }.Where(name => System.IO.File.Exists(Path.Combine(path, name))))
+            System.IO.File.Move(Path.Combine(path, name), Path.Combine(aside, name));
+        return aside;
+    }
+
+    private StoreDirectory With(StoreContents contents)
+    {
+        try
+        {
+            Store.Commit(new(contents.Standing, contents.Cluster, [], []));
+            return this with { Contents = contents };
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,228 @@
+using System.Buffers.Binary;
+using Checkpoint.Actors.Saving;
+using Microsoft.Data.Sqlite;
+using Microsoft.Win32.SafeHandles;
+using SQLitePCL;
+
+namespace Checkpoint.Host.Store;
+
+/// <summary>
+/// The rows of a store in a SQLite file that this process has locked. SQLite does not notice a write-ahead log that is cut short or damaged: it opens an earlier
+/// commit. So a second file has the number of the last one. That file is written after the commit and never synced, so it may be behind, but never ahead.
+/// </summary>
+public sealed class StoreFile : IStoreRows, IDisposable
+{
+    public const string Name = "content.db";
+    public const string LastCommitName = "last-commit";
+    public const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    /// <summary>Given back when the disk is full, so that deletions can still be committed.</summary>
+    private const string ReserveName = "reserve";
+    private const int ReserveBytes = 4 * 1024 * 1024;
+
+    /// <summary>Free pages that may stay in the file, and that one transaction gives back.</summary>
+    private const int FreePagesMax = 1024;
+
+    private const string Settings = "PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL; PRAGMA secure_delete = OFF; PRAGMA journal_size_limit = 8388608";
+    private const string Schema = "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS content (key INTEGER PRIMARY KEY, value BLOB NOT NULL)";
+
+    private readonly Lock _gate = new();
+    private readonly string _directory;
+    private readonly SqliteConnection _connection;
+    private readonly List<sqlite3_stmt> _statements = [];
+    private SafeFileHandle? _lastCommit;
+    private sqlite3_stmt? _put;
+    private sqlite3_stmt? _delete;
+    private sqlite3_stmt? _freePages;
+    private bool _hasReserve;
+    private bool _isClosed;
+
+    /// <summary>Creates the file if there is none.</summary>
+    /// <exception cref="IOException">It cannot be opened, or another process has it.</exception>
+    /// <exception cref="StoreDamagedException">It is no SQLite file.</exception>
+    public StoreFile(string directory)
+    {
+        _directory = directory;
+        if (!File.Exists(PathOf(Name)))
+            Create(Name).Dispose(); // SQLite gives its log the same mode.
+        _connection = new(new SqliteConnectionStringBuilder { DataSource = PathOf(Name), Pooling = false }.ConnectionString);
+        try
+        {
+            _connection.Open();
+            Execute(Settings);
+            Execute("SELECT count(*) FROM sqlite_schema");
+        }
+        catch (Exception e)
+        {
+            _connection.Dispose();
+            if (e is SqliteException)
+                throw new IOException(e.Message, e);
+            throw;
+        }
+    }
+
+    public long Bytes => LengthOf(Name) + LengthOf($"{Name}-wal");
+
+    /// <summary>The store has had at least so many commits; 0 if that is not known.</summary>
+    public long LastCommit =>
+        File.Exists(PathOf(LastCommitName)) && File.ReadAllBytes(PathOf(LastCommitName)) is { Length: 2 * sizeof(long) } bytes
+        && BinaryPrimitives.ReadInt64LittleEndian(bytes) is var number && ~number == BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(sizeof(long)))
+            ? number
+            : 0;
+
+    public void Read(Action<long, ReadOnlySpan<byte>> take)
+    {
+        if (!Step(Prepare("SELECT 1 FROM sqlite_schema"), resets: true))
+            return;
+        if (raw.sqlite3_prepare_v2(_connection.Handle, "SELECT key, value FROM content ORDER BY key", out var rows) != raw.SQLITE_OK)
+            throw new StoreDamagedException("it has no table of content");
+        using (rows)
+            while (Step(rows, resets: false))
+                take(raw.sqlite3_column_int64(rows, 0), raw.sqlite3_column_blob(rows, 1));
+    }
+
+    public void Commit(long number, Action write)
+    {
+        lock (_gate)
+        {
+            ObjectDisposedException.ThrowIf(_isClosed, this);
+            try
+            {
+                Transact(write);
+            }
+            catch (Exception e)
+            {
+                GiveUp();
+                if (e is StoreDamagedException)
+                    throw new IOException($"{e.Message}; restart this host, and it replaces the store", e);
+                throw;
+            }
+
+            Tidy(number);
+        }
+    }
+
+    public void Put(long key, ReadOnlySpan<byte> value)
+    {
+        raw.sqlite3_bind_int64(_put, 1, key);
+        Check(raw.sqlite3_bind_blob(_put, 2, value));
+        Step(_put!, resets: true);
+    }
+
+    public void Delete(long first, long last)
+    {
+        raw.sqlite3_bind_int64(_delete, 1, first);
+        raw.sqlite3_bind_int64(_delete, 2, last);
+        Step(_delete!, resets: true);
+    }
+
+    /// <summary>A commit that hangs keeps the file until the process ends.</summary>
+    public void Dispose()
+    {
+        if (!_gate.TryEnter(TimeSpan.FromSeconds(5)))
+            return;
+        _isClosed = true;
+        _statements.ForEach(statement => statement.Dispose());
+        _connection.Dispose();
+        _lastCommit?.Dispose();
+        _gate.Exit();
+    }
+
+    /// <summary>SQLite would otherwise merge the log into a damaged file, and delete it.</summary>
+    public void KeepLogOnClose() => raw.sqlite3_db_config(_connection.Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
+
+    private void Transact(Action write)
+    {
+        if (!File.Exists(PathOf(Name)))
+            throw new StoreDamagedException($"{PathOf(Name)} was removed");
+        if (_freePages is null)
+        {
+            Execute(Schema);
+            _put = Prepare("INSERT INTO content VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value");
+            _delete = Prepare("DELETE FROM content WHERE key BETWEEN ? AND ?");
+            _freePages = Prepare("SELECT 1 FROM pragma_freelist_count, pragma_page_count WHERE freelist_count > max(" + FreePagesMax + ", page_count / 16)");
+        }
+
+        Execute("BEGIN");
+        write();
+        Execute("COMMIT");
+    }
+
+    /// <summary>After a failed transaction. A log that is merged into the file is used again from its start, which needs no room.</summary>
+    private void GiveUp()
+    {
+        if (raw.sqlite3_get_autocommit(_connection.Handle) == 0)
+            raw.sqlite3_exec(_connection.Handle, "ROLLBACK");
+        _hasReserve = false;
+        if (File.Exists(PathOf(ReserveName)))
+            File.Delete(PathOf(ReserveName));
+        raw.sqlite3_exec(_connection.Handle, "PRAGMA wal_checkpoint(TRUNCATE)");
+    }
+
+    /// <summary>The commit stands whatever comes of this. Each step is tried again after the next one.</summary>
+    private void Tidy(long number)
+    {
+        Span<byte> bytes = stackalloc byte[2 * sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[sizeof(long)..], ~number);
+        try
+        {
+            RandomAccess.Write(_lastCommit ??= Create(LastCommitName), bytes, 0);
+            while (Step(_freePages!, resets: true))
+                Execute($"PRAGMA incremental_vacuum({FreePagesMax})");
+            if (!_hasReserve && new DriveInfo(_directory).AvailableFreeSpace > 4 * ReserveBytes)
+            {
+                using var reserve = Create(ReserveName);
+                if (RandomAccess.GetLength(reserve) < ReserveBytes)
+                    RandomAccess.Write(reserve, new byte[ReserveBytes], 0);
+                _hasReserve = true;
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or StoreDamagedException)
+        {
+            GiveUp(); // A disk that stays so fails the next commit, which is reported.
+        }
+    }
+
+    private SafeFileHandle Create(string name)
+    {
+        new FileStream(PathOf(name), new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, Share = FileShare.ReadWrite, UnixCreateMode = Private }).Dispose();
+        return File.OpenHandle(PathOf(name), FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+    }
+
+    private string PathOf(string name) => Path.Combine(_directory, name);
+
+    private long LengthOf(string name) => new FileInfo(PathOf(name)) is { Exists: true } file ? file.Length : 0;
+
+    private void Execute(string sql) => Check(raw.sqlite3_exec(_connection.Handle, sql));
+
+    private sqlite3_stmt Prepare(string sql)
+    {
+        Check(raw.sqlite3_prepare_v2(_connection.Handle, sql, out var statement));
+        _statements.Add(statement);
+        return statement;
+    }
+
+    /// <returns>True if it gave a row.</returns>
+    private bool Step(sqlite3_stmt statement, bool resets)
+    {
+        var code = raw.sqlite3_step(statement);
+        if (resets)
+            raw.sqlite3_reset(statement);
+        Check(code);
+        return code == raw.SQLITE_ROW;
+    }
+
+    private void Check(int code)
+    {
+        if (code is raw.SQLITE_OK or raw.SQLITE_ROW or raw.SQLITE_DONE)
+            return;
+        var text = raw.sqlite3_errmsg(_connection.Handle).utf8_to_string();
+        throw (code & 0xff) switch
+        {
+            raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR => new StoreDamagedException(text),
+            raw.SQLITE_BUSY or raw.SQLITE_LOCKED => new IOException("another process has it open: is its host running?"),
+            _ => new IOException(text),
+        };
+    }
+}
