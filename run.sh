@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The demonstration: three hosts on this machine, a worker that counts the words of a file in a checkpoint and one that stands by. In the
-# middle of it the first worker and the host it uses are killed with kill -9; the other goes on from the checkpoint and finishes. The counts
-# are then read back with ./checkpoint get and compared with an independent recount by coreutils.
+# middle of it the first worker and the host it uses are killed with kill -9; the other goes on from the checkpoint and finishes. Then all hosts
+# are stopped and started again. The counts are read back with ./checkpoint get and compared with an independent recount by coreutils.
 #
 #   ./run.sh [FILE]          the file to count (default: the GPL-3 of this machine, or README.md)
 #     --kills N              kill N times (1; at most 100); in between hosts and workers are restarted, and a host that orders the counts
@@ -9,7 +9,7 @@
 #     --piece line|64k       what one write covers: a line, or whole lines up to 64 KiB (line below 1 MB of file)
 #     --seed N               where the kills come (random; it is printed)
 #     --c                    workers written in C (samples/c/wordcount), each on libSaCkpt and the host of its own node, started by "checkpoint run --active"
-#     --keep                 start killed hosts again at the end, leave all three running, and say what to type next
+#     --keep                 leave the three hosts running, and say what to type next
 #   ./run.sh --stop          end what --keep left running
 #
 # Everything it writes is in .run/ and .build/. Exit code 0 exactly when the counts match.

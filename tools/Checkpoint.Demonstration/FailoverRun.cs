@@ -2,7 +2,7 @@ namespace Checkpoint.Demonstration;
 
 /// <summary>
 /// The demonstration: three hosts, a worker that leads and one that waits; the leader and the host that it uses, which orders the counts, are
-/// killed at the planned pieces, and the waiting worker finishes. The hosts that live are left running, for the counts to be read.
+/// killed at the planned pieces, and the waiting worker finishes. Then all hosts are stopped and started again, and left running for the counts to be read.
 /// On a busy machine the leader may change and any process may end at any time, so each step waits for a state, and meanwhile restarts what has ended.
 /// </summary>
 public sealed class FailoverRun
@@ -175,15 +175,32 @@ public sealed class FailoverRun
         _pair.Clear();
         await Task.WhenAll(_workers.Select(worker => worker.Reading)).WaitAsync(cancel);
         Report(pieces);
+        await RestartAllAsync(cancel);
         if (_options.KeepHosts)
         {
-            var back = await StartHostsAsync(cancel);
             await UntilFullAsync(cancel);
-            Say($"{(back.Count > 0 ? $"{string.Join(" and ", back)} back: " : "")}{HostGroup.Size} hosts run, each with all the data");
+            Say($"{HostGroup.Size} hosts run, each with all the data");
         }
 
-        await UntilAsync("the hosts to be ready", () => _hosts.Running.All(host => host.IsReady), cancel);
         File.WriteAllText(Path.Combine(_options.Directory, "socket"), _hosts.Running[0].Launch.Socket + "\n");
+    }
+
+    /// <summary>The counts that are compared at the end have then been on disk only.</summary>
+    private async Task RestartAllAsync(CancellationToken cancel)
+    {
+        var stopped = _hosts.Running;
+        foreach (var host in stopped)
+        {
+            _hosts.Release(host);
+            host.Send(Signal.Term);
+        }
+
+        await UntilAsync("the hosts to stop", () => stopped.All(host => host.HasExited), cancel);
+        Say("");
+        Say("all hosts are stopped: the counts are only on disk");
+        var began = _clock.GetTimestamp();
+        await StartHostsAsync(cancel);
+        Say($"{HostGroup.Size} hosts have restored the counts {_clock.GetElapsedTime(began).TotalSeconds:0.0} s after their start");
     }
 
     private void Report(long pieces)

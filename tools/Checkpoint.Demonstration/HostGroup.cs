@@ -65,7 +65,7 @@ public sealed class HostGroup(DemonstrationOptions options, Action<string> say)
             Members = Members,
             Index = index,
             SecretFile = options.SecretFile,
-            Settings = [.. Patience, $"checkpoint.journal.file={Path.Combine(options.Directory, "journal", "journal.db")}"],
+            Settings = [.. Patience, "checkpoint.store.level=background", $"checkpoint.journal.file={Path.Combine(options.Directory, "journal", "journal.db")}"],
         });
         PidFile.Append(options.PidFile, host.Pid, host.Name);
         return host;

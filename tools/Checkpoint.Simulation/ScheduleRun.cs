@@ -50,7 +50,8 @@ public sealed class ScheduleRun(ScheduleKind kind, ulong first, int count)
         while (!stop.IsCancellationRequested && _violations.Count < ViolationsMax && Interlocked.Increment(ref _begun) is var number && number <= count)
         {
             var seed = first + (ulong)number - 1;
-            var schedule = new SimSchedule(seed, SimProfile.Of(kind, seed));
+            var profile = SimProfile.Of(kind, seed);
+            ISchedule schedule = profile.Disks ? new DiskSchedule(seed, profile) : new SimSchedule(seed, profile);
             if (Transcript is not null)
                 schedule.World.Trace = [];
             try

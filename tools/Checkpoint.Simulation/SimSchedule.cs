@@ -6,7 +6,7 @@ using static Checkpoint.Simulation.SimProfile;
 namespace Checkpoint.Simulation;
 
 /// <summary>One schedule from its seed: clients at work while faults happen, then peace, in which everything has to come right again.</summary>
-public sealed class SimSchedule
+public sealed class SimSchedule : ISchedule
 {
     private static readonly ContentStep[] ThrowingSteps =
     [

@@ -8,11 +8,14 @@ using Checkpoint.Trials.Millions;
 using Checkpoint.Trials.Partitions;
 using Checkpoint.Trials.Peers;
 using Checkpoint.Trials.Restarts;
+using Checkpoint.Trials.Stores;
 using Checkpoint.Trials.Takeovers;
 
 const string Usage = """
     Checkpoint.Trials calls --kills N --names N COMMON
     Checkpoint.Trials faults --minutes N --each N [--kinds TEXT] --nodes N --caller FILE --journal DIR [--certificates DIR] COMMON
+    Checkpoint.Trials stores --each N [--kinds TEXT] --nodes N --programs DIR COMMON
+    Checkpoint.Trials restore --sections N --minutes N --programs DIR COMMON
     Checkpoint.Trials restarts --rounds N --busy LOOPS [--other-host FILE] --programs DIR COMMON
     Checkpoint.Trials handshakes --rounds N --points N --programs DIR --certificates DIR --postgresql DIR COMMON
     Checkpoint.Trials takeovers --kills N --hosts N --stops 0|1 [--postgresql DIR] COMMON
@@ -62,6 +65,12 @@ try
             var checkedCalls = await new FaultTrial(given.ContainsKey("--certificates") ? faults.OnNetwork(One("--certificates")) : faults, Console.Out).RunAsync(stop.Token);
             Console.WriteLine(checkedCalls);
             return checkedCalls.IsClean ? 0 : 1;
+        case "stores":
+            var stores = new StoreFaultTrial(site, Number("--nodes") is >= 1 and <= 5 ? Number("--nodes") : throw new FormatException("--nodes has to be 1 to 5"), Path.Combine(One("--programs"), "disk.so"), Number("--seed"), Console.Out);
+            return await stores.RunAsync(Number("--each"), given.GetValueOrDefault("--kinds", "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries), stop.Token) ? 0 : 1;
+        case "restore":
+            var restore = new RestoreTrial(Math.Max(10, Number("--sections")), TimeSpan.FromMinutes(Number("--minutes")), Path.Combine(One("--programs"), "redis-server"), Number("--seed"), site, Console.Out);
+            return await restore.RunAsync(stop.Token) ? 0 : 1;
         case "restarts":
             var restarts = new RestartOptions(Number("--rounds"), Number("--seed"), One("--programs"), Number("--busy"), site) { OtherHost = given.GetValueOrDefault("--other-host", "") };
             var restarted = await new RestartTrial(restarts, Console.Out).RunAsync(stop.Token);
@@ -90,6 +99,12 @@ try
             cut.Print(Console.Out);
             return cut.Faults.Count == 0 ? 0 : 1;
         case "peers":
+            if (One("--row") == DiskTrial.Row)
+            {
+                await new DiskTrial(Number("--rounds"), One("--programs"), site, Console.Error).RunAsync(Console.Out, stop.Token);
+                return 0;
+            }
+
             var peers = PeerOptions.Of(Number("--rounds"), One("--row"), One("--programs"), site);
             var compared = await new PeerTrial(peers, Console.Error).RunAsync(stop.Token);
             if (Number("--json") == 0)

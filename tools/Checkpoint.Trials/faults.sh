@@ -9,6 +9,8 @@
 # the bytes of all hosts (S2, S3, S9, S13, S17, S15, S18 of docs/PROPERTIES.md). The line "also judged" says how much of each.
 # usage: ./checkpoint faults [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network]
 #        (10 minutes, all kinds, a random seed, 3 hosts)
+#        ./checkpoint faults --store [--each N] [--kinds KIND,...] [--seed S] [--nodes N]     (3 of each kind)
+#   --store    instead, hosts with stores, which all end at once under load: kill all, stop all, power cut, store wiped, store truncated, store flipped, store full
 #   --each N   until there were N faults of each kind, however long that takes
 #   --kinds    only these, as the last line names them: --kinds "kill,two at once"
 #   --network  as on several machines: mutual TLS; a PostgreSQL server as journal, which ends or hangs; a network between the hosts that is cut, cut one way, slow,
@@ -18,8 +20,17 @@
 # broke off. Everything it writes is in .run/faults.
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-minutes=10 each=0 kinds= nodes=3 profile=default network=0 texts="profile kinds" options=()
-read_options "minutes each nodes" network "$@"
+minutes=10 each=0 kinds= nodes=3 profile=default network=0 store=0 texts="profile kinds" options=()
+read_options "minutes each nodes" "network store" "$@"
+
+if [ "$store" = 1 ]; then
+  build_all
+  gcc -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -shared -fPIC tools/Checkpoint.Trials/Stores/disk.c -o "$run/programs/disk.so"
+  [ "$each" != 0 ] || each=3
+  [ -z "$kinds" ] || options=(--kinds "$kinds")
+  echo "this run again: ./checkpoint faults --store --each $each${kinds:+ --kinds \"$kinds\"} --nodes $nodes --seed $seed"
+  trial=stores run_trial --each "$each" --nodes "$nodes" --programs "$run/programs" "${options[@]}"
+fi
 if [ "$network" = 1 ]; then
   [ "$(id -u)" = 0 ] || { echo "faults.sh: --network needs root" >&2; exit 2; }
   command -v ip >/dev/null || { echo "faults.sh: apt-get install iproute2" >&2; exit 2; }

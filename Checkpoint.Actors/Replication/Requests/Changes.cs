@@ -237,6 +237,7 @@ internal sealed class Changes(
     private void Acknowledge(Replica replica, ChangeRequest change, LogEntry done)
     {
         var result = ResultOf(change, (LogBody.Content)done.Body);
+        requests.Put(change, RequestStage.Taken);
         if (replica.IsSynchronous)
             replicas.Acknowledge(replica, new(done.Sequence, change, result, context.Now));
         else

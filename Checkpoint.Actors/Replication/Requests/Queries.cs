@@ -242,6 +242,8 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
 
     private void Synchronized(QueryRequest query, Replica replica)
     {
+        if (query.Stage == RequestStage.Answered)
+            return; // Its deadline passed while it waited.
         requests.Put(query, RequestStage.Taken);
         replicas.Acknowledge(replica, new(query.WaitFor, query, ContentResult.Ok, context.Now));
     }

@@ -17,4 +17,7 @@ public enum ScheduleKind
 
     /// <summary>Programs create, open, close and unlink checkpoints by name.</summary>
     Names,
+
+    /// <summary>Hosts have stores; the power is cut, all hosts stop, disks fail, and one is wiped, damaged or rolled back.</summary>
+    Disks,
 }

@@ -285,7 +285,7 @@ public sealed class SimChecker(SimWorld world)
         host.Machine.Replicas.Peek(incarnation) is { IsFull: true, IsSetAside: false } replica
         && (!replica.IsCollocated || replica.State.Replicas.Contains(host.Id));
 
-    private static string Bytes(SectionTable table) => string.Join(";", table.Select(SectionsChosen.Any, 0)
+    public static string Bytes(SectionTable table) => string.Join(";", table.Select(SectionsChosen.Any, 0)
         .OrderBy(id => id.ToString(), StringComparer.Ordinal)
         .Select(id => $"{id}={Convert.ToHexString(table.BytesOf(id))}@{table.Describe(id)!.LastUpdate}"));
 }

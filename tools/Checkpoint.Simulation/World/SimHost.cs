@@ -1,5 +1,6 @@
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Saving;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
@@ -12,11 +13,11 @@ public sealed class SimHost
     private readonly long _clockBase;
     private readonly double _clockRate;
 
-    public SimHost(HostId id, int slot, MachineOptions options, ulong seed, SimShown? shown, SimWorld world, long clockBase, double clockRate)
+    public SimHost(HostId id, int slot, MachineOptions options, ulong seed, SimShown? shown, SimWorld world, long clockBase, double clockRate, StoreContents? store = null)
     {
         (Id, Slot, Shown) = (id, slot, shown);
         (_startedAt, _clockBase, _clockRate) = (world.Time, clockBase, clockRate);
-        Machine = new HostMachine(id, options, seed, SimMap.NewMemory(), clocks: Clocks, shown: shown?.Sections);
+        Machine = new HostMachine(id, options, seed, SimMap.NewMemory(), clocks: Clocks, shown: shown?.Sections, store: store);
         Clock = new HostClock(this, world);
         Gate = new MachineGate(Machine, Clock);
     }

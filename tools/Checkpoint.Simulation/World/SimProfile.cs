@@ -87,6 +87,9 @@ public sealed record SimProfile
     /// <summary>Replicas become idle, and entities are passivated, between any two calls.</summary>
     public bool Idles { get; init; }
 
+    /// <summary>Each host has a store (<see cref="SimStores"/>).</summary>
+    public bool Disks { get; init; }
+
     /// <summary>That of a schedule in a long run: the seed says all.</summary>
     public static SimProfile Of(ScheduleKind kind, ulong seed)
     {
@@ -98,6 +101,7 @@ public sealed record SimProfile
             ScheduleKind.Throwing => drawn.Throwing(seed, seed % 2 == 0 ? ContentStep.Apply : ContentStep.TakeIn),
             ScheduleKind.Owners => drawn with { Sessions = 2, Slices = seed % 4 == 0 },
             ScheduleKind.Names => drawn with { Programs = 5 },
+            ScheduleKind.Disks => drawn with { Hosts = 1 + (int)(seed % 4), Disks = true, Slices = seed % 3 == 1, FaultTime = 3 * Second },
             _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "no such kind"),
         };
     }

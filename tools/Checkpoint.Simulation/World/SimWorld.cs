@@ -54,6 +54,7 @@ public sealed partial class SimWorld
         (Seed, Profile, Random) = (seed, profile, new SimRandom(seed));
         (Checker, Owners, Counters, Names) = (new SimChecker(this), new SimOwners(this), new SimCounters(this), new SimNames(this));
         _map = new SimMap(Checker);
+        Stores = profile.Disks ? new SimStores(this) : null;
         for (var slot = 0; slot < profile.Hosts; slot++)
             Start(slot, Random.Between(0, 200) * Millisecond);
     }
@@ -73,6 +74,9 @@ public sealed partial class SimWorld
     public SimCounters Counters { get; }
 
     public SimNames Names { get; }
+
+    /// <summary>Null where hosts have none.</summary>
+    public SimStores? Stores { get; }
 
     public long Time { get; private set; }
 
@@ -242,7 +246,10 @@ public sealed partial class SimWorld
             options = options with { IdleAfter = Millisecond };
         if (Profile.Gathers)
             options = options with { GatherAfter = 1, GatherInterval = 100 * Millisecond };
-        host = new SimHost(id, slot, options, Random.Next(), Profile.Programs > 0 ? null : new SimShown(), this, Random.Between(1, 1000) * Second, rate);
+        if (Stores is not null)
+            options = options with { Levels = SimStores.Levels };
+        host = new SimHost(
+            id, slot, options, Random.Next(), Profile.Programs > 0 || Profile.Disks ? null : new SimShown(), this, Random.Between(1, 1000) * Second, rate, Stores?.Open(slot));
         Trace?.Add($"{Time / 1000,10} {id} starts");
         host.Mailbox = Profile.Queues ? new SimMailbox(this, host, input => Take(host, input)) : null;
         host.Tick = () => Tick(host);
@@ -299,6 +306,9 @@ public sealed partial class SimWorld
                 Checker.OnEnded(host);
                 Names.OnEnded(host);
                 At(Random.Between(5, 50) * Millisecond, () => Crash(host));
+                break;
+            case MachineOutput.Map { Message: Actors.Map.SectionMapProtocol.Cut cut }:
+                Stores!.Commit(host, cut.Changes);
                 break;
             case MachineOutput.Map map:
                 _map.Take(host, map.Message);

@@ -4,7 +4,7 @@ using StackExchange.Redis;
 
 namespace Checkpoint.Trials.Peers;
 
-/// <summary>A primary and two replicas on loopback, which write nothing to disk but their logs, into a folder that goes with them.</summary>
+/// <summary>A primary and two replicas on loopback, whose files are in a folder that goes with them.</summary>
 public sealed class RedisServers : IAsyncDisposable
 {
     public const int Replicas = 2;
@@ -38,15 +38,17 @@ public sealed class RedisServers : IAsyncDisposable
     /// <param name="program">redis-server, or a program that takes its options.</param>
     /// <param name="directory">Short, since it is the head of a socket's path; made and deleted.</param>
     /// <exception cref="TrialException">They do not replicate in time.</exception>
-    public static async Task<RedisServers> StartAsync(string program, string directory, CancellationToken cancel)
+    /// <param name="syncs">Each server syncs its append-only file before it answers.</param>
+    public static async Task<RedisServers> StartAsync(string program, string directory, CancellationToken cancel, bool syncs = false)
     {
         var ports = LoopbackPorts.Free(1 + Replicas);
         var servers = new RedisServers(directory, ports[0]);
+        string[] disk = syncs ? ["--appendonly", "yes", "--appendfsync", "always"] : [];
         try
         {
-            servers.Start(program, "primary", ports[0], ["--unixsocket", "redis.sock", "--repl-diskless-sync-delay", "0"]);
+            servers.Start(program, "primary", ports[0], ["--unixsocket", "redis.sock", "--repl-diskless-sync-delay", "0", .. disk]);
             for (var i = 1; i <= Replicas; i++)
-                servers.Start(program, string.Create(CultureInfo.InvariantCulture, $"replica{i}"), ports[i], ["--replicaof", "127.0.0.1", Text(ports[0])]);
+                servers.Start(program, string.Create(CultureInfo.InvariantCulture, $"replica{i}"), ports[i], ["--replicaof", "127.0.0.1", Text(ports[0]), .. disk]);
             await servers.ReplicatingAsync(cancel);
             return servers;
         }
@@ -75,6 +77,23 @@ public sealed class RedisServers : IAsyncDisposable
         File.Delete(Path.Combine(_directory, $"replica{Replicas}", "dump.rdb"));
         _processes[^1] = Process.Start(old.StartInfo)!;
         await ReplicatingAsync(cancel);
+    }
+
+    /// <summary>Starts the primary anew from a snapshot, without its replicas.</summary>
+    /// <returns>The seconds that it needed to load the snapshot, as it logs them.</returns>
+    public async Task<double> ReloadAsync(CancellationToken cancel)
+    {
+        await using (var connection = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{Text(Port)},allowAdmin=true,asyncTimeout=120000"))
+            await connection.GetDatabase().ExecuteAsync("SAVE");
+        _processes.ForEach(process => process.Kill());
+        using var old = _processes[0];
+        await old.WaitForExitAsync(cancel);
+        _processes[0] = Process.Start(old.StartInfo)!;
+        const string Loaded = "DB loaded from disk: ";
+        for (var since = Stopwatch.StartNew(); since.Elapsed < StartPatience; await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancel))
+            if ((await File.ReadAllTextAsync(Path.Combine(_directory, "primary", "redis.log"), cancel)).Split(Loaded) is [_, var rest])
+                return double.Parse(rest.Split(' ')[0], CultureInfo.InvariantCulture);
+        throw new TrialException("Redis has not loaded its snapshot");
     }
 
     public async ValueTask DisposeAsync()

@@ -1,0 +1,109 @@
+using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Saving;
+using Checkpoint.Protocol;
+using static Checkpoint.Simulation.SimProfile;
+
+namespace Checkpoint.Simulation;
+
+/// <summary>The real <see cref="ContentStore"/> of each host on a simulated disk. A cut that a crash overtakes is lost.</summary>
+public sealed class SimStores(SimWorld world)
+{
+    /// <summary>By the first letter of a name.</summary>
+    public static readonly SaveLevels Levels = new(SaveLevel.Memory, [(SaveLevel.Fsync, "f*"), (SaveLevel.Background, "b*")]);
+
+    private readonly ContentStore[] _stores = new ContentStore[world.Profile.Hosts];
+    private readonly Dictionary<int, Action<SimDisk>> _harms = [];
+    private readonly HashSet<int> _flipped = [];
+
+    public SimDisk[] Disks { get; } = [.. Enumerable.Range(0, world.Profile.Hosts).Select(_ => new SimDisk())];
+
+    /// <summary>The view in which each store was last complete.</summary>
+    public long[] CompleteIn { get; } = new long[world.Profile.Hosts];
+
+    /// <summary>Told of what a starting host has read.</summary>
+    public Action<int, StoreContents> Loaded { get; set; } = (_, _) => { };
+
+    /// <summary>Before that host's next start its disk gets these rows.</summary>
+    public void Replace(int slot, SortedDictionary<long, byte[]> rows) => _harms[slot] = disk => disk.Rows = rows;
+
+    /// <summary>Before that host's next start a row gets a wrong bit, or is lost.</summary>
+    public void Damage(int slot) => _harms[slot] = disk =>
+    {
+        if (disk.Rows.Count < 2)
+            return;
+        var (key, value) = world.Random.Pick([.. disk.Rows]);
+        disk.Rows[key] = [.. value];
+        disk.Rows[key][world.Random.Below(value.Length)] ^= (byte)(1 << world.Random.Below(8));
+        if (world.Random.Chance(0.5))
+            disk.Rows.Remove(key);
+        _flipped.Add(slot);
+    };
+
+    /// <summary>As a host's start does it.</summary>
+    public StoreContents Open(int slot)
+    {
+        var (disk, node) = (Disks[slot], $"node{slot}");
+        if (_harms.Remove(slot, out var harm))
+            harm(disk);
+        disk.IsFull = false;
+        var isDamaged = _flipped.Remove(slot);
+        var contents = Load(slot, isDamaged) ?? new(new(Guid.Empty, node, 0, 0, 0, isDamaged), Guid.Empty, []);
+        if (StoreRules.Refusal(contents, world.Journal.Newest) is { } refusal)
+            world.Checker.Fail("D4", $"{node} is refused with its own journal: {refusal}");
+        if (contents.Standing.Written > 0 && StoreRules.Refusal(contents, world.Journal.Newest! with { Number = contents.Standing.Written - 1 }) is null)
+            world.Checker.Fail("D4", $"{node} would start with an older journal");
+        if (contents.Standing.Id == Guid.Empty || StoreRules.WhyAnother(contents.Standing, node, world.Journal.Newest) is not null)
+        {
+            contents = contents with { Standing = contents.Standing with { Id = world.Random.Guid() } };
+            _stores[slot].Commit(new(contents.Standing, contents.Cluster, [], []));
+        }
+
+        CompleteIn[slot] = contents.Standing.CompleteIn;
+        Loaded(slot, contents);
+        return contents;
+    }
+
+    public void Commit(SimHost host, StoreCut cut) => world.At(Delay(), () =>
+    {
+        var failure = host.IsAlive ? TryCommit(host.Slot, cut) : null;
+        foreach (var part in cut.Copies.SelectMany(copy => copy.Parts))
+            part.Dispose();
+        world.At(Delay() / 4, () => world.Step(host, new MachineInput.Stored(new SectionMapProtocol.CutEnded(failure, 0, 0))));
+    });
+
+    private long Delay() => (world.IsFaulty && world.Random.Chance(0.1) ? world.Random.Between(50, 900) : world.Random.Between(1, 10)) * Millisecond;
+
+    private string? TryCommit(int slot, StoreCut cut)
+    {
+        try
+        {
+            _stores[slot].Commit(cut);
+            CompleteIn[slot] = cut.Standing.CompleteIn;
+            return null;
+        }
+        catch (IOException e)
+        {
+            return e.Message;
+        }
+    }
+
+    private StoreContents? Load(int slot, bool isDamaged)
+    {
+        try
+        {
+            var contents = (_stores[slot] = new(Disks[slot])).Load(SimMap.NewMemory());
+            if (isDamaged)
+                world.Checker.Fail("D3", $"the damage of disk {slot} is not noticed");
+            return contents;
+        }
+        catch (StoreDamagedException e)
+        {
+            if (!isDamaged)
+                world.Checker.Fail("D3", $"disk {slot} counts as damaged: {e.Message}");
+            Disks[slot].Rows = [];
+            _stores[slot] = new(Disks[slot]);
+            return null;
+        }
+    }
+}
