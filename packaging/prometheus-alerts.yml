@@ -56,6 +56,13 @@ groups:
       - alert: CheckpointSecondCluster
         expr: checkpoint_second_cluster == 1
         annotations: { summary: "{{ $labels.instance }} does not serve because one of its seeds serves another cluster" }
+      - alert: CheckpointStoreFailing
+        expr: checkpoint_store_failing == 1
+        annotations: { summary: "{{ $labels.instance }} cannot write its store, or is far behind; 'checkpoint status' says why and how far" }
+      - alert: CheckpointStoreMissing
+        expr: checkpoint_stores_missing > 0
+        for: 1m
+        annotations: { summary: "{{ $labels.instance }} waits for the store of another host; 'checkpoint status' names it" }
       - alert: CheckpointLost
         expr: max by (job, cluster) (checkpoint_last_loss_checkpoints > 0 and time() - checkpoint_last_loss_timestamp_seconds < 3600)
         annotations: { summary: "{{ $value }} checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }

@@ -67,6 +67,7 @@ internal static class Samples
             [new("node3", new HostId("127.0.0.1:4713", 9), 1_700_000_000_000_000_000, true), new("node2", Other, 1_700_000_001_500_000_000, false)]),
         SessionProtocol.GetNodeAlarms => new SessionProtocol.NodeAlarms([]),
         SessionProtocol.GetNodeLoss => new SessionProtocol.NodeLoss(null),
+        SessionProtocol.GetNodeStore => new SessionProtocol.NodeStore("", null, SaveLevel.Memory),
         SessionProtocol.GetTakeovers => new SessionProtocol.Takeovers(
         [
             new(2, new HostId("127.0.0.1:4713", 9), 1_700_000_000_000_000_000, 12_000_000, 33_400_000, null, 48_000_000, 52_000_000, 71_000_000),

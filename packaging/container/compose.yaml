@@ -1,5 +1,5 @@
 # Three hosts on one machine, with mutual TLS between them (docs/CONTAINERS.md): docker compose up --detach --wait
-# After a change of the image or of this file, that command recreates all three at once and the content is lost. Update one at a time:
+# After a change of the image or of this file, that command recreates all three at once, and the service pauses. To avoid that, update one at a time:
 #   for host in ckpt-a ckpt-b ckpt-c; do docker compose up --detach --wait --no-deps $host || break; done
 name: checkpoint
 
@@ -10,9 +10,6 @@ x-host: &host
   restart: on-failure
   # Above checkpoint.shutdown-timeout (40 s): a host that stops hands over first.
   stop_grace_period: 60s
-  volumes:
-    - ./cluster.conf:/etc/checkpoint/cluster.conf:ro
-    - tls:/etc/checkpoint/tls
   depends_on:
     journal:
       condition: service_healthy
@@ -49,6 +46,10 @@ services:
 
   ckpt-a:
     <<: *host
+    volumes:
+      - ./cluster.conf:/etc/checkpoint/cluster.conf:ro
+      - tls:/etc/checkpoint/tls
+      - ckpt-a:/var/lib/checkpoint
     command:
       - --config=/etc/checkpoint/cluster.conf
       - --set=checkpoint.node-name=ckpt-a
@@ -60,6 +61,10 @@ services:
 
   ckpt-b:
     <<: *host
+    volumes:
+      - ./cluster.conf:/etc/checkpoint/cluster.conf:ro
+      - tls:/etc/checkpoint/tls
+      - ckpt-b:/var/lib/checkpoint
     command:
       - --config=/etc/checkpoint/cluster.conf
       - --set=checkpoint.node-name=ckpt-b
@@ -69,6 +74,10 @@ services:
 
   ckpt-c:
     <<: *host
+    volumes:
+      - ./cluster.conf:/etc/checkpoint/cluster.conf:ro
+      - tls:/etc/checkpoint/tls
+      - ckpt-c:/var/lib/checkpoint
     command:
       - --config=/etc/checkpoint/cluster.conf
       - --set=checkpoint.node-name=ckpt-c
@@ -79,3 +88,6 @@ services:
 volumes:
   tls:
   journal:
+  ckpt-a:
+  ckpt-b:
+  ckpt-c:

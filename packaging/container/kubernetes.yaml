@@ -11,6 +11,7 @@ data:
     checkpoint {
       data-directory = "/var/lib/checkpoint"
       gateway.socket = "/run/checkpoint/checkpoint.sock"
+      store.level = background
       journal {
         kind = postgresql
         connection-string = "Host=db.checkpoint.svc.cluster.local;Database=checkpoint;Username=checkpoint;Passfile=/etc/checkpoint/journal/pgpass;SSL Mode=VerifyFull;Root Certificate=/etc/checkpoint/tls/authority.pem;Timeout=5;Command Timeout=10;Maximum Pool Size=20"
@@ -95,6 +96,8 @@ spec:
         runAsUser: 471
         runAsGroup: 471
         fsGroup: 471
+        # Otherwise each start would make the store readable for the group.
+        fsGroupChangePolicy: OnRootMismatch
       containers:
         - name: checkpointd
           # As podman names it. Write the name in your registry here.
@@ -135,6 +138,7 @@ spec:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
           volumeMounts:
+            - { name: data, mountPath: /var/lib/checkpoint }
             - { name: configuration, mountPath: /etc/checkpoint/cluster }
             - { name: tls, mountPath: /etc/checkpoint/tls }
             - { name: journal, mountPath: /etc/checkpoint/journal }
@@ -145,3 +149,10 @@ spec:
           secret: { secretName: tls, defaultMode: 0440 }
         - name: journal
           secret: { secretName: journal, defaultMode: 0440 }
+  # The store of each host: three times the content, which checkpoint.replication.memory-max limits to 2 GiB.
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 6Gi }

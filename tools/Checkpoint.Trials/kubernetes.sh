@@ -71,6 +71,13 @@ page | sed '/kubectl apply/,$d' >"$run/before"
 page | sed -n '/kubectl apply/,$p' >"$run/after"
 check "its commands" "cd '$run/page'; PATH=$PWD:\$PATH; source '$run/before'"
 start_database
+for number in 1 2 3; do # This cluster has no storage class.
+  install -d -o 471 -g 471 "$run/volume$number"
+  kubectl apply --filename - >/dev/null <<END
+{"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": "data$number"},
+ "spec": {"capacity": {"storage": "6Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": "$run/volume$number"}}}
+END
+done
 check "its last one" "cd '$run/page'; source '$run/after'"
 soon "three hosts are ready" "$all_ready"
 check "each is on a node of its own" "kubectl get pods -o wide; [ \$(kubectl get pods -o jsonpath='{range .items[*]}{.spec.nodeName}{\"\n\"}{end}' | sort -u | wc -l) = 3 ]"

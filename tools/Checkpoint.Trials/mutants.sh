@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Does anything notice when a rule of the replication is broken? Plants each fault of tools/Checkpoint.Trials/Mutants/mutants.txt, one at a time, in a copy of the sources, and runs the transcripts
 # (Checkpoint.Tests/Transcripts) with it; what they miss is for the simulation. Prints what found each, and which transcripts pass with the fault that they name.
-# usage: tools/Checkpoint.Trials/mutants.sh [--schedules N] [--only NAME]     (500 schedules of each kind; a build, about a second for each fault, and up to a minute for those that transcripts miss)
+# usage: tools/Checkpoint.Trials/mutants.sh [--schedules N] [--only NAME,...]     (500 schedules of each kind; a build, about a second for each fault, and up to a minute for those that transcripts miss)
 #        tools/Checkpoint.Trials/mutants.sh --harness [--only NAME]           (a build, and 1 to 10 minutes for each fault)
 #   --harness  the faults of harness.txt, which sit in what transcripts and simulation do not contain: ./checkpoint faults has to find them, on real hosts and clients (one needs its --network)
 # Ends with 1 when there is such a fault or transcript. Everything it writes is in .build/mutants; results/NAME.said there has what the hosts said with that fault.
@@ -32,7 +32,9 @@ SOURCE
 }
 
 simulated() { # NAME
-  CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net10.0/Checkpoint.Simulation" --schedules "$schedules" --seed 1 --kind all \
+  local kind=all schedules=$schedules
+  if grep -q "^$1 D" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=disks schedules=$((schedules * 8)); fi
+  CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net10.0/Checkpoint.Simulation" --schedules "$schedules" --seed 1 --kind "$kind" \
     >"$results/$1.simulation" 2>&1 || echo "simulation: $results/$1.simulation"
 }
 
@@ -58,8 +60,10 @@ SOURCE
 echo "building $(wc -l <"$results.names") faults ..."
 build_player
 
-[ -z "$only" ] || grep -qx -- "$only" "$results.names" || { echo "mutants.sh: no fault is called $only" >&2; exit 2; }
-[ -z "$only" ] || echo "$only" >"$results.names"
+for name in ${only//,/ }; do
+  grep -qx -- "$name" "$results.names" || { echo "mutants.sh: no fault is called $name" >&2; exit 2; }
+done
+[ -z "$only" ] || tr , '\n' <<<"$only" >"$results.names"
 mapfile -t names <"$results.names"
 # "none" comes last, so it also shows that no fault has left anything behind in the process.
 "$tree/Player/bin/Release/net10.0/Checkpoint.Tests" "$tree/Checkpoint.Tests/Transcripts/testdata" "$results" "${names[@]}" none

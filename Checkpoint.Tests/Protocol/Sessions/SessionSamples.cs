@@ -89,6 +89,7 @@ internal static class SessionSamples
         new Drain("node2", IsForced: true),
         new GetNodeAlarms(),
         new CompareReplicas(Incarnation),
+        new GetNodeStore(Name),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -116,5 +117,6 @@ internal static class SessionSamples
         new NodeLoss(new(1_700_000_000_000_000_000, 7, [Name])),
         new NodeAlarms([new(Alarm.JournalDiverged, "what", "cure", [Host])]),
         new ReplicasCompared(99, [new("node1", 2, 1000, "0a1b"), new("node2", 0, 0, null)]),
+        new NodeStore("/s", new(4, 5, 6, true, 7), SaveLevel.Fsync),
     ];
 }

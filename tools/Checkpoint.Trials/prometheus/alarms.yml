@@ -212,3 +212,17 @@ tests:
         eval_time: 2m
         exp_samples:
           - { labels: '{alertname="CheckpointReplicasDiffer"}', value: 1 }
+
+  - name: A store fails, and a restore waits for another
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x20" }
+      - { series: 'checkpoint_store_failing{job="checkpoint", instance="a"}', values: "0x3 1x16" }
+      - { series: 'checkpoint_stores_missing{job="checkpoint", instance="a"}', values: "1x20" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 30s, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="CheckpointStoreFailing"}', value: 1 }
+          - { labels: '{alertname="CheckpointStoreMissing"}', value: 1 }

@@ -1,0 +1,109 @@
+using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Saving;
+using Checkpoint.Actors.Storage;
+using Checkpoint.Host.Configuration;
+using Checkpoint.Host.Store;
+using Checkpoint.Protocol;
+using Checkpoint.Simulation;
+using Checkpoint.Tests.Host.Configuration;
+
+namespace Checkpoint.Tests.Stores;
+
+public sealed class StoreFileTests : IDisposable
+{
+    private static readonly IncarnationState State = IncarnationState.Of(
+        new(Guid.NewGuid()), "safCkpt=file", new(CreationFlags.WriteAllReplicas, 0, AisTime.End, 100_000, 1 << 20, 32), new("", 0), 5) with { Level = SaveLevel.Fsync };
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;
+    private readonly SectionTable _table = new(State.Attributes);
+    private readonly List<string> _warnings = [];
+
+    private string Store => Path.Combine(_directory, "store");
+
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    [Theory(DisplayName = "D1: a copy follows a table that grows and shrinks, also into a host with fewer parts")]
+    [InlineData(int.MaxValue)]
+    [InlineData(3)]
+    public void Round_trip(int partsMax)
+    {
+        using (var opened = Open())
+        {
+            Commit(opened, Enumerable.Range(0, 3000).Select(Create));
+            Commit(opened, Enumerable.Range(0, 2400).Select(number => new ContentOp.DeleteSection($"{number}")));
+        }
+
+        using var again = StoreDirectory.Read(Store, new ContentMemory { PartsMax = partsMax });
+
+        var copy = Assert.Single(again.Contents!.Copies);
+        Assert.Equal((State.Name, SaveLevel.Fsync, 5400L), (copy.State.Name, copy.State.Level, copy.Table.Sequence));
+        Assert.Equal(SimChecker.Bytes(_table), SimChecker.Bytes(copy.Table));
+        Assert.All(Directory.GetFiles(Store), file => Assert.Equal(StoreFile.Private, File.GetUnixFileMode(file)));
+    }
+
+    [Fact(DisplayName = "A deletion gives the room back")]
+    public void Shrinks()
+    {
+        using (var opened = Open())
+        {
+            Commit(opened, Enumerable.Range(0, 30_000).Select(Create));
+            opened.Store.Commit(new(opened.Contents!.Standing, Guid.Empty, [], [State.Incarnation]));
+        }
+
+        Assert.InRange(new FileInfo(Path.Combine(Store, StoreFile.Name)).Length, 1, 5 << 20);
+    }
+
+    [Theory(DisplayName = "D3: a damaged store is moved aside, and its successor has another id")]
+    [InlineData("content.db", "flipped")]
+    [InlineData("content.db", "cut")]
+    [InlineData("content.db", "emptied")]
+    [InlineData("content.db-wal", "flipped")]
+    [InlineData("content.db-wal", "cut")]
+    public void Damage(string name, string how)
+    {
+        var crashed = Directory.CreateDirectory(Path.Combine(_directory, "crashed")).FullName;
+        var opened = Open();
+        Commit(opened, Enumerable.Range(0, 100).Select(Create));
+        if (name == StoreFile.Name)
+            opened.Dispose();
+        foreach (var file in Directory.GetFiles(Store))
+            File.WriteAllBytes(Path.Combine(crashed, Path.GetFileName(file)), File.ReadAllBytes(file));
+        opened.Dispose();
+        var bytes = File.ReadAllBytes(Path.Combine(crashed, name));
+        bytes[bytes.AsSpan().LastIndexOf(Enumerable.Repeat((byte)50, 100).ToArray())] ^= 1;
+        File.WriteAllBytes(Path.Combine(crashed, name), how switch { "flipped" => bytes, "cut" => bytes[..(bytes.Length / 2)], _ => [] });
+
+        using var successor = StoreDirectory.Open(crashed, "node", new(), _warnings.Add);
+
+        Assert.Contains("is damaged", Assert.Single(_warnings), StringComparison.Ordinal);
+        Assert.True(successor.Contents is { Standing.IsSuccessor: true, Copies.Count: 0 });
+        Assert.NotEqual(opened.Contents!.Standing.Id, successor.Contents!.Standing.Id);
+        Assert.True(File.Exists(Path.Combine(crashed, StoreDirectory.DamagedName, name)));
+    }
+
+    [Theory(DisplayName = "A name gets the strongest level of the patterns that match it, with or without its prefix")]
+    [InlineData("safCkpt=orders-1", SaveLevel.Fsync)]
+    [InlineData("orders-1", SaveLevel.Fsync)]
+    [InlineData("safCkpt=orders-10", SaveLevel.Memory)]
+    [InlineData("safCkpt=other", SaveLevel.Background)]
+    [InlineData("safCkpt=checkpoint-active", SaveLevel.Memory)]
+    public void Levels(string name, SaveLevel level) => Assert.Equal(level, HostConfiguration.From(NodeText.Parse(
+        NodeText.Right + "checkpoint.store { level = background, fsync = [\"orders-?\"], memory = [\"orders*\"] }")).Node.Machine.Levels.Of(name));
+
+    [Theory(DisplayName = "A pattern that is no list of texts is refused")]
+    [InlineData("orders")]
+    [InlineData("[\"\"]")]
+    public void Wrong_patterns(string value) =>
+        Assert.StartsWith("checkpoint.store.fsync must be a list", Assert.Single(NodeText.FaultsWith($"checkpoint.store.fsync = {value}")), StringComparison.Ordinal);
+
+    private static ContentOp Create(int number) => new ContentOp.CreateSection($"{number}", AisTime.End, Enumerable.Repeat((byte)number, 200).ToArray());
+
+    private StoreDirectory Open() => StoreDirectory.Open(Store, "node", new(), _warnings.Add);
+
+    private void Commit(StoreDirectory opened, IEnumerable<ContentOp> changes)
+    {
+        foreach (var change in changes)
+            _table.Apply(change, _table.Sequence + 1, 7);
+        opened.Store.Commit(new(opened.Contents!.Standing, Guid.Empty, [new(State, _table.Sequence, _table.Store.Parts.Count, _table.Store.TakeChanges())], []));
+    }
+}
