@@ -33,7 +33,9 @@ internal static class StoreFixture
     {
         await using var client = await cluster.ConnectAsync(0);
         await using var checkpoint = await client.OpenAsync(Name);
-        var sections = await checkpoint.SectionsAsync().ToListAsync();
+        List<SectionInfo> sections = [];
+        await foreach (var section in checkpoint.SectionsAsync())
+            sections.Add(section);
         Assert.Equal(Sections.Count, sections.Count);
         Assert.All(sections, section => Assert.Equal(Expiration, section.Expiration));
         foreach (var (id, content) in Sections)
