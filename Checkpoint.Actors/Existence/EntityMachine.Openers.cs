@@ -90,6 +90,8 @@ internal sealed partial class EntityMachine
         {
             if (Phase == EntityPhase.Moving)
                 yield break;
+            if (_reply is ReplicaAgentProtocol.Live { IsRecovering: true, Reason: { } reason })
+                _commands.RefuseWaiting(reason);
             yield return new Wait.Pause(After(_options.RetryInterval));
             RefuseExpired();
             yield return AskWhatLives();

@@ -110,6 +110,9 @@ public static class ReplicaAgentProtocol
         IReadOnlyList<HostId> Hosts,
         IReadOnlyList<IncarnationId> Incarnations) : IReply
     {
+        /// <summary>The refusal lasts until a missing store is back, so nobody should wait for its end.</summary>
+        public bool IsRecovering { get; init; }
+
         /// <summary>What the replicas know of each, for an entity whose journal has lost rows.</summary>
         public IReadOnlyList<HeldIncarnation> Held { get; init; } = [];
     }

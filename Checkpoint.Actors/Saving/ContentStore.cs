@@ -66,9 +66,9 @@ public sealed class ContentStore(IStoreRows rows)
             var (number, part, slice) = StoreFormat.PlaceOf(key);
             if (part < 0)
             {
-                var stored = StoreFormat.ReadCopy(value);
+                var stored = StoreFormat.ReadCopy(value, out var written);
                 _copies.Add(stored.State.Incarnation, copy = new Copy(_lastCopy = number) { Checksum = checksum });
-                loader.BeginCopy(stored);
+                loader.BeginCopy(stored, written);
                 return;
             }
 
@@ -111,17 +111,17 @@ public sealed class ContentStore(IStoreRows rows)
             }
 
         foreach (var change in cut.Copies)
-            Write(_copies.GetValueOrDefault(change.State.Incarnation) ?? new Copy(++_lastCopy), change);
+            Write(_copies.GetValueOrDefault(change.State.Incarnation) ?? new Copy(++_lastCopy), change, cut.Standing.Written);
         _row.Clear();
         StoreFormat.Write(_row, new StoreHeader(cut.Standing, cut.Cluster, Commits + 1, _sum));
         StoreFormat.Seal(StoreFormat.HeaderKey, _row);
         rows.Put(StoreFormat.HeaderKey, _row.Written.Span);
     }
 
-    private void Write(Copy copy, CopyChange change)
+    private void Write(Copy copy, CopyChange change, long view)
     {
         _row.Clear();
-        StoreFormat.Write(_row, change);
+        StoreFormat.Write(_row, change, view);
         var checksum = Replace(StoreFormat.KeyOf(copy.Number), copy.Checksum, _row);
         if (copy.Parts.Count > change.PartCount)
         {

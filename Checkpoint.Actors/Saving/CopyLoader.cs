@@ -19,11 +19,11 @@ internal sealed class CopyLoader(ContentMemory memory)
 
     public IReadOnlyList<StoredCopy> Copies => _copies;
 
-    public void BeginCopy(CopyChange copy)
+    public void BeginCopy(CopyChange copy, long written)
     {
         EndCopy();
         var table = SectionTable.Empty(copy.State.Attributes, copy.Sequence, memory);
-        _copies.Add(new(copy.State, table));
+        _copies.Add(new(copy.State, table, written));
         _storedParts = copy.PartCount;
         for (var number = 0; number < Math.Min(copy.PartCount, memory.PartsMax); number++)
             table.Store.Restore(number, copy.Sequence, 0, 0);

@@ -25,4 +25,5 @@ public sealed record StoreContents(StoreStanding Standing, Guid Cluster, IReadOn
     }
 }
 
-public sealed record StoredCopy(IncarnationState State, SectionTable Table);
+/// <param name="Written">The view in which it was last written.</param>
+public sealed record StoredCopy(IncarnationState State, SectionTable Table, long Written);

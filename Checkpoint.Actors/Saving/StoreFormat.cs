@@ -62,7 +62,7 @@ internal static class StoreFormat
         to.Guid(store.Id);
         to.Text(store.Node);
         to.Guid(header.Cluster);
-        foreach (var number in (ReadOnlySpan<long>)[store.Written, store.CurrentIn, store.CompleteIn, header.Commit])
+        foreach (var number in (ReadOnlySpan<long>)[store.Written, store.CompleteIn, header.Commit])
             to.I64(number);
         to.Bool(store.IsSuccessor);
         to.U64(header.Sum);
@@ -75,13 +75,14 @@ internal static class StoreFormat
         if (from.U16() is not Version and var version)
             throw new NotSupportedException($"it has format {version}, and this release reads format {Version}");
         var (id, node, cluster) = (from.Guid(), from.Text(), from.Guid());
-        var (written, currentIn, completeIn, commit) = (from.I64(), from.I64(), from.I64(), from.I64());
-        return new(new(id, node, written, currentIn, completeIn, from.Bool()), cluster, commit, from.U64());
+        var (written, completeIn, commit) = (from.I64(), from.I64(), from.I64());
+        return new(new(id, node, written, completeIn, from.Bool()), cluster, commit, from.U64());
     }
 
     /// <summary>Hosts are not written: no run of one outlives a restore.</summary>
-    public static void Write(WireWriter to, CopyChange copy)
+    public static void Write(WireWriter to, CopyChange copy, long written)
     {
+        to.I64(written);
         to.Incarnation(copy.State.Incarnation);
         to.Name(copy.State.Name);
         to.Attributes(copy.State.Attributes);
@@ -93,9 +94,10 @@ internal static class StoreFormat
         to.I32(copy.PartCount);
     }
 
-    public static CopyChange ReadCopy(ReadOnlySpan<byte> value)
+    public static CopyChange ReadCopy(ReadOnlySpan<byte> value, out long written)
     {
         var from = new WireReader(value.ToArray());
+        written = from.I64();
         var state = new IncarnationState(from.Incarnation(), from.Name(), from.Attributes(), from.I64(), from.I64(), from.Bool(), new HostId("", 0), null, [])
         {
             Level = (SaveLevel)from.U8(),

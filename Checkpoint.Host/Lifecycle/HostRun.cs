@@ -38,6 +38,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     private readonly HostOptions _options = configuration.Options;
     private readonly OlderHosts _older = new(system, configuration.Options.HasHandshake, clock);
     private CheckpointNode? _joined;
+    private GatewayServer? _gateway;
 
     /// <summary>A part, or a view, has ended it after it had joined: its shutdown is on its way with a reason of its own.</summary>
     public bool HasEnd => _joined?.Exit.IsCompleted == true;
@@ -99,7 +100,11 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     }
 
     /// <summary>After the end of the actor system.</summary>
-    public void Dispose() => _store.Dispose();
+    public void Dispose()
+    {
+        _gateway?.Dispose(); // An abandoned run has no phases.
+        _store.Dispose();
+    }
 
     private async Task<NodeStore?> OpenStoreAsync(SeedJournal journal, CancellationTokenSource limit, CancellationToken waiting)
     {
@@ -301,7 +306,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
                 _options.Gateway, configuration.Node.Sessions, node.Services.Sessions, node.Services.Machine, clock, node.System, shown, endpoint.Sockets,
                 node.Services.Counters.Calls);
             state.Opened();
-            _ = system.WhenTerminated.ContinueWith(_ => gateway.Dispose(), TaskScheduler.Default); // An abandoned run has no phases.
+            _gateway = gateway;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or System.Net.Sockets.SocketException)
         {

@@ -56,7 +56,7 @@ public sealed record StoreDirectory(StoreFile File, ContentStore Store, StoreCon
             (opened, wasDamaged) = (Read(path, memory), true);
         }
 
-        return opened.Contents is null ? opened.With(new(new(Guid.NewGuid(), node, 0, 0, 0, wasDamaged), Guid.Empty, [])) : opened;
+        return opened.Contents is null ? opened.With(new(new(Guid.NewGuid(), node, 0, 0, wasDamaged), Guid.Empty, [])) : opened;
     }
 
     /// <summary>The same copies under a new id.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using Checkpoint.Actors.Saving;
 using Microsoft.Data.Sqlite;
 using Microsoft.Win32.SafeHandles;
@@ -22,6 +23,7 @@ public sealed class StoreFile : IStoreRows, IDisposable
 
     /// <summary>Free pages that may stay in the file, and that one transaction gives back.</summary>
     private const int FreePagesMax = 1024;
+    private const int NoSpace = 28;
 
     private const string Settings = "PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL; PRAGMA secure_delete = OFF; PRAGMA journal_size_limit = 8388608";
     private const string Schema = "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS content (key INTEGER PRIMARY KEY, value BLOB NOT NULL)";
@@ -31,6 +33,10 @@ public sealed class StoreFile : IStoreRows, IDisposable
     private readonly SqliteConnection _connection;
     private readonly List<sqlite3_stmt> _statements = [];
     private SafeFileHandle? _lastCommit;
+
+    /// <summary>The database. It is closed last: closing any handle of a file ends the process's locks on it.</summary>
+    private SafeFileHandle? _file;
+    private sqlite3_stmt? _size;
     private sqlite3_stmt? _put;
     private sqlite3_stmt? _delete;
     private sqlite3_stmt? _freePages;
@@ -125,6 +131,7 @@ public sealed class StoreFile : IStoreRows, IDisposable
         _statements.ForEach(statement => statement.Dispose());
         _connection.Dispose();
         _lastCommit?.Dispose();
+        _file?.Dispose();
         _gate.Exit();
     }
 
@@ -140,13 +147,32 @@ public sealed class StoreFile : IStoreRows, IDisposable
             Execute(Schema);
             _put = Prepare("INSERT INTO content VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value");
             _delete = Prepare("DELETE FROM content WHERE key BETWEEN ? AND ?");
+            _file ??= File.OpenHandle(PathOf(Name), FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+            _size = Prepare("SELECT page_count * page_size FROM pragma_page_count, pragma_page_size");
             _freePages = Prepare("SELECT 1 FROM pragma_freelist_count, pragma_page_count WHERE freelist_count > max(" + FreePagesMax + ", page_count / 16)");
         }
 
         Execute("BEGIN");
         write();
+        MakeRoom(_file!);
         Execute("COMMIT");
     }
+
+    /// <summary>A commit that fits into the log but not into the database could never be merged, and the log would keep the disk full.</summary>
+    private void MakeRoom(SafeFileHandle file)
+    {
+        Step(_size!, resets: false);
+        var (needed, length) = (raw.sqlite3_column_int64(_size, 0), RandomAccess.GetLength(file));
+        raw.sqlite3_reset(_size);
+        var error = needed > length ? posix_fallocate(file, length, needed - length) : 0;
+        if (error == 0)
+            return;
+        RandomAccess.SetLength(file, length);
+        throw new IOException(error == NoSpace ? "database or disk is full" : Marshal.GetPInvokeErrorMessage(error));
+    }
+
+    [DllImport("libc")]
+    private static extern int posix_fallocate(SafeFileHandle file, long offset, long length);
 
     /// <summary>After a failed transaction. A log that is merged into the file is used again from its start, which needs no room.</summary>
     private void GiveUp()

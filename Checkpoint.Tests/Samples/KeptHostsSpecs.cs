@@ -25,7 +25,7 @@ public sealed class KeptHostsSpecs
 
             var said = await DemonstrateAsync(directory, file);
 
-            Assert.Matches("\nnode[123] back: 3 hosts run, each with all the data\n", said);
+            Assert.Matches("\n3 hosts run, each with all the data\n", said);
             Assert.Equal(["node1", "node2", "node3"], Living(directory).Select(host => host.Name).Order());
             var socket = File.ReadAllText(Path.Combine(directory, "socket")).Trim();
             var shown = await CliRun.OfAsync("show", "safCkpt=wordcount", "--socket", socket);

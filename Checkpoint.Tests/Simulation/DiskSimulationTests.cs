@@ -14,4 +14,18 @@ public sealed class DiskSimulationTests
         Assert.Empty(run.Violations);
         Assert.Equal(300, run.Done);
     }
+
+    [Theory(DisplayName = "Schedules with rare races are clean")]
+    [InlineData(8357)] // A checkpoint is created while the store's header is of an earlier view.
+    [InlineData(40233)] // A copy is first written in a recovering view.
+    [InlineData(59834)] // A read passes its deadline while it waits for a primary that then changes.
+    [InlineData(143033)] // A write is acknowledged while a store commits its first complete cut.
+    public void Rare(ulong seed)
+    {
+        var run = new ScheduleRun(ScheduleKind.Disks, seed, 1);
+
+        run.Run(1, CancellationToken.None);
+
+        Assert.Empty(run.Violations);
+    }
 }

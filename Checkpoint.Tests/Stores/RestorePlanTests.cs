@@ -34,7 +34,7 @@ public sealed class RestorePlanTests
     [InlineData(4, 1)]
     public void Damaged(long completeIn, int missing)
     {
-        var successor = new StoreOffer(new(Guid.NewGuid(), "b", 0, 0, 0, IsSuccessor: true), []);
+        var successor = new StoreOffer(new(Guid.NewGuid(), "b", 0, 0, IsSuccessor: true), []);
 
         Assert.Equal(missing, Plan(Offer("a", completeIn, 7), successor, new Keeper(Guid.NewGuid(), "b", new("b", 1), 5, 5)).Missing.Length);
     }
@@ -44,8 +44,16 @@ public sealed class RestorePlanTests
     [InlineData(5, 1)]
     public void Old_store(long viewOfB, int restored) => Assert.Equal(restored, Plan(Offer("a", 5, null), Offer("b", viewOfB, 7)).Items.Count);
 
+    [Fact(DisplayName = "D2: a copy of the last view counts, however long ago its store was complete")]
+    public void New_copy_in_a_lagging_store() =>
+        Assert.Single(Plan(Offer("a", 5, null), Offer("b", 2, null) with { Copies = [new(State, 7, Written: 5)] }).Items);
+
+    [Fact(DisplayName = "D2: a copy that has not changed for long counts if its store is complete")]
+    public void Old_copy_in_a_complete_store() =>
+        Assert.Single(Plan(Offer("a", 5, null), Offer("b", 5, null) with { Copies = [new(State, 7, Written: 2)] }).Items);
+
     private static StoreOffer Offer(string node, long view, long? sequence) =>
-        new(new(Guid.NewGuid(), node, view, view, view, IsSuccessor: false), sequence is { } last ? [new(State, last)] : []);
+        new(new(Guid.NewGuid(), node, view, view, IsSuccessor: false), sequence is { } last ? [new(State, last, view)] : []);
 
     private static HostMessage.Start Plan(StoreOffer a, StoreOffer b, params Keeper[] others) => RestorePlan.Add(
         new(9, [], []),

@@ -31,7 +31,7 @@ public sealed partial class ImportRules
     [
         "Checkpoints/CheckpointActor", "Checkpoints/CheckpointCaller", "Checkpoints/CheckpointEntities", "Checkpoints/CheckpointJournalSerializer", "Checkpoints/CheckpointMessageSerializer", "Checkpoints/EntityAdmission", "Checkpoints/HostShard",
         "Checkpoints/CheckpointWaker", "Checkpoints/ClockTimers", "Checkpoints/EntityRehearsal", "Checkpoints/LostCommands", "Checkpoints/RemoteCaller",
-        "Map/BucketSerializer", "Map/MapExtension", "Map/SectionMap.cs",
+        "Map/BucketSerializer", "Map/DurableStore", "Map/MapExtension", "Map/SectionMap.cs",
         "Replication/Agent/", "Replication/Links/",
         "Sessions/Administration", "Sessions/Door", "Sessions/IClientLink", "Sessions/LeaveCheck", "Sessions/MemberHost", "Sessions/RemoteClientLink", "Sessions/Session.cs",
         "Sessions/SessionRegistry", "Sessions/SessionSerializer", "Sessions/SessionSetup",

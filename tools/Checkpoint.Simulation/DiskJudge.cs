@@ -61,7 +61,7 @@ internal sealed class DiskJudge(SimWorld world)
 
     public void OnLoaded(int slot, StoreContents contents)
     {
-        foreach (var (state, table) in contents.Copies)
+        foreach (var (state, table, _) in contents.Copies)
         {
             _loaded[(slot, state.Incarnation)] = table.Sequence;
             if (Checkpoints[state.Incarnation].Contents.GetValueOrDefault(table.Sequence) != SimChecker.Bytes(table))

@@ -109,7 +109,10 @@ public sealed partial class HostMachine
     {
         if (!Serves.IsServing)
             _context.Reply(caller, new Live(
-                live.Number, AisStatus.TryAgain, _recovery.IsRecovering ? _recovery.WhyRecovering : "no view serves", _keeper.Number, _keeper.Current?.Hosts ?? [], []));
+                live.Number, AisStatus.TryAgain, _recovery.IsRecovering ? _recovery.WhyRecovering : "no view serves", _keeper.Number, _keeper.Current?.Hosts ?? [], [])
+            {
+                IsRecovering = _recovery.IsRecovering,
+            });
         else
             _context.Reply(caller, LiveOf(live, [.. _replicas.Named(live.Name).Where(replica => !replica.IsDeleted).OrderBy(replica => replica.Id)]));
     }

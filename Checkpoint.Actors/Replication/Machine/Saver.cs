@@ -29,6 +29,9 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
     private long _nextAt = long.MinValue;
     private bool _triedDeletions;
 
+    /// <summary>The last view that was started here.</summary>
+    private long _view;
+
     /// <summary>Why the last cut failed; null if it did not.</summary>
     public string? Failure { get; private set; }
 
@@ -67,17 +70,18 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
     /// <summary>D2: a copy goes when its deletion is known, or when the view knows all checkpoints and does not have this one.</summary>
     public void OnStarted()
     {
+        _view = keeper.Number;
         foreach (var id in offers.Ids.ToArray())
             if (replicas.Peek(id) is null && (!recovery.IsRecovering || replicas.Dropped.Contains(id)))
                 Delete(id);
         _nextAt = long.MinValue;
     }
 
-    /// <summary>A caller on that host waits until this store has the replica up to a committed update.</summary>
+    /// <summary>A caller on that host waits until this store has the replica up to a committed update. A store that says that it is complete is never excused.</summary>
     public void OnAsked(HostId from, Replica replica, long sequence)
     {
         var saving = replica.Saving ??= new();
-        if (replica is not { IsFull: true, IsSetAside: false } || saving.IsFirstCopy)
+        if (replica is not { IsFull: true, IsSetAside: false } || (saving.IsFirstCopy && _open?.Cut.Standing.CompleteIn != keeper.Number))
         {
             saving.Owed = Math.Max(saving.Owed, sequence);
             Tell(from, replica, sequence, isExcused: true);
@@ -181,19 +185,19 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
     /// <summary>Of a cut that has taken all that it could.</summary>
     private StoreStanding StandingAfter()
     {
-        var (standing, view) = (offers.Standing!, keeper.Number);
-        if (!recovery.IsStarted || standing.CompleteIn == view)
+        var standing = offers.Standing!;
+        if (!recovery.IsStarted || standing.CompleteIn == _view)
             return standing;
-        if (recovery.IsRecovering)
-            return standing with { Written = view };
         var isComplete = recovery.IsWhole && !_dirty.Keys.Any(Lacks) && !replicas.Active.Any(Lacks);
-        return isComplete ? new(standing.Id, standing.Node, view, view, view, IsSuccessor: false) : standing with { Written = view, CurrentIn = view };
+        return isComplete ? standing with { CompleteIn = _view, IsSuccessor = false } : standing;
 
         static bool Lacks(Replica replica) => replica.IsSaved && (replica.Saving is not { } saving || saving.Sent < Math.Max(replica.StartEnd, saving.Owed));
     }
 
     private void Cut(List<Taken> taken, StoreStanding standing)
     {
+        if (standing.Written < _view)
+            standing = standing with { Written = _view };
         if (taken.Count == 0 && _deleted.Count == 0 && standing == offers.Standing && Failure is null)
             return;
         var cut = new StoreCut(standing, keeper.Current!.Cluster, [.. taken.Select(one => one.Change)], [.. _deleted]);

@@ -51,8 +51,9 @@ internal static class RestorePlan
             && !(keeper.LastView == completeIn && offerers.Exists(offerer => offerer.Store.IsSuccessor && offerer.Store.Node == keeper.Node))),
     ];
 
-    /// <summary>Only stores that missed the view have it, in which another store had every checkpoint.</summary>
-    private static bool WasDeleted(IEnumerable<Candidate> copies, long completeIn) => copies.All(candidate => candidate.By.Store.CurrentIn < completeIn);
+    /// <summary>It existed before the view in which a store had every checkpoint, and that store lacks it.</summary>
+    private static bool WasDeleted(IEnumerable<Candidate> copies, long completeIn) =>
+        copies.All(candidate => candidate.Copy.Written < completeIn && candidate.By.Store.CompleteIn < completeIn);
 
     private static StartItem Item(View view, List<Candidate> copies, long wall)
     {

@@ -26,7 +26,7 @@ internal sealed class StoreOffers(StoreContents? contents)
     /// <returns>Null if the store has something that this host cannot offer. A restore then waits until the host has read its store again.</returns>
     public StoreOffer? Make(Replicas replicas) => Standing is null || _stranded.Any(id => replicas.Peek(id) is not { IsFull: true })
         ? null
-        : new(Standing, [.. _copies.Values.Select(copy => new OfferedCopy(copy.State, copy.Table.Sequence))]);
+        : new(Standing, [.. _copies.Values.Select(copy => new OfferedCopy(copy.State, copy.Table.Sequence, copy.Written))]);
 
     /// <summary>The caller owns the table.</summary>
     public SectionTable Take(IncarnationId id) =>

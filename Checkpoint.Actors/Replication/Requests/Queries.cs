@@ -133,6 +133,8 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
 
     public void Serve(QueryRequest query)
     {
+        if (query.Stage == RequestStage.Answered)
+            return; // Its deadline passed while it waited.
         query.IsWorkedOn = false;
         if (!recovery.IsStarted)
         {
@@ -242,8 +244,6 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
 
     private void Synchronized(QueryRequest query, Replica replica)
     {
-        if (query.Stage == RequestStage.Answered)
-            return; // Its deadline passed while it waited.
         requests.Put(query, RequestStage.Taken);
         replicas.Acknowledge(replica, new(query.WaitFor, query, ContentResult.Ok, context.Now));
     }

@@ -124,6 +124,7 @@ public sealed class OwnKeysTests
     private static Kind KindOf(Config defaults, string key) => defaults.GetString($"checkpoint.{key}") switch
     {
         _ when key == "faults.drop" => Kind.Fraction,
+        null => Kind.Text, // A list of name patterns.
         "on" or "off" => Kind.Switch,
         var text when int.TryParse(text, out _) => Kind.Number,
         var text when HoconUnits.TryDuration(text, out _) => Kind.Duration,

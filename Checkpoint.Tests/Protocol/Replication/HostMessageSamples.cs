@@ -20,7 +20,7 @@ internal static class HostMessageSamples
 
     private static readonly IncarnationState Bare = State with { Incarnation = Two, Unlinked = true, Active = null, Replicas = [] };
 
-    private static readonly StoreStanding Store = new(One.Value, "node1", 6, 5, 4, IsSuccessor: true);
+    private static readonly StoreStanding Store = new(One.Value, "node1", 6, 4, IsSuccessor: true);
 
     private static readonly Keeper Keeper = new(One.Value, "node1", A, 7, 6);
 
@@ -37,7 +37,7 @@ internal static class HostMessageSamples
         ("beat-store", new Beat(7, 100, true, false, true, [], [], 0, false, 0) { Store = Store, IsStoreFailing = true }),
         ("row-keepers", new Row(7, new View(7, [A], [7], [], [], A) { Cluster = Two.Value, Keepers = [Keeper] })),
         ("recover-offer", new Recover(7, IdleForm.Summaries) { WantsOffer = true }),
-        ("logs-offer", new Logs(7, [], []) { IsWhole = true, Offer = new(Store, [new(State with { Level = SaveLevel.Fsync, RestoredAt = 1_800 }, 12)]) }),
+        ("logs-offer", new Logs(7, [], []) { IsWhole = true, Offer = new(Store, [new(State with { Level = SaveLevel.Fsync, RestoredAt = 1_800 }, 12, 5)]) }),
         ("start-recovering", new Start(7, [], []) { Missing = [Keeper] }),
         ("recover", new Recover(7, IdleForm.NarrowedDigest) { Named = [Two] }),
         ("logs", new Logs(7, [new LogSummary(State, true, 5, 4, false, true), new LogSummary(Bare, false, 9, 9, true, false)], [Two]) { Form = IdleForm.List, Digest = 3, Idle = [new(Two, 6)] }),

@@ -48,7 +48,7 @@ public sealed class SimStores(SimWorld world)
             harm(disk);
         disk.IsFull = false;
         var isDamaged = _flipped.Remove(slot);
-        var contents = Load(slot, isDamaged) ?? new(new(Guid.Empty, node, 0, 0, 0, isDamaged), Guid.Empty, []);
+        var contents = Load(slot, isDamaged) ?? new(new(Guid.Empty, node, 0, 0, isDamaged), Guid.Empty, []);
         if (StoreRules.Refusal(contents, world.Journal.Newest) is { } refusal)
             world.Checker.Fail("D4", $"{node} is refused with its own journal: {refusal}");
         if (contents.Standing.Written > 0 && StoreRules.Refusal(contents, world.Journal.Newest! with { Number = contents.Standing.Written - 1 }) is null)

@@ -12,17 +12,17 @@ public sealed record Keeper(Guid Store, string Node, HostId Host, long LastView,
 /// <summary>What a store's header says. All numbers are of views; 0 is none.</summary>
 /// <param name="Node">The name of its host.</param>
 /// <param name="Written">The last view in which it was written.</param>
-/// <param name="CurrentIn">The last view that was not recovering and in which it was written. It has no copy of what was deleted before that view.</param>
 /// <param name="CompleteIn">The last view in which it had every saved checkpoint, with all updates of earlier views.</param>
 /// <param name="IsSuccessor">It took the place of a damaged store, and has not been complete since.</param>
-public sealed record StoreStanding(Guid Id, string Node, long Written, long CurrentIn, long CompleteIn, bool IsSuccessor);
+public sealed record StoreStanding(Guid Id, string Node, long Written, long CompleteIn, bool IsSuccessor);
 
 /// <summary>What a host could restore from its store.</summary>
 /// <param name="Copies">Those of which it has no full replica.</param>
 public sealed record StoreOffer(StoreStanding Store, IReadOnlyList<OfferedCopy> Copies);
 
 /// <param name="Sequence">The last update that the copy has.</param>
-public sealed record OfferedCopy(IncarnationState State, long Sequence);
+/// <param name="Written">The view in which the copy was last written. The checkpoint existed then.</param>
+public sealed record OfferedCopy(IncarnationState State, long Sequence, long Written);
 
 /// <summary>The bytes of what hosts tell each other about their stores.</summary>
 public static class StoreWire
@@ -34,12 +34,11 @@ public static class StoreWire
         to.Guid(store.Id);
         to.Text(store.Node);
         to.I64(store.Written);
-        to.I64(store.CurrentIn);
         to.I64(store.CompleteIn);
         to.Bool(store.IsSuccessor);
     }
 
-    public static StoreStanding ReadStanding(ref WireReader from) => new(from.Guid(), from.Text(), from.I64(), from.I64(), from.I64(), from.Bool());
+    public static StoreStanding ReadStanding(ref WireReader from) => new(from.Guid(), from.Text(), from.I64(), from.I64(), from.Bool());
 
     internal static void Write(WireWriter to, ImmutableArray<Keeper> keepers) => to.List(keepers, static (to, keeper) =>
     {
@@ -60,9 +59,10 @@ public static class StoreWire
         {
             to.State(copy.State);
             to.I64(copy.Sequence);
+            to.I64(copy.Written);
         });
     }
 
     internal static StoreOffer ReadOffer(ref WireReader from) =>
-        new(ReadStanding(ref from), from.List(64, static (ref from) => new OfferedCopy(from.State(), from.I64())));
+        new(ReadStanding(ref from), from.List(64, static (ref from) => new OfferedCopy(from.State(), from.I64(), from.I64())));
 }
