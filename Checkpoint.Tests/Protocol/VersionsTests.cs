@@ -22,7 +22,7 @@ public sealed class VersionsTests
             .Concat(HostConfiguration.From(NodeText.Parse(NodeText.Right)).Node.ComparedLimits().Where(limit => limit.Key != HelloRules.Release).Select(limit => limit.ToString()));
 
         AssertPinned(
-            said, HostProtocol.Version, (4, "94E7BDF95BD64A4C"),
+            said, HostProtocol.Version, (4, "C05BF318E1B984EF"),
             "Raise HostProtocol.Version where a host of the release before would not read them, or would take them otherwise");
     }
 

@@ -15,6 +15,8 @@ public sealed class HostLink : IAsyncDisposable
     /// <summary>Timers take at most 49 days.</summary>
     private static readonly TimeSpan TimerMax = TimeSpan.FromDays(1);
 
+    /// <summary>A shorter attempt would turn TRY_AGAIN, which says that nothing was done, into TIMEOUT.</summary>
+    private static readonly TimeSpan AttemptMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(500);
 
@@ -105,7 +107,7 @@ public sealed class HostLink : IAsyncDisposable
             {
                 throw failure;
             }
-            catch (CheckpointException busy) when (busy.Status == AisStatus.TryAgain && spell.Left > AisTime.FromTimeSpan(pause))
+            catch (CheckpointException busy) when (busy.Status == AisStatus.TryAgain && spell.Left > AisTime.FromTimeSpan(pause + AttemptMin))
             {
                 await Task.Delay(pause, _clock, cancel);
             }
