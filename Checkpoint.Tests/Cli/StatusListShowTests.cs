@@ -379,7 +379,7 @@ public sealed class StatusListShowTests
 
             """,
             run.Out);
-        Assert.Equal([new SessionProtocol.ShowCheckpoint(Samples.Words)], host.Received);
+        Assert.Equal([new SessionProtocol.ShowCheckpoint(Samples.Words), new SessionProtocol.GetNodeStore(Samples.Words)], host.Received);
     }
 
     [Fact(DisplayName = "show is readable: durations and times in words")]

@@ -355,3 +355,11 @@ public abstract record ControlBody
     /// <summary>Orders a <see cref="LogBody.Compare"/>.</summary>
     public sealed record Compare(HostId Asker, ulong Number) : ControlBody;
 }
+
+/// <summary>What a host could restore from its store.</summary>
+/// <param name="Copies">Those of which it has no full replica.</param>
+public sealed record StoreOffer(StoreStanding Store, IReadOnlyList<OfferedCopy> Copies);
+
+/// <param name="Sequence">The last update that the copy has.</param>
+/// <param name="Written">The view in which the copy was last written. The checkpoint existed then.</param>
+public sealed record OfferedCopy(IncarnationState State, long Sequence, long Written);

@@ -72,7 +72,7 @@ public static partial class HostMessageCodec
             Digest = from.U64(),
             Idle = from.List(IdleLog.WireBytes, static (ref from) => new IdleLog(from.Incarnation(), from.I64())),
             IsWhole = from.Bool(),
-            Offer = from.Bool() ? StoreWire.ReadOffer(ref from) : null,
+            Offer = from.Bool() ? ReadOffer(ref from) : null,
         },
         Kind.Start => new Start(
             view, from.List(64, static (ref from) => ReadStartItem(ref from)), from.List(16, static (ref from) => from.Incarnation()))
@@ -98,7 +98,7 @@ public static partial class HostMessageCodec
         to.Bool(logs.IsWhole);
         to.Bool(logs.Offer is not null);
         if (logs.Offer is not null)
-            StoreWire.Write(to, logs.Offer);
+            WriteOffer(to, logs.Offer);
     }
 
     private static void Write(WireWriter to, IdleLog log)
@@ -144,4 +144,18 @@ public static partial class HostMessageCodec
 
     private static StartItem ReadStartItem(ref WireReader from) => new(
         from.State(), from.Host(), from.I64(), from.Host(), from.List(20, static (ref from) => new FullHost(from.Host(), from.I64())));
+
+    private static void WriteOffer(WireWriter to, StoreOffer offer)
+    {
+        StoreWire.Write(to, offer.Store);
+        to.List(offer.Copies, static (to, copy) =>
+        {
+            to.State(copy.State);
+            to.I64(copy.Sequence);
+            to.I64(copy.Written);
+        });
+    }
+
+    private static StoreOffer ReadOffer(ref WireReader from) =>
+        new(StoreWire.ReadStanding(ref from), from.List(64, static (ref from) => new OfferedCopy(from.State(), from.I64(), from.I64())));
 }

@@ -16,14 +16,6 @@ public sealed record Keeper(Guid Store, string Node, HostId Host, long LastView,
 /// <param name="IsSuccessor">It took the place of a damaged store, and has not been complete since.</param>
 public sealed record StoreStanding(Guid Id, string Node, long Written, long CompleteIn, bool IsSuccessor);
 
-/// <summary>What a host could restore from its store.</summary>
-/// <param name="Copies">Those of which it has no full replica.</param>
-public sealed record StoreOffer(StoreStanding Store, IReadOnlyList<OfferedCopy> Copies);
-
-/// <param name="Sequence">The last update that the copy has.</param>
-/// <param name="Written">The view in which the copy was last written. The checkpoint existed then.</param>
-public sealed record OfferedCopy(IncarnationState State, long Sequence, long Written);
-
 /// <summary>The bytes of what hosts tell each other about their stores.</summary>
 public static class StoreWire
 {
@@ -51,18 +43,4 @@ public static class StoreWire
 
     internal static ImmutableArray<Keeper> ReadKeepers(ref WireReader from) =>
         [.. from.List(KeeperMinBytes, static (ref from) => new Keeper(from.Guid(), from.Text(), from.Host(), from.I64(), from.I64()))];
-
-    internal static void Write(WireWriter to, StoreOffer offer)
-    {
-        Write(to, offer.Store);
-        to.List(offer.Copies, static (to, copy) =>
-        {
-            to.State(copy.State);
-            to.I64(copy.Sequence);
-            to.I64(copy.Written);
-        });
-    }
-
-    internal static StoreOffer ReadOffer(ref WireReader from) =>
-        new(ReadStanding(ref from), from.List(64, static (ref from) => new OfferedCopy(from.State(), from.I64(), from.I64())));
 }

@@ -92,7 +92,7 @@ public sealed class HostLinksTests : IDisposable
 
         a.Send(b, new HostMessage.Recover(1));
         await b.NextAsync();
-        const int FrameBytes = 1 + 1 + 8 + 1 + 4; // Of the piece, and of the message: its kind, the view, the form and an empty list.
+        const int FrameBytes = 1 + 1 + 8 + 1 + 4 + 1; // Of the piece, and of the message: its kind, the view, the form, an empty list and a flag.
         Assert.Equal(Unknown(b) with { Control = SessionProtocol.LinkEnds.Out, BytesSent = FrameBytes }, a.Links.Describe(Unknown(b)));
         Assert.Equal(Unknown(a) with { Control = SessionProtocol.LinkEnds.In, BytesReceived = FrameBytes }, b.Links.Describe(Unknown(a)));
 
