@@ -12,7 +12,10 @@ namespace Checkpoint.Tests.Stores;
 public sealed class StoreFileTests : IDisposable
 {
     private static readonly IncarnationState State = IncarnationState.Of(
-        new(Guid.NewGuid()), "safCkpt=file", new(CreationFlags.WriteAllReplicas, 0, AisTime.End, 100_000, 1 << 20, 32), new("", 0), 5) with { Level = SaveLevel.Fsync };
+        new(Guid.NewGuid()), "safCkpt=file", new(CreationFlags.WriteAllReplicas, 0, AisTime.End, 100_000, 1 << 20, 32), new("", 0), 5) with
+    {
+        Level = SaveLevel.Fsync,
+    };
 
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;
     private readonly SectionTable _table = new(State.Attributes);
