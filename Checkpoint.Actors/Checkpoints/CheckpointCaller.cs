@@ -39,7 +39,8 @@ internal sealed class CheckpointCaller : ReceiveActor
         Receive<CheckpointReply>(reply => OnReply(reply, _node.Self));
         Receive<ReplicaAgent.Delivered>(OnLetter);
         Receive<ReplicaAgentProtocol.ViewServing>(OnView);
-        Receive<ReplicaAgentProtocol.AgentStatus>(status => OnView(new ReplicaAgentProtocol.ViewServing(status.ViewNumber, status.ViewHosts)));
+        Receive<ReplicaAgentProtocol.AgentStatus>(status => OnView(
+            new ReplicaAgentProtocol.ViewServing(status.ViewNumber, status.ViewHosts) { Refusal = status.Alarms.FirstOrDefault(alarm => alarm.Kind == Alarm.StoreMissing)?.What }));
         Receive<EntityAdmission.LeaveNow>(leave =>
         {
             _isLeaving = true;

@@ -27,6 +27,7 @@ internal sealed class EntityAdmission : ReceiveActor
     private readonly Dictionary<string, IActorRef> _running = [];
     private readonly HashSet<string> _starting = [];
     private IReadOnlyList<HostId> _hosts = [];
+    private string? _refusal;
     private IActorRef? _leaver;
 
     /// <param name="region">This host's shard region.</param>
@@ -53,6 +54,8 @@ internal sealed class EntityAdmission : ReceiveActor
         var isThere = _running.ContainsKey(id) || _starting.Contains(id);
         if (CheckpointHome.Of(command.Name, _hosts) is not { } home || home != _self)
             Refuse(AisStatus.TryAgain, "the checkpoint's owner is moving");
+        else if (_refusal is not null)
+            Refuse(AisStatus.TryAgain, _refusal);
         else if (command is CheckpointProtocol.Open { Reattach: null } && _memory.IsNearlyOver)
             Refuse(AisStatus.NoMemory, $"{_self} has no memory for more openers");
         else if (isThere || (_starting.Count < StartsMax && _starting.Add(id)))
@@ -82,7 +85,7 @@ internal sealed class EntityAdmission : ReceiveActor
 
     private void OnView(ReplicaAgentProtocol.ViewServing view)
     {
-        _hosts = view.Hosts;
+        (_hosts, _refusal) = (view.Hosts, view.Refusal);
         TellAll(view);
     }
 

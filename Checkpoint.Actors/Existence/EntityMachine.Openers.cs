@@ -90,8 +90,6 @@ internal sealed partial class EntityMachine
         {
             if (Phase == EntityPhase.Moving)
                 yield break;
-            if (_whyRecovering is not null)
-                _commands.RefuseWaiting(_whyRecovering);
             yield return new Wait.Pause(After(_options.RetryInterval));
             RefuseExpired();
             yield return AskWhatLives();
@@ -163,7 +161,6 @@ internal sealed partial class EntityMachine
     /// <summary>What the agent has answered; null when it did not, and when this is the first word of a view in which the name is at home elsewhere.</summary>
     private ReplicaAgentProtocol.Live? Live()
     {
-        _whyRecovering = _reply is ReplicaAgentProtocol.Live { IsRecovering: true } ? _reply.Reason : null;
         if (_reply is not ReplicaAgentProtocol.Live { Status: AisStatus.Ok } live)
             return null;
         _hasLooked = true;

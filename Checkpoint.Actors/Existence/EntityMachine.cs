@@ -42,9 +42,6 @@ internal sealed partial class EntityMachine
 
     /// <summary>What the agent has answered to the last question; null when it stayed silent.</summary>
     private ReplicaAgentProtocol.IReply? _reply;
-
-    /// <summary>Set while the agent says that a restore waits for a store.</summary>
-    private string? _whyRecovering;
     private long _now;
     private long _wall;
     private long _lastSequence;
@@ -165,8 +162,6 @@ internal sealed partial class EntityMachine
             return;
         else if (Phase == EntityPhase.Moving)
             Refuse(AisStatus.TryAgain, MovingText);
-        else if (Phase == EntityPhase.Starting && _whyRecovering is not null)
-            Refuse(AisStatus.TryAgain, _whyRecovering);
         else
             _commands.Add(command, caller);
         if (command is not CheckpointProtocol.Ping)

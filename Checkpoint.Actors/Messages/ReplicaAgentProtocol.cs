@@ -110,9 +110,6 @@ public static class ReplicaAgentProtocol
         IReadOnlyList<HostId> Hosts,
         IReadOnlyList<IncarnationId> Incarnations) : IReply
     {
-        /// <summary>The refusal lasts until a missing store is back, so nobody should wait for its end.</summary>
-        public bool IsRecovering { get; init; }
-
         /// <summary>What the replicas know of each, for an entity whose journal has lost rows.</summary>
         public IReadOnlyList<HeldIncarnation> Held { get; init; } = [];
     }
@@ -269,7 +266,11 @@ public static class ReplicaAgentProtocol
     public sealed record KnowsAll(long ViewNumber);
 
     /// <summary>On the EventStream of each host, whenever a view serves here (after START) and when the host is left out.</summary>
-    public sealed record ViewServing(long ViewNumber, IReadOnlyList<HostId> Hosts) : IDeadLetterSuppression;
+    public sealed record ViewServing(long ViewNumber, IReadOnlyList<HostId> Hosts) : IDeadLetterSuppression
+    {
+        /// <summary>Why no entity can work in this view: a restore waits for a store. Null if they can.</summary>
+        public string? Refusal { get; init; }
+    }
 
     /// <summary>On the EventStream, once: this host holds every checkpoint of the view whole, so that the others may be lost.</summary>
     public sealed record HoldsAll(long ViewNumber);

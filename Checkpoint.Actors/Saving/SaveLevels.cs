@@ -20,6 +20,8 @@ public sealed record SaveLevels(SaveLevel Default, IReadOnlyList<(SaveLevel Leve
     /// <summary>Whether the host needs a store.</summary>
     public bool AnySaved => Default != SaveLevel.Memory || Patterns.Any(pattern => pattern.Level != SaveLevel.Memory);
 
+    public bool AnyFsync { get; } = Default == SaveLevel.Fsync || Patterns.Any(pattern => pattern.Level == SaveLevel.Fsync);
+
     public static SaveLevels Read(OptionsReader reader) => new(
         Enum.Parse<SaveLevel>(reader.OneOf("store.level", "memory", "background", "fsync"), ignoreCase: true),
         [.. StrongestFirst.SelectMany(level => reader.Texts($"store.{level.ToString().ToLowerInvariant()}", PatternsMax).Select(pattern => (level, pattern)))]);

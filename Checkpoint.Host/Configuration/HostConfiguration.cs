@@ -96,7 +96,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     private static NodeOptions NodeOf(HostOptions options, OptionsReader reader) => NodeOptions.Read(
         options.NodeName, options.Journal.Adapt(options.Replication.ForMachine(AgentOptions.Read(reader))), reader) with
     {
-        ConfirmView = options.Journal.IsSqlite ? null : (row, cancel) => PostgreSqlConfirmation.ConfirmAsync(options.Journal.ConnectionString, row, cancel),
+        ConfirmView = !options.Journal.IsPostgreSql ? null : (row, cancel) => PostgreSqlConfirmation.ConfirmAsync(options.Journal.ConnectionString, row, cancel),
         ProvesUnwritten = JournalErrors.ProveUnwritten,
         SocketPath = options.SocketPath,
         Faults = options.Faults is { } faults ? new FaultSwitch(faults) : FaultSwitch.Off,
@@ -109,6 +109,8 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
             ? $"class = \"{typeof(SqliteJournal).FullName}, {typeof(SqliteJournal).Assembly.GetName().Name}\""
             : $"provider-name = \"{JournalOptions.PostgreSqlProvider}\"";
         var text = string.Join('\n', JournalPlugins.Select(plugin => $"{plugin} {{\n  {kind}\n  connection-string = {Quoted(journal.ConnectionString)}\n}}"));
+        if (journal.IsInCluster)
+            text = $"{Registers(JournalPlugins[0], RegisterJournal.Entities)}\n{Registers(JournalPlugins[1], RegisterJournal.Views)}";
         if (journal.IsSqlite)
             text += "\nakka.persistence.journal.sql.plugin-dispatcher = checkpoint-journal-dispatcher";
         if (hasStore)
@@ -131,6 +133,9 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         .WithFallback(ClusterClientReceptionist.DefaultConfig())
         .WithFallback(DistributedPubSub.DefaultConfig())
         .WithFallback(ClusterSharding.DefaultConfig());
+
+    private static string Registers(string plugin, string registers) =>
+        $"{plugin} {{\n  class = \"{typeof(RegisterJournal).FullName}, {typeof(RegisterJournal).Assembly.GetName().Name}\"\n  {RegisterJournal.RegistersKey} = {registers}\n}}";
 
     private static string Transport(HostOptions options)
     {

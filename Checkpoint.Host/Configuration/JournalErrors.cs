@@ -25,6 +25,8 @@ public static class JournalErrors
     {
         for (var at = failure; at is not null; at = at.InnerException)
         {
+            if (at is RegisterException register)
+                return register.IsUnwritten;
             if (at is SqliteException sqlite)
                 return IsRolledBack(sqlite);
         }

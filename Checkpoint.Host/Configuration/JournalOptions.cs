@@ -9,7 +9,7 @@ using Microsoft.Data.Sqlite;
 namespace Checkpoint.Host.Configuration;
 
 /// <summary>Where the journal is.</summary>
-/// <param name="IsSqlite">A file on this machine; else PostgreSQL.</param>
+/// <param name="IsSqlite">A file on this machine.</param>
 /// <param name="File">SQLite: an absolute path; else empty.</param>
 /// <param name="ConnectionString">As the journal plugin takes it.</param>
 public sealed record JournalOptions(bool IsSqlite, string File, string ConnectionString)
@@ -40,28 +40,49 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
     /// <value>1 h to 30 d.</value>
     public required TimeSpan AbsentRowsKept { get; init; }
 
+    /// <summary>Null unless etcd decides the views.</summary>
+    public EtcdOptions? Etcd { get; init; }
+
+    /// <summary>Null unless a ConfigMap decides the views.</summary>
+    public KubernetesOptions? Kubernetes { get; init; }
+
+    /// <summary>The entities' journal is in the cluster, and only the views are outside.</summary>
+    public bool IsInCluster => Etcd is not null || Kubernetes is not null;
+
+    public bool IsPostgreSql => !IsSqlite && !IsInCluster;
+
     public static JournalOptions Read(OptionsReader reader)
     {
-        var isSqlite = reader.OneOf("journal.kind", "sqlite", "postgresql") == "sqlite";
+        var kind = reader.OneOf("journal.kind", "sqlite", "postgresql", "etcd", "kubernetes");
         var file = reader.Text("journal.file");
         var connectionString = reader.Text("journal.connection-string");
         var busyTimeout = reader.Duration("journal.busy-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(60));
         var absentRowsKept = reader.Duration("journal.absent-rows-kept", TimeSpan.FromHours(1), TimeSpan.FromDays(30));
 
-        var (path, connection) = isSqlite
-            ? Sqlite(reader, file, connectionString, busyTimeout)
-            : ("", PostgreSql(reader, file, connectionString));
-        return new JournalOptions(isSqlite, path, connection) { AbsentRowsKept = absentRowsKept };
+        if (kind != "postgresql" && connectionString.Length > 0)
+            reader.Fault("journal.connection-string", "is for journal.kind = postgresql");
+        if (kind != "sqlite" && file.Length > 0)
+            reader.Fault("journal.file", "is for journal.kind = sqlite");
+        var (path, connection) = kind switch
+        {
+            "sqlite" => Sqlite(reader, file, busyTimeout),
+            "postgresql" => ("", PostgreSql(reader, connectionString)),
+            _ => ("", ""),
+        };
+        return new JournalOptions(kind == "sqlite", path, connection)
+        {
+            AbsentRowsKept = absentRowsKept,
+            Etcd = EtcdOptions.Read(reader, kind == "etcd"),
+            Kubernetes = KubernetesOptions.Read(reader, kind == "kubernetes"),
+        };
     }
 
-    /// <summary>A database server can lose rows in a failover while the hosts run, so they read it every second.</summary>
+    /// <summary>A server can lose rows in a failover or a restore while the hosts run, so they read it every second.</summary>
     public MachineOptions Adapt(MachineOptions machine) =>
-        IsSqlite ? machine : machine with { JournalLook = AisTime.NanosecondsPerSecond, JournalSettling = 2 * AisTime.NanosecondsPerSecond };
+        IsSqlite ? machine : machine with { JournalLook = AisTime.NanosecondsPerSecond, JournalSettling = 2 * AisTime.NanosecondsPerSecond, HoldsJournal = IsInCluster };
 
-    private static (string Path, string ConnectionString) Sqlite(OptionsReader reader, string file, string connectionString, TimeSpan busyTimeout)
+    private static (string Path, string ConnectionString) Sqlite(OptionsReader reader, string file, TimeSpan busyTimeout)
     {
-        if (connectionString.Length > 0)
-            reader.Fault("journal.connection-string", "is for journal.kind = postgresql");
         if (file.Length == 0)
         {
             reader.Fault("journal.file", "must be set for journal.kind = sqlite");
@@ -78,10 +99,8 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
         return (path, builder.ConnectionString);
     }
 
-    private static string PostgreSql(OptionsReader reader, string file, string connectionString)
+    private static string PostgreSql(OptionsReader reader, string connectionString)
     {
-        if (file.Length > 0)
-            reader.Fault("journal.file", "is for journal.kind = sqlite");
         if (connectionString.Length == 0)
         {
             reader.Fault("journal.connection-string", "must be set for journal.kind = postgresql");

@@ -98,7 +98,7 @@ public static class NetworkRules
             else if (IsAny(address.Host!))
                 faults.Add($"{Seeds}: {seed} is no address that a host can be reached at");
             else if (options.Journal.IsSqlite && !IsLoopback(address.Host!))
-                faults.Add($"{Seeds}: {seed} is on another machine, which cannot share a SQLite journal: set checkpoint.journal.kind = postgresql");
+                faults.Add($"{Seeds}: {seed} is on another machine, which cannot share a SQLite journal: set checkpoint.journal.kind = postgresql, etcd or kubernetes");
             else if (IsLoopback(own) && !IsLoopback(address.Host!) && !IsOnThisMachine(address.Host!))
                 faults.Add($"{Seeds}: {seed} is on another machine, which cannot reach this host at {own}: set {Transport}.hostname to an address that it can reach");
         }

@@ -3,6 +3,7 @@ using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Journal;
 using Checkpoint.Host.Lifecycle;
 using Checkpoint.Host.Limits;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Doctor;
 
@@ -30,10 +31,23 @@ public sealed class Diagnosis(Func<ProcessLimits?, HostConfiguration> load, Time
         }
 
         // Also when no other host runs yet whose start would say so.
-        if (!configuration.Options.Journal.IsSqlite && await PostgreSqlDoor.RefusalAsync(configuration.Options.Journal.ConnectionString, clock) is { } refusal)
+        if (configuration.Options.Journal.IsPostgreSql && await PostgreSqlDoor.RefusalAsync(configuration.Options.Journal.ConnectionString, clock) is { } refusal)
             findings.Add(new($"the journal's database server refuses: {refusal}", "see to checkpoint.journal.connection-string, and to the rights that the server gives"));
+        if (configuration.Options.Journal.IsInCluster && await CheckAsync(configuration.Options.Journal) is { } alarm)
+        {
+            findings.Add(new(alarm.What, alarm.Cure));
+            if (alarm.Kind == Alarm.JournalWithoutQuorum)
+                return findings; // The questions to the other hosts need the journal.
+        }
+
         findings.AddRange(await new PeerFindings(configuration, clock).RunAsync());
         return findings;
+    }
+
+    private static async Task<Alarm?> CheckAsync(JournalOptions journal)
+    {
+        using var registers = SystemRegisters.Connect(journal);
+        return await registers.CheckAsync();
     }
 
     private IEnumerable<Finding> Limits()

@@ -177,7 +177,9 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
 
     private async Task PrepareJournalAsync()
     {
-        if (!_options.Journal.IsSqlite)
+        if (_options.Journal.IsInCluster)
+            return;
+        if (_options.Journal.IsPostgreSql)
         {
             if (await PostgreSqlDoor.RefusalAsync(_options.Journal.ConnectionString, clock) is { } refusal)
                 throw new ConfigurationFaultsException([$"checkpoint.journal.connection-string is refused by the server: {refusal}"]);

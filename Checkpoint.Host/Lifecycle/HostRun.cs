@@ -95,7 +95,8 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         seeds.Guard(node.Services.Agent);
         await losses.ReportedAsync(waiting.Token);
         node.HasArrived();
-        _ = PurgeAsync();
+        if (!_options.Journal.IsInCluster)
+            _ = PurgeAsync();
         return $"ready node={_options.NodeName} address={address} uid={self.Uid} pid={Environment.ProcessId} socket={_options.SocketPath} view={(await status).ViewNumber}";
     }
 
@@ -170,9 +171,16 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
 
     private async Task<CheckpointNode> StartNodeAsync(NodeOptions options)
     {
+        var (agent, nodeClock) = (new TaskCompletionSource<IActorRef>(), ClockOf(options.Faults));
+        if (_options.Journal.IsInCluster)
+            SystemRegisters.Of(system).Use(agent.Task, NanosecondClock.Of(nodeClock));
         try
         {
-            return await CheckpointNode.StartAsync(system, options, ClockOf(options.Faults));
+            var node = await CheckpointNode.StartAsync(system, options, nodeClock);
+            agent.SetResult(node.Services.Agent);
+            if (_options.Journal.IsInCluster)
+                _ = JournalWatch.RunAsync(system, node.Services.Agent, clock);
+            return node;
         }
         catch (System.Net.Sockets.SocketException e)
         {

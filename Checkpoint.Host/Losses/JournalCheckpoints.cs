@@ -1,18 +1,15 @@
 using System.Data.Common;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
-using Checkpoint.Actors.Existence;
-using Checkpoint.Actors.Views;
 using Checkpoint.Host.Journal;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Losses;
 
 /// <summary>
-/// Reads from the journal which checkpoints should have a replica: those of applications that are not deleted, not unlinked, and within their retention.
-/// It starts no entity and writes nothing.
+/// Reads from a SQL journal which checkpoints should have a replica. It starts no entity and writes nothing.
 /// </summary>
-/// <param name="wall">Nanoseconds since 1970 UTC. The hosts that wrote the rows may be gone, so retention is judged by wall clocks.</param>
+/// <param name="wall">Nanoseconds since 1970 UTC.</param>
 internal sealed class JournalCheckpoints(DbConnection connection, long wall, ILoggingAdapter log)
 {
     /// <summary>A short statement holds up nobody who wants to lock the table.</summary>
@@ -27,8 +24,7 @@ internal sealed class JournalCheckpoints(DbConnection connection, long wall, ILo
         LIMIT @rows
         """;
 
-    /// <summary>The present is 0 on the monotonic scale of the decoded events.</summary>
-    private readonly JournalTimes _times = new(null, 0, wall, new HostClocks());
+    private readonly JournalLives _lives = new(wall, log);
 
     /// <param name="includesLost">Also those that an entity has recorded as lost, which it does when somebody opens the name.</param>
     /// <exception cref="DbException">The journal is away.</exception>
@@ -66,29 +62,8 @@ internal sealed class JournalCheckpoints(DbConnection connection, long wall, ILo
 
     private void Replay(List<Row> rows, bool includesLost, Action<IncarnationId, CheckpointName> found)
     {
-        var state = CheckpointState.Absent;
-        try
-        {
-            var events = rows.Select(row => CheckpointEventCodec.Decode(row.Manifest, row.Message, _times));
-            foreach (var happened in events.SkipWhile(first => first is not (CheckpointEvents.TermStarted or CheckpointEvents.Kept)))
-            {
-                if (!(includesLost && happened is CheckpointEvents.Deleted { Reason: DeletionReason.Lost }))
-                    state = state.Apply(happened);
-            }
-        }
-        catch (Exception e) when (e is WireFormatException or InvalidOperationException)
-        {
-            log.Warning("the check for lost checkpoints skips {0}, whose journal rows it cannot read: {1}", rows[0].Id, e.Message);
-            return;
-        }
-
-        if (state.Name is not { } name || ActiveNames.Checkpoint.Equals(name))
-            return;
-        foreach (var (id, life) in state.Lives)
-        {
-            if (!life.Unlinked && life.RetentionEnd > 0 && !CheckpointEntities.IsRehearsal(name, life.Attributes))
-                found(id, name);
-        }
+        if (rows.Count > 0)
+            _lives.Replay(rows[0].Id, rows.Select(row => (row.Manifest, (ReadOnlyMemory<byte>)row.Message)), includesLost, found);
     }
 
     /// <param name="Message">Null: the row is deleted, or is no event of a checkpoint.</param>

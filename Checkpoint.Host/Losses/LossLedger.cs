@@ -6,7 +6,9 @@ namespace Checkpoint.Host.Losses;
 /// <summary>The <see cref="LossRecord"/> in the journal: the newest row of its own persistence id. The table's unique key decides between hosts that write at once.</summary>
 internal sealed class LossLedger(DbConnection connection, TimeProvider clock)
 {
-    private static readonly (string, object) Id = ("@id", "checkpoint-losses");
+    public const string PersistenceId = "checkpoint-losses";
+
+    private static readonly (string, object) Id = ("@id", PersistenceId);
 
     /// <returns>0 and null when there has been no loss.</returns>
     /// <exception cref="DbException">The journal is away.</exception>

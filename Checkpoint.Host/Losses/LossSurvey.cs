@@ -32,6 +32,7 @@ public sealed class LossSurvey
     private readonly ILoggingAdapter _log;
     private readonly long _startedAt;
     private readonly TaskCompletionSource _hasRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _hasReported = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<CheckpointNode> _node = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task _running;
 
@@ -55,7 +56,7 @@ public sealed class LossSurvey
     public void Follow(CheckpointNode node) => _node.SetResult(node);
 
     /// <summary>Waits for the report, so that a host that says "ready" shows it.</summary>
-    public Task ReportedAsync(CancellationToken waiting) => BrieflyAsync(_running, waiting);
+    public Task ReportedAsync(CancellationToken waiting) => BrieflyAsync(_hasReported.Task, waiting);
 
     private async Task BrieflyAsync(Task step, CancellationToken waiting) =>
         await Task.WhenAny(step, _running, Task.Delay(StartPatience, _clock, waiting));
@@ -80,17 +81,24 @@ public sealed class LossSurvey
     private async Task SurveyAsync(CancellationToken stop)
     {
         HashSet<IncarnationId> listed = [];
-        await WithJournalAsync(connection => Checkpoints(connection).ReadAsync(includesLost: false, (id, _) => listed.Add(id), stop), stop);
+        if (!_journal.IsInCluster)
+            await ListAsync();
         _hasRead.SetResult();
         var node = await _node.Task.WaitAsync(stop);
         await node.Filled.WaitAsync(stop);
-        await WithJournalAsync(async connection => Report(node, await CompareAsync(connection, node, listed, stop)), stop);
+        if (_journal.IsInCluster)
+            await ListAsync(); // It cannot be read earlier.
+        await WithJournalAsync(async journal => Report(node, await CompareAsync(journal, node, listed, stop)), stop);
+        _hasReported.SetResult();
+        if (_journal.IsInCluster)
+            await WithJournalAsync(journal => ((ClusterLossJournal)journal).SweepAsync(stop), stop);
+
+        Task ListAsync() => WithJournalAsync(journal => journal.ListAsync(includesLost: false, (id, _) => listed.Add(id), stop), stop);
     }
 
-    private async Task<LossRecord?> CompareAsync(DbConnection connection, CheckpointNode node, HashSet<IncarnationId> listed, CancellationToken stop)
+    private async Task<LossRecord?> CompareAsync(ILossJournal journal, CheckpointNode node, HashSet<IncarnationId> listed, CancellationToken stop)
     {
-        var ledger = new LossLedger(connection, _clock);
-        var (sequence, record) = await ledger.ReadAsync(stop);
+        var (sequence, record) = await journal.ReadAsync(stop);
         var missing = listed.Where(id => record?.Reported.Contains(id) != true).ToHashSet();
         if (missing.Count > 0)
             missing.ExceptWith(await HeldAsync(node, stop));
@@ -98,15 +106,15 @@ public sealed class LossSurvey
             return record;
 
         Dictionary<IncarnationId, CheckpointName> lost = [];
-        await Checkpoints(connection).ReadAsync(includesLost: true, KeepIfMissing, stop);
+        await journal.ListAsync(includesLost: true, KeepIfMissing, stop);
         foreach (var id in await HeldAsync(node, stop))
             lost.Remove(id);
 
         // Each round records these, or finds what another starting host has recorded.
         while (LossRecord.After(record, lost, listed, _startedAt, AisTime.Now(_clock)) is { } next && !ReferenceEquals(next, record))
         {
-            await ledger.OfferAsync(sequence + 1, next, stop);
-            (sequence, record) = await ledger.ReadAsync(stop);
+            await journal.OfferAsync(sequence + 1, next, stop);
+            (sequence, record) = await journal.ReadAsync(stop);
         }
 
         return record;
@@ -142,20 +150,20 @@ public sealed class LossSurvey
             _log.Info("The last loss was found before this start, at {0}: {1}.", when, what);
     }
 
-    private JournalCheckpoints Checkpoints(DbConnection connection) => new(connection, AisTime.Now(_clock), _log);
-
     /// <summary>Tries until it has worked, or the host ends.</summary>
-    private async Task WithJournalAsync(Func<DbConnection, Task> step, CancellationToken stop)
+    private async Task WithJournalAsync(Func<ILossJournal, Task> step, CancellationToken stop)
     {
         while (true)
         {
             try
             {
-                await using var connection = await JournalConnection.OpenAsync(_journal, stop);
-                await step(connection);
+                await using ILossJournal journal = _journal.IsInCluster
+                    ? new ClusterLossJournal(await _node.Task, _clock, _log)
+                    : new SqlLossJournal(await JournalConnection.OpenAsync(_journal, stop), _clock, _log);
+                await step(journal);
                 return;
             }
-            catch (Exception e) when (e is DbException or AskTimeoutException)
+            catch (Exception e) when (e is DbException or RegisterException or AskTimeoutException)
             {
                 _log.Warning("the check for lost checkpoints is tried again: {0}", e.Message.ReplaceLineEndings(" "));
             }

@@ -22,7 +22,7 @@ public static class StoreDump
             var record = new WireWriter();
 
             // A crash may leave two linked checkpoints of one name. The later one replaced the other.
-            foreach (var copies in (opened.Contents?.Copies ?? []).Where(copy => !copy.State.Unlinked).GroupBy(copy => copy.State.Name))
+            foreach (var copies in (opened.Contents?.Copies.Where(copy => copy.State.Incarnation != JournalCheckpoint.Id) ?? []).Where(copy => !copy.State.Unlinked).GroupBy(copy => copy.State.Name))
                 Write(copies.MaxBy(copy => copy.State.CreationTime)!, record, buffered);
             return null;
         }

@@ -160,7 +160,7 @@ public sealed partial class ReplicaAgent : UntypedActor
             case ViewJournalProtocol.Appended appended:
                 Step(new MachineInput.ViewAppended(appended.Number, appended.Won, Newest(appended.Kept)) { Kept = Views(appended.Kept) });
                 break;
-            case MachineInput.Yield or MachineInput.ShardStarted:
+            case MachineInput.Yield or MachineInput.ShardStarted or MachineInput.JournalHealth:
                 Step((MachineInput)message);
                 break;
             case ViewJournalProtocol.Away away:

@@ -60,6 +60,9 @@ public abstract record MachineInput
     /// <summary>A seed serves another cluster, and this host gives way: it stops serving. Null: that is over.</summary>
     public sealed record Yield(Alarm? Why) : MachineInput;
 
+    /// <summary>What is wrong with the servers that decide the views; null if nothing is. The machine only reports it.</summary>
+    public sealed record JournalHealth(Alarm? Alarm) : MachineInput;
+
     /// <summary>A ReadViews or AppendView failed because the journal is away; nothing is known of its outcome. The machine tries again by itself.</summary>
     public sealed record JournalAway : MachineInput
     {

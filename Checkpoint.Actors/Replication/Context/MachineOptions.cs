@@ -78,6 +78,9 @@ public sealed record MachineOptions
     /// </summary>
     public long JournalSettling { get; init; }
 
+    /// <summary>The entities' journal is the <see cref="JournalCheckpoint"/>. Equal on all hosts.</summary>
+    public bool HoldsJournal { get; init; }
+
     /// <summary>Between two sendings of what a host has not confirmed; grows with the bytes on their way, and doubles up to <see cref="ResendMax"/>.</summary>
     public long Resend { get; init; } = 150 * Millisecond;
 

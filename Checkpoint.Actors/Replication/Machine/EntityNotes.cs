@@ -33,7 +33,7 @@ internal sealed class EntityNotes(MachineContext context, Replicas replicas)
         List<WakeUp> due = [];
         foreach (var replica in replicas.All)
         {
-            if (replica.OrdererHost != context.Self)
+            if (replica.OrdererHost != context.Self || replica.IsJournal)
                 continue;
             if (replica.NotedOpeners is not { } openers)
                 due.Add(new WakeUp(replica.Name, context.Now));

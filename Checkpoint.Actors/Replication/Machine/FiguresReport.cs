@@ -15,9 +15,11 @@ internal static class FiguresReport
         var (all, ordered, setAside, sections) = (0, 0, 0, 0L);
         foreach (var replica in replicas.All)
         {
+            setAside += replica.IsSetAside ? 1 : 0;
+            if (replica.IsJournal)
+                continue;
             all++;
             ordered += replica.OrdererHost == context.Self ? 1 : 0;
-            setAside += replica.IsSetAside ? 1 : 0;
             sections += replica.Table?.Count ?? 0;
         }
 

@@ -109,12 +109,9 @@ public sealed partial class HostMachine
     {
         if (!Serves.IsServing)
             _context.Reply(caller, new Live(
-                live.Number, AisStatus.TryAgain, _recovery.IsRecovering ? _recovery.WhyRecovering : "no view serves", _keeper.Number, _keeper.Current?.Hosts ?? [], [])
-            {
-                IsRecovering = _recovery.IsRecovering,
-            });
+                live.Number, AisStatus.TryAgain, _recovery.IsRecovering ? _recovery.WhyRecovering : "no view serves", _keeper.Number, _keeper.Current?.Hosts ?? [], []));
         else
-            _context.Reply(caller, LiveOf(live, [.. _replicas.Named(live.Name).Where(replica => !replica.IsDeleted).OrderBy(replica => replica.Id)]));
+            _context.Reply(caller, LiveOf(live, [.. _replicas.Named(live.Name).Where(replica => replica is { IsDeleted: false, IsJournal: false }).OrderBy(replica => replica.Id)]));
     }
 
     private Live LiveOf(GetLive live, IReadOnlyList<Replica> replicas) =>

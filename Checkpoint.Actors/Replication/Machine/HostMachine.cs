@@ -47,6 +47,7 @@ public sealed partial class HostMachine
     private long _unservedSince = long.MinValue;
     private bool _hasHeldAll;
     private bool _hasShard;
+    private Alarm? _journalAlarm;
 
     /// <summary>Filled in by the machine, and with the first calls after each by whoever answers clients.</summary>
     public TakeoverLog Takeovers => _context.Takeovers;
@@ -99,7 +100,7 @@ public sealed partial class HostMachine
     /// <summary>The number of the view that this host has adopted, and whether it serves there.</summary>
     internal (long View, bool IsServing) Serves => (_keeper.Number, _recovery.IsStarted && _keeper.HasLease && !_recovery.IsRecovering);
 
-    private IReadOnlyList<Alarm> Alarms => [.. new[] { _keeper.Yielding, _repair.Alarm, StoreMissing(), StoreFailing() }.OfType<Alarm>()];
+    private IReadOnlyList<Alarm> Alarms => [.. new[] { _keeper.Yielding, _repair.Alarm, _journalAlarm, StoreMissing(), StoreFailing() }.OfType<Alarm>()];
 
     internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0, Func<Replicas, IEnumerable<Replica>>? listed = null) =>
         StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options, listed?.Invoke(_replicas) ?? _replicas.All) with
@@ -264,6 +265,9 @@ public sealed partial class HostMachine
                 break;
             case MachineInput.Yield yield:
                 _keeper.Yield(yield.Why);
+                break;
+            case MachineInput.JournalHealth health:
+                _journalAlarm = health.Alarm;
                 break;
             case MachineInput.JournalAway:
                 _journal.OnAway();

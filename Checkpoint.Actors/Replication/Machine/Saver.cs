@@ -94,6 +94,13 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
             return;
         }
 
+        if (replica.IsJournal && Failure is not null)
+        {
+            saving.Owed = Math.Max(saving.Owed, sequence);
+            Tell(from, replica, sequence, isExcused: true); // An unlink may be what makes room.
+            return;
+        }
+
         if (!_askers.TryGetValue(replica, out var askers))
             _askers.Add(replica, askers = []);
         askers[from] = Math.Max(sequence, askers.GetValueOrDefault(from));

@@ -15,7 +15,7 @@ internal static class StatusReport
         Dictionary<IReadOnlyList<HostId>, HostId[]> sorted = new(ReferenceEqualityComparer.Instance);
         var ordered = new int[hosts.Length];
         foreach (var replica in replicas.All)
-            if (keeper.Current?.IndexOf(replica.OrdererHost) is >= 0 and { } index)
+            if (!replica.IsJournal && keeper.Current?.IndexOf(replica.OrdererHost) is >= 0 and { } index)
                 ordered[index]++;
         return new ReplicaAgentProtocol.AgentStatus(
             number,
@@ -24,11 +24,11 @@ internal static class StatusReport
             recovery.IsStarted && keeper.HasLease && !recovery.IsRecovering,
             journal.IsAway,
             [.. hosts.Where(host => !heartbeats.IsHeard(host))],
-            [.. listed.Select(replica => Of(replica, sorted))],
+            [.. listed.Where(replica => !replica.IsJournal).Select(replica => Of(replica, sorted))],
             replicas.BytesUsed,
             options.BytesMax)
         {
-            Count = replicas.Total,
+            Count = replicas.Visible,
             Ordered = hosts.Zip(ordered).ToDictionary(),
             Clocks = [.. hosts.Select(host => ClockOf(host, heartbeats)).OfType<SessionProtocol.ClockRow>()],
             Links = [.. LinksOf(self, keeper, heartbeats)],

@@ -80,6 +80,8 @@ internal sealed class Fills(MachineContext context, ViewKeeper keeper, Heartbeat
     {
         foreach (var host in view.Hosts)
         {
+            if (!replica.IsJournal && replicas.LacksJournal(host))
+                continue;
             if (orderer.Fills.Knows(host) || !heartbeats.IsHeard(host) || _underway.GetValueOrDefault(host) >= context.Options.FillsMax * context.Options.SmallFillsPerFill)
                 continue;
             _underway[host] = _underway.GetValueOrDefault(host) + WeightOf(replica);

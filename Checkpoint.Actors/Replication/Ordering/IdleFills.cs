@@ -35,6 +35,8 @@ internal sealed class IdleFills(MachineContext context, ViewKeeper keeper, Heart
     {
         if (IsEmpty || keeper.Current is not { } view || !view.Hosts.All(host => host == context.Self || heartbeats.IsHeard(host)))
             return;
+        if (view.Hosts.Any(replicas.LacksJournal))
+            return;
         while (!IsEmpty && _underWay.Count < BatchesMax)
             SendBatch(view);
     }

@@ -142,6 +142,8 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
 
         if (_question.WantsOffer)
             start = RestorePlan.Add(start, view, _logs, context.Wall);
+        if (context.Options.HoldsJournal)
+            start = JournalPlan.Add(start, view, _logs, offers.Standing is null ? SaveLevel.Memory : SaveLevel.Background, context.Wall);
         _logs.Clear();
         _starts = [];
         for (var index = 1; index < view.Hosts.Length; index++)
@@ -282,13 +284,14 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
 
         IsStarted = true;
         WasFullForAll = replicas.IsFullForAll();
+        items.RemoveAll(item => item.State.Incarnation == JournalCheckpoint.Id);
         var ordered = items.Count(item => item.Orderer == context.Self);
-        var counts = $"{replicas.Total} checkpoints, {items.Count} in use, {ordered} of those ordered here";
+        var counts = $"{replicas.Visible} checkpoints, {items.Count} in use, {ordered} of those ordered here";
         context.Log(MachineOutput.LogLevel.Info, $"{view} is started{_takeover.OnStarted()}: {counts}");
         if (items.Count(item => item.LogEnd == RestorePlan.FirstSequence(view)) is > 0 and var restored)
             context.Log(MachineOutput.LogLevel.Info, $"Restored {restored} checkpoints from disk.");
         Started(start);
-        context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.ViewServing(view.Number, view.Hosts)));
+        context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.ViewServing(view.Number, view.Hosts) { Refusal = IsRecovering ? WhyRecovering : null }));
     }
 
     private void CarryOut(View view, StartItem item)
@@ -304,7 +307,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
 
         replica.State = replicas.Shared(item.State);
         if (isFull && item.LogEnd == RestorePlan.FirstSequence(view))
-            replicas.Restore(replica, offers.Take(replica.Id), item.LogEnd);
+            replicas.Restore(replica, item.State.RestoredAt == 0 ? null : offers.Take(replica.Id), item.LogEnd);
         replica.OrdererHost = item.Orderer;
         (replica.Tenure, replica.StartEnd) = (item.LogEnd, item.LogEnd);
         replica.Orderer = null;

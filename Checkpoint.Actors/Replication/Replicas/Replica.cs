@@ -166,6 +166,9 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>Where clients of this machine see sections of it; null: nowhere.</summary>
     public ShownSections? Shown { get; init; }
 
+    /// <summary>See <see cref="JournalCheckpoint"/>.</summary>
+    public bool IsJournal => Id == JournalCheckpoint.Id;
+
     public bool IsSaved => State.Level != SaveLevel.Memory;
 
     /// <summary>How far this host's store has it; null if the checkpoint is not saved, or nothing of it has come yet.</summary>

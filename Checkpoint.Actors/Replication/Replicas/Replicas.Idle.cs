@@ -44,6 +44,9 @@ internal sealed partial class Replicas
         }
     }
 
+    /// <summary>The count that operators see: without the journal.</summary>
+    public int Visible => Total - (_all.ContainsKey(JournalCheckpoint.Id) ? 1 : 0);
+
     public IdleDigest Digest { get; } = new();
 
     /// <summary>Of the view that serves. Idle replicas share this list.</summary>
@@ -134,7 +137,7 @@ internal sealed partial class Replicas
 
     /// <summary>A primary waits until every host of the view has all of it, so that <see cref="Activate"/> can make the same <see cref="Orderer"/> again.</summary>
     private bool MayIdle(Replica replica) =>
-        context.Now - replica.UsedAt >= context.Options.IdleAfter && Serving is { } view && replica.IsSettled && !ExpiresSoon(replica) && !Busy.Contains(replica)
+        context.Now - replica.UsedAt >= context.Options.IdleAfter && Serving is { } view && replica.IsSettled && !ExpiresSoon(replica) && !Busy.Contains(replica) && !replica.IsJournal
         && (replica.Orderer is not { } orderer
             || (orderer.IsQuiet && orderer.Peers.Count == view.Hosts.Length - 1 && orderer.Peers.TrueForAll(peer => peer is { IsFull: true, IsSetAside: not true })));
 

@@ -32,14 +32,16 @@ internal sealed partial class Replicas
     }
 
     /// <summary>This host's copy on disk becomes a full replica that goes on from <paramref name="sequence"/>.</summary>
-    public void Restore(Replica replica, SectionTable table, long sequence)
+    /// <param name="table">Null for an empty one.</param>
+    public void Restore(Replica replica, SectionTable? table, long sequence)
     {
         Empty(replica);
+        table ??= new SectionTable(replica.State.Attributes, replica.State.CreationTime, memory);
         table.ContinueAt(sequence);
         replica.Log.Reset(sequence);
         replica.Stage = ReplicaStage.Full;
         replica.Hold(table);
-        Saver!.OnChanged(replica);
+        SaverOf(replica)?.OnChanged(replica);
         _isStale = true;
     }
 

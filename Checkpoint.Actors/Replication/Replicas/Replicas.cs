@@ -94,12 +94,18 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
     /// <summary>An incarnation of which this host holds nothing yet.</summary>
     public Replica AddIdle(IncarnationState state)
     {
-        var replica = new Replica(Shared(state)) { StepWorkMax = context.Options.StepWorkMax, Shown = shown, Namesake = _byName.GetValueOrDefault(state.Name) };
+        var replica = new Replica(Shared(state))
+        {
+            StepWorkMax = context.Options.StepWorkMax, Shown = state.Incarnation == JournalCheckpoint.Id ? null : shown, Namesake = _byName.GetValueOrDefault(state.Name),
+        };
         _all.Add(replica.Id, replica);
         _byName[replica.Name] = replica;
         _idleLacking++;
         return replica;
     }
+
+    /// <summary>J2: a host gets no other checkpoint before it has the journal, so it cannot be left with content of which the journal's rows are lost.</summary>
+    public bool LacksJournal(HostId host) => context.Options.HoldsJournal && Peek(JournalCheckpoint.Id) is { } journal && !journal.FullHosts.Contains(host);
 
     /// <summary>A new incarnation, full from its first update on.</summary>
     public Replica Create(IncarnationState state, IEnumerable<HostId> fullHosts)

@@ -20,7 +20,7 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
     /// <summary>For a request whose update is committed.</summary>
     public void Acknowledge(Replica replica, Waiter waiter)
     {
-        if (replica.State.Level != SaveLevel.Fsync || waiter.Result.Status != AisStatus.Ok || waiter.Request is ControlRequest { Body: not ControlBody.Create })
+        if (!WaitsForDisk(replica) || waiter.Result.Status != AisStatus.Ok || waiter.Request is ControlRequest { Body: not ControlBody.Create })
         {
             Answer(waiter);
             return;
@@ -44,7 +44,7 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
         if (!_barriers.TryGetValue(replica, out var barrier))
             return;
         barrier.Answered[from] = Math.Max(sequence, barrier.Answered.GetValueOrDefault(from));
-        if (!isExcused)
+        if (!isExcused || replica.IsJournal)
             barrier.OnDisk = Math.Max(barrier.OnDisk, sequence);
         Release(replica, barrier);
     }
@@ -79,6 +79,9 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
                 Ask(replica, barrier, isAgain: true);
         }
     }
+
+    /// <summary>The journal says whether a checkpoint of the level fsync exists, so it is as durable as that.</summary>
+    private bool WaitsForDisk(Replica replica) => replica.State.Level == SaveLevel.Fsync || (replica.IsJournal && context.Options.Levels.AnyFsync);
 
     private static bool TimeOut(Waiter waiter)
     {

@@ -137,7 +137,11 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
     {
         if (ContentOpCodec.TooBig(concrete) is { } tooBig)
             return new(AisStatus.NoResources, tooBig);
-        var grows = growth > 0;
+
+        // J3: a full cluster must still close and unlink. Only a new name needs room, and it may use the reserve.
+        if (replica.IsJournal && concrete is not ContentOp.CreateSection)
+            return null;
+        var grows = growth > 0 && !replica.IsJournal;
         if (grows && quota.WithoutMemory() is { } exhausted)
             return new(AisStatus.NoMemory, exhausted);
         if (grows && quota.WithoutDisk(replica.State.Level) is { } failing)

@@ -180,11 +180,11 @@ internal sealed class Controls(
             return true;
         }
 
-        if (state.NamedOrderer != context.Self)
+        if (state.NamedOrderer != context.Self || keeper.Current!.Hosts.Any(replicas.LacksJournal))
             return false;
-        if (replicas.Total >= context.Options.IncarnationsMax)
+        if (replicas.Visible >= context.Options.IncarnationsMax)
         {
-            control.Answer(new(AisStatus.NoResources, $"this host holds {replicas.Total} checkpoints, which is its limit"));
+            control.Answer(new(AisStatus.NoResources, $"this host holds {replicas.Visible} checkpoints, which is its limit"));
             return true;
         }
 
@@ -201,7 +201,7 @@ internal sealed class Controls(
             return true;
         }
 
-        var replica = replicas.Create(state, keeper.Current!.Hosts);
+        var replica = replicas.Create(state, keeper.Current.Hosts);
         if (replica.IsSetAside)
         {
             replicas.Drop(replica, isForGood: false);

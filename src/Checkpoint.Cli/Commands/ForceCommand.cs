@@ -51,6 +51,11 @@ public static class ForceCommand
     private static async ValueTask<SessionProtocol.NodeStatus> ServingAsync(CheckpointClient client, CancellationToken cancel)
     {
         var status = await client.Calls.CallAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
+        if (status is { Serving: false, JournalAway: true })
+            throw new CheckpointException(
+                AisStatus.TryAgain,
+                $"the nodes are declared dead, but {status.NodeName} cannot record a new view while the journal is away. It goes on by itself when the journal is back"
+                + (status.Journal == "etcd" ? ". If most members of etcd are lost for good, restart one with --force-new-cluster" : ""));
         return status.Serving ? status : throw new CheckpointException(AisStatus.TryAgain, $"{status.NodeName} does not serve yet: too few of its view's hosts are left or known dead, or a store is still missing");
     }
 

@@ -12,6 +12,12 @@ public sealed record Alarm(string Kind, string What, string Cure, IReadOnlyList<
     /// <summary>The journal has other views in place of the host's. The host does not serve.</summary>
     public const string JournalDiverged = "journal-diverged";
 
+    /// <summary>A member of etcd is missing, or etcd has raised an alarm. The host serves.</summary>
+    public const string JournalDegraded = "journal-degraded";
+
+    /// <summary>No member of etcd that this host reaches has a leader. The host serves; views cannot change.</summary>
+    public const string JournalWithoutQuorum = "journal-without-quorum";
+
     /// <summary>A seed serves another cluster. The host does not serve.</summary>
     public const string SecondCluster = "second-cluster";
 
@@ -22,5 +28,5 @@ public sealed record Alarm(string Kind, string What, string Cure, IReadOnlyList<
     public const string StoreFailing = "store-failing";
 
     /// <summary>Whether it is a reason why the host does not serve.</summary>
-    public bool StopsService => Kind is not (JournalBehind or StoreFailing);
+    public bool StopsService => Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or StoreFailing);
 }

@@ -1,0 +1,78 @@
+using System.Text;
+using Akka.Actor;
+using Checkpoint.Protocol;
+using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
+
+namespace Checkpoint.Host.Journal;
+
+/// <summary>The sections of the <see cref="JournalCheckpoint"/>, through this host's agent. A call waits through a failover.</summary>
+/// <param name="kept">How long a value that may expire stays.</param>
+/// <param name="clock">The agent's: its timestamps are nanoseconds.</param>
+public sealed class ClusterRegisters(Task<IActorRef> agent, TimeSpan kept, TimeProvider clock) : IRegisters
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+
+    private readonly SessionId _session = new(Guid.NewGuid());
+
+    /// <summary>The numbers of a session must reach the agent in their order.</summary>
+    private readonly Lock _gate = new();
+    private ulong _number;
+
+    public async Task<Register> ReadAsync(string key)
+    {
+        var id = new SectionId(key);
+        var answer = await QueryAsync(new QueryBody.ReadSection(id, ReadElement.Whole)).ConfigureAwait(false);
+        if (answer.Result is QueryResult.Read { Data: [var head, var content] })
+            return new(content, (value, mayExpire) => WriteAsync(key, new ContentOp.IfUnchanged(SectionHead.Read(head.Span).Sequence, new ContentOp.Set(id, value, EndOf(mayExpire))), value));
+        return answer.Status == AisStatus.NotExist
+            ? new(default, (value, mayExpire) => WriteAsync(key, new ContentOp.CreateSection(id, EndOf(mayExpire), value), value))
+            : throw Failure(answer, isUnwritten: true);
+    }
+
+    /// <summary>The keys whose values do not expire.</summary>
+    /// <exception cref="RegisterException">No view serves.</exception>
+    public async Task<IEnumerable<string>> KeysAsync()
+    {
+        var answer = await QueryAsync(new QueryBody.List(SectionsChosen.Forever, 0)).ConfigureAwait(false);
+        return answer.Result is QueryResult.Listed listed ? listed.Ids.Select(id => Encoding.UTF8.GetString(id.Bytes.Span)) : throw Failure(answer, isUnwritten: true);
+    }
+
+    private static RegisterException Failure(IReply answer, bool isUnwritten) => new($"the journal in the cluster answers {answer.Status}: {answer.Reason}", isUnwritten);
+
+    private long EndOf(bool mayExpire) => mayExpire ? AisTime.Now(clock) + AisTime.FromTimeSpan(kept) : AisTime.End;
+
+    private async Task<QueryAnswer> QueryAsync(QueryBody body) =>
+        (QueryAnswer)(await AskAsync((number, deadline) => new Query(number, JournalCheckpoint.Id, body, deadline)).ConfigureAwait(false)).Answer;
+
+    /// <summary>A conditional write is safe to repeat. If an attempt timed out, the conflict may be with that attempt.</summary>
+    private async Task<bool> WriteAsync(string key, ContentOp op, byte[] value)
+    {
+        var (answer, mayBeWritten) = await AskAsync((number, deadline) => new Change(number, JournalCheckpoint.Id, _session, 0, op, deadline)).ConfigureAwait(false);
+        if (answer.Status == AisStatus.Ok)
+            return true;
+        if (answer.Status is not (AisStatus.FailedOperation or AisStatus.Exist or AisStatus.NotExist))
+            throw Failure(answer, isUnwritten: !mayBeWritten);
+        if (!mayBeWritten)
+            return false;
+        var now = await QueryAsync(new QueryBody.ReadSection(new(key), ReadElement.Whole)).ConfigureAwait(false);
+        return now.Result is QueryResult.Read { Data: [_, var content] } && content.Span.SequenceEqual(value) ? true : throw Failure(answer, isUnwritten: false);
+    }
+
+    private async Task<(IReply Answer, bool HadTimeout)> AskAsync(Func<ulong, long, ICommand> command)
+    {
+        var to = await agent.ConfigureAwait(false);
+        var (deadline, hadTimeout) = (clock.GetTimestamp() + AisTime.FromTimeSpan(Patience), false);
+        while (true)
+        {
+            Task<IReply> asked;
+            lock (_gate)
+                asked = to.Ask<IReply>(command(++_number, deadline), 2 * Patience);
+            var answer = await asked.ConfigureAwait(false);
+            hadTimeout |= answer.Status == AisStatus.Timeout;
+            if (answer.Status is not (AisStatus.TryAgain or AisStatus.Timeout) || clock.GetTimestamp() >= deadline)
+                return (answer, hadTimeout);
+            await Task.Delay(Pause, clock).ConfigureAwait(false);
+        }
+    }
+}

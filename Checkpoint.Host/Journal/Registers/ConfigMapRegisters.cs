@@ -1,0 +1,124 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Checkpoint.Host.Configuration;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Host.Journal;
+
+/// <summary>
+/// The <c>binaryData</c> of one ConfigMap. A GET without a resource version is linearizable, and a merge patch that names one is a compare-and-set.
+/// The token is read for each request, because the kubelet rotates it.
+/// </summary>
+public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider clock) : IViewRegisters
+{
+    private const int KeyMax = 253;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RetryAfterMax = TimeSpan.FromSeconds(10);
+
+    private readonly Uri _uri = new(options.Server, $"api/v1/namespaces/{options.Namespace}/configmaps/{options.ConfigMap}");
+    private readonly HttpClient _http = new(TlsHandler.Create(host => TlsFor(host, options.AuthorityFile))) { MaxResponseContentBufferSize = 4 << 20 };
+
+    /// <summary>The timestamp of the last 429, and how long it asked to wait.</summary>
+    private volatile Tuple<long, TimeSpan>? _throttled;
+
+    public async Task<Register> ReadAsync(string key)
+    {
+        var (map, name) = (await SendAsync(null).ConfigureAwait(false), KeyOf(key));
+        try
+        {
+            var version = (string?)map!["metadata"]?["resourceVersion"] ?? throw new FormatException("it has no resourceVersion");
+            return new(Convert.FromBase64String((string?)map["binaryData"]?[name] ?? ""), (value, _) => TryReplaceAsync(name, version, value));
+        }
+        catch (Exception e) when (e is FormatException or InvalidOperationException)
+        {
+            throw new RegisterException($"{_uri} is no ConfigMap: {e.Message}", isUnwritten: true, e);
+        }
+    }
+
+    public async Task<Alarm?> CheckAsync()
+    {
+        try
+        {
+            await SendAsync(null).ConfigureAwait(false);
+            return null;
+        }
+        catch (RegisterException e)
+        {
+            return new(
+                Alarm.JournalWithoutQuorum,
+                $"{e.Message.TrimEnd('.')}. No failover is possible",
+                $"the ConfigMap {options.ConfigMap} must exist, and the pod's service account needs the rights get and patch on it: apply kubernetes.yaml",
+                []);
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    /// <summary>A key may have letters, digits, dots, dashes and underscores.</summary>
+    private static string KeyOf(string key) => key.Length > KeyMax
+        ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))
+        : string.Concat(key.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' ? letter : '_'));
+
+    private static SslClientAuthenticationOptions TlsFor(string host, string authorityFile)
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
+        policy.CustomTrustStore.ImportFromPemFile(authorityFile);
+        return new() { TargetHost = host.Trim('[', ']'), CertificateChainPolicy = policy };
+    }
+
+    private async Task<bool> TryReplaceAsync(string name, string version, byte[] value) => await SendAsync(new JsonObject
+    {
+        ["metadata"] = new JsonObject { ["resourceVersion"] = version },
+        ["binaryData"] = new JsonObject { [name] = Convert.ToBase64String(value) },
+    }).ConfigureAwait(false) is not null;
+
+    /// <param name="patch">Null for a read.</param>
+    /// <returns>The ConfigMap; null if the patch is in conflict with a later version.</returns>
+    private async Task<JsonNode?> SendAsync(JsonObject? patch)
+    {
+        if (_throttled is var (since, wait) && clock.GetElapsedTime(since) < wait)
+            throw new RegisterException($"the API server has asked this host to wait for {wait.TotalSeconds:0} s", isUnwritten: true);
+        using var late = new CancellationTokenSource(Patience, clock);
+        try
+        {
+            using var request = new HttpRequestMessage(patch is null ? HttpMethod.Get : HttpMethod.Patch, _uri);
+            request.Headers.Authorization = new("Bearer", (await File.ReadAllTextAsync(options.TokenFile, late.Token).ConfigureAwait(false)).Trim());
+            request.Headers.UserAgent.Add(new("checkpointd", null));
+            request.Content = patch is null ? null : new StringContent(patch.ToJsonString(), new System.Net.Http.Headers.MediaTypeHeaderValue("application/merge-patch+json"));
+            using var response = await _http.SendAsync(request, late.Token).ConfigureAwait(false);
+            var text = await response.Content.ReadAsStringAsync(late.Token).ConfigureAwait(false);
+            if (response.IsSuccessStatusCode)
+                return JsonNode.Parse(text) ?? throw new JsonException("the answer is null");
+            if (response.StatusCode == HttpStatusCode.Conflict && patch is not null)
+                return null;
+            if (response.StatusCode == HttpStatusCode.TooManyRequests && response.Headers.RetryAfter?.Delta is { } delay)
+                _throttled = new(clock.GetTimestamp(), delay < RetryAfterMax ? delay : RetryAfterMax);
+            throw new RegisterException($"the API server answers {(int)response.StatusCode} for the ConfigMap {options.Namespace}/{options.ConfigMap}: {Explained(text)}", patch is null);
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or JsonException or ObjectDisposedException or UnauthorizedAccessException or FormatException
+            or (IOException and not RegisterException))
+        {
+            var why = e switch { OperationCanceledException => "no answer", FormatException => $"{options.TokenFile} has no token", _ => e.GetBaseException().Message };
+            throw new RegisterException($"the API server at {options.Server.Authority} cannot be used: {why}", patch is null);
+        }
+    }
+
+    /// <summary>The API server explains a refusal in a Status object; a proxy may send anything.</summary>
+    private static string Explained(string body)
+    {
+        try
+        {
+            return (JsonNode.Parse(body) as JsonObject)?["message"]?.ToString() ?? "no reason";
+        }
+        catch (JsonException)
+        {
+            return body[..Math.Min(body.Length, 200)].ReplaceLineEndings(" ");
+        }
+    }
+}

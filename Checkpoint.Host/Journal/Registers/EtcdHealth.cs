@@ -1,0 +1,31 @@
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Host.Journal;
+
+/// <summary>What the answers of etcd's members mean for an operator. Pure.</summary>
+public static class EtcdHealth
+{
+    /// <returns>Null if nothing is wrong.</returns>
+    public static Alarm? Judge(IReadOnlyList<Member> members)
+    {
+        var missing = string.Join(", ", members.Where(member => member.Fault is not null).Select(member => $"{member.Endpoint} ({member.Fault!.TrimEnd('.')})"));
+        if (members.All(member => member.Fault is not null))
+            return new(
+                Alarm.JournalWithoutQuorum,
+                $"etcd has no quorum, or cannot be reached: {missing}. No failover is possible",
+                "start a majority of its members, and check checkpoint.journal.etcd and the certificates. If most members are lost for good, restart one with --force-new-cluster",
+                []);
+        if (members.Select(member => member.Cluster).Where(cluster => cluster != 0).Distinct().Count() > 1)
+            return Degraded("the endpoints belong to different etcd clusters, so hosts may decide different views", "list the members of one cluster in checkpoint.journal.etcd.endpoints");
+        if (members.SelectMany(member => member.Errors).FirstOrDefault() is { } error)
+            return Degraded($"etcd reports {error.Trim()}", "if it is out of space, no failover is possible: run etcdctl compact, defrag and alarm disarm");
+        return missing.Length == 0 ? null : Degraded($"a member of etcd is missing: {missing}", "start or replace it before another one fails");
+    }
+
+    private static Alarm Degraded(string what, string cure) => new(Alarm.JournalDegraded, what, cure, []);
+
+    /// <param name="Fault">Why it cannot serve; null if it can.</param>
+    /// <param name="Cluster">The id of its cluster; 0 if it did not answer.</param>
+    /// <param name="Errors">The alarms that it reports.</param>
+    public sealed record Member(string Endpoint, string? Fault, ulong Cluster, IReadOnlyList<string> Errors);
+}

@@ -1,0 +1,135 @@
+using Checkpoint.Host.Configuration;
+using Checkpoint.Protocol;
+using Checkpoint.Transport.Tls;
+using Etcdserverpb;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+
+namespace Checkpoint.Host.Journal;
+
+/// <summary>
+/// Keys in etcd. The machine that has just died may have had etcd's leader or the member that this host uses, and a request to either gets no answer for seconds.
+/// So a request that is not answered at once is repeated at the next endpoint, and the first answer counts.
+/// </summary>
+public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IViewRegisters
+{
+    private const int QuickRepeats = 20;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan QuickRepeat = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan SlowRepeat = TimeSpan.FromMilliseconds(200);
+
+    private readonly GrpcChannel[] _channels = [.. options.Endpoints.Select(endpoint => ChannelOf(endpoint, options.Tls))];
+
+    /// <summary>The endpoint that answered last.</summary>
+    private volatile int _preferred;
+
+    public async Task<Register> ReadAsync(string key)
+    {
+        var range = new RangeRequest { Key = ByteString.CopyFromUtf8(options.Prefix + key) }; // Linearizable unless it says otherwise.
+        var before = ValueOf(await AskAsync((kv, cancel) => kv.RangeAsync(range, cancellationToken: cancel), isRead: true).ConfigureAwait(false));
+        return new(before.Memory, (value, _) => TryReplaceAsync(range, before, UnsafeByteOperations.UnsafeWrap(value)));
+    }
+
+    /// <summary>This also keeps a connection to every endpoint, so that a failover needs no handshake.</summary>
+    public async Task<Alarm?> CheckAsync() => EtcdHealth.Judge(await Task.WhenAll(_channels.Select(StatusAsync)).ConfigureAwait(false));
+
+    public void Dispose() => Array.ForEach(_channels, channel => channel.Dispose());
+
+    private static GrpcChannel ChannelOf(Uri endpoint, TlsOptions? tls) => GrpcChannel.ForAddress(endpoint, new()
+    {
+        HttpHandler = TlsHandler.Create(endpoint.Scheme == Uri.UriSchemeHttps ? host => TlsCredentials.Load(tls!).ForClient(host) : null),
+        DisposeHttpClient = true,
+        DisableResolverServiceConfig = true,
+    });
+
+    private static ByteString ValueOf(RangeResponse range) => range.Kvs is [var only] ? only.Value : ByteString.Empty;
+
+    private static string Told(Exception failure) => failure switch
+    {
+        RpcException { StatusCode: StatusCode.Cancelled or StatusCode.DeadlineExceeded } => "no answer",
+        RpcException { Status.DebugException: { } cause } => cause.GetBaseException().Message,
+        RpcException refusal => refusal.Status.Detail,
+        _ => failure.GetBaseException().Message,
+    };
+
+    /// <summary>It compares the value and not the revision, because an etcd that was restored from a snapshot uses revisions again.</summary>
+    private async Task<bool> TryReplaceAsync(RangeRequest range, ByteString before, ByteString value)
+    {
+        var unchanged = before.IsEmpty
+            ? new Compare { Key = range.Key, Target = Compare.Types.CompareTarget.Create, CreateRevision = 0 }
+            : new Compare { Key = range.Key, Target = Compare.Types.CompareTarget.Value, Value = before };
+        var transaction = new TxnRequest
+        {
+            Compare = { unchanged },
+            Success = { new RequestOp { RequestPut = new() { Key = range.Key, Value = value } } },
+            Failure = { new RequestOp { RequestRange = range } },
+        };
+        var outcome = await AskAsync((kv, cancel) => kv.TxnAsync(transaction, cancellationToken: cancel), isRead: false).ConfigureAwait(false);
+        return outcome.Succeeded || ValueOf(outcome.Responses[0].ResponseRange) == value; // A repetition finds what an earlier attempt wrote.
+    }
+
+    private async Task<T> AskAsync<T>(Func<KV.KVClient, CancellationToken, AsyncUnaryCall<T>> call, bool isRead)
+        where T : class
+    {
+        using var over = new CancellationTokenSource(Patience, clock);
+        var (first, reasons) = (_preferred, Enumerable.Repeat("no answer", _channels.Length).ToArray());
+        List<Task<T?>> attempts = [];
+        try
+        {
+            for (var count = 0; !over.IsCancellationRequested; count++)
+            {
+                attempts.Add(AttemptAsync((first + count) % _channels.Length, over.Token));
+                var repeat = Task.Delay(count < QuickRepeats ? QuickRepeat : SlowRepeat, clock);
+                while (await Task.WhenAny([repeat, .. attempts]).ConfigureAwait(false) is Task<T?> ended && attempts.Remove(ended))
+                {
+                    if (await ended.ConfigureAwait(false) is { } answer)
+                        return answer;
+                    if (count + 1 < _channels.Length)
+                        break; // The next one has not been asked yet.
+                }
+            }
+        }
+        finally
+        {
+            await over.CancelAsync().ConfigureAwait(false);
+        }
+
+        throw new RegisterException($"etcd does not answer: {string.Join("; ", options.Endpoints.Zip(reasons, (endpoint, why) => $"{endpoint.Authority}: {why}"))}", isRead);
+
+        async Task<T?> AttemptAsync(int index, CancellationToken cancel)
+        {
+            try
+            {
+                using var pending = call(new(_channels[index]), cancel);
+                var answer = await pending.ConfigureAwait(false);
+                _preferred = index;
+                return answer;
+            }
+            catch (RpcException e) when (e.StatusCode is StatusCode.PermissionDenied or StatusCode.Unauthenticated or StatusCode.InvalidArgument or StatusCode.ResourceExhausted)
+            {
+                throw new RegisterException($"etcd refuses: {e.Status.Detail}", isRead, e);
+            }
+            catch (Exception e) when (e is RpcException or ObjectDisposedException)
+            {
+                reasons[index] = cancel.IsCancellationRequested ? reasons[index] : Told(e);
+                return null;
+            }
+        }
+    }
+
+    private async Task<EtcdHealth.Member> StatusAsync(GrpcChannel channel)
+    {
+        using var late = new CancellationTokenSource(Patience, clock);
+        try
+        {
+            var status = await new Maintenance.MaintenanceClient(channel).StatusAsync(new(), cancellationToken: late.Token).ConfigureAwait(false);
+            return new(channel.Target, status.Leader == 0 ? "it has no leader" : null, status.Header.ClusterId, status.Leader == 0 ? [] : status.Errors);
+        }
+        catch (Exception e) when (e is RpcException or ObjectDisposedException)
+        {
+            return new(channel.Target, Told(e), 0, []);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+namespace Checkpoint.Host.Journal;
+
+/// <summary>Writes <paramref name="value"/> if the register still is what was read.</summary>
+/// <param name="mayExpire">It only fences late writers, and need not be kept for good.</param>
+/// <returns>False if the register has changed.</returns>
+/// <exception cref="RegisterException">It was refused, or the outcome is unknown.</exception>
+public delegate Task<bool> CompareAndSet(byte[] value, bool mayExpire);
+
+/// <summary>Named values with linearizable reads and compare-and-set.</summary>
+public interface IRegisters
+{
+    /// <exception cref="RegisterException">There was no answer in time, or a refusal.</exception>
+    Task<Register> ReadAsync(string key);
+}
+
+/// <param name="Value">Empty if nothing was written yet.</param>
+public sealed record Register(ReadOnlyMemory<byte> Value, CompareAndSet TryReplaceAsync);
+
+/// <param name="isUnwritten">It is certain that nothing was written, and that nothing will be.</param>
+public sealed class RegisterException(string message, bool isUnwritten = false, Exception? inner = null) : IOException(message, inner)
+{
+    public bool IsUnwritten => isUnwritten;
+}

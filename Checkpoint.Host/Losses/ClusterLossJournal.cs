@@ -1,0 +1,59 @@
+using Akka.Actor;
+using Akka.Event;
+using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Node;
+using Checkpoint.Actors.Replication;
+using Checkpoint.Host.Journal;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Host.Losses;
+
+/// <summary>The losses of the journal in the cluster. It outlives checkpoints only where it is restored from a store.</summary>
+internal sealed class ClusterLossJournal(CheckpointNode node, TimeProvider clock, ILoggingAdapter log) : ILossJournal
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    private readonly ClusterRegisters _registers = SystemRegisters.Of(node.System).Cluster!;
+
+    public async Task ListAsync(bool includesLost, Action<IncarnationId, CheckpointName> found, CancellationToken stop)
+    {
+        foreach (var (key, rows) in await WithoutReplicaAsync(stop))
+            Lives().Replay(key, rows.Rows.Select(row => (row.Manifest, row.Message)), includesLost, found);
+    }
+
+    public async Task<(long Sequence, LossRecord? Record)> ReadAsync(CancellationToken stop) =>
+        RegisterRows.Decode(LossLedger.PersistenceId, (await _registers.ReadAsync(LossLedger.PersistenceId)).Value).Rows is [var row]
+            ? (row.Sequence, LossRecord.Decode(row.Message))
+            : (0, null);
+
+    public async Task OfferAsync(long sequence, LossRecord record, CancellationToken stop)
+    {
+        var register = await _registers.ReadAsync(LossLedger.PersistenceId);
+        if (RegisterRows.Decode(LossLedger.PersistenceId, register.Value).Highest < sequence)
+            await register.TryReplaceAsync(new RegisterRows(sequence, [new(sequence, 0, "", record.Encode())]).Encode(), mayExpire: false);
+    }
+
+    /// <summary>Starts the entities of lost checkpoints, one after the other. Each removes its rows, which would otherwise take memory for good.</summary>
+    public async Task SweepAsync(CancellationToken stop)
+    {
+        foreach (var (key, rows) in await WithoutReplicaAsync(stop))
+            if (Lives().StateOf(key, rows.Rows.Select(row => (row.Manifest, row.Message)), includesLost: false)?.Name is { } name && !ActiveNames.Checkpoint.Equals(name))
+                await node.Services.Checkpoints.Ask<CheckpointProtocol.IReply>(
+                    new CheckpointProtocol.Ping(name, 0, node.Services.Clock.GetTimestamp() + AisTime.FromTimeSpan(Patience)), 2 * Patience, stop);
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private JournalLives Lives() => new(AisTime.Now(clock), log);
+
+    private async Task<List<(string Key, RegisterRows Rows)>> WithoutReplicaAsync(CancellationToken stop)
+    {
+        var keys = (await _registers.KeysAsync()).Where(key => key != LossLedger.PersistenceId).ToHashSet();
+        var status = await node.Services.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(new ReplicaAgentProtocol.GetAgentStatus(0), Patience, stop);
+        keys.ExceptWith(status.Incarnations.Select(held => CheckpointEntityId.PersistenceIdOf(CheckpointEntityId.Of(held.Name))));
+        List<(string, RegisterRows)> all = [];
+        foreach (var key in keys)
+            all.Add((key, RegisterRows.Decode(key, (await _registers.ReadAsync(key).WaitAsync(stop)).Value)));
+        return all;
+    }
+}
