@@ -48,6 +48,17 @@ install_packages() {
   as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$@" || broken "apt-get install $* failed"
 }
 
+# Debian's package would start a member of its own, unless a policy forbids that.
+install_etcd() {
+  local policy=/usr/sbin/policy-rc.d is_ours=""
+  [ -e "$policy" ] || { is_ours=1; printf '#!/bin/sh\nexit 101\n' | as_root install -m 755 /dev/stdin "$policy"; }
+  (install_packages "tests run it privately; no server is left behind" etcd-server)
+  local code=$?
+  [ -z "$is_ours" ] || as_root rm -f "$policy"
+  [ "$code" -eq 0 ] || exit "$code"
+  ! command -v systemctl >/dev/null || as_root systemctl --quiet disable etcd
+}
+
 install_missing() {
   if ! compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; then
     # Debian's package would otherwise make a cluster of its own and start it.
@@ -56,6 +67,8 @@ install_missing() {
     install_packages "two tests run it privately; no server is left behind" postgresql
   fi
   { command -v gcc >/dev/null && command -v make >/dev/null && [ -e /usr/include/stdio.h ]; } || install_packages "the C library and its tests" gcc make libc6-dev
+  command -v etcd >/dev/null || install_etcd
+  command -v etcdctl >/dev/null || install_packages "a test restores etcd from a snapshot" etcd-client
   command -v shellcheck >/dev/null || install_packages "a linter, and the test of the linters" shellcheck
   command -v python3 >/dev/null || install_packages "one test runs the export script for old clusters" python3
   command -v strace >/dev/null || install_packages "tests of export watch its fsync" strace
@@ -80,7 +93,7 @@ end_leftovers() {
   [ -f "$CHECKPOINT_TEST_PIDS" ] || return 0
   while read -r pid; do
     case "$(tr '\0' ' ' 2>/dev/null <"/proc/$pid/cmdline")" in
-      *checkpointd*|*postgres*|*SessionServer*) kill -KILL "$pid" 2>/dev/null ;;
+      *checkpointd*|*postgres*|etcd\ *|*SessionServer*) kill -KILL "$pid" 2>/dev/null ;;
     esac
   done <"$CHECKPOINT_TEST_PIDS"
 }

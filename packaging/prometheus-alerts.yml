@@ -49,7 +49,11 @@ groups:
       - alert: CheckpointJournalAway
         expr: last_over_time(checkpoint_journal_away[1m]) == 1
         for: 1m
-        annotations: { summary: "{{ $labels.instance }} cannot write its journal: creates, unlinks and changes of view wait" }
+        annotations: { summary: "{{ $labels.instance }} cannot write its journal: failovers wait, and with SQLite or PostgreSQL also creates and unlinks" }
+      - alert: CheckpointJournalDegraded
+        expr: checkpoint_journal_degraded == 1
+        for: 1m
+        annotations: { summary: "{{ $labels.instance }} finds etcd without a member, without quorum or with an alarm; 'checkpoint status' says which" }
       - alert: CheckpointJournalBehind
         expr: checkpoint_journal_behind == 1 or increase(checkpoint_journal_losses_total[15m]) > 0
         annotations: { summary: "{{ $labels.instance }} has found its journal without the newest view; 'checkpoint status' says whether it is repaired" }

@@ -60,6 +60,8 @@ public static class HostMetrics
         OfAgents("checkpoint_heartbeat_gap_seconds", Histogram, "s", "Between two heartbeats from another host.", agent => Links(agent).SelectMany(link => OfSpread(link.Gaps, HostOf(link)))),
         OfAgent("checkpoint_journal_behind", Gauge, "", "1 while the journal lacks this host's view.",
             agent => agent.Alarms.Any(alarm => alarm.Kind is Alarm.JournalBehind or Alarm.JournalDiverged) ? 1 : 0),
+        OfAgent("checkpoint_journal_degraded", Gauge, "", "1 while a member of etcd is missing, etcd has raised an alarm, or etcd or the API server cannot be used.",
+            agent => agent.Alarms.Any(alarm => alarm.Kind is Alarm.JournalDegraded or Alarm.JournalWithoutQuorum) ? 1 : 0),
         OfAgent("checkpoint_journal_losses_total", Counter, "", "Times that this host found the journal without its view.", agent => agent.JournalLosses),
         OfAgent("checkpoint_second_cluster", Gauge, "", "1 while this host does not serve because a seed serves another cluster.",
             agent => agent.Alarms.Any(alarm => alarm.Kind == Alarm.SecondCluster) ? 1 : 0),

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Checkpoint.Tests.Journal;
 
 /// <summary>The rows that names leave behind, and who takes them away when.</summary>
-public abstract partial class JournalSpecs
+public abstract class SqlJournalSpecs(Akka.Configuration.Config config) : JournalSpecs(config)
 {
     private const int Names = 2 * JournalPurge.RowsMax + 1;
 

@@ -11,9 +11,9 @@ namespace Checkpoint.Tests.Journal;
 
 /// <summary>
 /// What the whole design leans on: two writers of one persistence id cannot both succeed, nothing acknowledged is lost when writers
-/// take turns, and a fenced write hurts nobody else. With the configuration that hosts run with, on both journals.
+/// take turns, and a fenced write hurts nobody else. With the configuration that hosts run with, on every journal.
 /// </summary>
-public abstract partial class JournalSpecs(Config config) : TestKit(config)
+public abstract class JournalSpecs(Config config) : TestKit(config)
 {
     private protected const string Checkpoints = "akka.persistence.journal.sql";
     private protected const string Views = "akka.persistence.journal.views";
@@ -63,6 +63,7 @@ public abstract partial class JournalSpecs(Config config) : TestKit(config)
     public async Task Alternating_writers()
     {
         using var other = ActorSystem.Create("other", Sys.Settings.Config);
+        Prepare(other);
         var expected = "";
         for (var turn = 0; turn < 5; turn++)
         {
@@ -125,6 +126,11 @@ public abstract partial class JournalSpecs(Config config) : TestKit(config)
 
     protected abstract Task<long> RowsAsync(string persistenceIdLike);
 
+    /// <summary>For a second system that is to use the same journal.</summary>
+    protected virtual void Prepare(ActorSystem system)
+    {
+    }
+
     protected static Config ConfigFor(string journal) =>
         ConfigurationFactory.ParseString("akka.actor.provider = local\nakka.loggers = [\"Akka.Event.DefaultLogger, Akka\"]\nakka.loglevel = WARNING\nakka.stdout-logger-class = \"\"")
             .WithFallback(HostConfiguration.From(
@@ -140,7 +146,7 @@ public abstract partial class JournalSpecs(Config config) : TestKit(config)
     }
 }
 
-public sealed class SqliteJournalSpecs : JournalSpecs
+public sealed class SqliteJournalSpecs : SqlJournalSpecs
 {
     private readonly string _file;
 
@@ -217,7 +223,7 @@ public sealed class SqliteJournalSpecs : JournalSpecs
 }
 
 /// <summary>One server for the class; each test has a database of its own in it.</summary>
-public sealed partial class PostgreSqlJournalSpecs(PostgreSqlServer server) : JournalSpecs(Prepared(server)), IClassFixture<PostgreSqlServer>, IAsyncLifetime
+public sealed partial class PostgreSqlJournalSpecs(PostgreSqlServer server) : SqlJournalSpecs(Prepared(server)), IClassFixture<PostgreSqlServer>, IAsyncLifetime
 {
     /// <summary>As a host does before all else: the table gets its trigger.</summary>
     public Task InitializeAsync() => WarmUpAsync(Views);

@@ -12,7 +12,7 @@ public sealed partial class ContainerTests : IDisposable
 
     public void Dispose() => _directory.Delete(recursive: true);
 
-    [Theory(DisplayName = "Nothing is wrong with a container's configuration but that its certificates are not there yet")]
+    [Theory(DisplayName = "Nothing is wrong with a container's configuration but that its certificates and its service account are not there yet")]
     [InlineData("compose.yaml", "cluster.conf", "ckpt-a")]
     [InlineData("kubernetes.yaml", "kubernetes.yaml", "checkpoint-0")]
     public void Configurations(string manifest, string configuration, string node)
@@ -26,7 +26,7 @@ public sealed partial class ContainerTests : IDisposable
         var refused = Assert.Throws<ConfigurationFaultsException>(() => HostConfiguration.Load(file, settings, process: null));
 
         Assert.NotEmpty(refused.Faults);
-        Assert.All(refused.Faults, fault => Assert.Matches("^checkpoint\\.(tls|journal)\\..*/etc/checkpoint/.*there is no such file", fault));
+        Assert.All(refused.Faults, fault => Assert.Matches("^checkpoint\\.(tls|journal)\\..*/etc/checkpoint/.*there is no such file|^checkpoint\\.journal\\.kubernetes\\..*(outside a pod|which a pod gets)", fault));
     }
 
     [Theory(DisplayName = "Kubernetes replaces a pod only by an eviction, and evicts none while another one is not ready")]

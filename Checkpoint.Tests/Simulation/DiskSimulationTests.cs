@@ -4,10 +4,12 @@ namespace Checkpoint.Tests.Simulation;
 
 public sealed class DiskSimulationTests
 {
-    [Fact(DisplayName = "D1 to D7: schedules with power cuts, clean stops and harmed disks keep what each level promises")]
-    public void Schedules()
+    [Theory(DisplayName = "D1 to D7, J1, J2: schedules with power cuts, clean stops and harmed disks keep what each level promises")]
+    [InlineData(ScheduleKind.Disks)]
+    [InlineData(ScheduleKind.Journals)]
+    public void Schedules(ScheduleKind kind)
     {
-        var run = new ScheduleRun(ScheduleKind.Disks, 1, 300);
+        var run = new ScheduleRun(kind, 1, 300);
 
         run.Run(1, CancellationToken.None);
 

@@ -1,5 +1,4 @@
-# Three hosts in Kubernetes (docs/CONTAINERS.md). It needs, in the namespace checkpoint: the image, the secret `tls` of `checkpoint certs init`, and the
-# secret `journal` with the file pgpass, for the PostgreSQL server that connection-string names.
+# Three hosts in Kubernetes (docs/CONTAINERS.md). It needs, in the namespace checkpoint: the image, and the secret `tls` of `checkpoint certs init`.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -12,10 +11,7 @@ data:
       data-directory = "/var/lib/checkpoint"
       gateway.socket = "/run/checkpoint/checkpoint.sock"
       store.level = background
-      journal {
-        kind = postgresql
-        connection-string = "Host=db.checkpoint.svc.cluster.local;Database=checkpoint;Username=checkpoint;Passfile=/etc/checkpoint/journal/pgpass;SSL Mode=VerifyFull;Root Certificate=/etc/checkpoint/tls/authority.pem;Timeout=5;Command Timeout=10;Maximum Pool Size=20"
-      }
+      journal.kind = kubernetes
       tls {
         enabled = on
         authority = "/etc/checkpoint/tls/authority.pem"
@@ -32,6 +28,39 @@ data:
         "akka.ssl.tcp://checkpoint@checkpoint-2.hosts.checkpoint.svc.cluster.local:4711"
       ]
     }
+---
+# The hosts write their views here. Do not delete it, and give it no data: `kubectl apply` then leaves theirs alone.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: checkpoint-views
+  namespace: checkpoint
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: checkpoint
+  namespace: checkpoint
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: checkpoint
+  namespace: checkpoint
+rules:
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [checkpoint-views]
+    verbs: [get, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: checkpoint
+  namespace: checkpoint
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: checkpoint }
+subjects:
+  - { kind: ServiceAccount, name: checkpoint, namespace: checkpoint }
 ---
 # Gives each host a name of its own.
 apiVersion: v1
@@ -82,6 +111,7 @@ spec:
     metadata:
       labels: { app: checkpoint }
     spec:
+      serviceAccountName: checkpoint
       # Above checkpoint.shutdown-timeout (40 s): a host that stops hands over first.
       terminationGracePeriodSeconds: 60
       # A machine that dies takes one copy along, not two.
@@ -141,14 +171,11 @@ spec:
             - { name: data, mountPath: /var/lib/checkpoint }
             - { name: configuration, mountPath: /etc/checkpoint/cluster }
             - { name: tls, mountPath: /etc/checkpoint/tls }
-            - { name: journal, mountPath: /etc/checkpoint/journal }
       volumes:
         - name: configuration
           configMap: { name: checkpoint }
         - name: tls
           secret: { secretName: tls, defaultMode: 0440 }
-        - name: journal
-          secret: { secretName: journal, defaultMode: 0440 }
   # The store of each host: three times the content, which checkpoint.replication.memory-max limits to 2 GiB.
   volumeClaimTemplates:
     - metadata: { name: data }

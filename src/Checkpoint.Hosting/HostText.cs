@@ -34,7 +34,7 @@ internal static class HostText
         var hasTls = new OptionsReader(told.WithFallback(CheckpointReference.Defaults()), faults).Switch("tls.enabled");
         if (faults.Count > 0)
             throw new ConfigurationFaultsException(faults);
-        var isSqlite = told.GetString("checkpoint.journal.kind", "sqlite") != "postgresql";
+        var isSqlite = told.GetString("checkpoint.journal.kind", "sqlite") is not ("postgresql" or "etcd" or "kubernetes");
         if (isSqlite && !told.HasPath("checkpoint.journal.file") && SeedsFault(options, told) is { } alone)
             throw new ConfigurationFaultsException([$"{alone}: give all hosts the same checkpoint.journal.file and checkpoint.secret-file in Hocon, or a PostgreSQL journal and TLS"]);
         var own = told.WithFallback(ConfigurationFactory.ParseString(TextOf(options, directory, hasTls, isSqlite))).WithFallback(Embedded("host.conf"));

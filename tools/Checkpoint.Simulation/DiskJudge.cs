@@ -41,15 +41,18 @@ internal sealed class DiskCheckpoint(IncarnationState state, SaveLevel level)
     }
 }
 
-/// <summary>Judges what stores have and what views restore: D1, D2, D6 and D7 of docs/PROPERTIES.md.</summary>
+/// <summary>Judges what stores have and what views restore: D1, D2, D6, D7, J1 and J2 of docs/PROPERTIES.md.</summary>
 internal sealed class DiskJudge(SimWorld world)
 {
     private readonly Dictionary<(int Slot, IncarnationId Id), long> _loaded = [];
 
     public Dictionary<IncarnationId, DiskCheckpoint> Checkpoints { get; } = [];
 
-    public void OnApplied(Replica replica, LogEntry entry)
+    public void OnApplied(SimHost host, Replica replica, LogEntry entry)
     {
+        // A saved checkpoint may come from the host's own store, and so before the journal.
+        if (replica is { IsFull: true, IsSaved: false } && host.Machine.Replicas.Peek(JournalCheckpoint.Id) is { IsFull: false })
+            world.Checker.Fail("J2", $"{host.Id} has {replica.Name} before the journal");
         var checkpoint = Checkpoints[replica.Id];
         var content = SimChecker.Bytes(replica.Table!);
         if (!checkpoint.Contents.TryAdd(entry.Sequence, content) && checkpoint.Contents[entry.Sequence] != content)
@@ -77,9 +80,11 @@ internal sealed class DiskJudge(SimWorld world)
             if (checkpoint.IsGone)
                 world.Checker.Fail("D7", $"{replica.Name} is back in view {view}");
             if (replica.StartEnd == view << 40 && replica.IsFull)
-                OnRestored(checkpoint, replica, _loaded[(host.Slot, replica.Id)]);
+                OnRestored(checkpoint, replica, replica.State.RestoredAt == 0 ? 0 : _loaded[(host.Slot, replica.Id)]);
         }
 
+        if (world.Profile.HoldsJournal && host.Machine.MissingStores.IsEmpty && host.Machine.Replicas.Peek(JournalCheckpoint.Id) is null)
+            world.Checker.Fail("J1", $"view {view} has no journal");
         if (host.Machine.MissingStores.IsEmpty && host.Machine.Serves.View == world.Journal.Newest!.Number)
             foreach (var checkpoint in Checkpoints.Values.Where(checkpoint => host.Machine.Replicas.Peek(checkpoint.State.Incarnation) is null))
                 OnAbsent(checkpoint, $"view {view}");
@@ -95,7 +100,7 @@ internal sealed class DiskJudge(SimWorld world)
     {
         if (!checkpoint.Bases.TryAdd(replica.StartEnd, from) && checkpoint.Bases[replica.StartEnd] != from)
             world.Checker.Fail("D6", $"{replica.Name} is restored from {from} and from {checkpoint.Bases[replica.StartEnd]}");
-        checkpoint.Contents[replica.StartEnd] = checkpoint.Contents[from];
+        checkpoint.Contents[replica.StartEnd] = from == 0 ? SimChecker.Bytes(replica.Table!) : checkpoint.Contents[from];
         checkpoint.Last = Math.Max(checkpoint.Last, replica.StartEnd);
         if (checkpoint is { Promised: > 0, WasDeletionAsked: false } && checkpoint.Promised < replica.StartEnd && !checkpoint.Has(from, checkpoint.Promised))
             world.Checker.Fail("D6", $"{replica.Name} is restored from {from}, which lacks update {checkpoint.Promised}");

@@ -27,7 +27,11 @@ public sealed class DiskSchedule : ISchedule
         World = new SimWorld(seed, profile) { Told = OnOutput };
         (_judge, _stores, _random) = (new DiskJudge(World), World.Stores!, World.Random);
         _stores.Loaded = _judge.OnLoaded;
-        World.Started = host => host.Machine.Replicas.Applied = _judge.OnApplied;
+        World.Started = host => host.Machine.Replicas.Applied = (replica, entry) => _judge.OnApplied(host, replica, entry);
+        if (profile.HoldsJournal)
+            _judge.Checkpoints.Add(
+                JournalCheckpoint.Id,
+                new(IncarnationState.Of(JournalCheckpoint.Id, JournalCheckpoint.Name, JournalCheckpoint.Attributes, new("", 0), 0), SaveLevel.Background) { IsCreated = true });
     }
 
     public SimWorld World { get; }
@@ -90,13 +94,15 @@ public sealed class DiskSchedule : ISchedule
     {
         var live = _judge.Checkpoints.Values.Where(checkpoint => checkpoint is { IsCreated: true, WasDeletionAsked: false, IsGone: false }).ToArray();
         var deadline = host.ClockAt(World.Time) + (_random.Between(300, 2000) * Millisecond);
-        if (World.IsFaulty && (live.Length == 0 || _random.Chance(0.06)))
+        if (World.IsFaulty && (live.Length == (World.Profile.HoldsJournal ? 1 : 0) || _random.Chance(0.06)))
             Create(host, deadline);
         if (live.Length == 0)
             return;
         var checkpoint = _random.Pick(live);
         var (id, before) = (checkpoint.State.Incarnation, checkpoint.Last);
-        if (World.IsFaulty && _random.Chance(0.03))
+        if (id == JournalCheckpoint.Id)
+            Write(host, checkpoint, deadline);
+        else if (World.IsFaulty && _random.Chance(0.03))
         {
             checkpoint.WasDeletionAsked = true;
             Ask(host, new Control(++_number, id, new ControlBody.Delete(), deadline), _ => { });

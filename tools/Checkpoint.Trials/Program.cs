@@ -13,7 +13,7 @@ using Checkpoint.Trials.Takeovers;
 
 const string Usage = """
     Checkpoint.Trials calls --kills N --names N COMMON
-    Checkpoint.Trials faults --minutes N --each N [--kinds TEXT] --nodes N --caller FILE --journal DIR [--certificates DIR] COMMON
+    Checkpoint.Trials faults --minutes N --each N [--kinds TEXT] --nodes N --caller FILE --journal DIR [--certificates DIR [--etcd 1]] COMMON
     Checkpoint.Trials stores --each N [--kinds TEXT] --nodes N --programs DIR COMMON
     Checkpoint.Trials restore --sections N --minutes N --programs DIR COMMON
     Checkpoint.Trials restarts --rounds N --busy LOOPS [--other-host FILE] --programs DIR COMMON
@@ -22,6 +22,7 @@ const string Usage = """
     Checkpoint.Trials limits --kills N [--only LIMIT,...] COMMON
     Checkpoint.Trials millions --sections N --minutes N --programs DIR [--only STAGE,...] COMMON
     Checkpoint.Trials partitions --hosts N --rounds N --postgresql DIR COMMON
+    Checkpoint.Trials etcd --kills N --away N --lives N --limit MILLISECONDS --certificates DIR COMMON
     Checkpoint.Trials peers --rounds N --row NAME --json 0|1 --programs DIR COMMON
     Checkpoint.Trials mortal SOCKET       the program that dies in the faults trial
     Checkpoint.Trials embedded KEY=VALUE...   the application with a host in the millions trial
@@ -62,7 +63,7 @@ try
             {
                 Each = Number("--each"), Kinds = given.GetValueOrDefault("--kinds", "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
             };
-            var checkedCalls = await new FaultTrial(given.ContainsKey("--certificates") ? faults.OnNetwork(One("--certificates")) : faults, Console.Out).RunAsync(stop.Token);
+            var checkedCalls = await new FaultTrial(given.ContainsKey("--certificates") ? faults.OnNetwork(One("--certificates"), given.ContainsKey("--etcd")) : faults, Console.Out).RunAsync(stop.Token);
             Console.WriteLine(checkedCalls);
             return checkedCalls.IsClean ? 0 : 1;
         case "stores":
@@ -98,6 +99,14 @@ try
             var cut = await new PartitionTrial(Number("--hosts"), Number("--rounds"), site with { Journal = TrialSite.PostgreSql(One("--postgresql")) }, Console.Out).RunAsync(stop.Token);
             cut.Print(Console.Out);
             return cut.Faults.Count == 0 ? 0 : 1;
+        case "etcd" when Number("--lives") > 0:
+            await new JournalComparison(new(One("--certificates")), site, Console.Out).RunAsync(Number("--lives"), stop.Token);
+            return 0;
+        case "etcd":
+            var machines = new MachineTrial(new(One("--certificates")), TimeSpan.FromMilliseconds(Number("--limit")), site, Console.Out);
+            var deaths = await machines.RunAsync(Number("--kills"), TimeSpan.FromSeconds(Number("--away")), stop.Token);
+            deaths.Print(Console.Out);
+            return deaths.Faults.Count == 0 ? 0 : 1;
         case "peers":
             if (One("--row") == DiskTrial.Row)
             {

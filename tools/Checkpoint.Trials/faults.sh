@@ -7,7 +7,7 @@
 # answers (linearizability). TIMEOUT means done once or never, every other failure not done.
 # Beside that, with a few calls a second: asynchronous checkpoints, retention, iterations, races for the last free sections, and at rest the count of openers and
 # the bytes of all hosts (S2, S3, S9, S13, S17, S15, S18 of docs/PROPERTIES.md). The line "also judged" says how much of each.
-# usage: ./checkpoint faults [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network]
+# usage: ./checkpoint faults [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network | --etcd]
 #        (10 minutes, all kinds, a random seed, 3 hosts)
 #        ./checkpoint faults --store [--each N] [--kinds KIND,...] [--seed S] [--nodes N]     (3 of each kind)
 #   --store    instead, hosts with stores, which all end at once under load: kill all, stop all, power cut, store wiped, store truncated, store flipped, store full
@@ -15,13 +15,16 @@
 #   --kinds    only these, as the last line names them: --kinds "kill,two at once"
 #   --network  as on several machines: mutual TLS; a PostgreSQL server as journal, which ends or hangs; a network between the hosts that is cut, cut one way, slow,
 #              resets connections, and damages bytes (root, iproute2, nftables)
+#   --etcd     the same with three members of etcd instead of PostgreSQL. They are cut off with a host and without, killed, stopped, and restored from an old
+#              snapshot (etcd-server, etcd-client)
 # Prints a line for each fault and for each window of calls, the few calls that contradict one another if any do, and one line for all. Exit code 0 when there was none, 1 when there was,
 # or one that could not be decided, or anything else was wrong (a host ended as none should, a client was not served again, two leaders had one number), or the run
 # broke off. Everything it writes is in .run/faults.
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-minutes=10 each=0 kinds= nodes=3 profile=default network=0 store=0 texts="profile kinds" options=()
-read_options "minutes each nodes" "network store" "$@"
+minutes=10 each=0 kinds= nodes=3 profile=default network=0 etcd=0 store=0 texts="profile kinds" options=()
+read_options "minutes each nodes" "network etcd store" "$@"
+[ "$etcd" = 0 ] || network=1
 
 if [ "$store" = 1 ]; then
   build_all
@@ -35,18 +38,28 @@ if [ "$network" = 1 ]; then
   [ "$(id -u)" = 0 ] || { echo "faults.sh: --network needs root" >&2; exit 2; }
   command -v ip >/dev/null || { echo "faults.sh: apt-get install iproute2" >&2; exit 2; }
   command -v nft >/dev/null || { echo "faults.sh: apt-get install nftables" >&2; exit 2; }
-  . tools/Checkpoint.Trials/postgresql.sh
+  if [ "$etcd" = 0 ]; then
+    . tools/Checkpoint.Trials/postgresql.sh
+  elif ! { command -v etcd && command -v etcdctl; } >/dev/null; then
+    echo "faults.sh: apt-get install etcd-server etcd-client" >&2
+    exit 2
+  fi
 fi
 build_all Faults/caller.c
 if [ "$network" = 1 ]; then
   . tools/Checkpoint.Trials/certificates.sh
-  for ((i = 1; i <= nodes; i++)); do issue "node$i" "IP:10.78.0.1$i"; done
+  machines=$((nodes + 3 * etcd))
+  for ((i = 1; i <= machines; i++)); do issue "node$i" "IP:10.78.0.1$i"; done
   issue peer IP:10.78.0.1
   config=$run/host.conf options=(--certificates "$certificates")
   echo "include \"$PWD/hocon/host.conf\"" >"$config"
-  inside=(unshare --net --mount bash tools/Checkpoint.Trials/Partitions/network.sh "$nodes")
-  trap stop_postgresql EXIT
-  start_postgresql
+  inside=(unshare --net --mount bash tools/Checkpoint.Trials/Partitions/network.sh "$machines")
+  if [ "$etcd" = 1 ]; then
+    journal=$run options+=(--etcd 1)
+  else
+    trap stop_postgresql EXIT
+    start_postgresql
+  fi
 else
   # A disk of its own, which only the trial's processes see.
   journal=$run/journal
@@ -57,5 +70,5 @@ fi
 use_profile "$profile"
 [ "$each" = 0 ] && length=(--minutes "$minutes") || length=(--each "$each")
 [ -z "$kinds" ] || options+=(--kinds "$kinds")
-echo "this run again: ./checkpoint faults ${length[*]}${kinds:+ --kinds \"$kinds\"} --nodes $nodes --profile $profile$([ "$network" = 0 ] || echo " --network") --seed $seed"
+echo "this run again: ./checkpoint faults ${length[*]}${kinds:+ --kinds \"$kinds\"} --nodes $nodes --profile $profile$([ "$network" = 0 ] || echo " --network")$([ "$etcd" = 0 ] || echo " --etcd") --seed $seed"
 run_trial --minutes "$minutes" --each "$each" --nodes "$nodes" --caller "$run/programs/caller" --journal "$journal" "${options[@]}"

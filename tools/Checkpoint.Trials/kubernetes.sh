@@ -29,16 +29,14 @@ if [ $$ != 1 ]; then
   mkdir -p "$run/pause" "$folder"
   . tools/Checkpoint.Trials/kubernetes/images.sh
   ./checkpoint --help >/dev/null # Builds itself when it has changed.
-  journal=$(mktemp -d)
   code=0
-  journal=$journal unshare --mount --pid --net --fork --kill-child --mount-proc "$PWD/tools/Checkpoint.Trials/$trial.sh" "$@" || code=$?
+  unshare --mount --pid --net --fork --kill-child --mount-proc "$PWD/tools/Checkpoint.Trials/$trial.sh" "$@" || code=$?
   remove_cgroups
-  rm -rf "$journal" "$run"/node?/{var,run} "$run"/*.tar
+  rm -rf "$run"/node?/{var,run} "$run"/*.tar
   exit "$code"
 fi
 
 declare -A node
-. tools/Checkpoint.Trials/kubernetes/database.sh
 mount --make-rprivate /
 start_control_plane
 for number in 1 2 3; do start_node "$number"; done
@@ -66,11 +64,9 @@ echo "== the page"
 soon "three nodes are ready" "[ \$(kubectl get nodes --no-headers | grep -c ' Ready ') = 3 ]"
 mkdir "$run/page"
 ln -s "$PWD/packaging" "$run/page/packaging"
-echo "db.checkpoint.svc.cluster.local:5432:checkpoint:checkpoint:trial" >"$run/page/pgpass"
 page | sed '/kubectl apply/,$d' >"$run/before"
 page | sed -n '/kubectl apply/,$p' >"$run/after"
 check "its commands" "cd '$run/page'; PATH=$PWD:\$PATH; source '$run/before'"
-start_database
 for number in 1 2 3; do # This cluster has no storage class.
   install -d -o 471 -g 471 "$run/volume$number"
   kubectl apply --filename - >/dev/null <<END
@@ -92,6 +88,16 @@ content "written"
 name=hosts.checkpoint.svc.cluster.local
 check "by the network, with a certificate" "[ \"\$($(at 0) --host checkpoint-2.$name --certificate /etc/checkpoint/tls/checkpoint-0.$name.pem get safCkpt=trial section)\" = kept ]"
 
+account="kubectl auth can-i --as system:serviceaccount:checkpoint:checkpoint"
+check "the hosts may patch their ConfigMap, and nothing else" "$account patch configmap/checkpoint-views && ! $account get configmap/checkpoint && ! $account get secrets"
+views="kubectl get configmap checkpoint-views -o jsonpath={.binaryData.checkpoint-views}"
+check "applying the manifest again keeps the views" "before=\$($views); kubectl apply --filename packaging/container/kubernetes.yaml; [ -n \"\$before\" ] && [ \"\$($views)\" = \"\$before\" ]"
+check "their ConfigMap is deleted" "kubectl delete configmap checkpoint-views"
+soon "status says so" "$(at 0) status | grep 'answers 404'"
+check "a program creates a checkpoint meanwhile" "$(at 1) put safCkpt=meanwhile section --text new"
+check "it is applied again" "kubectl apply --filename packaging/container/kubernetes.yaml"
+soon "the hosts have written their view again" "[ -n \"\$($views)\" ]"
+
 echo "== hosts end"
 check "kill -9 of a host" "kill -KILL \$(pgrep -f '^/usr/lib/checkpoint/checkpointd .*node-name=checkpoint-1')"
 soon "its container is started again" "[ \$(kubectl get pod checkpoint-1 -o jsonpath='{.status.containerStatuses[0].restartCount}') = 1 ] && $ready pod/checkpoint-1"
@@ -109,9 +115,10 @@ check "both may have pods again" "kubectl uncordon node1 node2 node3"
 soon "three hosts are ready" "$all_ready"
 content "after the drain"
 
-echo "== all pods are deleted at once: the content goes, the service comes back"
+echo "== all pods are deleted at once"
 check "deleted" "kubectl delete pods --all"
 soon "three hosts are ready" "$all_ready"
+content "restored from the volumes"
 check "a program writes" "$(at 2) put safCkpt=other section --text new --timeout 60s"
 
 if [ -n "$keep" ]; then

@@ -2,8 +2,8 @@
 # docs/THREE-MACHINES.md, tried out: its commands run in their order, each on the machine that its prompt names, and what they print is compared with what
 # the page shows. A machine is a set of namespaces (network, processes, mounts, name) on a bridge; its disk is this machine's with a layer of its own on top.
 # The kernel takes all of it back at the end, however that comes.
-# usage: tools/Checkpoint.Trials/three-machines.sh [--until WORDS] [--replace N] [--keep]     (some 5 minutes; root; PostgreSQL installed and not running)
-#   --until WORDS   stops at the page's heading that begins so; from "8." on there are hosts on all three
+# usage: tools/Checkpoint.Trials/three-machines.sh [--until WORDS] [--replace N] [--keep]     (some 5 minutes; root; etcd-server and etcd-client installed)
+#   --until WORDS   stops at the page's heading that begins so; from "7." on there are hosts on all three
 #   --replace N     then ckpt-c is replaced N times more, and its host starts at once, or up to 5 s later: the others may still be removing the dead one
 #   --keep          then runs commands that are typed: ckpt-a checkpoint status
 # The page's text is the test: "..." stands for anything, alone for any lines; a number stands for any number. What only shows something is asked again
@@ -15,8 +15,8 @@ read_options replace keep "$@"
 # Its own mounts and processes, of which this is the first.
 if [ $$ != 1 ]; then
   [ "$(id -u)" = 0 ] || { echo "$trial.sh: namespaces need root" >&2; exit 2; }
-  for tool in ip nsenter runuser pg_ctlcluster openssl; do
-    command -v "$tool" >/dev/null || { echo "$trial.sh: $tool is missing: apt-get install iproute2 util-linux postgresql openssl" >&2; exit 2; }
+  for tool in ip nsenter runuser etcd etcdctl openssl; do
+    command -v "$tool" >/dev/null || { echo "$trial.sh: $tool is missing: apt-get install iproute2 util-linux etcd-server etcd-client openssl" >&2; exit 2; }
   done
   exec unshare --mount --pid --fork --kill-child --mount-proc "$PWD/tools/Checkpoint.Trials/$trial.sh" "$@"
 fi
@@ -39,9 +39,10 @@ start_machine() { # name, options of unshare
   mount -t overlay "$name" -o "lowerdir=/,upperdir=$disk/top,workdir=$disk/work" "$disk/all"
   # This machine may have the packages; that one begins without.
   rm -rf "$disk/all"/{usr/lib,usr/bin,etc,var/lib}/checkpoint
+  rm -rf "$disk/all"/var/lib/etcd/*
   sed -i '/^checkpoint:/d' "$disk/all"/etc/{passwd,group,shadow,gshadow}
   install -m 755 "$stand_ins"/* "$disk/all/usr/local/bin/"
-  printf '%s\n' "127.0.0.1 localhost" "10.77.0.10 db.example" "10.77.0.11 ckpt-a.example" "10.77.0.12 ckpt-b.example" "10.77.0.13 ckpt-c.example" >"$disk/all/etc/hosts"
+  printf '%s\n' "127.0.0.1 localhost" "10.77.0.11 ckpt-a.example" "10.77.0.12 ckpt-b.example" "10.77.0.13 ckpt-c.example" >"$disk/all/etc/hosts"
   unshare "$@" --uts --ipc --mount --fork --kill-child bash -c '
     hostname "$1"
     mount --rbind /dev "$2/dev"
@@ -159,8 +160,8 @@ until [ "$(readlink "/proc/$switch/ns/net")" != "$(readlink /proc/self/ns/net)" 
 nsenter --target "$switch" --net bash -c 'ip link add bridge type bridge; ip link set bridge up'
 
 declare -A home=([admin]=$PWD)
-last=10
-for name in db ckpt-a ckpt-b ckpt-c; do
+last=11
+for name in ckpt-a ckpt-b ckpt-c; do
   start_machine "$name" --net --pid
   connect "$name" "10.77.0.$((last++))"
 done

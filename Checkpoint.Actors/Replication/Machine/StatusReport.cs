@@ -45,14 +45,6 @@ internal static class StatusReport
     private static SessionProtocol.LinkRow LinkOf(HostId host, Peer? peer) => new(
         host, SessionProtocol.LinkEnds.None, SessionProtocol.LinkEnds.None, 0, 0, peer?.Skew.RoundTrip, peer?.Gaps() ?? new(0, 0, 0, 0, 0));
 
-    /// <summary>Updates wait for these already, but their "is full" is not stable: an operator cannot rely on their copies yet.</summary>
-    private static IEnumerable<HostId> StillBehind(Replica replica)
-    {
-        for (var sequence = Math.Max(replica.StableTo + 1, replica.Log.First); sequence <= replica.Log.End; sequence++)
-            if (replica.Log[sequence].Body is LogBody.Full full)
-                yield return full.Host;
-    }
-
     /// <param name="sorted">Idle replicas share their lists of full hosts, and so do their statuses.</param>
     private static HostId[] ReplicaHostsOf(Replica replica, Dictionary<IReadOnlyList<HostId>, HostId[]> sorted)
     {
@@ -64,7 +56,7 @@ internal static class StatusReport
     }
 
     private static HostId[] Sorted(Replica replica) =>
-        [.. replica.FullHosts.Except(StillBehind(replica)).Where(host => !replica.IsCollocated || replica.State.Replicas.Contains(host)).Order()];
+        [.. replica.FullHosts.Except(replica.StillBehind()).Where(host => !replica.IsCollocated || replica.State.Replicas.Contains(host)).Order()];
 
     private static ReplicaAgentProtocol.IncarnationStatus Of(Replica replica, Dictionary<IReadOnlyList<HostId>, HostId[]> sorted)
     {

@@ -166,6 +166,14 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>Where clients of this machine see sections of it; null: nowhere.</summary>
     public ShownSections? Shown { get; init; }
 
+    /// <summary>Updates wait for these hosts already, but their "is full" is not stable: nobody can rely on their copies yet.</summary>
+    public IEnumerable<HostId> StillBehind()
+    {
+        for (var sequence = Math.Max(StableTo + 1, Log.First); sequence <= Log.End; sequence++)
+            if (Log[sequence].Body is LogBody.Full full)
+                yield return full.Host;
+    }
+
     /// <summary>See <see cref="JournalCheckpoint"/>.</summary>
     public bool IsJournal => Id == JournalCheckpoint.Id;
 

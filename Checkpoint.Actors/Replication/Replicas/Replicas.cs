@@ -105,7 +105,8 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
     }
 
     /// <summary>J2: a host gets no other checkpoint before it has the journal, so it cannot be left with content of which the journal's rows are lost.</summary>
-    public bool LacksJournal(HostId host) => context.Options.HoldsJournal && Peek(JournalCheckpoint.Id) is { } journal && !journal.FullHosts.Contains(host);
+    public bool LacksJournal(HostId host) =>
+        context.Options.HoldsJournal && Peek(JournalCheckpoint.Id) is { } journal && (!journal.FullHosts.Contains(host) || journal.StillBehind().Contains(host));
 
     /// <summary>A new incarnation, full from its first update on.</summary>
     public Replica Create(IncarnationState state, IEnumerable<HostId> fullHosts)

@@ -42,14 +42,12 @@ public sealed class HostConfigurationTests
             Assert.Contains(serializer, known);
     }
 
-    [Fact(DisplayName = "The production example lacks nothing but its certificates and the journal's password")]
+    [Fact(DisplayName = "The production example lacks nothing but its certificates")]
     public void Production_example()
     {
         var faults = FaultsOf(() => HostConfiguration.Load(Repository.PathOf("hocon/node-production.conf"), []));
         Assert.Equal(
             [
-                "checkpoint.journal.connection-string has Root Certificate = /etc/checkpoint/authority.pem, there is no such file; "
-                + "has Passfile = /etc/checkpoint/pgpass, there is no such file",
                 "checkpoint.tls.authority = /etc/checkpoint/authority.pem, there is no such file",
                 "checkpoint.tls.certificate = /etc/checkpoint/ckpt-a.example.pem, there is no such file",
                 "checkpoint.tls.key = /etc/checkpoint/ckpt-a.example.key, there is no such file",

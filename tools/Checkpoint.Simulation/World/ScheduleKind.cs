@@ -20,4 +20,7 @@ public enum ScheduleKind
 
     /// <summary>Hosts have stores; the power is cut, all hosts stop, disks fail, and one is wiped, damaged or rolled back.</summary>
     Disks,
+
+    /// <summary>The same with the journal in the cluster, and views that are decided long after their proposer gave up.</summary>
+    Journals,
 }

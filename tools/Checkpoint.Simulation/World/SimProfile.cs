@@ -90,6 +90,9 @@ public sealed record SimProfile
     /// <summary>Each host has a store (<see cref="SimStores"/>).</summary>
     public bool Disks { get; init; }
 
+    /// <summary>As with etcd or Kubernetes.</summary>
+    public bool HoldsJournal { get; init; }
+
     /// <summary>That of a schedule in a long run: the seed says all.</summary>
     public static SimProfile Of(ScheduleKind kind, ulong seed)
     {
@@ -102,6 +105,7 @@ public sealed record SimProfile
             ScheduleKind.Owners => drawn with { Sessions = 2, Slices = seed % 4 == 0 },
             ScheduleKind.Names => drawn with { Programs = 5 },
             ScheduleKind.Disks => drawn with { Hosts = 1 + (int)(seed % 4), Disks = true, Slices = seed % 3 == 1, FaultTime = 3 * Second },
+            ScheduleKind.Journals => Of(ScheduleKind.Disks, seed) with { HoldsJournal = true },
             _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "no such kind"),
         };
     }

@@ -247,7 +247,7 @@ public sealed partial class SimWorld
         if (Profile.Gathers)
             options = options with { GatherAfter = 1, GatherInterval = 100 * Millisecond };
         if (Stores is not null)
-            options = options with { Levels = SimStores.Levels };
+            options = options with { Levels = SimStores.Levels, HoldsJournal = Profile.HoldsJournal };
         host = new SimHost(
             id, slot, options, Random.Next(), Profile.Programs > 0 || Profile.Disks ? null : new SimShown(), this, Random.Between(1, 1000) * Second, rate, Stores?.Open(slot));
         Trace?.Add($"{Time / 1000,10} {id} starts");
@@ -335,6 +335,17 @@ public sealed partial class SimWorld
 
     private void Append(SimHost host, View row)
     {
+        if (Profile.HoldsJournal && IsFaulty && Random.Chance(0.1))
+        {
+            At(Random.Between(1, 2000) * Millisecond, () =>
+            {
+                if (Journal.TryAppend(row))
+                    OnRow(row);
+            });
+            Step(host, MachineInput.JournalAway.Instance);
+            return;
+        }
+
         if (Journal.IsAway)
         {
             // It may have come to the journal, and only the answer is lost.

@@ -35,6 +35,9 @@ public sealed record FaultOptions(TimeSpan Duration, int Seed, IReadOnlyList<Tri
     /// <summary>The hosts have networks of their own, which fail too.</summary>
     public bool HasNetwork { get; init; }
 
+    /// <summary>Null unless it decides the views. The trial starts and ends it.</summary>
+    public EtcdMembers? Etcd { get; init; }
+
     /// <summary>All on loopback, with a file as journal.</summary>
     public static FaultOptions Local(TimeSpan duration, int seed, int nodes, string caller, string journal, TrialSite site) =>
         new(duration, seed, TrialPlace.OnLoopback(nodes), caller, journal, site with
@@ -45,14 +48,17 @@ public sealed record FaultOptions(TimeSpan Duration, int Seed, IReadOnlyList<Tri
 
     /// <summary>As on several machines: networks of their own, mutual TLS, a server as journal.</summary>
     /// <param name="certificates">The directory that certificates.sh has filled.</param>
-    public FaultOptions OnNetwork(string certificates)
+    /// <param name="hasEtcd">Instead of PostgreSQL, in three namespaces after those of the hosts.</param>
+    public FaultOptions OnNetwork(string certificates, bool hasEtcd)
     {
         var files = new TrialCertificates(certificates);
+        var etcd = hasEtcd ? files.Etcd(Site.Directory, Enumerable.Range(Places.Count + 1, 3)) : null;
         return this with
         {
+            Etcd = etcd,
             HasNetwork = true,
             Places = [.. Places.Select((_, i) => PartitionNetwork.PlaceOf(i + 1, Port) with { Settings = [files.SettingOf(string.Create(CultureInfo.InvariantCulture, $"node{i + 1}"))] })],
-            Site = files.On(Site, PartitionNetwork.OwnAddress) with { Journal = TrialSite.PostgreSql(Journal) },
+            Site = files.On(Site, PartitionNetwork.OwnAddress) with { Journal = etcd?.Settings ?? TrialSite.PostgreSql(Journal) },
         };
     }
 }

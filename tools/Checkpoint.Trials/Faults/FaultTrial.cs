@@ -80,6 +80,7 @@ public sealed class FaultTrial
             {
                 foreach (var host in _hosts)
                     await host.DisposeAsync();
+                _options.Etcd?.Dispose();
             }
         }
 
@@ -92,7 +93,8 @@ public sealed class FaultTrial
     {
         var journal = new JournalFaults(_options.Journal, _keeper, _random);
         List<FaultKind> kinds = [.. new ProcessFaults(_keeper, _random).Kinds, new ClockFaults(_random).Kind, new ProgramFaults(_hosts, _random, Wrong).Kind];
-        kinds.AddRange(_options.HasNetwork ? [.. _links.Kinds, .. journal.OfServer] : journal.OfFile);
+        var servers = _options.Etcd is { } etcd ? new EtcdFaults(etcd, _hosts, journal, _random).Kinds : journal.OfServer;
+        kinds.AddRange(_options.HasNetwork ? [.. _links.Kinds, .. servers] : journal.OfFile);
         kinds.RemoveAll(kind => kind.Takes >= _hosts.Count);
         return _options.Kinds.Count == 0
             ? kinds
@@ -101,6 +103,12 @@ public sealed class FaultTrial
 
     private async Task StartAsync(CancellationToken cancel)
     {
+        if (_options.Etcd is { } etcd)
+        {
+            await etcd.StartAsync(cancel);
+            await etcd.SaveAsync(cancel);
+        }
+
         foreach (var host in _hosts)
             host.Start();
         _keeper.Begin();

@@ -40,7 +40,7 @@ public sealed class JournalFaults(string directory, HostKeeper keeper, Random ra
     /// <summary>The server's machine hangs: connections are there, and no answer comes.</summary>
     private Fault Hang(IReadOnlyList<TrialHost> whole) => Away(whole, "the journal's server stopped", () => ServerAsync("hang"), () => ServerAsync("continue"));
 
-    private Fault Away(IReadOnlyList<TrialHost> whole, string text, Func<Task> begin, Func<Task> end)
+    public Fault Away(IReadOnlyList<TrialHost> whole, string text, Func<Task> begin, Func<Task> end)
     {
         var (length, killAfter) = (LengthMax * random.NextDouble(), KillAfterMax * random.NextDouble());
         var killed = random.Next(2) == 0 ? whole[random.Next(whole.Count)] : null;

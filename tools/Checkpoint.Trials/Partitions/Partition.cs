@@ -41,6 +41,9 @@ public sealed record Partition(string Name, IReadOnlyList<(int From, int To)> Cu
         _ => throw new FormatException("--hosts has to be 2, 3 or 5"),
     };
 
+    /// <summary>Nothing passes between the two groups. Who goes on is left open.</summary>
+    public static Partition Between(int[] some, IEnumerable<int> others) => Apart(some, [.. others], []);
+
     private static Partition Apart(int[] some, int[] others, int[][] mayGoOn) =>
         new($"{string.Join(',', some)} | {string.Join(',', others)}", Both(some, others), mayGoOn);
 

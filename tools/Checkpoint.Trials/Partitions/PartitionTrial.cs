@@ -70,7 +70,7 @@ public sealed class PartitionTrial(int hostCount, int rounds, TrialSite site, Te
             await StartAgainAsync(when, hosts, cancel);
             foreach (var writer in writers)
                 await writer.EndAsync();
-            await CompareAsync(when, hosts, name, writers, cancel);
+            await CompareAsync(_report, when, hosts, name, writers, cancel);
         }
         finally
         {
@@ -100,7 +100,9 @@ public sealed class PartitionTrial(int hostCount, int rounds, TrialSite site, Te
         }
     }
 
-    private async Task CompareAsync(string when, IReadOnlyList<TrialHost> hosts, CheckpointName name, IReadOnlyList<PartitionWriter> writers, CancellationToken cancel)
+    /// <summary>Every host has all that was acknowledged.</summary>
+    internal static async Task CompareAsync(
+        PartitionReport report, string when, IReadOnlyList<TrialHost> hosts, CheckpointName name, IReadOnlyList<PartitionWriter> writers, CancellationToken cancel)
     {
         var contents = new List<string>();
         foreach (var host in hosts)
@@ -113,13 +115,13 @@ public sealed class PartitionTrial(int hostCount, int rounds, TrialSite site, Te
             {
                 numbers.Add(BitConverter.ToInt64((await handle.ReadAsync(writer.Section, cancel: cancel)).Span));
                 if (numbers[^1] < writer.Last)
-                    _report.Fault($"{when}: {host.Name} has {numbers[^1]} of {writer.Name}, whose {writer.Last} was acknowledged");
+                    report.Fault($"{when}: {host.Name} has {numbers[^1]} of {writer.Name}, whose {writer.Last} was acknowledged");
             }
 
             contents.Add(string.Join(' ', numbers));
         }
 
         if (contents.Distinct().Count() > 1)
-            _report.Fault($"{when}: the hosts differ: {string.Join("; ", contents)}");
+            report.Fault($"{when}: the hosts differ: {string.Join("; ", contents)}");
     }
 }

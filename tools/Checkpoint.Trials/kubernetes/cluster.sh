@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Sourced by ../kubernetes.sh in its own namespaces: a control plane (etcd, API server, controllers, scheduler, CoreDNS) at 10.79.0.1, and nodes. A node is a
-# network namespace with a containerd and a kubelet of its own; its pods are on the same flat network, 10.79.N.0/16. There are no cluster addresses, so no kube-proxy.
-control=10.79.0.1
+# network namespace with a containerd and a kubelet of its own; its pods are on the same flat network, 10.79.N.0/16. There is no kube-proxy: the API server has its cluster address itself.
+control=10.79.0.1 service=10.79.200.1
 
 start_control_plane() {
   ip link set lo up
   ip link add bridge type bridge
   ip address add "$control/16" dev bridge
+  ip address add "$service/16" dev bridge
   ip link set bridge up
 
   export KUBECONFIG=$run/kubeconfig
@@ -17,13 +18,13 @@ apiVersion: v1
 kind: Config
 current-context: trial
 contexts: [{ name: trial, context: { cluster: trial, user: trial } }]
-clusters: [{ name: trial, cluster: { server: "https://$control:6443", insecure-skip-tls-verify: true } }]
+clusters: [{ name: trial, cluster: { server: "https://$control:443", insecure-skip-tls-verify: true } }]
 users: [{ name: trial, user: { token: trial } }]
 END
   etcd --data-dir "$run/etcd" --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 \
     --listen-peer-urls http://127.0.0.1:2380 >"$run/etcd.log" 2>&1 &
-  kube-apiserver --etcd-servers=http://127.0.0.1:2379 --cert-dir="$run/certs" --bind-address="$control" --token-auth-file="$run/tokens" \
-    --authorization-mode=AlwaysAllow --kubelet-preferred-address-types=InternalIP --service-cluster-ip-range=10.96.0.0/16 --service-account-issuer=https://trial \
+  kube-apiserver --etcd-servers=http://127.0.0.1:2379 --cert-dir="$run/certs" --advertise-address="$control" --secure-port=443 --token-auth-file="$run/tokens" \
+    --authorization-mode=RBAC --kubelet-preferred-address-types=InternalIP --service-cluster-ip-range="${service%.1}.0/24" --service-account-issuer=https://trial \
     --service-account-key-file="$run/service.key" --service-account-signing-key-file="$run/service.key" >"$run/apiserver.log" 2>&1 &
   until kubectl get --raw /readyz >/dev/null 2>&1; do
     kill -0 $! || { tail -n 5 "$run/apiserver.log" "$run/etcd.log"; exit 2; }

@@ -201,6 +201,17 @@ tests:
           - { labels: '{alertname="CheckpointSecondCluster"}', value: 1 }
       - { expr: "ALERTS", eval_time: 17m, exp_samples: [] }
 
+  - name: A member of etcd is missing
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x20" }
+      - { series: 'checkpoint_journal_degraded{job="checkpoint", instance="a"}', values: "1x20" }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="CheckpointJournalDegraded"}', value: 1 }
+
   - name: A host finds replicas that differ
     interval: 15s
     input_series:

@@ -1,0 +1,35 @@
+using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Processes;
+
+namespace Checkpoint.Tests.Journal;
+
+/// <summary>Three members of a real etcd on loopback, with the certificates of <c>checkpoint certs init</c>. test.sh installs it.</summary>
+public sealed class TestEtcd : IAsyncLifetime
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("cket-").FullName;
+
+    public EtcdMembers Members { get; private set; } = null!;
+
+    public IReadOnlyList<string> Settings =>
+    [
+        .. Members.Settings, $"checkpoint.journal.etcd.certificate={FileOf("127.0.0.1.pem")}", $"checkpoint.journal.etcd.key={FileOf("127.0.0.1.key")}",
+        $"checkpoint.journal.etcd.authority={FileOf("authority.pem")}",
+    ];
+
+    public async Task InitializeAsync()
+    {
+        Assert.Equal(0, (await CliRun.OfAsync("certs", "init", FileOf(""), "--host", "127.0.0.1")).ExitCode);
+        EtcdMembers.Place[] places = [.. HostCluster.FreePorts(9).Chunk(3).Select(ports => new EtcdMembers.Place("127.0.0.1", ports, FileOf("127.0.0.1.pem"), FileOf("127.0.0.1.key")))];
+        Members = new(_directory, places, FileOf("authority.pem")) { OnStarted = StartedProcesses.Add, Options = ["--heartbeat-interval=100", "--election-timeout=1000"] };
+        await Members.StartAsync(default);
+    }
+
+    public Task DisposeAsync()
+    {
+        Members?.Dispose();
+        Directory.Delete(_directory, recursive: true);
+        return Task.CompletedTask;
+    }
+
+    private string FileOf(string name) => Path.Combine(_directory, "tls", name);
+}
