@@ -110,7 +110,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
             : $"provider-name = \"{JournalOptions.PostgreSqlProvider}\"";
         var text = string.Join('\n', JournalPlugins.Select(plugin => $"{plugin} {{\n  {kind}\n  connection-string = {Quoted(journal.ConnectionString)}\n}}"));
         if (journal.IsInCluster)
-            text = $"{Registers(JournalPlugins[0], RegisterJournal.Entities)}\n{Registers(JournalPlugins[1], RegisterJournal.Views)}";
+            text = $"{Registers(JournalPlugins[0], "entities")}\n{Registers(JournalPlugins[1], "views")}";
         if (journal.IsSqlite)
             text += "\nakka.persistence.journal.sql.plugin-dispatcher = checkpoint-journal-dispatcher";
         if (hasStore)
@@ -135,7 +135,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         .WithFallback(ClusterSharding.DefaultConfig());
 
     private static string Registers(string plugin, string registers) =>
-        $"{plugin} {{\n  class = \"{typeof(RegisterJournal).FullName}, {typeof(RegisterJournal).Assembly.GetName().Name}\"\n  {RegisterJournal.RegistersKey} = {registers}\n}}";
+        $"{plugin} {{\n  class = \"Checkpoint.Host.Journal.RegisterJournal, {typeof(HostConfiguration).Assembly.GetName().Name}\"\n  registers = {registers}\n}}";
 
     private static string Transport(HostOptions options)
     {

@@ -58,3 +58,10 @@ public static class JournalErrors
         return false;
     }
 }
+
+/// <summary>A failure of etcd, of Kubernetes, or of the journal in the cluster.</summary>
+/// <param name="isUnwritten">It is certain that nothing was written, and that nothing will be.</param>
+public sealed class RegisterException(string message, bool isUnwritten = false, Exception? inner = null) : IOException(message, inner)
+{
+    public bool IsUnwritten => isUnwritten;
+}

@@ -15,9 +15,3 @@ public interface IRegisters
 
 /// <param name="Value">Empty if nothing was written yet.</param>
 public sealed record Register(ReadOnlyMemory<byte> Value, CompareAndSet TryReplaceAsync);
-
-/// <param name="isUnwritten">It is certain that nothing was written, and that nothing will be.</param>
-public sealed class RegisterException(string message, bool isUnwritten = false, Exception? inner = null) : IOException(message, inner)
-{
-    public bool IsUnwritten => isUnwritten;
-}

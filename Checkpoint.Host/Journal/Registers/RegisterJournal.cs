@@ -13,11 +13,6 @@ namespace Checkpoint.Host.Journal;
 /// </summary>
 public sealed class RegisterJournal : AsyncWriteJournal
 {
-    /// <summary>In the plugin's block: <see cref="Views"/> or <see cref="Entities"/>.</summary>
-    public const string RegistersKey = "registers";
-    public const string Views = "views";
-    public const string Entities = "entities";
-
     /// <summary>Each lost race means that another writer has succeeded.</summary>
     private const int RacesMax = 32;
 
@@ -28,10 +23,11 @@ public sealed class RegisterJournal : AsyncWriteJournal
     /// <summary>The last change of each id that has one under way.</summary>
     private readonly Dictionary<string, Task> _changes = [];
 
+    /// <param name="config">The plugin's block: <c>registers</c> is <c>views</c> or <c>entities</c>.</param>
     public RegisterJournal(Config config)
     {
         var all = SystemRegisters.Of(Context.System);
-        _registers = config.GetString(RegistersKey) == Views ? all.Views : all.Entities;
+        _registers = config.GetString("registers") == "views" ? all.Views : all.Entities;
     }
 
     public override async Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>

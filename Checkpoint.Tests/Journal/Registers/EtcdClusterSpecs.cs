@@ -85,7 +85,7 @@ public sealed class EtcdClusterSpecs : IAsyncLifetime
         host.Term();
         await host.ExitCodeAsync();
         var program = HostUnderTest.Program(Path.Combine(cluster.Directory, "checkpointd"));
-        Assert.Contains("1 checkpoint with", (await CliRun.OfAsync(["export", export + "2", "--store", StoreSpecs.StoreOf(cluster, 0), "--host-program", program])).Out, StringComparison.Ordinal);
+        Assert.Contains(": 1 checkpoint", (await CliRun.OfAsync(["export", export + "2", "--store", StoreSpecs.StoreOf(cluster, 0), "--host-program", program])).Out, StringComparison.Ordinal);
         host = cluster.Start(0);
         await host.LineAsync("the report", line => line.Contains("Lost 1 checkpoint", StringComparison.Ordinal) && line.Contains("volatile", StringComparison.Ordinal));
         await host.LineAsync("the sweep", line => line.Contains("safCkpt=volatile view", StringComparison.Ordinal) && line.Contains("was lost", StringComparison.Ordinal));

@@ -50,11 +50,13 @@ public sealed class EtcdJournalSpecs(TestEtcd etcd) : RegisterJournalSpecs([.. e
     {
         var empty = await Registers.Views.ReadAsync("key");
 
-        Assert.Equal([true, false, true], [await empty.TryReplaceAsync([1], false), await empty.TryReplaceAsync([2], false), await empty.TryReplaceAsync([1], false)]);
+        Assert.True(await empty.TryReplaceAsync([1], mayExpire: false));
+        Assert.False(await empty.TryReplaceAsync([2], mayExpire: false));
+        Assert.True(await empty.TryReplaceAsync([1], mayExpire: false));
         Assert.Equal([1], (await Registers.Views.ReadAsync("key")).Value.ToArray());
     }
 
-    [Fact(DisplayName = "While any one member hangs a value is read and written, and the check names that member")]
+    [Fact(DisplayName = "While a member hangs a value is read and written, and the check names that member")]
     public async Task Member_hangs()
     {
         var member = (await etcd.Members.LeaderAsync(default) + 1) % etcd.Members.Count;

@@ -52,7 +52,7 @@ public sealed record FaultOptions(TimeSpan Duration, int Seed, IReadOnlyList<Tri
     public FaultOptions OnNetwork(string certificates, bool hasEtcd)
     {
         var files = new TrialCertificates(certificates);
-        var etcd = hasEtcd ? files.Etcd(Site.Directory, Enumerable.Range(Places.Count + 1, 3)) : null;
+        var etcd = hasEtcd ? PartitionNetwork.Etcd(files, Site.Directory, Enumerable.Range(Places.Count + 1, 3)) : null;
         return this with
         {
             Etcd = etcd,

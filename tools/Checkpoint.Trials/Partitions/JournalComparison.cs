@@ -17,7 +17,7 @@ public sealed class JournalComparison(TrialCertificates certificates, TrialSite 
 
     public async Task RunAsync(int rounds, CancellationToken cancel)
     {
-        using var etcd = certificates.Etcd(site.Directory, [1, 2, 3]);
+        using var etcd = PartitionNetwork.Etcd(certificates, site.Directory, [1, 2, 3]);
         await etcd.StartAsync(cancel);
         output.WriteLine("median, µs          SQLite    etcd   etcd / SQLite");
         foreach (var level in (string[])["memory", "background"])

@@ -18,7 +18,7 @@ public sealed class MachineTrial(TrialCertificates certificates, TimeSpan limit,
     /// <exception cref="TrialException">A host did not start.</exception>
     public async Task<PartitionReport> RunAsync(int kills, TimeSpan away, CancellationToken cancel)
     {
-        using var etcd = certificates.Etcd(site.Directory, Machines);
+        using var etcd = PartitionNetwork.Etcd(certificates, site.Directory, Machines);
         await etcd.StartAsync(cancel);
         var hosts = TrialHost.Of(
             certificates.On(site, PartitionNetwork.OwnAddress) with { Journal = etcd.Settings },

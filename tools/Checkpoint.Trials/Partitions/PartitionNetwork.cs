@@ -15,6 +15,17 @@ public static class PartitionNetwork
 
     public static IReadOnlyList<TrialPlace> Places(int count) => [.. Enumerable.Range(1, count).Select(host => PlaceOf(host, 4711))];
 
+    /// <summary>Members of etcd on these machines, each with the certificate of its machine.</summary>
+    public static EtcdMembers Etcd(TrialCertificates certificates, string directory, IEnumerable<int> machines) => new(
+        Path.Combine(directory, "etcd"),
+        [
+            .. from machine in machines
+               let place = PlaceOf(machine, 0)
+               let file = certificates.FileOf(FormattableString.Invariant($"node{machine}"))
+               select new EtcdMembers.Place(place.Address, [2379, 2380, 2381], file, file) { Launcher = place.Launcher },
+        ],
+        certificates.FileOf("authority"));
+
     public static async Task CutAsync(Partition partition, CancellationToken cancel)
     {
         foreach (var (from, to) in partition.Cut)

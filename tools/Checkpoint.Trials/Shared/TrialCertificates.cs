@@ -18,16 +18,5 @@ public sealed record TrialCertificates(string Directory)
 
     public string SettingOf(string host) => $"checkpoint.tls.certificate={FileOf(host)}";
 
-    /// <summary>Members of etcd in the namespaces of <see cref="Partitions.PartitionNetwork"/>, each with the certificate of its machine.</summary>
-    public EtcdMembers Etcd(string directory, IEnumerable<int> machines) => new(
-        Path.Combine(directory, "etcd"),
-        [
-            .. from machine in machines
-               let place = Partitions.PartitionNetwork.PlaceOf(machine, 0)
-               let file = FileOf(FormattableString.Invariant($"node{machine}"))
-               select new EtcdMembers.Place(place.Address, [2379, 2380, 2381], file, file) { Launcher = place.Launcher },
-        ],
-        FileOf("authority"));
-
-    private string FileOf(string name) => Path.Combine(Directory, $"{name}.pem");
+    public string FileOf(string name) => Path.Combine(Directory, $"{name}.pem");
 }

@@ -53,10 +53,11 @@ public sealed record EtcdOptions(IReadOnlyList<Uri> Endpoints, string Prefix, Tl
             Password = block == "tls" ? reader.Text("tls.password") : "",
             Authority = PathOf(own.Authority.Length > 0 ? "journal.etcd.authority" : "tls.authority"),
         };
-        var isJudged = own is { Certificate: "", Authority: "" } && reader.Switch("tls.enabled"); // By TlsRules.
+        if (own is { Certificate: "", Key: "", Authority: "" } && reader.Switch("tls.enabled"))
+            return tls; // TlsRules judges these files.
         if (own is { Certificate: "", Key: not "" } || tls.Certificate.Length == 0)
             reader.Fault(CertificateKey, own.Key.Length > 0 ? "must be set with journal.etcd.key" : "or checkpoint.tls.certificate must be set for an https endpoint");
-        else if (!isJudged && FaultOf(tls) is { } fault)
+        else if (FaultOf(tls) is { } fault)
             reader.Fault(CertificateKey, $"= {tls.Certificate}, cannot be used: {fault}");
         return tls;
 
