@@ -41,6 +41,9 @@ public static class ReplicaAgentProtocol
 
     public sealed record ChangeAnswer(ulong Number, ContentResult Result) : IReply
     {
+        /// <summary>Of the update that the change became; 0 if this host has not seen it.</summary>
+        public long Sequence { get; init; }
+
         public AisStatus Status => Result.Status;
 
         public string? Reason => Result.Reason;

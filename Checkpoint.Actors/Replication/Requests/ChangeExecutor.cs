@@ -71,6 +71,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
     public void Order(Replica replica, ChangeRequest change, ContentVerdict? verdict)
     {
         var (result, sequence) = Enter(replica, change.Command, change.Peer ?? context.Self, verdict);
+        change.OrderedAs = sequence;
         var toldAfter = sequence > 0 ? sequence : replica.Log.End;
         if (replica.IsSynchronous && toldAfter > replica.Mark)
             replica.Waiters.Enqueue(new(toldAfter, change, result, context.Now));

@@ -39,6 +39,9 @@ internal sealed class ChangeRequest(
     /// <summary>What it became, as this host's log has it.</summary>
     public LogEntry? Seen { get; set; }
 
+    /// <summary>Its sequence, if this host has ordered it.</summary>
+    public long OrderedAs { get; set; }
+
     public override bool MayTakeEffect => Stage is RequestStage.Taken or RequestStage.Sent or RequestStage.Asked;
 
     public override void Go() => changes!.Go(this);
@@ -66,6 +69,6 @@ internal sealed class ChangeRequest(
         if (IsRemote)
             Context.Send(Peer!, new HostMessage.ChangeAnswer(Context.View, Id, wasMoved, result));
         else
-            Context.Reply(Caller!, new ReplicaAgentProtocol.ChangeAnswer(command.Number, result));
+            Context.Reply(Caller!, new ReplicaAgentProtocol.ChangeAnswer(command.Number, result) { Sequence = Seen?.Sequence ?? OrderedAs });
     }
 }

@@ -23,11 +23,9 @@ public sealed class ClusterRegisters(Task<IActorRef> agent, TimeSpan kept, TimeP
     {
         var id = new SectionId(key);
         var answer = await QueryAsync(new QueryBody.ReadSection(id, ReadElement.Whole)).ConfigureAwait(false);
-        if (answer.Result is QueryResult.Read { Data: [var head, var content] })
-            return new(content, (value, mayExpire) => WriteAsync(key, new ContentOp.IfUnchanged(SectionHead.Read(head.Span).Sequence, new ContentOp.Set(id, value, EndOf(mayExpire))), value));
-        return answer.Status == AisStatus.NotExist
-            ? new(default, (value, mayExpire) => WriteAsync(key, new ContentOp.CreateSection(id, EndOf(mayExpire), value), value))
-            : throw Failure(answer, isUnwritten: true);
+        return RegisterOf(id, answer) ?? (answer.Status == AisStatus.NotExist
+            ? new(default, (value, mayExpire) => WriteAsync(id, new ContentOp.CreateSection(id, EndOf(mayExpire), value), value))
+            : throw Failure(answer, isUnwritten: true));
     }
 
     /// <summary>The keys whose values do not expire.</summary>
@@ -45,18 +43,25 @@ public sealed class ClusterRegisters(Task<IActorRef> agent, TimeSpan kept, TimeP
     private async Task<QueryAnswer> QueryAsync(QueryBody body) =>
         (QueryAnswer)(await AskAsync((number, deadline) => new Query(number, JournalCheckpoint.Id, body, deadline)).ConfigureAwait(false)).Answer;
 
+    private Register? RegisterOf(SectionId id, QueryAnswer answer) =>
+        answer.Result is QueryResult.Read { Data: [var head, var content] } ? RegisterOf(id, content, SectionHead.Read(head.Span).Sequence) : null;
+
+    /// <param name="sequence">Of the update that made it. With 0 the next write is in conflict, and its caller reads again.</param>
+    private Register RegisterOf(SectionId id, ReadOnlyMemory<byte> content, long sequence) =>
+        new(content, (value, mayExpire) => WriteAsync(id, new ContentOp.IfUnchanged(sequence, new ContentOp.Set(id, value, EndOf(mayExpire))), value));
+
     /// <summary>A conditional write is safe to repeat. If an attempt timed out, the conflict may be with that attempt.</summary>
-    private async Task<bool> WriteAsync(string key, ContentOp op, byte[] value)
+    private async Task<Register?> WriteAsync(SectionId id, ContentOp op, byte[] value)
     {
         var (answer, mayBeWritten) = await AskAsync((number, deadline) => new Change(number, JournalCheckpoint.Id, _session, 0, op, deadline)).ConfigureAwait(false);
-        if (answer.Status == AisStatus.Ok)
-            return true;
+        if (answer is ChangeAnswer { Status: AisStatus.Ok } done)
+            return RegisterOf(id, value, done.Sequence);
         if (answer.Status is not (AisStatus.FailedOperation or AisStatus.Exist or AisStatus.NotExist))
             throw Failure(answer, isUnwritten: !mayBeWritten);
         if (!mayBeWritten)
-            return false;
-        var now = await QueryAsync(new QueryBody.ReadSection(new(key), ReadElement.Whole)).ConfigureAwait(false);
-        return now.Result is QueryResult.Read { Data: [_, var content] } && content.Span.SequenceEqual(value) ? true : throw Failure(answer, isUnwritten: false);
+            return null;
+        var now = RegisterOf(id, await QueryAsync(new QueryBody.ReadSection(id, ReadElement.Whole)).ConfigureAwait(false));
+        return now?.Value.Span.SequenceEqual(value) == true ? now : throw Failure(answer, isUnwritten: false);
     }
 
     private async Task<(IReply Answer, bool HadTimeout)> AskAsync(Func<ulong, long, ICommand> command)

@@ -27,19 +27,7 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
     /// <summary>The timestamp of the last 429, and how long it asked to wait.</summary>
     private volatile Tuple<long, TimeSpan>? _throttled;
 
-    public async Task<Register> ReadAsync(string key)
-    {
-        var (map, name) = (await SendAsync(null).ConfigureAwait(false), KeyOf(key));
-        try
-        {
-            var version = (string?)map!["metadata"]?["resourceVersion"] ?? throw new FormatException("it has no resourceVersion");
-            return new(Convert.FromBase64String((string?)map["binaryData"]?[name] ?? ""), (value, _) => TryReplaceAsync(name, version, value));
-        }
-        catch (Exception e) when (e is FormatException or InvalidOperationException)
-        {
-            throw new RegisterException($"{_uri} is no ConfigMap: {e.Message}", isUnwritten: true, e);
-        }
-    }
+    public async Task<Register> ReadAsync(string key) => RegisterOf((await SendAsync(null).ConfigureAwait(false))!, KeyOf(key));
 
     public async Task<Alarm?> CheckAsync()
     {
@@ -72,11 +60,24 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
         return new() { TargetHost = host.Trim('[', ']'), CertificateChainPolicy = policy };
     }
 
-    private async Task<bool> TryReplaceAsync(string name, string version, byte[] value) => await SendAsync(new JsonObject
+    private Register RegisterOf(JsonNode map, string name)
+    {
+        try
+        {
+            var version = (string?)map["metadata"]?["resourceVersion"] ?? throw new FormatException("it has no resourceVersion");
+            return new(Convert.FromBase64String((string?)map["binaryData"]?[name] ?? ""), (value, _) => TryReplaceAsync(name, version, value));
+        }
+        catch (Exception e) when (e is FormatException or InvalidOperationException)
+        {
+            throw new RegisterException($"{_uri} is no ConfigMap: {e.Message}", isUnwritten: false, e);
+        }
+    }
+
+    private async Task<Register?> TryReplaceAsync(string name, string version, byte[] value) => await SendAsync(new JsonObject
     {
         ["metadata"] = new JsonObject { ["resourceVersion"] = version },
         ["binaryData"] = new JsonObject { [name] = Convert.ToBase64String(value) },
-    }).ConfigureAwait(false) is not null;
+    }).ConfigureAwait(false) is { } map ? RegisterOf(map, name) : null;
 
     /// <param name="patch">Null for a read.</param>
     /// <returns>The ConfigMap; null if the patch is in conflict with a later version.</returns>

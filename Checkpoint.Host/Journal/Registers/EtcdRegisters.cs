@@ -28,8 +28,7 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
     public async Task<Register> ReadAsync(string key)
     {
         var range = new RangeRequest { Key = ByteString.CopyFromUtf8(options.Prefix + key) }; // Linearizable unless it says otherwise.
-        var before = ValueOf(await AskAsync((kv, cancel) => kv.RangeAsync(range, cancellationToken: cancel), isRead: true).ConfigureAwait(false));
-        return new(before.Memory, (value, _) => TryReplaceAsync(range, before, UnsafeByteOperations.UnsafeWrap(value)));
+        return RegisterOf(range, ValueOf(await AskAsync((kv, cancel) => kv.RangeAsync(range, cancellationToken: cancel), isRead: true).ConfigureAwait(false)));
     }
 
     /// <summary>This also keeps a connection to every endpoint, so that a failover needs no handshake.</summary>
@@ -54,8 +53,10 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
         _ => failure.GetBaseException().Message,
     };
 
+    private Register RegisterOf(RangeRequest range, ByteString before) => new(before.Memory, (value, _) => TryReplaceAsync(range, before, UnsafeByteOperations.UnsafeWrap(value)));
+
     /// <summary>It compares the value and not the revision, because an etcd that was restored from a snapshot uses revisions again.</summary>
-    private async Task<bool> TryReplaceAsync(RangeRequest range, ByteString before, ByteString value)
+    private async Task<Register?> TryReplaceAsync(RangeRequest range, ByteString before, ByteString value)
     {
         var unchanged = before.IsEmpty
             ? new Compare { Key = range.Key, Target = Compare.Types.CompareTarget.Create, CreateRevision = 0 }
@@ -67,7 +68,9 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
             Failure = { new RequestOp { RequestRange = range } },
         };
         var outcome = await AskAsync((kv, cancel) => kv.TxnAsync(transaction, cancellationToken: cancel), isRead: false).ConfigureAwait(false);
-        return outcome.Succeeded || ValueOf(outcome.Responses[0].ResponseRange) == value; // A repetition finds what an earlier attempt wrote.
+
+        // A repetition finds what an earlier attempt wrote.
+        return outcome.Succeeded || ValueOf(outcome.Responses[0].ResponseRange) == value ? RegisterOf(range, value) : null;
     }
 
     private async Task<T> AskAsync<T>(Func<KV.KVClient, CancellationToken, AsyncUnaryCall<T>> call, bool isRead)

@@ -2,9 +2,9 @@ namespace Checkpoint.Host.Journal;
 
 /// <summary>Writes <paramref name="value"/> if the register still is what was read.</summary>
 /// <param name="mayExpire">It only fences late writers, and need not be kept for good.</param>
-/// <returns>False if the register has changed.</returns>
+/// <returns>The register with that value; null if it had changed.</returns>
 /// <exception cref="RegisterException">It was refused, or the outcome is unknown.</exception>
-public delegate Task<bool> CompareAndSet(byte[] value, bool mayExpire);
+public delegate Task<Register?> CompareAndSet(byte[] value, bool mayExpire);
 
 /// <summary>Named values with linearizable reads and compare-and-set.</summary>
 public interface IRegisters

@@ -15,6 +15,7 @@ public sealed class RegisterJournal : AsyncWriteJournal
 {
     /// <summary>Each lost race means that another writer has succeeded.</summary>
     private const int RacesMax = 32;
+    private const int KnownMax = 1024;
 
     private readonly IRegisters _registers;
     private readonly Serialization _serialization = Context.System.Serialization;
@@ -22,6 +23,9 @@ public sealed class RegisterJournal : AsyncWriteJournal
 
     /// <summary>The last change of each id that has one under way.</summary>
     private readonly Dictionary<string, Task> _changes = [];
+
+    /// <summary>Registers as last seen. A write tries these first: a read behind a recent write waits up to a tick on a backup.</summary>
+    private readonly Dictionary<string, Register> _known = [];
 
     /// <param name="config">The plugin's block: <c>registers</c> is <c>views</c> or <c>entities</c>.</param>
     public RegisterJournal(Config config)
@@ -36,7 +40,10 @@ public sealed class RegisterJournal : AsyncWriteJournal
     public override async Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max, Action<IPersistentRepresentation> recoveryCallback)
     {
-        var rows = (await ReadAsync(persistenceId).ConfigureAwait(false)).Rows;
+        // Akka has just read the highest number, and replays up to that.
+        var rows = Known(persistenceId) is { } known && RegisterRows.Decode(persistenceId, known.Value) is var last && last.Highest == toSequenceNr
+            ? last.Rows
+            : (await ReadAsync(persistenceId).ConfigureAwait(false)).Rows;
         foreach (var row in rows.Where(row => row.Sequence >= fromSequenceNr && row.Sequence <= toSequenceNr).Take((int)Math.Min(max, int.MaxValue)))
             recoveryCallback(new Persistent(_serialization.Deserialize(row.Message.ToArray(), row.Serializer, row.Manifest), row.Sequence, persistenceId, row.Manifest));
     }
@@ -48,9 +55,8 @@ public sealed class RegisterJournal : AsyncWriteJournal
         if (events is not [{ PersistenceId: var id, SequenceNr: var first }, ..])
             return null!;
         var added = events.ConvertAll(RowOf);
-        await ChangeAsync(id, before => before.Highest < first
-            ? new(added[^1].Sequence, [.. before.Rows, .. added])
-            : throw new RegisterException($"{id} has rows up to {before.Highest}, so row {first} is late: another run has written them")).ConfigureAwait(false);
+        if (!await ChangeAsync(id, before => before.Highest < first ? new(added[^1].Sequence, [.. before.Rows, .. added]) : null).ConfigureAwait(false))
+            throw new RegisterException($"row {first} of {id} is late: another run has written it");
         return null!; // As Akka has it: none was rejected.
     }
 
@@ -70,11 +76,38 @@ public sealed class RegisterJournal : AsyncWriteJournal
         lock (_gate)
             before = _changes.GetValueOrDefault(id, Task.CompletedTask);
         await before.ConfigureAwait(false);
-        return RegisterRows.Decode(id, (await _registers.ReadAsync(id).ConfigureAwait(false)).Value);
+        var register = await _registers.ReadAsync(id).ConfigureAwait(false);
+        Remember(id, register);
+        return RegisterRows.Decode(id, register.Value);
+    }
+
+    private async Task<bool> TryWriteAsync(string id, Register register, RegisterRows rows)
+    {
+        if (await register.TryReplaceAsync(rows.Encode(), mayExpire: rows.Rows.Count == 0).ConfigureAwait(false) is not { } written)
+            return false;
+        Remember(id, written);
+        return true;
+    }
+
+    private Register? Known(string id)
+    {
+        lock (_gate)
+            return _known.GetValueOrDefault(id);
+    }
+
+    private void Remember(string id, Register register)
+    {
+        lock (_gate)
+        {
+            if (_known.Count >= KnownMax)
+                _known.Clear();
+            _known[id] = register;
+        }
     }
 
     /// <param name="change">Returns null to leave the rows as they are.</param>
-    private async Task ChangeAsync(string id, Func<RegisterRows, RegisterRows?> change)
+    /// <returns>False if it did.</returns>
+    private async Task<bool> ChangeAsync(string id, Func<RegisterRows, RegisterRows?> change)
     {
         var over = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Task before;
@@ -83,12 +116,15 @@ public sealed class RegisterJournal : AsyncWriteJournal
         try
         {
             await before.ConfigureAwait(false);
+            if (Known(id) is { } known && change(RegisterRows.Decode(id, known.Value)) is { } guess && await TryWriteAsync(id, known, guess).ConfigureAwait(false))
+                return true;
             for (var race = 0; race < RacesMax; race++)
             {
                 var register = await _registers.ReadAsync(id).ConfigureAwait(false);
-                if (change(RegisterRows.Decode(id, register.Value)) is not { } after
-                    || await register.TryReplaceAsync(after.Encode(), mayExpire: after.Rows.Count == 0).ConfigureAwait(false))
-                    return;
+                if (change(RegisterRows.Decode(id, register.Value)) is not { } after)
+                    return false;
+                if (await TryWriteAsync(id, register, after).ConfigureAwait(false))
+                    return true;
             }
 
             throw new RegisterException($"{id} was changed by others {RacesMax} times in a row");

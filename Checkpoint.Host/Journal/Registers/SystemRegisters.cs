@@ -44,13 +44,10 @@ public sealed class SystemRegisters : IExtension
     {
         private readonly System.Collections.Concurrent.ConcurrentDictionary<string, byte[]> _memory = [];
 
-        public Task<Register> ReadAsync(string key)
-        {
-            if (owner.Cluster is { } cluster)
-                return cluster.ReadAsync(key);
-            var before = _memory.GetOrAdd(key, []);
-            return Task.FromResult(new Register(before, (value, _) => Task.FromResult(_memory.TryUpdate(key, value, before))));
-        }
+        public Task<Register> ReadAsync(string key) => owner.Cluster?.ReadAsync(key) ?? Task.FromResult(InMemory(key, _memory.GetOrAdd(key, [])));
+
+        private Register InMemory(string key, byte[] before) =>
+            new(before, (value, _) => Task.FromResult(_memory.TryUpdate(key, value, before) ? InMemory(key, value) : null));
     }
 
     private sealed class Provider : ExtensionIdProvider<SystemRegisters>

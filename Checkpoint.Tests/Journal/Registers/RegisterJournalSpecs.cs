@@ -50,9 +50,9 @@ public sealed class EtcdJournalSpecs(TestEtcd etcd) : RegisterJournalSpecs([.. e
     {
         var empty = await Registers.Views.ReadAsync("key");
 
-        Assert.True(await empty.TryReplaceAsync([1], mayExpire: false));
-        Assert.False(await empty.TryReplaceAsync([2], mayExpire: false));
-        Assert.True(await empty.TryReplaceAsync([1], mayExpire: false));
+        Assert.NotNull(await empty.TryReplaceAsync([1], mayExpire: false));
+        Assert.Null(await empty.TryReplaceAsync([2], mayExpire: false));
+        Assert.NotNull(await empty.TryReplaceAsync([1], mayExpire: false));
         Assert.Equal([1], (await Registers.Views.ReadAsync("key")).Value.ToArray());
     }
 
@@ -63,7 +63,7 @@ public sealed class EtcdJournalSpecs(TestEtcd etcd) : RegisterJournalSpecs([.. e
         etcd.Members.Send(member, Signal.Stop);
         try
         {
-            Assert.True(await (await Registers.Views.ReadAsync("key")).TryReplaceAsync([1], false));
+            Assert.NotNull(await (await Registers.Views.ReadAsync("key")).TryReplaceAsync([1], false));
             Assert.Matches(@"^a member of etcd is missing: 127\.0\.0\.1:\d+ \(no answer\)$", (await Registers.Views.CheckAsync())!.What);
         }
         finally

@@ -8,7 +8,7 @@ namespace Checkpoint.Trials.Partitions;
 public sealed class JournalComparison(TrialCertificates certificates, TrialSite site, TextWriter output)
 {
     /// <summary>Rounds that are not counted, since the runtime still compiles.</summary>
-    private const int WarmUp = 8;
+    private const int WarmUp = 20;
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
     private static readonly string[] Calls = ["create", "close", "unlink"];
