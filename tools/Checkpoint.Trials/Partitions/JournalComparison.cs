@@ -11,7 +11,7 @@ public sealed class JournalComparison(TrialCertificates certificates, TrialSite 
     private const int WarmUp = 20;
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
-    private static readonly string[] Calls = ["create", "close", "unlink"];
+    private static readonly string[] Calls = ["create", "close", "unlink", "write"];
 
     private int _names;
 
@@ -72,10 +72,12 @@ public sealed class JournalComparison(TrialCertificates certificates, TrialSite 
             var (name, began) = (Invariant($"safCkpt=life-{++_names}"), since.Elapsed);
             var checkpoint = await client.OpenOrCreateAsync(name, new() { Retention = TimeSpan.FromMinutes(1) }, cancel: cancel);
             var created = since.Elapsed;
+            await checkpoint.SetAsync("section", new byte[1], cancel: cancel); // One round of replication, to compare with.
+            var written = since.Elapsed;
             await checkpoint.CloseAsync(cancel);
             var closed = since.Elapsed;
             await client.UnlinkAsync(name, cancel);
-            times.Add([(created - began).TotalMicroseconds, (closed - created).TotalMicroseconds, (since.Elapsed - closed).TotalMicroseconds]);
+            times.Add([(created - began).TotalMicroseconds, (closed - written).TotalMicroseconds, (since.Elapsed - closed).TotalMicroseconds, (written - created).TotalMicroseconds]);
         }
     }
 }
