@@ -59,6 +59,7 @@ put_program() { # folder path-in-the-package name
   mkdir -p "$tree/$2"
   cp -rL "$1/." "$tree/$2"
   rm -f "$tree/$2/libcoreclrtraceptprovider.so"
+  rm -f "$tree/$2/liblmdb.so" # Akka brings it for a store that hosts do not use, and it needs a newer glibc than Debian 12 has.
   [ ! -f "$tree/$2/libe_sqlite3.so" ] || strip --strip-unneeded "$tree/$2/libe_sqlite3.so"
   find "$tree/$2" -type f -exec chmod 644 {} +
   chmod 755 "$tree/$2/$3"

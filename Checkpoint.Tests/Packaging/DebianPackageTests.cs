@@ -41,6 +41,8 @@ public sealed partial class DebianPackageTests : IDisposable
             await RunAsync("dpkg-deb", "--extract", file, PathOf(""));
         }
 
+        foreach (var file in files.Values)
+            Assert.DoesNotMatch(@"libc6 \(>= 2\.(3[7-9]|[4-9]\d)", await RunAsync("dpkg-deb", "--field", file, "Depends")); // Debian 12 has 2.36.
         Assert.Contains("/etc/checkpoint/node.conf", await RunAsync("dpkg-deb", "--info", files["checkpointd"], "conffiles"), StringComparison.Ordinal);
         var started = ExecStart().Match(File.ReadAllText(PathOf("usr/lib/systemd/system/checkpointd.service")));
         Assert.True(File.GetUnixFileMode(PathOf(started.Groups[1].Value)).HasFlag(UnixFileMode.OtherExecute));

@@ -27,6 +27,7 @@ public sealed class DiskSchedule : ISchedule
         World = new SimWorld(seed, profile) { Told = OnOutput };
         (_judge, _stores, _random) = (new DiskJudge(World), World.Stores!, World.Random);
         _stores.Loaded = _judge.OnLoaded;
+        _stores.Deleted = (slot, id) => _judge.OnAbsent(_judge.Checkpoints[id], $"disk {slot}");
         World.Started = host => host.Machine.Replicas.Applied = (replica, entry) => _judge.OnApplied(host, replica, entry);
         if (profile.HoldsJournal)
             _judge.Checkpoints.Add(

@@ -24,6 +24,9 @@ public sealed class SimStores(SimWorld world)
     /// <summary>Told of what a starting host has read.</summary>
     public Action<int, StoreContents> Loaded { get; set; } = (_, _) => { };
 
+    /// <summary>Told of each copy that a commit deletes.</summary>
+    public Action<int, IncarnationId> Deleted { get; set; } = (_, _) => { };
+
     /// <summary>Before that host's next start its disk gets these rows.</summary>
     public void Replace(int slot, SortedDictionary<long, byte[]> rows) => _harms[slot] = disk => disk.Rows = rows;
 
@@ -80,6 +83,8 @@ public sealed class SimStores(SimWorld world)
         {
             _stores[slot].Commit(cut);
             CompleteIn[slot] = cut.Standing.CompleteIn;
+            foreach (var id in cut.Deleted)
+                Deleted(slot, id);
             return null;
         }
         catch (IOException e)
