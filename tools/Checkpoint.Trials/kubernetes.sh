@@ -55,10 +55,10 @@ check() { # what command
 # Within some minutes.
 soon() { check "$1" "for i in \$(seq 300); do if $2; then exit 0; fi; sleep 1; done; kubectl get pods -o wide; kubectl get events | tail; exit 1"; }
 ready="kubectl wait --for=condition=Ready --timeout=1s"
-all_ready="kubectl rollout status statefulset/checkpoint --timeout=1s"
+all_ready="$ready pod/checkpoint-0 pod/checkpoint-1 pod/checkpoint-2"
 at() { echo "kubectl exec checkpoint-$1 -- checkpoint"; }
 
-page() { sed -n '/^## Kubernetes/,/^## What/s/^    //p' docs/CONTAINERS.md; }
+page() { sed -n '/^## Kubernetes/,/^### Updating/s/^    //p' docs/CONTAINERS.md; }
 
 echo "== the page"
 soon "three nodes are ready" "[ \$(kubectl get nodes --no-headers | grep -c ' Ready ') = 3 ]"
