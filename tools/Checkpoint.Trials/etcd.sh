@@ -11,6 +11,7 @@ kills=40 away=60 lives=0 carrier=0 limit=3000
 read_options "kills away lives" carrier "$@"
 [ "$(id -u)" = 0 ] || { echo "etcd.sh: network namespaces need root" >&2; exit 2; }
 { command -v ip && command -v etcd; } >/dev/null || { echo "etcd.sh: apt-get install iproute2 etcd-server" >&2; exit 2; }
+# shellcheck disable=SC2119 # It needs no C program.
 build_all
 . tools/Checkpoint.Trials/certificates.sh
 for machine in 1 2 3; do issue "node$machine" "IP:10.78.0.1$machine"; done

@@ -38,7 +38,8 @@ public sealed class EtcdFaults(EtcdMembers etcd, IReadOnlyList<TrialHost> hosts,
             await PartitionNetwork.HealAsync(cut, cancel);
         })
         {
-            Hosts = hosts, MaySilence = true,
+            Hosts = hosts,
+            MaySilence = true,
         };
     }
 
