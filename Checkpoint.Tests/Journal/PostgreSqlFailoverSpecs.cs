@@ -67,7 +67,11 @@ public sealed class PostgreSqlFailoverSpecs : IAsyncLifetime
     {
         await _primary.SqlAsync("ALTER SYSTEM SET synchronous_standby_names = '*'");
         await _primary.SqlAsync("SELECT pg_reload_conf()");
-        var hosts = await _cluster.StartAllAsync();
+
+        // The oldest host proposes the views, and so has confirmed the newest when the standby stops. It must survive: the others may confirm up to a second later.
+        await _cluster.Start(0).ReadyAsync();
+        await Task.WhenAll(_cluster.Start(1).ReadyAsync(), _cluster.Start(2).ReadyAsync());
+        var hosts = _cluster.Started;
         await _cluster.SaveAsync(0, Before);
         var view = (long)(await _primary.SqlAsync(NewestView))!;
         await StopStandbyAsync();
