@@ -115,7 +115,7 @@ public sealed class MillionsTrial(int sections, TimeSpan overwrites, string prog
         }
 
         _figures.Say($"{sections} sections created; seconds for each tenth: {string.Join(' ', seconds)}");
-        _figures.AtMost("slowest tenth / fastest, without the first, in which the hosts compile", seconds[1..].Max() / seconds[1..].Min(), 1.5);
+        _figures.AtMost("slowest tenth / fastest", seconds.Max() / seconds.Min(), 1.5);
     }
 
     private async Task OverwriteAsync(ICheckpoint checkpoint, CancellationToken cancel)
