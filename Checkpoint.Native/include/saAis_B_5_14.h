@@ -1,6 +1,14 @@
 /*
  * The types, constants and error codes that all SA Forum AIS services share, as of B.05.14.
  */
+/* Another vendor's header has set the guard, and now asks for its own file of this name, which lies further along the include path. */
+#if defined(_SA_AIS_H) && !defined(SA_AIS_B_5_14_H) && defined(SA_EXTENDED_NAME_SOURCE) && defined(__has_include_next)
+#pragma GCC system_header
+#if __has_include_next(<saAis_B_5_14.h>)
+#include_next <saAis_B_5_14.h>
+#endif
+#endif
+
 /* The guard that this family's other headers (saAmf.h, saNtf.h) have in their own saAis.h: whichever comes first serves both. */
 #ifndef _SA_AIS_H
 #define _SA_AIS_H

@@ -1,6 +1,14 @@
 /*
  * The Checkpoint Service: B.02.02 and the tracking extension B.02.03. Belongs to libSaCkpt.so.1.
  */
+/* Another vendor's header has set the guard, and now asks for its own file of this name, which lies further along the include path. */
+#if defined(_SA_CKPT_H) && !defined(SA_CKPT_B_02_03_H) && defined(__has_include_next)
+#pragma GCC system_header
+#if __has_include_next(<saCkpt_B_02_03.h>)
+#include_next <saCkpt_B_02_03.h>
+#endif
+#endif
+
 /* The guard of this family's other saCkpt.h: whichever comes first serves both. */
 #ifndef _SA_CKPT_H
 #define _SA_CKPT_H

@@ -126,6 +126,24 @@ program "<saCkpt.h> before a foreign saAmf.h" "-Iinclude" <<'END'
 #include <saf/saAmf.h>
 #include <use_amf.h>
 END
+# A vendor whose headers set the guard, and then include files that have the same names as ours.
+mkdir "$work/split"
+sed 's/^typedef SaUint64T SaAmfHandleT;/&\nextern SaForeignNameT foreignName;/' "$work/saf/saAmf.h" >"$work/split/saAmf.h"
+cp "$work/saf/saNtf.h" "$work/split/"
+sed '$i #ifdef SA_EXTENDED_NAME_SOURCE\n#include <saAis_B_5_14.h>\n#endif' "$work/saf/saAis.h" >"$work/split/saAis.h"
+printf '#ifndef _SA_AIS_B_5_14_H\n#define _SA_AIS_B_5_14_H\ntypedef SaNameT SaForeignNameT;\n#endif\n' >"$work/split/saAis_B_5_14.h"
+sed '$i #include <saCkpt_B_02_03.h>' "$work/saf/saCkpt_other.h" >"$work/split/saCkpt.h"
+sed 1d "$work/saf/saCkpt_tracking.h" | sed 's/^typedef.*/&\ntypedef int SaForeignTrackT;/' >"$work/split/saCkpt_B_02_03.h"
+program "a foreign saAmf.h with extended names, whose directory comes after ours" "-DSA_EXTENDED_NAME_SOURCE -Iinclude -I$work/split" <<'END'
+#include <saAmf.h>
+#include <saCkpt.h>
+#include <use_amf.h>
+END
+program "a foreign saCkpt.h that includes its own saCkpt_B_02_03.h" "-Iinclude -I$work/split" <<'END'
+#include <split/saCkpt.h>
+#include <saCkpt.h>
+extern SaForeignTrackT foreignTrack;
+END
 program "a foreign saCkpt.h with tracking before ours" "-Iinclude" <<'END'
 #include <saf/saCkpt_tracking.h>
 #include <saCkpt.h>
