@@ -11,7 +11,7 @@ public static class ExportCommand
 {
     public static Command Build(CommandTree tree)
     {
-        var file = new Argument<string>("FILE") { Description = "The file to make, which appears when it is complete; - is standard output" };
+        var file = new Argument<string>("FILE") { Description = "The file to make, which appears when it is complete; gzipped if it ends in .gz; - is standard output" };
         var names = new Argument<string[]>("NAME")
         {
             Description = "Only the checkpoints of these names; * stands for any text (in quotes, against the shell)",
@@ -50,6 +50,7 @@ public static class ExportCommand
                 using var output = new ExportOutput(invocation.Terminal, path, replaces, cancel);
                 isStandardOutput = output.IsStandardOutput;
                 await (Store is var (directory, program) ? WriteStoreAsync(directory, program, output.Stream, cancel) : WriteAsync(output.Stream, cancel));
+                output.Finish();
                 if (!forces && output.Replacement is var (old, successor))
                     Protect(old, successor);
                 output.Commit(_report.Notes);

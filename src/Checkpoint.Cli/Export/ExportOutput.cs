@@ -1,10 +1,11 @@
+using System.IO.Compression;
 using Checkpoint.Cli.Files;
 using Checkpoint.Cli.Streams;
 
 namespace Checkpoint.Cli.Export;
 
 /// <summary>
-/// Where an export goes. A regular file is replaced atomically, behind any symbolic links. Descriptors, FIFOs and character devices are written to as they are.
+/// Where an export goes. A regular file is replaced atomically, behind any symbolic links, and gzipped if its name ends in .gz. Descriptors, FIFOs and character devices are written to as they are.
 /// All members throw <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>.
 /// </summary>
 internal sealed class ExportOutput : IDisposable
@@ -14,6 +15,7 @@ internal sealed class ExportOutput : IDisposable
 
     private readonly FileStream? _opened;
     private readonly AtomicFile? _file;
+    private readonly Stream? _packed;
     private readonly string _target;
     private readonly bool _replaces;
 
@@ -38,7 +40,8 @@ internal sealed class ExportOutput : IDisposable
         if (kind is null or FileKind.Regular)
         {
             _file = new AtomicFile(_target, AtomicFile.OwnerOnly, cancel);
-            Stream = _file.Stream;
+            _packed = path.EndsWith(".gz", StringComparison.OrdinalIgnoreCase) ? new GZipStream(_file.Stream, CompressionLevel.Fastest, leaveOpen: true) : null;
+            Stream = _packed ?? _file.Stream;
             return;
         }
 
@@ -54,6 +57,13 @@ internal sealed class ExportOutput : IDisposable
 
     /// <summary>The file that <see cref="Commit"/> would replace and the one that would take its place; null when nothing is replaced.</summary>
     public (string Old, string New)? Replacement => _file is not null && _replaces && File.Exists(_target) ? (_target, _file.PartialPath) : null;
+
+    /// <summary>Nothing more is written: the new file can be read to its end.</summary>
+    public void Finish()
+    {
+        _packed?.Dispose();
+        _file?.Stream.Flush();
+    }
 
     /// <summary>Returns when everything is on the disk, under its name.</summary>
     /// <param name="notes">Gets what the user should know about the replaced file.</param>

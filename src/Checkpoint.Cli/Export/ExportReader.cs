@@ -4,19 +4,21 @@ using System.Security.Cryptography;
 namespace Checkpoint.Cli.Export;
 
 /// <summary>Reads an export file, one record at a time. Only who has come to the end knows that it is whole.</summary>
-/// <param name="file">From its beginning on; it may be a pipe.</param>
+/// <param name="file">From its beginning on; it may be a pipe, and gzipped.</param>
 /// <param name="copy">Gets every byte that is read.</param>
 public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
 {
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    private Stream? _unpacked;
     private long _position;
 
     /// <summary>Whether the file begins as an export in a format that this release does not know.</summary>
     /// <param name="file">At its beginning, before and afterwards.</param>
     public static bool IsOfLaterRelease(Stream file)
     {
-        Span<byte> head = stackalloc byte[ExportFormat.Magic.Length + sizeof(ushort)];
-        var isWhole = file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false) == head.Length;
+        using var reader = new ExportReader(file);
+        var head = reader.TakeAtMost(ExportFormat.Magic.Length + sizeof(ushort)).Span;
+        var isWhole = head.Length == ExportFormat.Magic.Length + sizeof(ushort);
         file.Position = 0;
         return isWhole && head.StartsWith(ExportFormat.Magic) && BinaryPrimitives.ReadUInt16LittleEndian(head[ExportFormat.Magic.Length..]) > ExportFormat.Version;
     }
@@ -44,7 +46,11 @@ public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
         }
     }
 
-    public void Dispose() => _hash.Dispose();
+    public void Dispose()
+    {
+        _hash.Dispose();
+        _unpacked?.Dispose();
+    }
 
     private static ExportRecord Read(byte kind, ReadOnlyMemory<byte> body)
     {
@@ -99,10 +105,22 @@ public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
     private ReadOnlyMemory<byte> TakeAtMost(int length)
     {
         var buffer = new byte[length];
-        var bytes = buffer.AsMemory(0, file.ReadAtLeast(buffer, length, throwOnEndOfStream: false));
+        var bytes = buffer.AsMemory(0, Fill(buffer));
         _position += bytes.Length;
         _hash.AppendData(bytes.Span);
         copy?.Write(bytes.Span);
         return bytes;
+    }
+
+    private int Fill(byte[] buffer)
+    {
+        try
+        {
+            return (_unpacked ??= Unpacked.Of(file)).ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+        }
+        catch (InvalidDataException)
+        {
+            throw new WireFormatException($"is damaged: gzip cannot unpack it after byte {_position}");
+        }
     }
 }
