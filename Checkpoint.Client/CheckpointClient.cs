@@ -73,7 +73,7 @@ public sealed class CheckpointClient : ICheckpointClient
     /// <exception cref="CheckpointException">
     /// TRY_AGAIN: no host served within <see cref="CheckpointClientOptions.ConnectTimeout"/>, or the own actor system ended (Akka ends it after a TLS
     /// handshake that failed); VERSION: the last host to refuse speaks no version of ours. The reason says what was heard last.
-    /// ACCESS, at once: a contact point asks for a secret, and the options name none.
+    /// ACCESS, at once: a contact point asks for a secret and the options name none, or the hosts refuse the secret or the certificate.
     /// </exception>
     public static async ValueTask<CheckpointClient> ConnectAsync(CheckpointClientOptions options, CancellationToken cancel = default)
     {

@@ -43,7 +43,10 @@ command.SetAction(async (parsed, _) =>
         if (parsed.GetValue(check))
         {
             // What the process may have is not asked: the host's own will have more, or less, than an operator's.
-            foreach (var warning in HostConfiguration.Load(file, settings, process: null).Warnings)
+            var read = HostConfiguration.Load(file, settings, process: null);
+            if (StartFiles.Faults(read) is [_, ..] faults)
+                throw new ConfigurationFaultsException(faults);
+            foreach (var warning in read.Warnings)
                 StandardLines.Output.Write($"warning: {warning}", urgent: true);
             StandardLines.Output.Flush(StandardLines.Patience);
             return ExitCode.Left;
@@ -86,5 +89,12 @@ command.SetAction(async (parsed, _) =>
 
 // Signals are HostSignals': the library's own handler would end the process under a leave that is on its way.
 var result = command.Parse(args);
+if (result.UnmatchedTokens.Any(word => !word.StartsWith('-') || word.Contains('=')))
+{
+    // The library would repeat the word, which may be a password.
+    ProcessEnd.Say("checkpointd: an argument belongs to no option. Write --config FILE, and each setting as --set key=value without spaces");
+    return ExitCode.BadConfiguration;
+}
+
 var status = await result.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
 return result.Errors.Count > 0 ? ExitCode.BadConfiguration : status;

@@ -67,6 +67,9 @@ groups:
         expr: checkpoint_stores_missing > 0
         for: 1m
         annotations: { summary: "{{ $labels.instance }} waits for the store of another host; 'checkpoint status' names it" }
+      - alert: CheckpointCertificateExpires
+        expr: (checkpoint_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        annotations: { summary: "The certificate of {{ $labels.instance }}, or its authority, expires within 14 days; the host picks up renewed files by itself" }
       - alert: CheckpointLost
         expr: max by (job, cluster) (checkpoint_last_loss_checkpoints > 0 and time() - checkpoint_last_loss_timestamp_seconds < 3600)
         annotations: { summary: "{{ $value }} checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Configuration;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Configuration;
 
@@ -67,7 +68,7 @@ public sealed class OptionsReader(Config root, List<string> faults, string block
         return [];
     }
 
-    public bool Switch(string key) => OneOf(key, "off", "on", "false", "true") is "on" or "true";
+    public bool Switch(string key) => Text(key) is "yes" or "no" ? Text(key) == "yes" : OneOf(key, "off", "on", "false", "true") is "on" or "true";
 
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max)
     {
@@ -76,7 +77,7 @@ public sealed class OptionsReader(Config root, List<string> faults, string block
         if (!HoconUnits.TryDuration(text, out var value))
             Fault(key, $"= {text}, must be a duration with its unit (ns, us, ms, s, m, h, d), within {Shown(min)} and {Shown(max)}");
         else if (value < min || value > max)
-            Fault(key, $"= {text}, must be within {Shown(min)} and {Shown(max)}");
+            Fault(key, $"= {text}, must be within {Shown(min)} and {Shown(max)}{Unitless(text, "milliseconds")}");
         else
             return value;
         return min;
@@ -89,7 +90,7 @@ public sealed class OptionsReader(Config root, List<string> faults, string block
         if (!HoconUnits.TryBytes(text, out var value))
             Fault(key, $"= {text}, must be a size with its unit (B, KiB, MiB, GiB), within {min} and {max} bytes");
         else if (value < min || value > max)
-            Fault(key, $"= {text}, must be within {min} and {max} bytes");
+            Fault(key, $"= {text}, must be within {min} and {max} bytes{Unitless(text, "bytes")}");
         else
             return value;
         return min;
@@ -110,7 +111,7 @@ public sealed class OptionsReader(Config root, List<string> faults, string block
     {
         if (!TryText(key, out var text))
             return 0;
-        if (double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value) && value is >= 0 and <= 1)
+        if (double.TryParse(text, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out var value) && value is >= 0 and <= 1)
             return value;
 
         Fault(key, $"= {text}, must be a fraction within 0 and 1");
@@ -165,6 +166,8 @@ public sealed class OptionsReader(Config root, List<string> faults, string block
         text = value?.GetString() ?? "";
         return true;
     }
+
+    private static string Unitless(string text, string unit) => HoconUnits.Split(text) is (not 0, "") ? $" (a number without a unit is {unit})" : "";
 
     private static string Shown(TimeSpan duration) => duration switch
     {

@@ -10,18 +10,19 @@ public static class OwnKeys
     /// <summary>The blocks of a host's configuration. Others have no effect, and may only hold values that substitutions use.</summary>
     private static readonly string[] Blocks = ["akka", OptionsReader.Block, "checkpoint-agent-dispatcher"];
 
+    public static bool IsBlock(string name) => Blocks.Contains(name);
+
     /// <summary>Notes keys of the <c>checkpoint</c> block that do not exist, and values where a block belongs or the other way round.</summary>
     public static void Check(Config own, List<string> faults)
     {
         var known = CheckpointReference.Defaults().Root.GetObject().Items[OptionsReader.Block];
         var names = ConfigKeys.Below(CheckpointReference.Defaults(), OptionsReader.Block).Select(key => $"{OptionsReader.Block}.{key}").ToList();
-        var substituted = ConfigKeys.Substituted(own);
         List<string> found = [];
         foreach (var items in ConfigKeys.Layers(own))
         {
             if (items.TryGetValue(OptionsReader.Block, out var value))
                 Check(value, known, OptionsReader.Block, names, found);
-            found.AddRange(items.Keys.Except(Blocks).Except(substituted).Select(UnknownBlock));
+            found.AddRange(items.Keys.Except(Blocks).Select(UnknownBlock));
         }
 
         faults.AddRange(found.Distinct().Except(faults));

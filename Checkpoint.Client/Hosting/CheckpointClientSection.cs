@@ -11,6 +11,8 @@ internal static class CheckpointClientSection
     public static CheckpointClientOptions Read(IConfigurationSection section, CheckpointClientOptions defaults, List<string> faults)
     {
         var options = defaults;
+        if (section.Value is { Length: > 0 })
+            faults.Add($"{section.Path}: must be a section of options, and is a single value");
         foreach (var entry in section.GetChildren())
         {
             try
@@ -37,7 +39,7 @@ internal static class CheckpointClientSection
         [nameof(CheckpointClientOptions.ClientAddress)] = (options, entry) => options with { ClientAddress = Text(entry) },
         ["Hostname"] = (options, entry) => options with { ClientAddress = Text(entry) }, // The obsolete name of ClientAddress.
         [nameof(CheckpointClientOptions.SecretFile)] = (options, entry) => options with { SecretFile = Text(entry) },
-        [nameof(CheckpointClientOptions.Tls)] = (options, entry) => options with { Tls = entry.GetChildren().Aggregate(new TlsOptions { Certificate = "" }, Apply) },
+        [nameof(CheckpointClientOptions.Tls)] = (options, entry) => options with { Tls = Tls(entry) },
         [nameof(CheckpointClientOptions.Hocon)] = (options, entry) => options with { Hocon = Text(entry) },
         [nameof(CheckpointClientOptions.ConnectTimeout)] = (options, entry) => options with { ConnectTimeout = Time(entry) },
         [nameof(CheckpointClientOptions.CallTimeout)] = (options, entry) => options with { CallTimeout = Time(entry) },
@@ -45,7 +47,7 @@ internal static class CheckpointClientSection
         [nameof(CheckpointClientOptions.SilenceMax)] = (options, entry) => options with { SilenceMax = Time(entry) },
         [nameof(CheckpointClientOptions.BusyPoll)] = (options, entry) => options with { BusyPoll = Time(entry) },
         [nameof(CheckpointClientOptions.WaitingCallsMax)] = (options, entry) => options with { WaitingCallsMax = (int)Number(entry, int.MaxValue) },
-        [nameof(CheckpointClientOptions.AnswerBytesMax)] = (options, entry) => options with { AnswerBytesMax = Number(entry, long.MaxValue) },
+        [nameof(CheckpointClientOptions.AnswerBytesMax)] = (options, entry) => options with { AnswerBytesMax = Size(entry) },
     };
 
     private static readonly Dictionary<string, Func<TlsOptions, IConfigurationSection, TlsOptions>> TlsReaders = new(StringComparer.OrdinalIgnoreCase)
@@ -54,29 +56,43 @@ internal static class CheckpointClientSection
         [nameof(TlsOptions.Key)] = (tls, entry) => tls with { Key = Text(entry) },
         [nameof(TlsOptions.Password)] = (tls, entry) => tls with { Password = Text(entry) },
         [nameof(TlsOptions.Authority)] = (tls, entry) => tls with { Authority = Text(entry) },
+        [nameof(TlsOptions.ServerName)] = (tls, entry) => tls with { ServerName = Text(entry) },
         [nameof(TlsOptions.ChecksHostName)] = (tls, entry) => tls with { ChecksHostName = Switch(entry) },
     };
 
     private static TlsOptions Apply(TlsOptions tls, IConfigurationSection entry) => TlsReaders.TryGetValue(entry.Key, out var reader)
-        ? reader(tls, entry)
+        ? (IsNull(entry) ? tls : reader(tls, entry))
         : throw new FormatException($"{entry.Key} is no option of Tls");
 
     private static CheckpointClientOptions Apply(IConfigurationSection entry, CheckpointClientOptions options)
     {
         if (Readers.TryGetValue(entry.Key, out var reader))
-            return reader(options, entry);
+            return IsNull(entry) ? options : reader(options, entry);
         if (entry.GetChildren().Any(child => Readers.ContainsKey(child.Key)))
             return options; // The section of a keyed client, which reads it itself.
 
         var near = Readers.Keys.FirstOrDefault(key => IsNear(key, entry.Key));
+        if (entry.Key.ToUpperInvariant() is "SSL" or "TSL" && entry.GetChildren().Any(child => TlsReaders.ContainsKey(child.Key)))
+            near = nameof(CheckpointClientOptions.Tls);
         if (near is null && entry.GetChildren().Any())
             return options; // A subsection of the application's own.
         throw new FormatException($"there is no such option{(near is null ? "" : $", did you mean {near}?")}");
     }
 
-    private static string[] Texts(IConfigurationSection entry) => entry.Value is null || entry.GetChildren().Any()
-        ? [.. entry.GetChildren().Select(Text)]
-        : throw new FormatException("must be a list");
+    /// <summary>JSON's null, and its empty object: the same as when the key is absent.</summary>
+    private static bool IsNull(IConfigurationSection entry) => entry.Value is null && !entry.GetChildren().Any();
+
+    private static TlsOptions? Tls(IConfigurationSection entry) => entry.Value is { Length: > 0 }
+        ? throw new FormatException("must be a section with Certificate, Key and Authority")
+        : entry.GetChildren().Any() ? entry.GetChildren().Aggregate(new TlsOptions { Certificate = "" }, Apply) : null;
+
+    /// <summary>A list, or one text with commas, as an environment variable has it. JSON's empty list comes as an empty text.</summary>
+    private static string[] Texts(IConfigurationSection entry) => (entry.Value, entry.GetChildren().Any()) switch
+    {
+        ({ Length: > 0 }, true) => throw new FormatException("one source gives it as a list and another as a single value: use one form in all of them"),
+        (_, true) => [.. entry.GetChildren().Select(item => Text(item).Trim())],
+        (var text, false) => text!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+    };
 
     private static string Text(IConfigurationSection entry) => entry.GetChildren().Any()
         ? throw new FormatException("must be a single value")
@@ -90,10 +106,16 @@ internal static class CheckpointClientSection
     private static bool Switch(IConfigurationSection entry) =>
         bool.TryParse(Text(entry), out var value) ? value : throw new FormatException($"{entry.Key} = '{entry.Value}' is neither true nor false");
 
-    private static TimeSpan Time(IConfigurationSection entry) =>
-        Text(entry) is var text && text.Contains(':') && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var time) // A bare number would be days.
-            ? time
-            : throw new FormatException($"'{text}' is no time span such as 00:00:02.5");
+    /// <summary>A bare number is refused: it would be days to .NET, and milliseconds to HOCON.</summary>
+    private static TimeSpan Time(IConfigurationSection entry) => Text(entry) switch
+    {
+        var text when text.Contains(':') && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var time) => time,
+        var text when Protocol.HoconUnits.Split(text) is (_, not "") && Protocol.HoconUnits.TryDuration(text, out var time) => time,
+        var text => throw new FormatException($"'{text}' is no time span such as 00:00:02.5"),
+    };
+
+    private static long Size(IConfigurationSection entry) =>
+        Protocol.HoconUnits.TryBytes(Text(entry), out var bytes) ? bytes : throw new FormatException($"'{entry.Value}' is no size such as 1048576 or 1 MiB");
 
     private static long Number(IConfigurationSection entry, long max) =>
         long.TryParse(Text(entry), CultureInfo.InvariantCulture, out var number) && number <= max && number >= -max

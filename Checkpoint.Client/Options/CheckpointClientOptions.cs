@@ -85,6 +85,10 @@ public sealed partial record CheckpointClientOptions
     /// <summary>HOCON laid over the own actor system's configuration, for example a log level. Unused with <see cref="ActorSystem"/>.</summary>
     public string Hocon { get; init => field = value ?? ""; } = "";
 
+    /// <summary>Whom it connects to. It leaves out <see cref="Hocon"/>, which may hold a password.</summary>
+    public override string ToString() =>
+        $"CheckpointClientOptions {{ Transport = {Transport}, SocketPath = {SocketPath}, ContactPoints = [{string.Join(", ", ContactPoints ?? [])}], ClientName = {ClientName}, Tls = {Tls} }}";
+
     /// <summary>Every fault in one message.</summary>
     /// <exception cref="ArgumentException">A value is outside the range that its property states.</exception>
     public void Validate()
@@ -120,7 +124,7 @@ public sealed partial record CheckpointClientOptions
         if (ContactPoints.Count > 64 || (ContactPoints.Count == 0 && Transport != ClientTransport.Socket))
             yield return $"ContactPoints has {ContactPoints.Count} entries, must have 1 to 64, each as 127.0.0.1:4711; or Transport = Socket, for the host of this machine";
         foreach (var contact in ContactPoints.Where(contact => ParseContact(contact) is null))
-            yield return $"ContactPoints: '{contact}' is not host:port";
+            yield return $"ContactPoints: '{Protocol.Passwords.Hidden(contact)}' is not host:port";
         if (!ClusterName.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_') || ClusterName.Length == 0)
             yield return $"ClusterName '{ClusterName}' must consist of letters, digits, - and _";
         if (System.Text.Encoding.UTF8.GetByteCount(ClientName) is 0 or > Protocol.SessionCodec.ClientNameMaxBytes)
@@ -129,7 +133,7 @@ public sealed partial record CheckpointClientOptions
             yield return $"ClientAddress '{ClientAddress}' is no host name or address";
         else if (IPAddress.TryParse(ClientAddress, out var any) && (any.Equals(IPAddress.Any) || any.Equals(IPAddress.IPv6Any)))
             yield return $"ClientAddress '{ClientAddress}' is no address that a host can answer to";
-        else if (ActorSystem is null && IsLoopback(ClientAddress) && ContactPoints.Any(contact => ParseContact(contact) is { } to && !IsLoopback(to.Host)))
+        else if (ActorSystem is null && IsLoopback(ClientAddress) && ContactPoints.Any(contact => ParseContact(contact) is { } to && !IsLoopback(to.Host) && !ResolvesToLoopback(to.Host)))
             yield return $"ClientAddress '{ClientAddress}' is loopback, but a contact point is not: name an address of this machine that the hosts reach";
         foreach (var fault in Range(nameof(ConnectTimeout), ConnectTimeout, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(10))
             .Concat(Range(nameof(CallTimeout), CallTimeout, TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10)))
@@ -143,8 +147,21 @@ public sealed partial record CheckpointClientOptions
             yield return $"AnswerBytesMax = {AnswerBytesMax}, must be {1 << 20} to {Array.MaxLength}";
         if (Tls is { Certificate.Length: 0 })
             yield return "Tls.Certificate is empty, must be a file";
-        if (Protocol.HoconText.Fault(Hocon) is { } open)
-            yield return $"Hocon, {open}";
+        if (HoconFault() is { } unread)
+            yield return unread;
+    }
+
+    private string? HoconFault()
+    {
+        try
+        {
+            new Protocol.HoconText().Read(Hocon, nameof(Hocon));
+            return null;
+        }
+        catch (Protocol.HoconException fault)
+        {
+            return fault.Message;
+        }
     }
 
     private static IEnumerable<string> Range(string name, TimeSpan value, TimeSpan min, TimeSpan max)
@@ -152,6 +169,8 @@ public sealed partial record CheckpointClientOptions
         if (value < min || value > max)
             yield return $"{name} = {value}, must be {min} to {max}";
     }
+
+    private static bool ResolvesToLoopback(string host) => Protocol.HostNames.AddressesOf(host).Any(IPAddress.IsLoopback);
 
     private static bool IsLoopback(string host) =>
         host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));

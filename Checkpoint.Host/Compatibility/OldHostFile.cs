@@ -1,7 +1,6 @@
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
-using Akka.Configuration.Hocon;
 using Checkpoint.Actors.Configuration;
 
 namespace Checkpoint.Host.Compatibility;
@@ -34,8 +33,7 @@ internal static class OldHostFile
         if (HoconLeaves.Switch(config, ShutdownHook) == true)
             warnings.Add($"{ShutdownHook} is ignored: the host handles signals itself");
 
-        var completed = HoconLeaves.Of([(ShutdownHook, "off")]).WithFallback(config).WithFallback(HoconLeaves.Of(OldDefaults(config)));
-        return completed.WithFallback(new Config(BuiltIn("host.conf")));
+        return HoconLeaves.Of([(ShutdownHook, "off")]).WithFallback(config).WithFallback(HoconLeaves.Of(OldDefaults(config)));
     }
 
     private static Config IgnoreSharding(Config config, List<string> warnings)
@@ -76,6 +74,4 @@ internal static class OldHostFile
 
         long Bytes(string key) => reader.Bytes(key, 0, long.MaxValue / 2);
     }
-
-    private static HoconRoot BuiltIn(string name) => Parser.Parse(CheckpointReference.Text(name), BuiltIn);
 }

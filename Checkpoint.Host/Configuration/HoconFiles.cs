@@ -1,62 +1,42 @@
 using Akka.Configuration;
-using Akka.Configuration.Hocon;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Configuration;
 
 /// <summary>
-/// Reads a configuration file and what it includes. An include is relative to the file that has it; where no such file is, host.conf and what it includes
-/// are those that are built in, so that a node's file can stand alone. Akka resolves <c>include</c>
-/// only through a callback, which does not know the including file, so that each file is parsed with a callback of its own.
+/// Reads a host's configuration and what it includes. An include is relative to the file that has it; where no such file is, host.conf and what it includes
+/// are those that are built in, so that a node's file can stand alone.
 /// </summary>
 public sealed class HoconFiles(List<string> faults)
 {
-    private const int DepthMax = 16;
+    /// <summary>What every host has where its file says nothing.</summary>
+    public static Config HostDefaults() => ConfigurationFactory.ParseString(Reader().Read("include classpath(\"host.conf\")", "host.conf"));
 
     /// <returns>The parsed text; empty, with a fault noted, when it cannot be read.</returns>
-    public Config Load(string path) => new(Parse(Path.GetFullPath(path), []));
+    public Config Load(string path) => Parsed(() => Reader().ReadFile(path));
 
-    private HoconRoot Parse(string path, string[] includedBy)
+    /// <inheritdoc cref="Load"/>
+    /// <param name="source">What a fault calls the text.</param>
+    public Config Parse(string text, string source) => Parsed(() => Reader().Read(text, source));
+
+    private static HoconText Reader() => new()
     {
-        if (includedBy.Contains(path) || includedBy.Length >= DepthMax)
-            return Faulty($"{path}: included in a circle or deeper than {DepthMax} files");
+        BuiltIn = name => CheckpointReference.HostFiles.Contains(name) || name == CheckpointReference.FileName ? CheckpointReference.Text(name) : null,
+        Defaults = [CheckpointReference.FileName, "host.conf"],
+        IsOwn = OwnKeys.IsBlock,
+    };
 
-        string text;
+    private Config Parsed(Func<string> read)
+    {
         try
         {
-            text = File.ReadAllText(path);
+            return ConfigurationFactory.ParseString(read());
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (HoconException fault)
         {
-            return Faulty($"{path}: {e.Message}{(includedBy.Length > 0 ? $" (included by {includedBy[^1]})" : "")}");
+            faults.Add(fault.Message);
+            return Config.Empty;
         }
-
-        if (HoconText.Fault(text) is { } fault)
-            return Faulty($"{path}, {fault}");
-
-        try
-        {
-            var directory = Path.GetDirectoryName(path)!;
-            return Parser.Parse(text, name => Include(name, directory, [.. includedBy, path]));
-        }
-        catch (Exception e) when (e is ConfigurationException or FormatException)
-        {
-            return Faulty($"{path}: {e.Message.ReplaceLineEndings(" ")}");
-        }
-    }
-
-    private HoconRoot Include(string name, string directory, string[] includedBy)
-    {
-        var path = Path.GetFullPath(name, directory);
-        return !File.Exists(path) && CheckpointReference.HostFiles.Contains(name) ? BuiltIn(name) : Parse(path, includedBy);
-    }
-
-    private static HoconRoot BuiltIn(string name) => Parser.Parse(CheckpointReference.Text(name), BuiltIn);
-
-    private HoconRoot Faulty(string fault)
-    {
-        faults.Add(fault);
-        return Parser.Parse("", null);
     }
 }

@@ -14,6 +14,7 @@ using Checkpoint.Actors.Replication;
 using Checkpoint.Host.Compatibility;
 using Checkpoint.Host.Journal;
 using Checkpoint.Host.Limits;
+using Checkpoint.Protocol;
 using Checkpoint.Transport;
 
 namespace Checkpoint.Host.Configuration;
@@ -58,12 +59,8 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     /// <param name="sources">The strongest first.</param>
     private static HostConfiguration Of(Config[] sources, ProcessLimits? process)
     {
-        List<string> faults = [.. sources.SelectMany(ConfigCircles.Of)];
-        if (faults.Count > 0)
-            throw new ConfigurationFaultsException(faults); // Whoever looks at all of it would never end.
-
-        List<string> warnings = [];
-        var own = OldHostFile.Translate(sources, faults, warnings);
+        List<string> faults = [], warnings = [];
+        var own = OldHostFile.Translate(sources, faults, warnings).WithFallback(HoconFiles.HostDefaults());
         var whole = own.WithFallback(CheckpointReference.Defaults());
         OwnKeys.Check(own, faults);
         var reader = new OptionsReader(whole, faults);
@@ -71,7 +68,11 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         var node = NodeOf(options, reader);
         AkkaKeys.Check(own, faults);
         AkkaRules.Check(own, JournalPlugins, faults);
+        AkkaRules.CheckConfigLog(own, options.Journal.ConnectionString, faults);
+        TlsRules.WarnIfUnused(own, warnings);
         NetworkRules.Check(own, options, faults);
+        if (faults.Count == 0 && NetworkRules.Listening(own, options, faults, warnings) is { } listening)
+            whole = listening.WithFallback(whole);
         if (faults.Count > 0)
             throw new ConfigurationFaultsException([.. faults.Select(fault => OldTransportKeys.NameOldKey(fault, own))]);
 
@@ -146,5 +147,5 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         return $"{SocketTransport.Section} {{\nrole = host\nsecret-file = {Quoted(options.SecretFile)}\n{tls}}}";
     }
 
-    private static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+    private static string Quoted(string text) => HoconText.Quoted(text);
 }

@@ -107,7 +107,16 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
             return "";
         }
 
-        PostgreSqlRules.Check(reader, connectionString);
+        try
+        {
+            connectionString = LibpqString.ForNpgsql(connectionString);
+            PostgreSqlRules.Check(reader, connectionString);
+        }
+        catch (FormatException fault)
+        {
+            reader.Fault("journal.connection-string", fault.Message);
+        }
+
         return reader.IsFaulty("journal.connection-string") ? "" : WithServerOptions(Before + connectionString.TrimEnd().TrimEnd(';') + After + Primary(connectionString));
     }
 

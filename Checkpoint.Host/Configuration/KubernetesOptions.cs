@@ -1,5 +1,6 @@
 using System.Globalization;
 using Checkpoint.Actors.Configuration;
+using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Host.Configuration;
 
@@ -44,13 +45,13 @@ public sealed record KubernetesOptions(Uri Server, string Namespace, string Conf
     {
         try
         {
-            foreach (var file in (string[])["token", "ca.crt"])
-                File.OpenHandle(Path.Combine(account, file)).Dispose();
-            if (File.ReadAllText(Path.Combine(account, "namespace")).Trim() is var name && IsName(name))
+            File.OpenHandle(Path.Combine(account, "token")).Dispose();
+            CredentialFile.Read(Path.Combine(account, "ca.crt"), "authority").Certificates(password: "");
+            if (AsciiText.Of(File.ReadAllBytes(Path.Combine(account, "namespace"))).Trim() is var name && IsName(name))
                 return name;
             reader.Fault(AccountKey, $"= {account}, has no name in its file namespace");
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or TlsException)
         {
             reader.Fault(AccountKey, $"= {account}, needs the files token, ca.crt and namespace, which a pod gets with automountServiceAccountToken: {e.Message}");
         }

@@ -15,6 +15,8 @@ public static class NetworkRules
     private const string Enabled = "akka.remote.enabled-transports";
     public const string Seeds = "akka.cluster.seed-nodes";
 
+    private static readonly IPAddress DebianOwnName = IPAddress.Parse("127.0.1.1");
+
     /// <summary>Keys of the transport that the host sets itself, and from what.</summary>
     private static readonly (string Key, string From)[] Derived =
     [
@@ -28,6 +30,26 @@ public static class NetworkRules
         CheckAddresses(reader, options);
         CheckTransport(config, faults);
         CheckSeeds(config, options, faults);
+    }
+
+    /// <summary>
+    /// Debian's /etc/hosts gives the machine's own name the address 127.0.1.1. Other machines reach that name at another address, which this one cannot know.
+    /// </summary>
+    /// <returns>Settings that make the host listen on all addresses; null when it need not.</returns>
+    public static Config? Listening(Config config, HostOptions options, List<string> faults, List<string> warnings)
+    {
+        var (hostname, announced) = (config.GetString($"{Transport}.hostname"), config.GetString($"{Transport}.public-hostname", ""));
+        if (IsLoopback(hostname) || HostNames.AddressesOf(hostname) is not [var first, ..] || !IPAddress.IsLoopback(first))
+            return null;
+        var hasOtherMachines = config.GetStringList(Seeds).Select(seed => Address.Parse(seed).Host!).Any(seed => !IsOnThisMachine(seed));
+        var cause = $"{Transport}.hostname = {hostname}, is {first} on this machine (see /etc/hosts), which no other machine reaches";
+        if (options.Tls is null && hasOtherMachines)
+            faults.Add($"{cause}: set it to the address to listen on, and {Transport}.public-hostname = {hostname}");
+        if (options.Tls is null || !(hasOtherMachines || first.Equals(DebianOwnName)))
+            return null;
+        warnings.Add($"{cause}, so the host listens on all addresses. To listen on one, set it to that address, and {Transport}.public-hostname = {hostname}");
+        return ConfigurationFactory.ParseString(
+            $"{Transport}.hostname = \"{IPAddress.Any}\"\n{Transport}.public-hostname = {HoconText.Quoted(string.IsNullOrEmpty(announced) ? hostname : announced)}");
     }
 
     /// <summary>Akka binds to hostname and port; public-hostname and public-port, when set, are what the others are told.</summary>
@@ -97,24 +119,14 @@ public static class NetworkRules
                 faults.Add($"{Seeds}: {seed} must begin with {scheme}:// when checkpoint.tls.enabled is {(tls ? "on" : "off")}");
             else if (IsAny(address.Host!))
                 faults.Add($"{Seeds}: {seed} is no address that a host can be reached at");
-            else if (options.Journal.IsSqlite && !IsLoopback(address.Host!))
+            else if (options.Journal.IsSqlite && !IsLoopback(address.Host!) && !HostNames.AddressesOf(address.Host!).Any(IPAddress.IsLoopback))
                 faults.Add($"{Seeds}: {seed} is on another machine, which cannot share a SQLite journal: set checkpoint.journal.kind = postgresql, etcd or kubernetes");
             else if (IsLoopback(own) && !IsLoopback(address.Host!) && !IsOnThisMachine(address.Host!))
                 faults.Add($"{Seeds}: {seed} is on another machine, which cannot reach this host at {own}: set {Transport}.hostname to an address that it can reach");
         }
     }
 
-    private static bool IsOnThisMachine(string host)
-    {
-        try
-        {
-            return Dns.GetHostAddresses(host.Trim('[', ']')).Any(KernelProbe.IsOnThisMachine);
-        }
-        catch (System.Net.Sockets.SocketException)
-        {
-            return false; // A name that this machine does not know is none of its own.
-        }
-    }
+    private static bool IsOnThisMachine(string host) => HostNames.AddressesOf(host).Any(KernelProbe.IsOnThisMachine);
 
     private static bool IsAny(string host) =>
         IPAddress.TryParse(host.Trim('[', ']'), out var address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any));

@@ -23,8 +23,15 @@ internal static class PathRules
             return "";
         }
 
-        var path = Path.GetFullPath(text, directory);
-        if (Fault(path) is { } fault)
+        if (text.Contains("-----BEGIN ", StringComparison.Ordinal))
+        {
+            reader.Fault(key, "is PEM text, and must be the path of a file");
+            return "";
+        }
+
+        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+        var path = Path.GetFullPath(IsInHome(text) && home.Length > 0 ? home + text[1..] : text, directory);
+        if ((Misspelt(text, home, directory) ?? Fault(path)) is { } fault)
             reader.Fault(key, $"= {text}, {fault}");
         return path;
     }
@@ -58,6 +65,21 @@ internal static class PathRules
             reader.Fault(key, $"= {text}, is a file, must be a directory");
         return path;
     }
+
+    private static bool IsInHome(string text) => text is "~" or ['~', '/', ..];
+
+    /// <summary>What a shell would have understood, and would here become the name of a folder.</summary>
+    private static string? Misspelt(string text, string home, string directory) => text switch
+    {
+        ['~', ..] when !IsInHome(text) || home.Length == 0 => "begins with ~, and that home directory is not known: write the whole path",
+        ['~', ..] when Directory.Exists(Path.Combine(directory, "~")) =>
+            $"may mean {home} or the folder {Path.Combine(directory, "~")}, which an earlier release made of it: write the whole path",
+        ['\'' or '"' or '“' or '‘', ..] => "begins with a quote, which would be a part of its name: remove it",
+        ['$', ..] or [.., ';'] when !Path.Exists(Path.GetFullPath(text, directory)) => text[0] == '$'
+            ? "begins with $, which is no variable inside quotes: write ${NAME}\"/rest\""
+            : "ends with ';', which would be a part of its name: remove it",
+        _ => null,
+    };
 
     private static string? Fault(string path)
     {

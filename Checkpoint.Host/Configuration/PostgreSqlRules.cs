@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Protocol;
 using Npgsql;
@@ -32,7 +33,7 @@ internal static class PostgreSqlRules
         }
         catch (Exception e) when (e is ArgumentException or FormatException or InvalidCastException or OverflowException or KeyNotFoundException)
         {
-            reader.Fault(Key, $"is not understood: {Words(e)}");
+            reader.Fault(Key, $"is not understood: {(MayShowPassword(e, text) ? "what follows the password cannot be read. Put a password with ';' in single quotes" : Words(e))}");
             return;
         }
 
@@ -55,6 +56,8 @@ internal static class PostgreSqlRules
     {
         if (string.IsNullOrWhiteSpace(builder.Host))
             yield return "names no Host";
+        else if (builder.Host.Contains('=') || builder.Host.LastIndexOf('@') > 0)
+            yield return "has a Host with '=' or '@' in it: put ';' between keywords, and give Username and Password as keywords";
         else
         {
             foreach (var fault in builder.Host.Split(',').Select(host => HostFault(host.Trim(), builder.Port)).OfType<string>())
@@ -126,6 +129,11 @@ internal static class PostgreSqlRules
             return Words(e);
         }
     }
+
+    /// <summary>Npgsql names a keyword that it does not know, and the rest of a password with a semicolon looks like one.</summary>
+    private static bool MayShowPassword(Exception e, string text) =>
+        e is ArgumentException { ParamName: { } keyword } && Regex.IsMatch(
+            text, $@"(password|pwd|psw)\s*=[^;]*;+\s*{Regex.Escape(keyword)}", RegexOptions.IgnoreCase);
 
     private static string Words(Exception e) => e.Message.ReplaceLineEndings(" ");
 }

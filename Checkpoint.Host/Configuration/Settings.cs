@@ -6,42 +6,26 @@ namespace Checkpoint.Host.Configuration;
 /// <summary>The command line's <c>--set key=value</c>: each overrides the file.</summary>
 public static class Settings
 {
-    /// <summary>A value that begins with <c>[</c>, <c>{</c> or a quote is HOCON; any other is taken as it stands.</summary>
+    /// <summary>A value that begins with <c>[</c>, <c>{</c> or a quote is HOCON; any other is taken as it stands. No fault repeats a value, which may be a password.</summary>
     public static Config Parse(IEnumerable<string> settings, List<string> faults)
     {
         var config = Config.Empty;
-        foreach (var setting in settings)
+        foreach (var (index, setting) in settings.Index())
         {
             var split = setting.IndexOf('=');
-            if (split <= 0 || setting[..split].Any(c => char.IsWhiteSpace(c) || c is '{' or '}' or '#' or '$' or '[' or ']') || setting[..split].Split('.').Contains(""))
+            var key = setting[..Math.Max(split, 0)].Trim();
+            if (key.Any(c => char.IsWhiteSpace(c) || c is '{' or '}' or '#' or '$' or '[' or ']' or ':' or '+') || key.Split('.').Contains(""))
             {
-                faults.Add($"--set {setting}: expected key=value");
+                faults.Add($"--set number {index + 1}: expected key=value");
                 continue;
             }
 
-            var (key, value) = (setting[..split], setting[(split + 1)..]);
-            var hocon = value.Length > 0 && value[0] is '[' or '{' or '"'
-                ? value
-                : $"\"{value.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
-            if (HoconText.Fault($"{key} = {hocon}") is { } fault)
-                faults.Add($"--set {setting}: {fault}");
-            else
-                config = Parse(setting, $"{key} = {hocon}", faults).WithFallback(config);
+            var value = key.Length < split ? setting[(split + 1)..].TrimStart() : setting[(split + 1)..];
+            var hocon = value is ['[' or '{' or '"', ..] ? value : HoconText.Quoted(value);
+            if (new HoconFiles(faults).Parse($"{key} = {hocon}", $"--set {key}") is { IsEmpty: false } one)
+                config = one.WithFallback(config);
         }
 
         return config;
-    }
-
-    private static Config Parse(string setting, string hocon, List<string> faults)
-    {
-        try
-        {
-            return ConfigurationFactory.ParseString(hocon);
-        }
-        catch (Exception e) when (e is ConfigurationException or FormatException)
-        {
-            faults.Add($"--set {setting}: {e.Message.ReplaceLineEndings(" ")}");
-            return Config.Empty;
-        }
     }
 }

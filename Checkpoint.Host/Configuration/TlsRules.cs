@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Transport.Tls;
 
@@ -27,9 +28,16 @@ internal static class TlsRules
             return null;
         if (options.Certificate.Length == 0)
             reader.Fault(Certificate, "must be set with checkpoint.tls.enabled = on");
-        else if (new[] { Certificate, "tls.key", "tls.authority" }.Count(key => !IsThere(reader, key, directory)) == 0)
+        else if (IsThere(reader, Certificate, options.Certificate) & IsThere(reader, "tls.key", options.Key) & IsThere(reader, "tls.authority", options.Authority))
             Judge(reader, options);
         return options;
+    }
+
+    /// <summary>A file that names a certificate and forgets the switch would run without TLS.</summary>
+    public static void WarnIfUnused(Config own, List<string> warnings)
+    {
+        if (own.GetValue($"{OptionsReader.Block}.tls.enabled") is null && own.GetString($"{OptionsReader.Block}.{Certificate}", "") is { Length: > 0 })
+            warnings.Add("checkpoint.tls.certificate is set, but hosts and clients do not use TLS: set checkpoint.tls.enabled to on, or to off if that is meant");
     }
 
     /// <summary>The others refuse a host whose certificate is for another name.</summary>
@@ -49,12 +57,12 @@ internal static class TlsRules
         }
     }
 
-    private static bool IsThere(OptionsReader reader, string key, string directory)
+    private static bool IsThere(OptionsReader reader, string key, string path)
     {
         var text = reader.Text(key);
         if (reader.IsFaulty(key))
             return false;
-        if (text.Length == 0 || File.Exists(Path.GetFullPath(text, directory)))
+        if (text.Length == 0 || File.Exists(path))
             return true;
         reader.Fault(key, $"= {text}, there is no such file");
         return false;
@@ -69,7 +77,7 @@ internal static class TlsRules
         }
         catch (TlsException e)
         {
-            reader.Fault(Certificate, $"= {options.Certificate}, cannot be used: {e.Message}");
+            reader.Fault($"tls.{e.Setting}", e.Setting == "password" ? $"does not fit: {e.Message}" : $"= {reader.Text($"tls.{e.Setting}")}, cannot be used: {e.Message}");
         }
     }
 }

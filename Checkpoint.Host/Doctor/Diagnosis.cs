@@ -24,6 +24,7 @@ public sealed class Diagnosis(Func<ProcessLimits?, HostConfiguration> load, Time
         }
 
         List<Finding> findings = [.. DiskFindings.Of(configuration.Options)];
+        findings.AddRange(StartFiles.Faults(configuration).Select(fault => new Finding(fault, "correct that file, or name another one in the configuration")));
         if (!DataDirectory.IsTaken(configuration.Options.DataDirectory)) // It has its ports, and says itself what its process may have.
         {
             findings.AddRange(Limits());

@@ -7,12 +7,13 @@ using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Sessions;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Protocol;
+using Checkpoint.Transport;
 using Checkpoint.Transport.Links;
 
 namespace Checkpoint.Host.Gateway;
 
 /// <summary>
-/// The Unix socket for the programs of this machine, and the TCP endpoint for those of others. At the socket one thread accepts and hears Hellos, at the
+/// The Unix socket for the programs of this machine, and the TCP endpoint or the remoting port for those of others. At the socket one thread accepts and hears Hellos, at the
 /// endpoint each connection has its own; a client that has said Hello gets a Session (<see cref="GatewayClient"/>).
 /// <code>
 ///   accepted --peer may not--> closed
@@ -48,6 +49,7 @@ public sealed class GatewayServer : IDisposable
     private readonly ManualResetEventSlim _stopping = new();
     private readonly SpareDescriptor _spare = new();
     private ThreadSockets? _endpoint;
+    private ThreadSockets? _remoting;
     private CallTimes? _calls;
 
     private GatewayServer(
@@ -90,7 +92,10 @@ public sealed class GatewayServer : IDisposable
         server._listener.Listen(512);
         server._thread.Start();
         server._endpoint = endpoint;
-        endpoint?.Accept(server.HearRemote, (_, heard) => server.Greet(heard.Stranger, heard.Hello));
+        if (options.Endpoint is not (null or "off"))
+            server._remoting = SocketTransport.Of(system)?.ShareRemotingPort("client");
+        foreach (var port in new[] { endpoint, server._remoting })
+            port?.Accept(server.HearRemote, (_, heard) => server.Greet(heard.Stranger, heard.Hello));
         return server;
     }
 
@@ -113,6 +118,7 @@ public sealed class GatewayServer : IDisposable
             return;
         _stopping.Set();
         _endpoint?.Dispose();
+        _remoting?.Dispose();
         _thread.Join();
         _listener.Dispose();
         File.Delete(_options.SocketPath);

@@ -35,7 +35,9 @@ internal sealed class Stranger(ThreadSocket connection, PeerIdentity peer, long 
     /// <exception cref="SocketException">The connection failed.</exception>
     public SessionProtocol.Hello? Receive()
     {
-        var bytes = connection.Stream.Read(_buffer.AsSpan(_filled));
+        if (_filled == 0 && !connection.Heard.TryCopyTo(_buffer))
+            throw new WireFormatException($"{connection.Heard.Length} bytes came before the welcome");
+        var bytes = _filled == 0 && !connection.Heard.IsEmpty ? connection.Heard.Length : connection.Stream.Read(_buffer.AsSpan(_filled));
         if (bytes == 0)
             throw new WireFormatException("the connection ended before its Hello");
         _filled += bytes;

@@ -72,6 +72,8 @@ public static class HostMetrics
         new("checkpoint_journal_away", Gauge, "", "1 when the last attempt at the journal failed.",
             reading => reading.Agent is { } agent ? [new Sample(agent.JournalAway ? 1 : 0, "")] : reading.AwaitsJournal ? [new Sample(1, "")] : []),
         OfCounters("checkpoint_journal_write_seconds", Histogram, "s", "Writes of what exists to the journal.", counters => OfSpread(counters.JournalWrites.Read())),
+        new("checkpoint_certificate_expiry_timestamp_seconds", Gauge, "s", "When this host's certificate or its authority expires, in seconds since 1970 UTC; 0: it has no TLS.",
+            reading => reading.Counters is null ? [] : [new Sample(reading.CertificateExpires?.ToUnixTimeSeconds() ?? 0, "")]),
         new("checkpoint_build_info", Gauge, "", "1; the label says which release this host is of.", _ => [new Sample(1, "", new KeyValuePair<string, object?>("version", NodeOptions.Release))]),
         new("process_resident_memory_bytes", Gauge, "By", "Memory of the process.", _ => [new Sample(Environment.WorkingSet, "")]),
         new("process_cpu_seconds_total", Counter, "s", "Processor time of the process.", _ => [new Sample(Environment.CpuUsage.TotalTime.TotalSeconds, "")]),

@@ -4,6 +4,7 @@ using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Host.Metrics;
 using Checkpoint.Protocol;
+using Checkpoint.Transport;
 
 namespace Checkpoint.Host.Lifecycle;
 
@@ -64,7 +65,11 @@ public sealed class HostState(TimeProvider clock)
         : "serving";
 
     /// <summary>For metrics.</summary>
-    public HostReading Read() => new(Figures(), _node?.Services.Counters) { AwaitsJournal = _awaitsJournal };
+    public HostReading Read() => new(Figures(), _node?.Services.Counters)
+    {
+        AwaitsJournal = _awaitsJournal,
+        CertificateExpires = _node is { } node ? SocketTransport.Of(node.System)?.Tls?.Current.Expires : null,
+    };
 
     /// <returns>Null while there is no agent, or when it is silent.</returns>
     private ReplicaAgentProtocol.AgentFigures? Figures()

@@ -28,4 +28,7 @@ public sealed record HostReading(ReplicaAgentProtocol.AgentFigures? Agent, HostC
 {
     /// <summary>The host has no agent yet because the journal does not work.</summary>
     public bool AwaitsJournal { get; init; }
+
+    /// <summary>Null: the host has no TLS, or has not started.</summary>
+    public DateTimeOffset? CertificateExpires { get; init; }
 }

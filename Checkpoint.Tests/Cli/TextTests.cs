@@ -55,7 +55,7 @@ public sealed class TextTests
     [InlineData("")]
     [InlineData("k")]
     [InlineData("-4")]
-    [InlineData("1.5M")]
+    [InlineData("1.5")]
     [InlineData("4kk")]
     [InlineData("99999999999G")]
     public void No_size(string text)

@@ -21,7 +21,7 @@ public sealed class ClientHostingTests
     [Fact(DisplayName = "Wrong options stop the application's start: unreadable keys, and values out of range, in one message")]
     public async Task Wrong_options()
     {
-        var builder = Application(("Checkpoint:ContactPoints", "127.0.0.1:1"), ("Checkpoint:CalTimeout", "00:00:03"), ("Checkpoint:waitingcallsmax", "0"));
+        var builder = Application(("Checkpoint:ContactPoints", "127.0.0.1:1"), ("Checkpoint:ContactPoints:0", "127.0.0.1:2"), ("Checkpoint:CalTimeout", "00:00:03"), ("Checkpoint:waitingcallsmax", "0"));
         builder.AddCheckpointClient();
         using var application = builder.Build();
 
@@ -29,7 +29,7 @@ public sealed class ClientHostingTests
         Assert.Equal(
             [
                 "Checkpoint:CalTimeout: there is no such option, did you mean CallTimeout?",
-                "Checkpoint:ContactPoints: must be a list",
+                "Checkpoint:ContactPoints: one source gives it as a list and another as a single value: use one form in all of them",
                 "Checkpoint: WaitingCallsMax = 0, must be 1 to 1,000,000",
             ],
             fault.Failures);

@@ -1,5 +1,7 @@
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using Checkpoint.Transport.Secrets;
 
 namespace Checkpoint.Tests.Transport;
@@ -24,7 +26,7 @@ public sealed class SecretTests : IDisposable
             SecretHandshake.AsClientAsync(pair.Left, secret, Role.Client, Port, default),
             SecretHandshake.AsServerAsync(pair.Right, secret, Role.Host, Port, default));
 
-        Assert.Equal([Role.Host, Role.Client], roles);
+        Assert.Equal([Role.Host, Role.Client], roles.Select(side => side.Peer));
         await pair.Left.WriteAsync(new byte[] { 7 });
         Assert.Equal(7, pair.Right.ReadByte());
     }
@@ -40,19 +42,55 @@ public sealed class SecretTests : IDisposable
 
         Assert.Equal("the other side has another secret", refused.Message);
         var broken = await Assert.ThrowsAsync<AuthenticationException>(() => accepting);
-        Assert.Equal("the other side broke off before both had proved the secret", broken.Message);
+        Assert.Equal("the other side has another secret", broken.Message);
     }
 
-    [Fact(DisplayName = "Who passes the words on from another port is found out by who connected")]
+    [Fact(DisplayName = "Through another port the two go on in a tunnel, which who is in between cannot read")]
     public async Task Passed_on()
     {
         using var pair = await StreamsAsync();
-        var accepting = SecretHandshake.AsServerAsync(pair.Right, Secret(1), Role.Host, Port, default);
 
-        await Assert.ThrowsAsync<AuthenticationException>(() => SecretHandshake.AsClientAsync(pair.Left, Secret(1), Role.Client, Port + 1, default));
-        await pair.Left.DisposeAsync();
+        var sides = await Task.WhenAll(
+            SecretHandshake.AsClientAsync(pair.Left, Secret(1), Role.Client, Port + 1, default),
+            SecretHandshake.AsServerAsync(pair.Right, Secret(1), Role.Host, Port, default));
 
+        Assert.All(sides, side => Assert.True(side.Stream is SslStream { IsEncrypted: true }));
+        await sides[0].Stream.WriteAsync(new byte[] { 7 });
+        Assert.Equal(7, sides[1].Stream.ReadByte());
+    }
+
+    [Fact(DisplayName = "Who is in between and opens the tunnel is found out, although it passes every proof on")]
+    public async Task Opened_tunnel()
+    {
+        using var near = await StreamsAsync();
+        using var far = await StreamsAsync();
+        var connecting = SecretHandshake.AsClientAsync(near.Left, Secret(1), Role.Client, Port + 1, default);
+        var accepting = SecretHandshake.AsServerAsync(far.Right, Secret(1), Role.Host, Port, default);
+        var own = Inputs.Issued.Root();
+
+        await PassRoundAsync(near.Right, far.Left);
+        await using var toClient = new SslStream(near.Right);
+        await toClient.AuthenticateAsServerAsync(own.Certificate.CopyWithPrivateKey(own.Key));
+        await PassRoundAsync(toClient, (await Tunnel.AsClientAsync(far.Left, default)).Tunnel);
+
+        await Assert.ThrowsAsync<AuthenticationException>(() => connecting);
         await Assert.ThrowsAsync<AuthenticationException>(() => accepting);
+    }
+
+    [Fact(DisplayName = "A proof that was recorded is good for no other connection")]
+    public async Task Replay()
+    {
+        using var near = await StreamsAsync();
+        using var far = await StreamsAsync();
+        using var later = await StreamsAsync();
+        _ = SecretHandshake.AsClientAsync(near.Left, Secret(1), Role.Client, Port, default);
+        var first = SecretHandshake.AsServerAsync(far.Right, Secret(1), Role.Host, Port, default);
+        var recorded = await PassRoundAsync(near.Right, far.Left);
+        Assert.Equal(Role.Client, (await first).Peer);
+
+        await later.Left.WriteAsync(recorded);
+
+        await Assert.ThrowsAsync<AuthenticationException>(() => SecretHandshake.AsServerAsync(later.Right, Secret(1), Role.Host, Port, default));
     }
 
     [Fact(DisplayName = "Sending back what came proves nothing")]
@@ -63,7 +101,7 @@ public sealed class SecretTests : IDisposable
         var hello = new byte[38];
         await pair.Right.ReadExactlyAsync(hello);
 
-        await pair.Right.WriteAsync((byte[])[.. hello, .. hello[..32]]);
+        await pair.Right.WriteAsync((byte[])[.. hello, .. hello[..32], .. new byte[64]]);
 
         await Assert.ThrowsAsync<AuthenticationException>(() => connecting);
     }
@@ -108,6 +146,20 @@ public sealed class SecretTests : IDisposable
 
         Assert.StartsWith(File, fault.Message, StringComparison.Ordinal);
         Assert.Contains(why, fault.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Passes on a hello, its answer and the proof.</summary>
+    /// <returns>What the client has said.</returns>
+    private static async Task<byte[]> PassRoundAsync(Stream client, Stream server)
+    {
+        var (hello, answer, proof) = (new byte[38], new byte[70], new byte[32]);
+        foreach (var (from, to, words) in new[] { (client, server, hello), (server, client, answer), (client, server, proof) })
+        {
+            await from.ReadExactlyAsync(words);
+            await to.WriteAsync(words);
+        }
+
+        return [.. hello, .. proof];
     }
 
     private static SharedSecret Secret(byte value) => new(Enumerable.Repeat(value, SharedSecret.Bytes).ToArray());

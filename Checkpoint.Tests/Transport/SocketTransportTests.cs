@@ -202,7 +202,7 @@ public sealed class SocketTransportTests : IDisposable
 
         Assert.Contains("the other side has another secret", await other.WarningAsync($"connecting to {host.Address.Host}:{host.Address.Port} failed"), StringComparison.Ordinal);
         await host.WarningAsync("was refused: the other side gives no proof of the secret");
-        await host.WarningAsync("was refused: the other side broke off before both had proved the secret");
+        await host.WarningAsync("was refused: the other side has another secret");
         Assert.True(File.Exists(file));
         Assert.Contains("nowhere", Innermost(() => RemoteSystem.OfOwn(With("nowhere", "client"))).Message, StringComparison.Ordinal);
     }

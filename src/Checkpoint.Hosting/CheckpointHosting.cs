@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -20,7 +21,7 @@ public static class CheckpointHosting
     public static IHostApplicationBuilder AddCheckpointHost(this IHostApplicationBuilder builder, Action<CheckpointHostOptions>? configure = null)
     {
         builder.Services.AddOptions<CheckpointHostOptions>()
-            .BindConfiguration(SectionName, binder => binder.ErrorOnUnknownConfiguration = true)
+            .Configure<IConfiguration>((options, configuration) => CheckpointHostSection.Bind(configuration.GetSection(SectionName), options))
             .Configure(configure ?? (_ => { }));
         builder.Services.AddSingleton<CheckpointHostService>();
         builder.Services.AddHostedService(services => services.GetRequiredService<CheckpointHostService>());

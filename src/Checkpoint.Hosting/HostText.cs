@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
-using Akka.Configuration.Hocon;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Limits;
@@ -28,16 +27,14 @@ internal static class HostText
     public static HostConfiguration Read(CheckpointHostOptions options, string directory)
     {
         List<string> faults = [];
-        if (HoconText.Fault(options.Hocon) is { } fault)
-            throw new ConfigurationFaultsException([$"Hocon, {fault}"]);
-        var told = Parse(options.Hocon, faults);
+        var told = new HoconFiles(faults).Parse(options.Hocon, nameof(options.Hocon));
         var hasTls = new OptionsReader(told.WithFallback(CheckpointReference.Defaults()), faults).Switch("tls.enabled");
         if (faults.Count > 0)
             throw new ConfigurationFaultsException(faults);
         var isSqlite = told.GetString("checkpoint.journal.kind", "sqlite") is not ("postgresql" or "etcd" or "kubernetes");
         if (isSqlite && !told.HasPath("checkpoint.journal.file") && SeedsFault(options, told) is { } alone)
             throw new ConfigurationFaultsException([$"{alone}: give all hosts the same checkpoint.journal.file and checkpoint.secret-file in Hocon, or a PostgreSQL journal and TLS"]);
-        var own = told.WithFallback(ConfigurationFactory.ParseString(TextOf(options, directory, hasTls, isSqlite))).WithFallback(Embedded("host.conf"));
+        var own = told.WithFallback(ConfigurationFactory.ParseString(TextOf(options, directory, hasTls, isSqlite)));
         var configuration = HostConfiguration.From(own, ProcessLimits.Measure());
         return configuration with
         {
@@ -89,25 +86,5 @@ internal static class HostText
             """;
     }
 
-    private static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
-
-    private static Config Parse(string text, List<string> faults)
-    {
-        try
-        {
-            return ConfigurationFactory.ParseString(text);
-        }
-        catch (Exception e) when (e is ConfigurationException or FormatException)
-        {
-            faults.Add($"Hocon: {e.Message.ReplaceLineEndings(" ")}");
-            return Config.Empty;
-        }
-    }
-
-    private static Config Embedded(string file)
-    {
-        return new Config(Of(file));
-
-        static HoconRoot Of(string name) => Parser.Parse(CheckpointReference.Text(name), Of);
-    }
+    private static string Quoted(string text) => HoconText.Quoted(text);
 }

@@ -33,9 +33,6 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     /// <summary>Where its keys stand; <c>akka.remote.enabled-transports</c> names it.</summary>
     public const string Section = SocketTransportOptions.Section;
 
-    /// <summary>Other names of systems that are remembered.</summary>
-    private const int OwnNamesMax = 1024;
-
     /// <summary>Beside those of accepted connections: for the listeners, and for connections to other systems.</summary>
     private const int OutboundThreadsMax = 1024;
 
@@ -57,7 +54,8 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource<IAssociationEventListener> _listenerPromise = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<SocketAssociation, Task> _associations = new(ReferenceEqualityComparer.Instance); // Akka's compare by address.
-    private readonly ConcurrentDictionary<(string Host, int Port), (string Host, int Port)> _ownNames = new();
+    private readonly PeerNames _names = new();
+    private readonly Reception _reception;
     private readonly Lock _starting = new();
     private Listener? _listener;
     private Address? _local;
@@ -78,14 +76,15 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         _rules = system.Settings.Setup.Get<InboundRules>() is { HasValue: true } rules ? rules.Value : null;
         _lines = new OncePerMinute(_clock);
         _handshakes = new Handshakes(_options.Connections.HandshakesMax, _options.Connections.HandshakeTimeout, _clock);
-        Tls = _options.Tls is null ? null : new TlsSource(_options.Tls);
+        Tls = _options.Tls is null ? null : new TlsSource(_options.Tls, Say);
         _security = new Security(Tls, Secret(_options), _options.Role);
+        _reception = new Reception(_security, _options.Connections, _threads, _clock);
         SchemeIdentifier = Tls is null ? "tcp" : "ssl.tcp";
         MaximumPayloadBytes = _options.Connections.FrameMaxBytes;
         Running.AddOrUpdate(system, this);
     }
 
-    /// <summary>Null: plain. <see cref="TlsSource.Reload"/> has new connections use the files as they are then.</summary>
+    /// <summary>Null: plain.</summary>
     public TlsSource? Tls { get; }
 
     /// <summary>Whether it has a secret or a certificate to show.</summary>
@@ -124,6 +123,10 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         return new ThreadSockets(new Listener(new IPEndPoint(addresses[0], port), _clock, _threads), _security, _options.Connections, _clock, kind, Say);
     }
 
+    /// <summary>Connections to the remoting port that begin with the gateway's preamble.</summary>
+    /// <param name="kind">What connects there, for the log.</param>
+    public ThreadSockets ShareRemotingPort(string kind) => _reception.Gateway = new ThreadSockets(null, _security, _options.Connections, _clock, kind, Say);
+
     /// <summary>To such a port of another system. Blocks until both sides know each other.</summary>
     /// <param name="limit">For that, and for all that is read and written until <see cref="ThreadSocket.EndLimit"/>.</param>
     /// <exception cref="Exception">Of <see cref="ThreadSocket.Ends"/>: there is no connection.</exception>
@@ -159,7 +162,10 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
 
     /// <summary>The address that the system at <paramref name="remote"/> gave as its own when it was last connected to. Akka delivers only to that one.</summary>
     public Address OwnNameOf(Address remote) =>
-        _ownNames.TryGetValue((remote.Host ?? "", remote.Port ?? 0), out var own) ? remote.WithHost(own.Host).WithPort(own.Port) : remote;
+        (remote.Host, remote.Port) is ({ } host, { } port) && _names.OwnNameOf((host, port)) is var own ? remote.WithHost(own.Host).WithPort(own.Port) : remote;
+
+    /// <summary>The alias or forwarded port by which a client reaches the system of that name; null when it connects to the name itself.</summary>
+    public (string Host, int Port)? RouteTo(string host, int port) => _options.Role == Role.Client ? _names.RouteTo((host, port)) : null;
 
     /// <exception cref="InvalidAssociationException">Without an inner exception: Akka would log its whole stack at each attempt.</exception>
     public override Task<AssociationHandle> Associate(Address remote) => _threads?.RunAsync(() => AssociateAsync(remote)).Unwrap() ?? AssociateAsync(remote);
@@ -205,12 +211,13 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     {
         if (_local is not { } local || remote.Host is not { } host || remote.Port is not { } port)
             throw new InvalidAssociationException($"{remote} is no address that can be connected to");
+        (host, port) = RouteTo(host, port) ?? (host, port);
         using var limit = new CancellationTokenSource(_options.Connections.HandshakeTimeout, _clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);
         try
         {
             var (connection, peer) = _threads is null ? await ConnectAsync(host, port, either.Token).ConfigureAwait(false) : ConnectBlocking(host, port);
-            return Begin(connection, peer, local, remote, isInbound: false) ?? throw new InvalidAssociationException("the transport is shutting down");
+            return Begin(connection, peer, local, remote, (host, port)) ?? throw new InvalidAssociationException("the transport is shutting down");
         }
         catch (Exception e) when (Fails(e))
         {
@@ -267,15 +274,12 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         {
             peer = (IPEndPoint)socket.RemoteEndPoint!;
             socket.NoDelay = true;
-            if (await _handshakes.RunAsync(socket, stop => HearAsync(socket, stop), _stop.Token).ConfigureAwait(false) is not var (connection, role))
-            {
-                socket.Dispose();
+            if (await _handshakes.RunAsync(socket, stop => _reception.HearAsync(socket, stop), _stop.Token).ConfigureAwait(false) is not var (connection, role))
                 return;
-            }
 
             // Provisional: Akka learns the other system's address from its first message.
             var remote = new Address(SchemeIdentifier, System.Name, peer.Address.ToString(), peer.Port);
-            if (Begin(connection, role, local, remote, isInbound: true) is { } association)
+            if (Begin(connection, role, local, remote, reached: null) is { } association)
                 akka.Notify(new InboundAssociation(association));
         }
         catch (Exception e) when (Fails(e))
@@ -286,55 +290,12 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         }
     }
 
-    /// <summary>Akka gives who connects 15 s to say something, and has actors for each: it hears only of those that have.</summary>
-    /// <returns>Null: the other side has only asked whether somebody listens or lets it in, as hosts do among each other, and monitoring does.</returns>
-    private async Task<(IFrameConnection Connection, Role? Peer)?> HearAsync(Socket socket, CancellationToken stop)
-    {
-        if (_threads is not null)
-            return HearBlocking(socket, stop);
-        if (await socket.ReceiveAsync(new byte[1], SocketFlags.Peek, stop).ConfigureAwait(false) == 0)
-            return null;
-        var (stream, role) = await _security.AsServerAsync(socket, stop).ConfigureAwait(false);
-        var connection = new FrameConnection(socket, stream, _options.Connections, _clock);
-        try
-        {
-            if (await connection.FirstFrameAsync(stop).ConfigureAwait(false))
-                return (connection, role);
-            connection.Dispose();
-            return null;
-        }
-        catch
-        {
-            connection.Dispose();
-            throw;
-        }
-    }
-
-    private (IFrameConnection Connection, Role? Peer)? HearBlocking(Socket socket, CancellationToken stop)
-    {
-        using var end = stop.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket);
-        try
-        {
-            if (socket.Receive(new byte[1], SocketFlags.Peek) == 0)
-                return null;
-            var secured = ThreadSocket.Accept(_security, socket, _options.Connections.HandshakeTimeout, _clock);
-            var connection = new ThreadConnection(secured, _options.Connections, _threads!, _clock);
-            if (connection.ReadFirstFrame())
-                return (connection, secured.Peer);
-            connection.Dispose();
-            return null;
-        }
-        catch (Exception e) when (Fails(e) && stop.IsCancellationRequested)
-        {
-            throw new OperationCanceledException(e.Message, e, stop);
-        }
-    }
-
+    /// <param name="reached">What this side has connected to; null: the other side has connected.</param>
     /// <returns>Null, and all is closed, when the transport is shutting down.</returns>
     /// <exception cref="IOException">There are too many that others have made.</exception>
-    private SocketAssociation? Begin(IFrameConnection connection, Role? peer, Address local, Address remote, bool isInbound)
+    private SocketAssociation? Begin(IFrameConnection connection, Role? peer, Address local, Address remote, (string Host, int Port)? reached)
     {
-        var isNameWanted = !isInbound && _options.Role == Role.Host;
+        var isInbound = reached is null;
         var association = new SocketAssociation(local, remote, connection, Takes, _clock);
         lock (_starting)
         {
@@ -358,11 +319,19 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
 
         bool Takes(byte[] frame)
         {
-            if (isNameWanted && _ownNames.Count < OwnNamesMax && AkkaFrame.OriginAddress(frame) is { } own)
-                _ownNames[(remote.Host!, remote.Port!.Value)] = own;
-            isNameWanted = false;
+            if (reached is { } address && AkkaFrame.OriginAddress(frame) is { } own)
+                LearnName(address, remote, own);
+            reached = null;
             return Lets(peer, remote, frame);
         }
+    }
+
+    /// <exception cref="FrameException">A client has asked for another name. The other side would drop its messages, so it connects again by the right one.</exception>
+    private void LearnName((string Host, int Port) reached, Address asked, (string Host, int Port) own)
+    {
+        _names.Learn(reached, own);
+        if (_options.Role == Role.Client && !PeerNames.AreSame((asked.Host!, asked.Port!.Value), own))
+            throw new FrameException($"it calls itself {own.Host}:{own.Port}");
     }
 
     /// <exception cref="FrameException">It is no frame of Akka's, or its sender says that it is what it is not.</exception>

@@ -119,6 +119,7 @@ internal sealed record SocketTransportOptions
                 Key = Text("tls.key"),
                 Password = Text("tls.password"),
                 Authority = Text("tls.authority"),
+                ServerName = Text("tls.server-name"),
                 ChecksHostName = section.GetBoolean("tls.check-host-name", true),
             };
         }

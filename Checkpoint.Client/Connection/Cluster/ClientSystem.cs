@@ -27,6 +27,8 @@ internal static class ClientSystem
             .WithFallback(ConfigurationFactory.ParseString(WorkerExecutor.Hocon))
             .WithFallback(ClusterClientReceptionist.DefaultConfig())
             .WithFallback(DistributedPubSub.DefaultConfig()); // Without it ClusterClient.Send has no serializer.
+        if (config.GetString("akka.log-config-on-start") is "on" or "true" or "yes" && config.GetString($"{SocketTransport.Section}.tls.password", "") is { Length: > 0 })
+            throw new ArgumentException("checkpoint client options: Hocon sets akka.log-config-on-start, which would write Tls.Password to the log");
         try
         {
             return ActorSystem.Create("checkpoint-client", config);
@@ -41,7 +43,7 @@ internal static class ClientSystem
     {
         try
         {
-            return ConfigurationFactory.ParseString(hocon);
+            return ConfigurationFactory.ParseString(new HoconText().Read(hocon, "Hocon"));
         }
         catch (Exception e) // The parser throws whatever it stumbles over, also an index out of range.
         {
@@ -123,11 +125,12 @@ internal static class ClientSystem
           key = {{Quoted(tls.Key)}}
           password = {{Quoted(tls.Password)}}
           authority = {{Quoted(tls.Authority)}}
+          server-name = {{Quoted(tls.ServerName)}}
           check-host-name = {{(tls.ChecksHostName ? "on" : "off")}}
         }
         """;
 
-    private static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+    private static string Quoted(string text) => HoconText.Quoted(text);
 
     private static string NameOf<T>() => $"{typeof(T).FullName}, {typeof(T).Assembly.GetName().Name}";
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Remote;
 using Checkpoint.Protocol;
@@ -20,7 +21,12 @@ internal sealed class ClusterFinder : ReceiveActor
     private readonly ClientTransport _transport;
     private readonly GatewayWays _gateways;
     private readonly MissingSecretCheck? _secretCheck;
+    private readonly SocketTransport? _sockets = SocketTransport.Of(Context.System);
+    private WrongCredentialsCheck? _credentialsCheck;
     private IActorRef _joiner = ActorRefs.Nobody;
+
+    /// <summary>The attempt that no host has admitted yet, and whom it asks.</summary>
+    private (ConnectionEffect.Join Join, ImmutableHashSet<ActorPath> Asked)? _joining;
     private SessionLink? _link;
 
     /// <param name="contacts">Receptionists to begin with.</param>
@@ -28,8 +34,11 @@ internal sealed class ClusterFinder : ReceiveActor
     {
         (_connection, _setup, _transport) = (connection, setup, transport);
         _contacts = new ContactBook(contacts);
-        _gateways = new GatewayWays(connection, setup, SocketTransport.Of(Context.System), isTcpOnly: transport == ClientTransport.Tcp);
-        _secretCheck = SocketTransport.Of(Context.System) is { HasCredentials: true } ? null : new MissingSecretCheck(connection, contacts);
+        _gateways = new GatewayWays(connection, setup, _sockets, isTcpOnly: transport == ClientTransport.Tcp);
+        if (_sockets is { HasCredentials: true })
+            _credentialsCheck = new WrongCredentialsCheck(connection, _sockets, contacts);
+        else
+            _secretCheck = new MissingSecretCheck(connection, contacts);
 
         Receive<ConnectionEffect.Join>(Join);
         Receive<Contacts>(known => _contacts.Learn(known.Paths));
@@ -67,12 +76,14 @@ internal sealed class ClusterFinder : ReceiveActor
     private void Join(ConnectionEffect.Join join)
     {
         Context.Stop(_joiner);
-        var contacts = _contacts.Except(join.Avoid?.Address);
-        _joiner = Context.ActorOf(Joiner.Props(join.Attempt, contacts, _setup.Hello, join.AskAll), $"join-{join.Attempt}");
+        var contacts = _contacts.Except(join.Avoid?.Address, _sockets is null ? null : _sockets.OwnNameOf);
+        _joining = (join, contacts);
+        _joiner = Context.ActorOf(Joiner.Props(join.Attempt, contacts, _setup.Hello, join.AskAll));
     }
 
     private void OnAdmission(Admission admission)
     {
+        (_joining, _credentialsCheck) = (null, null);
         if (_transport == ClientTransport.Akka)
         {
             Use(admission, ThroughAkka);
@@ -146,8 +157,15 @@ internal sealed class ClusterFinder : ReceiveActor
     {
         if (address is null)
             return;
+        if (_joining is var (join, asked) && _sockets?.OwnNameOf(address) is { } own && !own.Equals(address) && asked.Any(contact => contact.Address.Equals(address)))
+        {
+            Join(join); // The host has another name for itself, and listens only to that.
+            return;
+        }
+
         _connection.Unreachable($"{address.Host}:{address.Port}", cause);
         _secretCheck?.Start(address);
+        _credentialsCheck?.Start();
     }
 
     /// <summary>Receptionists that a ClusterClient learned of.</summary>

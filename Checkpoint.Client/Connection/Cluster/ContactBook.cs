@@ -27,9 +27,10 @@ internal sealed class ContactBook(IEnumerable<ActorPath> given)
     }
 
     /// <summary>Whom to ask: everybody known but the one to avoid, as long as that leaves somebody.</summary>
-    public ImmutableHashSet<ActorPath> Except(string? hostAndPort)
+    /// <param name="ownName">Of the host at an address that was given.</param>
+    public ImmutableHashSet<ActorPath> Except(string? hostAndPort, Func<Address, Address>? ownName = null)
     {
-        var all = _given.Union(_learned);
+        var all = _given.Select(contact => new RootActorPath(ownName?.Invoke(contact.Address) ?? contact.Address) / contact.Elements).Union(_learned).ToImmutableHashSet();
         var others = all.Where(contact => AddressText(contact) != hostAndPort).ToImmutableHashSet();
         return others.IsEmpty ? all : others;
     }

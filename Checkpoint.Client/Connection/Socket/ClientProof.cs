@@ -9,7 +9,8 @@ namespace Checkpoint.Client.Connection;
 /// A PEM file, for hosts with mutual TLS; empty: plain. What <c>checkpoint certs init</c> has made with it is found beside it: its key, and <c>authority.pem</c>.
 /// Without them the key stands in the file itself, and the system's authorities are trusted.
 /// </param>
-internal sealed record ClientProof(string SecretFile, string Certificate)
+/// <param name="ServerName">See <see cref="TlsOptions.ServerName"/>.</param>
+internal sealed record ClientProof(string SecretFile, string Certificate, string ServerName = "")
 {
     private const string KeyEnding = ".key";
     private const string Authority = "authority.pem";
@@ -18,6 +19,7 @@ internal sealed record ClientProof(string SecretFile, string Certificate)
     public TlsOptions? Tls => Certificate.Length == 0 ? null : new TlsOptions
     {
         Certificate = Certificate,
+        ServerName = ServerName,
         Key = IfThere(Path.ChangeExtension(Certificate, KeyEnding)),
         Authority = IfThere(Path.Combine(Path.GetDirectoryName(Certificate) ?? "", Authority)),
     };

@@ -31,7 +31,9 @@ internal sealed class GatewayWays(ClientConnection connection, ConnectionSetup s
 
         if (transport is not null && told.Endpoint.Length > 0)
         {
-            var (link, why) = Connect(transport, told.Endpoint);
+            // Of a host behind a forwarded port only that port is known to be open. It leads to the gateway too.
+            var route = HostNames.ParseEndpoint(told.Welcome.Host.Address) is var (host, port) ? transport.RouteTo(host, port) : null;
+            var (link, why) = Connect(transport, route is { } forwarded ? $"{forwarded.Host}:{forwarded.Port}" : told.Endpoint);
             if (IsMeant(told, link, why, faults))
                 return (link, "");
         }

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Checkpoint.Actors.Configuration;
+using Checkpoint.Protocol;
 using Checkpoint.Transport;
 
 namespace Checkpoint.Host.Configuration;
@@ -47,6 +48,17 @@ internal static class AkkaRules
 
         CheckFrame(whole, faults);
         CheckLists(whole, faults);
+    }
+
+    /// <summary>Akka would log every value.</summary>
+    public static void CheckConfigLog(Config own, string connectionString, List<string> faults)
+    {
+        const string Key = "akka.log-config-on-start";
+        var texts = ConfigKeys.Below(own, OptionsReader.Block).Select(key => (Key: key, Text: TextOf(own, $"{OptionsReader.Block}.{key}") ?? ""))
+            .Append((Key: "", Text: connectionString));
+        if (TextOf(own, Key) is "on" or "true" or "yes"
+            && texts.Any(value => value.Key.EndsWith("password", StringComparison.Ordinal) ? value.Text.Length > 0 : Passwords.Hidden(value.Text) != value.Text))
+            faults.Add($"{Key} = on, would write a password of this configuration to the log: turn it off");
     }
 
     private static void CheckFrame(Config whole, List<string> faults)

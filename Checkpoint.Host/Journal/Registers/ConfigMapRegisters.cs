@@ -7,6 +7,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Protocol;
+using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Host.Journal;
 
@@ -56,7 +57,7 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
     private static SslClientAuthenticationOptions TlsFor(string host, string authorityFile)
     {
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
-        policy.CustomTrustStore.ImportFromPemFile(authorityFile);
+        policy.CustomTrustStore.AddRange(CredentialFile.Read(authorityFile, "authority").Certificates(password: ""));
         return new() { TargetHost = host.Trim('[', ']'), CertificateChainPolicy = policy };
     }
 
@@ -89,7 +90,7 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
         try
         {
             using var request = new HttpRequestMessage(patch is null ? HttpMethod.Get : HttpMethod.Patch, _uri);
-            request.Headers.Authorization = new("Bearer", (await File.ReadAllTextAsync(options.TokenFile, late.Token).ConfigureAwait(false)).Trim());
+            request.Headers.Authorization = new("Bearer", AsciiText.Of(await File.ReadAllBytesAsync(options.TokenFile, late.Token).ConfigureAwait(false)).Trim());
             request.Headers.UserAgent.Add(new("checkpointd", null));
             request.Content = patch is null ? null : new StringContent(patch.ToJsonString(), new System.Net.Http.Headers.MediaTypeHeaderValue("application/merge-patch+json"));
             using var response = await _http.SendAsync(request, late.Token).ConfigureAwait(false);

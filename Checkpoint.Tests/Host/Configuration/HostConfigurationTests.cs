@@ -67,7 +67,7 @@ public sealed class HostConfigurationTests
             foreach (var (file, trusted, reason) in new[]
                 {
                     (own, "", "is not valid here: "), (own, other.PemFile, "is not valid here: "), (authority.PemFile, "", "cannot be used: "),
-                    (own, own, "cannot be used: "), (own, authority.PemFile, ""),
+                    (own, own, "is not valid here: "), (own, authority.PemFile, ""),
                 })
             {
                 var faults = Faults($"{Node.Replace("akka.tcp:", "akka.ssl.tcp:")}\ncheckpoint.tls {{\n enabled = on\n certificate = \"{file}\"\n authority = \"{trusted}\"\n}}");
@@ -115,7 +115,7 @@ public sealed class HostConfigurationTests
                 "checkpoint.log.file-size-max = 1 KiB, must be within 65536 and 1073741824 bytes",
                 "checkpoint.node-name = two words, must be",
                 "checkpoint.replication.detection = 100ms, must be at least 3 times checkpoint.replication.heartbeat = 75ms",
-                "checkpoint.startup-timeout = 2, must be a duration",
+                "checkpoint.startup-timeout = 2, must be within 1 s and 1 h (a number without a unit is milliseconds)",
                 "checkpoint.unheard-of is not a key",
                 "akka.cluster.seed-nodes: akka.tcp://other@127.0.0.1:1 must name the system checkpoint",
                 "akka.cluster.seed-nodes: nonsense is not an address",

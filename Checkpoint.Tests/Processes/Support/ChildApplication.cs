@@ -12,10 +12,17 @@ internal sealed class ChildApplication : IDisposable
     /// <param name="settings">Its configuration, as <c>Checkpoint:Transport=Tcp</c>.</param>
     /// <param name="variables">Added to its environment.</param>
     public ChildApplication(IEnumerable<string> settings, params (string Name, string Value)[] variables)
+        : this([], settings, variables)
     {
+    }
+
+    /// <param name="launcher">As <see cref="HostCluster.Launcher"/>.</param>
+    public ChildApplication(IReadOnlyList<string> launcher, IEnumerable<string> settings, params (string Name, string Value)[] variables)
+    {
+        string[] command = [.. launcher, "dotnet", "exec", typeof(ChildProgram).Assembly.Location, .. settings];
         _process = new Process
         {
-            StartInfo = new ProcessStartInfo("dotnet", ["exec", typeof(ChildProgram).Assembly.Location, .. settings])
+            StartInfo = new ProcessStartInfo(command[0], command[1..])
             {
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,

@@ -72,6 +72,7 @@ internal sealed class ChildProgram(IServiceProvider services)
         "starve" => Starve(),
         "cache" => UseCache(),
         "read" => Read(),
+        "text" => System.Text.Encoding.UTF8.GetString(Opened().ReadAsync(Section).AsTask().GetAwaiter().GetResult().Span),
         _ => throw new ArgumentException($"unknown command {command}", nameof(command)),
     };
 
@@ -115,9 +116,7 @@ internal sealed class ChildProgram(IServiceProvider services)
         return _client.HostName;
     }
 
-    private string Read()
-    {
-        _checkpoint ??= _client.OpenAsync(Name).AsTask().GetAwaiter().GetResult();
-        return _checkpoint.ReadAsync(Section).AsTask().IsCompletedSuccessfully ? "from shared memory" : "asks the host";
-    }
+    private string Read() => Opened().ReadAsync(Section).AsTask().IsCompletedSuccessfully ? "from shared memory" : "asks the host";
+
+    private ICheckpoint Opened() => _checkpoint ??= _client.OpenAsync(Name).AsTask().GetAwaiter().GetResult();
 }

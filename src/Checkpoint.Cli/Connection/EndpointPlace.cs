@@ -16,7 +16,7 @@ internal sealed record EndpointPlace(string Host, int Port, string Source, Clien
     public static EndpointPlace Of(string text, string source, ClientProof proof)
     {
         var (host, port) = HostNames.ParseEndpoint(text) ?? HostNames.ParseEndpoint($"{text}:{StandardPort}")
-            ?? throw new CliFailure(ExitCode.Usage, $"{source}: '{text}' is not HOST:PORT", "a port is 1 to 65535, an IPv6 address stands in brackets");
+            ?? throw new CliFailure(ExitCode.Usage, $"{source}: '{Passwords.Hidden(text)}' is not HOST:PORT", "a port is 1 to 65535, an IPv6 address stands in brackets");
         return new EndpointPlace(host, port, source, proof);
     }
 
@@ -35,7 +35,7 @@ internal sealed record EndpointPlace(string Host, int Port, string Source, Clien
                 $"{Name} ({Source}) answers, and does not let this command in{why}",
                 Proof is { Certificate: "", SecretFile: "" }
                     ? "show what it asks for: --certificate FILE where its cluster has TLS, else --secret-file FILE (docs/CLI.md, \"Another machine's host\")"
-                    : $"what --certificate and --secret-file name has to be of its cluster, and the port that of its checkpoint.gateway.endpoint ({StandardPort})");
+                    : $"what --certificate and --secret-file name has to be of its cluster, and the port that of its remoting or its checkpoint.gateway.endpoint ({StandardPort})");
         }
         catch (Exception fault) when (fault is IOException or WireFormatException)
         {

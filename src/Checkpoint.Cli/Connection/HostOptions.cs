@@ -9,15 +9,17 @@ internal sealed class HostOptions(Func<string, string?> environment)
     public const string HostVariable = "CHECKPOINT_HOST";
     public const string SecretVariable = "CHECKPOINT_SECRET_FILE";
     public const string CertificateVariable = "CHECKPOINT_CERTIFICATE";
+    public const string ServerNameVariable = "CHECKPOINT_SERVER_NAME";
 
     private static readonly string[] WithoutHost = ["config", "certs", "completion", "manual"];
 
     private readonly Option<string?> _socket = Text("--socket", "PATH", "The host's Unix socket. Else: $CHECKPOINT_SOCKET, a host kept by run.sh --keep, /run/checkpoint/checkpoint.sock");
-    private readonly Option<string?> _host = Text("--host", "HOST[:PORT]", $"A host elsewhere: the port of its checkpoint.gateway.endpoint ({EndpointPlace.StandardPort}). Else: ${HostVariable}");
+    private readonly Option<string?> _host = Text("--host", "HOST[:PORT]", $"A host elsewhere: its remoting port, or that of its checkpoint.gateway.endpoint ({EndpointPlace.StandardPort}). Else: ${HostVariable}");
     private readonly Option<string?> _secret = Text("--secret-file", "FILE", $"For --host: the file of the hosts' checkpoint.secret-file. Else: ${SecretVariable}");
     private readonly Option<string?> _certificate = Text("--certificate", "FILE", $"For --host: a certificate of the hosts' authority, as 'certs init' makes them. Else: ${CertificateVariable}");
+    private readonly Option<string?> _serverName = Text("--server-name", "NAME", $"For --host through a forwarded port: the name in the host's certificate. Else: ${ServerNameVariable}");
 
-    private Option[] All => [_socket, _host, _secret, _certificate];
+    private Option[] All => [_socket, _host, _secret, _certificate, _serverName];
 
     public void AddTo(Command root)
     {
@@ -39,7 +41,10 @@ internal sealed class HostOptions(Func<string, string?> environment)
     public HostChoice Of(ParseResult parsed) => new(
         parsed.GetValue(_socket),
         parsed.GetValue(_host),
-        new ClientProof(parsed.GetValue(_secret) ?? environment(SecretVariable) ?? "", parsed.GetValue(_certificate) ?? environment(CertificateVariable) ?? ""),
+        new ClientProof(
+            parsed.GetValue(_secret) ?? environment(SecretVariable) ?? "",
+            parsed.GetValue(_certificate) ?? environment(CertificateVariable) ?? "",
+            parsed.GetValue(_serverName) ?? environment(ServerNameVariable) ?? ""),
         environment);
 
     private static Option<string?> Text(string name, string value, string description) => new(name) { Description = description, HelpName = value, Recursive = true };

@@ -30,23 +30,20 @@ public static class DurationText
             return true;
         }
 
-        var digits = 0;
-        while (digits < text.Length && (char.IsAsciiDigit(text[digits]) || text[digits] == '.'))
-            digits++;
-        var unit = Array.Find(Units, candidate => candidate.Unit == text[digits..]);
-        if (unit.Unit is null || !decimal.TryParse(text[..digits], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count))
+        // A number alone is refused: as the milliseconds of a configuration file, a retention of 60 would delete the checkpoint.
+        if (HoconUnits.Split(text) is not (>= 0 and var count, not "" and var word) || HoconUnits.NanosecondsOf(word) is not { } unit)
         {
             fault = $"'{text}' is no duration: write a number and a unit (ns, us, ms, s, m, h, d), like 250ms or 5m, or '{Forever}'";
             return false;
         }
 
-        if (count > long.MaxValue / unit.Nanoseconds)
+        if (HoconUnits.Product(count, unit) is not { } product)
         {
             fault = $"'{text}' is longer than 292 years: write '{Forever}'";
             return false;
         }
 
-        nanoseconds = (long)(count * unit.Nanoseconds);
+        nanoseconds = product;
         return true;
     }
 

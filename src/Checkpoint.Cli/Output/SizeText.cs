@@ -7,30 +7,24 @@ public static class SizeText
 {
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB"];
 
-    /// <summary>Accepts 4096, 4k, 4K, 4KiB, 16M, 1GiB; false with a message for the user when it is no size.</summary>
+    /// <summary>Accepts what a configuration file does, and short units in any case; false with a message for the user when it is no size.</summary>
     public static bool TryParse(string text, out long bytes, out string fault)
     {
         bytes = 0;
-        fault = "";
-        var digits = 0;
-        while (digits < text.Length && char.IsAsciiDigit(text[digits]))
-            digits++;
-        var power = PowerOf(text[digits..]);
-        if (power < 0 || !long.TryParse(text[..digits], NumberStyles.None, CultureInfo.InvariantCulture, out var count))
-        {
+        if (HoconUnits.Split(text) is not (>= 0 and var count, var word) || BytesOf(word) is not { } unit || (unit == 1 && !decimal.IsInteger(count)))
             fault = $"'{text}' is no size: write bytes, or a number with k, M or G, like 4096, 64k or 1M";
-            return false;
-        }
-
-        if (count > long.MaxValue >> (10 * power))
-        {
+        else if (HoconUnits.Product(count, unit) is not { } size)
             fault = $"'{text}' is above {long.MaxValue} bytes";
-            return false;
-        }
-
-        bytes = count << (10 * power);
-        return true;
+        else
+            (bytes, fault) = (size, "");
+        return fault.Length == 0;
     }
+
+    /// <summary>kB, MB and GB are powers of 1,000 in a configuration file. Here they stay powers of 1,024, on which scripts rely.</summary>
+    /// <returns>Null: it means the same in both.</returns>
+    public static string? Ambiguity(string text) => HoconUnits.Split(text) is (var count, var word) && word.ToUpperInvariant() is "KB" or "MB" or "GB"
+        ? string.Create(CultureInfo.InvariantCulture, $"{text} is taken as {count} {Units[PowerOf(word)]}. A configuration file counts that unit in powers of 1,000: write {Units[PowerOf(word)]} in both")
+        : null;
 
     /// <summary>Three digits or so: 512 B, 1.5 KiB, 64 MiB.</summary>
     public static string Of(long bytes)
@@ -46,6 +40,8 @@ public static class SizeText
         var digits = unit == 0 || value >= 100 || value == Math.Floor(value) ? "0" : "0.0";
         return value.ToString(digits, CultureInfo.InvariantCulture) + " " + Units[unit];
     }
+
+    private static decimal? BytesOf(string unit) => PowerOf(unit) is >= 0 and var power ? 1L << (10 * power) : HoconUnits.BytesOf(unit);
 
     private static int PowerOf(string unit) => unit.ToUpperInvariant() switch
     {

@@ -32,6 +32,20 @@ public static class HostNames
         return IsHostName(host) && (host[0] == '[' || !host.Contains(':')) ? (host, port) : null;
     }
 
+    /// <summary>Blocks while a name is looked up.</summary>
+    /// <returns>None for a name that this machine does not know.</returns>
+    public static IPAddress[] AddressesOf(string host)
+    {
+        try
+        {
+            return IPAddress.TryParse(Unbracketed(host), out var address) ? [address] : Dns.GetHostAddresses(host);
+        }
+        catch (SocketException)
+        {
+            return [];
+        }
+    }
+
     private static bool ContainsOnlyDigits(this ReadOnlySpan<char> text) => !text.ContainsAnyExceptInRange('0', '9');
 
     private static bool IsLabel(string label) =>

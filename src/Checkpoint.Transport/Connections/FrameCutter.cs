@@ -53,7 +53,7 @@ internal sealed class FrameCutter(int frameMaxBytes, Action<byte[]> frame)
         {
             var length = BinaryPrimitives.ReadInt32LittleEndian(_buffer.AsSpan(_start));
             if (length < 0 || length > frameMaxBytes)
-                throw new FrameException($"a frame of {length} bytes was announced; the limit is {frameMaxBytes}");
+                throw new FrameException($"a frame of {length} bytes was announced; the limit is {frameMaxBytes}") { Unread = _buffer.AsMemory(_start.._end) };
             var there = _buffer.AsSpan(_start + HeaderBytes, Math.Min(length, _end - _start - HeaderBytes));
             if (there.Length == length)
             {

@@ -1,4 +1,8 @@
 namespace Checkpoint.Transport.Connections;
 
 /// <summary>The other side does not speak in frames, or in larger ones than agreed.</summary>
-public sealed class FrameException(string message) : IOException(message);
+public sealed class FrameException(string message) : IOException(message)
+{
+    /// <summary>What has come, from the length on that is none.</summary>
+    public ReadOnlyMemory<byte> Unread { get; init; }
+}

@@ -28,7 +28,8 @@ internal sealed record Security(TlsSource? Tls, SharedSecret? Secret, Role Own)
         Tls?.Current is { } tls ? stream => stream.AuthenticateAsServerAsync(tls.ForServer(), stop) : null,
         (stream, secret) => SecretHandshake.AsServerAsync(stream, secret, Own, ((IPEndPoint)socket.LocalEndPoint!).Port, stop));
 
-    private async Task<(Stream Stream, Role? Peer)> SecureAsync(Stream stream, Func<SslStream, Task>? encrypt, Func<Stream, SharedSecret, Task<Role>> prove)
+    private async Task<(Stream Stream, Role? Peer)> SecureAsync(
+        Stream stream, Func<SslStream, Task>? encrypt, Func<Stream, SharedSecret, Task<(Stream, Role)>> prove)
     {
         try
         {
@@ -39,7 +40,9 @@ internal sealed record Security(TlsSource? Tls, SharedSecret? Secret, Role Own)
                 await encrypt(secured).ConfigureAwait(false);
             }
 
-            return (stream, Secret is null && Tls is null ? null : await prove(stream, Secret ?? SharedSecret.Known).ConfigureAwait(false));
+            if (Secret is null && Tls is null)
+                return (stream, null);
+            return await prove(stream, Secret ?? SharedSecret.Known).ConfigureAwait(false);
         }
         catch
         {

@@ -20,7 +20,7 @@ public sealed class ClientSockets
     {
         if (secretFile.Length > 0 && OperatingSystem.IsWindows())
             throw new IOException("a secret file needs a system whose files have an owner and a group");
-        _security = new Security(tls is null ? null : new TlsSource(tls), secretFile.Length == 0 ? null : SecretFile.Read(secretFile), Role.Client);
+        _security = new Security(tls is null ? null : new TlsSource(tls, why => throw new IOException(why)), secretFile.Length == 0 ? null : SecretFile.Read(secretFile), Role.Client);
     }
 
     /// <inheritdoc cref="SocketTransport.Connect"/>

@@ -11,7 +11,7 @@ namespace Checkpoint.Transport.Links;
 /// </summary>
 public sealed class ThreadSocket : IDisposable
 {
-    private ThreadSocket(Socket socket, ThreadStream raw, Stream stream, Role? peer) => (Socket, Raw, Stream, Peer) = (socket, raw, stream, peer);
+    internal ThreadSocket(Socket socket, ThreadStream raw, Stream stream, Role? peer) => (Socket, Raw, Stream, Peer) = (socket, raw, stream, peer);
 
     /// <summary>The connected socket.</summary>
     public Socket Socket { get; }
@@ -21,6 +21,9 @@ public sealed class ThreadSocket : IDisposable
 
     /// <summary>What the other side says that it is; null where nothing is asked for.</summary>
     public Role? Peer { get; }
+
+    /// <summary>What was read from <see cref="Stream"/> before the connection was handed over.</summary>
+    public ReadOnlyMemory<byte> Heard { get; internal set; }
 
     internal ThreadStream Raw { get; }
 

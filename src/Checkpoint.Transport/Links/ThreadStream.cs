@@ -22,7 +22,10 @@ internal sealed class ThreadStream(Socket socket) : Stream
     /// <summary>Writes send what the kernel takes at once, and keep the rest for the next one that may wait.</summary>
     public bool IsPrompt { get; set; }
 
-    /// <summary>What such writes have left.</summary>
+    /// <summary>Its asynchronous calls really are: for a connection that is the thread pool's, until it may turn out to be a client of the gateway.</summary>
+    public bool Awaits { get; set; }
+
+    /// <summary>What prompt writes have left.</summary>
     public int WaitingBytes => _rest.Length;
 
     public override bool CanRead => true;
@@ -77,22 +80,22 @@ internal sealed class ThreadStream(Socket socket) : Stream
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => new(Read(buffer.Span));
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        Awaits ? socket.ReceiveAsync(buffer, cancellationToken) : new(Read(buffer.Span));
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        Task.FromResult(Read(buffer.AsSpan(offset, count)));
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        if (Awaits)
+            return SendAsync(buffer, cancellationToken);
         Write(buffer.Span);
         return ValueTask.CompletedTask;
     }
 
-    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken)
-    {
-        Write(buffer.AsSpan(offset, count));
-        return Task.CompletedTask;
-    }
+    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     public override void Flush()
     {
@@ -118,6 +121,12 @@ internal sealed class ThreadStream(Socket socket) : Stream
             socket.SendTimeout = MillisecondsLeft();
         while (!bytes.IsEmpty)
             bytes = bytes[socket.Send(bytes)..];
+    }
+
+    private async ValueTask SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
+    {
+        while (!bytes.IsEmpty)
+            bytes = bytes[await socket.SendAsync(bytes, cancel).ConfigureAwait(false)..];
     }
 
     private int MillisecondsLeft()

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
+using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Transport.Secrets;
 
@@ -11,7 +12,7 @@ namespace Checkpoint.Transport.Secrets;
 [UnsupportedOSPlatform("windows")]
 public static class SecretFile
 {
-    private const int FileBytesMax = 256;
+    private const int FileBytesMax = 1024;
 
     /// <summary>EEXIST.</summary>
     private const int AlreadyThere = 17;
@@ -37,12 +38,12 @@ public static class SecretFile
         var length = file.ReadAtLeast(text, text.Length, throwOnEndOfStream: false);
         try
         {
-            return new SharedSecret(Convert.FromHexString(System.Text.Encoding.ASCII.GetString(text, 0, length).Trim()));
+            return new SharedSecret(Convert.FromHexString(string.Concat(AsciiText.Of(text[..length]).Where(sign => !char.IsWhiteSpace(sign)))));
         }
         catch (Exception e) when (e is FormatException or ArgumentException)
         {
             // Alone: whoever tells of a start that failed tells what is innermost.
-            throw new FormatException($"{path} holds no secret, which is {2 * SharedSecret.Bytes} hexadecimal digits");
+            throw new FormatException($"{path} holds no secret, which is {2 * SharedSecret.Bytes} hexadecimal digits: make one with 'openssl rand -hex {SharedSecret.Bytes}'");
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 
@@ -14,6 +15,7 @@ namespace Checkpoint.Transport.Secrets;
 /// </code>
 /// The proofs cover both nonces (32 bytes each), so none can be used again, both roles, and the port (u16) that was connected to, so nobody
 /// at another port can pass the words of the two on. They differ in their first byte, so nobody can send one back to where it came from. As frames, the first four bytes would be a length of 1.4 GB, which every reader of frames refuses.
+/// Through a forwarded port the two sides see different ports. They then repeat all of it in a <see cref="Tunnel"/>, with its certificate in the port's place.
 /// </summary>
 internal static class SecretHandshake
 {
@@ -21,36 +23,50 @@ internal static class SecretHandshake
     private const byte Admitted = 1;
     private const int HelloBytes = 4 + 1 + 1 + 32;
     private const int ProofBytes = 32;
+    private const string OtherSecret = "the other side has another secret";
+
+    /// <summary>Sent in the place of a proof: the two go on in a <see cref="Tunnel"/>. An earlier release takes it for a wrong proof.</summary>
+    private static readonly byte[] TunnelWanted = "prove it again, inside a tunnel."u8.ToArray();
 
     /// <param name="port">That was connected to.</param>
-    /// <returns>What the other side says that it is.</returns>
+    /// <returns>The stream to go on with, and what the other side says that it is.</returns>
     /// <exception cref="AuthenticationException">It does not know the secret, or speaks something else.</exception>
-    public static async Task<Role> AsClientAsync(Stream stream, SharedSecret secret, Role own, int port, CancellationToken stop)
+    public static async Task<(Stream Stream, Role Peer)> AsClientAsync(Stream stream, SharedSecret secret, Role own, int port, CancellationToken stop)
     {
-        var hello = Hello(own);
-        await stream.WriteAsync(hello, stop).ConfigureAwait(false);
-        var answer = await ReadAsync(stream, HelloBytes + ProofBytes, stop).ConfigureAwait(false);
-        var theirs = answer[..HelloBytes];
-        var role = RoleOf(theirs);
-        if (!secret.IsProof(answer.AsSpan(HelloBytes), Text('A', port, hello, theirs)))
-            throw new AuthenticationException("the other side has another secret");
-        await stream.WriteAsync(secret.Prove(Text('C', port, hello, theirs)), stop).ConfigureAwait(false);
-        return (await ReadAsync(stream, 1, stop).ConfigureAwait(false))[0] == Admitted
-            ? role
-            : throw new AuthenticationException("the other side did not admit this one");
+        if (await ConnectAsync(stream, secret, own, Place(port), stop).ConfigureAwait(false) is { } role)
+            return (stream, role);
+        try
+        {
+            await stream.WriteAsync(TunnelWanted, stop).ConfigureAwait(false);
+            var (tunnel, certificate) = await Tunnel.AsClientAsync(stream, stop).ConfigureAwait(false);
+            if (await ConnectAsync(tunnel, secret, own, certificate, stop).ConfigureAwait(false) is { } behind)
+                return (tunnel, behind);
+            await using (tunnel)
+                await tunnel.WriteAsync(new byte[ProofBytes], stop).ConfigureAwait(false); // So that its log, too, names the cause.
+        }
+        catch (Exception e) when (e is IOException or SocketException or AuthenticationException)
+        {
+            throw new AuthenticationException($"{OtherSecret}, or is a host of an earlier release behind a forwarded port");
+        }
+
+        throw new AuthenticationException(OtherSecret);
     }
 
     /// <inheritdoc cref="AsClientAsync"/>
-    public static async Task<Role> AsServerAsync(Stream stream, SharedSecret secret, Role own, int port, CancellationToken stop)
+    public static async Task<(Stream Stream, Role Peer)> AsServerAsync(Stream stream, SharedSecret secret, Role own, int port, CancellationToken stop)
     {
-        var theirs = await ReadAsync(stream, HelloBytes, stop).ConfigureAwait(false);
-        var role = RoleOf(theirs);
-        var hello = Hello(own);
-        await stream.WriteAsync((byte[])[.. hello, .. secret.Prove(Text('A', port, theirs, hello))], stop).ConfigureAwait(false);
-        if (!secret.IsProof(await ReadAsync(stream, ProofBytes, stop).ConfigureAwait(false), Text('C', port, theirs, hello)))
-            throw new AuthenticationException("the other side has another secret");
-        await stream.WriteAsync((byte[])[Admitted], stop).ConfigureAwait(false);
-        return role;
+        if (await AcceptAsync(stream, secret, own, Place(port), stop).ConfigureAwait(false) is { } role)
+            return (stream, role);
+        var (tunnel, certificate) = await Tunnel.AsServerAsync(stream, stop).ConfigureAwait(false);
+        try
+        {
+            return (tunnel, await AcceptAsync(tunnel, secret, own, certificate, stop).ConfigureAwait(false) ?? throw new AuthenticationException(OtherSecret));
+        }
+        catch
+        {
+            await tunnel.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 
     /// <summary>Sends a hello, proves nothing, and tells whether the other side answers with a hello of its own.</summary>
@@ -62,10 +78,44 @@ internal static class SecretHandshake
         return count == answer.Length && answer.AsSpan().StartsWith("CKPT"u8);
     }
 
+    /// <param name="place">What the proofs are good for.</param>
+    /// <returns>Null: the other side's proof is for another secret or another place, and this side has given none.</returns>
+    private static async Task<Role?> ConnectAsync(Stream stream, SharedSecret secret, Role own, byte[] place, CancellationToken stop)
+    {
+        var hello = Hello(own);
+        await stream.WriteAsync(hello, stop).ConfigureAwait(false);
+        var answer = await ReadAsync(stream, HelloBytes + ProofBytes, stop).ConfigureAwait(false);
+        var theirs = answer[..HelloBytes];
+        var role = RoleOf(theirs);
+        if (!secret.IsProof(answer.AsSpan(HelloBytes), Text('A', place, hello, theirs)))
+            return null;
+        await stream.WriteAsync(secret.Prove(Text('C', place, hello, theirs)), stop).ConfigureAwait(false);
+        return (await ReadAsync(stream, 1, stop).ConfigureAwait(false))[0] == Admitted
+            ? role
+            : throw new AuthenticationException("the other side did not admit this one");
+    }
+
+    /// <returns>Null: the other side wants a tunnel.</returns>
+    private static async Task<Role?> AcceptAsync(Stream stream, SharedSecret secret, Role own, byte[] place, CancellationToken stop)
+    {
+        var theirs = await ReadAsync(stream, HelloBytes, stop).ConfigureAwait(false);
+        var role = RoleOf(theirs);
+        var hello = Hello(own);
+        await stream.WriteAsync((byte[])[.. hello, .. secret.Prove(Text('A', place, theirs, hello))], stop).ConfigureAwait(false);
+        var proof = await ReadAsync(stream, ProofBytes, stop).ConfigureAwait(false);
+        if (proof.AsSpan().SequenceEqual(TunnelWanted))
+            return null;
+        if (!secret.IsProof(proof, Text('C', place, theirs, hello)))
+            throw new AuthenticationException(OtherSecret);
+        await stream.WriteAsync((byte[])[Admitted], stop).ConfigureAwait(false);
+        return role;
+    }
+
+    private static byte[] Place(int port) => [(byte)port, (byte)(port >> 8)];
+
     private static byte[] Hello(Role role) => [.. "CKPT"u8, Version, (byte)role, .. RandomNumberGenerator.GetBytes(32)];
 
-    private static byte[] Text(char who, int port, byte[] connecting, byte[] accepting) =>
-        [(byte)who, (byte)port, (byte)(port >> 8), .. connecting, .. accepting];
+    private static byte[] Text(char who, byte[] place, byte[] connecting, byte[] accepting) => [(byte)who, .. place, .. connecting, .. accepting];
 
     private static Role RoleOf(ReadOnlySpan<byte> hello)
     {

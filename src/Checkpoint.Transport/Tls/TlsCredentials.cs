@@ -1,10 +1,12 @@
+using System.Net;
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Checkpoint.Transport.Tls;
 
-/// <summary>What was read from the files of <see cref="TlsOptions"/> at one time.</summary>
+/// <summary>What was read from the files of <see cref="TlsOptions"/> at one time, and whom it trusts.</summary>
 public sealed class TlsCredentials
 {
     private const string ServerUsage = "1.3.6.1.5.5.7.3.1";
@@ -13,41 +15,33 @@ public sealed class TlsCredentials
     private readonly SslStreamCertificateContext _context;
     private readonly X509Certificate2Collection _chain;
     private readonly X509Certificate2Collection? _authorities;
-    private readonly bool _checksHostName;
+    private readonly TlsOptions _options;
 
-    private TlsCredentials(X509Certificate2 certificate, X509Certificate2Collection chain, X509Certificate2Collection? authorities, bool checksHostName)
+    internal TlsCredentials(TlsFiles files)
     {
-        (_chain, _authorities, _checksHostName) = (chain, authorities, checksHostName);
+        (var certificate, _chain) = files.Own();
+        (_authorities, _options) = (files.Authorities(), files.Options);
         // Offline: certificates between ours and the authority come from the file, never from the network.
-        _context = SslStreamCertificateContext.Create(certificate, chain, offline: true);
-        Expires = new DateTimeOffset(certificate.NotAfter);
+        _context = SslStreamCertificateContext.Create(certificate, _chain, offline: true);
+        using var judge = Judge(out _);
+        Expires = new DateTimeOffset(judge.ChainElements.Select(element => element.Certificate.NotAfter).Append(certificate.NotAfter).Min());
     }
 
-    /// <summary>When the own certificate is no longer valid.</summary>
+    /// <summary>When the own certificate, or one that vouches for it, is no longer valid.</summary>
     public DateTimeOffset Expires { get; }
 
     /// <exception cref="TlsException">A file cannot be read, or holds something else; the message names it.</exception>
-    public static TlsCredentials Load(TlsOptions options)
-    {
-        var (certificate, chain) = LoadOwn(options);
-        if (!certificate.HasPrivateKey)
-            throw new TlsException($"{options.Certificate} has no private key");
-        return new TlsCredentials(certificate, chain, options.Authority.Length == 0 ? null : LoadAuthorities(options.Authority), options.ChecksHostName);
-    }
+    public static TlsCredentials Load(TlsOptions options) => new(new TlsFiles(options));
 
     /// <summary>Why a peer with the same authorities would refuse the own certificate, as a server's or as a client's; null: it would not.</summary>
     public string? Untrusted()
     {
-        using var judge = new X509Chain { ChainPolicy = Policy(ServerUsage) };
-        judge.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientUsage));
-        judge.ChainPolicy.ExtraStore.AddRange(_chain);
-        return judge.Build(_context.TargetCertificate)
-            ? null
-            : string.Join(", ", judge.ChainStatus.Select(status => $"{status.Status} ({status.StatusInformation.TrimEnd()})"));
+        using var judge = Judge(out var isValid);
+        return isValid || EndsAtAuthority(judge) ? null : Statuses(judge);
     }
 
     /// <summary>Whether the own certificate has the name or address by which others reach this side.</summary>
-    public bool IsFor(string host) => _context.TargetCertificate.MatchesHostname(host.Trim('[', ']'));
+    public bool IsFor(string host) => Matches(_context.TargetCertificate, host);
 
     /// <param name="host">The name or address by which the server is reached.</param>
     internal SslClientAuthenticationOptions ForClient(string host) => new()
@@ -55,7 +49,7 @@ public sealed class TlsCredentials
         TargetHost = host.Trim('[', ']'),
         ClientCertificateContext = _context,
         CertificateChainPolicy = Policy(ServerUsage),
-        RemoteCertificateValidationCallback = _checksHostName ? null : (_, _, _, errors) => (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == 0,
+        RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Accepts(chain, errors) && IsMeant((X509Certificate2)certificate!, host, errors),
     };
 
     internal SslServerAuthenticationOptions ForServer() => new()
@@ -63,7 +57,50 @@ public sealed class TlsCredentials
         ServerCertificateContext = _context,
         ClientCertificateRequired = true,
         CertificateChainPolicy = Policy(ClientUsage),
+        RemoteCertificateValidationCallback = (_, _, chain, errors) => Accepts(chain, errors),
     };
+
+    private static bool Matches(X509Certificate2 certificate, string host) =>
+        Uri.CheckHostName(host) != UriHostNameType.Unknown && certificate.MatchesHostname(host.Trim('[', ']'));
+
+    private static string Statuses(X509Chain chain) => string.Join(", ", chain.ChainStatus.Select(status => $"{status.Status} ({status.StatusInformation.TrimEnd()})"));
+
+    private X509Chain Judge(out bool isValid)
+    {
+        var judge = new X509Chain { ChainPolicy = Policy(ServerUsage) };
+        judge.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientUsage));
+        judge.ChainPolicy.ExtraStore.AddRange(_chain);
+        isValid = judge.Build(_context.TargetCertificate);
+        return judge;
+    }
+
+    /// <exception cref="AuthenticationException">Instead of false, of which the runtime would say only that a callback has refused.</exception>
+    private bool Accepts(X509Chain? chain, SslPolicyErrors errors)
+    {
+        if (chain is null || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable))
+            throw new AuthenticationException("the other side has shown no certificate (RemoteCertificateNotAvailable)");
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) && !EndsAtAuthority(chain))
+            throw new AuthenticationException($"the other side's certificate is not valid here: {Statuses(chain)}");
+        return true;
+    }
+
+    /// <summary>The runtime trusts only roots. A chain through an intermediate that is an authority is good if all that it lacks is a trusted root.</summary>
+    private bool EndsAtAuthority(X509Chain chain) =>
+        _authorities is not null
+        && chain.ChainStatus.All(status => status.Status is X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot)
+        && chain.ChainElements.Skip(1).Any(element => _authorities.Any(authority => authority.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span)));
+
+    /// <summary>No name server decides what <c>localhost</c> is, so a certificate for a loopback address is one for that name.</summary>
+    /// <inheritdoc cref="Accepts" path="/exception"/>
+    private bool IsMeant(X509Certificate2 certificate, string host, SslPolicyErrors errors)
+    {
+        string[] loopback = host.Equals("localhost", StringComparison.OrdinalIgnoreCase) ? [$"{IPAddress.Loopback}", $"{IPAddress.IPv6Loopback}"] : [];
+        var others = _options.ServerName.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Concat(loopback);
+        if (!_options.ChecksHostName || !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) || others.Any(name => Matches(certificate, name)))
+            return true;
+        throw new AuthenticationException(
+            $"the other side's certificate is not for {host} (RemoteCertificateNameMismatch). Behind a forwarded port or an alias, give a client the host's own name as Tls.ServerName or --server-name");
+    }
 
     private X509ChainPolicy Policy(string usage)
     {
@@ -76,47 +113,4 @@ public sealed class TlsCredentials
         policy.CustomTrustStore.AddRange(_authorities);
         return policy;
     }
-
-    private static (X509Certificate2 Own, X509Certificate2Collection Chain) LoadOwn(TlsOptions options) => Reading(options.Certificate, () =>
-    {
-        var content = File.ReadAllBytes(options.Certificate);
-        var chain = new X509Certificate2Collection();
-        if (!IsPem(content))
-        {
-            var all = X509CertificateLoader.LoadPkcs12Collection(content, options.Password);
-            var own = all.FirstOrDefault(certificate => certificate.HasPrivateKey) ?? throw new TlsException($"{options.Certificate} has no private key");
-            chain.AddRange(all.Where(certificate => certificate != own).ToArray());
-            return (own, chain);
-        }
-
-        chain.ImportFromPemFile(options.Certificate);
-        if (chain.Count == 0)
-            throw new TlsException($"{options.Certificate} has no certificate");
-        chain.RemoveAt(0);
-        var key = options.Key.Length > 0 ? options.Key : options.Certificate;
-        return (Reading(key, () => options.Password.Length > 0
-            ? X509Certificate2.CreateFromEncryptedPemFile(options.Certificate, options.Password, key)
-            : X509Certificate2.CreateFromPemFile(options.Certificate, key)), chain);
-    });
-
-    private static X509Certificate2Collection LoadAuthorities(string file) => Reading(file, () =>
-    {
-        var authorities = new X509Certificate2Collection();
-        authorities.ImportFromPemFile(file);
-        return authorities.Count > 0 ? authorities : throw new TlsException($"{file} has no certificate");
-    });
-
-    private static T Reading<T>(string file, Func<T> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            throw new TlsException($"{file} cannot be read: {e.Message.ReplaceLineEndings(" ")}", e);
-        }
-    }
-
-    private static bool IsPem(ReadOnlySpan<byte> content) => content.IndexOf("-----BEGIN "u8) >= 0;
 }

@@ -1,14 +1,50 @@
 namespace Checkpoint.Transport.Tls;
 
-/// <summary>The credentials of new connections. Those that are open keep what they began with.</summary>
-public sealed class TlsSource(TlsOptions options)
+/// <summary>
+/// The credentials of new connections. Those that are open keep what they began with. The files are read for each handshake: that needs no thread, and
+/// finds a renewal however it was made, also by a swapped link.
+/// </summary>
+public sealed class TlsSource
 {
-    private TlsCredentials _current = TlsCredentials.Load(options);
+    private readonly Lock _gate = new();
+    private readonly Action<string> _warn;
+    private TlsFiles _files;
+    private TlsCredentials _current;
 
-    /// <summary>Those that the next handshake uses.</summary>
-    public TlsCredentials Current => Volatile.Read(ref _current);
+    /// <param name="warn">Told when the files have changed and cannot be used, as in the middle of a renewal.</param>
+    /// <exception cref="TlsException">The files cannot be used.</exception>
+    public TlsSource(TlsOptions options, Action<string> warn)
+    {
+        (_warn, _files) = (warn, new TlsFiles(options));
+        _current = new TlsCredentials(_files);
+    }
+
+    /// <summary>Those that the next handshake uses: of the files as they are, or else the last that could be used.</summary>
+    public TlsCredentials Current
+    {
+        get
+        {
+            try
+            {
+                Reload();
+            }
+            catch (TlsException e)
+            {
+                _warn($"new connections still use the certificates from before: {e.Message}");
+            }
+
+            return Volatile.Read(ref _current);
+        }
+    }
 
     /// <summary>Reads the files again.</summary>
     /// <exception cref="TlsException">They are not used; the credentials before them stay.</exception>
-    public void Reload() => Volatile.Write(ref _current, TlsCredentials.Load(options));
+    public void Reload()
+    {
+        lock (_gate)
+        {
+            if (new TlsFiles(_files.Options) is var files && !files.IsSameAs(_files))
+                (_current, _files) = (new TlsCredentials(files), files);
+        }
+    }
 }

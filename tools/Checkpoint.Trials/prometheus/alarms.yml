@@ -186,6 +186,20 @@ tests:
             exp_annotations: { summary: "7 checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }
       - { alertname: CheckpointLost, eval_time: 62m, exp_alerts: [] }
 
+  - name: A certificate comes within 14 days of its expiry, and is renewed; a host without TLS has none
+    interval: 1m
+    input_series:
+      - { series: 'checkpoint_certificate_expiry_timestamp_seconds{job="checkpoint", instance="a"}', values: "1209700x4 9000000x4" }
+      - { series: 'checkpoint_certificate_expiry_timestamp_seconds{job="checkpoint", instance="b"}', values: "0x9" }
+    alert_rule_test:
+      - { alertname: CheckpointCertificateExpires, eval_time: 1m, exp_alerts: [] }
+      - alertname: CheckpointCertificateExpires
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { job: checkpoint, instance: a }
+            exp_annotations: { summary: "The certificate of a, or its authority, expires within 14 days; the host picks up renewed files by itself" }
+      - { alertname: CheckpointCertificateExpires, eval_time: 7m, exp_alerts: [] }
+
   - name: A journal loses a view and is repaired between two scrapes, and a host meets a second cluster
     interval: 15s
     input_series:

@@ -1,0 +1,57 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Checkpoint.Host.Configuration;
+using Checkpoint.Transport.Secrets;
+
+namespace Checkpoint.Host.Doctor;
+
+/// <summary>Finds the files that a start by this user would fail to read or write, for <c>config check</c> and <c>doctor</c>. It changes nothing.</summary>
+internal static class StartFiles
+{
+    private const int Readable = 4;
+    private const int Writable = 2;
+    private const int Searchable = 1;
+
+    public static List<string> Faults(HostConfiguration configuration)
+    {
+        var options = configuration.Options;
+        (string Key, string? Fault)[] found =
+        [
+            ("data-directory", Folder(options.DataDirectory)),
+            ("store.directory", configuration.Node.Machine.Levels.AnySaved ? Folder(options.StoreDirectory) : null),
+            ("gateway.socket", Folder(Path.GetDirectoryName(options.SocketPath)!)),
+            ("journal.file", options.Journal.IsSqlite ? File(options.Journal.File) ?? Folder(Path.GetDirectoryName(options.Journal.File)!) : null),
+            ("log.file", options.Log.File.Length > 0 ? File(options.Log.File, Writable) : null),
+            ("secret-file", options.SecretFile.Length > 0 ? Secret(options.SecretFile) : null),
+        ];
+        return [.. found.Where(one => one.Fault is not null).DistinctBy(one => one.Fault).Select(one => $"checkpoint.{one.Key} cannot be used: {one.Fault}")];
+    }
+
+    private static string? Secret(string path)
+    {
+        if (!Path.Exists(path) || OperatingSystem.IsWindows())
+            return File(path);
+        try
+        {
+            SecretFile.Read(path);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or FormatException or UnauthorizedAccessException)
+        {
+            return e.Message;
+        }
+    }
+
+    private static string? File(string path, int rights = Readable | Writable) => Path.Exists(path) ? Denial(path, rights) : Folder(Path.GetDirectoryName(path)!);
+
+    /// <summary>What is missing is made, in the nearest directory that exists.</summary>
+    private static string? Folder(string path) => Path.Exists(path) ? Denial(path, Writable | Searchable) : Folder(Path.GetDirectoryName(path) ?? "/");
+
+    private static string? Denial(string path, int rights) => access(Encoding.UTF8.GetBytes($"{path}\0"), rights) == 0
+        ? null
+        : $"{path}: {Marshal.GetLastPInvokeErrorMessage()}, for the user {Environment.UserName}. Change its rights, or check as the user that runs the host";
+
+    [DllImport("libc", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int access(byte[] path, int mode);
+}

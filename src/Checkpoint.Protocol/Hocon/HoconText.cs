@@ -1,0 +1,125 @@
+using System.Text;
+using static Checkpoint.Protocol.HoconNode;
+
+namespace Checkpoint.Protocol;
+
+/// <summary>
+/// Reads HOCON as its specification defines it, and returns a plain form of it for Akka's parser. That parser lacks optional substitutions, the environment,
+/// <c>+=</c> and most includes, names no lines, and silently misreads some faults. All members throw <see cref="HoconException"/>.
+/// </summary>
+public sealed class HoconText
+{
+    private const int FileBytesMax = 1 << 20;
+    private const int IncludeDepthMax = 16;
+    private const int FilesMax = 256;
+
+    private int _files;
+
+    /// <summary>The text of a file that is built into the program, or null. It is used where no file of that name exists.</summary>
+    public Func<string, string?> BuiltIn { get; init; } = _ => null;
+
+    /// <summary>Built-in files in which a substitution is looked up if the text does not set its key. The last one wins.</summary>
+    public IReadOnlyList<string> Defaults { get; init; } = [];
+
+    /// <summary>Whether a key at the top means something to the reader. Others are left out if substitutions use them.</summary>
+    public Func<string, bool> IsOwn { get; init; } = _ => true;
+
+    /// <summary>The text as a HOCON string.</summary>
+    public static string Quoted(string text) =>
+        $"\"{string.Concat(text.Select(sign => sign is '"' or '\\' ? $"\\{sign}" : char.IsControl(sign) ? $"\\u{(int)sign:x4}" : $"{sign}"))}\"";
+
+    /// <summary>Its includes are relative to the file that has them.</summary>
+    public string ReadFile(string path)
+    {
+        path = Path.GetFullPath(path);
+        return Resolve(ParseFile(path, [], [], ""), path);
+    }
+
+    /// <summary>Its includes are relative to the working directory.</summary>
+    /// <param name="source">What messages call the text.</param>
+    public string Read(string text, string source) => Resolve(Parse(text, source, [], []), source);
+
+    /// <summary>UTF-8, or UTF-16 and UTF-32 as editors on Windows write them.</summary>
+    private static string Decode(string path)
+    {
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        var bytes = new byte[FileBytesMax + 1];
+        var count = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+        if (count > FileBytesMax)
+            throw new IOException($"it has more than {FileBytesMax >> 20} MiB, so it is no configuration");
+        var encoding = bytes.AsSpan(0, count) switch
+        {
+            [not 0, 0, not 0, 0, ..] => Encoding.Unicode,
+            [0, not 0, 0, not 0, ..] => Encoding.BigEndianUnicode,
+            _ => Encoding.UTF8,
+        };
+        using var reader = new StreamReader(new MemoryStream(bytes, 0, count), encoding, detectEncodingFromByteOrderMarks: true);
+        var text = reader.ReadToEnd();
+        return text.Contains('\0', StringComparison.Ordinal) ? throw new IOException("it is not text: save it as UTF-8") : text;
+    }
+
+    /// <summary>For the faults that have no line.</summary>
+    private static T Naming<T>(string source, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (HoconException fault) when (!fault.Message.Contains(", line ", StringComparison.Ordinal) && !fault.Message.StartsWith(Path.DirectorySeparatorChar))
+        {
+            throw new HoconException($"{source}: {fault.Message}");
+        }
+    }
+
+    private string Resolve(Block root, string source)
+    {
+        var defaults = new Lazy<HoconResolver>(() => new HoconResolver(
+            (Block)Defaults.Aggregate<string, HoconNode>(Block.Empty, (below, name) => Merge(below, ParseBuiltIn(name, []))), _ => null, _ => null));
+        return Naming(source, () => new HoconResolver(root, path => defaults.Value.Find(path), Environment.GetEnvironmentVariable).Write(IsOwn));
+    }
+
+    /// <param name="files">Those that include the text, and last its own.</param>
+    private Block Parse(string text, string source, string[] scope, string[] files) =>
+        Naming(source, new HoconParser(new HoconScanner(text, source), scope, include => Include(include, files)).Parse);
+
+    private Block ParseBuiltIn(string name, string[] scope) =>
+        new HoconParser(new HoconScanner(BuiltIn(name)!, name), scope, include => ParseBuiltIn(include.Name, include.Scope)).Parse();
+
+    /// <param name="why">Ends a message: where the file is included.</param>
+    private Block ParseFile(string path, string[] scope, string[] includedBy, string why)
+    {
+        if (includedBy.Contains(path) || includedBy.Length >= IncludeDepthMax || ++_files > FilesMax)
+            throw new HoconException($"{path}: included in a circle, deeper than {IncludeDepthMax} files, or after {FilesMax} others{why}");
+        try
+        {
+            return Parse(Decode(path), path, scope, [.. includedBy, path]);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new HoconException($"{path}: {(Directory.Exists(path) ? "it is a directory, and must be a file" : e.Message)}{why}");
+        }
+    }
+
+    /// <summary>The specification skips a file that is missing. Here that is a fault: the host would start without its settings.</summary>
+    private Block Include(HoconInclude include, string[] files)
+    {
+        var (name, form) = (include.Name, include.Form);
+        if (form == "url" || name.Contains("://", StringComparison.Ordinal))
+        {
+            name = Uri.TryCreate(name, UriKind.Absolute, out var url) && url is { IsFile: true, IsUnc: false }
+                ? url.LocalPath
+                : throw new HoconException($"{include.Origin}: configuration is not read over the network. Save it as a file, and include that");
+        }
+
+        if (name.EndsWith(".properties", StringComparison.Ordinal))
+            throw new HoconException($"{include.Origin}: a Java properties file is not read. Write it as HOCON, with its values in double quotes");
+        var here = Directory.GetCurrentDirectory();
+        var beside = files.Length > 0 ? Path.GetDirectoryName(files[^1])! : here;
+        var path = Path.GetFullPath(name, form == "file" && File.Exists(name) ? here : beside);
+        var found = File.Exists(path) ? [path] : Array.FindAll([$"{path}.json", $"{path}.conf"], File.Exists);
+        if ((found.Length == 0 || form == "classpath") && Array.Find([name, $"{name}.conf"], own => BuiltIn(own) is not null) is { } builtIn)
+            return ParseBuiltIn(builtIn, include.Scope);
+        return (Block)found.DefaultIfEmpty(path).Aggregate<string, HoconNode>(
+            Block.Empty, (below, file) => Merge(below, ParseFile(file, include.Scope, files, $" (included by {include.Origin})")));
+    }
+}
