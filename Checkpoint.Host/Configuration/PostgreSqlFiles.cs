@@ -1,16 +1,19 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
 using Npgsql;
 
 namespace Checkpoint.Host.Configuration;
 
 /// <summary>The files that a PostgreSQL connection string names: they are read with each connection, long after the start.</summary>
-internal static class PostgreSqlFiles
+internal static partial class PostgreSqlFiles
 {
     /// <returns>What is wrong with them, each with its keyword and path.</returns>
     public static IEnumerable<string> Faults(NpgsqlConnectionStringBuilder builder)
     {
         var faults = Named(builder).Where(pair => !File.Exists(pair.File)).Select(pair => $"has {pair.Keyword} = {pair.File}, there is no such file").ToList();
+        if (faults.Count == 0 && builder.Passfile is { Length: > 0 } passwords && PassfileFault(passwords) is { } passfileFault)
+            faults.Add($"has Passfile = {passwords}, which cannot be used: {passfileFault}");
         if (faults.Count > 0 || builder.SslMode == SslMode.Disable)
             return faults;
         if (builder.RootCertificate is { Length: > 0 } root && RootFault(root) is { } rootFault)
@@ -28,6 +31,19 @@ internal static class PostgreSqlFiles
             ("SSL Key", builder.SslKey),
             ("Passfile", builder.Passfile),
         }.Where(pair => !string.IsNullOrEmpty(pair.File)).Select(pair => (pair.Keyword, pair.File!));
+
+    /// <summary>Npgsql throws at a line that it cannot read, and an indented one matches no server.</summary>
+    private static string? PassfileFault(string file)
+    {
+        string[] lines = [];
+        if (FaultOf(() => lines = File.ReadAllLines(file)) is { } unread)
+            return unread;
+        var wrong = Array.FindIndex(lines, line => !string.IsNullOrWhiteSpace(line) && !line.StartsWith('#') && !PassfileLine().IsMatch(line));
+        return wrong < 0 ? null : $"line {wrong + 1} must be host:port:database:user:password, in UTF-8 and not indented";
+    }
+
+    [GeneratedRegex(@"^(?:\\.|[^:\\\s\0])*:(?:\*|[0-9]{1,5})(?::(?:\\.|[^:\\\0])*){2}:[^\0]*$")]
+    private static partial Regex PassfileLine();
 
     private static string? RootFault(string file) => FaultOf(() =>
     {

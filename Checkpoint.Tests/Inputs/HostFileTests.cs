@@ -98,6 +98,22 @@ public sealed class HostFileTests : IDisposable
         Assert.Equal(meaning, $"{read.Host} {read.Port} {read.Database} {read.Username} {read.Password} {read.SslMode}");
     }
 
+    [Theory(DisplayName = "A file of passwords that Npgsql would misread is refused with its line")]
+    [InlineData("CRLF", 0)]
+    [InlineData("UTF-16", 0)]
+    [InlineData("UTF-8 with a mark", 0)]
+    [InlineData("UTF-16 without a mark", 2)]
+    [InlineData("indented", 3)]
+    public void Passfile(string way, int line)
+    {
+        var settings = PostgreSql($"Host=db;Database=c;Passfile={_files.Write("pass", Editors.Save(way, $"# One server\ndb:*:c:u:{Password}\n"))}");
+
+        if (line == 0)
+            Assert.True(Load("", settings).Options.Journal.IsPostgreSql);
+        else
+            Assert.Contains($"line {line} must be host:port", Faults("", settings), StringComparison.Ordinal);
+    }
+
     [Theory(DisplayName = "No fault shows the password of a connection string")]
     [InlineData($"postgres://u:{Password}@db:99999/c")]
     [InlineData($"postgres://u:a/{Password}@db/c")]
