@@ -24,9 +24,9 @@ public sealed class Diagnosis(Func<ProcessLimits?, HostConfiguration> load, Time
         }
 
         List<Finding> findings = [.. DiskFindings.Of(configuration.Options)];
-        findings.AddRange(StartFiles.Faults(configuration).Select(fault => new Finding(fault, "correct that file, or name another one in the configuration")));
         if (!DataDirectory.IsTaken(configuration.Options.DataDirectory)) // It has its ports, and says itself what its process may have.
         {
+            findings.AddRange(StartFiles.Faults(configuration).Select(fault => new Finding(fault, "correct that file, or name another one in the configuration")));
             findings.AddRange(Limits());
             findings.AddRange(await PortFindings.OfAsync(configuration));
         }
@@ -42,7 +42,7 @@ public sealed class Diagnosis(Func<ProcessLimits?, HostConfiguration> load, Time
         }
 
         findings.AddRange(await new PeerFindings(configuration, clock).RunAsync());
-        return findings;
+        return [.. findings.DistinctBy(finding => finding.What)];
     }
 
     private static async Task<Alarm?> CheckAsync(JournalOptions journal)

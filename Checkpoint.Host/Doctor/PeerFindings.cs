@@ -10,7 +10,6 @@ using Checkpoint.Host.Lifecycle;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
 using Checkpoint.Transport.Links;
-using Checkpoint.Transport.Secrets;
 
 namespace Checkpoint.Host.Doctor;
 
@@ -28,7 +27,7 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
         {
             if (!File.Exists(secret))
                 return []; // No host has run here yet. Asking would make the file, for whoever asks.
-            if (FaultOf(secret) is { } fault)
+            if (StartFiles.Secret(secret) is { } fault)
                 return [new($"checkpoint.secret-file cannot be used: {fault}", "let the host's user, or its group, read it (mode 640), and call this as that user")];
         }
 
@@ -49,19 +48,6 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
         finally
         {
             ((ExtendedActorSystem)system).Abort(); // It has joined nobody that it would have to leave.
-        }
-    }
-
-    private static string? FaultOf(string secretFile)
-    {
-        try
-        {
-            SecretFile.Read(secretFile);
-            return null;
-        }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or FormatException)
-        {
-            return fault.Message;
         }
     }
 

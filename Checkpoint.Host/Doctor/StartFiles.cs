@@ -27,7 +27,8 @@ internal static class StartFiles
         return [.. found.Where(one => one.Fault is not null).DistinctBy(one => one.Fault).Select(one => $"checkpoint.{one.Key} cannot be used: {one.Fault}")];
     }
 
-    private static string? Secret(string path)
+    /// <returns>Why the secret cannot be read, or made; null when it can.</returns>
+    public static string? Secret(string path)
     {
         if (!Path.Exists(path) || OperatingSystem.IsWindows())
             return File(path);

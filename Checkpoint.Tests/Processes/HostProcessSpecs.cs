@@ -33,7 +33,7 @@ public sealed partial class HostProcessSpecs
         var host = cluster.Start(0, $"checkpoint.secret-file={file}");
 
         Assert.Equal(ExitCode.BadConfiguration, await host.ExitCodeAsync());
-        Assert.Contains($"  akka: {file} holds no secret, which is 64 hexadecimal digits", host.Log);
+        Assert.Contains($"  akka: {file} holds no secret, which is 64 hexadecimal digits: make one with 'openssl rand -hex 32'", host.Log);
     }
 
     [Fact(DisplayName = "The runtime's diagnostic port answers, though the host has replaced itself at its start, and nothing of it is left after the end")]
