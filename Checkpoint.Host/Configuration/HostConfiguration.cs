@@ -109,7 +109,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         var kind = journal.IsSqlite
             ? $"class = \"{typeof(SqliteJournal).FullName}, {typeof(SqliteJournal).Assembly.GetName().Name}\""
             : $"provider-name = \"{JournalOptions.PostgreSqlProvider}\"";
-        var text = string.Join('\n', JournalPlugins.Select(plugin => $"{plugin} {{\n  {kind}\n  connection-string = {Quoted(journal.ConnectionString)}\n}}"));
+        var text = string.Join('\n', JournalPlugins.Select(plugin => $"{plugin} {{\n  {kind}\n  connection-string = {HoconText.Quoted(journal.ConnectionString)}\n}}"));
         if (journal.IsInCluster)
             text = $"{Registers(JournalPlugins[0], "entities")}\n{Registers(JournalPlugins[1], "views")}";
         if (journal.IsSqlite)
@@ -142,10 +142,8 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     {
         var tls = options.Tls is not { } own
             ? ""
-            : $"tls {{\n  enabled = on\n  certificate = {Quoted(own.Certificate)}\n  key = {Quoted(own.Key)}\n  password = {Quoted(own.Password)}\n"
-                + $"  authority = {Quoted(own.Authority)}\n  check-host-name = {(own.ChecksHostName ? "on" : "off")}\n}}\n";
-        return $"{SocketTransport.Section} {{\nrole = host\nsecret-file = {Quoted(options.SecretFile)}\n{tls}}}";
+            : $"tls {{\n  enabled = on\n  certificate = {HoconText.Quoted(own.Certificate)}\n  key = {HoconText.Quoted(own.Key)}\n  password = {HoconText.Quoted(own.Password)}\n"
+                + $"  authority = {HoconText.Quoted(own.Authority)}\n  check-host-name = {(own.ChecksHostName ? "on" : "off")}\n}}\n";
+        return $"{SocketTransport.Section} {{\nrole = host\nsecret-file = {HoconText.Quoted(options.SecretFile)}\n{tls}}}";
     }
-
-    private static string Quoted(string text) => HoconText.Quoted(text);
 }

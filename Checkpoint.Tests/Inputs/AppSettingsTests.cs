@@ -71,6 +71,16 @@ public sealed class AppSettingsTests
     [InlineData("1Gi", 1L << 30)]
     public void Sizes(string text, long bytes) => Assert.Equal((true, bytes), (SizeText.TryParse(text, out var read, out _), read));
 
+    [Fact(DisplayName = "MB on the command line gets a warning, but not where standard error is JSON")]
+    public async Task Ambiguous_size()
+    {
+        using var files = new Scratch();
+        string[] put = ["put", "safCkpt=a", "s", "--text", "x", "--max-section-size", "1MB", "--socket", files.PathOf("none"), "--timeout", "1s"];
+
+        Assert.StartsWith("checkpoint: warning: 1MB is taken as 1 MiB", (await Cli.CliRun.OfAsync(put)).Error, StringComparison.Ordinal);
+        Assert.StartsWith("{", (await Cli.CliRun.OfAsync([.. put, "--json"])).Error, StringComparison.Ordinal);
+    }
+
     [Theory(DisplayName = "The command line takes the durations of a file")]
     [InlineData("3 seconds", 3_000_000_000)]
     [InlineData("1.5 ms", 1_500_000)]

@@ -68,23 +68,21 @@ internal static class HostText
         var secret = Path.Combine(directory, "secret");
         var scheme = hasTls ? "akka.ssl.tcp" : "akka.tcp";
         var own = string.Create(CultureInfo.InvariantCulture, $"{options.Hostname}:{options.Port}");
-        var seeds = (options.Seeds.Count > 0 ? options.Seeds : [own]).Select(seed => Quoted($"{scheme}://{HostConfiguration.SystemName}@{seed}"));
+        var seeds = (options.Seeds.Count > 0 ? options.Seeds : [own]).Select(seed => HoconText.Quoted($"{scheme}://{HostConfiguration.SystemName}@{seed}"));
         return $$"""
             checkpoint {
-              node-name = {{Quoted(options.NodeName)}}
-              data-directory = {{Quoted(directory)}}
-              secret-file = {{Quoted(hasTls && !File.Exists(secret) ? "" : secret)}}
-              journal.file = {{Quoted(isSqlite ? Path.Combine(directory, "journal.db") : "")}}
+              node-name = {{HoconText.Quoted(options.NodeName)}}
+              data-directory = {{HoconText.Quoted(directory)}}
+              secret-file = {{HoconText.Quoted(hasTls && !File.Exists(secret) ? "" : secret)}}
+              journal.file = {{HoconText.Quoted(isSqlite ? Path.Combine(directory, "journal.db") : "")}}
             }
             akka {
               remote.checkpoint-tcp {
-                hostname = {{Quoted(options.Hostname)}}
+                hostname = {{HoconText.Quoted(options.Hostname)}}
                 port = {{options.Port}}
               }
               cluster.seed-nodes = [{{string.Join(", ", seeds)}}]
             }
             """;
     }
-
-    private static string Quoted(string text) => HoconText.Quoted(text);
 }

@@ -105,7 +105,7 @@ internal static class ClientSystem
               hostname = "{{options.ClientAddress}}"
               maximum-frame-size = {{FrameMaxBytes}}b
               role = client
-              secret-file = {{Quoted(options.SecretFile)}}
+              secret-file = {{HoconText.Quoted(options.SecretFile)}}
               {{Tls(options.Tls)}}
             }
           }
@@ -121,16 +121,14 @@ internal static class ClientSystem
     private static string Tls(TlsOptions? tls) => tls is null ? "" : $$"""
         tls {
           enabled = on
-          certificate = {{Quoted(tls.Certificate)}}
-          key = {{Quoted(tls.Key)}}
-          password = {{Quoted(tls.Password)}}
-          authority = {{Quoted(tls.Authority)}}
-          server-name = {{Quoted(tls.ServerName)}}
+          certificate = {{HoconText.Quoted(tls.Certificate)}}
+          key = {{HoconText.Quoted(tls.Key)}}
+          password = {{HoconText.Quoted(tls.Password)}}
+          authority = {{HoconText.Quoted(tls.Authority)}}
+          server-name = {{HoconText.Quoted(tls.ServerName)}}
           check-host-name = {{(tls.ChecksHostName ? "on" : "off")}}
         }
         """;
-
-    private static string Quoted(string text) => HoconText.Quoted(text);
 
     private static string NameOf<T>() => $"{typeof(T).FullName}, {typeof(T).Assembly.GetName().Name}";
 }

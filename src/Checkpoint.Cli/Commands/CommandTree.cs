@@ -63,7 +63,7 @@ public sealed class CommandTree
             return Fail(UsageFailure(parsed), arguments.Contains("--json"));
 
         var sizes = parsed.CommandResult.Children.OfType<OptionResult>().Where(given => given.Option.HelpName == "SIZE").SelectMany(given => given.Tokens);
-        foreach (var ambiguity in sizes.Select(size => SizeText.Ambiguity(size.Value)).OfType<string>())
+        foreach (var ambiguity in parsed.GetValue(_json) ? [] : sizes.Select(size => SizeText.Ambiguity(size.Value)).OfType<string>())
             _terminal.Error.WriteLine($"checkpoint: warning: {ambiguity}");
         var exitCode = await parsed.InvokeAsync(
             new InvocationConfiguration

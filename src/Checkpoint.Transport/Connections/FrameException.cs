@@ -3,6 +3,6 @@ namespace Checkpoint.Transport.Connections;
 /// <summary>The other side does not speak in frames, or in larger ones than agreed.</summary>
 public sealed class FrameException(string message) : IOException(message)
 {
-    /// <summary>What has come, from the length on that is none.</summary>
+    /// <summary>The bytes received, beginning with the invalid length.</summary>
     public ReadOnlyMemory<byte> Unread { get; init; }
 }

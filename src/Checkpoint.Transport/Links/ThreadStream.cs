@@ -22,7 +22,7 @@ internal sealed class ThreadStream(Socket socket) : Stream
     /// <summary>Writes send what the kernel takes at once, and keep the rest for the next one that may wait.</summary>
     public bool IsPrompt { get; set; }
 
-    /// <summary>Its asynchronous calls really are: for a connection that is the thread pool's, until it may turn out to be a client of the gateway.</summary>
+    /// <summary>Asynchronous calls do not block. Set for a connection on the thread pool, and cleared if the gateway takes it over.</summary>
     public bool Awaits { get; set; }
 
     /// <summary>What prompt writes have left.</summary>
