@@ -11,8 +11,12 @@ namespace Checkpoint.Actors.Views;
 /// A reachable member that was left out is given so long: a host that leaves is out of the view before gossip says that it is leaving, and is not to be
 /// downed on its way.
 /// </param>
-public sealed class DowningRules(long strangerAfter, long goingAfter)
+/// <param name="savingFor">
+/// A host that has left a view with stores gets this much longer. Its last commit goes through its Replicator, which stops when the member is downed.
+/// </param>
+public sealed class DowningRules(long strangerAfter, long goingAfter, long savingFor)
 {
+    private readonly HashSet<HostId> _maybeSaving = [];
     private readonly HashSet<HostId> _everInAView = [];
     private readonly Dictionary<HostId, long> _unreachableSince = [];
     private readonly Dictionary<HostId, long> _leftOutSince = [];
@@ -24,6 +28,8 @@ public sealed class DowningRules(long strangerAfter, long goingAfter)
     {
         _everInAView.UnionWith(view.Hosts);
         _everInAView.UnionWith(view.Previous);
+        if (!view.Keepers.IsEmpty)
+            _maybeSaving.UnionWith(view.Dead); // A host that has left counts as dead.
         if (_adopted is null || view.Number > _adopted.Number)
             _adopted = view;
     }
@@ -66,7 +72,7 @@ public sealed class DowningRules(long strangerAfter, long goingAfter)
         if (_everInAView.Contains(member.Host))
         {
             _leftOutSince.TryAdd(member.Host, now);
-            return !member.IsReachable || now - _leftOutSince[member.Host] >= goingAfter;
+            return !member.IsReachable || now - _leftOutSince[member.Host] >= goingAfter + (_maybeSaving.Contains(member.Host) ? savingFor : 0);
         }
 
         return _unreachableSince.TryGetValue(member.Host, out var since) && now - since >= strangerAfter;
@@ -77,6 +83,7 @@ public sealed class DowningRules(long strangerAfter, long goingAfter)
     {
         var present = members.Select(member => member.Host).ToHashSet();
         _everInAView.RemoveWhere(host => !present.Contains(host) && _serving?.Contains(host) != true);
+        _maybeSaving.IntersectWith(present);
         foreach (var gone in _leftOutSince.Keys.Where(host => !present.Contains(host)).ToList())
             _leftOutSince.Remove(gone);
         foreach (var gone in _unreachableSince.Keys.Where(host => !present.Contains(host)).ToList())

@@ -15,6 +15,9 @@ namespace Checkpoint.Actors.Views;
 /// <remarks>Akka makes it by reflection with exactly these arguments.</remarks>
 public sealed class ViewDowning(ActorSystem system, Cluster cluster) : IDowningProvider
 {
+    /// <summary>For the last commit of a stopping host's store. The default <c>shutdown-timeout</c> has room for it after the longest drain.</summary>
+    internal static readonly TimeSpan SavePatience = TimeSpan.FromSeconds(15);
+
     /// <summary>Leases were waited for before the view served; nothing more to wait for.</summary>
     public TimeSpan DownRemovalMargin => TimeSpan.Zero;
 
@@ -50,7 +53,7 @@ public sealed class ViewDowning(ActorSystem system, Cluster cluster) : IDowningP
         {
             _cluster = cluster;
             _probeTimeout = options.ProbeTimeout;
-            _rules = new DowningRules(options.RemoveStrangerAfter.Ticks, GoingAfter.Ticks);
+            _rules = new DowningRules(options.RemoveStrangerAfter.Ticks, GoingAfter.Ticks, SavePatience.Ticks);
             Receive<ViewAdopted>(adopted => _rules.Adopted(adopted.View));
             Receive<ViewServing>(OnServing);
             Receive<LeftOut>(OnLeftOut);

@@ -7,6 +7,7 @@ using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Sessions;
+using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
 
@@ -22,9 +23,6 @@ public sealed class CheckpointNode
 
     /// <summary>A stop waits this long for a peer to say that it stays, and only while no other one has.</summary>
     private static readonly TimeSpan PeerPatience = TimeSpan.FromSeconds(2);
-
-    /// <summary>For the last commit of the store. The default <c>shutdown-timeout</c> has room for it after the longest drain.</summary>
-    private static readonly TimeSpan SavePatience = TimeSpan.FromSeconds(15);
 
     private readonly TaskCompletionSource<NodeExit> _exit;
     private readonly TimeSpan _drainTimeout;
@@ -103,7 +101,7 @@ public sealed class CheckpointNode
         // agent goes on saying so: the others need not wait for this host's lease.
         await StepAsync("retire", () => Services.Agent.Ask<ReplicaAgent.RetireNow>(ReplicaAgent.RetireNow.Instance, TimeSpan.FromSeconds(1)));
         if (Restored is not null
-            && await StepAsync("write its store", () => Services.Agent.Ask<ReplicaAgentProtocol.Done>(new ReplicaAgentProtocol.SaveAll(0), SavePatience)) is { Status: not AisStatus.Ok } unsaved)
+            && await StepAsync("write its store", () => Services.Agent.Ask<ReplicaAgentProtocol.Done>(new ReplicaAgentProtocol.SaveAll(0), ViewDowning.SavePatience)) is { Status: not AisStatus.Ok } unsaved)
             System.Log.Warning("the store lacks the last updates: {0}", unsaved.Reason);
     }
 

@@ -22,9 +22,11 @@ public sealed class DiskSimulationTests
     [InlineData(40233)] // A copy is first written in a recovering view.
     [InlineData(59834)] // A read passes its deadline while it waits for a primary that then changes.
     [InlineData(143033)] // A write is acknowledged while a store commits its first complete cut.
-    public void Rare(ulong seed)
+    [InlineData(702775, ScheduleKind.Journals)] // The next view serves while the only full host still writes its last commit.
+    [InlineData(713969, ScheduleKind.Throwing)] // Only a quarantined replica is left, and its log has an update that another view refused.
+    public void Rare(ulong seed, ScheduleKind kind = ScheduleKind.Disks)
     {
-        var run = new ScheduleRun(ScheduleKind.Disks, seed, 1);
+        var run = new ScheduleRun(kind, seed, 1);
 
         run.Run(1, CancellationToken.None);
 

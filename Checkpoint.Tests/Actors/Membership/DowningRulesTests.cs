@@ -9,7 +9,19 @@ public sealed class DowningRulesTests
     private static readonly HostId B = new("h:2", 2);
     private static readonly HostId C = new("h:3", 3);
     private static readonly HostId CAgain = new("h:3", 4);
-    private readonly DowningRules _rules = new(strangerAfter: 10, goingAfter: 5);
+    private readonly DowningRules _rules = new(strangerAfter: 10, goingAfter: 5, savingFor: 50);
+
+    [Fact(DisplayName = "A host that has left a view with stores is not downed during its last commit; an evicted or unreachable one is")]
+    public void Last_commit()
+    {
+        _rules.Adopted(new View(2, [A], [1], [A, B, C], [C], A) { Keepers = [new(Guid.NewGuid(), "c", C, 1, 1)] });
+        _rules.Serving([A]);
+        _rules.Due([Up(A), Up(B), Up(C)], 0);
+
+        Assert.Equal([B], _rules.Due([Up(A), Up(B), Up(C)], 54));
+        Assert.Equal([C], _rules.Due([Up(A), Gone(C)], 54));
+        Assert.Equal([C], _rules.Due([Up(A), Up(C)], 55));
+    }
 
     [Fact(DisplayName = "Before a view serves nobody is downed, however unreachable")]
     public void No_view_no_downing()

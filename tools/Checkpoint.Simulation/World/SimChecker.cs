@@ -104,7 +104,7 @@ public sealed class SimChecker(SimWorld world)
             state[section] = operation.Id;
         if (!checkpoint.SequenceOf.TryAdd(operation.Id, entry.Sequence) && !beginsAgain)
             Fail("S16", $"{operation} is {checkpoint.SequenceOf[operation.Id]} and {entry.Sequence}");
-        if (!IsOpen(operation.Status, operation.Reason))
+        if (!IsOpen(operation.Status, operation.Reason) && !beginsAgain) // Such a copy has no content to apply it to.
             Fail("S16", $"{operation} was refused and is applied as {entry.Sequence}");
         if (checkpoint.IsSynchronous && entry.Sequence <= operation.Floor)
             Fail("S8", $"{operation} is {entry.Sequence}");

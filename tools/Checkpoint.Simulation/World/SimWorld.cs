@@ -305,7 +305,9 @@ public sealed partial class SimWorld
                 host.IsLeftOut = true;
                 Checker.OnEnded(host);
                 Names.OnEnded(host);
-                At(Random.Between(5, 50) * Millisecond, () => Crash(host));
+                var ending = Random.Between(5, 50) * Millisecond;
+                if (!host.IsRetired || !Profile.Disks) // Otherwise it ends after its last commit: see DowningRules.
+                    At(ending, () => Crash(host));
                 break;
             case MachineOutput.Map { Message: Actors.Map.SectionMapProtocol.Cut cut }:
                 Stores!.Commit(host, cut.Changes);
