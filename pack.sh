@@ -1,8 +1,11 @@
 #!/usr/bin/env bash
 # Makes the NuGet packages: Checkpoint.Client, for .NET programs, and the Checkpoint.Abstractions that it needs; Checkpoint.Testing, for their unit tests;
 # Checkpoint.Caching, for ASP.NET Core; Checkpoint.MemoryPack, objects by that serializer; Checkpoint.AkkaHosting, for applications with an actor system;
-# Checkpoint.Hosting, a host inside an application; Checkpoint.Tool, the command line as a dotnet tool.
-#   ./pack.sh [--output FOLDER] [--version V] [--repository URL] [--last-release FOLDER]
+# Checkpoint.Hosting, a host inside an application; Checkpoint.Tool, the command line and a host as a dotnet tool.
+#   ./pack.sh [--install] [--output FOLDER] [--version V] [--runtime RID]... [--host FOLDER] [--repository URL] [--last-release FOLDER]
+#     --install             then installs the tool for this user, and registers the packages' folder as the NuGet source "checkpoint"
+#     --runtime RID         a processor for which the tool gets a host: linux-x64 or linux-arm64 (this machine's)
+#     --host FOLDER         a host that is built already, for this machine
 #     --output FOLDER       where they go (.build/packages)
 #     --version V           instead of the one in Directory.Build.props. NuGet keeps what it has once seen of a version: other contents need another one
 #     --repository URL      where the sources are, for the packages' pages
@@ -16,18 +19,23 @@ export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION
 
 fail() { echo "pack.sh: $*" >&2; exit 2; }
 output=.build/packages
-last=
+last= install= host=
+runtimes=()
 properties=()
+version=$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' Directory.Build.props)
 while [ $# -gt 0 ]; do
   case "$1" in
-    -h|--help) sed -n '2,11s/^# \{0,1\}//p' pack.sh; exit 0 ;;
-    --output|--version|--repository|--last-release) [ $# -ge 2 ] && [ -n "$2" ] || fail "$1 needs a value" ;;
-    *) fail "$1? (--output FOLDER, --version V, --repository URL, --last-release FOLDER)" ;;
+    -h|--help) sed -n '2,13s/^# \{0,1\}//p' pack.sh; exit 0 ;;
+    --install) install=1; shift; continue ;;
+    --output|--version|--runtime|--host|--repository|--last-release) [ $# -ge 2 ] && [ -n "$2" ] || fail "$1 needs a value" ;;
+    *) fail "$1? (--help lists the options)" ;;
   esac
   case "$1" in
     --output) output=$(realpath -m "$start/$2"); [[ $2 != /* ]] || output=$2 ;;
     --last-release) last=$(cd "$start" && realpath -e "$2") || fail "there is no folder $2" ;;
-    --version) properties+=("-p:Version=$2") ;;
+    --runtime) runtimes+=("$2") ;;
+    --host) host=$(cd "$start" && realpath -e "$2") || fail "there is no folder $2" ;;
+    --version) version=$2; properties+=("-p:Version=$2") ;;
     --repository) properties+=("-p:RepositoryUrl=$2" "-p:PackageProjectUrl=$2") ;;
   esac
   shift 2
@@ -49,7 +57,23 @@ compare() {
 }
 against=()
 [ -z "$last" ] || find .build/pack -name '*.ValidatePackage.semaphore' -delete 2>/dev/null || true # Else what was compared with another release counts for this one.
-pack src/Checkpoint.Cli
+
+hosts=$PWD/.build/pack/hosts
+rm -rf "$hosts" .build/pack/publish/Checkpoint.Cli
+mkdir -p "$hosts"
+[ ${#runtimes[@]} -gt 0 ] || runtimes=("linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')")
+if [ -n "$host" ]; then
+  cp -rL "$host" "$hosts/${runtimes[0]}"
+else
+  for runtime in "${runtimes[@]}"; do
+    echo "Checkpoint.Host for $runtime, which takes some minutes the first time"
+    dotnet publish Checkpoint.Host -c Release --runtime "$runtime" --artifacts-path .build/pack-host -o "$hosts/$runtime" \
+      -p:DebugType=embedded -p:PathMap="$PWD=/_" -v quiet -nologo -nodeReuse:false "${properties[@]}"
+  done
+fi
+# A package keeps no file modes, so its programs are started through dotnet. Hosts do not use LMDB.
+rm -f "$hosts"/*/{checkpointd,liblmdb.so,*.xml}
+pack src/Checkpoint.Cli "-p:HostPrograms=$hosts" -p:UseAppHost=false
 for own in Checkpoint.Caching Checkpoint.Testing Checkpoint.MemoryPack Checkpoint.AkkaHosting; do
   compare "$own"
   pack "src/$own"
@@ -60,3 +84,15 @@ for built in src/Checkpoint.Hosting Checkpoint.Client src/Checkpoint.Abstraction
 done
 echo "packages in $output:"
 ls "$output"
+
+if [ -n "$install" ]; then
+  output=$(realpath "$output")
+  if dotnet nuget list source | grep -E '^ *[0-9]+\. +checkpoint \[' >/dev/null; then
+    dotnet nuget update source checkpoint --source "$output"
+  else
+    dotnet nuget add source "$output" --name checkpoint
+  fi
+  # An update would keep an earlier build of the same version.
+  ! dotnet tool list --global Checkpoint.Tool >/dev/null || dotnet tool uninstall --global Checkpoint.Tool
+  dotnet tool install --global Checkpoint.Tool --version "$version" --source "$output"
+fi

@@ -191,7 +191,7 @@ trap 'exit 143' TERM
 
 step "counting, with $kills kill(s); to see this run again: ./run.sh ${native:+--c }--seed $seed --kills $kills --piece $piece $file"
 "$demonstration" --file "$file" --piece "$piece" --kills "$kills" --seed "$seed" \
-  --directory "$run" --host-program "$host" --hocon hocon "${worker[@]}" ${keep:+--keep hosts} || fail "the run failed; the hosts' and workers' output is in $run/*.log"
+  --directory "$run" --host-program "$host" "${worker[@]}" ${keep:+--keep hosts} || fail "the run failed; the hosts' and workers' output is in $run/*.log"
 
 # --- the counts out of the checkpoint, and an independent recount ---
 
@@ -238,7 +238,8 @@ fi
 if [ -n "$keep" ]; then
   cat <<END
 
-Three hosts are running (their logs: $run/node*.log). Next:
+Three hosts are running (their logs: $run/node*.log).
+Live page: $(<"$run/page") (its secret is in $run/secret). Next:
   ./checkpoint status
   ./checkpoint show safCkpt=wordcount
   ./checkpoint get safCkpt=wordcount cursor | od -A d -t d8

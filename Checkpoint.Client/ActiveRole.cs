@@ -23,6 +23,9 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
     /// <summary>This session may own the section, or may come to own it by a create that is on its way.</summary>
     private bool _mayOwn;
 
+    /// <summary>Told each time that another program turns out to be the leader.</summary>
+    public Action? StandsBy { get; init; }
+
     private CallDoor Calls => client.Calls;
 
     public async Task<T> RunAsync(CancellationToken cancel)
@@ -71,6 +74,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
             var (claim, connectionChanged) = await ClaimAsync(checkpoint, cancel).ConfigureAwait(false);
             if (claim.Standing == Standing.Others)
             {
+                StandsBy?.Invoke();
                 await UntilTouchedAsync(changes, cancel).ConfigureAwait(false);
             }
             else if (claim.Standing == Standing.Own)
@@ -94,7 +98,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
             CallDoor.OkOrThrow(created);
         var (connectionChanged, askedAt) = (Calls.Connection.NextChange, Calls.Clock.GetTimestamp());
         var claim = Claim.Of(await Calls.TryCallAsync(new SessionProtocol.FindOwner(checkpoint.Id, section), cancel).ConfigureAwait(false), askedAt);
-        return claim.Standing == Standing.Unknown ? throw new CheckpointException(AisStatus.TryAgain, "nobody says who is active") : (claim, connectionChanged);
+        return claim.Standing == Standing.Unknown ? throw new CheckpointException(AisStatus.TryAgain, "the leader is not known yet") : (claim, connectionChanged);
     }
 
     /// <returns>The work when it has ended; null when this program was not the active one any more by then.</returns>

@@ -37,8 +37,8 @@ public sealed class CheckpointClient : ICheckpointClient
         Calls = new CallDoor(connection, setup, options.CallTimeout);
         if (join is not null)
             connection.StartWith(join);
-        else if (options.Transport == ClientTransport.Socket)
-            connection.Start(new SocketFinder(connection, setup, options.SocketPath).Join);
+        else if (options.IsLocal)
+            connection.Start(new SocketFinder(connection, setup, () => options.SocketPath).Join);
         else if (ClusterSupport.IsThere) // Else the options were refused.
             connection.Start((_cluster = new ClusterWay(options, connection, setup)).Join);
     }
@@ -96,8 +96,15 @@ public sealed class CheckpointClient : ICheckpointClient
             throw new CheckpointException(AisStatus.Access, denial);
         throw new CheckpointException(
             status == AisStatus.Version ? status : AisStatus.TryAgain,
-            $"none of {string.Join(", ", options.Transport == ClientTransport.Socket ? [options.SocketPath] : options.ContactPoints)} served within {options.ConnectTimeout}: {(ended is null ? why : $"{ended}; {why}")}");
+            $"none of {string.Join(", ", options.IsLocal ? [options.SocketPath] : options.ContactPoints)} served within {options.ConnectTimeout}: {(ended is null ? why : $"{ended}; {why}")}");
     }
+
+    /// <summary>Connects as a connection string says (<see cref="CheckpointClientOptions.Parse"/>). Without one it uses the host of this machine.</summary>
+    /// <exception cref="FormatException">The string is wrong.</exception>
+    /// <inheritdoc cref="ConnectAsync(CheckpointClientOptions, CancellationToken)" path="/exception"/>
+    [OverloadResolutionPriority(-1)] // new() and null fit both overloads.
+    public static ValueTask<CheckpointClient> ConnectAsync(string connectionString = "", CancellationToken cancel = default) =>
+        ConnectAsync(CheckpointClientOptions.Parse(connectionString), cancel);
 
     /// <inheritdoc/>
     public async ValueTask<ICheckpoint> OpenOrCreateAsync(

@@ -24,16 +24,18 @@ if (args is ["--dump-store", var store])
     return ExitCode.StartFailed;
 }
 
-var config = new Option<FileInfo>("--config") { Description = "the node's HOCON file, as hocon/node1.conf", Required = true };
-var set = new Option<string[]>("--set") { Description = "key=value: overrides the file; may be given several times", DefaultValueFactory = _ => [] };
-var check = new Option<bool>("--check") { Description = "only say what is wrong with the configuration: exit code 0 or 2" };
-var doctor = new Option<bool>("--doctor") { Description = "only look for what would keep a host from working here, for 'checkpoint doctor'" };
-var command = new RootCommand("checkpointd: one host of the Checkpoint service. Exit codes: 0 left, 2 bad configuration, 3 left out of the view, 4 not started, 5 failed.")
+var config = new Option<FileInfo>("--config") { Description = "The host's HOCON file, such as hocon/node1.conf", Required = true };
+var set = new Option<string[]>("--set") { Description = "key=value: override a setting of the file; repeatable", DefaultValueFactory = _ => [] };
+var check = new Option<bool>("--check") { Description = "Only check the configuration; exit code 0 or 2" };
+var doctor = new Option<bool>("--doctor") { Description = "Only diagnose this machine, for 'checkpoint doctor'" };
+var supervised = new Option<bool>("--stop-at-eof") { Description = "Stop when standard input ends, so that the host does not outlive the program that started it" };
+var command = new RootCommand("checkpointd: one host of the Checkpoint service. Exit codes: 0 stopped cleanly, 2 bad configuration, 3 evicted, 4 could not start, 5 failed.")
 {
     config,
     set,
     check,
     doctor,
+    supervised,
 };
 command.SetAction(async (parsed, _) =>
 {
@@ -60,6 +62,8 @@ command.SetAction(async (parsed, _) =>
             return ExitCode.Left;
         }
 
+        if (parsed.GetValue(supervised))
+            HostSignals.LeaveAtEndOfInput(orders);
         HostConfiguration Load() => HostConfiguration.Load(file, settings);
         var configuration = Load();
         StandardLines.Use(configuration.Options.Log.Format);
@@ -75,7 +79,7 @@ command.SetAction(async (parsed, _) =>
     }
     catch (ConfigurationFaultsException e)
     {
-        foreach (var line in e.Faults.Select(fault => $"  {fault}").Prepend($"checkpointd: {e.Faults.Count} fault(s) in the configuration:"))
+        foreach (var line in e.Faults.Select(fault => $"  {fault}").Prepend($"checkpointd: {e.Faults.Count} error(s) in the configuration:"))
             StandardLines.Complain(line);
         StandardLines.Error.Flush(StandardLines.Patience);
         return ExitCode.BadConfiguration;

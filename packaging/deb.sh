@@ -121,7 +121,7 @@ put packaging/checkpointd.service usr/lib/systemd/system/checkpointd.service
 put packaging/node.conf etc/checkpoint/node.conf
 put packaging/pacemaker/host usr/lib/ocf/resource.d/checkpoint/host 755
 put hocon/checkpoint.reference.conf usr/share/doc/checkpointd/checkpoint.reference.conf
-for file in hocon/node-production.conf packaging/etcd.env packaging/prometheus-alerts.yml packaging/grafana-dashboard.json; do
+for file in hocon/node-production.conf packaging/container/laptop.conf packaging/etcd.env packaging/prometheus-alerts.yml packaging/grafana-dashboard.json; do
   put "$file" "usr/share/doc/checkpointd/examples/${file##*/}"
 done
 for file in CHANGELOG.md docs/*.md; do
@@ -130,6 +130,13 @@ done
 build checkpointd
 
 put_program "$programs/tools" usr/lib/checkpoint-tools checkpoint
+chmod 755 "$tree/usr/lib/checkpoint-tools/WordCount"
+# "serve" and "demo" have a host of their own, since the package checkpointd would start one for the whole machine. Equal files are stored once.
+put_program "$programs/host" "usr/lib/checkpoint-tools/host/$runtime" checkpointd
+put_notices "$programs/host" checkpointd usr/share/doc/checkpoint-tools/THIRD-PARTY-HOST
+for file in "$tree/usr/lib/checkpoint-tools/host/$runtime"/*; do
+  ! cmp -s "$file" "$tree/usr/lib/checkpoint-tools/${file##*/}" || ln -f "$tree/usr/lib/checkpoint-tools/${file##*/}" "$file"
+done
 put_notices "$programs/tools" checkpoint usr/share/doc/checkpoint-tools/THIRD-PARTY
 mkdir -p "$tree"/usr/{bin,share/man/man1,share/bash-completion/completions,share/zsh/vendor-completions,share/fish/vendor_completions.d}
 read -ra compile <<<"$(flags CPPFLAGS) $(flags CFLAGS) $(flags LDFLAGS)"

@@ -79,7 +79,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
         if (message is EntityInput.Tick)
             _armedFor = AisTime.End;
         if (message is DeleteMessagesFailure failure)
-            Log.Warning("{0}: rows up to {1} stay in the journal: {2}", _machine.Name, failure.ToSequenceNr, failure.Cause.Message);
+            Log.Warning("{0}: journal rows up to {1} could not be deleted: {2}", _machine.Name, failure.ToSequenceNr, failure.Cause.Message);
         if (InputOf(message) is { } input)
             Step(input);
         else

@@ -109,7 +109,7 @@ internal sealed class CheckpointCaller : ReceiveActor
         }
         catch (WireFormatException e)
         {
-            _log.Warning("Dropped a letter from {0}: {1}", letter.From, e.Message);
+            _log.Warning("Dropped a message from {0}: {1}", letter.From, e.Message);
         }
     }
 

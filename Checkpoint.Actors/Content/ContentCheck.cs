@@ -51,7 +51,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
             ? null
             : new(
                 AisStatus.FailedOperation,
-                $"section {id} was changed by update {outline.Sequence} since it was read: nothing was done. Read it again, and decide anew");
+                $"section {id} was changed by update {outline.Sequence} since it was read: nothing was done. Read it again before you retry");
     }
 
     /// <summary>What there is to order for it: it exists or not, and gets another expiration time or not.</summary>

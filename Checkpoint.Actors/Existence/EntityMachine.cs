@@ -27,7 +27,7 @@ namespace Checkpoint.Actors.Existence;
 internal sealed partial class EntityMachine
 {
     private const string MovingText = "the checkpoint's owner is moving";
-    private const string SilentText = "the agent is silent";
+    private const string SilentText = "replication does not respond";
 
     private readonly HostId _self;
     private readonly CheckpointEntityOptions _options;

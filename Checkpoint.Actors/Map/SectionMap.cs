@@ -125,7 +125,7 @@ public sealed class SectionMap : ReceiveActor
     /// <summary>Half of its pages would be worse than none. The agent's table has them all; nobody is served from the map.</summary>
     private void LeaveOut(IncarnationId incarnation, Exception cause)
     {
-        _log.Error("{0} is left out of the section map: {1}: {2}", incarnation, cause.GetType().Name, cause.Message);
+        _log.Error("{0} is omitted from the section map: {1}: {2}", incarnation, cause.GetType().Name, cause.Message);
         OnDropped(new SectionMapProtocol.Dropped(incarnation));
         _leftOut.Add(incarnation);
     }

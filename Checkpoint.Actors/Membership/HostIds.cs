@@ -17,7 +17,7 @@ public static class HostIds
     {
         var colon = host.Address.LastIndexOf(':');
         if (colon <= 0 || !int.TryParse(host.Address.AsSpan(colon + 1), out var port))
-            throw new FormatException($"'{host.Address}' is no host:port");
+            throw new FormatException($"'{host.Address}' is not a host:port");
         return self.WithHost(host.Address[..colon]).WithPort(port);
     }
 }

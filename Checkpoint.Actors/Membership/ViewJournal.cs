@@ -102,7 +102,7 @@ public sealed class ViewJournal : ReceiveActor, IWithTimers
         if (outcome.Failure is { } failure)
         {
             var why = failure is OperationCanceledException ? $"no commit within {_lookTimeout}" : failure.Message;
-            OnFailed($"view {newest.Number} is not confirmed; is a synchronous standby away? {why}", lookAgain: false);
+            OnFailed($"view {newest.Number} is not confirmed; is a synchronous standby down? {why}", lookAgain: false);
             return;
         }
 

@@ -28,7 +28,7 @@ internal sealed class ClusterJoiner : ReceiveActor
     {
         var waits = advice.Founds ? "" : $"view {advice.ViewNumber} names hosts that may live: {string.Join(", ", advice.Hosts)}";
         if (waits.Length > 0 && waits != _joining.Waits)
-            _log.Info("{0}: joining those that speak", waits);
+            _log.Info("{0}: joining those that answer", waits);
         _joining.Waits = waits;
         switch (_plan.Decide(advice, Status(), _clock.GetElapsedTime(0).Ticks))
         {

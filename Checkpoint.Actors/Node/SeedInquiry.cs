@@ -18,7 +18,7 @@ internal sealed class SeedInquiry(
 {
     private const string Cure =
         "Give all hosts of a cluster the same checkpoint.journal, and the same checkpoint.secret-file or certificates of one authority (checkpoint.tls). "
-        + "If that address is no host of this cluster, take it out of the seeds";
+        + "If that address is not a host of this cluster, take it out of the seeds";
 
     /// <summary>Needs no journal, so that a host that cannot join says so at once.</summary>
     public async Task<SeedReport> KnockAsync(Address seed, CancellationToken stop)

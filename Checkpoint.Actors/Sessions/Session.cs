@@ -219,7 +219,7 @@ public sealed class Session : ReceiveActor
             _lastHeard = _setup.Node.Clock.GetTimestamp();
         var silence = _setup.Node.Clock.GetTimestamp() - _lastHeard;
         if (_setup.IsRemote && !_state.IsEnded && silence > AisTime.FromTimeSpan(_setup.Settings.Limits.SilenceMax))
-            End($"nothing heard from the client for {AisTime.ToTimeSpan(silence).TotalSeconds:0.0} s");
+            End($"no message from the client for {AisTime.ToTimeSpan(silence).TotalSeconds:0.0} s");
         Step(now => _state.Tick(now, _effects));
     }
 

@@ -21,7 +21,7 @@ public sealed class SessionSerializer(ExtendedActorSystem system) : SerializerWi
         Admitted => Admitted.Manifest,
         ReplicaDigest => ReplicaDigest.Manifest,
         NodeProtocol.IMessage node => NodeProtocol.ManifestOf(node),
-        _ => throw new ArgumentException($"{o.GetType().Name} is no message of a session", nameof(o)),
+        _ => throw new ArgumentException($"{o.GetType().Name} is not a message of a session", nameof(o)),
     };
 
     public override byte[] ToBinary(object obj) => obj switch
@@ -31,7 +31,7 @@ public sealed class SessionSerializer(ExtendedActorSystem system) : SerializerWi
         Admitted admitted => admitted.Encode(),
         ReplicaDigest digest => digest.Encode(),
         NodeProtocol.IMessage node => NodeProtocol.Encode(node),
-        _ => throw new ArgumentException($"{obj.GetType().Name} is no message of a session", nameof(obj)),
+        _ => throw new ArgumentException($"{obj.GetType().Name} is not a message of a session", nameof(obj)),
     };
 
     /// <exception cref="SerializationException">Bytes that are no message of ours.</exception>

@@ -41,7 +41,7 @@ public sealed class LegacyCheckpointClient : IAsyncDisposable
     [return: NotNullIfNotNull(nameof(client))]
     public static implicit operator CheckpointClient?(LegacyCheckpointClient? client) => client?._client;
 
-    /// <inheritdoc cref="CheckpointClient.ConnectAsync"/>
+    /// <inheritdoc cref="CheckpointClient.ConnectAsync(CheckpointClientOptions, CancellationToken)"/>
     public static async ValueTask<LegacyCheckpointClient> ConnectAsync(CheckpointClientOptions options, CancellationToken cancel = default) =>
         await CheckpointClient.ConnectAsync(options, cancel).ConfigureAwait(false);
 

@@ -77,7 +77,7 @@ internal sealed class LeaderLease(CallDoor calls, SessionProtocol.FindOwner ques
         if (connectionChanged.IsCompleted)
             return $"the connection changed: {connectionChanged.Result}";
         if (_isTaken)
-            return "somebody has taken it away";
+            return "its claim was deleted or replaced";
         if (Left > TimeSpan.Zero)
             return null;
         var ago = $"{calls.Clock.GetElapsedTime(_last.AskedAt).TotalSeconds:0.00} s ago";

@@ -14,9 +14,11 @@ public static partial class CheckpointClientHosting
     /// <summary>The configuration section that options are read from.</summary>
     public const string SectionName = "Checkpoint";
 
+    private const string ConnectionStringKey = "ConnectionStrings:checkpoint";
+
     /// <summary>
     /// One client for the application, as a singleton: <see cref="ICheckpointClient"/>, and <see cref="CheckpointClient"/> itself. Options come from the
-    /// section <c>Checkpoint</c> and then from <paramref name="configure"/>; wrong ones stop the application's start, with all faults in one message. The
+    /// section <c>Checkpoint</c>, then from <c>ConnectionStrings:checkpoint</c>, and then from <paramref name="configure"/>; wrong ones stop the application's start, with all faults in one message. The
     /// client begins to join as the application starts, without holding it up, logs how its connection changes, and is disposed of as it stops.
     /// </summary>
     [OverloadResolutionPriority(1)] // A literal null fits both overloads.
@@ -29,7 +31,7 @@ public static partial class CheckpointClientHosting
         this IHostApplicationBuilder builder, Func<IServiceProvider, CheckpointClientOptions, CheckpointClientOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
-        AddOptions(builder, new ClientRegistration(Options.DefaultName, builder.Configuration.GetSection(SectionName), configure));
+        AddOptions(builder, new ClientRegistration(Options.DefaultName, builder.Configuration.GetSection(SectionName), builder.Configuration.GetSection(ConnectionStringKey), configure));
         builder.Services.AddSingleton(services => Create(services, Options.DefaultName));
         builder.Services.AddSingleton<ICheckpointClient>(services => services.GetRequiredService<CheckpointClient>());
         AddLegacyClient(builder.Services, key: null);
@@ -37,12 +39,13 @@ public static partial class CheckpointClientHosting
         return builder;
     }
 
-    /// <summary>As <c>AddCheckpointClient</c>, for one of several clusters: a keyed singleton, with its options in the section <c>Checkpoint:KEY</c>.</summary>
+    /// <summary>As <c>AddCheckpointClient</c>, for one of several clusters: a keyed singleton, with its options in the section <c>Checkpoint:KEY</c> and in <c>ConnectionStrings:checkpoint-KEY</c>.</summary>
     public static IHostApplicationBuilder AddKeyedCheckpointClient(
         this IHostApplicationBuilder builder, string key, Func<CheckpointClientOptions, CheckpointClientOptions>? configure = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        AddOptions(builder, new ClientRegistration(key, builder.Configuration.GetSection($"{SectionName}:{key}"), (_, options) => configure?.Invoke(options) ?? options));
+        AddOptions(builder, new ClientRegistration(
+            key, builder.Configuration.GetSection($"{SectionName}:{key}"), builder.Configuration.GetSection($"{ConnectionStringKey}-{key}"), (_, options) => configure?.Invoke(options) ?? options));
         builder.Services.AddKeyedSingleton(key, (services, _) => Create(services, key));
         builder.Services.AddKeyedSingleton<ICheckpointClient>(key, (services, _) => services.GetRequiredKeyedService<CheckpointClient>(key));
         AddLegacyClient(builder.Services, key);

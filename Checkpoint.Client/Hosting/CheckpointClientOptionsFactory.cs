@@ -15,7 +15,12 @@ internal sealed class CheckpointClientOptionsFactory(IServiceProvider services, 
         List<string> faults = [];
         var defaults = new CheckpointClientOptions { Clock = services.GetService<TimeProvider>() ?? TimeProvider.System };
         var options = CheckpointClientSection.Read(registration.Section, defaults, faults);
-        options = registration.Configure(services, options);
+        var (text, source) = (registration.ConnectionString.Value ?? "", registration.ConnectionString.Path);
+        var isOurs = ConnectionString.IsOurs(text);
+        options = registration.Configure(services, isOurs ? ConnectionString.Read(text, source, options, faults) : options);
+        // An application that names its hosts elsewhere may have a database of that name.
+        if (!isOurs && !string.IsNullOrWhiteSpace(text) && options is { Transport: ClientTransport.Auto, IsLocal: true })
+            faults.Add($"{source}: it names no host. Write it as host:4711,other:4711;SecretFile=PATH");
         // What could not be read has kept its default, which may be none.
         var unread = faults.ToList();
         faults.AddRange(options.Faults()

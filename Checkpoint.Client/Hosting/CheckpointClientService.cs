@@ -12,6 +12,8 @@ internal sealed class CheckpointClientService(Func<CheckpointClient> client, Con
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _client = client();
+        if (_client.Options is { IsLocal: true } and ({ ContactPoints.Count: > 0 } or { Tls: not null }))
+            log.UnusedOptions();
         _firstHost = AwaitFirstHostAsync(_client);
         return Task.CompletedTask;
     }

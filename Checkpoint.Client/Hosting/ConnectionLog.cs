@@ -28,18 +28,23 @@ internal sealed partial class ConnectionLog(ILogger logger, string client)
 
     public void NotConnected(TimeSpan time, string reason) => NotConnected(client, time, reason);
 
-    [LoggerMessage(1, LogLevel.Information, "{Client}: {HostName} serves it ({Reason})")]
+    public void UnusedOptions() => UnusedOptions(client);
+
+    [LoggerMessage(6, LogLevel.Warning, "{Client}: ContactPoints and Tls have no effect with Transport = Socket")]
+    private partial void UnusedOptions(string client);
+
+    [LoggerMessage(1, LogLevel.Information, "{Client}: connected to {HostName} ({Reason})")]
     private partial void Connected(string client, string hostName, string reason);
 
-    [LoggerMessage(2, LogLevel.Warning, "{Client}: looks for another host, since {Reason}")]
+    [LoggerMessage(2, LogLevel.Warning, "{Client}: reconnecting, because {Reason}")]
     private partial void Joining(string client, string reason);
 
     [LoggerMessage(3, LogLevel.Information, "{Client}: closed, {Reason}")]
     private partial void Closed(string client, string reason);
 
-    [LoggerMessage(4, LogLevel.Warning, "{Client}: no host has served it for {Time}, and it goes on looking: {Reason}")]
+    [LoggerMessage(4, LogLevel.Warning, "{Client}: no host has answered for {Time}; still trying: {Reason}")]
     private partial void NotConnected(string client, TimeSpan time, string reason);
 
-    [LoggerMessage(5, LogLevel.Warning, "{Client}: the active program of {Name} no more, since {Reason}; its work is called again when it is its turn")]
+    [LoggerMessage(5, LogLevel.Warning, "{Client}: lost leadership of '{Name}': {Reason}. Its work restarts when it is elected again")]
     private partial void TurnLost(string client, SectionId name, string reason);
 }

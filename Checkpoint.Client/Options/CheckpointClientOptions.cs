@@ -11,12 +11,12 @@ public sealed partial record CheckpointClientOptions
     public ClientTransport Transport { get; init; } = ClientTransport.Auto;
 
     /// <summary>The local socket of the host on this machine, for <see cref="ClientTransport.Socket"/>.</summary>
-    /// <value>By default what the environment variable CHECKPOINT_SOCKET says, else that of the system's host.</value>
-    public string SocketPath { get; init => field = value ?? ""; } =
-        Environment.GetEnvironmentVariable("CHECKPOINT_SOCKET") is { Length: > 0 } path ? path : "/run/checkpoint/checkpoint.sock";
+    /// <value>By default what the environment variable CHECKPOINT_SOCKET says, else that of an installed host, else that of this user's <c>checkpoint serve</c>.</value>
+    public string SocketPath { get => field ?? DefaultSocket.Find(Environment.GetEnvironmentVariable("HOME")); init => field = value ?? ""; } =
+        Environment.GetEnvironmentVariable("CHECKPOINT_SOCKET") is { Length: > 0 } path ? path : null;
 
     /// <summary>Hosts to join through, each <c>host:port</c> of its remoting; more are learned from the first that answers.</summary>
-    /// <value>1 to 64, none for <see cref="ClientTransport.Socket"/>; give at least two, so that the death of one host does not keep the application from starting.</value>
+    /// <value>At most 64. Without any, the client uses <see cref="SocketPath"/>. Give at least two, so that the death of one host does not keep the application from starting.</value>
     public IReadOnlyList<string> ContactPoints { get; init; } = [];
 
     /// <summary>The name of the hosts' actor system.</summary>
@@ -39,7 +39,7 @@ public sealed partial record CheckpointClientOptions
     /// <summary>Mutual TLS, as the hosts' <c>checkpoint.tls</c>; null: plain. Unused with <see cref="ActorSystem"/>.</summary>
     public TlsOptions? Tls { get; init; }
 
-    /// <summary>Time for <see cref="CheckpointClient.ConnectAsync"/> until a host has to serve.</summary>
+    /// <summary>Time for <see cref="CheckpointClient.ConnectAsync(CheckpointClientOptions, CancellationToken)"/> until a host has to serve.</summary>
     /// <value>At least 1 ms, at most 10 minutes.</value>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -85,6 +85,20 @@ public sealed partial record CheckpointClientOptions
     /// <summary>HOCON laid over the own actor system's configuration, for example a log level. Unused with <see cref="ActorSystem"/>.</summary>
     public string Hocon { get; init => field = value ?? ""; } = "";
 
+    /// <summary>It has only the host behind <see cref="SocketPath"/>. Certificates are for other machines, so with them the contact points must be named.</summary>
+    internal bool IsLocal => Transport == ClientTransport.Socket || (Transport == ClientTransport.Auto && ContactPoints is [] && Tls is null);
+
+    /// <summary>Reads a connection string, such as <c>ckpt-a:4711,ckpt-b:4711;SecretFile=secret;CallTimeout=2s</c>.</summary>
+    /// <param name="connectionString">The contact points, and then options by their names; those of <see cref="Tls"/> as <c>Tls.Certificate</c>. Quote a value that has a semicolon.</param>
+    /// <exception cref="FormatException">It names every unknown key and wrong value.</exception>
+    public static CheckpointClientOptions Parse(string connectionString)
+    {
+        ArgumentNullException.ThrowIfNull(connectionString);
+        List<string> faults = [];
+        var options = ConnectionString.Read(connectionString, "connection string", new(), faults);
+        return faults.Count == 0 ? options : throw new FormatException(string.Join("; ", faults));
+    }
+
     /// <summary>Whom it connects to. It leaves out <see cref="Hocon"/>, which may hold a password.</summary>
     public override string ToString() =>
         $"CheckpointClientOptions {{ Transport = {Transport}, SocketPath = {SocketPath}, ContactPoints = [{string.Join(", ", ContactPoints ?? [])}], ClientName = {ClientName}, Tls = {Tls} }}";
@@ -117,11 +131,11 @@ public sealed partial record CheckpointClientOptions
     {
         if (!Enum.IsDefined(Transport))
             yield return $"Transport {(int)Transport} is unknown";
-        if (Transport != ClientTransport.Socket && !Connection.ClusterSupport.IsThere)
+        if (!IsLocal && !Connection.ClusterSupport.IsThere)
             yield return $"Transport = {Transport}: a trimmed program has no Akka.NET, by which the client finds hosts: set it to {ClientTransport.Socket}, and SocketPath to the socket of this machine's host";
-        if (Transport == ClientTransport.Socket && SocketPath.Length == 0)
+        if (IsLocal && SocketPath.Length == 0)
             yield return "SocketPath is empty";
-        if (ContactPoints.Count > 64 || (ContactPoints.Count == 0 && Transport != ClientTransport.Socket))
+        if (ContactPoints.Count > 64 || (ContactPoints.Count == 0 && !IsLocal))
             yield return $"ContactPoints has {ContactPoints.Count} entries, must have 1 to 64, each as 127.0.0.1:4711; or Transport = Socket, for the host of this machine";
         foreach (var contact in ContactPoints.Where(contact => ParseContact(contact) is null))
             yield return $"ContactPoints: '{Protocol.Passwords.Hidden(contact)}' is not host:port";
@@ -130,9 +144,9 @@ public sealed partial record CheckpointClientOptions
         if (System.Text.Encoding.UTF8.GetByteCount(ClientName) is 0 or > Protocol.SessionCodec.ClientNameMaxBytes)
             yield return $"ClientName must have 1 to {Protocol.SessionCodec.ClientNameMaxBytes} bytes";
         if (!Protocol.HostNames.IsHostName(ClientAddress))
-            yield return $"ClientAddress '{ClientAddress}' is no host name or address";
+            yield return $"ClientAddress '{ClientAddress}' is not a host name or address";
         else if (IPAddress.TryParse(ClientAddress, out var any) && (any.Equals(IPAddress.Any) || any.Equals(IPAddress.IPv6Any)))
-            yield return $"ClientAddress '{ClientAddress}' is no address that a host can answer to";
+            yield return $"ClientAddress '{ClientAddress}' is not an address that a host can answer to";
         else if (ActorSystem is null && IsLoopback(ClientAddress) && ContactPoints.Any(contact => ParseContact(contact) is { } to && !IsLoopback(to.Host) && !ResolvesToLoopback(to.Host)))
             yield return $"ClientAddress '{ClientAddress}' is loopback, but a contact point is not: name an address of this machine that the hosts reach";
         foreach (var fault in Range(nameof(ConnectTimeout), ConnectTimeout, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(10))

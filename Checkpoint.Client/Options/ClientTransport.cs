@@ -5,7 +5,7 @@ public enum ClientTransport
 {
     /// <summary>
     /// The local socket of a host on this machine where this program's user may use it, else the host's TCP endpoint where it has one that can be reached, else
-    /// Akka. Hosts are found through the contact points.
+    /// Akka. Hosts are found through the contact points. Without contact points it is <see cref="Socket"/>.
     /// </summary>
     Auto = 1,
 

@@ -35,7 +35,7 @@ public sealed record EtcdOptions(IReadOnlyList<Uri> Endpoints, string Prefix, Tl
         if (text.Contains('@', StringComparison.Ordinal))
             reader.Fault(EndpointsKey, "must not name a user: etcd knows the host by its certificate");
         else if (!Uri.TryCreate(text, UriKind.Absolute, out var endpoint) || endpoint is not { Scheme: "https" or "http", PathAndQuery: "/" })
-            reader.Fault(EndpointsKey, $"has {text}, which is no URL like https://host:2379");
+            reader.Fault(EndpointsKey, $"has {text}, which is not a URL like https://host:2379");
         else if (endpoint.Scheme == Uri.UriSchemeHttp && !endpoint.IsLoopback && !reader.Switch("insecure-network"))
             reader.Fault(EndpointsKey, $"has {text}, where anybody on the network could write views: use https, or set checkpoint.insecure-network = on");
         else

@@ -63,7 +63,7 @@ public static class NetworkRules
             CheckAddress(reader, key, name, options);
         var (reachedBy, reached) = announced.Length > 0 ? ("public-hostname", announced) : ("hostname", hostname);
         if (IsAny(reached))
-            reader.Fault(reachedBy, "is no address that others can reach: set public-hostname to one");
+            reader.Fault(reachedBy, "is not an address that others can reach: set public-hostname to one");
         else if (HostNames.IsHostName(reached))
             TlsRules.CheckName(reader, reachedBy, reached, options.Tls);
 
@@ -118,7 +118,7 @@ public static class NetworkRules
             else if (address.Protocol != scheme)
                 faults.Add($"{Seeds}: {seed} must begin with {scheme}:// when checkpoint.tls.enabled is {(tls ? "on" : "off")}");
             else if (IsAny(address.Host!))
-                faults.Add($"{Seeds}: {seed} is no address that a host can be reached at");
+                faults.Add($"{Seeds}: {seed} is not an address that a host can be reached at");
             else if (options.Journal.IsSqlite && !IsLoopback(address.Host!) && !HostNames.AddressesOf(address.Host!).Any(IPAddress.IsLoopback))
                 faults.Add($"{Seeds}: {seed} is on another machine, which cannot share a SQLite journal: set checkpoint.journal.kind = postgresql, etcd or kubernetes");
             else if (IsLoopback(own) && !IsLoopback(address.Host!) && !IsOnThisMachine(address.Host!))

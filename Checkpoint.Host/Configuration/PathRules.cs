@@ -53,7 +53,7 @@ internal static class PathRules
     {
         var path = File(reader, key, text, directory);
         if (System.IO.File.Exists(path) && !reader.IsFaulty(key) && !FileKind.IsSocket(path))
-            reader.Fault(key, $"= {text}, is there and is no socket");
+            reader.Fault(key, $"= {text}, exists and is not a socket");
         return path;
     }
 
@@ -76,7 +76,7 @@ internal static class PathRules
             $"may mean {home} or the folder {Path.Combine(directory, "~")}, which an earlier release made of it: write the whole path",
         ['\'' or '"' or '“' or '‘', ..] => "begins with a quote, which would be a part of its name: remove it",
         ['$', ..] or [.., ';'] when !Path.Exists(Path.GetFullPath(text, directory)) => text[0] == '$'
-            ? "begins with $, which is no variable inside quotes: write ${NAME}\"/rest\""
+            ? "begins with $, which is not a variable inside quotes: write ${NAME}\"/rest\""
             : "ends with ';', which would be a part of its name: remove it",
         _ => null,
     };

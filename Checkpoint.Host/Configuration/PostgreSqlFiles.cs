@@ -17,7 +17,7 @@ internal static partial class PostgreSqlFiles
         if (faults.Count > 0 || builder.SslMode == SslMode.Disable)
             return faults;
         if (builder.RootCertificate is { Length: > 0 } root && RootFault(root) is { } rootFault)
-            faults.Add($"has Root Certificate = {root}, which is no certificate: {rootFault}");
+            faults.Add($"has Root Certificate = {root}, which is not a certificate: {rootFault}");
         if (builder.SslCertificate is { Length: > 0 } own && OwnFault(own, builder) is { } ownFault)
             faults.Add($"has SSL Certificate = {own}, which cannot be used: {ownFault}");
         return faults;

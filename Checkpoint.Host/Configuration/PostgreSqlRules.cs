@@ -79,7 +79,7 @@ internal static class PostgreSqlRules
         var name = HostNames.ParseEndpoint(host)?.Host ?? host;
         if (!HostNames.IsHostName(name))
             return $"'{host}' is not a host, host:port or the absolute path of a socket's directory";
-        return IPAddress.TryParse(name.Trim('[', ']'), out var address) && IsNobody(address) ? $"'{host}' is no address that a server can be reached at" : null;
+        return IPAddress.TryParse(name.Trim('[', ']'), out var address) && IsNobody(address) ? $"'{host}' is not an address that a server can be reached at" : null;
     }
 
     /// <summary>Any address, all hosts, a group of hosts.</summary>

@@ -49,7 +49,7 @@ internal static class TlsRules
         try
         {
             if (!TlsCredentials.Load(options).IsFor(host))
-                reader.Fault(key, $"= {host}, is no name of the certificate {options.Certificate}: the other hosts would refuse it");
+                reader.Fault(key, $"= {host}, is not a name of the certificate {options.Certificate}: the other hosts would refuse it");
         }
         catch (TlsException)
         {

@@ -33,7 +33,7 @@ public sealed class Diagnosis(Func<ProcessLimits?, HostConfiguration> load, Time
 
         // Also when no other host runs yet whose start would say so.
         if (configuration.Options.Journal.IsPostgreSql && await PostgreSqlDoor.RefusalAsync(configuration.Options.Journal.ConnectionString, clock) is { } refusal)
-            findings.Add(new($"the journal's database server refuses: {refusal}", "see to checkpoint.journal.connection-string, and to the rights that the server gives"));
+            findings.Add(new($"the journal's database server refuses: {refusal}", "check checkpoint.journal.connection-string and the user's privileges on the server"));
         if (configuration.Options.Journal.IsInCluster && await CheckAsync(configuration.Options.Journal) is { } alarm)
         {
             findings.Add(new(alarm.What, alarm.Cure));

@@ -107,7 +107,7 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested)
         {
-            return [new($"the journal has not answered within {JournalPatience.TotalSeconds} s", "see to the database server, and to checkpoint.journal.connection-string")];
+            return [new($"the journal has not answered within {JournalPatience.TotalSeconds} s", "check the database server and checkpoint.journal.connection-string")];
         }
 
         if (answers.Select(theirs => HelloRules.Refusal(own, theirs)).OfType<string>().FirstOrDefault() is { } refusal)

@@ -45,7 +45,7 @@ internal static class PortFindings
         {
             return new($"{key}: {at} cannot be listened on: {fault.Message}", fault.SocketErrorCode switch
             {
-                SocketError.AddressAlreadyInUse => $"'ss -ltnp sport = :{at.Port}' shows who has the port: end that, or set another port",
+                SocketError.AddressAlreadyInUse => $"'ss -ltnp sport = :{at.Port}' shows which process has the port: stop it, or set another port",
                 SocketError.AddressNotAvailable => "set an address of this machine ('ip address' shows them); public-hostname is what others are told",
                 _ => "set a port from 1024 on",
             });

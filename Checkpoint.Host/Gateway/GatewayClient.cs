@@ -175,7 +175,7 @@ internal sealed partial class GatewayClient : IClientLink, IOutlet
         _connection.Dispose(); // Wakes the threads that wait in the kernel, which still sends what is in its buffer.
         _server.Ended(this, _peer, fault);
         if (isLost)
-            _session.Tell(new SessionRegistry.ClientLost(fault ?? reason ?? "the host said farewell"), ActorRefs.NoSender);
+            _session.Tell(new SessionRegistry.ClientLost(fault ?? reason ?? "the host ended the session"), ActorRefs.NoSender);
     }
 
     private void WatchProcess()

@@ -308,7 +308,7 @@ public sealed class GatewayServer : IDisposable
         if (!File.Exists(path))
             return;
         if (!FileKind.IsSocket(path))
-            throw new IOException("it is there and is no socket");
+            throw new IOException("it exists and is not a socket");
         try
         {
             using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

@@ -56,6 +56,6 @@ internal sealed class Stranger(ThreadSocket connection, PeerIdentity peer, long 
 
         Rest = _buffer.AsMemory(frame + length, _filled - frame - length);
         return SessionCodec.Read(_buffer.AsMemory(frame, length)) as SessionProtocol.Hello
-            ?? throw new WireFormatException("the first message is no Hello");
+            ?? throw new WireFormatException("the first message is not a Hello");
     }
 }

@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Globalization;
+using System.Text.Unicode;
 using Akka.Actor;
 using Checkpoint.Actors.Node;
 using Checkpoint.Protocol;
@@ -16,6 +18,7 @@ public sealed class ContentPages(CheckpointNode node)
     private const int RowsMax = 100;
 
     private const int BytesMax = 256;
+    private const int TextMaxBytes = 16 * 1024;
 
     /// <summary>A longer id does not fit into a request as hexadecimal digits.</summary>
     private const int IdMaxBytes = 2048;
@@ -48,7 +51,7 @@ public sealed class ContentPages(CheckpointNode node)
         }
         catch (AskTimeoutException)
         {
-            return new HttpAnswer(503, "the host's agent is silent\n");
+            return new HttpAnswer(503, "the host's replication does not respond\n");
         }
 
         IncarnationId Incarnation() => new(Guid.Parse(request.Parameter("checkpoint")));
@@ -95,7 +98,17 @@ public sealed class ContentPages(CheckpointNode node)
         if (offset >= size)
             offset = Math.Max(0, size - 1) / BytesMax * BytesMax;
         var data = size == 0 ? default : Read<QueryResult.Read>(incarnation, new QueryBody.Read([new ReadElement(id, offset, Math.Min(BytesMax, size - offset))])).Data[0];
-        return HttpAnswer.Json(new { Size = size, Offset = offset, Step = BytesMax, Data = Convert.ToHexStringLower(data.Span) });
+        return HttpAnswer.Json(new { Size = size, Offset = offset, Step = BytesMax, Data = Convert.ToHexStringLower(data.Span), Text = size == 0 ? null : TextOf(incarnation, id, size) });
+    }
+
+    /// <returns>The start of the section; null unless that is UTF-8 without control characters other than white space.</returns>
+    private string? TextOf(IncarnationId incarnation, SectionId id, long size)
+    {
+        var start = Read<QueryResult.Read>(incarnation, new QueryBody.Read([new ReadElement(id, 0, Math.Min(TextMaxBytes, size))])).Data[0];
+        var letters = new char[start.Length];
+        var status = Utf8.ToUtf16(start.Span, letters, out _, out var length, replaceInvalidSequences: false, isFinalBlock: size <= TextMaxBytes);
+        var text = new string(letters, 0, length);
+        return status == OperationStatus.InvalidData || text.Any(letter => char.IsControl(letter) && !char.IsWhiteSpace(letter)) ? null : text;
     }
 
     /// <param name="after">The position of an earlier answer, of whatever host; null: from now on.</param>

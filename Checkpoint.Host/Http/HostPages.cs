@@ -8,7 +8,7 @@ namespace Checkpoint.Host.Http;
 /// <summary>What a host answers over HTTP. Nothing is changed by asking. The pages of the cluster's other hosts may read the answers, no other origin may.</summary>
 public sealed class HostPages(HostState state, ContentGuard guard)
 {
-    private static readonly HttpAnswer NotYet = new(503, "the host starts, or its agent is silent\n");
+    private static readonly HttpAnswer NotYet = new(503, "the host is starting, or its replication does not respond\n");
     private static readonly TimeSpan TurnPatience = TimeSpan.FromSeconds(1);
 
     private readonly PeerHellos _peers = new();

@@ -76,7 +76,7 @@ public sealed class JournalPurge(JournalOptions journal, TimeProvider clock, Ran
         }
         catch (DbException e)
         {
-            log.Warning("rows of absent names stay in the journal until the next turn: {0}", e.Message.ReplaceLineEndings(" "));
+            log.Warning("journal rows of deleted checkpoints could not be purged; will retry: {0}", e.Message.ReplaceLineEndings(" "));
         }
     }
 

@@ -99,7 +99,7 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
         }
         catch (StartAgainException e) when (!owner.Orders.IsLeaving && !late.IsCancellationRequested)
         {
-            system.Log.Warning("this start will not come into the cluster, another one is tried in this process: {0}", e.Message);
+            system.Log.Warning("could not join the cluster; restarting inside this process: {0}", e.Message);
             await run.AbandonAsync();
             return null;
         }

@@ -31,7 +31,7 @@ public sealed class HostReload(ActorSystem system, Func<HostConfiguration> load,
         }
         catch (ConfigurationFaultsException e)
         {
-            _log.Warning("SIGHUP changes nothing, {0} fault(s) in the configuration: {1}", e.Faults.Count, string.Join("; ", e.Faults));
+            _log.Warning("SIGHUP changes nothing, {0} error(s) in the configuration: {1}", e.Faults.Count, string.Join("; ", e.Faults));
         }
         catch (Exception e) // A fault of ours or of a library, in a thread where it would end the process.
         {
@@ -46,7 +46,7 @@ public sealed class HostReload(ActorSystem system, Func<HostConfiguration> load,
         try
         {
             tls.Reload();
-            _log.Info("SIGHUP: certificates were read again, for new connections; the own one ends {0:u}", tls.Current.Expires);
+            _log.Info("SIGHUP: certificates were read again, for new connections; this host's expires {0:u}", tls.Current.Expires);
         }
         catch (TlsException e)
         {

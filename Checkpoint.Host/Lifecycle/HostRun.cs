@@ -254,7 +254,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         {
             last = $": {why}";
             state.AwaitsJournal();
-            system.Log.Warning("the journal has not worked yet, it is tried again: {0}", why);
+            system.Log.Warning("the journal is not available yet; retrying: {0}", why);
         }
     }
 
@@ -274,7 +274,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         }
         catch (OperationCanceledException) when (!node.System.WhenTerminated.IsCompleted)
         {
-            node.System.Log.Warning("ready although this host does not hold every checkpoint yet: it is still being filled");
+            node.System.Log.Warning("ready although this host does not hold every checkpoint yet: it is still catching up");
         }
         catch (OperationCanceledException e)
         {
@@ -296,7 +296,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         catch (Exception e) when (e is System.ComponentModel.Win32Exception or IOException or UnauthorizedAccessException or ArgumentException
             or OutOfMemoryException or ThreadStartException)
         {
-            system.Log.Warning("checkpoint.gateway.shown-max: local clients ask for every read, since this machine has no memory or thread to show sections with: {0}", e.Message);
+            system.Log.Warning("checkpoint.gateway.shown-max: the shared-memory cache is off for lack of memory or threads, so local clients send every read to the host: {0}", e.Message);
             return null;
         }
     }
@@ -332,7 +332,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     private static async Task EndWithAsync(CheckpointNode node)
     {
         var exit = await node.Exit;
-        node.System.Log.Warning("this host ends: {0}", exit.Reason);
+        node.System.Log.Warning("this host is exiting: {0}", exit.Reason);
         await CoordinatedShutdown.Get(node.System).Run(new HostEnds(exit.Reason, exit is NodeExit.PartFailed ? ExitCode.Failed : ExitCode.LeftOut));
     }
 

@@ -32,6 +32,13 @@ public static class HostSignals
             Register((PosixSignal)signal, () => { });
     }
 
+    /// <summary>The kernel closes a pipe when its writer dies, even of SIGKILL.</summary>
+    public static void LeaveAtEndOfInput(HostOrders orders) => new Thread(() =>
+    {
+        Console.OpenStandardInput().CopyTo(Stream.Null);
+        orders.Leave("standard input has ended");
+    }) { IsBackground = true, Name = "standard input" }.Start();
+
     private static void Register(PosixSignal signal, Action order) => Registered.Add(PosixSignalRegistration.Create(signal, context =>
     {
         context.Cancel = true;

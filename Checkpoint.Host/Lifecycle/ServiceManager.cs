@@ -116,7 +116,7 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
             if (!_hasFailed)
-                warn($"the service manager at NOTIFY_SOCKET={address} is not told how this host is: {e.Message}");
+                warn($"the service manager at NOTIFY_SOCKET={address} cannot be notified: {e.Message}");
             _hasFailed = true;
         }
     }

@@ -55,7 +55,7 @@ public sealed partial class RepeatedLines(TimeProvider clock)
 
             _kinds.Remove(key);
             if (kind.HeldBefore > 0)
-                yield return Line(kind, $"no more like this for a minute; {kind.HeldBefore} were left out in all");
+                yield return Line(kind, $"no more like this for a minute; {kind.HeldBefore} were suppressed in all");
         }
     }
 

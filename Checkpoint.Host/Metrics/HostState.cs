@@ -94,7 +94,7 @@ public sealed class HostState(TimeProvider clock)
         if (_node is not { } node)
             return "it starts: it has not joined yet";
         if (Figures() is not { } agent)
-            return "its agent is silent";
+            return "its replication does not respond";
         if (!agent.ViewHosts.Contains(node.Services.Self))
             return agent.Alarms.FirstOrDefault(alarm => alarm.Kind == Alarm.StoreMissing)?.What ?? "it is in no view yet";
         if (!agent.Serving)

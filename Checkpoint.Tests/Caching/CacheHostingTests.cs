@@ -12,13 +12,13 @@ public sealed class CacheHostingTests
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddCheckpointCache(options =>
-            (options.Name, options.MaxEntries, options.MaxBytes, options.MaxEntrySize, options.Retention) = ("cache", 1, 2, 3, TimeSpan.FromSeconds(-1)));
+            (options.Name, options.MaxEntries, options.MaxBytes, options.MaxEntrySize, options.Retention) = ("", 1, 2, 3, TimeSpan.FromSeconds(-1)));
         using var application = builder.Build();
 
         var fault = await Assert.ThrowsAsync<OptionsValidationException>(() => application.StartAsync());
         Assert.Equal(
             [
-                "checkpoint cache: Name = 'cache', must begin with safCkpt= and have at most 2048 bytes",
+                "checkpoint cache: Name = '', must have 1 to 2048 bytes",
                 "checkpoint cache: MaxEntries = 1, must be 16 to 10,000,000",
                 "checkpoint cache: MaxBytes = 2, must be at least 1048576",
                 "checkpoint cache: MaxEntrySize = 3, must be 1024 to 67108864",

@@ -62,7 +62,7 @@ public sealed class CertsTests : IDisposable
     }
 
     [Theory(DisplayName = "Names that are none, and a directory that cannot be, are refused")]
-    [InlineData(ExitCode.Usage, "'a/b' is no host name and no address", "x", "a/b")]
+    [InlineData(ExitCode.Usage, "'a/b' is not a host name or an address", "x", "a/b")]
     [InlineData(ExitCode.LocalFile, "no certificates can be made in /dev/null/x", "/dev/null/x", "a")]
     public async Task Refused(int exitCode, string message, string directory, string host)
     {

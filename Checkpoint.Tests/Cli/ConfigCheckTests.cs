@@ -24,7 +24,7 @@ public sealed class ConfigCheckTests : IDisposable
 
         Assert.Equal((ExitCode.LocalFile, ""), (run.ExitCode, run.Error));
         var lines = run.Out.Split('\n');
-        Assert.Equal($"{File}: {lines.Length - 2} fault(s)", lines[0]);
+        Assert.Equal($"{File}: {lines.Length - 2} error(s)", lines[0]);
         Assert.Contains("  checkpoint.nodename is not a key, did you mean checkpoint.node-name?", lines);
         Assert.Contains(lines, line => line.StartsWith("  checkpoint.drain-timeout = 1h, must be", StringComparison.Ordinal));
         Assert.Contains("  checkpoint.tls.certificate = none.pem, there is no such file", lines);
@@ -40,7 +40,7 @@ public sealed class ConfigCheckTests : IDisposable
         var right = await CheckAsync(Node("127.0.0.1"));
 
         Assert.Equal(
-            $"{File}: 1 fault(s)\n  akka.remote.checkpoint-tcp.hostname = 127.0.0.1, is no name of the certificate {_directory}/tls/b.example.pem: the other hosts would refuse it\n",
+            $"{File}: 1 error(s)\n  akka.remote.checkpoint-tcp.hostname = 127.0.0.1, is not a name of the certificate {_directory}/tls/b.example.pem: the other hosts would refuse it\n",
             wrong.Out);
         Assert.Equal((ExitCode.Ok, $"{File}: nothing is wrong\n", ""), (right.ExitCode, right.Out, right.Error));
     }

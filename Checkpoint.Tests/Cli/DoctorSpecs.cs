@@ -56,7 +56,7 @@ public sealed class DoctorSpecs : IAsyncLifetime
         using var old = new TestAuthority(_cluster.Directory, "old", age: TimeSpan.FromDays(9));
 
         Assert.Contains("NotTimeValid", await CertificateAsync(old.Issue("expired"), "", old.PemFile));
-        Assert.Contains("is no name of the certificate", await CertificateAsync($"{Tls}/other.example.pem", $"{Tls}/other.example.key", $"{Tls}/authority.pem"));
+        Assert.Contains("is not a name of the certificate", await CertificateAsync($"{Tls}/other.example.pem", $"{Tls}/other.example.key", $"{Tls}/authority.pem"));
         Assert.Contains("is not valid here", await CertificateAsync($"{Tls}/127.0.0.1.pem", $"{Tls}/127.0.0.1.key", $"{Tls}/strange/authority.pem"));
     }
 
@@ -133,7 +133,7 @@ public sealed class DoctorSpecs : IAsyncLifetime
 
         Assert.Equal(
             (ExitCode.Refused, """
-                the clocks of the hosts are 1.5 s apart: sections expire by the clock of the node that orders
+                the clocks of the hosts are 1.5 s apart: sections expire by the primary's clock
                   next: run chrony or another NTP client on every machine; 'checkpoint status' shows whose clock it is
                 checkpoint.gateway.clients-max is lowered from its default 512 to 64: RLIMIT_NOFILE = 512
                   next: raise that limit (systemd: LimitNOFILE=, TasksMax=, MemoryMax=) and start the host again, or set the key to what can be had

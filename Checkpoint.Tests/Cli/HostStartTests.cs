@@ -14,9 +14,11 @@ public sealed class HostStartTests : IDisposable
     [InlineData("run/systemd/system", "pacemakerd", "", "start it: Pacemaker does it ")]
     [InlineData("run/systemd/system", "bash", "/srv/checkout", "start it: './run.sh --keep' starts three in this checkout; or name ")]
     [InlineData("run/systemd/system", "checkpointd", "", "checkpointd runs as process 12: its log says what it waits for, ")]
+    [InlineData("home", "bash", "", "start it: 'checkpoint serve'; or name ")]
     public void Advice(string directory, string process, string checkout, string advice)
     {
         _root.CreateSubdirectory(directory);
+        _root.CreateSubdirectory(directory == "home" ? directory : "run/checkpoint");
         _root.CreateSubdirectory("proc/sys");
         _root.CreateSubdirectory("proc/7"); // It has ended since it was seen.
         File.WriteAllText(Path.Combine(_root.CreateSubdirectory("proc/12").FullName, "comm"), $"{process}\n");

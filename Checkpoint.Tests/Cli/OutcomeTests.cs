@@ -18,15 +18,15 @@ public sealed class OutcomeTests
     [InlineData("list --jsno", "next: did you mean --json?")]
     [InlineData("certs int x", "next: did you mean init? 'checkpoint certs --help'")]
     [InlineData("list --nonsense", "'--nonsense'")]
-    [InlineData("list --timeout 5", "'5' is no duration")]
-    [InlineData("watch words --count 0", "'0' is no number from 1")]
+    [InlineData("list --timeout 5", "'5' is not a duration")]
+    [InlineData("watch words --count 0", "'0' is not a number from 1")]
     [InlineData("put words s --text x --kind best", "'best'")]
-    [InlineData("bench --peers --rounds 0", "'0' is no number from 1")]
+    [InlineData("bench --peers --rounds 0", "'0' is not a number from 1")]
     [InlineData("bench --row c-sync", "--row is for --peers")]
     [InlineData("dump words --raw --json", "--raw and --json exclude each other")]
     [InlineData("get words", "Required argument 'SECTION' missing")]
     [InlineData("delete words", "Required argument 'SECTION' missing")]
-    [InlineData("retention words soon", "'soon' is no duration")]
+    [InlineData("retention words soon", "'soon' is not a duration")]
     public async Task Usage(string line, string message)
     {
         await using var host = FakeGateway.Answering(Samples.Answer);

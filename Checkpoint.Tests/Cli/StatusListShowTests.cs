@@ -19,7 +19,7 @@ public sealed class StatusListShowTests
             view 3, serving, 1 of 3 hosts; answered by node1
             journal ok
             checkpoints 1, memory 2 KiB of 1 GiB
-            clocks 1.5 s apart: sections expire by the clock of the node that orders
+            clocks 1.5 s apart: sections expire by the primary's clock
             missing node3 at 127.0.0.1:4713 since 2023-11-14T22:13:20.000Z: it has left
             missing node2 at 127.0.0.1:4712 since 2023-11-14T22:13:21.500Z: it does not answer
             lowered checkpoint.gateway.clients-max from 512 to 64: RLIMIT_NOFILE = 512
@@ -115,7 +115,7 @@ public sealed class StatusListShowTests
 
         Assert.Equal(
             """
-            VIEW  WITHOUT         LAST WORD                   FOUND  DECIDED   LEASED   SERVED  FIRST WRITE  FIRST OPEN
+            VIEW  WITHOUT         LAST SEEN                   FOUND  DECIDED   LEASED   SERVED  FIRST WRITE  FIRST OPEN
                2  127.0.0.1:4713  2023-11-14T22:13:20.000Z    12 ms    33 ms        -    48 ms        52 ms       71 ms
                3  127.0.0.1:4712  2023-11-14T22:13:21.500Z  1500 ms  1520 ms  2070 ms  2080 ms            -           -
 
@@ -244,7 +244,7 @@ public sealed class StatusListShowTests
         var json = await CliRun.OfAsync("status", "--json", "--socket", host.Path);
 
         Assert.Contains(
-            "\njournal sqlite, away: create, unlink, first open, last close and changes of view wait; reads and updates go on\n", text.Out, StringComparison.Ordinal);
+            "\njournal sqlite, away: create, unlink, first open, last close and view changes wait; reads and updates continue\n", text.Out, StringComparison.Ordinal);
         Assert.Contains("\"journal\": \"sqlite\",\n  \"journalAway\": true,\n", json.Out, StringComparison.Ordinal);
     }
 
@@ -259,8 +259,8 @@ public sealed class StatusListShowTests
         });
 
         Assert.Contains("\nset aside 1: words\n", (await CliRun.OfAsync("status", "--socket", host.Path)).Out, StringComparison.Ordinal);
-        Assert.Contains("linked, set aside\n", (await CliRun.OfAsync("list", "--socket", host.Path)).Out, StringComparison.Ordinal);
-        Assert.Contains("set aside: an update could not be applied", (await CliRun.OfAsync("show", "words", "--socket", host.Path)).Out, StringComparison.Ordinal);
+        Assert.Contains("linked, quarantined\n", (await CliRun.OfAsync("list", "--socket", host.Path)).Out, StringComparison.Ordinal);
+        Assert.Contains("quarantined: an update could not be applied", (await CliRun.OfAsync("show", "words", "--socket", host.Path)).Out, StringComparison.Ordinal);
         Assert.Contains("\"setAside\": [\n    \"words\"\n  ]", (await CliRun.OfAsync("status", "--json", "--socket", host.Path)).Out, StringComparison.Ordinal);
         Assert.Contains("\"setAside\": true", (await CliRun.OfAsync("list", "--json", "--socket", host.Path)).Out, StringComparison.Ordinal);
         Assert.Contains("\"setAside\": true", (await CliRun.OfAsync("show", "words", "--json", "--socket", host.Path)).Out, StringComparison.Ordinal);
@@ -308,7 +308,7 @@ public sealed class StatusListShowTests
 
         Assert.Equal(
             """
-            NAME   KIND                       SECTIONS   SIZE  ORDERER  STATE
+            NAME   KIND                       SECTIONS   SIZE  PRIMARY  STATE
             words  active-replica+collocated         2  2 KiB  node1    linked
 
             """,
@@ -391,6 +391,6 @@ public sealed class StatusListShowTests
 
         Assert.StartsWith("words\n  CreationTimestamp    2023-11-14T22:13:20.000Z\n  CreationFlags        10 (active-replica+collocated)\n", run.Out);
         Assert.Contains("  RetDuration          forever\n", run.Out);
-        Assert.EndsWith("safReplica  IsActive  full\nnode1       yes       yes\nnode2       no        being filled\n", run.Out);
+        Assert.EndsWith("safReplica  IsActive  full\nnode1       yes       yes\nnode2       no        catching up\n", run.Out);
     }
 }

@@ -20,7 +20,7 @@ public sealed class TopTests
         Assert.Matches(@"\nHOST   REACHABILITY  IN VIEW  ORDERS  UPDATES/S  ROUND TRIP  LONGEST GAP\nnode1  reachable     yes +1 +[\d,.]+ +- +-\nnode2  unreachable   yes +0 +0 +0.42 ms +250 ms\n", run.Out);
         Assert.Matches(@"\nCALLS AT node1  CALLS/S  FAILED/S  P50 UP TO  P99 UP TO\noverwrite +[\d,.]+ +[\d,.]+ +0.005 ms +longer\n\n", run.Out);
         Assert.Matches(@"\n127.0.0.1:4712  2023-11-14T22:13:21.500Z     3       2080 ms\n", run.Out);
-        Assert.Matches(@"\nCHECKPOINT  UPDATES/S  SECTIONS   SIZE  ORDERER\nwords +[\d,.]+ +2  2 KiB  node1\n$", run.Out);
+        Assert.Matches(@"\nCHECKPOINT  UPDATES/S  SECTIONS   SIZE  PRIMARY\nwords +[\d,.]+ +2  2 KiB  node1\n$", run.Out);
     }
 
     [Fact(DisplayName = "With --json each frame is one line, and rates are what was counted by the time between the looks")]

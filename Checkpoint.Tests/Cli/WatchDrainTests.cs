@@ -23,7 +23,7 @@ public sealed class WatchDrainTests
             """
                   41  created      a  offset 0  5 bytes
                   41  written      b  offset 16  4 bytes
-                  90  gap          changes up to here were not told: this reader was too slow
+                  90  gap          changes up to here were skipped: this reader was too slow
                   91  expired      a
 
             """,

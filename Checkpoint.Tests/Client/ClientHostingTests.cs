@@ -60,7 +60,7 @@ public sealed class ClientHostingTests
         using var application = builder.Build();
         await application.StartAsync();
 
-        Assert.Contains("no host has served it for 00:00:04", await log.NextAsync(), StringComparison.Ordinal);
+        Assert.Contains("no host has answered for 00:00:04", await log.NextAsync(), StringComparison.Ordinal);
         var (health, text) = await HealthAsync(application);
         Assert.Equal(HealthStatus.Degraded, health);
         Assert.Contains($"no contact point has answered (last: 127.0.0.1:{port}", text, StringComparison.Ordinal);

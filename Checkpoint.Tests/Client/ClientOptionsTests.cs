@@ -56,9 +56,9 @@ public sealed class ClientOptionsTests
     [InlineData("Contact-Points:0", "127.0.0.1:1", "Checkpoint:Contact-Points: there is no such option, did you mean ContactPoints?")]
     [InlineData("CallTimeout:Seconds", "3", "Checkpoint:CallTimeout: must be a single value")]
     [InlineData("Tls", "on", "Checkpoint:Tls: must be a section")]
-    [InlineData("CallTimeout", "30", "Checkpoint:CallTimeout: '30' is no time span such as 00:00:02.5")]
-    [InlineData("WaitingCallsMax", "4294967297", "Checkpoint:WaitingCallsMax: '4294967297' is no whole number")]
-    [InlineData("AnswerBytesMax", "1 mb", "Checkpoint:AnswerBytesMax: '1 mb' is no size")]
+    [InlineData("CallTimeout", "30", "Checkpoint:CallTimeout: '30' is not a time span such as 00:00:02.5")]
+    [InlineData("WaitingCallsMax", "4294967297", "Checkpoint:WaitingCallsMax: '4294967297' is not a whole number")]
+    [InlineData("AnswerBytesMax", "1 mb", "Checkpoint:AnswerBytesMax: '1 mb' is not a size")]
     [InlineData("Clock", "now", "Checkpoint:Clock: there is no such option")]
     public void Faults_of_the_section(string key, string value, string fault) =>
         Assert.Contains(fault, FaultsOf((key, value)), StringComparison.Ordinal);

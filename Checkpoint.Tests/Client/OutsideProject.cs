@@ -18,6 +18,9 @@ public sealed class OutsideProject : IDisposable
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("ckpt-outside-");
     private Task? _packed;
 
+    /// <summary>CHECKPOINT_SOCKET of the programs.</summary>
+    public string Socket { get; set; } = "";
+
     /// <summary>Writes a project with this Program.cs and these packages.</summary>
     public void Add(string name, string program, IEnumerable<string> packages, bool isWeb = false)
     {
@@ -68,7 +71,7 @@ public sealed class OutsideProject : IDisposable
         : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
     /// <summary>Makes the packages of this checkout, once.</summary>
-    public Task PackAsync() => _packed ??= SucceedAsync(Repository.PathOf("pack.sh"), "--output", Packages, "--version", Version);
+    public Task PackAsync() => _packed ??= SucceedAsync(Repository.PathOf("pack.sh"), "--output", Packages, "--version", Version, "--host", Path.GetDirectoryName(HostUnderTest.Assembly())!);
 
     /// <summary>The versions that the packages ask of each other, as NuGet's ranges.</summary>
     public IEnumerable<string> OwnRanges() =>
@@ -119,6 +122,7 @@ public sealed class OutsideProject : IDisposable
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            Environment = { ["CHECKPOINT_SOCKET"] = Socket },
             WorkingDirectory = _directory.FullName,
         })!;
         StartedProcesses.Add(process);

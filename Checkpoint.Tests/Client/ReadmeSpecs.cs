@@ -12,16 +12,14 @@ namespace Checkpoint.Tests.Client;
 [Collection(ProcessSpecs.Name)]
 public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<OutsideProject>
 {
-    [Fact(DisplayName = "A project elsewhere takes the packages and builds the README's program without a warning; run again it goes on where it stopped; the installed tool shows the hosts; another program is a host itself; programs of earlier releases build and run")]
+    [Fact(DisplayName = "A project elsewhere takes the packages and builds the README's program without a warning; run again it goes on where it stopped; the installed tool shows the hosts and runs the demonstration; another program is a host itself; programs of earlier releases build and run")]
     [Trait("Category", "Long")]
     public async Task Packages_and_program_of_the_readme()
     {
         await using var cluster = HostCluster.Of(2);
         var hosts = await cluster.StartAllAsync();
-        var program = Program("README.md");
-        Assert.Contains("127.0.0.1:4711", program, StringComparison.Ordinal);
-        Assert.Contains("SecretFile = \".run/secret\"", program, StringComparison.Ordinal);
-        project.Add("hello", program.Replace(".run/secret", TestSecret.File).Replace("127.0.0.1:4711", hosts[0].Address).Replace("127.0.0.1:4712", hosts[1].Address), ["Checkpoint.Client"]);
+        project.Socket = cluster.SocketPath(0);
+        project.Add("hello", Program("README.md"), ["Checkpoint.Client"]);
         project.Add("embedded", Program("src/Checkpoint.Hosting/README.md"), ["Checkpoint.Hosting"]);
         var earlier = new EarlierPrograms(project, hosts[0].Address, hosts[1].Address, cluster.SocketPath(0));
 
@@ -36,6 +34,7 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
         await project.InstallToolAsync();
         Assert.Contains("checkpoint [command]", await project.CallToolAsync("--help"), StringComparison.Ordinal);
         Assert.Contains("node2", await project.CallToolAsync("status", "--socket", cluster.SocketPath(0)), StringComparison.Ordinal);
+        Assert.Matches("kill -9 (?s:.*)\ncounts match: [1-9]", await project.CallToolAsync("demo"));
 
         Assert.Equal("Alice\n", await project.StartAsync("embedded"));
     }

@@ -56,7 +56,7 @@ public sealed class HostFileTests : IDisposable
 
         Assert.Equal((certificate, "", false), (host.Options.Tls!.Certificate, host.Options.SecretFile, host.Options.Tls.ChecksHostName));
         Assert.Equal(("ckpt-a.example", true), (host.Akka.GetString($"{New}.hostname"), host.Akka.GetBoolean($"{New}.tls.enabled")));
-        Assert.Contains("is no name of the certificate", Fault(file, trust));
+        Assert.Contains("is not a name of the certificate", Fault(file, trust));
         Assert.Contains($"(set by {Old}.ssl.certificate.password)", Fault(file, trust, $"{Old}.ssl.certificate.password=wrong"));
     }
 

@@ -107,7 +107,7 @@ public abstract class SqlJournalSpecs(Akka.Configuration.Config config) : Journa
         for (var turn = 0; turn < 2; turn++)
         {
             await PassAsync("a warning", () => Task.FromResult(warnings.HasMessages));
-            Assert.Contains("until the next turn", (await warnings.ExpectMsgAsync<Warning>(Patience)).Message.ToString(), StringComparison.Ordinal);
+            Assert.Contains("will retry", (await warnings.ExpectMsgAsync<Warning>(Patience)).Message.ToString(), StringComparison.Ordinal);
         }
 
         Assert.False(others.IsCompleted, "one bad turn was its last");

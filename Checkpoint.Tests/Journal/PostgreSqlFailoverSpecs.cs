@@ -126,7 +126,7 @@ public sealed class PostgreSqlFailoverSpecs : IAsyncLifetime
             $"Host={_standby.Host},{_standby.Host};Username=ckpt;Database=postgres;Target Session Attributes=primary", TimeProvider.System));
 
         var host = _cluster.Start(0);
-        await host.LineAsync("word of the journal", line => line.Contains("the journal has not worked yet", StringComparison.Ordinal));
+        await host.LineAsync("word of the journal", line => line.Contains("the journal is not available yet", StringComparison.Ordinal));
         await _standby.PromoteAsync();
 
         await host.ReadyAsync();

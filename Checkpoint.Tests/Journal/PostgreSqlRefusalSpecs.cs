@@ -18,7 +18,7 @@ public sealed partial class PostgreSqlJournalSpecs
         Assert.Equal(ExitCode.BadConfiguration, await host.ExitCodeAsync());
         Assert.Equal(
             [
-                "checkpointd: 1 fault(s) in the configuration:",
+                "checkpointd: 1 error(s) in the configuration:",
                 "  checkpoint.journal.connection-string is refused by the server: 3D000: database \"nowhere\" does not exist",
             ],
             host.Log);

@@ -24,7 +24,7 @@ public sealed class ActiveProcessSpecs
         Signals.Send(first.Pid, Signal.Term);
         var (exitCode, _, error) = await first.EndAsync();
         Assert.Equal(130, exitCode);
-        Assert.Matches(@"checkpoint: \d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z not the active one any more, since .+; the program was killed", error);
+        Assert.Matches(@"checkpoint: \d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z lost leadership, because .+; the program was killed", error);
 
         await using var third = Run(cluster, 2, pipe);
         Signals.Send(second.Pid, Signal.Kill);

@@ -239,7 +239,7 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     private async Task<CliProcess> StartStandbyAsync(string socket, string launcher = "")
     {
         var standby = StartWorker(socket, launcher);
-        await LineAsync(standby, "waits for its turn");
+        await LineAsync(standby, "waits as a standby");
         return standby;
     }
 

@@ -18,7 +18,7 @@ public sealed partial class HostProcessSpecs
 
         Assert.Equal(ExitCode.BadConfiguration, await host.ExitCodeAsync());
         Assert.Equal(6, host.Log.Count);
-        Assert.Equal("checkpointd: 5 fault(s) in the configuration:", host.Log[0]);
+        Assert.Equal("checkpointd: 5 error(s) in the configuration:", host.Log[0]);
         foreach (var key in new[] { "checkpoint.node-name", "checkpoint.drain-timeout", "checkpoint.no-such-key", "0.0.0.0", "checkpoint.faults" })
             Assert.Single(host.Log.Skip(1), line => line.Contains(key, StringComparison.Ordinal));
     }

@@ -45,7 +45,7 @@ public sealed class LogFormatSpecs
         Assert.Equal(ExitCode.BadConfiguration, await cluster.StartRedirected(0, $"2>{errors}", "checkpoint.log.format=xml").ExitCodeAsync());
 
         Assert.Equal(
-            ["<3>checkpointd: 1 fault(s) in the configuration:", "<3>  checkpoint.log.format = xml, must be auto or plain or systemd or json"], await File.ReadAllLinesAsync(errors));
+            ["<3>checkpointd: 1 error(s) in the configuration:", "<3>  checkpoint.log.format = xml, must be auto or plain or systemd or json"], await File.ReadAllLinesAsync(errors));
     }
 
     private static async Task<(string[] Output, string[] File)> LifeAsync(string journal, params string[] settings)

@@ -76,7 +76,7 @@ public sealed class MutualTlsSpecs
         var file = authority.Issue("node1");
         await File.WriteAllTextAsync(file, "no certificate");
         host.Hup();
-        await host.LineAsync("the fault", line => line.Contains($"SIGHUP changes nothing, 1 fault(s) in the configuration: checkpoint.tls.certificate = {file}, cannot be used", StringComparison.Ordinal));
+        await host.LineAsync("the fault", line => line.Contains($"SIGHUP changes nothing, 1 error(s) in the configuration: checkpoint.tls.certificate = {file}, cannot be used", StringComparison.Ordinal));
         authority.Issue("node1");
         host.Hup();
         await host.LineAsync("the renewal", line => line.Contains("SIGHUP: certificates were read again, for new connections", StringComparison.Ordinal));

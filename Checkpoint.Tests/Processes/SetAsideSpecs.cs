@@ -71,7 +71,7 @@ public sealed class SetAsideSpecs : IAsyncLifetime
         Assert.True(await writing > 10);
         foreach (var administrator in _operators)
             Assert.Equal(3, await administrator.HostsInViewAsync());
-        Assert.All(_hosts, host => Assert.Single(host.Log, line => line.Contains($"{poisoned.Name}, incarnation {poisoned.Incarnation}, is set aside here at update")));
+        Assert.All(_hosts, host => Assert.Single(host.Log, line => line.Contains($"{poisoned.Name}, incarnation {poisoned.Incarnation}, is quarantined here at update")));
     }
 
     private static async Task<ICheckpoint> FilledAsync(Application application, string name)

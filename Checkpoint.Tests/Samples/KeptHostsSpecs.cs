@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Processes;
-using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Samples;
 
@@ -27,6 +26,8 @@ public sealed class KeptHostsSpecs
 
             Assert.Matches("\n3 hosts run, each with all the data\n", said);
             Assert.Equal(["node1", "node2", "node3"], Living(directory).Select(host => host.Name).Order());
+            using var http = new HttpClient();
+            Assert.Contains("Checkpoint host", await http.GetStringAsync(File.ReadAllText(Path.Combine(directory, "page")).Trim()));
             var socket = File.ReadAllText(Path.Combine(directory, "socket")).Trim();
             var shown = await CliRun.OfAsync("show", "safCkpt=wordcount", "--socket", socket);
             Assert.Equal((0, ""), (shown.ExitCode, shown.Error));
@@ -47,7 +48,7 @@ public sealed class KeptHostsSpecs
             Path.Combine(AppContext.BaseDirectory, "Checkpoint.Demonstration"),
             [
                 "--file", file, "--piece", "line", "--kills", "1", "--seed", "7", "--directory", directory,
-                "--host-program", Path.ChangeExtension(HostUnderTest.Assembly(), null), "--hocon", Repository.PathOf("hocon"), "--keep", "hosts",
+                "--host-program", Path.ChangeExtension(HostUnderTest.Assembly(), null), "--keep", "hosts",
             ])
         {
             RedirectStandardOutput = true,

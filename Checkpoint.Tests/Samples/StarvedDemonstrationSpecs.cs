@@ -88,7 +88,7 @@ public sealed class StarvedDemonstrationSpecs : IDisposable
         Path.Combine(AppContext.BaseDirectory, "Checkpoint.Demonstration"),
         [
             "--file", PathOf("text"), "--piece", "line", "--kills", "1", "--seed", "7", "--directory", _directory,
-            "--host-program", Path.ChangeExtension(HostUnderTest.Assembly(), null), "--hocon", Repository.PathOf("hocon"), .. more,
+            "--host-program", Path.ChangeExtension(HostUnderTest.Assembly(), null), .. more,
         ],
         socket: "",
         Patience,

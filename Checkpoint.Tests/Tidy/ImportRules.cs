@@ -20,7 +20,7 @@ public sealed partial class ImportRules
         ["Checkpoint.Host"] = ["Checkpoint.Protocol", "Checkpoint.Transport", "Checkpoint.Actors"],
         ["Checkpoint.Hosting"] = ["Checkpoint.Protocol", "Checkpoint.Client", "Checkpoint.Actors", "Checkpoint.Host"],
         ["Checkpoint.Testing"] = ["Checkpoint.Protocol", "Checkpoint.Client", "Checkpoint.Actors", "Checkpoint.Hosting"],
-        ["Checkpoint.Cli"] = ["Checkpoint.Protocol", "Checkpoint.Client"],
+        ["Checkpoint.Cli"] = ["Checkpoint.Protocol", "Checkpoint.Client", "Checkpoint.Demonstration"],
     };
 
     /// <summary>

@@ -2,9 +2,8 @@ using System.Text.Json.Serialization;
 using Checkpoint;
 using Checkpoint.Client;
 
-await using var client = await CheckpointClient.ConnectAsync(
-    new CheckpointClientOptions { ContactPoints = ["127.0.0.1:4711", "127.0.0.1:4712"], SecretFile = ".run/secret" });
-await using var calls = await client.OpenOrCreateAsync("safCkpt=calls");
+await using var client = await CheckpointClient.ConnectAsync();
+await using var calls = await client.OpenOrCreateAsync("calls");
 
 // Read the call that an earlier run saved, even if its host has died since. Otherwise start a new call.
 var call = await calls.TryReadAsync("call-7", CallJson.Default.Call) ?? new Call("Alice", Seconds: 0);

@@ -4,7 +4,7 @@ using Checkpoint.Client;
 using Microsoft.AspNetCore.DataProtection;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.AddCheckpointClient(); // Where the hosts are stands in appsettings.json.
+builder.AddCheckpointClient(); // This machine's host, unless ConnectionStrings:checkpoint names others.
 builder.Services.AddCheckpointCache(); // Sessions are kept here,
 builder.Services.AddSession();
 builder.Services.AddDataProtection().SetApplicationName("SessionServer").PersistKeysToCheckpoint(); // and here the keys of their cookies.

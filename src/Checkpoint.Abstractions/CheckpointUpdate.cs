@@ -35,6 +35,6 @@ public static class CheckpointUpdate
     {
         await foreach (var section in checkpoint.SectionsAsync(SectionsChosen.Corrupted, cancel: cancel).ConfigureAwait(false))
             if (section.Id == id)
-                throw new CheckpointException(AisStatus.NotExist, $"section {id} is corrupted: its content is lost. Set it anew, or delete it");
+                throw new CheckpointException(AisStatus.NotExist, $"section {id} is corrupted: its content is lost. Overwrite it, or delete it");
     }
 }

@@ -18,7 +18,7 @@ public interface ICheckpointClient : IAsyncDisposable
     string HostName { get; }
 
     /// <summary>Opens a checkpoint, and creates it when it does not exist.</summary>
-    /// <param name="name">Begins with <c>safCkpt=</c>, as B.2 wants it.</param>
+    /// <param name="name">Taken literally. A C program of AIS B.02 can open it only if it begins with <c>safCkpt=</c>.</param>
     /// <param name="attributes">
     /// Null is <c>new CheckpointAttributes()</c>. An existing checkpoint must have been created with equal ones; the retention is not compared.
     /// </param>

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Hosting;
 
@@ -17,9 +18,22 @@ public static class CheckpointAkkaHosting
     public static AkkaConfigurationBuilder WithCheckpointClient(this AkkaConfigurationBuilder builder) =>
         builder.WithActors((system, _) => (system.GetCheckpointClient() as CheckpointClient)?.KeepUntil(system.WhenTerminated));
 
+    /// <summary>
+    /// Adds the lease <c>akka.coordination.lease.checkpoint</c>. Name it in the settings of a singleton, of sharding or of the split brain resolver, or give them
+    /// a <see cref="CheckpointLeaseOption"/>. It includes <see cref="WithCheckpointClient"/>.
+    /// </summary>
+    public static AkkaConfigurationBuilder WithCheckpointLease(this AkkaConfigurationBuilder builder) => builder.WithDefaults();
+
+    /// <summary>Makes a checkpoint the default snapshot store of Akka.Persistence. It includes <see cref="WithCheckpointClient"/>.</summary>
+    public static AkkaConfigurationBuilder WithCheckpointSnapshotStore(this AkkaConfigurationBuilder builder) =>
+        builder.WithDefaults().AddHocon("akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.checkpoint", HoconAddMode.Prepend);
+
     /// <summary>The application's client, for an actor that is not made by dependency injection: <c>Context.System.GetCheckpointClient()</c>.</summary>
     /// <param name="system">One that Akka.Hosting has made.</param>
     /// <exception cref="InvalidOperationException">The application has none.</exception>
     public static ICheckpointClient GetCheckpointClient(this ActorSystem system) =>
         DependencyResolver.For(system).Resolver.GetService<ICheckpointClient>() ?? throw new InvalidOperationException(NoClient);
+
+    private static AkkaConfigurationBuilder WithDefaults(this AkkaConfigurationBuilder builder) =>
+        builder.WithCheckpointClient().AddHocon(ConfigurationFactory.FromResource<CheckpointLease>("reference.conf"), HoconAddMode.Append);
 }

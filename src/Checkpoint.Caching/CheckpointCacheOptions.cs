@@ -10,7 +10,7 @@ namespace Checkpoint.Caching;
 public sealed class CheckpointCacheOptions
 {
     /// <summary>The checkpoint that holds the entries. Servers that name the same one share them.</summary>
-    /// <value>Begins with <c>safCkpt=</c>; by default <c>safCkpt=cache</c>.</value>
+    /// <value>By default <c>safCkpt=cache</c>.</value>
     public string Name { get; set; } = "safCkpt=cache";
 
     /// <summary>Entries at most.</summary>
@@ -35,8 +35,8 @@ public sealed class CheckpointCacheOptions
     /// <summary>Each begins with the property's name.</summary>
     internal IEnumerable<string> Faults()
     {
-        if (string.IsNullOrEmpty(Name) || Encoding.UTF8.GetByteCount(Name) > CheckpointName.LengthMaxBytes || !Name.StartsWith("safCkpt=", StringComparison.Ordinal))
-            yield return $"{nameof(Name)} = '{Name}', must begin with safCkpt= and have at most {CheckpointName.LengthMaxBytes} bytes";
+        if (string.IsNullOrEmpty(Name) || Encoding.UTF8.GetByteCount(Name) > CheckpointName.LengthMaxBytes)
+            yield return $"{nameof(Name)} = '{Name}', must have 1 to {CheckpointName.LengthMaxBytes} bytes";
         if (MaxEntries is < 16 or > 10_000_000)
             yield return $"{nameof(MaxEntries)} = {MaxEntries}, must be 16 to 10,000,000";
         if (MaxBytes < 1 << 20)

@@ -27,7 +27,7 @@ try
 catch (Exception fault) when (fault is not OutOfMemoryException)
 {
     // Everything that a user can cause is a CliFailure: this is ours, and a report needs the trace.
-    terminal.Error.WriteLine($"checkpoint: a fault of this program, please report it: {fault}");
+    terminal.Error.WriteLine($"checkpoint: internal error, please report it: {fault}");
     return ExitCode.Internal;
 }
 

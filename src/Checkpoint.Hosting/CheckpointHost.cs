@@ -52,7 +52,7 @@ public sealed class CheckpointHost : IAsyncDisposable
         catch (ConfigurationFaultsException e)
         {
             RemoveTemporary();
-            throw new CheckpointHostException($"{e.Faults.Count} fault(s) in the configuration: {string.Join("; ", e.Faults)}", e);
+            throw new CheckpointHostException($"{e.Faults.Count} error(s) in the configuration: {string.Join("; ", e.Faults)}", e);
         }
 
         _log = new ApplicationLog(loggers, options.NodeName);

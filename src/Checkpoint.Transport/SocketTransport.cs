@@ -144,7 +144,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         {
             await socket.ConnectAsync(host.Trim('[', ']'), port, either.Token).ConfigureAwait(false);
             if (Equals(socket.LocalEndPoint, socket.RemoteEndPoint)) // TCP can connect a socket to itself, where nobody listens.
-                return new Knock(KnockOutcome.Absent, "nobody listens there");
+                return new Knock(KnockOutcome.Absent, "connection refused");
             heard = new HeardStream(socket);
             var (stream, _) = await _security.AsClientAsync(socket, host, either.Token, heard).ConfigureAwait(false);
             await stream.DisposeAsync().ConfigureAwait(false);
@@ -194,9 +194,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     {
         if (options.SecretFile.Length == 0)
             return null;
-        if (OperatingSystem.IsWindows())
-            throw new ConfigurationException($"{Section}.secret-file needs a system whose files have an owner and a group");
-        return options.Role == Role.Host ? SecretFile.ReadOrMake(options.SecretFile) : SecretFile.Read(options.SecretFile);
+        return options.Role == Role.Host && !OperatingSystem.IsWindows() ? SecretFile.ReadOrMake(options.SecretFile) : SecretFile.Read(options.SecretFile);
     }
 
     private static async Task<IPAddress[]> ResolveAsync(string name)
@@ -210,7 +208,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     private async Task<AssociationHandle> AssociateAsync(Address remote)
     {
         if (_local is not { } local || remote.Host is not { } host || remote.Port is not { } port)
-            throw new InvalidAssociationException($"{remote} is no address that can be connected to");
+            throw new InvalidAssociationException($"{remote} is not an address that can be connected to");
         (host, port) = RouteTo(host, port) ?? (host, port);
         using var limit = new CancellationTokenSource(_options.Connections.HandshakeTimeout, _clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);

@@ -35,6 +35,8 @@ public sealed class FailoverRun
         (_hosts, _administration, _hold) = (new HostGroup(options, Say), new HostAdministration(clock), new HoldFile(options.HoldFile));
     }
 
+    public HostGroup Hosts => _hosts;
+
     private WorkerProcess Leader => _pair.MaxBy(worker => (worker.State.HeldAt, worker.State.LedAt))!;
 
     /// <exception cref="InvalidOperationException">Something did not happen that should have; the message says what.</exception>
@@ -128,7 +130,7 @@ public sealed class FailoverRun
         leader.Kill();
         host.Send(Signal.Kill);
         _hold.Point = PointOf(kill + 1);
-        Say($"kill -9 {leader.Pid} ({leader.Name}) and {host.Pid} ({host.Name}, the orderer) after piece {_points[kill]}, offset {leader.State.EndOffset}");
+        Say($"kill -9 {leader.Pid} ({leader.Name}) and {host.Pid} ({host.Name}, the primary) after piece {_points[kill]}, offset {leader.State.EndOffset}");
         if (leader.State.Host != host.Name)
             Say($"{leader.Name} used {leader.State.Host}, which lives: two hosts of {HostGroup.Size} at one blow would stop the cluster");
         await host.ExitCodeAsync(cancel);
@@ -160,7 +162,7 @@ public sealed class FailoverRun
     {
         if (_hosts.Find(await OrdererAsync(cancel)) is not { } orderer || _hosts.Find(Leader.State.Host) is not { } own || own == orderer)
             return;
-        Say($"{orderer.Name} orders the counts since, {Leader.Name} uses {own.Name}: {orderer.Name} is drained, to have the next kill take leader and orderer");
+        Say($"{orderer.Name} is now the primary, and {Leader.Name} uses {own.Name}: draining {orderer.Name}, so that the next kill hits both leader and primary");
         _hosts.Release(orderer);
         await DuringAsync($"the drain of {orderer.Name}", late => _administration.DrainAsync(own.Launch.Socket, orderer.Name, late), cancel);
         orderer.Send(Signal.Kill); // It has left. One that was evicted before has not heard of the drain.
@@ -182,6 +184,7 @@ public sealed class FailoverRun
             Say($"{HostGroup.Size} hosts run, each with all the data");
         }
 
+        File.WriteAllText(Path.Combine(_options.Directory, "page"), _hosts.LivePage + "\n");
         File.WriteAllText(Path.Combine(_options.Directory, "socket"), _hosts.Running[0].Launch.Socket + "\n");
     }
 
@@ -211,7 +214,7 @@ public sealed class FailoverRun
             Say($"{worker.Name,-8} {worker.State.Pieces,9} {worker.State.StartOffset,12} {worker.State.EndOffset,12}");
         var unheard = pieces - _workers.Sum(worker => worker.State.Pieces);
         if (unheard > 0)
-            Say($"{unheard} more: on the way at a kill, and counted although nobody was left to hear so");
+            Say($"{unheard} more: in flight at a kill, and applied without an acknowledgement");
         for (var i = 0; i < _outages.Count; i++)
             Say($"time without service{(_outages.Count > 1 ? $" {i + 1}" : "")}: {_outages[i].TotalSeconds:0.00} s (kill to the next acknowledged piece)");
     }

@@ -22,8 +22,15 @@ public sealed class HostGroup(DemonstrationOptions options, Action<string> say)
     /// <summary>Null where a host is not meant to run.</summary>
     private readonly HostProcess?[] _hosts = new HostProcess?[Size];
 
-    /// <summary>A host keeps its port over restarts.</summary>
-    public IReadOnlyList<DnsEndPoint> Members { get; } = HostLaunch.OnLoopback(Size);
+    /// <summary>For remoting, and then for the live pages. A host keeps its ports over restarts.</summary>
+    private readonly IReadOnlyList<DnsEndPoint> _ports = HostLaunch.OnLoopback(2 * Size);
+
+    /// <summary>Those that are no longer meant to run, and may not have ended yet.</summary>
+    private readonly List<HostProcess> _released = [];
+
+    public IReadOnlyList<DnsEndPoint> Members => [.. _ports.Take(Size)];
+
+    public string LivePage => $"http://127.0.0.1:{_ports[Size].Port}/";
 
     /// <summary>Those that are meant to run.</summary>
     public IReadOnlyList<HostProcess> Running => [.. _hosts.OfType<HostProcess>()];
@@ -35,7 +42,20 @@ public sealed class HostGroup(DemonstrationOptions options, Action<string> say)
         [.. Enumerable.Range(0, Size).Where(index => _hosts[index] is null).Select(index => (_hosts[index] = Start(index)).Name)];
 
     /// <summary>From now on this host is not restarted.</summary>
-    public void Release(HostProcess host) => _hosts[Array.IndexOf(_hosts, host)] = null;
+    public void Release(HostProcess host)
+    {
+        _hosts[Array.IndexOf(_hosts, host)] = null;
+        _released.Add(host);
+    }
+
+    public async Task KillAllAsync()
+    {
+        foreach (var host in Running.Concat(_released))
+        {
+            host.Send(Signal.Kill);
+            await host.ExitCodeAsync(CancellationToken.None);
+        }
+    }
 
     /// <returns>How many it has restarted.</returns>
     /// <exception cref="InvalidOperationException">One refuses its configuration.</exception>
@@ -57,10 +77,12 @@ public sealed class HostGroup(DemonstrationOptions options, Action<string> say)
 
     private HostProcess Start(int index)
     {
+        var file = Path.Combine(options.Directory, $"node{index + 1}.conf");
+        File.WriteAllText(file, $"akka.remote.checkpoint-tcp.hostname = \"127.0.0.1\"\ncheckpoint.http.endpoint = {_ports[Size + index].Port}\n");
         var host = HostProcess.StartWithLogFile(new HostLaunch
         {
-            Command = [options.HostProgram],
-            ConfigFile = $"{options.Hocon}/node{index + 1}.conf",
+            Command = DotNetProgram.Command(options.HostProgram),
+            ConfigFile = file,
             ClusterDirectory = options.Directory,
             Members = Members,
             Index = index,

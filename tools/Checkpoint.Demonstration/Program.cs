@@ -3,7 +3,7 @@ using Checkpoint;
 using Checkpoint.Demonstration;
 
 const string Usage = """
-    Checkpoint.Demonstration --file FILE --piece line|64k --kills N --seed N --directory DIR --host-program FILE --hocon DIR
+    Checkpoint.Demonstration --file FILE --piece line|64k --kills N --seed N --directory DIR --host-program FILE
                              [--native-worker FILE --command-line FILE] [--keep hosts]
     """;
 
@@ -17,7 +17,7 @@ Console.CancelKeyPress += (_, pressed) =>
 try
 {
     var given = new Arguments(
-        args, "--file", "--piece", "--kills", "--seed", "--directory", "--host-program", "--hocon", "--native-worker", "--command-line", "--keep");
+        args, "--file", "--piece", "--kills", "--seed", "--directory", "--host-program", "--native-worker", "--command-line", "--keep");
     await new FailoverRun(OptionsFrom(given), TimeProvider.System, Console.Out).RunAsync(stop.Token);
     return 0;
 }
@@ -40,7 +40,6 @@ static DemonstrationOptions OptionsFrom(Arguments given) => new(
     Number(given, "--seed"),
     given.One("--directory"),
     given.One("--host-program"),
-    given.One("--hocon"),
     given.All("--native-worker") is [var worker, ..] ? worker : null,
     given.All("--command-line") is [var commandLine, ..] ? commandLine : null,
     given.All("--keep") switch

@@ -65,7 +65,7 @@ public sealed class WorkerProcess
     /// <summary>It finds a host by itself, and says which.</summary>
     private static ProcessStartInfo Managed(IReadOnlyList<DnsEndPoint> hosts, DemonstrationOptions options)
     {
-        var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, nameof(WordCount)), ["worker"]);
+        var start = DotNetProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, nameof(WordCount)), ["worker"]);
         foreach (var host in hosts)
             Add(start, "--contact", $"{host.Host}:{host.Port}");
         start.Environment["CHECKPOINT_SECRET_FILE"] = options.SecretFile;

@@ -164,7 +164,7 @@ public sealed partial class ReplicaAgent : UntypedActor
                 Step((MachineInput)message);
                 break;
             case ViewJournalProtocol.Away away:
-                _log.Warning("The journal of views is away: {0}", away.Reason);
+                _log.Warning("The journal of views is unavailable: {0}", away.Reason);
                 Step(MachineInput.JournalAway.Instance);
                 break;
             case Map.SectionMapProtocol.CutEnded ended:

@@ -49,7 +49,7 @@ public sealed class TakeoverLog
                 if ((kind == CallKind.Open ? row.Opened : row.Written) is not null)
                     continue; // Another thread was first.
                 at.Value = (kind == CallKind.Open ? row with { Opened = now - heardAt } : row with { Written = now - heardAt }, heardAt);
-                Told($"view {view}: first {(kind == CallKind.Open ? "open" : "write")} {(now - heardAt) / AisTime.NanosecondsPerMillisecond} ms after the last word of {row.Without}");
+                Told($"view {view}: first {(kind == CallKind.Open ? "open" : "write")} {(now - heardAt) / AisTime.NanosecondsPerMillisecond} ms after the last message from {row.Without}");
             }
 
             (_wantsWrite, _wantsOpen) = (_rows.Last.Value.Row.Written is null, _rows.Last.Value.Row.Opened is null);

@@ -309,7 +309,7 @@ public sealed class HostLinks(
     private void ConnectAnew(HostId to, Link link)
     {
         link.AskingSince = null;
-        system.Log.Warning("{0} has not answered for {1} s, though there is a connection: it is made anew", to, DeafAfter / AisTime.NanosecondsPerSecond);
+        system.Log.Warning("{0} has not answered for {1} s on an open connection; reconnecting", to, DeafAfter / AisTime.NanosecondsPerSecond);
         // Without a run's number it closes what there is, and refuses nobody.
         ((IRemoteActorRefProvider)system.Provider).Quarantine(HostIds.AddressOf(to, _selfAddress), null);
     }

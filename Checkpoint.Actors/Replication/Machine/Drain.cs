@@ -35,7 +35,7 @@ internal sealed class Drain(
             return;
         if (!recovery.IsStarted && keeper.Current is not null)
         {
-            Answer(AisStatus.Timeout, $"view {keeper.Number} has not started, so nobody orders", all: false);
+            Answer(AisStatus.Timeout, $"view {keeper.Number} has not started, so there are no primaries", all: false);
             return;
         }
 
@@ -63,7 +63,7 @@ internal sealed class Drain(
         if (left + lonely == 0 && repeats.IsEmpty && isSearched)
             Answer(AisStatus.Ok, null, all: true);
         else
-            Answer(AisStatus.Timeout, $"{left} checkpoints are still ordered here, and {lonely} are held whole by no other host yet", all: false);
+            Answer(AisStatus.Timeout, $"{left} checkpoints still have their primary here, and {lonely} have no other full replica yet", all: false);
     }
 
     /// <summary>Only as many as may be handed over at a time.</summary>

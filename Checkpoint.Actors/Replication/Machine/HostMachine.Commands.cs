@@ -53,11 +53,11 @@ public sealed partial class HostMachine
         if (command.Hosts.FirstOrDefault(host => !_keeper.Mattering.Contains(host) && !_keeper.Rivals.Contains(host)) is { } stranger)
             _context.Reply(caller, Refusal(command, AisStatus.NotExist, $"{stranger} is not in the view"));
         else if (command.Hosts.FirstOrDefault(_heartbeats.IsHeard) is { } alive)
-            _context.Reply(caller, Refusal(command, AisStatus.BadOperation, $"{alive} was heard just now"));
+            _context.Reply(caller, Refusal(command, AisStatus.BadOperation, $"{alive} has just sent a heartbeat"));
         else
         {
             foreach (var host in command.Hosts)
-                _keeper.OnKnownDead(host, "so says an operator");
+                _keeper.OnKnownDead(host, "reported by an operator");
             ProposeNow();
             _context.Reply(caller, Done.Ok(command.Number));
         }

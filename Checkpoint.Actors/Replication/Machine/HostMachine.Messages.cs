@@ -55,7 +55,7 @@ public sealed partial class HostMachine
         peer.MeasureClock(beat.SentAt, _context.Now, _context.Options.LeaseMarginPercent);
         _clocks?.Set(from, peer.ClockOffset!.Value, _context.Now);
         foreach (var host in beat.KnownDead)
-            _keeper.OnKnownDead(host, $"so says {from}");
+            _keeper.OnKnownDead(host, $"reported by {from}");
         if (_keeper.IsDiverged)
             return;
         var hasJustAdopted = beat.View > peer.View && beat.View == _keeper.Number;

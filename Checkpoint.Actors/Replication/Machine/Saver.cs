@@ -246,7 +246,7 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
     private void OnFailed(StoreCut cut, List<Taken> taken, string failure)
     {
         if (failure != Failure)
-            context.Log(MachineOutput.LogLevel.Warning, $"The store cannot be written: {failure}. The host goes on from memory, and tries again.");
+            context.Log(MachineOutput.LogLevel.Warning, $"The store cannot be written: {failure}. The host serves from memory, and retries.");
         (Failure, _nextAt) = (failure, context.Now + context.Options.SaveInterval);
         _deleted.UnionWith(cut.Deleted);
         foreach (var one in taken)

@@ -104,7 +104,7 @@ internal sealed class IdleFills(MachineContext context, ViewKeeper keeper, Heart
         }
         catch (Exception e)
         {
-            replicas.CallFailed(replica, "A filling", e);
+            replicas.CallFailed(replica, "A state transfer", e);
         }
 
         replicas.Activate(replica);

@@ -121,7 +121,7 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
         }
         catch (Exception e)
         {
-            replicas.CallFailed(replica, "A filling", e);
+            replicas.CallFailed(replica, "A state transfer", e);
             return (Empty(replica.Mark), true);
         }
     }
@@ -134,7 +134,7 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
         }
         catch (Exception e)
         {
-            replicas.CallFailed(replica, "A filling", e);
+            replicas.CallFailed(replica, "A state transfer", e);
             fill.Snapshot.Dispose();
             peer.Fill = new FillSource(NextId(), Empty(peer.Acked), isSetAside: true);
             peer.Rewind(context.Now);

@@ -123,7 +123,7 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
             replica.Log.Reset(start.Sequence);
             replica.Mark = start.Sequence;
             if (start.IsSetAside)
-                SetAside(replica, replica.Fill, $"{from} has no content of it to fill this host with");
+                SetAside(replica, replica.Fill, $"{from} has no content of it to transfer to this host");
         }
 
         AckFill(from, replica, start.View);

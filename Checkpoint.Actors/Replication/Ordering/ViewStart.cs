@@ -286,7 +286,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         WasFullForAll = replicas.IsFullForAll();
         items.RemoveAll(item => item.State.Incarnation == JournalCheckpoint.Id);
         var ordered = items.Count(item => item.Orderer == context.Self);
-        var counts = $"{replicas.Visible} checkpoints, {items.Count} in use, {ordered} of those ordered here";
+        var counts = $"{replicas.Visible} checkpoints, {items.Count} in use, {ordered} of those with their primary here";
         context.Log(MachineOutput.LogLevel.Info, $"{view} is started{_takeover.OnStarted()}: {counts}");
         if (items.Count(item => item.LogEnd == RestorePlan.FirstSequence(view)) is > 0 and var restored)
             context.Log(MachineOutput.LogLevel.Info, $"Restored {restored} checkpoints from disk.");
@@ -301,7 +301,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         var isFull = item.Full.Any(full => full.Host == context.Self);
         if (!isFull)
         {
-            Replicas.EndWaiters(replica, "this host's copy was set aside, and the view has another one");
+            Replicas.EndWaiters(replica, "this host's replica was quarantined, and the view has another one");
             replicas.Empty(replica); // Partial fills are thrown away at each change of view, and so is a copy without content when another has it.
         }
 

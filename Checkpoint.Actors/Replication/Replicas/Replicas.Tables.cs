@@ -76,7 +76,7 @@ internal sealed partial class Replicas
         replica.SetAside(sequence, memory);
         Stopped(replica);
         context.Log(
-            MachineOutput.LogLevel.Error, $"{replica.Name}, incarnation {replica.Id}, is set aside here at update {replica.SetAsideAt}: {why}");
+            MachineOutput.LogLevel.Error, $"{replica.Name}, incarnation {replica.Id}, is quarantined here at update {replica.SetAsideAt}: {why}");
         TakeFromMap(replica);
         foreach (var tracker in replica.Trackers)
             context.Out(new MachineOutput.Push(tracker, new ReplicaAgentProtocol.Gone(replica.Id)));

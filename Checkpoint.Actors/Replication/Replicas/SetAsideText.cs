@@ -22,5 +22,5 @@ internal static class SetAsideText
     public static ContentResult Result(Replica replica) => new(AisStatus.Library, Reason(replica));
 
     public static string Reason(Replica replica) =>
-        $"{replica.Name} is set aside at update {replica.SetAsideAt}, which could not be applied; close and unlink work, and the name can be created anew";
+        $"{replica.Name} is quarantined at update {replica.SetAsideAt}, which could not be applied; close and unlink work, and the name can be created again";
 }

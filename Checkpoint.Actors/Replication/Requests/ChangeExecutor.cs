@@ -303,8 +303,8 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         if (!orderer.IsCurrent)
             return "the log is being rolled forward";
         if (orderer.Aside.IsUndecided)
-            return $"{context.Self} has set its copy aside, and looks for a host that has the content";
-        return orderer.HasRoom ? null : $"{replica.Log.Bytes} bytes are ordered and not stable";
+            return $"{context.Self} has quarantined its replica, and looks for a host that has the content";
+        return orderer.HasRoom ? null : $"{replica.Log.Bytes} bytes of updates are not committed yet";
     }
 
     /// <summary>A session's numbers go up only, and a number that is then refused is remembered too.</summary>

@@ -28,7 +28,7 @@ internal enum RequestStage
 internal abstract class HostRequest(MachineContext context, long deadline, object? caller)
 {
     /// <summary>What goes with "moved".</summary>
-    public static readonly ContentResult NotHere = new(AisStatus.TryAgain, "another host orders now");
+    public static readonly ContentResult NotHere = new(AisStatus.TryAgain, "another host is now the primary");
 
     public abstract IncarnationId Incarnation { get; }
 
@@ -74,7 +74,7 @@ internal abstract class HostRequest(MachineContext context, long deadline, objec
 
     /// <summary>It was held long enough, or its deadline is over.</summary>
     public virtual void OnLate() => Answer(MayTakeEffect
-        ? new ContentResult(AisStatus.Timeout, "it was not stable before the deadline")
+        ? new ContentResult(AisStatus.Timeout, "it was not committed before the deadline")
         : new ContentResult(AisStatus.TryAgain, "nothing was applied: no host could take it in time"));
 
     /// <summary>The update that it waited for may never become stable: it begins again.</summary>

@@ -40,7 +40,7 @@ internal sealed class QueryRequest(MachineContext context, Queries queries, Repl
             Answer(new ContentResult(AisStatus.Timeout, $"{Peer} did not answer before the deadline"));
         else if (!IsWorkedOn)
             Answer(new ContentResult(
-                Body is QueryBody.Synchronize ? AisStatus.Timeout : AisStatus.TryAgain, $"update {WaitFor} was not stable before the deadline"));
+                Body is QueryBody.Synchronize ? AisStatus.Timeout : AisStatus.TryAgain, $"update {WaitFor} was not committed before the deadline"));
     }
 
     public void Answer(QueryResult result)

@@ -12,7 +12,7 @@ internal sealed class Tracking(MachineContext context, Replicas replicas, ViewSt
         if (replicas.Find(track.Incarnation) is not { } replica)
             Refuse(track, caller, recovery.IsStarted && !recovery.IsRecovering ? AisStatus.NotExist : AisStatus.TryAgain, "no such incarnation here");
         else if (!replica.IsFull)
-            Refuse(track, caller, AisStatus.TryAgain, "this host's replica is being filled");
+            Refuse(track, caller, AisStatus.TryAgain, "this host's replica is catching up");
         else if (replica.IsSetAside)
             Refuse(track, caller, AisStatus.Library, SetAsideText.Reason(replica));
         else if (replica.Trackers.Contains(caller))

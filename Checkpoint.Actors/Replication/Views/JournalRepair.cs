@@ -28,7 +28,7 @@ internal sealed class JournalRepair(MachineContext context, ViewKeeper keeper, H
     public Alarm? Alarm => _standing switch
     {
         JournalStanding.Current => null,
-        JournalStanding.Behind => new(Alarm.JournalBehind, Behind, "the hosts write their view again; if this stays, see to the database server", []),
+        JournalStanding.Behind => new(Alarm.JournalBehind, Behind, "the hosts write their view again; if this persists, check the database server", []),
         JournalStanding.FarBehind => new(Alarm.JournalBehind, $"{Behind}, and names hosts that may still run", Cure, keeper.Rivals),
         _ => new(
             Alarm.JournalDiverged,

@@ -28,7 +28,7 @@ internal sealed class SkewWatch(MachineContext context)
             (skew.IsWarnedOf, skew.QuietUntil) = (true, context.Now + QuietFor);
             context.Log(
                 MachineOutput.LogLevel.Warning,
-                $"the clock of {host} is {Text(best)} this host's: sections expire by the clock of the host that orders, all else goes on");
+                $"the clock of {host} is {Text(best)} this host's: sections expire by the primary's clock; nothing else is affected");
         }
         else if (skew.IsWarnedOf && distance + best.Error < OverBelow)
         {

@@ -34,7 +34,7 @@ internal sealed class Takeover(MachineContext context, ViewKeeper keeper, Heartb
                 keeper.Number, host, context.Wall - (context.Now - heardAt), Math.Max(0, foundAt - heardAt), decided, keeper.MayServeSince - heardAt, decided + started);
             context.Takeovers.Add(row, heardAt);
             var leased = row.Leased is { } over ? $", leased {Milliseconds(over)}" : "";
-            text += $", {Milliseconds(row.Served)} ms after the last word of {host} (found {Milliseconds(row.Found)}, decided {Milliseconds(decided)}{leased})";
+            text += $", {Milliseconds(row.Served)} ms after the last message from {host} (found {Milliseconds(row.Found)}, decided {Milliseconds(decided)}{leased})";
         }
 
         _missed.Clear();

@@ -141,7 +141,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         Mattering = [.. row.Hosts.Union(row.Previous)];
         Near = [.. Up.Union(Mattering)];
         foreach (var host in row.Dead)
-            OnKnownDead(host, $"so says the row of {row.Number}");
+            OnKnownDead(host, $"reported by view {row.Number}");
         MarkPredecessorsDead();
 
         var index = row.IndexOf(context.Self);
@@ -172,7 +172,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         if (Latest is not { } latest || latest.Cluster == Guid.Empty || row.Cluster == latest.Cluster)
             return false;
         if (!_hasSaidForeign)
-            context.Log(MachineOutput.LogLevel.Warning, $"{row} of {row.Proposer} is of cluster {row.Cluster}, this host of {latest.Cluster}: it is passed over");
+            context.Log(MachineOutput.LogLevel.Warning, $"{row} of {row.Proposer} is of cluster {row.Cluster}, this host of {latest.Cluster}: it is ignored");
         _hasSaidForeign = true;
         return true;
     }
@@ -261,7 +261,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     {
         IsLeftOut = true;
         var reason = $"{row} is without this host, which was in view {Number}";
-        context.Log(IsRetired ? MachineOutput.LogLevel.Info : MachineOutput.LogLevel.Error, $"{(IsRetired ? "left" : "left out")}: {reason}");
+        context.Log(IsRetired ? MachineOutput.LogLevel.Info : MachineOutput.LogLevel.Error, $"{(IsRetired ? "left" : "evicted")}: {reason}");
         LeftOut(reason);
         context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.LeftOut(row.Number, reason)));
     }

@@ -12,7 +12,7 @@ internal static class ActiveNamesChecks
         if (command is not (Open { Attributes: not null } or Unlink or SetRetention) || !ActiveNames.Checkpoint.Equals(name))
             return null;
         if (command is not Open open)
-            return new(AisStatus.Access, $"{name} is the service's own, and stays: the numbers of active programs rise as long as it lives");
+            return new(AisStatus.Access, $"{name} belongs to the service and cannot be removed: it keeps the leaders' fencing numbers rising");
         return open.Attributes == ActiveNames.Attributes ? null : Refusal.Invalid($"{name} is the service's own, and has other attributes");
     }
 }

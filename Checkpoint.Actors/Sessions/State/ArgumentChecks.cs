@@ -6,8 +6,6 @@ namespace Checkpoint.Actors.Sessions;
 /// <summary>Step 1 of ais-ckpt 1.3: what can be checked without the handle. Null means that nothing is wrong.</summary>
 public static class ArgumentChecks
 {
-    private static readonly byte[] NamePrefix = "safCkpt="u8.ToArray();
-
     private const OpenFlags KnownFlags = OpenFlags.Read | OpenFlags.Write | OpenFlags.Create;
 
     /// <param name="budget">Nanoseconds; negative is INVALID_PARAM whatever the command.</param>
@@ -50,8 +48,6 @@ public static class ArgumentChecks
             return Refusal.Invalid("the name is empty up to its first NUL");
         if (name.Bytes.Length > rules.NameMaxBytes)
             return Refusal.Invalid($"a name of {name.Bytes.Length} bytes, at most {rules.NameMaxBytes}");
-        if (rules.NamePrefix && !name.Bytes.Span.StartsWith(NamePrefix))
-            return Refusal.Invalid($"the name {name} does not begin with safCkpt=: call it safCkpt={name}");
         if (CheckFlags(open.Flags) is { } flags)
             return flags;
         if (open.Flags.HasFlag(OpenFlags.Create) != open.Attributes is not null)

@@ -3,16 +3,13 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Sessions;
 
 /// <summary>
-/// The switches of ais-ckpt 3.7 that the service decides, for one client. Those that concern pointers, version answers or
+/// The switches of ais-ckpt 3.7 that the service decides, for one client. Those that concern pointers, version answers, the name's prefix or
 /// dispatching are the C library's.
 /// </summary>
 public sealed record ProfileRules
 {
-    /// <summary>UNAVAILABLE, the open-mode checks of B.02.02 and the name's form are for clients that asked for B.2 (B2Threshold).</summary>
+    /// <summary>UNAVAILABLE and the open-mode checks of B.02.02 are for clients that asked for B.2 (B2Threshold).</summary>
     public required bool IsB2 { get; init; }
-
-    /// <summary>NamePrefix: Open asks for "safCkpt=".</summary>
-    public required bool NamePrefix { get; init; }
 
     /// <summary>NameEnd: the name ends at its first NUL.</summary>
     public required bool NameEndsAtNul { get; init; }
@@ -102,7 +99,6 @@ public sealed record ProfileRules
     private static ProfileRules Strict(bool isB2) => new()
     {
         IsB2 = isB2,
-        NamePrefix = isB2,
         NameEndsAtNul = false,
         NameMaxBytes = CheckpointName.PlainLengthMaxBytes,
         RetentionInCompare = !isB2,

@@ -85,7 +85,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
                 End(now, effects);
                 break;
             default:
-                throw new WireFormatException($"{message.GetType().Name} is no message of a client");
+                throw new WireFormatException($"{message.GetType().Name} is not a message of a client");
         }
     }
 

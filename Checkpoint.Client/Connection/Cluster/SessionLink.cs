@@ -57,7 +57,7 @@ internal sealed class SessionLink(IActorRef session, IActorRef self, long answer
             case Parcel piece:
                 return Assemble(piece);
             default:
-                throw new WireFormatException($"{message.GetType().Name} is no message of a session");
+                throw new WireFormatException($"{message.GetType().Name} is not a message of a session");
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class SessionSerializer(ExtendedActorSystem system) : Serializer
         EncodedMessage encoded => encoded.Manifest,
         Parcel => Parcel.Manifest,
         Admitted => Admitted.Manifest,
-        _ => throw new ArgumentException($"{o.GetType().Name} is no message of a session", nameof(o)),
+        _ => throw new ArgumentException($"{o.GetType().Name} is not a message of a session", nameof(o)),
     };
 
     public override byte[] ToBinary(object obj) => obj switch
@@ -28,7 +28,7 @@ internal sealed class SessionSerializer(ExtendedActorSystem system) : Serializer
         EncodedMessage encoded => encoded.Bytes.ToArray(),
         Parcel piece => piece.Encode(),
         Admitted admitted => admitted.Encode(),
-        _ => throw new ArgumentException($"{obj.GetType().Name} is no message of a session", nameof(obj)),
+        _ => throw new ArgumentException($"{obj.GetType().Name} is not a message of a session", nameof(obj)),
     };
 
     /// <exception cref="SerializationException">Bytes that are no message of ours.</exception>

@@ -150,7 +150,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
     {
         if (_phase != Phase.Joining || _refusal != AisStatus.Ok || (cause is null && _whyNotConnected.Contains(address, StringComparison.Ordinal)))
             return;
-        cause ??= "it closed the connection, as a host does when somebody lacks its secret or a certificate";
+        cause ??= "it closed the connection, as a host does when a client lacks its secret or a certificate";
         _whyNotConnected = $"{NoAnswer} (last: {(cause.StartsWith(address, StringComparison.Ordinal) ? cause : $"{address}, {cause}")})";
     }
 
@@ -192,7 +192,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
                 break;
             case SessionProtocol.Farewell { Status: AisStatus.TryAgain } farewell:
                 _isToldToGo = true;
-                Leave($"{HostName} said farewell: {farewell.Reason}", now, effects);
+                Leave($"{HostName} ended the session: {farewell.Reason}", now, effects);
                 break;
             case SessionProtocol.Farewell farewell:
                 Lost($"{HostName} ended the connection: {farewell.Reason}", now, effects);
@@ -227,7 +227,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
         if (_phase == Phase.Joining && now - _phaseSince >= JoinPatience)
             Join(_lostHost, now, effects);
         else if (Host is not null && now - _lastHeard >= SilenceMax)
-            Lost($"nothing heard for {(now - _lastHeard) / AisTime.NanosecondsPerMillisecond} ms", now, effects);
+            Lost($"no message for {(now - _lastHeard) / AisTime.NanosecondsPerMillisecond} ms", now, effects);
         else if (_phase == Phase.Leaving && (_pending.Count == 0 || now - _phaseSince >= ConnectionTimes.LeaveTimeout))
             Lost(_whyNotConnected, now, effects);
 

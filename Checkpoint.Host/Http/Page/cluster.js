@@ -9,6 +9,8 @@ const reports = new Map();    // By origin: { at, said, isAsked }.
 
 const saidBy = origin => Date.now() - reports.get(origin)?.at < FRESH ? reports.get(origin).said : null;
 
+const nameOf = address => cluster?.hosts.find(host => host.address === address)?.name ?? address;
+
 /** The host that the page came from is asked by the address that brought it: that may be a tunnel. */
 const originOf = host => host.address === reports.get(location.origin)?.said?.address ? location.origin : host.page;
 
@@ -45,23 +47,23 @@ function goTo(host) {
   if (silences.length) silences.at(-1)[1] ??= Date.now();
   $("page").dataset.figures = "old";
   delete $("page").dataset.state;
-  showSource();
   showCluster();
-  tell(Date.now(), `The page goes on at ${host.name}.`);
+  tell(Date.now(), `Switched to ${host.name}.`);
 }
 
 function showSource() {
-  put($("host"), new URL(source).host);
+  put($("host"), nameOf(reports.get(source)?.said?.address) ?? new URL(source).host);
+  document.title = `${$("word").textContent}: Checkpoint host ${$("host").textContent}`; // Title and icon tell the hosts' tabs apart.
   for (const link of document.querySelectorAll("footer a")) link.href = source + link.pathname;
 }
 
 /** [class, words] */
 function stateOf(host) {
   const said = saidBy(originOf(host));
-  if (said) return said.serving ? ["up", "serves"] : ["down", "does not serve"];
+  if (said) return said.serving ? ["up", "serving"] : ["down", "not serving"];
   if (!host.inView) return ["down", "missing"];
-  if (!saidBy(source)) return ["unknown", "not known"];
-  return host.linked ? ["up", "heard; this page does not reach it"] : ["down", "not heard"];
+  if (!saidBy(source)) return ["unknown", "unknown"];
+  return host.linked ? ["up", "up, but not reachable from this browser"] : ["down", "not responding"];
 }
 
 /** Up when each end that answers the page says so. */
@@ -72,6 +74,7 @@ function linkOf(one, other) {
 
 function showCluster() {
   const hosts = cluster.hosts;
+  showSource();
   rows($("nodes"), "node", hosts.map(host => host.address), (address, row) => {
     const at = hosts.findIndex(host => host.address === address), host = hosts[at], [state, words] = stateOf(host), button = row.querySelector("button");
     const cut = state === "up" ? hosts.filter(other => other !== host && other.inView && linkOf(host, other) === "down") : [];

@@ -120,8 +120,23 @@ function showChanges({ position, gap, rows: changes }) {
   [$("changes-part").hidden, chosen.position] = [false, position];
 }
 
-function showBytes({ size, offset, step, data }) {
-  $("bytes-part").hidden = false;
+function showBytes(content) {
+  const isText = content.text !== null && !chosen.asHex;
+  [$("bytes-part").hidden, $("as-hex").hidden, $("earlier").hidden, $("later").hidden] = [false, content.text === null, isText, isText];
+  $("as-hex").setAttribute("aria-pressed", !isText);
+  $("as-hex").onclick = () => { chosen.asHex = isText; showBytes(content); };
+  $("dump").classList.toggle("text", isText);
+  if (isText) showText(content); else showHex(content);
+}
+
+/** JSON too is shown as it is stored: parsing would round large numbers. */
+function showText({ size, text }) {
+  const shown = new TextEncoder().encode(text).length;
+  put($("dump"), text);
+  put($("range"), `${shown < size ? `The first ${number(shown)} of ` : ""}${counted(size, "byte")}`);
+}
+
+function showHex({ size, offset, step, data }) {
   const all = fromHex(data), width = $("dump").clientWidth > 560 ? 16 : 8, lines = [];
   for (let at = 0; at < all.length; at += width) {
     const some = all.subarray(at, at + width), text = String.fromCharCode(...some.map(one => one >= 32 && one < 127 ? one : 46));

@@ -18,9 +18,9 @@ function compare(now, before) {
 
   const were = sums(before, "checkpoint_link_up", "host");
   for (const [host, up] of sums(now, "checkpoint_link_up", "host"))
-    if (up !== (were.get(host) ?? 0)) tell(now.at, `The link to ${host} is ${up ? "up" : "down"}.`);
+    if (up !== (were.get(host) ?? 0)) tell(now.at, `The link to ${nameOf(host)} is ${up ? "up" : "down"}.`);
   const away = value(now, "checkpoint_journal_away"), was = value(before, "checkpoint_journal_away");
-  if (away !== undefined && was !== undefined && away !== was) tell(now.at, away ? "The journal is away." : "The journal is back.");
+  if (away !== undefined && was !== undefined && away !== was) tell(now.at, away ? "The journal is unavailable." : "The journal is back.");
 }
 
 function say(state, word, why) {
@@ -30,8 +30,8 @@ function say(state, word, why) {
   put($("why"), why);
   if (!isNew) return;
   $("page").dataset.state = state;
-  document.title = `${word}: Checkpoint host ${new URL(source).host}`; // Title and icon tell the hosts' tabs apart.
-  const colour = { ready: "seagreen", unready: "orange", away: "crimson" }[state];
+  showSource();
+  const colour = { ready: "seagreen", degraded: "orange", unready: "orange", away: "crimson" }[state];
   $("icon").href = `data:image/svg+xml,<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="${colour}"/></svg>`;
 }
 
@@ -65,7 +65,7 @@ function showHead(now, ago) {
   const used = value(now, "checkpoint_memory_used_bytes"), limit = value(now, "checkpoint_memory_limit_bytes");
   const spread = spreads(now, ago, "checkpoint_call_seconds").get("");
   put($("view"), number(value(now, "checkpoint_view_number")));
-  put($("hosts"), hosts === undefined ? NONE : `${hosts}, ${unheard ? `${unheard} not heard` : "all heard"}${missing ? `; ${missing} missing` : ""}`);
+  put($("hosts"), hosts === undefined ? NONE : `${hosts - (unheard ?? 0)} up${unheard ? `, ${unheard} not responding` : ""}${missing ? `, ${missing} missing` : ""}`);
   $("hosts").className = unheard || missing ? "bad" : "";
   put($("rate"), `${number(rates(now, ago, "checkpoint_call_seconds_count").get("") ?? 0)} /s`);
   put($("p50"), seconds(quantile(spread, .5)));
@@ -100,7 +100,7 @@ function showCalls(now, ago) {
   });
   $("calls").hidden = !$("kinds").children.length;
   const idle = [...lately.keys()].filter(kind => !isBusy(kind)).map(words);
-  put($("idle"), idle.length ? `Not called lately: ${idle.join(", ")}.` : lately.size ? "" : "No program has called yet.");
+  put($("idle"), idle.length ? `No recent calls: ${idle.join(", ")}.` : lately.size ? "" : "No program has called yet.");
 }
 
 function showCodes(now) {
@@ -124,18 +124,18 @@ function showSpreads(now, ago) {
     return { name: names[key][0], p50: seconds(quantile(spread, .5)), p99: seconds(quantile(spread, .99)) };
   });
   const away = value(now, "checkpoint_journal_away");
-  put($("journal"), away ? "The journal is away: creates, unlinks and changes of view wait. See to its database or disk." : away === 0 ? "The journal answers." : "");
+  put($("journal"), away ? "The journal is unavailable: creates, unlinks and view changes wait. Check its database or disk." : away === 0 ? "The journal answers." : "");
   $("journal").className = away ? "bad" : "quiet";
 }
 
 function showContent(now, ago) {
   const used = value(now, "checkpoint_memory_used_bytes"), limit = value(now, "checkpoint_memory_limit_bytes"), isFull = used > .8 * limit;
-  put($("memory"), `Sections and logs: ${bytes(used)} of ${bytes(limit)}${isFull ? ". Creates and growing writes will soon be refused: delete what nobody needs, or raise memory-max on all hosts" : ""}`);
+  put($("memory"), `Sections and logs: ${bytes(used)} of ${bytes(limit)}${isFull ? ". Creates and growing writes will soon be refused: delete unused checkpoints, or raise memory-max on all hosts" : ""}`);
   $("used").style.width = `${limit ? 100 * used / limit : 0}%`;
   $("bar").classList.toggle("full", isFull);
   const aside = value(now, "checkpoint_checkpoints_set_aside");
   const facts = {
-    checkpoints: number(value(now, "checkpoint_checkpoints")), "ordered here": number(value(now, "checkpoint_checkpoints_ordered")), "set aside": number(aside),
+    checkpoints: number(value(now, "checkpoint_checkpoints")), "primary here": number(value(now, "checkpoint_checkpoints_ordered")), quarantined: number(aside),
     sections: number(value(now, "checkpoint_sections")), "memory of the process": bytes(value(now, "process_resident_memory_bytes")),
     "processors busy": (rates(now, ago, "process_cpu_seconds_total").get("") ?? 0).toFixed(2),
   };
@@ -151,7 +151,7 @@ function showLinks(now, ago) {
   rows($("peers"), "peer", hosts, (host, row) => {
     row.querySelector("[data-is=state]").className = isWell(host) ? "up" : "down";
     return {
-      name: host, state: !up.get(host) ? "down" : isHeard(host) ? "up" : "up, not heard", sent: bytes(sent.get(host), "/s"), received: bytes(received.get(host), "/s"),
+      name: nameOf(host), state: !up.get(host) ? "down" : isHeard(host) ? "up" : "connected, not responding", sent: bytes(sent.get(host), "/s"), received: bytes(received.get(host), "/s"),
       trip: seconds(trips.get(host)), queued: bytes(queued.get(host)), gap: seconds(peakOf(track(`${host} gap`)) || null),
     };
   });
@@ -177,5 +177,5 @@ function showWeb(peers) {
 function showTakeovers(now) {
   const counts = sums(now, "checkpoint_takeover_seconds_count", "phase"), spent = sums(now, "checkpoint_takeover_seconds_sum", "phase");
   const count = counts.get("start") ?? 0, mean = phase => seconds(spent.get(phase) / counts.get(phase));
-  put($("takeovers"), count ? `${counted(count, "takeover")} since the host started; on average ${mean("decide")} until the new view was decided, and ${mean("start")} until it served.` : "No takeover since the host started.");
+  put($("takeovers"), count ? `${counted(count, "failover")} since the host started; on average ${mean("decide")} until the new view was decided, and ${mean("start")} until it served.` : "No failover since the host started.");
 }

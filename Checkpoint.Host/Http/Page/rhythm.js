@@ -8,7 +8,17 @@ function forget() {
   while (silences.length && (silences[0][1] ?? Infinity) < old) silences.shift();
 }
 
-const why = (reason, unheard) => `${sentence(reason)}${unheard ? " Start again what is not heard, and do not stop this host: it may be the last that has the content. If the others are gone for good, ./checkpoint status there says what to do." : ""}`;
+const why = (reason, unheard) => `${sentence(reason)}${unheard ? " Restart the hosts that do not respond, and do not stop this host: it may be the last that has the content. If the others are gone for good, checkpoint status on this host says what to do." : ""}`;
+
+/** What is wrong although the host serves, as sentences. */
+function troublesOf(now, readyText) {
+  const missing = [...sums(now, "checkpoint_host_missing", "host").keys()].map(nameOf), unheard = value(now, "checkpoint_view_hosts_unheard");
+  const degraded = /^degraded: (.*)$/m.exec(readyText)?.[1];
+  return [
+    missing.length && `Missing: ${missing.join(", ")}.`, unheard && `Not responding: ${counted(unheard, "host")}.`,
+    value(now, "checkpoint_journal_away") && "The journal is unavailable.", degraded && sentence(degraded),
+  ].filter(Boolean);
+}
 
 function answered(text, ready) {
   const now = parse(text);
@@ -17,19 +27,21 @@ function answered(text, ready) {
     tell(now.at, `It answers again, after ${seconds((now.at - silences.at(-1)[0]) / 1000)}.`);
   }
   while (readings.length && now.at - readings[0].at > 2 * READINGS_MAX * PERIOD) readings.shift(); // The page slept.
-  const before = readings.at(-1), isWhole = now.series.has("checkpoint_view_number"); // Else it starts, or its agent is silent.
+  const before = readings.at(-1), isWhole = now.series.has("checkpoint_view_number"); // Else it starts, or its replication does not respond.
   if (before && value(now, "process_cpu_seconds_total") < value(before, "process_cpu_seconds_total")) {
     readings.length = 0; // Its counters began at zero.
-    tell(now.at, "The host has been started anew.");
+    tell(now.at, "The host has restarted.");
   } else if (before && isWhole) {
     record(now, before);
     compare(now, before);
   }
   if (isWhole) readings.push(now); else readings.length = 0; // What comes next is compared with nothing.
   if (readings.length > READINGS_MAX) readings.shift();
-  if (ready.ok) say("ready", "Ready", "It serves, and holds every checkpoint of its view.");
+  const troubles = troublesOf(now, ready.text);
+  if (ready.ok && troubles.length) say("degraded", "Degraded", `This host is serving. ${troubles.join(" ")}`);
+  else if (ready.ok) say("ready", "Ready", "This host is serving, and has every checkpoint.");
   else say("unready", "Not ready", why(ready.text.trim(), value(now, "checkpoint_view_hosts_unheard")));
-  if (isWhole) put($("age"), `Figures of ${clock(now.at)}.`);
+  if (isWhole) put($("age"), `Metrics as of ${clock(now.at)}.`);
   put($("missed"), "");
   showLoss(value(now, "checkpoint_last_loss_checkpoints"), value(now, "checkpoint_last_loss_timestamp_seconds"));
   $("page").dataset.figures = readings.length > 1 ? "new" : "old";
@@ -47,7 +59,7 @@ function silent() {
   const since = silences.at(-1)[0];
   for (const points of tracks.values()) if (points.at(-1)?.[1] !== null) points.push([now, null]);
   $("page").dataset.figures = "old";
-  say("away", "No answer", `Nothing has come since ${clock(since)}. The page asks on; what it shows is from then.`);
+  say("away", "No answer", `No response since ${clock(since)}. The page shows the last metrics, and keeps trying.`);
   put($("missed"), `Silent for ${Math.round((now - since) / 1000)} s.`); // Beside the status, or a screen reader would say it each second.
   const other = anotherHost();
   if (other) goTo(other);

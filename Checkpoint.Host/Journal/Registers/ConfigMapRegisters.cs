@@ -70,7 +70,7 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
         }
         catch (Exception e) when (e is FormatException or InvalidOperationException)
         {
-            throw new RegisterException($"{_uri} is no ConfigMap: {e.Message}", isUnwritten: false, e);
+            throw new RegisterException($"{_uri} is not a ConfigMap: {e.Message}", isUnwritten: false, e);
         }
     }
 

@@ -8,8 +8,7 @@
 #include <sys/socket.h>
 
 #include "base/deadline.h"
-
-#define SOCKET_DEFAULT "/run/checkpoint/checkpoint.sock"
+#include "base/default_socket.h"
 
 /* A host that starts makes its socket first and lets its group in then: what lasts no longer than that is no answer. */
 #define LASTING (NS_PER_S / 2)
@@ -25,13 +24,6 @@ static int64_t default_limit(void)
     if (text == NULL || end == text || *end != '\0' || value < 1 || value > LIMIT_MS_MAX)
         value = LIMIT_MS;
     return value * NS_PER_MS;
-}
-
-/* Read here, in a thread of the program: another one of its threads may change the environment later. */
-static char *socket_path(void)
-{
-    const char *path = getenv("CHECKPOINT_SOCKET");
-    return strdup(path == NULL || path[0] == '\0' ? SOCKET_DEFAULT : path);
 }
 
 static bool is_to_explain(void)
@@ -79,7 +71,7 @@ struct client *client_create(const SaVersionT *requested, enum profile profile, 
     descriptor_init(&client->wake);
     descriptor_init(&client->selection);
     frame_parser_init(&client->parser);
-    client->socket_path = socket_path();
+    client->socket_path = default_socket(); /* Here, in a thread of the program: another one may change the environment later. */
     if (client->socket_path == NULL) {
         *error = SA_AIS_ERR_NO_MEMORY;
         object_release(&client->object);

@@ -76,7 +76,7 @@ public sealed class CheckpointCallerTests : TestKit
     [InlineData("Q", "010000006101000000000000000200000000000000")]
     public async Task Bad_letter(string manifest, string hex)
     {
-        await EventFilter.Warning(contains: "Dropped a letter").ExpectOneAsync(Patience, () =>
+        await EventFilter.Warning(contains: "Dropped a message").ExpectOneAsync(Patience, () =>
         {
             _caller.Tell(new ReplicaAgent.Delivered(C, manifest, Convert.FromHexString(hex)));
             return Task.CompletedTask;

@@ -30,7 +30,7 @@ public sealed class ClusterIdentityTests
         for (var time = 0; time < 3; time++)
             pump.Machines[1].Step(new MachineInput.FromHost(pump.Hosts[0], new HostMessage.Row(foreign.Number, foreign)), pump.Now, pump.WallNow, outputs);
 
-        Assert.Single(outputs.OfType<MachineOutput.Log>(), log => log.Text.Contains("it is passed over", StringComparison.Ordinal));
+        Assert.Single(outputs.OfType<MachineOutput.Log>(), log => log.Text.Contains("it is ignored", StringComparison.Ordinal));
         Assert.Equal(own.Number, pump.Machines[1].Status().ViewNumber);
         Assert.DoesNotContain(outputs, output => output is MachineOutput.Publish { Event: ReplicaAgentProtocol.LeftOut });
     }

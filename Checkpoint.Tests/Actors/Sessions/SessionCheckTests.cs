@@ -47,7 +47,6 @@ public sealed class SessionCheckTests
         var driver = new SessionDriver();
         var name = new CheckpointName("safCkpt=a");
         var bad = SessionDriver.Synchronous with { MaxSections = 0 };
-        Assert.Equal(AisStatus.InvalidParam, driver.Refused(new Open(new CheckpointName("a"), OpenFlags.None, bad)));
         Assert.Equal(AisStatus.InvalidParam, driver.Refused(new Open(name, OpenFlags.None, bad), budget: -1));
         Assert.Equal(AisStatus.BadFlags, driver.Refused(new Open(name, OpenFlags.None, bad)));
         Assert.Equal(AisStatus.BadFlags, driver.Refused(new Open(name, (OpenFlags)8 | OpenFlags.Read, null)));
@@ -59,10 +58,10 @@ public sealed class SessionCheckTests
             Assert.Equal(AisStatus.InvalidParam, driver.Refused(new Open(name, OpenFlags.Create, SessionDriver.Synchronous with { Flags = (CreationFlags)flags })));
     }
 
-    [Fact(DisplayName = "A bare name is for B.1 clients; OpenSAF's name ends at its first NUL")]
+    [Fact(DisplayName = "A plain name is taken literally; OpenSAF's name ends at its first NUL")]
     public void Names()
     {
-        Assert.Equal(AisStatus.InvalidParam, new SessionDriver(OpenSaf).Refused(new Open(new CheckpointName("a"), OpenFlags.Read, null)));
+        Assert.Equal("a", NameAsked(OpenSaf, "a"));
         Assert.Equal("a", NameAsked(StrictB1, "a"));
         Assert.Equal("a", NameAsked(OpenAis, "a"));
         Assert.Equal("safCkpt=a", NameAsked(OpenSaf, "safCkpt=a\0b"));

@@ -37,7 +37,7 @@ public sealed class ImportTests : IDisposable
 
     [Theory(DisplayName = "A checkpoint that exists is refused, and with --replace one that a program has open")]
     [InlineData("SA_AIS_ERR_EXIST: there already: words; nothing was changed")]
-    [InlineData("SA_AIS_ERR_BUSY: programs have these open, and would go on with the old content: words;", "--replace")]
+    [InlineData("SA_AIS_ERR_BUSY: programs have these open, and would keep using the old content: words;", "--replace")]
     public async Task Existing(string message, params string[] options)
     {
         await using var host = FakeGateway.Answering(Samples.Answer);

@@ -48,7 +48,7 @@ public sealed class SocketTransportTests : GatewayFixture
         var clock = new TellingClock();
         var hello = new SessionProtocol.Hello(SessionProtocol.Version, "joins", default, default);
         var setup = new ConnectionSetup(hello, new ConnectionTimes(AisTime.NanosecondsPerSecond, AisTime.NanosecondsPerSecond), 1, 1024, clock, _ => { });
-        var asker = new Thread(() => new SocketFinder(new ClientConnection(setup), setup, "/tmp/nobody.sock").Join(new(1, null, false)));
+        var asker = new Thread(() => new SocketFinder(new ClientConnection(setup), setup, () => "/tmp/nobody.sock").Join(new(1, null, false)));
 
         asker.Start();
 

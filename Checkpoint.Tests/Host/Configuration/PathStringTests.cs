@@ -24,7 +24,7 @@ public sealed class PathStringTests : IDisposable
     [InlineData("log.file = \".\"", "log.file = ., is a directory, must be a file")]
     [InlineData("log.file = \"@/file/x.log\"", "log.file = @/file/x.log, cannot be: @/file is not a directory")]
     [InlineData("gateway.socket = \"@\"", "gateway.socket = @, is a directory, must be a file")]
-    [InlineData("gateway.socket = \"@/file\"", "gateway.socket = @/file, is there and is no socket")]
+    [InlineData("gateway.socket = \"@/file\"", "gateway.socket = @/file, exists and is not a socket")]
     [InlineData("gateway.socket = \"@/pipe\"", "gateway.socket = @/pipe, is a pipe, must be a file")]
     [InlineData("journal.file = \"@/pipe\"", "journal.file = @/pipe, is a pipe, must be a file")]
     [InlineData("secret-file = \"@/pipe\"", "secret-file = @/pipe, is a pipe, must be a file")]

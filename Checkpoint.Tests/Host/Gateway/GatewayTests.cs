@@ -46,7 +46,7 @@ public sealed class GatewayTests : GatewayFixture
             Server.Dispose();
 
         File.WriteAllText(Options.SocketPath, "somebody's");
-        Assert.Contains("is no socket", Assert.Throws<IOException>(Start).Message, StringComparison.Ordinal);
+        Assert.Contains("is not a socket", Assert.Throws<IOException>(Start).Message, StringComparison.Ordinal);
         Assert.Equal("somebody's", File.ReadAllText(Options.SocketPath));
 
         void Start() => GatewayServer.Start(Options, SessionOptions.Defaults, Registry, null, TimeProvider.System, Sys).Dispose();

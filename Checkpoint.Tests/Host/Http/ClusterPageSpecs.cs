@@ -37,7 +37,7 @@ public sealed class ClusterPageSpecs
         page.Request += (_, request) => asked.Enqueue(request.Url);
         await page.GotoAsync(origins[0]);
         for (var node = 1; node <= 3; node++)
-            await ShowsAsync(page, "#nodes", $"node{node} serves");
+            await ShowsAsync(page, "#nodes", $"node{node} serving");
         await page.Locator("#mesh path.up").Nth(2).WaitForAsync(new() { State = WaitForSelectorState.Attached });
         await UnlockAsync(page, secret);
         await BrowseAsync(page);
@@ -45,12 +45,18 @@ public sealed class ClusterPageSpecs
 
         hosts[0].Kill();
         await calls.OverwriteAsync("call-77", "Bob"u8.ToArray());
-        await ShowsAsync(page, "#events", "The page goes on at node");
+        await ShowsAsync(page, "#events", "Switched to node");
         await ShowsAsync(page, "#nodes", "node1 missing");
         await ShowsAsync(page, "#time-line", "without node1: decided after");
         await ShowsAsync(page, "#changes", "call-77: changed");
+        await ShowsAsync(page, "#dump.text", "Bob");
+        await EnterAsync(page, "#as-hex");
         await ShowsAsync(page, "#dump", "42 6f 62");
-        await ShowsAsync(page, "#hosts", "2, all heard; 1 missing");
+        await ShowsAsync(page, "#word", "Degraded");
+        await ShowsAsync(page, "#why", "Missing: node1.");
+        await ShowsAsync(page, "#host", "node");
+        await ShowsAsync(page, "#peers", "node");
+        await ShowsAsync(page, "#hosts", "2 up, 1 missing");
         await LooksRightAsync(page, "open");
         await LargeAsync(page, client);
 

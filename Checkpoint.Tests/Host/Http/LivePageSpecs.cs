@@ -35,9 +35,9 @@ public sealed class LivePageSpecs
         {
             address = endpoint.Address;
             await page.GotoAsync($"http://{address}/");
-            await page.Locator("#word", new() { HasText = "Ready" }).WaitForAsync();
-            await page.Locator("#peers", new() { HasText = "127.0.0.1:2 up, not heard" }).WaitForAsync();
-            await page.Locator("#hosts", new() { HasText = "; 1 missing" }).WaitForAsync();
+            await page.Locator("#word", new() { HasText = "Degraded" }).WaitForAsync();
+            await page.Locator("#peers", new() { HasText = "127.0.0.1:2 connected, not responding" }).WaitForAsync();
+            await page.Locator("#hosts", new() { HasText = ", 1 missing" }).WaitForAsync();
             await page.Locator("#codes", new() { HasText = "NOT_EXIST" }).WaitForAsync();
             Assert.Equal(360, await page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
 
@@ -48,7 +48,7 @@ public sealed class LivePageSpecs
         await page.Locator("#word", new() { HasText = "No answer" }).WaitForAsync();
         reason = "";
         using var again = new HttpEndpoint(address, Answer, TimeProvider.System);
-        await page.Locator("#word", new() { HasText = "Ready" }).WaitForAsync();
+        await page.Locator("#word", new() { HasText = "Degraded" }).WaitForAsync();
         await page.Locator("#events", new() { HasText = "It answers again, after " }).WaitForAsync();
         Assert.Empty(faults);
     }

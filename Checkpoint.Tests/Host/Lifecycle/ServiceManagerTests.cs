@@ -57,7 +57,7 @@ public sealed class ServiceManagerTests
         told.Stopping("a");
         told.Stopping("b");
 
-        Assert.StartsWith("the service manager at NOTIFY_SOCKET=/no/such/socket is not told how this host is: ", Assert.Single(_warnings), StringComparison.Ordinal);
+        Assert.StartsWith("the service manager at NOTIFY_SOCKET=/no/such/socket cannot be notified: ", Assert.Single(_warnings), StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "Without a manager nobody is told")]

@@ -30,7 +30,7 @@ public sealed class RepeatedLinesTests
         Assert.EndsWith("/endpointWriter: [59] no answer from 127.0.0.1:7552 (59 more like this in 60 s)", _written[1], StringComparison.Ordinal);
         Assert.StartsWith("2026-01-31T12:01:00.000Z WARN  n1 Akka.Cluster.Member ", _written[1], StringComparison.Ordinal);
         Assert.All(_written[2..11], line => Assert.EndsWith(" (60 more like this in 60 s)", line, StringComparison.Ordinal));
-        Assert.EndsWith(" (no more like this for a minute; 599 were left out in all)", _written[11], StringComparison.Ordinal);
+        Assert.EndsWith(" (no more like this for a minute; 599 were suppressed in all)", _written[11], StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "Another peer, another text, another level is another kind; our information and Akka's debugging are not bounded, our warnings after five")]

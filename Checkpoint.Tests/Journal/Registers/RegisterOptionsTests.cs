@@ -8,7 +8,7 @@ public sealed class RegisterOptionsTests
 {
     [Theory(DisplayName = "A journal that can never work is refused, with its key")]
     [InlineData("kind = etcd", "etcd.endpoints must be set")]
-    [InlineData("kind = etcd, etcd.endpoints = [\"a:2379\"]", "etcd.endpoints has a:2379, which is no URL")]
+    [InlineData("kind = etcd, etcd.endpoints = [\"a:2379\"]", "etcd.endpoints has a:2379, which is not a URL")]
     [InlineData("kind = etcd, etcd.endpoints = [\"http://a.example:2379\"]", "etcd.endpoints has http://a.example:2379, where anybody")]
     [InlineData("kind = etcd, etcd.endpoints = [\"https://me:secret@a:2379\"]", "etcd.endpoints must not name a user")]
     [InlineData("kind = etcd, etcd.endpoints = [\"https://a:2379\"]", "etcd.certificate or checkpoint.tls.certificate must be set")]

@@ -78,7 +78,7 @@ public sealed class FileLimitSpecs
 
         disk.Fill();
         hosts[2].Kill();
-        await hosts[0].LineAsync("a line about the journal of views", line => line.Contains("journal of views is away", StringComparison.Ordinal));
+        await hosts[0].LineAsync("a line about the journal of views", line => line.Contains("journal of views is unavailable", StringComparison.Ordinal));
         Assert.Equal(10, await client.ReadLengthAsync(handle, 1));
         disk.Free();
 

@@ -24,7 +24,7 @@ public sealed class ProcessLimitSpecs(ITestOutputHelper output)
         var host = cluster.Start(0, "checkpoint.gateway.clients-max=512", "checkpoint.replication.memory-max=1GiB");
 
         Assert.Equal(ExitCode.BadConfiguration, await host.ExitCodeAsync());
-        Assert.Equal("checkpointd: 2 fault(s) in the configuration:", host.Log[0]);
+        Assert.Equal("checkpointd: 2 error(s) in the configuration:", host.Log[0]);
         Assert.StartsWith("  checkpoint.gateway.clients-max = 512, must be at most 108: RLIMIT_NOFILE = 600 (", host.Log[1], StringComparison.Ordinal);
         Assert.StartsWith("  checkpoint.replication.memory-max = 1073741824, must be at most ", host.Log[2], StringComparison.Ordinal);
         Assert.Contains("DOTNET_GCHeapHardLimit = 805306368", host.Log[2], StringComparison.Ordinal);

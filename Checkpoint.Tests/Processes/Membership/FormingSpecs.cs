@@ -24,7 +24,7 @@ public sealed class FormingSpecs
         await Task.WhenAll(again.Select(host => host.ReadyAsync()));
 
         Assert.Single(again, host => host.Log.Any(line => line.Contains("it forms the cluster", StringComparison.Ordinal)));
-        Assert.All(again, host => Assert.DoesNotContain(host.Log, line => line.Contains("another one is tried in this process", StringComparison.Ordinal)));
+        Assert.All(again, host => Assert.DoesNotContain(host.Log, line => line.Contains("restarting inside this process", StringComparison.Ordinal)));
         foreach (var host in again)
         {
             host.Term();
@@ -104,7 +104,7 @@ public sealed class FormingSpecs
             return false;
 
         await b.ReadyAsync();
-        Assert.Single(b.Log, line => line.Contains("another one is tried in this process", StringComparison.Ordinal));
+        Assert.Single(b.Log, line => line.Contains("restarting inside this process", StringComparison.Ordinal));
         foreach (var host in new[] { b, a })
         {
             host.Term();

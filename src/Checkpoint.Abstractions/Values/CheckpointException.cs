@@ -25,10 +25,10 @@ public sealed class CheckpointException : Exception
     private static string? Next(AisStatus status) => status switch
     {
         AisStatus.TryAgain => "Nothing was done: try again",
-        AisStatus.Timeout => "It was done once or not at all: read before you do it again",
-        AisStatus.Unavailable => "The host serves nobody now: try again when the client has found another",
+        AisStatus.Timeout => "It was applied at most once: read before you retry",
+        AisStatus.Unavailable => "The host is not serving: try again when the client has found another",
         AisStatus.NoResources or AisStatus.NoMemory => "Nothing was done: a limit of the service is reached, 'checkpoint status' shows them",
-        AisStatus.BadHandle => "The client, the handle or the checkpoint is gone: open it anew",
+        AisStatus.BadHandle => "The client, the handle or the checkpoint is gone: open it again",
         AisStatus.Version => "Client and hosts are of different releases",
         _ => null,
     };

@@ -131,7 +131,7 @@ internal sealed class Supervisor(RunPlan plan, Socket channel, Socket beacon, Te
         if (status is null)
             terminal.Log(_over.IsCancellationRequested
                 ? "checkpoint run has ended; the program was killed"
-                : $"not the active one any more, since {_whyLost ?? "checkpoint run was stopped"}; the program was killed{(plan.TryFor is null ? ", and waits for its turn" : "")}");
+                : $"lost leadership, because {_whyLost ?? "checkpoint run was stopped"}; the program was killed{(plan.TryFor is null ? ", and restarts at the next election" : "")}");
         else if (status != 0 || plan.TryFor is null) // cron mails every line.
             terminal.Log(status < 0 ? $"the program was ended by signal {-status}" : $"the program has ended with exit code {status}");
     }
@@ -141,7 +141,7 @@ internal sealed class Supervisor(RunPlan plan, Socket channel, Socket beacon, Te
         if (_hasStarted || await client.OwnerAsync(checkpoint, ActiveNames.SectionOf(plan.Name), _over.Token) is not { IsAsker: false })
             return _hasStarted;
         if (plan.TryFor is null)
-            terminal.Error.WriteLine($"checkpoint: waits for its turn: another program is active for {plan.Name}");
+            terminal.Error.WriteLine($"checkpoint: waits as a standby: another program is the leader of {plan.Name}");
         else if (!_hasStarted)
             End(ExitCode.NotLeader);
         return true;

@@ -68,7 +68,7 @@ public static class Values
     private static bool TryCount(string text, out int count, out string fault)
     {
         var good = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count) && count >= 1;
-        fault = good ? "" : $"'{text}' is no number from 1 to {int.MaxValue}.";
+        fault = good ? "" : $"'{text}' is not a number from 1 to {int.MaxValue}.";
         return good;
     }
 

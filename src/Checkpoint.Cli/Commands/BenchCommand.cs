@@ -14,7 +14,7 @@ public static class BenchCommand
 
     public static Command Build(CommandTree tree)
     {
-        var quick = new Option<bool>("--quick") { Description = "Within a minute: 64 B and 16 KiB, 1 and 64 outstanding" };
+        var quick = new Option<bool>("--quick") { Description = "Take about a minute: 64 B and 16 KiB, with 1 and 64 calls in flight" };
         var contact = new Option<string[]>("--contact")
         {
             Description = "A host's remoting address to join through; may be repeated [default: what 'checkpoint status' shows]",
@@ -27,7 +27,7 @@ public static class BenchCommand
             HelpName = "ADDRESS",
             DefaultValueFactory = _ => "127.0.0.1",
         };
-        var native = new Option<bool>("--c") { Description = "Through the C library, by a C program that is built when its sources have changed" };
+        var native = new Option<bool>("--c") { Description = "Measure through the C library; builds a C program first" };
         var command = new Command(
             "bench", "Measures writes, reads, section create and delete, open and close, iteration; progress on standard error (a full run takes about 4 minutes)")
         {

@@ -11,23 +11,23 @@ public static class CertsCommand
 {
     public static Command Build(CommandTree tree)
     {
-        var directory = new Argument<string>("DIR") { Description = "Where the files go; an authority that is there issues more" };
+        var directory = new Argument<string>("DIR") { Description = "The output directory; an existing authority in it is reused" };
         var hosts = new Option<string[]>("--host")
         {
-            Description = "A name or address that hosts and programs reach it by; others of the same host after commas. May be given several times",
+            Description = "A name or address of a host, with its other names after commas; repeatable",
             HelpName = "NAME[,NAME]",
             Required = true,
         };
-        var init = new Command("init", "Makes an authority and a key and certificate for each host, and prints what the hosts' configuration needs") { directory, hosts };
+        var init = new Command("init", "Create a certificate authority, and a key and certificate for each host; print the settings for them") { directory, hosts };
         tree.SetAction(init, (invocation, parsed, _) => Run(invocation, Path.GetFullPath(parsed.GetRequiredValue(directory)), parsed.GetRequiredValue(hosts)));
-        return new Command("certs", "Certificates for mutual TLS between hosts, and with programs on other machines") { init };
+        return new Command("certs", "Manage certificates for mutual TLS between hosts and remote clients") { init };
     }
 
     private static Task Run(Invocation invocation, string directory, string[] hosts)
     {
         var all = hosts.Select(host => host.Split(',')).ToList();
         if (all.SelectMany(names => names).FirstOrDefault(name => !HostNames.IsHostName(name)) is { } wrong)
-            throw new CliFailure(ExitCode.Usage, $"'{wrong}' is no host name and no address");
+            throw new CliFailure(ExitCode.Usage, $"'{wrong}' is not a host name or an address");
         if (all.Select(names => names[0]).Append(CertificateAuthority.Name).GroupBy(name => name).FirstOrDefault(same => same.Count() > 1) is { } twice)
             throw new CliFailure(ExitCode.Usage, $"two certificates would be called {twice.Key}; nothing was made");
         var files = all.SelectMany(names => new[] { CertificateAuthority.CertificateOf(directory, names[0]), CertificateAuthority.KeyOf(directory, names[0]) }).ToList();
@@ -73,7 +73,7 @@ public static class CertsCommand
         }
 
         terminal.Error.WriteLine("Each host needs its own .pem and .key, readable for its user, and authority.pem; addresses of seeds begin with akka.ssl.tcp.");
-        terminal.Error.WriteLine($"Keep {CertificateAuthority.KeyOf(directory, CertificateAuthority.Name)} to yourself: whoever has it can join the cluster.");
+        terminal.Error.WriteLine($"Keep {CertificateAuthority.KeyOf(directory, CertificateAuthority.Name)} to yourself: anyone who has it can join the cluster.");
     }
 
     private static void WriteJson(Utf8JsonWriter json, string directory, string authority, IReadOnlyList<string> hosts)

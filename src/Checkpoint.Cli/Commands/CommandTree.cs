@@ -12,12 +12,12 @@ public sealed class CommandTree
 {
     private const string ExitCodes =
         "Exit codes: 0 done; 1 refused by the service (SA_AIS_ERR_...); 2 wrong command line; 3 no host answers; "
-        + "4 outcome unknown (TIMEOUT); 5 a local file; 6 and 7, of status: the host does not serve, hosts are missing; 70 a fault of this program; "
+        + "4 outcome unknown (TIMEOUT); 5 a problem with a local file; 6 and 7, from status: the host is not serving, hosts are missing; 70 internal error; "
         + "75, of run --try: another is the leader; 77 no permission; 130 interrupted.";
 
     private readonly Terminal _terminal;
     private readonly HostOptions _host;
-    private readonly Option<bool> _json = new("--json") { Description = "Print JSON (docs/CLI.md has the shapes)", Recursive = true };
+    private readonly Option<bool> _json = new("--json") { Description = "Print JSON (docs/CLI.md lists the fields)", Recursive = true };
     private readonly ValueOption<long> _timeout = Values.Duration("--timeout", "How long the command may wait for its input and for the service, like 500ms or 1m", 10 * AisTime.NanosecondsPerSecond);
 
     public CommandTree(Terminal terminal)
@@ -25,12 +25,13 @@ public sealed class CommandTree
         _terminal = terminal;
         _host = new HostOptions(terminal.Variable);
         _timeout.Recursive = true;
-        Root = new RootCommand("Looks into a cluster of the Checkpoint Service and works on its checkpoints.\n" + ExitCodes);
+        Root = new RootCommand("Run, inspect and administer the Checkpoint Service. Start with 'checkpoint serve' or 'checkpoint demo'.\n" + ExitCodes);
         _host.AddTo(Root);
         Root.Options.Add(_json);
         Root.Options.Add(_timeout);
         foreach (var build in (Func<CommandTree, Command>[])
             [
+                ServeCommand.Build, DemoCommand.Build,
                 StatusCommand.Build, TopCommand.Build, ListCommand.Build, ShowCommand.Build, VerifyCommand.Build, GetCommand.Build, DumpCommand.Build, PutCommand.Build,
                 DeleteCommand.Build, UnlinkCommand.Build, RetentionCommand.Build, ExportCommand.Build, ImportCommand.Build,
                 WatchCommand.Build, DrainCommand.Build, ForceCommand.Build, FaultCommand.Build, RunCommand.Build,
@@ -65,6 +66,8 @@ public sealed class CommandTree
         var sizes = parsed.CommandResult.Children.OfType<OptionResult>().Where(given => given.Option.HelpName == "SIZE").SelectMany(given => given.Tokens);
         foreach (var ambiguity in parsed.GetValue(_json) ? [] : sizes.Select(size => SizeText.Ambiguity(size.Value)).OfType<string>())
             _terminal.Error.WriteLine($"checkpoint: warning: {ambiguity}");
+        foreach (var unused in parsed.GetValue(_json) ? [] : _host.Unused(parsed))
+            _terminal.Error.WriteLine($"checkpoint: warning: {unused} has no effect without --host");
         var exitCode = await parsed.InvokeAsync(
             new InvocationConfiguration
             {

@@ -11,7 +11,7 @@ public static class CompletionCommand
     {
         var shell = new Argument<string>("SHELL") { Description = string.Join(", ", Shells) };
         shell.AcceptOnlyFromAmong(Shells);
-        var command = new Command("completion", "Prints a script that lets a shell complete commands, options and the names of checkpoints; its first lines say where it goes") { shell };
+        var command = new Command("completion", "Print a shell completion script; its first lines explain how to install it") { shell };
         tree.SetAction(command, (invocation, parsed, _) =>
         {
             using var script = typeof(CompletionCommand).Assembly.GetManifestResourceStream($"checkpoint.{parsed.GetRequiredValue(shell)}")!;

@@ -10,11 +10,11 @@ public static class ConfigCommand
 {
     public static Command Build(CommandTree tree)
     {
-        var file = new Argument<string>("FILE") { Description = "The node's file, as hocon/node1.conf" };
+        var file = new Argument<string>("FILE") { Description = "The host's configuration file" };
         var program = HostProgram.Option();
-        var check = new Command("check", "Says everything that is wrong with a host's configuration; nothing is started or changed") { file, program };
+        var check = new Command("check", "Report every error in a host's configuration, without starting the host") { file, program };
         tree.SetAction(check, (invocation, parsed, cancel) => CheckAsync(invocation, parsed.GetRequiredValue(file), parsed.GetValue(program), cancel));
-        return new Command("config", "Configurations of hosts") { check };
+        return new Command("config", "Work with host configurations") { check };
     }
 
     private static async Task<int> CheckAsync(Invocation invocation, string file, string? program, CancellationToken cancel)
@@ -26,7 +26,7 @@ public static class ConfigCommand
         }
         else
         {
-            invocation.Terminal.Out.WriteLine(faults.Count == 0 ? $"{file}: nothing is wrong" : $"{file}: {faults.Count} fault(s)");
+            invocation.Terminal.Out.WriteLine(faults.Count == 0 ? $"{file}: nothing is wrong" : $"{file}: {faults.Count} error(s)");
             foreach (var fault in faults)
                 invocation.Terminal.Out.WriteLine($"  {fault}");
             foreach (var warning in warnings)

@@ -13,10 +13,10 @@ public static class ConformanceCommand
     {
         var arguments = new Argument<string[]>("ARGUMENT")
         {
-            Description = "The kit's: --lib PATH [--profile strict|opensaf|openais] [--prefix NAME] [--filter ID]... [--jobs N] [--slower N] [--json], or --list",
+            Description = "Options: --lib PATH [--profile strict|opensaf|openais] [--prefix NAME] [--filter ID]... [--jobs N] [--slower N] [--json], or --list",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        var command = new Command("conformance", "Tries any vendor's libSaCkpt.so rule by rule; without --lib, the one of this checkout (built with gcc)") { arguments };
+        var command = new Command("conformance", "Test any vendor's libSaCkpt.so against the specification; without --lib, that of this checkout") { arguments };
         tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetValue(arguments) ?? [], cancel));
         return command;
     }

@@ -12,21 +12,21 @@ public sealed class CreationOptions
 
     private readonly Option<string> _kind = new("--kind")
     {
-        Description = $"When the checkpoint is created: {string.Join(", ", KindText.Words)}",
+        Description = $"For a new checkpoint: {string.Join(", ", KindText.Words)}",
         HelpName = "KIND",
         DefaultValueFactory = _ => KindText.AllReplicas,
     };
 
-    private readonly Option<bool> _collocated = new("--collocated") { Description = "When created: replicas only where it is open" };
+    private readonly Option<bool> _collocated = new("--collocated") { Description = "For a new checkpoint: make it collocated" };
     private readonly ValueOption<long> _retention =
-        Values.Duration("--retention", "When created: how long it stays after the last close", Defaults.RetentionDuration);
+        Values.Duration("--retention", "For a new checkpoint: how long it is kept after the last close", Defaults.RetentionDuration);
 
-    private readonly ValueOption<int> _maxSections = Values.Count("--max-sections", "When created; 1 makes the default section", (int)Defaults.MaxSections);
+    private readonly ValueOption<int> _maxSections = Values.Count("--max-sections", "For a new checkpoint: the most sections; with 1 it has only the default section", (int)Defaults.MaxSections);
     private readonly ValueOption<long?> _maxSectionSize =
-        Values.OptionalSize("--max-section-size", "When created [default: 1 MiB, or the size of the data if larger]");
-    private readonly ValueOption<long> _maxSectionIdSize = Values.Size("--max-section-id-size", "When created", (long)Defaults.MaxSectionIdSize);
+        Values.OptionalSize("--max-section-size", "For a new checkpoint: the largest section [default: 1 MiB, or the size of the data if larger]");
+    private readonly ValueOption<long> _maxSectionIdSize = Values.Size("--max-section-id-size", "For a new checkpoint: the longest section id", (long)Defaults.MaxSectionIdSize);
     private readonly ValueOption<long> _size =
-        Values.Size("--size", "When created: the checkpoint's declared size, which is not enforced", (long)Defaults.CheckpointSize);
+        Values.Size("--size", "For a new checkpoint: its declared size, which is not enforced", (long)Defaults.CheckpointSize);
 
     public CreationOptions() => _kind.AcceptOnlyFromAmong(KindText.Words);
 

@@ -12,7 +12,7 @@ public static class DeleteCommand
     {
         var name = Values.Name();
         var sections = Values.Sections("The sections to delete", ArgumentArity.OneOrMore);
-        var command = new Command("delete", "Deletes sections of a checkpoint") { name, sections };
+        var command = new Command("delete", "Delete sections of a checkpoint") { name, sections };
         tree.SetAction(command, (invocation, parsed, cancel) =>
             RunAsync(invocation, parsed.GetRequiredValue(name), parsed.GetRequiredValue(sections), cancel));
         return command;

@@ -12,9 +12,9 @@ public static class DoctorCommand
 
     public static Command Build(CommandTree tree)
     {
-        var file = new Argument<string?>("FILE") { Description = $"The node's file [default: {Installed}, if it is there]", Arity = ArgumentArity.ZeroOrOne };
+        var file = new Argument<string?>("FILE") { Description = $"The host's configuration file [default: {Installed}, if it exists]", Arity = ArgumentArity.ZeroOrOne };
         var program = HostProgram.Option();
-        var command = new Command("doctor", "Finds what keeps a host of this machine from working, and says what to do about it; changes nothing") { file, program };
+        var command = new Command("doctor", "Diagnose this machine's host and suggest fixes; changes nothing") { file, program };
         tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetValue(file), parsed.GetValue(program), cancel));
         return command;
     }
@@ -24,7 +24,7 @@ public static class DoctorCommand
         file ??= File.Exists(Installed) ? Installed : null;
         var ofHost = await RunningHost.LookAsync(invocation, cancel);
         if (ofHost is null && file is null)
-            throw new CliFailure(ExitCode.Unreachable, $"no host answers, and {Installed} is not there", "name the host's configuration: 'checkpoint doctor FILE'");
+            throw new CliFailure(ExitCode.Unreachable, $"no host answers, and {Installed} is not there", "start one with 'checkpoint serve', or name a host's configuration: 'checkpoint doctor FILE'");
         var ofFile = file is null ? [] : (await HostProgram.AskAsync(invocation.Terminal, program, ["--config", file, "--doctor"], cancel)).Said;
         List<Finding> findings = [.. ofHost ?? [], .. ofFile.Select(line => line.Split('\t')).Select(parts => new Finding(parts[0], parts[^1]))];
         var isAway = ofHost is null && findings.Count == 0;

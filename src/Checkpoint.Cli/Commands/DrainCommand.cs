@@ -17,7 +17,7 @@ public static class DrainCommand
     {
         var node = new Argument<string>("NODE") { Description = "The node's name, as 'checkpoint status' shows it" };
         var yes = new Option<bool>("--yes") { Description = "Even if it has the last replica of a checkpoint, which is then lost" };
-        var command = new Command("drain", "Moves the node's orderers away and makes it leave the cluster; ends when it has left (--timeout, at least 1m here)") { node, yes };
+        var command = new Command("drain", "Move a node's primaries to other nodes, and wait until it has left the cluster (--timeout is at least 1m)") { node, yes };
         tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetRequiredValue(node), parsed.GetValue(yes), cancel));
         return command;
     }

@@ -9,8 +9,8 @@ public static class DumpCommand
     {
         var name = Values.Name();
         var sections = Values.Sections("Only the bytes of these sections, as 'checkpoint get' writes them", ArgumentArity.ZeroOrMore);
-        var raw = new Option<bool>("--raw") { Description = "Only the bytes, as they are, in the byte order of the sections' ids" };
-        var command = new Command("dump", "The content of all sections in a readable form") { name, sections, raw };
+        var raw = new Option<bool>("--raw") { Description = "Print only the raw bytes, sorted by section id" };
+        var command = new Command("dump", "Print all sections in a readable form") { name, sections, raw };
         tree.SetAction(command, (invocation, parsed, cancel) =>
             RunAsync(invocation, parsed.GetRequiredValue(name), parsed.GetValue(sections) ?? [], parsed.GetValue(raw), cancel));
         return command;

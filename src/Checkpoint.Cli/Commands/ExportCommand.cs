@@ -11,18 +11,18 @@ public static class ExportCommand
 {
     public static Command Build(CommandTree tree)
     {
-        var file = new Argument<string>("FILE") { Description = "The file to make, which appears when it is complete; gzipped if it ends in .gz; - is standard output" };
+        var file = new Argument<string>("FILE") { Description = "The output file, which appears when it is complete; gzipped if it ends in .gz; - is standard output" };
         var names = new Argument<string[]>("NAME")
         {
-            Description = "Only the checkpoints of these names; * stands for any text (in quotes, against the shell)",
+            Description = "Export only these checkpoints; * matches any text (quote it for the shell)",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var replace = new Option<bool>("--replace") { Description = "Replace FILE when it exists, unless it has content that the hosts may have lost" };
         var force = new Option<bool>("--force") { Description = "With --replace: replace it even then" };
-        var skip = new Option<bool>("--skip-unreadable") { Description = "Leave out corrupted sections and checkpoints that cannot be read, instead of failing" };
+        var skip = new Option<bool>("--skip-unreadable") { Description = "Skip corrupted sections and unreadable checkpoints instead of failing" };
         var store = new Option<string?>("--store") { Description = "Read the store of a stopped host in this directory, and ask no host", HelpName = "DIRECTORY" };
         var program = HostProgram.Option();
-        var command = new Command("export", "Saves checkpoints with their sections into a file, while programs go on using them") { file, names, replace, force, skip, store, program };
+        var command = new Command("export", "Back up checkpoints to a file while programs keep using them") { file, names, replace, force, skip, store, program };
         tree.SetAction(command, (invocation, parsed, cancel) =>
         {
             tree.IsInterruptedByHangup = true;
@@ -107,7 +107,7 @@ public static class ExportCommand
                 if (await TryWriteAsync(new CheckpointExporter(await link.ForAsync(row.Name, cancel), writer, row.Name), cancel))
                     continue;
                 present.Remove(row.Name);
-                _report.Notes.Add($"{row.Name} was deleted during the export: it is left out");
+                _report.Notes.Add($"{row.Name} was deleted during the export: it is skipped");
             }
 
             _report.Notes.AddRange(patterns.RequireIn(present).Select(pattern => $"no checkpoint matches {pattern}"));
@@ -146,7 +146,7 @@ public static class ExportCommand
         {
             if (!skipsUnreadable)
                 throw CliFailure.Refused(status, $"{what}; no export was made", "add --skip-unreadable to save everything else");
-            _report.Notes.Add($"{what}; left out");
+            _report.Notes.Add($"{what}; skipped");
         }
     }
 }

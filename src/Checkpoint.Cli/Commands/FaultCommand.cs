@@ -13,8 +13,8 @@ public static class FaultCommand
         {
             Description = "stall MILLISECONDS, drop FRACTION, no-memory on|off, clock-offset MILLISECONDS, throw STEP NAME, corrupt NAME SECTION, collect, or none: all off",
         };
-        var value = new Argument<string[]>("VALUE") { Description = "What the fault takes", Arity = ArgumentArity.ZeroOrMore };
-        var command = new Command("fault", "Makes the host misbehave, for tests; refused unless its configuration allows faults") { fault, value };
+        var value = new Argument<string[]>("VALUE") { Description = "The fault's arguments", Arity = ArgumentArity.ZeroOrMore };
+        var command = new Command("fault", "Inject a fault into a host, for tests; needs checkpoint.faults.enabled") { fault, value };
         tree.SetAction(command, (invocation, parsed, cancel) =>
             RunAsync(invocation, parsed.GetRequiredValue(fault), string.Join(' ', parsed.GetValue(value) ?? []), cancel));
         return command;

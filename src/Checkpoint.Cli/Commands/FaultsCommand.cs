@@ -13,10 +13,10 @@ public static class FaultsCommand
     {
         var arguments = new Argument<string[]>("ARGUMENT")
         {
-            Description = "The trial's: [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network] [--store]",
+            Description = "Options: [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network] [--store]",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        var command = new Command("faults", "Has hosts of its own, their journal and their network fail under C and .NET clients, and checks every answer (linearizability)") { arguments };
+        var command = new Command("faults", "Inject failures into a test cluster under load, and check every answer for linearizability") { arguments };
         tree.SetAction(command, (invocation, parsed, cancel) =>
         {
             var script = NativePrograms.FileOfCheckout(invocation.Terminal, Script);

@@ -12,8 +12,8 @@ public static class ForceCommand
     public static Command Build(CommandTree tree)
     {
         var nodes = new Argument<string[]>("NODE") { Description = "The names of dead nodes, as 'checkpoint status' shows them, or the addresses that one of its alarms names", Arity = ArgumentArity.OneOrMore };
-        var yes = new Option<bool>("--yes") { Description = "They are dead: without it the command says what it risks, and does nothing" };
-        var command = new Command("force", "Declares nodes dead, so that a minority can resume service, or gives up their missing stores") { nodes, yes };
+        var yes = new Option<bool>("--yes") { Description = "Confirm that they are dead; without this, the command only explains the risk" };
+        var command = new Command("force", "Declare nodes dead, so that a minority can resume service, or give up their missing stores") { nodes, yes };
         tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetRequiredValue(nodes), parsed.GetValue(yes), cancel));
         return command;
     }
@@ -34,7 +34,7 @@ public static class ForceCommand
             throw CliFailure.Refused(AisStatus.NotExist, $"no host of the view of {status.NodeName} is called {stranger}", "'checkpoint status' shows their names");
         var risk = stores.Count > 0
             ? $"What only the store of {string.Join(" or ", stores)} has is lost for good, even if that store returns. Its host must not be running with it"
-            : $"If {string.Join(" or ", names)} still runs and only cannot be reached, both sides go on, each with writes that the other lacks, and those of one side are lost in the end";
+            : $"If {string.Join(" or ", names)} still runs and is only unreachable, both sides will accept writes, and those of one side will be lost";
         if (!isSure)
             throw new CliFailure(ExitCode.Usage, $"nothing was done. {risk}", "switch them off, or make sure that their processes are gone; then add --yes");
 
@@ -54,7 +54,7 @@ public static class ForceCommand
         if (status is { Serving: false, JournalAway: true })
             throw new CheckpointException(
                 AisStatus.TryAgain,
-                $"the nodes are declared dead, but {status.NodeName} cannot record a new view while the journal is away. It goes on by itself when the journal is back"
+                $"the nodes are declared dead, but {status.NodeName} cannot record a new view while the journal is unavailable. It resumes by itself when the journal is back"
                 + (status.Journal == "etcd" ? ". If most members of etcd are lost for good, restart one with --force-new-cluster" : ""));
         return status.Serving ? status : throw new CheckpointException(AisStatus.TryAgain, $"{status.NodeName} does not serve yet: too few of its view's hosts are left or known dead, or a store is still missing");
     }

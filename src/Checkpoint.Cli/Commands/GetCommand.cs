@@ -12,7 +12,7 @@ public static class GetCommand
         var name = Values.Name();
         var sections = Values.Sections(
             "Whose bytes to write to standard output, one after the other, all of one moment; \"\" is the default section", ArgumentArity.OneOrMore);
-        var command = new Command("get", "The bytes of the sections named, as they are, and nothing else") { name, sections };
+        var command = new Command("get", "Print the raw bytes of sections") { name, sections };
         tree.SetAction(command, (invocation, parsed, cancel) =>
             RunAsync(invocation, parsed.GetRequiredValue(name), parsed.GetRequiredValue(sections), cancel));
         return command;

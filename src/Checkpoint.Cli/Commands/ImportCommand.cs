@@ -16,11 +16,11 @@ public static class ImportCommand
 
     public static Command Build(CommandTree tree)
     {
-        var file = new Argument<string>("FILE") { Description = "What 'checkpoint export' has made; - is standard input" };
+        var file = new Argument<string>("FILE") { Description = "A file written by 'checkpoint export'; - is standard input" };
         var replace = new Option<bool>("--replace") { Description = "Delete checkpoints of the same names first; never one that a program has open" };
         var backup = new Option<string?>("--backup") { Description = "Where --replace saves what it deletes [default: FILE.replaced]", HelpName = "FILE" };
         var retention = Values.Duration("--retention", "Raise shorter retentions to this, so that programs have time to start", 0);
-        var command = new Command("import", "Makes the checkpoints of an export file, all of them or none") { file, replace, backup, retention };
+        var command = new Command("import", "Restore the checkpoints of an export file, all or none") { file, replace, backup, retention };
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
             var path = parsed.GetRequiredValue(file);
@@ -48,7 +48,7 @@ public static class ImportCommand
         }
 
         if (importer.Expired > 0)
-            notes.Add($"{importer.Expired} sections have expired since the export: they are left out");
+            notes.Add($"{importer.Expired} sections have expired since the export: they are skipped");
         notes.AddRange(
             from planned in input.Plan
             where retentionMin == 0 && planned.Checkpoint.Retention < ShortRetention
@@ -134,7 +134,7 @@ public static class ImportCommand
                 used.Add(name);
         return used.Count == 0
             ? present
-            : throw CliFailure.Refused(AisStatus.Busy, $"programs have these open, and would go on with the old content: {Names(used)}; nothing was changed", "stop them first");
+            : throw CliFailure.Refused(AisStatus.Busy, $"programs have these open, and would keep using the old content: {Names(used)}; nothing was changed", "stop them first");
     }
 
     private static string Names(IEnumerable<CheckpointName> names) => string.Join(", ", names.Select(name => name.ToString()).Order(StringComparer.Ordinal));

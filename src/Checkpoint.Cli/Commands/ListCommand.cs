@@ -9,7 +9,7 @@ public static class ListCommand
 {
     public static Command Build(CommandTree tree)
     {
-        var command = new Command("list", "The checkpoints: kind, sections, size, which node orders their updates");
+        var command = new Command("list", "List the checkpoints with their kind, sections, size and primary");
         tree.SetAction(command, (invocation, _, cancel) => RunAsync(invocation, cancel));
         return command;
     }

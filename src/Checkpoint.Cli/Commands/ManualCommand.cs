@@ -8,7 +8,7 @@ public static class ManualCommand
 {
     public static Command Build(CommandTree tree)
     {
-        var command = new Command("manual", "Prints the man page of this program, for 'checkpoint manual | man -l -'");
+        var command = new Command("manual", "Print the man page, for 'checkpoint manual | man -l -'");
         tree.SetAction(command, (invocation, _, _) =>
         {
             invocation.Terminal.Out.Write(ManualPage.Of(tree.Root));

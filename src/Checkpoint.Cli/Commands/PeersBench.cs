@@ -13,9 +13,9 @@ public sealed class PeersBench
     /// <summary>For the trial to end what it started, when this is interrupted.</summary>
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(10);
 
-    private readonly Option<bool> _peers = new("--peers") { Description = "Three hosts of its own and Redis with two replicas, by turns; installs Redis when it is missing (apt-get)" };
-    private readonly ValueOption<int> _rounds = Values.Count("--rounds", "With --peers: measure each row so often", 5, "5");
-    private readonly Option<string?> _row = new("--row") { Description = "With --peers: only the rows whose names begin so", HelpName = "NAME" };
+    private readonly Option<bool> _peers = new("--peers") { Description = "Compare three test hosts with Redis and two replicas; installs Redis with apt-get if it is missing" };
+    private readonly ValueOption<int> _rounds = Values.Count("--rounds", "With --peers: how many times to measure each row", 5, "5");
+    private readonly Option<string?> _row = new("--row") { Description = "With --peers: only the rows whose names have this prefix", HelpName = "NAME" };
 
     public void AddTo(Command command)
     {

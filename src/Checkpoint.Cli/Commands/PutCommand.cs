@@ -14,24 +14,34 @@ public static class PutCommand
     {
         var name = Values.Name();
         var section = Values.Sections("The section; \"\" is the default section", ArgumentArity.ExactlyOne);
+        var value = new Argument<string?>("TEXT") { Description = "The content, as UTF-8 without a newline", Arity = ArgumentArity.ZeroOrOne };
         var file = new Option<string?>("--file") { Description = "Take the bytes from a file; - is standard input", HelpName = "FILE" };
-        var text = new Option<string?>("--text") { Description = "Take the bytes from here, as UTF-8 without a newline" };
-        var expires = Values.Duration("--expires", "When the section is created: how long it lives", AisTime.End);
+        var text = new Option<string?>("--text") { Description = "The same as TEXT, also for a text that begins with -" };
+        var expires = Values.Duration("--expires", "For a new section: its lifetime", AisTime.End);
         var creation = new CreationOptions();
-        var command = new Command("put", "Replaces a section's content; creates the checkpoint and the section when they are not there")
+        var command = new Command("put", "Write a section; create the checkpoint and the section if needed")
         {
-            name, section, file, text, expires,
+            name, section, value, file, text, expires,
         };
         creation.AddTo(command);
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
-            var data = await PutData.ReadAsync(invocation, parsed.GetValue(file), parsed.GetValue(text), cancel);
+            var data = await PutData.ReadAsync(invocation, parsed.GetValue(file), TextOf(parsed.GetValue(value), parsed.GetValue(text)), cancel);
             var put = new Put(
                 invocation, parsed.GetRequiredValue(name), parsed.GetRequiredValue(section)[0], data, expires.Of(parsed), creation.Of(parsed, data.Length));
             await put.RunAsync(cancel);
         });
         return command;
     }
+
+    /// <summary>A mistyped option must not become the content.</summary>
+    private static string? TextOf(string? argument, string? option) => (argument, option) switch
+    {
+        (['-'] or ['-', not (>= '0' and <= '9'), ..], _) => throw new CliFailure(
+            ExitCode.Usage, $"put has no option {argument}", "use --text for a text that begins with -, and --file - for standard input"),
+        (not null, not null) => throw new CliFailure(ExitCode.Usage, "put got two texts", "put a text with spaces in quotes"),
+        _ => argument ?? option,
+    };
 
     private sealed class Put(
         Invocation invocation, CheckpointName name, SectionId section, ReadOnlyMemory<byte> data, long lifetime, CreationAttributes attributes)
@@ -59,8 +69,6 @@ public static class PutCommand
             {
                 var created = await link.CallAsync(client => client.OpenExactlyAsync(name, attributes, OpenFlags.Write, cancel), cancel);
                 _checkpointCreated = true;
-                if (!name.Bytes.Span.StartsWith("safCkpt="u8))
-                    invocation.Terminal.Error.WriteLine($"checkpoint: note: {name} does not begin with safCkpt=, so B.2 and .NET programs cannot open it");
                 return created;
             }
             catch (CheckpointException other) when (other.Status == AisStatus.Exist)

@@ -9,8 +9,8 @@ public static class RetentionCommand
     public static Command Build(CommandTree tree)
     {
         var name = Values.Name();
-        var duration = Values.DurationArgument("Like 30s, 5m or forever; 0 ends it with its last close");
-        var command = new Command("retention", "Sets how long a checkpoint stays after its last close") { name, duration };
+        var duration = Values.DurationArgument("Such as 30s, 5m or forever; 0 deletes it at its last close");
+        var command = new Command("retention", "Set how long a checkpoint is kept after its last close") { name, duration };
         tree.SetAction(command, (invocation, parsed, cancel) =>
             RunAsync(invocation, parsed.GetRequiredValue(name), parsed.GetValue(duration), cancel));
         return command;

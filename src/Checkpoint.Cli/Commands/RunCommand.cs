@@ -13,7 +13,7 @@ public static class RunCommand
     {
         var name = new Option<string>("--active")
         {
-            Description = "What all that may run it agree on: one of them runs its program, the others wait (1 to 200 bytes)",
+            Description = "The name of the leadership (1 to 200 bytes): one contender runs its program, and the others wait",
             HelpName = "NAME",
             Required = true,
         };
@@ -24,7 +24,7 @@ public static class RunCommand
             Description = "The program and its arguments, after --",
             Arity = ArgumentArity.OneOrMore,
         };
-        var command = new Command("run", $"Runs a program while this one is the leader of NAME, and ends with its exit code; ${ActiveProgram.FencingVariable} has its fencing number")
+        var command = new Command("run", $"Run a program while this process is the leader of NAME, and exit with its code; ${ActiveProgram.FencingVariable} has the fencing number")
         {
             name, tries, grace, program,
         };

@@ -12,7 +12,7 @@ public static class ShowCommand
     {
         var name = Values.Name();
         var sections = new Option<bool>("--sections") { Description = "List every section too (opens the checkpoint for reading)" };
-        var command = new Command("show", "One checkpoint: attributes, openers and replicas, under their AIS information model names") { name, sections };
+        var command = new Command("show", "Show a checkpoint's attributes, openers and replicas, with their AIS information model names") { name, sections };
         tree.SetAction(command, (invocation, parsed, cancel) =>
             RunAsync(invocation, parsed.GetRequiredValue(name), parsed.GetValue(sections), cancel));
         return command;

@@ -9,9 +9,9 @@ public static class StatusCommand
 {
     public static Command Build(CommandTree tree)
     {
-        var command = new Command("status", "The view, its nodes and their reachability, the journal, how far their clocks are apart, the links to them, which node orders which checkpoint, the clients");
-        var takeovers = new Option<bool>("--takeovers") { Description = "Instead: the last hosts that went, and how long each step took until the others had taken over" };
-        var expect = Values.Count("--expect", "For scripts: end with 7 unless at least so many hosts serve and none is missing", 0, "only whether this host serves");
+        var command = new Command("status", "Show the hosts, journal, clock skew, links, primaries and clients");
+        var takeovers = new Option<bool>("--takeovers") { Description = "Show the latest failovers instead, with the time of each step" };
+        var expect = Values.Count("--expect", "For scripts: exit with 7 unless at least this many hosts serve and none is missing", 0, "only whether this host serves");
         command.Options.Add(takeovers);
         command.Options.Add(expect);
         tree.SetAction(

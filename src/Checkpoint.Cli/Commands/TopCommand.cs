@@ -24,9 +24,9 @@ public static class TopCommand
 
     public static Command Build(CommandTree tree)
     {
-        var interval = Values.Duration("--interval", "What rates are counted over, and the time between two frames", AisTime.NanosecondsPerSecond);
-        var count = Values.Count("--count", "End after so many frames", int.MaxValue, "until Ctrl-C on a terminal, else 1");
-        var command = new Command("top", "Shows hosts, calls with their latencies, takeovers and the busiest checkpoints, live") { interval, count };
+        var interval = Values.Duration("--interval", "The refresh interval, over which rates are measured", AisTime.NanosecondsPerSecond);
+        var count = Values.Count("--count", "Exit after this many frames", int.MaxValue, "until Ctrl-C on a terminal, else 1");
+        var command = new Command("top", "Show hosts, call latencies, failovers and the busiest checkpoints, live") { interval, count };
         tree.SetAction(command, (invocation, parsed, cancel) =>
         {
             var isLive = invocation.Terminal.OutputIsTerminal && !invocation.Json;

@@ -10,7 +10,7 @@ public static class UnlinkCommand
     public static Command Build(CommandTree tree)
     {
         var name = Values.Name();
-        var command = new Command("unlink", "Deletes a checkpoint: its name is free at once, its content goes when nobody has it open any more") { name };
+        var command = new Command("unlink", "Delete a checkpoint: its name is free at once, and its content is deleted at the last close") { name };
         tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetRequiredValue(name), cancel));
         return command;
     }

@@ -17,7 +17,7 @@ public static class VerifyCommand
     {
         var name = Values.Name("Only the checkpoint of this name; \\xNN stands for one byte");
         name.Arity = ArgumentArity.ZeroOrOne;
-        var command = new Command("verify", "Compares the content of all replicas, while writes go on") { name };
+        var command = new Command("verify", "Compare the content of all replicas while writes continue") { name };
         tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetValue(name), cancel));
         return command;
     }

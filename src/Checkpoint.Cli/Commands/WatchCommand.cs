@@ -12,8 +12,8 @@ public static class WatchCommand
     public static Command Build(CommandTree tree)
     {
         var name = Values.Name();
-        var count = Values.Count("--count", "End after so many updates", int.MaxValue, "go on until Ctrl-C");
-        var command = new Command("watch", "Prints each change of a checkpoint, live and in order; with --json one object a line") { name, count };
+        var count = Values.Count("--count", "Exit after this many updates", int.MaxValue, "run until Ctrl-C");
+        var command = new Command("watch", "Print each change of a checkpoint, live and in order; with --json one object per line") { name, count };
         tree.SetAction(command, async (invocation, parsed, cancel) =>
             await RunAsync(invocation, parsed.GetRequiredValue(name), count.Of(parsed), cancel));
         return command;

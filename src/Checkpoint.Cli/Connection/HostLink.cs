@@ -56,7 +56,7 @@ public sealed class HostLink : IAsyncDisposable
             var patience = TimeSpan.FromTicks(Math.Clamp(AisTime.ToTimeSpan(spell.Left).Ticks, TimeSpan.TicksPerMillisecond, longest.Ticks));
             try
             {
-                // An operator meets checkpoints of every program: B.1 puts no form on names, B.2 opens only those that begin with safCkpt=.
+                // An operator meets checkpoints of every program: as B.1, also on hosts of earlier releases, any name can be opened.
                 var hello = new SessionProtocol.Hello(SessionProtocol.Version, $"checkpoint-cli {Environment.ProcessId}", AisVersion.B11, profile);
                 return new HostLink(await place.GreetAsync(hello, patience, clock, cancel), place, start, budget, clock);
             }

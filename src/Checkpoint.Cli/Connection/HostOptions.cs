@@ -11,9 +11,9 @@ internal sealed class HostOptions(Func<string, string?> environment)
     public const string CertificateVariable = "CHECKPOINT_CERTIFICATE";
     public const string ServerNameVariable = "CHECKPOINT_SERVER_NAME";
 
-    private static readonly string[] WithoutHost = ["config", "certs", "completion", "manual"];
+    private static readonly string[] WithoutHost = ["serve", "demo", "config", "certs", "completion", "manual"];
 
-    private readonly Option<string?> _socket = Text("--socket", "PATH", "The host's Unix socket. Else: $CHECKPOINT_SOCKET, a host kept by run.sh --keep, /run/checkpoint/checkpoint.sock");
+    private readonly Option<string?> _socket = Text("--socket", "PATH", "The host's Unix socket. Else: $CHECKPOINT_SOCKET, a host kept by run.sh --keep, /run/checkpoint/checkpoint.sock, or that of 'checkpoint serve'");
     private readonly Option<string?> _host = Text("--host", "HOST[:PORT]", $"A host elsewhere: its remoting port, or that of its checkpoint.gateway.endpoint ({EndpointPlace.StandardPort}). Else: ${HostVariable}");
     private readonly Option<string?> _secret = Text("--secret-file", "FILE", $"For --host: the file of the hosts' checkpoint.secret-file. Else: ${SecretVariable}");
     private readonly Option<string?> _certificate = Text("--certificate", "FILE", $"For --host: a certificate of the hosts' authority, as 'certs init' makes them. Else: ${CertificateVariable}");
@@ -37,6 +37,12 @@ internal sealed class HostOptions(Func<string, string?> environment)
 
     private static Command Outermost(Command command) =>
         command.Parents.OfType<Command>().FirstOrDefault() is { } parent and not RootCommand ? Outermost(parent) : command;
+
+    /// <summary>The credentials on the line that nothing uses. <c>bench</c> uses them for its contact points.</summary>
+    public IEnumerable<string> Unused(ParseResult parsed) =>
+        parsed.GetValue(_host) is not null || parsed.CommandResult.Command.Name == "bench" || (parsed.GetValue(_socket) is null && environment(HostVariable) is { Length: > 0 })
+            ? []
+            : new[] { _secret, _certificate, _serverName }.Where(option => parsed.GetValue(option) is not null).Select(option => option.Name);
 
     public HostChoice Of(ParseResult parsed) => new(
         parsed.GetValue(_socket),

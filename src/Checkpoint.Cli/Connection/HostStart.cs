@@ -20,6 +20,8 @@ public sealed class HostStart(Func<string, string?> environment, string root = "
             return "'./run.sh --keep' starts three in this checkout";
         if (ProcessCalled("pacemakerd") is not null)
             return "Pacemaker does it where hosts are its resources ('crm_mon -1rf' says why not), and systemctl must not";
+        if (!Client.DefaultSocket.IsHostInstalled(root))
+            return "'checkpoint serve'";
         return Directory.Exists(Path.Combine(root, "run/systemd/system"))
             ? "'systemctl start checkpointd'"
             : "this machine has no systemd, and docs/OPERATIONS.md (\"Install\") has the command";

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Connection;
 
@@ -48,9 +49,9 @@ public sealed record SocketCandidate(string Path, string Source) : HostPlace(Pat
 
     private string Explain(Exception fault) => fault switch
     {
-        SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "nobody listens (its host has ended)",
+        SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "connection refused (its host has exited)",
         SocketException { SocketErrorCode: SocketError.AccessDenied } => "permission denied: the socket is for its host's user and group",
-        SocketException when !File.Exists(Path) => "there is no such socket",
+        SocketException when !File.Exists(new FileInfo(Path).LinkTarget ?? Path) => "there is no such socket",
         ArgumentException => "a socket's path has 1 to 107 bytes",
         _ => fault.Message,
     };
@@ -58,7 +59,7 @@ public sealed record SocketCandidate(string Path, string Source) : HostPlace(Pat
 
 /// <summary>
 /// Which sockets to try: what the user named and nothing else; else the hosts that <c>run.sh --keep</c> left running in this checkout;
-/// else the system's own.
+/// else <see cref="DefaultSocket"/>.
 /// </summary>
 public static class SocketCandidates
 {
@@ -67,7 +68,7 @@ public static class SocketCandidates
     /// <summary>Set by the wrapper to the checkout's root.</summary>
     public const string HomeVariable = "CHECKPOINT_HOME";
 
-    public const string SystemPath = "/run/checkpoint/checkpoint.sock";
+    public const string SystemPath = DefaultSocket.OfSystem;
 
     // run.sh keeps its hosts' sockets at most this deep below .run; deeper are their data directories.
     private const int DepthMax = 3;
@@ -82,7 +83,8 @@ public static class SocketCandidates
         var candidates = new List<SocketCandidate>();
         if (environment(HomeVariable) is { Length: > 0 } home)
             candidates.AddRange(Kept(Path.Combine(home, ".run")).Select(path => new SocketCandidate(path, "run.sh --keep")));
-        candidates.Add(new(SystemPath, "the system's host"));
+        var standard = DefaultSocket.Find(environment("HOME"));
+        candidates.Add(new(standard, standard == SystemPath ? "the system's host" : "checkpoint serve"));
         return candidates;
     }
 

@@ -34,7 +34,7 @@ internal sealed class ExportOutput : IDisposable
 
         var kind = FileCalls.StatusOf(path)?.Kind; // By the path as given, so that the kernel's rules for following links apply.
         if (kind is FileKind.Directory or FileKind.BlockDevice or FileKind.Socket)
-            throw new IOException("it is no file, FIFO or character device");
+            throw new IOException("it is not a file, FIFO or character device");
         if (kind is not (null or FileKind.Fifo) && !replaces)
             throw new CliFailure(ExitCode.LocalFile, $"{path} exists", "name another file, or add --replace");
         if (kind is null or FileKind.Regular)

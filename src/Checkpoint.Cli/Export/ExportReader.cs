@@ -27,7 +27,7 @@ public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
     public IEnumerable<ExportRecord> Records()
     {
         if (!TakeAtMost(ExportFormat.Magic.Length).Span.SequenceEqual(ExportFormat.Magic))
-            throw new WireFormatException("is no export file");
+            throw new WireFormatException("is not an export file");
         if (BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)).Span) is not ExportFormat.Version and var version)
             throw new WireFormatException($"has format {version}, and this command line reads {ExportFormat.Version}");
         while (true)

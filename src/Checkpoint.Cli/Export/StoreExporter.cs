@@ -31,7 +31,7 @@ internal sealed class StoreExporter(ExportWriter file, NamePatterns patterns, Ex
     {
         try
         {
-            return Process.Start(new ProcessStartInfo(program, ["--dump-store", directory]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+            return Process.Start(Launcher.DotNetProgram.StartInfo(program, ["--dump-store", directory]))!;
         }
         catch (Win32Exception fault)
         {

@@ -1,7 +1,8 @@
 using System.CommandLine;
-using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Native;
+using Checkpoint.Launcher;
 
 namespace Checkpoint.Cli.Hosts;
 
@@ -21,7 +22,7 @@ public static class HostProgram
 
     public static Option<string?> Option() => new("--host-program")
     {
-        Description = $"The checkpointd to ask. Else: that of this checkout, which ./run.sh builds, or {Installed}",
+        Description = "The checkpointd to use. By default that of this checkout, the installed one, or the one in this package",
         HelpName = "PATH",
     };
 
@@ -31,7 +32,7 @@ public static class HostProgram
         Terminal terminal, string? program, IEnumerable<string> arguments, CancellationToken cancel)
     {
         List<string> lines = [];
-        var start = new ProcessStartInfo(program ?? Find(terminal), arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = DotNetProgram.StartInfo(program ?? Find(terminal), arguments);
         var exitCode = await NativePrograms.RunAsync(start, lines.Add, lines.Add, cancel);
         var said = After(Indent);
         return exitCode == ExitCode.Ok || (exitCode == BadConfiguration && said.Count > 0)
@@ -41,11 +42,13 @@ public static class HostProgram
         IReadOnlyList<string> After(string prefix) => [.. lines.Where(line => line.StartsWith(prefix, StringComparison.Ordinal)).Select(line => line[prefix.Length..])];
     }
 
-    public static string Find(Terminal terminal)
+    /// <param name="prefersOwn">For hosts that this program starts. Otherwise the installed one comes first, since it is its configuration that is checked.</param>
+    public static string Find(Terminal terminal, bool prefersOwn = false)
     {
         var home = terminal.Variable(SocketCandidates.HomeVariable);
-        string[] places = home is { Length: > 0 } ? [Path.Combine(home, Built), Installed] : [Installed];
-        return places.FirstOrDefault(File.Exists)
+        var own = Path.Combine(AppContext.BaseDirectory, "host", $"linux-{RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}", "checkpointd");
+        string[] places = home is { Length: > 0 } ? [Path.Combine(home, Built), Installed, own] : prefersOwn ? [own, Installed] : [Installed, own];
+        return places.FirstOrDefault(DotNetProgram.Exists)
             ?? throw new CliFailure(ExitCode.LocalFile, $"no checkpointd is at {string.Join(" or ", places)}", "name it with --host-program; in a checkout ./run.sh builds it");
     }
 }

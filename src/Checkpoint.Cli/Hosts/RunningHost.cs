@@ -37,9 +37,9 @@ public static class RunningHost
         List<Finding> findings = [];
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
         if (!status.Serving)
-            findings.Add(new($"{status.NodeName} runs and does not serve", "'checkpoint status' says whom it waits for"));
+            findings.Add(new($"{status.NodeName} runs and does not serve", "'checkpoint status' shows what it is waiting for"));
         if (status.JournalAway)
-            findings.Add(new("the journal does not answer: nothing can be created or unlinked", "see to the database server, or to the disk of the SQLite file"));
+            findings.Add(new("the journal does not answer: nothing can be created or unlinked", "check the database server, or the disk of the SQLite file"));
         var clocks = await link.AskAsync<SessionProtocol.NodeClocks>(new SessionProtocol.GetNodeClocks(), cancel);
         if (new ClocksView(status.Host, clocks.Rows).Warning is { } apart)
             findings.Add(new($"the clocks of the hosts are {apart}", "run chrony or another NTP client on every machine; 'checkpoint status' shows whose clock it is"));

@@ -33,7 +33,7 @@ public static class DurationText
         // A number alone is refused: as the milliseconds of a configuration file, a retention of 60 would delete the checkpoint.
         if (HoconUnits.Split(text) is not (>= 0 and var count, not "" and var word) || HoconUnits.NanosecondsOf(word) is not { } unit)
         {
-            fault = $"'{text}' is no duration: write a number and a unit (ns, us, ms, s, m, h, d), like 250ms or 5m, or '{Forever}'";
+            fault = $"'{text}' is not a duration: write a number and a unit (ns, us, ms, s, m, h, d), like 250ms or 5m, or '{Forever}'";
             return false;
         }
 

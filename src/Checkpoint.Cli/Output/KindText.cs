@@ -29,7 +29,7 @@ public static class KindText
             AllReplicas => CreationFlags.WriteAllReplicas,
             ActiveReplica => CreationFlags.WriteActiveReplica,
             ActiveReplicaWeak => CreationFlags.WriteActiveReplicaWeak,
-            _ => throw new ArgumentException($"'{word}' is no kind of checkpoint", nameof(word)),
+            _ => throw new ArgumentException($"'{word}' is not a kind of checkpoint", nameof(word)),
         };
         return collocated ? flags | CreationFlags.Collocated : flags;
     }

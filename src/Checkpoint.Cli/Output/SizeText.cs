@@ -12,7 +12,7 @@ public static class SizeText
     {
         bytes = 0;
         if (HoconUnits.Split(text) is not (>= 0 and var count, var word) || BytesOf(word) is not { } unit || (unit == 1 && !decimal.IsInteger(count)))
-            fault = $"'{text}' is no size: write bytes, or a number with k, M or G, like 4096, 64k or 1M";
+            fault = $"'{text}' is not a size: write bytes, or a number with k, M or G, like 4096, 64k or 1M";
         else if (HoconUnits.Product(count, unit) is not { } size)
             fault = $"'{text}' is above {long.MaxValue} bytes";
         else

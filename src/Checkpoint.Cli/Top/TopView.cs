@@ -21,7 +21,7 @@ public sealed class TopView(TopSample before, TopSample now)
         to.WriteLine($"view {Status.ViewNumber}, {serving}, {HostCount.Of(Status, now.Missing)}; answered by {style.Bold(Status.NodeName)}");
         to.WriteLine($"checkpoints {Status.Checkpoints}, memory {SizeText.Of(Status.BytesUsed)} of {SizeText.Of(Status.BytesMax)}, clients {Status.Sessions.Count}");
         if (Status.JournalAway)
-            to.WriteLine($"{style.Bad("journal away")} {Status.Journal}");
+            to.WriteLine($"{style.Bad("journal unavailable")} {Status.Journal}");
         foreach (var host in now.Missing)
             to.WriteLine($"{style.Bad("missing")} {host.NodeName} since {DurationText.OfTime(host.Since)}");
         to.WriteLine();
@@ -100,7 +100,7 @@ public sealed class TopView(TopSample before, TopSample now)
         if (now.Takeovers.Count == 0)
             return;
         to.WriteLine();
-        var takeovers = new TextTable("TAKEOVER FROM", "LAST WORD", ">VIEW", ">SERVED AFTER");
+        var takeovers = new TextTable("FAILOVER FROM", "LAST SEEN", ">VIEW", ">SERVED AFTER");
         foreach (var row in now.Takeovers.Reverse().Take(TakeoversMax))
             takeovers.Add(row.Without.Address, DurationText.OfTime(row.At), row.View.ToString(CultureInfo.InvariantCulture), Time(row.Served));
         takeovers.Write(to, style);
@@ -111,7 +111,7 @@ public sealed class TopView(TopSample before, TopSample now)
         if (now.Checkpoints.Count == 0)
             return;
         to.WriteLine();
-        var checkpoints = new TextTable("CHECKPOINT", ">UPDATES/S", ">SECTIONS", ">SIZE", "ORDERER");
+        var checkpoints = new TextTable("CHECKPOINT", ">UPDATES/S", ">SECTIONS", ">SIZE", "PRIMARY");
         foreach (var row in Busiest())
             checkpoints.Add(row.Name.ToString(), Rate(_rates.UpdatesOf(row.Incarnation)), row.Sections.ToString(CultureInfo.InvariantCulture), SizeText.Of(row.UsedSize), row.Orderer);
         checkpoints.Write(to, style);

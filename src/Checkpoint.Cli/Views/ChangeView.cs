@@ -22,7 +22,7 @@ public static class ChangeView
         if (json)
             JsonOutput.Line(terminal, writer => WriteJson(writer, gap));
         else
-            terminal.Out.WriteLine($"{gap.Position,8}  {terminal.Style.Bad("gap")}          changes up to here were not told: this reader was too slow");
+            terminal.Out.WriteLine($"{gap.Position,8}  {terminal.Style.Bad("gap")}          changes up to here were skipped: this reader was too slow");
     }
 
     private static void WriteJson(Utf8JsonWriter json, long position, SectionChange change)

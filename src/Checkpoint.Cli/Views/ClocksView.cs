@@ -16,7 +16,7 @@ public sealed class ClocksView(HostId self, IReadOnlyList<SessionProtocol.ClockR
             var apart = Math.Max(0, rows.Select(row => row.Offset).DefaultIfEmpty(0).Max()) - Math.Min(0, rows.Select(row => row.Offset).DefaultIfEmpty(0).Min());
             return apart <= DifferMax
                 ? null
-                : string.Create(CultureInfo.InvariantCulture, $"{apart / 1e9:0.0} s apart: sections expire by the clock of the node that orders");
+                : string.Create(CultureInfo.InvariantCulture, $"{apart / 1e9:0.0} s apart: sections expire by the primary's clock");
         }
     }
 

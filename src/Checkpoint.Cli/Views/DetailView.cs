@@ -24,7 +24,7 @@ public sealed class DetailView(SessionProtocol.CheckpointDetail detail, IReadOnl
         to.WriteLine();
         var replicas = new TextTable("safReplica", "IsActive", "full");
         foreach (var replica in detail.Replicas)
-            replicas.Add(replica.NodeName, replica.IsActive ? "yes" : "no", replica.IsFull ? "yes" : "being filled");
+            replicas.Add(replica.NodeName, replica.IsActive ? "yes" : "no", replica.IsFull ? "yes" : "catching up");
         replicas.Write(to, style);
         if (sections is null)
             return;
@@ -100,9 +100,9 @@ public sealed class DetailView(SessionProtocol.CheckpointDetail detail, IReadOnl
 
         if (LevelText is { } level)
             yield return ("level", level);
-        yield return ("orderer", detail.Orderer);
+        yield return ("primary", detail.Orderer);
         yield return ("incarnation", detail.Incarnation.ToString());
         if (detail.SetAside)
-            yield return ("state", "set aside: an update could not be applied, and the content is lost here; close, unlink and re-creation work");
+            yield return ("state", "quarantined: an update could not be applied, and the content is lost here; close, unlink and re-creation work");
     }
 }

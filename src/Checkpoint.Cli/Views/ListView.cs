@@ -14,7 +14,7 @@ public sealed class ListView(IReadOnlyList<SessionProtocol.CheckpointRow> rows)
             return;
         }
 
-        var table = new TextTable("NAME", "KIND", ">SECTIONS", ">SIZE", "ORDERER", "STATE");
+        var table = new TextTable("NAME", "KIND", ">SECTIONS", ">SIZE", "PRIMARY", "STATE");
         foreach (var row in rows)
         {
             table.Add(
@@ -23,7 +23,7 @@ public sealed class ListView(IReadOnlyList<SessionProtocol.CheckpointRow> rows)
                 row.Sections.ToString(),
                 SizeText.Of(row.UsedSize),
                 row.Orderer,
-                $"{(row.Unlinked ? "unlinked, still open" : "linked")}{(row.SetAside ? ", set aside" : "")}");
+                $"{(row.Unlinked ? "unlinked, still open" : "linked")}{(row.SetAside ? ", quarantined" : "")}");
         }
 
         table.Write(to, style);

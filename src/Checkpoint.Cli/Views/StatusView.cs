@@ -17,8 +17,8 @@ public sealed class StatusView(
     IReadOnlyList<SessionProtocol.MissingRow>? missing)
 {
     private const int NamesShownMax = 4;
-    private const string WhatWaits = "create, unlink, first open, last close and changes of view wait; reads and updates go on";
-    private const string OnlyViewsWait = "failovers and joins wait; all calls go on";
+    private const string WhatWaits = "create, unlink, first open, last close and view changes wait; reads and updates continue";
+    private const string OnlyViewsWait = "failovers and joins wait; all calls continue";
 
     /// <summary>Null: there was none, or the host is older than the question.</summary>
     public SessionProtocol.Loss? LastLoss { get; init; }
@@ -34,7 +34,7 @@ public sealed class StatusView(
     {
         var serving = status.Serving ? style.Good("serving") : style.Bad("not serving");
         to.WriteLine($"view {status.ViewNumber}, {serving}, {HostCount.Of(status, missing)}; answered by {style.Bold(status.NodeName)}");
-        to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("away")}: {(status.Journal is "etcd" or "kubernetes" ? OnlyViewsWait : WhatWaits)}" : "")}");
+        to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("unavailable")}: {(status.Journal is "etcd" or "kubernetes" ? OnlyViewsWait : WhatWaits)}" : "")}");
         if (Store?.Figures is { } store)
             to.WriteLine(FormattableString.Invariant($"store {Store.Directory}: {store.Checkpoints} checkpoints, {SizeText.Of(store.Bytes)}, {store.Lag / 1e9:0.0} s behind"));
         foreach (var alarm in Alarms)
@@ -44,7 +44,7 @@ public sealed class StatusView(
             to.WriteLine($"{style.Bad("lost")} {LossView.TextOf(LastLoss)}");
         var aside = SetAside().ToList();
         if (aside.Count > 0)
-            to.WriteLine($"{style.Bad("set aside")} {aside.Count}: {Shown(aside)}");
+            to.WriteLine($"{style.Bad("quarantined")} {aside.Count}: {Shown(aside)}");
         if (clocks.Warning is { } apart)
             to.WriteLine($"{style.Bad("clocks")} {apart}");
         foreach (var host in missing ?? [])

@@ -11,11 +11,11 @@ public sealed class TakeoversView(IReadOnlyList<SessionProtocol.TakeoverRow> row
     {
         if (rows.Count == 0)
         {
-            to.WriteLine("no takeover since this host has started");
+            to.WriteLine("no failover since this host started");
             return;
         }
 
-        var table = new TextTable(">VIEW", "WITHOUT", "LAST WORD", ">FOUND", ">DECIDED", ">LEASED", ">SERVED", ">FIRST WRITE", ">FIRST OPEN");
+        var table = new TextTable(">VIEW", "WITHOUT", "LAST SEEN", ">FOUND", ">DECIDED", ">LEASED", ">SERVED", ">FIRST WRITE", ">FIRST OPEN");
         foreach (var row in rows)
         {
             table.Add(

@@ -165,7 +165,7 @@ internal sealed class HoconParser(HoconScanner text, string[] scope, Func<HoconI
     {
         var word = text.Unquoted();
         if (isFirst && OtherQuotes.Contains(word[0], StringComparison.Ordinal))
-            throw text.Fault($"the value of {key} begins with {word[0]}, which is no quote in HOCON: use plain double quotes");
+            throw text.Fault($"the value of {key} begins with {word[0]}, which is not a quote in HOCON: use plain double quotes");
         if (word[^1] == ';' || word[0] == ';')
             throw text.Fault($"the value of {key} has ';' outside quotes, which would be a part of it. Remove it: a value ends with its line, and a comment begins with #");
         if (text.IsAtGluedComment() && !char.IsAsciiDigit(word[0]) && !Switches.Contains(word))

@@ -46,7 +46,7 @@ public sealed class HoconText
         var bytes = new byte[FileBytesMax + 1];
         var count = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
         if (count > FileBytesMax)
-            throw new IOException($"it has more than {FileBytesMax >> 20} MiB, so it is no configuration");
+            throw new IOException($"it has more than {FileBytesMax >> 20} MiB, so it is not a configuration");
         var encoding = bytes.AsSpan(0, count) switch
         {
             [not 0, 0, not 0, 0, ..] => Encoding.Unicode,

@@ -116,7 +116,7 @@ public static partial class HostMessageCodec
         return ReadView(kind, view, ref from)
             ?? ReadUpdate(kind, view, ref from)
             ?? ReadRequest(kind, view, ref from)
-            ?? throw new WireFormatException($"{(byte)kind} is no kind of message between hosts");
+            ?? throw new WireFormatException($"{(byte)kind} is not a kind of message between hosts");
     }
 
     private static Kind KindOf(HostMessage message) => message switch

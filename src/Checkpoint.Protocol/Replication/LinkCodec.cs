@@ -76,7 +76,7 @@ public static class LinkCodec
                 reader.End();
                 return arrived;
             default:
-                throw new WireFormatException($"{kind} is no kind of link frame");
+                throw new WireFormatException($"{kind} is not a kind of link frame");
         }
     }
 
@@ -87,7 +87,7 @@ public static class LinkCodec
         if (total is <= 0 or > MessageMaxBytes)
             throw new WireFormatException($"a message of {total} bytes; the limit is {MessageMaxBytes}");
         if (length is 0 or > ParcelMaxBytes || offset < 0 || offset > total - length)
-            throw new WireFormatException($"a parcel of {length} bytes at {offset} of {total}");
+            throw new WireFormatException($"a chunk of {length} bytes at {offset} of {total}");
         return new LinkPiece.Parcel(number, stream, offset, total, reader.Raw(length));
     }
 }

@@ -25,7 +25,7 @@ public static class LinkHelloCodec
         var reader = Begin(bytes);
         var kind = (LinkKind)reader.U8();
         if (!Enum.IsDefined(kind))
-            throw new WireFormatException($"{(byte)kind} is no kind of link");
+            throw new WireFormatException($"{(byte)kind} is not a kind of link");
         var hello = new LinkHello(kind, reader.Guid(), reader.Host(), reader.Host());
         reader.End();
         return hello;

@@ -31,7 +31,7 @@ internal static class ReplicationWire
     public static AisStatus Status(this ref WireReader from)
     {
         var status = (AisStatus)from.I32();
-        return Enum.IsDefined(status) ? status : throw new WireFormatException($"{(int)status} is no AIS status");
+        return Enum.IsDefined(status) ? status : throw new WireFormatException($"{(int)status} is not an AIS status");
     }
 
     public static void Result(this WireWriter to, ContentResult result)

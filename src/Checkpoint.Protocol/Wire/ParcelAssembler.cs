@@ -76,7 +76,7 @@ public sealed class ParcelAssembler(long bytesMax, int parcelsMax = 64, IByteRoo
     private Unfinished Begin(Parcel piece)
     {
         if (_unfinished.Count >= parcelsMax)
-            throw new WireFormatException($"{_unfinished.Count} unfinished parcels, at most {parcelsMax}");
+            throw new WireFormatException($"{_unfinished.Count} unfinished chunked messages, at most {parcelsMax}");
         var parcel = new Unfinished(piece.Count);
         _unfinished.Add(piece.Id, parcel);
         return parcel;

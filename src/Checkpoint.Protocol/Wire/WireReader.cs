@@ -36,7 +36,7 @@ public struct WireReader(ReadOnlyMemory<byte> message)
     {
         0 => false,
         1 => true,
-        var other => throw new WireFormatException($"{other} is no boolean"),
+        var other => throw new WireFormatException($"{other} is not a boolean"),
     };
 
     public ushort U16() => BinaryPrimitives.ReadUInt16LittleEndian(Raw(2).Span);

@@ -62,7 +62,7 @@ public sealed class FrameConnection : IFrameConnection
             return false;
         while (_arrived.Count == 0)
             if (!await ReadOnceAsync(stop).ConfigureAwait(false))
-                throw new FrameException("the connection ended before anything was said");
+                throw new FrameException("the connection ended before the first message");
         return true;
     }
 

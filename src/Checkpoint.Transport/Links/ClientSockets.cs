@@ -18,8 +18,6 @@ public sealed class ClientSockets
     /// <exception cref="UnauthorizedAccessException">The user may not read it.</exception>
     public ClientSockets(TlsOptions? tls, string secretFile)
     {
-        if (secretFile.Length > 0 && OperatingSystem.IsWindows())
-            throw new IOException("a secret file needs a system whose files have an owner and a group");
         _security = new Security(tls is null ? null : new TlsSource(tls, why => throw new IOException(why)), secretFile.Length == 0 ? null : SecretFile.Read(secretFile), Role.Client);
     }
 

@@ -48,7 +48,7 @@ public sealed class LinkSockets : IDisposable
     private (LinkSocket Link, byte[] First) Hear(ThreadSocket connection)
     {
         var link = Between(connection);
-        return (link, link.ReadFrame() ?? throw new FrameException("the connection ended before anything was said"));
+        return (link, link.ReadFrame() ?? throw new FrameException("the connection ended before the first message"));
     }
 
     private LinkSocket Between(ThreadSocket connection) => connection.Peer is null or Role.Host

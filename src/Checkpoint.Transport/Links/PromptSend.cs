@@ -12,6 +12,8 @@ internal static class PromptSend
     /// <returns>Bytes that were sent. All when the connection has ended: its reader learns of that and says so.</returns>
     public static int Send(Socket socket, ReadOnlySpan<byte> bytes)
     {
+        if (!OperatingSystem.IsLinux())
+            return 0; // The flags are Linux's. As with a full buffer, the caller sends the rest on a thread that may wait.
         var sent = send(socket.SafeHandle, in MemoryMarshal.GetReference(bytes), bytes.Length, DontWait | NoSignal);
         if (sent >= 0)
             return (int)sent;

@@ -9,7 +9,6 @@ namespace Checkpoint.Transport.Secrets;
 /// The file of a <see cref="SharedSecret"/>: 64 hexadecimal digits. The first who needs it makes it; of several at once one does, and the
 /// others read what that one wrote.
 /// </summary>
-[UnsupportedOSPlatform("windows")]
 public static class SecretFile
 {
     private const int FileBytesMax = 1024;
@@ -26,13 +25,14 @@ public static class SecretFile
     /// <exception cref="IOException">It is neither there nor can it be made, or more may read or change it than its group.</exception>
     /// <exception cref="FormatException">It holds no secret.</exception>
     /// <exception cref="UnauthorizedAccessException">The user may not read it.</exception>
+    [UnsupportedOSPlatform("windows")]
     public static SharedSecret ReadOrMake(string path) => File.Exists(path) ? Read(path) : Make(path);
 
     /// <inheritdoc cref="ReadOrMake" path="/exception"/>
     public static SharedSecret Read(string path)
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        if ((File.GetUnixFileMode(file.SafeFileHandle) & Others) != 0)
+        if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(file.SafeFileHandle) & Others) != 0)
             throw new IOException($"{path} may be read or changed by others than its owner and its group: chmod 640 {path}");
         var text = new byte[FileBytesMax];
         var length = file.ReadAtLeast(text, text.Length, throwOnEndOfStream: false);
@@ -51,6 +51,7 @@ public static class SecretFile
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Link([MarshalAs(UnmanagedType.LPUTF8Str)] string from, [MarshalAs(UnmanagedType.LPUTF8Str)] string to);
 
+    [UnsupportedOSPlatform("windows")]
     private static SharedSecret Make(string path)
     {
         // Written whole under another name and then linked: nobody ever reads a half of it, and only one link of that name can be made. File.Move

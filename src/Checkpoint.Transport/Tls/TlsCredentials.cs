@@ -78,7 +78,7 @@ public sealed class TlsCredentials
     private bool Accepts(X509Chain? chain, SslPolicyErrors errors)
     {
         if (chain is null || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable))
-            throw new AuthenticationException("the other side has shown no certificate (RemoteCertificateNotAvailable)");
+            throw new AuthenticationException("the other side sent no certificate (RemoteCertificateNotAvailable)");
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) && !EndsAtAuthority(chain))
             throw new AuthenticationException($"the other side's certificate is not valid here: {Statuses(chain)}");
         return true;

@@ -22,6 +22,8 @@ internal sealed class TlsFiles(TlsOptions options)
     {
         var all = _certificate.Certificates(options.Password);
         var own = all.Where(certificate => certificate.HasPrivateKey).MaxBy(certificate => certificate.NotAfter) ?? WithKey(all);
+        if (OperatingSystem.IsWindows() && !all.Any(certificate => certificate.HasPrivateKey)) // Its TLS cannot use a key that is only in this process.
+            own = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null);
         return (own, [.. all.Where(certificate => certificate.Thumbprint != own.Thumbprint)]);
     }
 

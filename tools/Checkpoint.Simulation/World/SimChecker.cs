@@ -67,11 +67,11 @@ public sealed class SimChecker(SimWorld world)
 
     public void OnOutput(SimHost host, MachineOutput output)
     {
-        if (output is not MachineOutput.Log { Level: MachineOutput.LogLevel.Error } log || log.Text.StartsWith("left out: ", StringComparison.Ordinal))
+        if (output is not MachineOutput.Log { Level: MachineOutput.LogLevel.Error } log || log.Text.StartsWith("evicted: ", StringComparison.Ordinal))
             return;
         if (!IsThrowing)
             Fail("log", log.Text);
-        if (log.Text.Contains(" is set aside here at update ", StringComparison.Ordinal))
+        if (log.Text.Contains(" is quarantined here at update ", StringComparison.Ordinal))
             SetAside++;
         Recount();
     }
@@ -234,7 +234,7 @@ public sealed class SimChecker(SimWorld world)
     private static bool IsOpen(AisStatus? status, string? reason) =>
         status is null or AisStatus.Ok or AisStatus.Timeout || (status == AisStatus.Library && IsOfSetAside(reason));
 
-    private static bool IsOfSetAside(string? reason) => reason!.Contains(" is set aside at update ", StringComparison.Ordinal);
+    private static bool IsOfSetAside(string? reason) => reason!.Contains(" is quarantined at update ", StringComparison.Ordinal);
 
     /// <summary>A checkpoint says that it is set aside only when no host of the newest view has its content.</summary>
     private void CheckLibrary(SimOperation operation, string? reason)

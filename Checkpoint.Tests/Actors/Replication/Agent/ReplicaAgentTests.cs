@@ -266,7 +266,7 @@ public sealed class ReplicaAgentTests
 
         _rows.IsAway = true;
 
-        await a.LogsAsync("The journal of views is away: the test took it");
+        await a.LogsAsync("The journal of views is unavailable: the test took it");
         Assert.True((await a.AskAsync<AgentStatus>((number, _) => new GetAgentStatus(number))).JournalAway);
         Assert.Equal(AisStatus.Ok, (await a.CreateAsync("safCkpt=a")).Status);
     }

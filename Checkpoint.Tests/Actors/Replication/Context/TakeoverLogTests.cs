@@ -31,7 +31,7 @@ public sealed class TakeoverLogTests
         foreach (var (kind, milliseconds) in new[] { (CallKind.Set, 120), (CallKind.Write, 130), (CallKind.Open, 140), (CallKind.Open, 150) })
             _log.Answered(kind, milliseconds * AisTime.NanosecondsPerMillisecond);
 
-        Assert.Equal([$"view 2: first write 120 ms after the last word of {Gone}", $"view 2: first open 140 ms after the last word of {Gone}"], lines);
+        Assert.Equal([$"view 2: first write 120 ms after the last message from {Gone}", $"view 2: first open 140 ms after the last message from {Gone}"], lines);
     }
 
     [Theory(DisplayName = "Whatever gives a section its content is a write")]

@@ -80,7 +80,7 @@ public sealed class HostLinksTests : IDisposable
 
         await LinkedHost.RepeatAsync(() => b.Send(over, new HostMessage.Recover(1)), Task.Delay(2 * LinkedHost.DeafAfter, TimeProvider.System));
 
-        Assert.Equal(0, b.System.CountOf("made anew"));
+        Assert.Equal(0, b.System.CountOf("reconnecting"));
     }
 
     [Fact(DisplayName = "The links say which connections are open, and what went each way; that for parcels is made when there is one")]
@@ -198,7 +198,7 @@ public sealed class HostLinksTests : IDisposable
         await using var deaf = RemoteSystem.OfOwn(); // Without an agent.
 
         await LinkedHost.RepeatAsync(
-            () => a.Send(new HostId(HostIds.Of(deaf.Address), 1), new HostMessage.Recover(1)), a.System.WarningAsync("though there is a connection: it is made anew"));
+            () => a.Send(new HostId(HostIds.Of(deaf.Address), 1), new HostMessage.Recover(1)), a.System.WarningAsync("on an open connection; reconnecting"));
     }
 
     [Fact(DisplayName = "The connections of a host that has been silent for long, and is not spoken to, end")]
@@ -295,7 +295,7 @@ public sealed class HostLinksTests : IDisposable
             "cluster" => "it is of cluster",
             "run" => $"it is for {b.Id with { Uid = 9 }}",
             "version" => "links of version 2, this host speaks 1",
-            "garbage" => "99 is no kind of link frame",
+            "garbage" => "99 is not a kind of link frame",
             "length" => $"{int.MaxValue} bytes was announced",
             _ => "ended within a frame",
         }));

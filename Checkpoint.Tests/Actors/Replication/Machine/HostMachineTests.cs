@@ -50,7 +50,7 @@ public sealed class HostMachineTests
         Assert.InRange(takeover.Found, MachinePump.Options.Detection, takeover.Decided);
         Assert.InRange(takeover.Leased!.Value, takeover.Decided + MachinePump.Options.Lease, takeover.Served);
         Assert.Contains(
-            $"{Ms(takeover.Served)} ms after the last word of {pump.Hosts[0]} (found {Ms(takeover.Found)}, decided {Ms(takeover.Decided)}, leased {Ms(takeover.Leased.Value)})",
+            $"{Ms(takeover.Served)} ms after the last message from {pump.Hosts[0]} (found {Ms(takeover.Found)}, decided {Ms(takeover.Decided)}, leased {Ms(takeover.Leased.Value)})",
             Assert.Single(lines, line => line.Host == 1 && line.Text.Contains("is started", StringComparison.Ordinal)).Text,
             StringComparison.Ordinal);
 
@@ -250,7 +250,7 @@ public sealed class HostMachineTests
         if (expected == AisStatus.Ok)
             Assert.Equal((pump.Hosts[1], 1), (pump.Status(1, checkpoint).Orderer, pump.Status(1, checkpoint).Sections));
         else
-            Assert.Contains("1 are held whole by no other host", drained.Reason);
+            Assert.Contains("1 have no other full replica", drained.Reason);
     }
 
     [Fact(DisplayName = "While one host is out of memory no host creates or lengthens anything (NO_MEMORY) and nothing changes anywhere; what fits goes on")]

@@ -43,7 +43,7 @@ public sealed class ClockSkewTests
 
         Assert.Empty(LinesOf(0, 900 * Millisecond, answers: 20));
         Assert.Equal(
-            ["Warning: the clock of other:1#7 is 1.500 s behind this host's: sections expire by the clock of the host that orders, all else goes on"],
+            ["Warning: the clock of other:1#7 is 1.500 s behind this host's: sections expire by the primary's clock; nothing else is affected"],
             LinesOf(1 * Second, -1_500 * Millisecond, answers: 20));
         Assert.Empty(LinesOf(2 * Second, -950 * Millisecond, answers: 20));
         Assert.Equal(["Info: the clock of other:1#7 is right again: 0.100 s ahead of this host's"], LinesOf(3 * Second, 100 * Millisecond, answers: 20));

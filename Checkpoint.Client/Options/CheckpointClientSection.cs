@@ -28,6 +28,8 @@ internal static class CheckpointClientSection
         return options;
     }
 
+    public static bool IsOption(string key) => Readers.ContainsKey(key);
+
     /// <summary>Keys are what .NET's configuration takes them for: the same whatever their case.</summary>
     private static readonly Dictionary<string, Func<CheckpointClientOptions, IConfigurationSection, CheckpointClientOptions>> Readers = new(StringComparer.OrdinalIgnoreCase)
     {
@@ -39,7 +41,7 @@ internal static class CheckpointClientSection
         [nameof(CheckpointClientOptions.ClientAddress)] = (options, entry) => options with { ClientAddress = Text(entry) },
         ["Hostname"] = (options, entry) => options with { ClientAddress = Text(entry) }, // The obsolete name of ClientAddress.
         [nameof(CheckpointClientOptions.SecretFile)] = (options, entry) => options with { SecretFile = Text(entry) },
-        [nameof(CheckpointClientOptions.Tls)] = (options, entry) => options with { Tls = Tls(entry) },
+        [nameof(CheckpointClientOptions.Tls)] = (options, entry) => options with { Tls = Tls(entry, options.Tls) },
         [nameof(CheckpointClientOptions.Hocon)] = (options, entry) => options with { Hocon = Text(entry) },
         [nameof(CheckpointClientOptions.ConnectTimeout)] = (options, entry) => options with { ConnectTimeout = Time(entry) },
         [nameof(CheckpointClientOptions.CallTimeout)] = (options, entry) => options with { CallTimeout = Time(entry) },
@@ -62,7 +64,7 @@ internal static class CheckpointClientSection
 
     private static TlsOptions Apply(TlsOptions tls, IConfigurationSection entry) => TlsReaders.TryGetValue(entry.Key, out var reader)
         ? (IsNull(entry) ? tls : reader(tls, entry))
-        : throw new FormatException($"{entry.Key} is no option of Tls");
+        : throw new FormatException($"{entry.Key} is not an option of Tls");
 
     private static CheckpointClientOptions Apply(IConfigurationSection entry, CheckpointClientOptions options)
     {
@@ -82,9 +84,9 @@ internal static class CheckpointClientSection
     /// <summary>JSON's null, and its empty object: the same as when the key is absent.</summary>
     private static bool IsNull(IConfigurationSection entry) => entry.Value is null && !entry.GetChildren().Any();
 
-    private static TlsOptions? Tls(IConfigurationSection entry) => entry.Value is { Length: > 0 }
+    private static TlsOptions? Tls(IConfigurationSection entry, TlsOptions? before) => entry.Value is { Length: > 0 }
         ? throw new FormatException("must be a section with Certificate, Key and Authority")
-        : entry.GetChildren().Any() ? entry.GetChildren().Aggregate(new TlsOptions { Certificate = "" }, Apply) : null;
+        : entry.GetChildren().Any() ? entry.GetChildren().Aggregate(before ?? new TlsOptions { Certificate = "" }, Apply) : null;
 
     /// <summary>A list, or one text with commas, as an environment variable has it. JSON's empty list comes as an empty text.</summary>
     private static string[] Texts(IConfigurationSection entry) => (entry.Value, entry.GetChildren().Any()) switch
@@ -111,16 +113,16 @@ internal static class CheckpointClientSection
     {
         var text when text.Contains(':') && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var time) => time,
         var text when Protocol.HoconUnits.Split(text) is (_, not "") && Protocol.HoconUnits.TryDuration(text, out var time) => time,
-        var text => throw new FormatException($"'{text}' is no time span such as 00:00:02.5"),
+        var text => throw new FormatException($"'{text}' is not a time span such as 00:00:02.5"),
     };
 
     private static long Size(IConfigurationSection entry) =>
-        Protocol.HoconUnits.TryBytes(Text(entry), out var bytes) ? bytes : throw new FormatException($"'{entry.Value}' is no size such as 1048576 or 1 MiB");
+        Protocol.HoconUnits.TryBytes(Text(entry), out var bytes) ? bytes : throw new FormatException($"'{entry.Value}' is not a size such as 1048576 or 1 MiB");
 
     private static long Number(IConfigurationSection entry, long max) =>
         long.TryParse(Text(entry), CultureInfo.InvariantCulture, out var number) && number <= max && number >= -max
             ? number
-            : throw new FormatException($"'{entry.Value}' is no whole number of at most {max}");
+            : throw new FormatException($"'{entry.Value}' is not a whole number of at most {max}");
 
     /// <summary>The same letters but for signs between them, or all but one of them.</summary>
     private static bool IsNear(string key, string written)

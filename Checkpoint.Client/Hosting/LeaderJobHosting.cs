@@ -1,0 +1,26 @@
+using System.Diagnostics.CodeAnalysis;
+using Checkpoint.Protocol;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Checkpoint.Client;
+
+/// <summary>Registers background services that run in one instance of an application at a time.</summary>
+public static class LeaderJobHosting
+{
+    /// <summary>
+    /// Runs <typeparamref name="TJob"/> on the leader of <paramref name="name"/> only. Each term gets a new job in a new scope, whose stopping token is cancelled when
+    /// the leadership ends. Its constructor may take the <see cref="ICheckpoint"/> of that name, and the <see cref="LeaderTerm"/>.
+    /// A job that throws is logged and started again, here or elsewhere; it never ends the application. A job that returns keeps the leadership.
+    /// </summary>
+    /// <param name="name">Of the leadership and of the checkpoint; 1 to 200 bytes of UTF-8.</param>
+    /// <param name="attributes">Of the checkpoint. By default it is kept until it is unlinked.</param>
+    /// <exception cref="ArgumentException">The name is empty or too long.</exception>
+    public static IServiceCollection AddLeaderJob<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TJob>(
+        this IServiceCollection services, string name, CheckpointAttributes? attributes = null)
+        where TJob : BackgroundService
+    {
+        _ = ActiveNames.SectionOf(name);
+        return services.AddSingleton<IHostedService>(provider => new LeaderJob<TJob>(provider, name, attributes ?? new() { Retention = Timeout.InfiniteTimeSpan }));
+    }
+}

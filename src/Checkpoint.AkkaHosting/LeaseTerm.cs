@@ -1,0 +1,129 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Coordination;
+using Checkpoint.Client.Connection;
+
+namespace Checkpoint.Client;
+
+/// <summary>
+/// One attempt to hold a lease. Leadership makes it exclusive, but passes on as soon as a connection breaks. Akka needs more time: a singleton has to stop, and the
+/// other side of a partition asks seconds later. So the owner also keeps a reservation, a section that expires <c>heartbeat-timeout</c> after its last renewal.
+/// <code>
+///   asking --leader, and not reserved by another--> held --released, or leadership lost--> over
+///      `--another leads, or has reserved it---------------------------------------------> over
+/// </code>
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing.")]
+internal sealed class LeaseTerm
+{
+    private const string Reservations = "akka-leases";
+
+    /// <summary>Of a leadership. A longer name is replaced by its hash.</summary>
+    private const int NameMaxBytes = 200;
+
+    private readonly TaskCompletionSource<bool> _acquired = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly CheckpointClient _client;
+    private readonly LeaseSettings _settings;
+    private readonly SectionId _name;
+    private readonly byte[] _owner;
+    private volatile bool _isGivenUp;
+
+    /// <param name="before">The end of this owner's previous term.</param>
+    public LeaseTerm(CheckpointClient client, LeaseSettings settings, Task before)
+    {
+        var name = Encoding.UTF8.GetBytes($"akka/{settings.LeaseName}");
+        _name = name.Length <= NameMaxBytes ? new(name) : new SectionId($"akka#{Convert.ToHexStringLower(SHA256.HashData(name))}");
+        (_client, _settings, _owner) = (client, settings, Encoding.UTF8.GetBytes(settings.OwnerName));
+        Ended = RunAsync(before);
+    }
+
+    public Task<bool> Acquired => _acquired.Task;
+
+    /// <summary>Completes when this term makes no more calls.</summary>
+    public Task Ended { get; private set; }
+
+    public bool IsOver => _stop.IsCancellationRequested;
+
+    public bool IsHeld => Acquired is { IsCompletedSuccessfully: true, Result: true } && !IsOver;
+
+    public Action<Exception>? Lost { get; set; }
+
+    /// <summary>Gives up the leadership, and lets the reservation expire.</summary>
+    public void Stop()
+    {
+        _isGivenUp = true;
+        _stop.Cancel();
+    }
+
+    public Task<bool> ReleaseAsync()
+    {
+        Stop();
+        var released = UnreserveAsync(Ended);
+        Ended = released;
+        return released;
+    }
+
+    private async Task RunAsync(Task before)
+    {
+        await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding); // Its caller was told how it ended.
+        try
+        {
+            if (!_client.Turns.IsTaken(_name))
+                await new ActiveRole<bool>(_client, _name, HoldAsync) { StandsBy = _stop.Cancel }.RunAsync(_stop.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (IsOver)
+        {
+            // Another owner leads, or the term has ended as planned.
+        }
+        catch (CheckpointException refused)
+        {
+            await _stop.CancelAsync().ConfigureAwait(false);
+            _acquired.TrySetException(refused); // After a success, HoldAsync has reported the loss.
+        }
+        finally
+        {
+            await _stop.CancelAsync().ConfigureAwait(false);
+            _acquired.TrySetResult(false);
+        }
+    }
+
+    private async Task<bool> HoldAsync(long fencing, CancellationToken ended)
+    {
+        await using var reservations = await _client.OpenOrCreateAsync(Reservations, cancel: ended).ConfigureAwait(false);
+        if (await reservations.TryReadAsync(_name, cancel: ended).ConfigureAwait(false) is { } owner && !owner.Span.SequenceEqual(_owner))
+            return false;
+        await ReserveAsync(reservations, ended).ConfigureAwait(false);
+
+        // On the thread that watches the leadership, so that CheckLease does not wait for the thread pool.
+        await using var watch = ended.Register(_stop.Cancel);
+        _acquired.TrySetResult(true);
+        try
+        {
+            while (true)
+            {
+                await Task.Delay(_settings.TimeoutSettings.HeartbeatInterval, _client.Options.Clock, ended).ConfigureAwait(false);
+                await ReserveAsync(reservations, ended).ConfigureAwait(false);
+            }
+        }
+        catch (Exception cause) when (!_isGivenUp)
+        {
+            await _stop.CancelAsync().ConfigureAwait(false);
+            Lost?.Invoke(new LeaseException($"Lease '{_settings.LeaseName}' was lost: no Checkpoint host has confirmed it in time.", cause));
+            return true;
+        }
+    }
+
+    private ValueTask ReserveAsync(ICheckpoint reservations, CancellationToken cancel) =>
+        reservations.SetAsync(_name, _owner, _client.Options.Clock.GetUtcNow() + _settings.TimeoutSettings.HeartbeatTimeout, cancel: cancel);
+
+    private async Task<bool> UnreserveAsync(Task before)
+    {
+        await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await using var reservations = await _client.OpenOrCreateAsync(Reservations).ConfigureAwait(false);
+        return await reservations.TryReadSectionAsync(_name).ConfigureAwait(false) is not { } found
+            || !found.Data.Span.SequenceEqual(_owner)
+            || await reservations.TryDeleteSectionAsync(_name, found.Position).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,67 @@
+using System.CommandLine;
+using Checkpoint.Cli.Connection;
+using Checkpoint.Cli.Hosts;
+using Checkpoint.Cli.Output;
+using Checkpoint.Cli.Serving;
+using Checkpoint.Client;
+
+namespace Checkpoint.Cli.Commands;
+
+/// <summary>Runs hosts for one user, without a configuration file, until it is interrupted.</summary>
+public static class ServeCommand
+{
+    public static Command Build(CommandTree tree)
+    {
+        var hosts = Values.Count("--hosts", $"How many hosts, at most {ServeDirectory.HostsMax}", 0, "as many as before, or 1");
+        var data = new Option<string?>("--data") { Description = "Where content, secret and logs are kept [default: ~/.checkpoint/data]", HelpName = "DIR" };
+        var program = HostProgram.Option();
+        var command = new Command("serve", "Run hosts on this machine, with content on disk, until Ctrl-C") { hosts, data, program };
+        tree.SetAction(command, async (invocation, parsed, cancel) =>
+        {
+            (tree.EndsInItsOwnTime, tree.IsInterruptedByHangup) = (true, true);
+            var terminal = invocation.Terminal;
+            var host = Path.GetFullPath(parsed.GetValue(program) ?? HostProgram.Find(terminal, prefersOwn: true));
+            using var link = new DefaultLink(terminal.Variable("HOME"));
+            using var directory = ServeDirectory.Open(
+                parsed.GetValue(data) ?? link.DataDirectory ?? throw new CliFailure(ExitCode.Usage, link.WhyNotOwned!, "name a directory with --data DIR"), hosts.Of(parsed));
+            await new ServedHosts(directory, link, host, terminal).RunAsync(() => Announce(invocation, directory, link), cancel);
+        });
+        return command;
+    }
+
+    private static void Announce(Invocation invocation, ServeDirectory directory, DefaultLink link)
+    {
+        var terminal = invocation.Terminal;
+        var (socket, whyNotFound) = (link.Path ?? directory.SocketOf(0), link.WhyNotOwned ?? WhatWins(terminal));
+        if (invocation.Json)
+        {
+            JsonOutput.Line(terminal, json =>
+            {
+                json.WriteStartObject();
+                json.WriteNumber("hosts", directory.Hosts);
+                json.WriteString("data", directory.Path);
+                json.WriteString("livePage", directory.LivePage);
+                json.WriteString("connectionString", directory.ConnectionString);
+                json.WriteString("socket", socket);
+                json.WriteBoolean("isDefault", whyNotFound is null);
+                json.WriteEndObject();
+            });
+        }
+        else
+        {
+            terminal.Out.WriteLine($"""
+                ready: {directory.Hosts} {(directory.Hosts == 1 ? "host" : "hosts")}, with data and logs in {directory.Path}
+                  live page           {directory.LivePage}
+                  connection string   {directory.ConnectionString}
+                  socket              {SocketCandidates.Variable}={socket}
+                {(whyNotFound is null ? "Your programs and commands on this machine need no option" : $"Programs need the connection string or the socket, because {whyNotFound}")}. Press Ctrl-C to stop.
+                """);
+        }
+
+        terminal.Flush();
+    }
+
+    private static string? WhatWins(Terminal terminal) =>
+        Array.Find([SocketCandidates.Variable, HostOptions.HostVariable], name => terminal.Variable(name) is { Length: > 0 }) is { } variable ? $"{variable} is set"
+        : DefaultSocket.IsHostInstalled() ? "this machine has an installed host" : null;
+}
