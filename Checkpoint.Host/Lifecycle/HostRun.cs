@@ -73,6 +73,8 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var shown = ShowSections();
         var endpoint = await GatewayEndpoint.OpenAsync(system, _options.Gateway);
         var options = configuration.Node with { Shown = shown?.Sections, Endpoint = endpoint.Address, Store = store };
+        if (configuration.Seeds.TrueForAll(self.Address.Equals))
+            options = options with { Machine = options.Machine with { FoundPatience = 0 } }; // It expects no other host to form the cluster.
         var node = await StartNodeAsync(options);
         state.Joined(node);
         losses.Follow(node);
