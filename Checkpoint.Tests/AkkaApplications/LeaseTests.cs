@@ -47,5 +47,21 @@ public sealed class LeaseTests
         await Eventually.TrueAsync("the lease", b.Acquire);
     }
 
+    [Fact(DisplayName = "An owner that stays connected but renews nothing, as a paused process does, loses the lease when its reservation expires")]
+    public async Task Paused()
+    {
+        await using var service = new FakeCheckpointService();
+        await using var one = await AkkaNode.StartAsync(await service.ConnectAsync(), $"{Option.ConfigPath} {{ heartbeat-timeout = 3h, heartbeat-interval = 1h }}");
+        await using var other = await AkkaNode.StartAsync(await service.ConnectAsync());
+        var (a, b, lost) = (LeaseOf(one, "n", "a"), LeaseOf(other, "n", "b"), new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously));
+        Assert.Equal((true, false), (await a.Acquire(lost.SetResult), await b.Acquire()));
+
+        await (await other.Client.OpenAsync("akka-leases")).DeleteSectionAsync("akka/n");
+
+        Assert.True(await b.Acquire());
+        Assert.IsType<LeaseException>(await lost.Task.WaitAsync(AkkaNode.Patience));
+        Assert.Equal((false, false, true), (a.CheckLease(), await a.Acquire(), b.CheckLease()));
+    }
+
     private static Lease LeaseOf(AkkaNode node, string name, string owner) => LeaseProvider.Get(node.System).GetLease(name, Option.ConfigPath, owner);
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
@@ -11,6 +12,7 @@ namespace Checkpoint.Client;
 /// Akka's snapshot store in one checkpoint. A snapshot is the section <c>SEQUENCE/ID</c>, in Akka's own envelope. It is listed in a <see cref="SnapshotIndex"/> before
 /// it is written, and until after it is deleted. So a crash leaves at most an entry without a section, which a load skips.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "An actor disposes of its fields in PostStop.")]
 internal sealed class CheckpointSnapshotStore : SnapshotStore
 {
     /// <summary>Of one actor. Each save rewrites its index.</summary>

@@ -3,15 +3,17 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Coordination;
 using Checkpoint.Client.Connection;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Client;
 
 /// <summary>
 /// One attempt to hold a lease. Leadership makes it exclusive, but passes on as soon as a connection breaks. Akka needs more time: a singleton has to stop, and the
 /// other side of a partition asks seconds later. So the owner also keeps a reservation, a section that expires <c>heartbeat-timeout</c> after its last renewal.
+/// A paused owner keeps its connection, and with it the leadership: whoever gets the reservation next deletes that claim.
 /// <code>
 ///   asking --leader, and not reserved by another--> held --released, or leadership lost--> over
-///      `--another leads, or has reserved it---------------------------------------------> over
+///      `--another has reserved it-------------------------------------------------------> over
 /// </code>
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing.")]
@@ -70,12 +72,13 @@ internal sealed class LeaseTerm
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding); // Its caller was told how it ended.
         try
         {
-            if (!_client.Turns.IsTaken(_name))
-                await new ActiveRole<bool>(_client, _name, HoldAsync) { StandsBy = _stop.Cancel }.RunAsync(_stop.Token).ConfigureAwait(false);
+            var mayLead = !_client.Turns.IsTaken(_name);
+            while (mayLead && !await TryLeadAsync().ConfigureAwait(false))
+                mayLead = await TryEvictAsync().ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (IsOver)
         {
-            // Another owner leads, or the term has ended as planned.
+            // The term has ended as planned.
         }
         catch (CheckpointException refused)
         {
@@ -89,12 +92,37 @@ internal sealed class LeaseTerm
         }
     }
 
+    /// <returns>False when another program leads.</returns>
+    private async Task<bool> TryLeadAsync()
+    {
+        using var attempt = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        try
+        {
+            await new ActiveRole<bool>(_client, _name, HoldAsync) { StandsBy = attempt.Cancel }.RunAsync(attempt.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (OperationCanceledException) when (!IsOver)
+        {
+            return false;
+        }
+    }
+
+    /// <returns>False when another owner has the reservation.</returns>
+    private async Task<bool> TryEvictAsync()
+    {
+        await using var reservations = await _client.OpenOrCreateAsync(Reservations, cancel: _stop.Token).ConfigureAwait(false);
+        if (!await TryReserveAsync(reservations, _stop.Token).ConfigureAwait(false))
+            return false;
+        await using var leaders = await _client.OpenAsync(ActiveNames.Checkpoint, cancel: _stop.Token).ConfigureAwait(false);
+        await leaders.TryDeleteSectionAsync(_name, cancel: _stop.Token).ConfigureAwait(false);
+        return true;
+    }
+
     private async Task<bool> HoldAsync(long fencing, CancellationToken ended)
     {
         await using var reservations = await _client.OpenOrCreateAsync(Reservations, cancel: ended).ConfigureAwait(false);
-        if (await reservations.TryReadAsync(_name, cancel: ended).ConfigureAwait(false) is { } owner && !owner.Span.SequenceEqual(_owner))
+        if (!await TryReserveAsync(reservations, ended).ConfigureAwait(false))
             return false;
-        await ReserveAsync(reservations, ended).ConfigureAwait(false);
 
         // On the thread that watches the leadership, so that CheckLease does not wait for the thread pool.
         await using var watch = ended.Register(_stop.Cancel);
@@ -104,7 +132,8 @@ internal sealed class LeaseTerm
             while (true)
             {
                 await Task.Delay(_settings.TimeoutSettings.HeartbeatInterval, _client.Options.Clock, ended).ConfigureAwait(false);
-                await ReserveAsync(reservations, ended).ConfigureAwait(false);
+                if (!await TryReserveAsync(reservations, ended).ConfigureAwait(false))
+                    throw new LeaseException("The reservation has expired.");
             }
         }
         catch (Exception cause) when (!_isGivenUp)
@@ -115,8 +144,15 @@ internal sealed class LeaseTerm
         }
     }
 
-    private ValueTask ReserveAsync(ICheckpoint reservations, CancellationToken cancel) =>
-        reservations.SetAsync(_name, _owner, _client.Options.Clock.GetUtcNow() + _settings.TimeoutSettings.HeartbeatTimeout, cancel: cancel);
+    /// <summary>Conditional, so that an owner who wakes from a pause cannot overwrite its successor.</summary>
+    private async Task<bool> TryReserveAsync(ICheckpoint reservations, CancellationToken cancel)
+    {
+        var found = await reservations.TryReadSectionAsync(_name, cancel: cancel).ConfigureAwait(false);
+        var until = _client.Options.Clock.GetUtcNow() + _settings.TimeoutSettings.HeartbeatTimeout;
+        return found is null
+            ? await reservations.TryCreateSectionAsync(_name, _owner, until, cancel).ConfigureAwait(false)
+            : found.Data.Span.SequenceEqual(_owner) && await reservations.TrySetExpirationAsync(_name, until, found.Position, cancel).ConfigureAwait(false);
+    }
 
     private async Task<bool> UnreserveAsync(Task before)
     {

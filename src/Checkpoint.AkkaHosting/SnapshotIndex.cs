@@ -20,13 +20,13 @@ internal sealed class SnapshotIndex(ICheckpoint checkpoint, string persistenceId
             var entries = Parse(found?.Data);
             change(entries);
             var text = Encoding.ASCII.GetBytes(string.Concat(entries.OrderBy(entry => entry.SequenceNr).Select(entry => $"{entry.SequenceNr} {entry.Timestamp.Ticks}\n")));
-            isDone = await ((found, entries) switch
+            isDone = (found, entries) switch
             {
-                (null, []) => ValueTask.FromResult(true),
-                (null, _) => checkpoint.TryCreateSectionAsync(Id, text, cancel: cancel),
-                ({ } old, []) => checkpoint.TryDeleteSectionAsync(Id, old.Position, cancel),
-                ({ } old, _) => checkpoint.TrySetAsync(Id, text, old.Position, cancel: cancel),
-            }).ConfigureAwait(false);
+                (null, []) => true,
+                (null, _) => await checkpoint.TryCreateSectionAsync(Id, text, cancel: cancel).ConfigureAwait(false),
+                ({ } old, []) => await checkpoint.TryDeleteSectionAsync(Id, old.Position, cancel).ConfigureAwait(false),
+                ({ } old, _) => await checkpoint.TrySetAsync(Id, text, old.Position, cancel: cancel).ConfigureAwait(false),
+            };
         }
     }
 
