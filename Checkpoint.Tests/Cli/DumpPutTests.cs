@@ -191,8 +191,8 @@ public sealed class DumpPutTests
     }
 
     [Theory(DisplayName = "put that cannot read its data sends nothing")]
-    [InlineData(ExitCode.Usage, "put needs exactly one of --file and --text")]
-    [InlineData(ExitCode.Usage, "put needs exactly one of --file and --text", "--file", "x", "--text", "y")]
+    [InlineData(ExitCode.Usage, "put needs exactly one of TEXT, --text and --file")]
+    [InlineData(ExitCode.Usage, "put needs exactly one of TEXT, --text and --file", "--file", "x", "--text", "y")]
     [InlineData(ExitCode.LocalFile, "/nowhere/x cannot be read", "--file", "/nowhere/x")]
     [InlineData(ExitCode.Usage, "checkpoint size 5120 is above max-sections 2 x max-section-size 1024", "--text", "y", "--size", "5k", "--max-sections", "2", "--max-section-size", "1k")]
     public async Task Put_without_data(int exitCode, string message, params string[] options)

@@ -34,7 +34,7 @@ public sealed class HelpTests
         var run = await CliRun.OfAsync("get", "--help");
 
         Assert.Equal((ExitCode.Ok, ""), (run.ExitCode, run.Error));
-        Assert.EndsWith("Example:\n  checkpoint get safCkpt=calls call-7\n\n", run.Out.ReplaceLineEndings("\n"));
+        Assert.EndsWith("Example:\n  checkpoint get calls call-7\n\n", run.Out.ReplaceLineEndings("\n"));
         Assert.Contains("SECTION", run.Out);
     }
 

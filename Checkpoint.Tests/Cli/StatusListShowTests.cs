@@ -244,7 +244,7 @@ public sealed class StatusListShowTests
         var json = await CliRun.OfAsync("status", "--json", "--socket", host.Path);
 
         Assert.Contains(
-            "\njournal sqlite, away: create, unlink, first open, last close and view changes wait; reads and updates continue\n", text.Out, StringComparison.Ordinal);
+            "\njournal sqlite, unavailable: create, unlink, first open, last close and view changes wait; reads and updates continue\n", text.Out, StringComparison.Ordinal);
         Assert.Contains("\"journal\": \"sqlite\",\n  \"journalAway\": true,\n", json.Out, StringComparison.Ordinal);
     }
 
@@ -258,7 +258,7 @@ public sealed class StatusListShowTests
             _ => Samples.Answer(command),
         });
 
-        Assert.Contains("\nset aside 1: words\n", (await CliRun.OfAsync("status", "--socket", host.Path)).Out, StringComparison.Ordinal);
+        Assert.Contains("\nquarantined 1: words\n", (await CliRun.OfAsync("status", "--socket", host.Path)).Out, StringComparison.Ordinal);
         Assert.Contains("linked, quarantined\n", (await CliRun.OfAsync("list", "--socket", host.Path)).Out, StringComparison.Ordinal);
         Assert.Contains("quarantined: an update could not be applied", (await CliRun.OfAsync("show", "words", "--socket", host.Path)).Out, StringComparison.Ordinal);
         Assert.Contains("\"setAside\": [\n    \"words\"\n  ]", (await CliRun.OfAsync("status", "--json", "--socket", host.Path)).Out, StringComparison.Ordinal);

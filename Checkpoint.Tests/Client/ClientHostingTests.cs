@@ -66,7 +66,7 @@ public sealed class ClientHostingTests
         Assert.Contains($"no contact point has answered (last: 127.0.0.1:{port}", text, StringComparison.Ordinal);
 
         await using var host = await FakeHost.StartAsync("node1", security: $"port = {port}\nsecret-file = \"{Processes.TestSecret.File}\"");
-        Assert.StartsWith("checkpoint client west: node1 serves it", await log.NextAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("checkpoint client west: connected to node1", await log.NextAsync(), StringComparison.Ordinal);
         Assert.Equal((HealthStatus.Healthy, "node1 serves this client"), await HealthAsync(application));
 
         List<SessionProtocol.MissingRow> missing = [];
@@ -98,7 +98,7 @@ public sealed class ClientHostingTests
         Assert.Contains($"{file}, there is no such file yet; a host makes it at its first start", await log.NextAsync(), StringComparison.Ordinal);
 
         await using var host = await FakeHost.StartAsync("node1", security: $"port = {port}\nrole = host\nsecret-file = \"{file}\"");
-        Assert.StartsWith("checkpoint client: node1 serves it", await log.NextAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("checkpoint client: connected to node1", await log.NextAsync(), StringComparison.Ordinal);
 
         await application.StopAsync();
         directory.Delete(recursive: true);

@@ -23,7 +23,7 @@ public sealed class JournalLossTests
             var survivors = Hosts.Where(host => host != one.victim).ToList();
             var language = new HostLanguage();
             language.Run(["journal in a server", "hosts a b", "create x at a", "start c", "wait 500", "start d", "wait 500", "write x/s kept at a"]);
-            language.Run(["journal unavailable", $"wait {one.outage}", $"journal loses {one.rows}", "journal back", $"wait {one.delay}", $"{one.death} {one.victim}", "wait 3000"]);
+            language.Run(["journal away", $"wait {one.outage}", $"journal loses {one.rows}", "journal back", $"wait {one.delay}", $"{one.death} {one.victim}", "wait 3000"]);
 
             var said = language.Run([.. survivors.Select(host => $"read x/s at {host}"), $"write x/s next at {survivors[0]}"]);
 

@@ -27,7 +27,7 @@ for ((round = 1; round <= rounds; round++)); do
   while checkpoint status >/dev/null 2>&1; do sleep 0.1; done
   # Refused as long as they count as heard.
   until since=$EPOCHREALTIME && checkpoint force node2 node3 --yes >"$run/said" 2>&1; do
-    grep -q 'heard just now' "$run/said" || { fault "round $round: $(<"$run/said")"; break; }
+    grep -q 'has just sent a heartbeat' "$run/said" || { fault "round $round: $(<"$run/said")"; break; }
   done
   served=$EPOCHREALTIME
   [ "$(checkpoint get safCkpt=force key)" = "round $round" ] || fault "round $round: the content is not there"

@@ -18,7 +18,7 @@ export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 CHECKPOINT_SOCKET=$PWD/$run/hosts
 
 # Outside this repository's props, as an application is.
 echo '<Project />' | tee "$run/Directory.Build.props" "$run/Directory.Build.targets" "$run/Directory.Packages.props" >/dev/null
-sed 's/new CheckpointClientOptions {.*})/new CheckpointClientOptions { Transport = ClientTransport.Socket })/' samples/Hello/Program.cs >"$run/program/Program.cs"
+sed 's/ConnectAsync()/ConnectAsync(new CheckpointClientOptions { Transport = ClientTransport.Socket })/' samples/Hello/Program.cs >"$run/program/Program.cs"
 cat >"$run/program/program.csproj" <<END
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>

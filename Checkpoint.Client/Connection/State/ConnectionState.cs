@@ -150,7 +150,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
     {
         if (_phase != Phase.Joining || _refusal != AisStatus.Ok || (cause is null && _whyNotConnected.Contains(address, StringComparison.Ordinal)))
             return;
-        cause ??= "it closed the connection, as a host does when a client lacks its secret or a certificate";
+        cause ??= "it closed the connection, as a host does when it stops, or when a client lacks its secret or a certificate";
         _whyNotConnected = $"{NoAnswer} (last: {(cause.StartsWith(address, StringComparison.Ordinal) ? cause : $"{address}, {cause}")})";
     }
 

@@ -68,7 +68,7 @@ public sealed class SessionActorTests : TestKit
         var handle = await OpenAsync(session);
         var close = await _entities.ExpectMsgAsync<CheckpointProtocol.Close>(TimeSpan.FromSeconds(20));
         Assert.Equal(handle, close.Opener.Handle);
-        _entities.Reply(new CheckpointProtocol.Refused(close.Number, AisStatus.TryAgain, "journal unavailable"));
+        _entities.Reply(new CheckpointProtocol.Refused(close.Number, AisStatus.TryAgain, "journal away"));
         close = await _entities.ExpectMsgAsync<CheckpointProtocol.Close>(TimeSpan.FromSeconds(20));
         _entities.Reply(new CheckpointProtocol.Done(close.Number));
         await ExpectTerminatedAsync(session, TimeSpan.FromSeconds(20));

@@ -123,7 +123,7 @@ public sealed class SessionStateTests
 
         driver.FromEntity(new CheckpointProtocol.Opened(open.Number, SessionDriver.IncarnationOf("late"), SessionDriver.Synchronous));
         Assert.Equal(0, driver.State.HandleCount);
-        driver.FromEntity(new CheckpointProtocol.Refused(close.Number, AisStatus.TryAgain, "journal unavailable"));
+        driver.FromEntity(new CheckpointProtocol.Refused(close.Number, AisStatus.TryAgain, "journal away"));
         driver.After(TimeSpan.FromSeconds(1));
         driver.FromEntity(new CheckpointProtocol.Done(driver.ToEntity<CheckpointProtocol.Close>().Number));
         Assert.False(driver.State.NeedsTicks);

@@ -58,7 +58,7 @@ public sealed class PostgreSqlStringTests
     [InlineData("Host=224.0.0.1,db;Database=d", "has Host = 224.0.0.1,db: '224.0.0.1' is not an address that a server can be reached at")]
     [InlineData("Host=/etc/hostname;Database=d", "has Host = /etc/hostname: '/etc/hostname' is a file, must be the directory of a socket")]
     [InlineData("Host=/a/very/long/path/aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa;Database=d", "has Host = /a/very/long")]
-    [InlineData("Host=db;Database=d;Root Certificate=/etc/hostname", "has Root Certificate = /etc/hostname, which is no certificate")]
+    [InlineData("Host=db;Database=d;Root Certificate=/etc/hostname", "has Root Certificate = /etc/hostname, which is not a certificate")]
     [InlineData("Host=db;Database=d;SSL Certificate=/etc/hostname", "has SSL Certificate = /etc/hostname, which cannot be used")]
     [InlineData("Host=db;Database=d;SSL Certificate=/etc/hostname;SSL Key=/etc/hostname", "has SSL Certificate = /etc/hostname, which cannot be used")]
     [InlineData("Host=db;Database=d;Port=70000;Read Buffer Size=1;Encoding=klingon",

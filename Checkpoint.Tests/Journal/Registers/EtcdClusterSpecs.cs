@@ -36,7 +36,7 @@ public sealed class EtcdClusterSpecs : IAsyncLifetime
 
         _etcd.Members.Kill((leader + 1) % 3);
         await ShowsAsync(cluster, 1, "alarm etcd has no quorum");
-        await ShowsAsync(cluster, 1, "journal etcd, away: failovers and joins wait; all calls continue");
+        await ShowsAsync(cluster, 1, "journal etcd, unavailable: failovers and joins wait; all calls continue");
         Assert.Contains("etcd has no quorum", await DoctorAsync(cluster, 1), StringComparison.Ordinal);
         await cluster.SaveAsync(2, "without");
         Assert.Equal(CliExit.Ok, (await cluster.CommandAsync(1, "unlink", "safCkpt=gone")).ExitCode);

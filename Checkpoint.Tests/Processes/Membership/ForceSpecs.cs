@@ -10,7 +10,7 @@ namespace Checkpoint.Tests.Processes;
 [Collection(ProcessSpecs.Name)]
 public sealed class ForceSpecs
 {
-    private const string Risk = "If node2 or node3 still runs and only cannot be reached, both sides go on";
+    private const string Risk = "If node2 or node3 still runs and is only unreachable, both sides will accept writes";
 
     [Fact(DisplayName = "When two of three hosts are silent the third waits; by force it goes on with all content, and the two end when they come to")]
     [Trait("Category", "Long")]

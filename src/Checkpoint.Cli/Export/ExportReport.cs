@@ -50,7 +50,7 @@ internal sealed class ExportReport(string path)
         foreach (var note in Notes)
             yield return note;
         if (Ephemeral > 0)
-            yield return $"{Ephemeral} ephemeral sections are evicted: they belong to programs that run";
+            yield return $"{Ephemeral} ephemeral sections are left out: they belong to programs that run";
         if (Checkpoints.Count == 0)
             yield return "the export is empty";
     }
