@@ -39,6 +39,13 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
         }
     }
 
+    /// <summary>Deletes the leader's claim. It does not wait for that leader to stop, so the caller needs an exclusion of its own.</summary>
+    public async Task EvictLeaderAsync(CancellationToken cancel)
+    {
+        await using var leaders = await client.OpenAsync(ActiveNames.Checkpoint, cancel: cancel).ConfigureAwait(false);
+        await leaders.TryDeleteSectionAsync(section, cancel: cancel).ConfigureAwait(false);
+    }
+
     /// <returns>The work when it has ended; null when the service could not go on, and everything begins again.</returns>
     private async Task<Task<T>?> TryRunAsync(CancellationToken cancel)
     {

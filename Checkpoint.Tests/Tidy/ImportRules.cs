@@ -14,7 +14,7 @@ public sealed partial class ImportRules
         ["Checkpoint.Transport"] = [],
         ["Checkpoint.Client"] = ["Checkpoint.Abstractions", "Checkpoint.Protocol", "Checkpoint.Transport"],
         ["Checkpoint.MemoryPack"] = ["Checkpoint.Abstractions"],
-        ["Checkpoint.AkkaHosting"] = ["Checkpoint.Protocol", "Checkpoint.Client"],
+        ["Checkpoint.AkkaHosting"] = ["Checkpoint.Client"],
         ["Checkpoint.Caching"] = ["Checkpoint.Protocol", "Checkpoint.Transport", "Checkpoint.Client"],
         ["Checkpoint.Actors"] = ["Checkpoint.Protocol", "Checkpoint.Transport"],
         ["Checkpoint.Host"] = ["Checkpoint.Protocol", "Checkpoint.Transport", "Checkpoint.Actors"],

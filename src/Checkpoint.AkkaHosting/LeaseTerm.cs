@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Coordination;
 using Checkpoint.Client.Connection;
-using Checkpoint.Protocol;
 
 namespace Checkpoint.Client;
 
@@ -113,8 +112,7 @@ internal sealed class LeaseTerm
         await using var reservations = await _client.OpenOrCreateAsync(Reservations, cancel: _stop.Token).ConfigureAwait(false);
         if (!await TryReserveAsync(reservations, _stop.Token).ConfigureAwait(false))
             return false;
-        await using var leaders = await _client.OpenAsync(ActiveNames.Checkpoint, cancel: _stop.Token).ConfigureAwait(false);
-        await leaders.TryDeleteSectionAsync(_name, cancel: _stop.Token).ConfigureAwait(false);
+        await new ActiveRole<bool>(_client, _name, HoldAsync).EvictLeaderAsync(_stop.Token).ConfigureAwait(false);
         return true;
     }
 
