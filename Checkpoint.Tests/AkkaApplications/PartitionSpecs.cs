@@ -24,6 +24,8 @@ public sealed class PartitionSpecs
           gossip-interval = 200ms
           leader-actions-interval = 200ms
           split-brain-resolver { stable-after = 3s, down-all-when-unstable = off }
+          # The minority may notice the partition seconds before the majority does.
+          split-brain-resolver.lease-majority.acquire-lease-delay-for-minority = 10s
         }
         akka.coordination.lease.checkpoint.heartbeat-timeout = 5s
         """;
