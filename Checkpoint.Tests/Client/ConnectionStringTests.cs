@@ -23,9 +23,9 @@ public sealed class ConnectionStringTests
     [InlineData("a:1;Tls.Password=a;hunter2;SecretFile=s", "in quotes")]
     [InlineData("a:1;Tls.Password='hunter2", "Write it as")]
     [InlineData("localhost", "Write it as")]
-    public void Refused(string text, string cause)
+    public async Task Refused(string text, string cause)
     {
-        var message = Assert.Throws<FormatException>(() => CheckpointClientOptions.Parse(text)).Message;
+        var message = (await Assert.ThrowsAsync<FormatException>(async () => await CheckpointClient.ConnectAsync(text))).Message;
 
         Assert.Contains(cause, message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", message, StringComparison.Ordinal);
