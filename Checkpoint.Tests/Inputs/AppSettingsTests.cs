@@ -5,6 +5,7 @@ using Checkpoint.Hosting;
 using Checkpoint.Transport.Tls;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Checkpoint.Tests.Inputs;
@@ -39,6 +40,26 @@ public sealed class AppSettingsTests
     [InlineData("""{ "Transport": "Socket", "Ssl": { "Certificate": "a.pem" } }""", "Other", "did you mean Tls?")]
     public void Ignored(string section, string variable, string cause) =>
         Assert.Contains(cause, Assert.Throws<OptionsValidationException>(() => Read(section, variable)).Message, StringComparison.Ordinal);
+
+    [Theory(DisplayName = "Options that the socket transport does not use get a warning")]
+    [InlineData("ContactPoints:0", "127.0.0.1:1", true)]
+    [InlineData("Tls:Certificate", "a.p12", true)]
+    [InlineData("ClientName", "shop", false)]
+    public async Task Unused(string key, string value, bool warns)
+    {
+        using var files = new Scratch();
+        using var lines = new Hosting.CheckpointHostTests.Lines();
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
+            new() { Args = ["--Checkpoint:Transport=Socket", $"--Checkpoint:SocketPath={files.PathOf("none")}", $"--Checkpoint:{key}={value}"] });
+        builder.Logging.AddProvider(lines);
+        builder.AddCheckpointClient();
+        using var application = builder.Build();
+
+        await application.StartAsync();
+        await application.StopAsync();
+
+        Assert.Equal(warns, lines.All.Any(line => line.Contains("no effect with Transport = Socket", StringComparison.Ordinal)));
+    }
 
     [Fact(DisplayName = "The options of a host inside an application follow the same rules")]
     public void Embedded()
