@@ -44,14 +44,14 @@ internal sealed class SessionCheckpoint : ICheckpoint
     public async ValueTask SetAsync(
         SectionId id, ReadOnlyMemory<byte> data, SectionExpiration expiration = default, SectionPosition? ifPosition = null, CancellationToken cancel = default)
     {
-        CheckNamed(id);
+        CheckSettable(id);
         await ChangeAsync(If(ifPosition, SetOf(id, data, expiration)), cancel).ConfigureAwait(false);
     }
 
     public ValueTask<bool> TrySetAsync(
         SectionId id, ReadOnlyMemory<byte> data, SectionPosition ifPosition, SectionExpiration expiration = default, CancellationToken cancel = default)
     {
-        CheckNamed(id);
+        CheckSettable(id);
         return TryChangeAsync(If(ifPosition, SetOf(id, data, expiration)), AisStatus.FailedOperation, cancel);
     }
 
@@ -220,6 +220,12 @@ internal sealed class SessionCheckpoint : ICheckpoint
             if (elements[index] is null)
                 throw new ArgumentNullException(nameof(elements), $"element {index} is null");
         return elements;
+    }
+
+    private void CheckSettable(SectionId id)
+    {
+        if (!(id.IsDefault && ExactAttributes.HasDefaultSection))
+            CheckNamed(id);
     }
 
     /// <summary>A checkpoint has one section without an id, or sections with ids; the service would take an empty id for the wish to have one chosen.</summary>

@@ -1,4 +1,4 @@
-# Builds both libraries, their test programs, the benchmark, the conformance kit and compile_commands.json in $(OUT).
+# Builds the libraries, their test programs, the benchmark, the conformance kit and compile_commands.json in $(OUT).
 # Call it through build.sh, which chooses OUT and VARIANT and keeps two builds from running at once.
 OUT = build
 # Empty, asan, tsan, or library (only the libraries, with the user's flags and without -Werror).
@@ -15,7 +15,11 @@ BENCH_SOURCES := $(sort $(wildcard bench/*.c))
 EXTREME_SOURCES := $(sort $(wildcard extreme/*.c)) kit/vendor.c
 # Programs that link the library as an application would.
 APPLICATIONS = $(addprefix $(OUT)/,threads soak golden_calls refusals hot_path frames ahead)
-LIBRARIES = $(addprefix $(OUT)/,libSaCkpt.so.1 libSaCkpt.so.3 libSaCkpt.so openais/libSaCkpt.so)
+# The oldest name of openais is also OpenSAF's, so it has a folder that no program searches by accident.
+OPENAIS_CKPT = libSaCkpt.so.3.0.0 libSaCkpt.so.2.0.0 openais-0.70/libSaCkpt.so.1.0.0
+OPENAIS_CLM = libSaClm.so.3.0.0 libSaClm.so.2.0.0 libSaClm.so.1.0.0
+LIBRARY_FILES = $(addprefix $(OUT)/,libSaCkpt.so.1.0.2 libckpt.so.0.0.0 libSaClm.so.0.0.0 $(OPENAIS_CKPT) $(OPENAIS_CLM))
+LIBRARIES = $(LIBRARY_FILES) $(addprefix $(OUT)/,libSaCkpt.so libSaClm.so libckpt.so openais/libSaCkpt.so openais/libSaClm.so)
 
 .PHONY: all kit
 FLAGS = -std=c11 -D_GNU_SOURCE -O2 -g -Wall -Wextra -pthread
@@ -41,29 +45,39 @@ include kit/rules.mk
 
 # --- the libraries ---
 
-CORE = $(call objects_of,$(filter-out src/abi/front_%,$(LIBRARY_SOURCES)))
+CORE = $(call objects_of,$(filter-out src/abi/front_% src/linuxha/% src/membership/%,$(LIBRARY_SOURCES)))
 SHARED = -shared -Wl,-soname,$(basename $(basename $(@F))) -Wl,--version-script,$(filter %.map,$^) -Wl,-z,nodelete -Wl,-z,relro -Wl,-z,now
 # A sanitizer's symbols come from the program, so they are undefined in the library.
 ifeq ($(SANITIZE),)
 SHARED += -Wl,-z,defs
 endif
 
-$(OUT)/libSaCkpt.so.1.0.2: $(OBJECTS)/src/abi/front_opensaf.o $(CORE) src/abi/opensaf.map $(LINK_INPUTS)
-	$(call link,$(SHARED))
+front = $(patsubst %,$(OBJECTS)/src/abi/front_%.o,$1)
+LINUX_HA = $(call objects_of,$(wildcard src/linuxha/*.c))
+MEMBERSHIP = $(call objects_of,$(wildcard src/membership/*.c)) $(call front,clm)
 
-$(OUT)/libSaCkpt.so.3.0.0: $(OBJECTS)/src/abi/front_openais.o $(CORE) src/abi/openais.map $(LINK_INPUTS)
-	$(call link,$(SHARED))
+$(OUT)/libSaCkpt.so.1.0.2: $(call front,opensaf names) src/abi/opensaf.map
+$(addprefix $(OUT)/,$(OPENAIS_CKPT)): $(call front,openais) src/abi/openais.map
+$(OUT)/libckpt.so.0.0.0: $(call front,linuxha) $(LINUX_HA) src/abi/plain.map
+$(OUT)/libSaClm.so.0.0.0: $(call front,clm_opensaf names) $(MEMBERSHIP) src/abi/plain.map
+$(addprefix $(OUT)/,$(OPENAIS_CLM)): $(call front,clm_openais) $(MEMBERSHIP) src/abi/clm_openais.map
 
-$(OUT)/libSaCkpt.so.1: $(OUT)/libSaCkpt.so.1.0.2
-$(OUT)/libSaCkpt.so.3: $(OUT)/libSaCkpt.so.3.0.0
-$(OUT)/libSaCkpt.so: $(OUT)/libSaCkpt.so.1
-$(OUT)/libSaCkpt.so.1 $(OUT)/libSaCkpt.so.3 $(OUT)/libSaCkpt.so:
-	ln -sfn $(<F) $@
-
-# Both libraries are linked with -lSaCkpt, so the second link name needs a folder of its own.
-$(OUT)/openais/libSaCkpt.so: $(OUT)/libSaCkpt.so.3
+# Each file with the link of its soname.
+$(LIBRARY_FILES): $(CORE) $(LINK_INPUTS)
 	mkdir -p $(@D)
-	ln -sfn ../$(<F) $@
+	$(call link,$(SHARED))
+	ln -sfn $(@F) $(basename $(basename $@))
+
+$(OUT)/libSaCkpt.so: $(OUT)/libSaCkpt.so.1.0.2
+$(OUT)/libSaClm.so: $(OUT)/libSaClm.so.0.0.0
+$(OUT)/libckpt.so: $(OUT)/libckpt.so.0.0.0
+$(OUT)/libSaCkpt.so $(OUT)/libSaClm.so $(OUT)/libckpt.so:
+	ln -sfn $(basename $(basename $(<F))) $@
+
+# Both families link with the same names, so those of openais need a folder of their own.
+$(OUT)/openais/%.so: $(OUT)/%.so.3.0.0
+	mkdir -p $(@D)
+	ln -sfn ../$*.so.3 $@
 
 # --- the programs ---
 

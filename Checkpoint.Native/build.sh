@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the C library and what belongs to it with gcc and GNU make, into build/ (or build/asan, build/tsan). The rules are in Makefile.
 # usage: build.sh [asan|tsan]
-#        build.sh library FOLDER   the two libraries alone, as install.sh takes them: with CC, CPPFLAGS, CFLAGS and LDFLAGS of the environment, and no
+#        build.sh library FOLDER   the libraries alone, as install.sh takes them: with CC, CPPFLAGS, CFLAGS and LDFLAGS of the environment, and no
 #                                  warning of a newer compiler ends the build
 set -euo pipefail
 cd "$(dirname "$0")"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds and installs the C library: both libraries with their links, the headers, the pkg-config files and the CMake package. Needs a C compiler and GNU make.
+# Builds and installs the C libraries with their links, the headers, the pkg-config files and the CMake package. Needs a C compiler and GNU make.
 # usage: [PREFIX=/usr/local] [DESTDIR=] [LIBDIR=PREFIX/lib] [INCLUDEDIR=PREFIX/include] [CC=gcc] [CPPFLAGS=] [CFLAGS=] [LDFLAGS=] install.sh
 # The same names may be given as arguments: install.sh PREFIX=/usr DESTDIR=/tmp/package CFLAGS="-O3 -march=native".
 set -euo pipefail
@@ -21,23 +21,22 @@ for path in "$prefix" "$libdir" "$includedir"; do
   [[ $path == /* ]] || { echo "install.sh: $path is not absolute" >&2; exit 2; }
 done
 
-one=libSaCkpt.so.1.0.2
-three=libSaCkpt.so.3.0.0
 built=$(mktemp -d)
 trap 'rm -rf "$built"' EXIT
 ./build.sh library "$built"
 
-install -d "$destination$libdir/openais" "$destination$libdir/pkgconfig" "$destination$libdir/cmake/SaCkpt" "$destination$includedir/openais" "$destination$includedir/opensaf"
-install -m 755 "$built/$one" "$built/$three" "$destination$libdir"
-ln -sfn "$one" "$destination$libdir/libSaCkpt.so.1"
-ln -sfn "$three" "$destination$libdir/libSaCkpt.so.3"
-# Both families link with -lSaCkpt: each has its link in a directory of its own, which its pkg-config file names.
-ln -sfn libSaCkpt.so.1 "$destination$libdir/libSaCkpt.so"
-ln -sfn ../libSaCkpt.so.3 "$destination$libdir/openais/libSaCkpt.so"
-
-install -m 644 include/*.h "$destination$includedir"
-install -m 644 include/openais/*.h "$destination$includedir/openais"
-install -m 644 include/opensaf/*.h "$destination$includedir/opensaf"
+find "$built" -name 'lib*.so*' -printf '%P\n' | while read -r file; do
+  install -d "$(dirname "$destination$libdir/$file")"
+  if [ -L "$built/$file" ]; then
+    ln -sfn "$(readlink "$built/$file")" "$destination$libdir/$file"
+  else
+    install -m 755 "$built/$file" "$destination$libdir/$file"
+  fi
+done
+for header in include/*.h include/*/*.h; do
+  install -D -m 644 "$header" "$destination$includedir/${header#include/}"
+done
+install -d "$destination$libdir/pkgconfig" "$destination$libdir/cmake/SaCkpt"
 
 version=$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' ../Directory.Build.props)
 for template in pkgconfig/*.pc.in cmake/*.cmake.in; do

@@ -154,9 +154,8 @@ build checkpoint-tools
 libraries=/usr/lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)
 CFLAGS=$(flags CFLAGS) CPPFLAGS=$(flags CPPFLAGS) LDFLAGS=$(flags LDFLAGS) Checkpoint.Native/install.sh PREFIX=/usr LIBDIR="$libraries" DESTDIR="$tree/all" >/dev/null
 mkdir -p "$tree$libraries"
-mv "$tree/all$libraries"/libSaCkpt.so.* "$tree$libraries"
-strip --strip-unneeded "$tree$libraries"/libSaCkpt.so.?.?.?
-chmod 644 "$tree$libraries"/libSaCkpt.so.?.?.?
+mv "$tree/all$libraries"/{lib*.so.*,openais-0.70} "$tree$libraries"
+find "$tree$libraries" -type f -exec strip --strip-unneeded {} + -exec chmod 644 {} +
 mv "$tree/all" "$tree.development"
 build libsackpt
 

@@ -85,7 +85,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
             return tooLong;
         if (create.Owner is not null && !attributes.Flags.IsSynchronous())
             return new(AisStatus.InvalidParam, "an ephemeral section needs a checkpoint with WR_ALL_REPLICAS: else its deletion could be lost with a replica");
-        if (attributes.HasDefaultSection)
+        if (attributes.MaxSections == 1)
             return new(AisStatus.Exist, "max-sections is 1: the default section is the only one and cannot be created");
         if (create.Id.IsDefault && attributes.MaxSectionIdSize == 0)
             return new(AisStatus.InvalidParam, "max-section-id-size 0 leaves no room for a generated id");

@@ -74,11 +74,15 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
             new HostMachine(self, MachineOptionsOf(options) with { AwaitsShard = true }, seed, content, clocks.Hosts, options.Shown, options.Store?.Contents), clock);
         var memory = MemoryWatch.OfProcess(() => content.Bytes);
         var held = MapExtension.Get(Context.System).Held;
+        var members = Watched(MemberDirectory.Props(self, options.NodeName), MemberDirectory.Name);
+        Context.System.EventStream.Subscribe(members, typeof(ViewAdopted)); // Here, before the agent runs, so that it misses no view.
+        Context.System.EventStream.Subscribe(members, typeof(ReplicaAgentProtocol.ViewServing));
         var agent = Watched(
             ReplicaAgent.Props(machine, self, clock, options.Agent, new AgentNeighbours(views, map), options.Faults, memory, sockets), "agent");
         var services = new NodeServices(self, options.NodeName, clock)
         {
             Agent = agent,
+            Members = members,
             Machine = machine,
             ProvesUnwritten = options.ProvesUnwritten,
             Memory = memory,

@@ -41,6 +41,9 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
     /// <summary>The host's session registry.</summary>
     public IActorRef Sessions { get; init; } = ActorRefs.Nobody;
 
+    /// <summary>Tells sessions the members of each view.</summary>
+    public IActorRef Members { get; init; } = ActorRefs.Nobody;
+
     internal RefusedUnlinks RefusedUnlinks { get; } = new();
 
     internal ReattachHold ReattachHold { get; init; } = new(TimeSpan.Zero);

@@ -269,6 +269,9 @@ public sealed class Session : ReceiveActor
                 Context.ActorOf(Comparison.ReplicaComparison.Props(
                     _setup.Node, compare.Incarnation, order.Deadline, (status, reason, body) => self.Tell(new Administration.Done(order.Number, status, reason, body))));
                 break;
+            case SessionEffect.Administer { Command: SessionProtocol.GetMembers members } order:
+                _setup.Node.Members.Tell(new MemberDirectory.Question(Self, order.Number, members.After));
+                break;
             case SessionEffect.Administer order:
                 Context.ActorOf(Administration.Props(_setup, order, Self));
                 break;

@@ -1,9 +1,5 @@
 /* A script binds to the library by name, as those of the OpenSAF world do (ais-ckpt 5.13, ABI-07). */
-#include <errno.h>
-#include <stdlib.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
+#include "command.h"
 #include "kit.h"
 
 static const char script[] =
@@ -43,33 +39,17 @@ static const char script[] =
 /* Present only in a build with AddressSanitizer; what python loads must not need it. */
 extern void __asan_init(void) __attribute__((weak));
 
-KIT_CASE(ABI_07, "ABI-07", KIT_S | KIT_B2, "a ctypes script that loads the library works") {
+void kit_expect_python(const char *text, const char *argument) {
+    char said[1000];
     if (__asan_init != NULL)
         kit_not_applicable("an instrumented library cannot be loaded by python");
-    const SaNameT *name = kit_name();
-    int output[2];
-    if (pipe(output) != 0)
-        kit_error("pipe: %s", strerror(errno));
-    pid_t child = fork();
-    if (child == 0) {
-        dup2(output[1], 1);
-        dup2(output[1], 2);
-        close(output[0]);
-        close(output[1]);
-        execlp("python3", "python3", "-c", script, kit_vendor_path(), kit_name_text(name), (char *)NULL);
-        _exit(127);
-    }
-    close(output[1]);
-    char said[1000];
-    size_t length = 0;
-    for (ssize_t got; length < sizeof said - 1 && (got = read(output[0], said + length, sizeof said - 1 - length)) > 0;)
-        length += (size_t)got;
-    said[length] = '\0';
-    int status = 0;
-    while (waitpid(child, &status, 0) < 0 && errno == EINTR)
-        continue;
-    if (WIFEXITED(status) && WEXITSTATUS(status) == 127)
+    int code = kit_command_output((const char *[]){"sh", "-c", "python3 -c \"$0\" \"$@\" 2>&1", text, kit_vendor_path(), argument, NULL}, said, sizeof said);
+    if (code == KIT_NO_PROGRAM)
         kit_not_applicable("there is no python3 here");
-    if (!WIFEXITED(status) || WEXITSTATUS(status) != 0 || strcmp(said, "done\n") != 0)
-        kit_fail("the script ends with \"done\"", "status %d, it said: %s", status, said);
+    if (code != 0 || strcmp(said, "done\n") != 0)
+        kit_fail("the script ends with \"done\"", "exit code %d, it said: %s", code, said);
+}
+
+KIT_CASE(ABI_07, "ABI-07", KIT_S | KIT_B2, "a ctypes script that loads the library works") {
+    kit_expect_python(script, kit_name_text(kit_name()));
 }

@@ -113,13 +113,6 @@ KIT_CASE(ACT_10, "ACT-10", KIT_S, "a refused ActiveReplicaSet changes nothing") 
     KIT_EXPECT(K.CheckpointSynchronize(sync.h, KIT_OPEN_TIMEOUT), SA_AIS_ERR_BAD_OPERATION);
 }
 
-KIT_LEFT_OUT(ACT_11, "ACT-11", KIT_N, "set on one node, the active replica serves another node at once", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(ACT_12, "ACT-12", KIT_N, "after a switch without Synchronize all data is there on both nodes", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(ACT_13, "ACT-13", KIT_N, "a switch after 1000 writes loses and tears nothing and keeps their order", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(ACT_14, "ACT-14", KIT_N, "set on two nodes at once: both OK, exactly one active, no NOT_EXIST afterwards", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(ACT_15, "ACT-15", KIT_N | KIT_T, "the active replica stays when the openers of its node have closed", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(ACT_16, "ACT-16", KIT_N, "a writer during a switch is held up or told TRY_AGAIN; nothing is lost, order is kept", KIT_SEVERAL_NODES);
-
 KIT_CASE(ACT_17, "ACT-17", KIT_S, "a synchronous collocated checkpoint needs no active replica: all calls on its content answer OK") {
     struct kit_f f = KIT_F(KIND(KIT_SYNC | KIT_COLLOC));
     k_use_everything(f.h);

@@ -168,9 +168,6 @@ KIT_CASE(EXP_11, "EXP-11", KIT_S | KIT_T, "an iteration during which sections ex
         KIT_TRUE(k_walk_find(&walk, kept[i]) != NULL, "section \"%s\", which stayed, in the iteration", kept[i]);
 }
 
-KIT_LEFT_OUT(EXP_12, "EXP-12", KIT_N | KIT_T, "a section expires at its time though the node of the active replica died before", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(EXP_13, "EXP-13", KIT_N | KIT_T, "a write that races with an expiry gets OK or NOT_EXIST, and all nodes agree", KIT_SEVERAL_NODES);
-
 KIT_CASE(EXP_14, "EXP-14", KIT_S | KIT_T, "the sections of an unlinked checkpoint expire as well") {
     struct kit_f f = KIT_F();
     SaTimeT time = kit_now() + SA_TIME_ONE_SECOND;

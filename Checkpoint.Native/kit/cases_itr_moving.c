@@ -163,8 +163,6 @@ KIT_CASE(ITR_20, "ITR-20", KIT_S, "the bytes of the id stay as they are until th
     KIT_OK(K.SectionIterationFinalize(walk.it));
 }
 
-KIT_LEFT_OUT(ITR_21, "ITR-21", KIT_N, "an iteration outlives the node of the active replica; IterationFinalize answers OK", KIT_SEVERAL_NODES);
-
 /* --- in masses */
 
 enum { MASS = 10000, QUARTER = MASS / 4 };

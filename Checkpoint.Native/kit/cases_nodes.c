@@ -1,4 +1,4 @@
-/* Membership and replication (ais-ckpt 5.11, 5.12): several nodes each, so none of them is tried here. Where a test beside the kit tries one it
+/* Membership and replication (ais-ckpt 5.11, 5.12): these are only listed here. Where a test beside the kit tries one it
  * is named; "in part" is not the case as the standard's list has it. */
 #include "kit.h"
 

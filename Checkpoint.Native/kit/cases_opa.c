@@ -157,8 +157,6 @@ KIT_CASE(OPA_09, "OPA-09", KIT_S, "name and attributes may be overwritten as soo
     kit_expect_present(handle, name);
 }
 
-KIT_LEFT_OUT(OPA_10, "OPA-10", KIT_N | KIT_T, "while the service stalls past the limit the callback tells TIMEOUT or TRY_AGAIN", KIT_SEVERAL_NODES);
-
 /* NAME: OpenAsync with CREATE and retention 0, and ends without Dispatch. */
 KIT_ROLE(opa_leaver) {
     SaCkptHandleT handle = kit_initialize();

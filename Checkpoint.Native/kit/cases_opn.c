@@ -241,8 +241,6 @@ KIT_CASE(OPN_30, "OPN-30", KIT_S, "Open with a negative timeout answers INVALID_
     open_with_timeout(SA_TIME_UNKNOWN, SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_LEFT_OUT(OPN_31, "OPN-31", KIT_N | KIT_T, "Open answers TIMEOUT near its timeout while the service stalls, and works later", KIT_SEVERAL_NODES);
-
 KIT_CASE(OPN_32, "OPN-32", KIT_S, "Open on a wild, zero or finalized library handle answers BAD_HANDLE") {
     const SaNameT *name = kit_name();
     attributes_t attributes = kit_attributes();
@@ -382,6 +380,3 @@ KIT_CASE(OPN_41, "OPN-41", KIT_S, "a B.1 client needs no open mode for StatusGet
     KIT_OK(K.SectionIterationFinalize(it));
     KIT_OK(K.CheckpointRetentionDurationSet(reader, SA_TIME_ONE_MINUTE));
 }
-
-KIT_LEFT_OUT(OPN_45, "OPN-45", KIT_N | KIT_T, "Open with SA_TIME_MAX waits as long as the service stalls, beyond the default limit", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(OPN_46, "OPN-46", KIT_N | KIT_T, "an Open that timed out leaves no reference behind", KIT_SEVERAL_NODES);

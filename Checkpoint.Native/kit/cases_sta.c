@@ -73,5 +73,3 @@ KIT_CASE(STA_07, "STA-07", KIT_S, "on a handle opened for writing only: ACCESS f
         expect_from_writer(false, kit_b2_rules() ? SA_AIS_ERR_ACCESS : SA_AIS_OK);
     expect_from_writer(true, SA_AIS_OK);
 }
-
-KIT_LEFT_OUT(STA_08, "STA-08", KIT_N, "every node shows the same counts after synchronous writes", KIT_SEVERAL_NODES);

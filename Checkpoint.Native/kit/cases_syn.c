@@ -113,9 +113,3 @@ KIT_CASE(SYN_10, "SYN-10", KIT_S, "SynchronizeAsync of a sync checkpoint: BAD_OP
     KIT_EXPECT_EQ_U64(kit_callback_count(), 1);
     KIT_EXPECT_EQ_U64(kit_callback_at(0).invocation, 4);
 }
-
-KIT_LEFT_OUT(SYN_11, "SYN-11", KIT_N, "what was written before a Synchronize is not lost with the active node", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(SYN_12, "SYN-12", KIT_N | KIT_T, "Synchronize over a slow link ends at its timeout and succeeds later", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(SYN_13, "SYN-13", KIT_N, "Synchronize returns although others write without end", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(SYN_14, "SYN-14", KIT_N, "Synchronize is not OK before a paused replica has acknowledged or left", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(SYN_15, "SYN-15", KIT_N | KIT_T, "Synchronize with SA_TIME_MAX knows no default limit", KIT_SEVERAL_NODES);

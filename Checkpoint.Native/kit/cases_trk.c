@@ -215,9 +215,6 @@ KIT_CASE(TRK_07, "TRK-07", KIT_S | KIT_B2, "CheckpointTrack and CheckpointTrackS
     KIT_EXPECT(K.CheckpointTrackStop(t.h), SA_AIS_ERR_NOT_SUPPORTED);
 }
 
-KIT_LEFT_OUT(TRK_08, "TRK-08", KIT_N, "a tracker on a node without replica is told too", KIT_SEVERAL_NODES);
-KIT_LEFT_OUT(TRK_09, "TRK-09", KIT_N, "tracking goes on after the active node failed", KIT_SEVERAL_NODES);
-
 KIT_CASE(TRK_10, "TRK-10", KIT_P | KIT_B2, "of a Write that failed nobody is told") {
     struct tracked t = track(KIT_READ);
     kit_peer_wait(kit_peer_start("trk_writer", kit_name_text(t.f.name), "refused", "marker"));

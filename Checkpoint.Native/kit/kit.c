@@ -198,6 +198,9 @@ const char *kit_code_name(SaAisErrorT code) {
         "QUEUE_NOT_AVAILABLE", "BAD_FLAGS", "TOO_BIG", "NO_SECTIONS", "NO_OP",          "REPAIR_PENDING",   "NO_BINDINGS",   "UNAVAILABLE",
     };
     static _Thread_local char number[32];
+    /* A.01.01 has one more code at 17, and others from 24 on. */
+    if (code > SA_AIS_ERR_INTERRUPT && kit_interface() == KIT_A01)
+        return code == 17 ? "SYSTEM" : code < 24 ? names[code - 1] : "a code above MESSAGE_ERROR";
     if ((unsigned)code < sizeof names / sizeof names[0])
         return names[code];
     if (code == SA_AIS_ERR_SECURITY)

@@ -30,13 +30,15 @@
 enum kit_flags {
     KIT_S = 1 << 0,       /* one process */
     KIT_P = 1 << 1,       /* several processes of one node */
-    KIT_N = 1 << 2,       /* several nodes: only listed, by KIT_LEFT_OUT */
+    KIT_N = 1 << 2,       /* three nodes: needs --nodes; runs alone */
     KIT_T = 1 << 3,       /* waits */
     KIT_VACUOUS = 1 << 4, /* a library that answers NOT_SUPPORTED to everything passes it too */
-    KIT_B2 = 1 << 5,      /* needs a B.2 library: not applicable to the .so.3 family */
+    KIT_B2 = 1 << 5,      /* needs more than B.01.01: not applicable to the openais family */
     KIT_FAULT = 1 << 6,   /* needs CKPT_KIT_FAULT; runs alone */
     KIT_RESTART = 1 << 7, /* needs CKPT_KIT_RESTART; runs alone */
-    KIT_ALONE = 1 << 8    /* would disturb, or be disturbed by, other cases */
+    KIT_ALONE = 1 << 8,   /* would disturb, or be disturbed by, other cases */
+    KIT_A01 = 1 << 9,     /* for Linux-HA's libckpt */
+    KIT_CLM = 1 << 10     /* for libSaClm */
 };
 
 struct kit_case {
@@ -80,10 +82,9 @@ void kit_register_role(struct kit_role *r);
     }                                                                                                                                    \
     struct kit_case
 
-#define KIT_SEVERAL_NODES "several nodes: a later issue"
 /* Several nodes, and a test beside the kit tries it, whole or in part; its place in Checkpoint.Tests. */
-#define KIT_BESIDE(test) "several nodes: " test " (Checkpoint.Tests)"
-#define KIT_PARTLY_BESIDE(test) "several nodes: in part " test " (Checkpoint.Tests)"
+#define KIT_BESIDE(test) "not in the kit; our service is tested by " test " (Checkpoint.Tests)"
+#define KIT_PARTLY_BESIDE(test) "not in the kit; our service is tested in part by " test " (Checkpoint.Tests)"
 
 /* KIT_ROLE(name) { ... argc, argv ... }: what a peer process does; argv[0] is the first argument given to kit_peer_start. */
 #define KIT_ROLE(symbol)                                                                                                                 \
@@ -178,6 +179,14 @@ __attribute__((format(printf, 5, 6))) void kit_expect_true(const char *file, int
 #define KIT_EXPECT_BYTES(seen, n, expected, m) kit_expect_bytes(__FILE__, __LINE__, #seen, (seen), (n), (expected), (m))
 /* KIT_TRUE(condition, "what must be, with %values") */
 #define KIT_TRUE(condition, ...) kit_expect_true(__FILE__, __LINE__, #condition, (condition), __VA_ARGS__)
+
+/* The library exports exactly these names, under that version node; "" is none. */
+#define KIT_EXPECT_EXPORTS(node, ...) kit_expect_exports((const char *[]){__VA_ARGS__}, sizeof((const char *[]){__VA_ARGS__}) / sizeof(char *), node)
+void kit_expect_exports(const char *const *names, size_t count, const char *expected_node);
+/* KIT_EXPECT_AT(structure, offset, type, value): a field, found by the offset that the standard gives it. */
+#define KIT_EXPECT_AT(structure, offset, type, value) KIT_EXPECT_BYTES((const char *)(structure) + (offset), sizeof(type), &(type){value}, sizeof(type))
+/* A python script, given the library and the argument, prints "done" and nothing else. */
+void kit_expect_python(const char *text, const char *argument);
 
 /* --- names ------------------------------------------------------------------------------------------------------------------------ */
 

@@ -201,6 +201,17 @@ void kit_peer_adopt(int line) {
     fcntl(line, F_SETFD, FD_CLOEXEC);
 }
 
+void kit_run_role(int count, char **words) {
+    kit_peer_role = words[0];
+    for (struct kit_role *r = kit_roles; r != NULL; r = r->next)
+        if (strcmp(r->name, kit_peer_role) == 0) {
+            r->run(count - 1, words + 1);
+            kit_expect_guards();
+            return;
+        }
+    kit_error("no role %s", kit_peer_role);
+}
+
 void kit_say(const char *format, ...) {
     va_list arguments;
     va_start(arguments, format);

@@ -93,11 +93,26 @@ void kit_print_json(const struct kit_run *run, const struct kit_result *results,
 
 /* --- the list */
 
+static const char *const areas[] = {
+    "INI Initialize", "DSP Dispatch", "FIN Finalize", "OPN Open", "OPA Asynchronous open", "CLO Close", "UNL Unlink", "RET Retention",
+    "ACT Active replica", "STA Status", "SEC Sections", "EXP Expiration", "ITR Iteration", "WRI Write", "OVW Overwrite", "RDD Read",
+    "SYN Synchronize", "TRK Tracking", "PRC Processes and threads", "MEM Membership", "NOD Replication", "ABI Binary interface", "FLD Field use",
+    "AIN Initialize", "AFI Finalize", "ASO Selection object", "ADI Dispatch", "AOP Open", "ACL Close", "AUN Unlink", "ART Retention", "AST Status",
+    "AAC Active checkpoint", "ASC Section creation", "ASD Section deletion", "AEX Expiration", "AIT Iteration", "AWR Write", "AOW Overwrite",
+    "ARE Read", "ASY Synchronize", "AAB Binary interface",
+    "CIN Initialize", "CFI Finalize", "CDI Dispatch", "CTC Current members", "CTR Changes", "CTS TrackStop", "CNG Node queries", "CV4 Version 4",
+    "CAB Binary interface", "Other",
+};
+
 static int area_rank(const char *id) {
-    static const char order[] = "INI DSP FIN OPN OPA CLO UNL RET ACT STA SEC EXP ITR WRI OVW RDD SYN TRK PRC MEM NOD ABI ";
-    char area[5] = {id[0], id[1], id[2], ' ', '\0'};
-    const char *found = strstr(order, area);
-    return found != NULL ? (int)(found - order) : (int)sizeof order;
+    int rank = 0;
+    while (rank + 1 < (int)(sizeof areas / sizeof *areas) && strncmp(areas[rank], id, 3) != 0)
+        rank++;
+    return rank;
+}
+
+const char *kit_area_of(const char *id) {
+    return areas[area_rank(id)];
 }
 
 static int compare(const void *left, const void *right) {
@@ -154,7 +169,7 @@ void kit_print_list(void) {
         } remarks[] = {
             {(*c)->reason != NULL, (*c)->reason},
             {(flags & KIT_VACUOUS) != 0, "vacuous"},
-            {(flags & KIT_B2) != 0, "B.2 libraries only"},
+            {(flags & KIT_B2) != 0, (flags & KIT_CLM) != 0 ? "B.4 libraries only" : "B.2 libraries only"},
             {(flags & KIT_FAULT) != 0, "needs CKPT_KIT_FAULT"},
             {(flags & KIT_RESTART) != 0, "needs CKPT_KIT_RESTART"},
             {(flags & (KIT_ALONE | KIT_FAULT | KIT_RESTART)) != 0, "runs alone"},

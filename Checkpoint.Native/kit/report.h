@@ -7,6 +7,7 @@
 #include <sys/types.h>
 
 #include "kit.h"
+#include "nodes.h"
 
 enum kit_outcome { KIT_RUNNING = 0, KIT_PASS, KIT_FAIL, KIT_NOT_APPLICABLE, KIT_ERROR };
 
@@ -29,6 +30,7 @@ struct kit_report {
     atomic_uint step_count;
     char steps[KIT_STEPS][KIT_STEP_TEXT]; /* a ring: the last ones */
     atomic_int fault_given;
+    atomic_uint node_repairs[KIT_NODES + 1]; /* by node: a bit for each kit_node_action that is still owed */
     atomic_uint name_count;
     SaNameT names[KIT_NAMES_MAX]; /* to be unlinked; the memory is sparse */
 };
@@ -48,6 +50,8 @@ __attribute__((noreturn)) void kit_end(enum kit_outcome outcome, int exit_code);
 
 /* In a peer: the descriptor of its line protocol. */
 void kit_peer_adopt(int line);
+/* The first word is its name. */
+void kit_run_role(int count, char **words);
 extern struct kit_case *kit_cases;
 extern struct kit_role *kit_roles;
 
@@ -70,10 +74,12 @@ struct kit_run {
     unsigned jobs;
     unsigned slower; /* all deadlines of the runner are so many times as long */
     bool json;
+    const char *junit, *html; /* files to write, or NULL */
 };
 /* Runs the cases and prints what came of them; the exit code of the program. */
 int kit_run_cases(const struct kit_run *run);
 bool kit_filter_takes(const char *const *filters, const char *id);
+const char *kit_area_of(const char *id);
 /* All cases in the order of the specification's list; NULL at the end. */
 struct kit_case **kit_sorted_cases(void);
 
@@ -83,9 +89,12 @@ struct kit_result {
     double seconds;
     const char *expected;
     const char *seen;
+    const char *where;
 };
 void kit_print_result(const struct kit_result *result, const struct kit_report *report, const char *output);
 void kit_print_json(const struct kit_run *run, const struct kit_result *results, size_t count);
+/* False, with a message, when one could not be written. */
+bool kit_write_reports(const struct kit_run *run, const struct kit_result *results, size_t count);
 void kit_print_list(void);
 
 #endif

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "kit.h"
+#include "nodes.h"
 #include "report.h"
 
 #define OUTPUT_SHOWN 6000
@@ -115,7 +116,7 @@ static void enforce_deadline(struct job *job) {
 /* What came of a case whose process is dead. */
 static struct kit_result conclude(struct job *job) {
     struct kit_report *report = job->report;
-    struct kit_result result = {job->c, report->outcome, (double)(job->ended - job->started) / 1e9, report->expected, report->seen};
+    struct kit_result result = {job->c, report->outcome, (double)(job->ended - job->started) / 1e9, report->expected, report->seen, report->where};
     if (atomic_load(&report->claimed) != 0 && report->outcome != KIT_RUNNING)
         return result;
     if (job->late) {
@@ -160,12 +161,13 @@ static void finish(struct job *job, const struct kit_run *run, struct kit_result
     /* The texts outlive the report. */
     result->expected = strdup(result->expected);
     result->seen = strdup(result->seen);
+    result->where = strdup(result->where);
     close_job(job);
     *job = (struct job){0};
 }
 
 static bool needs_cleaning(const struct job *job) {
-    return atomic_load(&job->report->name_count) > 0 || atomic_load(&job->report->fault_given) != 0;
+    return atomic_load(&job->report->name_count) > 0 || atomic_load(&job->report->fault_given) != 0 || (job->c->flags & KIT_N) != 0;
 }
 
 /* Not run at all, and why; NULL: to be run. */
@@ -173,7 +175,9 @@ static const char *reason_against(const struct kit_case *c) {
     if (c->run == NULL)
         return c->reason;
     if ((c->flags & KIT_B2) != 0 && kit_is_so3())
-        return "for B.2 libraries; this one is of the B.01.01 family";
+        return "needs a later version than the B.01.01 of this library";
+    if ((c->flags & KIT_N) != 0 && getenv(KIT_NODES_VARIABLE) == NULL)
+        return "needs three nodes, and --nodes is not given";
     if ((c->flags & KIT_FAULT) != 0 && getenv("CKPT_KIT_FAULT") == NULL)
         return "needs a fault, and CKPT_KIT_FAULT is not set";
     if ((c->flags & KIT_RESTART) != 0 && getenv("CKPT_KIT_RESTART") == NULL)
@@ -182,7 +186,7 @@ static const char *reason_against(const struct kit_case *c) {
 }
 
 static bool runs_alone(const struct kit_case *c) {
-    return (c->flags & (KIT_ALONE | KIT_FAULT | KIT_RESTART)) != 0;
+    return (c->flags & (KIT_N | KIT_ALONE | KIT_FAULT | KIT_RESTART)) != 0;
 }
 
 struct plan {
@@ -192,6 +196,7 @@ struct plan {
     size_t count;
     struct job *jobs;
     unsigned running;
+    bool has_lost_nodes; /* later cases would blame the library for it */
     struct tally tally;
 };
 
@@ -209,11 +214,16 @@ static void look_at(struct plan *plan, struct job *job) {
         if (needs_cleaning(job)) {
             job->cleaning = true;
             job->late = false;
-            start(job, plan->run, "@clean", CLEAN_SECONDS);
+            start(job, plan->run, "@clean", (job->c->flags & KIT_N) != 0 ? KIT_NODES_SECONDS : CLEAN_SECONDS);
             return;
         }
     } else if (job->late || !WIFEXITED(job->status) || WEXITSTATUS(job->status) != 0)
         fprintf(stderr, "conformance: %s: its checkpoints could not all be unlinked\n", job->c->id);
+    if ((atomic_load(&job->report->node_repairs[2]) | atomic_load(&job->report->node_repairs[3])) != 0) {
+        plan->has_lost_nodes = true;
+        if (result->outcome != KIT_FAIL && result->outcome != KIT_ERROR)
+            *result = (struct kit_result){job->c, KIT_ERROR, result->seconds, "", "the nodes file could not bring the nodes back afterwards", ""};
+    }
     count(&plan->tally, result->outcome);
     finish(job, plan->run, result);
     plan->running--;
@@ -231,9 +241,18 @@ static void wait_for_change(const sigset_t *signals) {
     int got = sigtimedwait(signals, NULL, &limit);
     if (got == SIGINT || got == SIGTERM) {
         /* The cases die with this process. */
-        fprintf(stderr, "conformance: interrupted; checkpoints of the running cases are left to their retention\n");
+        fprintf(stderr, "conformance: interrupted; checkpoints of the running cases are left to their retention%s\n",
+                getenv(KIT_NODES_VARIABLE) != NULL ? ", and a node may still be stopped, paused or cut off" : "");
         exit(128 + got);
     }
+}
+
+static void skip_case(struct plan *plan, size_t i, enum kit_outcome outcome, const char *reason) {
+    static struct kit_report empty; /* not const: it is large, and zero costs nothing only outside the read-only data */
+    plan->results[i] = (struct kit_result){plan->cases[i], outcome, 0, "", reason, ""};
+    count(&plan->tally, outcome);
+    if (!plan->run->json)
+        kit_print_result(&plan->results[i], &empty, "");
 }
 
 /* Runs those that may, or may not, run beside others. */
@@ -243,7 +262,10 @@ static void run_group(struct plan *plan, bool alone, const sigset_t *signals) {
     while (next < plan->count || plan->running > 0) {
         while (next < plan->count && plan->running < most) {
             struct kit_case *c = plan->cases[next];
-            if (reason_against(c) == NULL && runs_alone(c) == alone) {
+            bool is_due = reason_against(c) == NULL && runs_alone(c) == alone;
+            if (is_due && plan->has_lost_nodes) {
+                skip_case(plan, next, KIT_ERROR, "not run: a node did not come back after an earlier case");
+            } else if (is_due) {
                 start_case(free_job(plan), plan->run, c, next);
                 plan->running++;
             }
@@ -257,16 +279,9 @@ static void run_group(struct plan *plan, bool alone, const sigset_t *signals) {
 }
 
 static void skip_cases(struct plan *plan) {
-    static struct kit_report empty; /* not const: it is large, and zero costs nothing only outside the read-only data */
-    for (size_t i = 0; i < plan->count; i++) {
-        const char *reason = reason_against(plan->cases[i]);
-        if (reason == NULL)
-            continue;
-        plan->results[i] = (struct kit_result){plan->cases[i], KIT_NOT_APPLICABLE, 0, "", reason};
-        count(&plan->tally, KIT_NOT_APPLICABLE);
-        if (!plan->run->json)
-            kit_print_result(&plan->results[i], &empty, "");
-    }
+    for (size_t i = 0; i < plan->count; i++)
+        if (reason_against(plan->cases[i]) != NULL)
+            skip_case(plan, i, KIT_NOT_APPLICABLE, reason_against(plan->cases[i]));
 }
 
 /* False, told by the probe on standard error, when a service is missing. What else is wrong with a library the cases will tell. */
@@ -287,7 +302,7 @@ static bool has_service(const struct kit_run *run, const sigset_t *signals) {
 int kit_run_cases(const struct kit_run *run) {
     struct plan plan = {.run = run, .cases = kit_sorted_cases()};
     for (size_t i = 0; plan.cases[i] != NULL; i++)
-        if (kit_filter_takes(run->filters, plan.cases[i]->id))
+        if ((plan.cases[i]->flags & (KIT_A01 | KIT_CLM)) == kit_interface() && kit_filter_takes(run->filters, plan.cases[i]->id))
             plan.cases[plan.count++] = plan.cases[i];
     plan.cases[plan.count] = NULL;
     if (plan.count == 0) {
@@ -315,5 +330,7 @@ int kit_run_cases(const struct kit_run *run) {
         kit_print_json(run, plan.results, plan.count);
     fprintf(run->json ? stderr : stdout, "%u passed, %u failed, %u not applicable, %u errors\n", plan.tally.passed, plan.tally.failed,
             plan.tally.not_applicable, plan.tally.errors);
+    if (!kit_write_reports(run, plan.results, plan.count))
+        return 2;
     return plan.tally.failed == 0 && plan.tally.errors == 0 ? 0 : 1;
 }

@@ -61,7 +61,7 @@ void *kit_vendor_symbol(const char *name) {
 }
 
 /* ISO C knows no conversion from an object pointer to a function pointer; copying the bits is what POSIX means. */
-static bool bind(const char *name, void *slot) {
+bool kit_vendor_bind(const char *name, void *slot) {
     void *found = kit_vendor_symbol(name);
     if (found != NULL)
         memcpy(slot, &found, sizeof found);
@@ -99,27 +99,40 @@ bool kit_vendor_load(const char *path, const char **error) {
     bool versioned;
     library_soname = read_soname(&versioned);
     openais_layout = strstr(library_soname, ".so.3") != NULL || (versioned && dlvsym(library, "saCkptInitialize", OPENAIS_NODE) != NULL);
+    if (kit_interface() == KIT_CLM)
+        openais_layout = kit_vendor_symbol("saClmInitialize_4") == NULL;
 #define KIT_BIND(name, parameters, arguments)                                                                                            \
-    if (!bind("saCkpt" #name, &K.name))                                                                                                  \
+    if (!kit_vendor_bind("saCkpt" #name, &K.name))                                                                                                  \
         K.name = no_##name;
     KIT_COMMON_CALLS(KIT_BIND)
     KIT_EXTRA_CALLS(KIT_BIND)
 #undef KIT_BIND
     if (openais_layout)
-        bind("saCkptSectionCreate", &section_create_openais);
+        kit_vendor_bind("saCkptSectionCreate", &section_create_openais);
     else
-        bind("saCkptSectionCreate", &section_create_standard);
-    if (!bind("ncsCkptRegisterCkptArrivalCallback", &K.ncsCkptRegisterCkptArrivalCallback))
+        kit_vendor_bind("saCkptSectionCreate", &section_create_standard);
+    if (!kit_vendor_bind("ncsCkptRegisterCkptArrivalCallback", &K.ncsCkptRegisterCkptArrivalCallback))
         K.ncsCkptRegisterCkptArrivalCallback = no_register;
-    if (!bind("saAisNameLend", &K.saAisNameLend))
+    if (!kit_vendor_bind("saAisNameLend", &K.saAisNameLend))
         K.saAisNameLend = no_lend;
-    if (!bind("saAisNameBorrow", &K.saAisNameBorrow))
+    if (!kit_vendor_bind("saAisNameBorrow", &K.saAisNameBorrow))
         K.saAisNameBorrow = no_borrow;
     return true;
 }
 
+unsigned kit_interface(void) {
+    if (kit_vendor_symbol("saCkptActiveCheckpointSet") != NULL)
+        return KIT_A01;
+    return kit_vendor_symbol("saCkptInitialize") == NULL && kit_vendor_symbol("saClmInitialize") != NULL ? KIT_CLM : 0;
+}
+
 const char *kit_vendor_path(void) {
     return library_path;
+}
+
+const char *kit_vendor_file(void) {
+    struct link_map *map = NULL;
+    return dlinfo(library, RTLD_DI_LINKMAP, &map) == 0 ? map->l_name : library_path;
 }
 
 const char *kit_vendor_soname(void) {

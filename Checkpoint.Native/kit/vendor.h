@@ -20,9 +20,15 @@ extern struct kit_calls K;
 /* Loads the library; false with a sentence for the user when that cannot be. */
 bool kit_vendor_load(const char *path, const char **error);
 const char *kit_vendor_path(void);
+/* The file that the loader has found for it. */
+const char *kit_vendor_file(void);
 const char *kit_vendor_soname(void);
 /* The layout of the openais family: 56-byte checkpoint descriptor, 32-bit size in SectionCreate. */
 bool kit_is_so3(void);
+/* KIT_A01, KIT_CLM, or 0 for a libSaCkpt. Only the cases of that interface run. */
+unsigned kit_interface(void);
+/* Stores the vendor's function in the slot; false when there is none. */
+bool kit_vendor_bind(const char *name, void *slot);
 /* NULL when the vendor has no such symbol. */
 void *kit_vendor_symbol(const char *name);
 

@@ -75,6 +75,24 @@ openais libSaCkpt openais/saCkpt.h 56 libSaCkpt.so.3
 openais_short libSaCkpt saCkpt.h 56 libSaCkpt.so.3
 END
 
+# pkg-config-name include soname expression
+while read -r package include library holds; do
+  printf '#include <%s>\nint main(void) { return !(%s); }\n' "$include" "$holds" >"$work/other.c"
+  # shellcheck disable=SC2046 # Flags are words.
+  check "$package: <$include> compiles and links" gcc -std=gnu89 -Wall -Wextra -Werror "$work/other.c" -o "$work/other" $(flags "$package")
+  check "$package: the program asks for $library" needs "$work/other" "$library"
+  check "$package: the program runs without a word" equal "$(runs "$work/other" 2>&1; echo $?)" 0
+done <<'END'
+libckpt saf/ais.h libckpt.so.0 saCkptFinalize(0) == SA_ERR_INVALID_PARAM
+saClm saClm.h libSaClm.so.0 saClmFinalize(0) == SA_AIS_ERR_BAD_HANDLE
+opensaf-clm saClm.h libSaClm.so.0 saClmInitialize_4(0, 0, 0) == SA_AIS_ERR_INVALID_PARAM
+libSaClm openais/saClm.h libSaClm.so.3 saClmFinalize(0) == SA_AIS_ERR_BAD_HANDLE
+END
+for library in libSaCkpt.so.2 openais-0.70/libSaCkpt.so.1 libSaClm.so.2 libSaClm.so.1; do
+  check "soname of $library" equal "$(soname "$root/usr/lib/$library")" "${library##*/}"
+  check "$library has the version node of openais" grep -q 'OPENAIS_C[A-Z]*_B.01.01' "$root/usr/lib/$library"
+done
+
 # The libraries come from one directory; an openais program asks for the version node and gets no word about versions from the loader.
 check "the openais program asks for its version node" \
   eval 'readelf -V "$work/openais" | grep -q "OPENAIS_CKPT_B.01.01"'

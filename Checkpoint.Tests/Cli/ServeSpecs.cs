@@ -105,8 +105,7 @@ public sealed class ServeSpecs : IDisposable
 
     private async Task<string> HelloInCAsync()
     {
-        string[] build = [Repository.PathOf("samples/c/hello.c"), "-I", Repository.PathOf("Checkpoint.Native/include"), NativeBuild.OpenSaf, "-o", _home.PathOf("hello")];
-        Assert.Equal("", (await NativeRun.OfAsync("gcc", build, "", HostUnderTest.Patience)).Error);
-        return (await NativeRun.OfAsync(_home.PathOf("hello"), [], Socket, HostUnderTest.Patience, ("HOME", _home.Folder), ("LD_LIBRARY_PATH", NativeBuild.PathOf("")))).Out;
+        await NativeBuild.CompileAsync(_home.PathOf("hello"), Repository.PathOf("samples/c/hello.c"), "-lSaCkpt");
+        return (await NativeRun.OfAsync(_home.PathOf("hello"), [], Socket, HostUnderTest.Patience, ("HOME", _home.Folder))).Out;
     }
 }

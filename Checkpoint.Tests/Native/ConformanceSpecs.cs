@@ -26,6 +26,9 @@ public sealed class ConformanceSpecs(ITestOutputHelper output)
     [Theory(DisplayName = "The conformance kit has no failure")]
     [InlineData("libSaCkpt.so.1", "opensaf")]
     [InlineData("libSaCkpt.so.3", "openais")]
+    [InlineData("libckpt.so.0", "opensaf")]
+    [InlineData("libSaClm.so.0", "opensaf")]
+    [InlineData("libSaClm.so.3", "openais")]
     [Trait("Category", "Long")]
     public async Task Whole(string library, string profile)
     {
@@ -51,6 +54,27 @@ public sealed class ConformanceSpecs(ITestOutputHelper output)
 
         Assert.Equal(["pass", "pass"], outcomes.Values);
         Assert.True(await restarts >= 2, "the host was not restarted");
+    }
+
+    [Fact(DisplayName = "The cases of three nodes that disturb none pass")]
+    [Trait("Category", "Long")]
+    public async Task Nodes()
+    {
+        await using var cluster = HostCluster.Of(3);
+        await StartAsync(cluster);
+        var nodes = Script(cluster, "nodes", $$"""
+            sockets=(none {{string.Join(' ', Enumerable.Range(0, 3).Select(cluster.SocketPath))}})
+            node_start() { :; }
+            node_run() { CHECKPOINT_SOCKET=${sockets[$1]} "${@:2}"; }
+            """);
+
+        foreach (var (library, ids) in new[]
+        {
+            ("libSaCkpt.so.1", "ACT-1 STA-08 SYN-13 TRK-08"), ("libckpt.so.0", "AOP-2 AUN-07 ARE-09"), ("libSaClm.so.0", "CTC-04 CTC-18 CNG-02 CTR-22"),
+        })
+            Assert.All(
+                await RunAsync(cluster, library, "opensaf", ["--nodes", nodes, .. ids.Split(' ').SelectMany(id => new[] { "--filter", id })]),
+                outcome => Assert.Equal(outcome.Key == "CTR-22" ? "not-applicable" : "pass", outcome.Value));
     }
 
     private static async Task StartAsync(HostCluster cluster)

@@ -16,6 +16,13 @@ internal static class NativeBuild
 
     public static string PathOf(string file) => Path.Combine(Directory.Value, file);
 
+    /// <summary>Builds an application against these headers and libraries.</summary>
+    public static async Task CompileAsync(string program, params string[] inputs)
+    {
+        string[] arguments = [.. inputs, "-I", Repository.PathOf("Checkpoint.Native/include"), "-L", Directory.Value, $"-Wl,-rpath,{Directory.Value}", "-o", program];
+        Assert.Equal("", (await NativeRun.OfAsync("gcc", arguments, "", TimeSpan.FromMinutes(2))).Error);
+    }
+
     /// <summary>The same with <c>build.sh tsan</c>: every access of every thread is watched.</summary>
     public static string ThreadSanitizerPathOf(string file) => Path.Combine(ThreadSanitizerDirectory.Value, file);
 

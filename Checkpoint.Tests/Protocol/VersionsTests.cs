@@ -28,7 +28,7 @@ public sealed class VersionsTests
 
     [Fact(DisplayName = "Programs of one protocol version say and are told the same bytes, with whatever release's library")]
     public void Sessions() => AssertPinned(
-        File.ReadAllLines(Golden("Sessions", "session-golden.txt")), SessionProtocol.Version, (1, "BFCF73966747C773"),
+        File.ReadAllLines(Golden("Sessions", "session-golden.txt")), SessionProtocol.Version, (1, "B9AEA9E5AC41D11E"),
         "Programs run on while their host is upgraded: it has to understand them, and they it");
 
     private static void AssertPinned(IEnumerable<string> said, int version, (int, string) pinned, string rule)

@@ -33,7 +33,7 @@ public sealed partial class ImportRules
         "Checkpoints/CheckpointWaker", "Checkpoints/ClockTimers", "Checkpoints/EntityRehearsal", "Checkpoints/LostCommands", "Checkpoints/RemoteCaller",
         "Map/BucketSerializer", "Map/DurableStore", "Map/MapExtension", "Map/SectionMap.cs",
         "Replication/Agent/", "Replication/Links/",
-        "Sessions/Administration", "Sessions/Door", "Sessions/IClientLink", "Sessions/LeaveCheck", "Sessions/MemberHost", "Sessions/RemoteClientLink", "Sessions/Session.cs",
+        "Sessions/Administration", "Sessions/Door", "Sessions/IClientLink", "Sessions/LeaveCheck", "Sessions/MemberDirectory", "Sessions/MemberHost", "Sessions/RemoteClientLink", "Sessions/Session.cs",
         "Sessions/SessionRegistry", "Sessions/SessionSerializer", "Sessions/SessionSetup",
         "Membership/HostIds", "Membership/HostSerializer", "Membership/ViewDowning", "Membership/ViewJournal", "Membership/ViewRows",
     ];

@@ -13,3 +13,4 @@ libraries=(-L"$native/build" -lSaCkpt)
 gcc "${flags[@]}" ais.c wordcount/*.c -o "$out/wordcount" "${libraries[@]}"
 gcc "${flags[@]}" hello.c -o "$out/hello" "${libraries[@]}"
 gcc "${flags[@]}" ais.c track.c -o "$out/track" "${libraries[@]}"
+gcc "${flags[@]}" ais.c standby.c -o "$out/standby" "${libraries[@]}" -lSaClm

@@ -100,6 +100,8 @@ internal sealed class FakeSession : ISessionLink, IAsker
                 var reply = _names.Execute(ask.Command);
                 Step(now => _state.Receive(reply, now, _effects));
                 break;
+            case SessionEffect.Administer { Command: SessionProtocol.GetMembers { After: > 0 } }:
+                break; // There is no next view, so the request runs out.
             case SessionEffect.Administer order:
                 var (status, reason, body) = Administer(order);
                 Step(now => _state.Administered(order.Number, status, reason, body, now, _effects));
@@ -133,6 +135,8 @@ internal sealed class FakeSession : ISessionLink, IAsker
                 return reply is CheckpointProtocol.Described described
                     ? (AisStatus.Ok, null, report.Detail(show.Name, described))
                     : (reply.Status, ((CheckpointProtocol.Refused)reply).Reason, null);
+            case SessionProtocol.GetMembers:
+                return (AisStatus.Ok, null, new SessionProtocol.Members(1, 1, [new(1, "in-memory", "127.0.0.1", 0, 1)]));
             case SessionProtocol.Drain drain:
                 return (AisStatus.NotExist, $"no node is called {drain.NodeName}: this service has no hosts", null);
             default:

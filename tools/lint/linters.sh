@@ -129,7 +129,8 @@ lint_csharp() {
 
 # Tests, trials and samples are compiled by several scripts, so one set of flags serves all C files.
 lint_c() {
-  clang-tidy --quiet --config-file="$config/clang-tidy.yaml" "$@" -- -x c -std=c11 -D_GNU_SOURCE= \
+  # One process per file: after its first file, clang-tidy 14 no longer recognizes va_start.
+  printf '%s\0' "$@" | xargs -0 -I{} clang-tidy --quiet --config-file="$config/clang-tidy.yaml" {} -- -x c -std=c11 -D_GNU_SOURCE= \
     -ICheckpoint.Native/{include,src,kit,bench} -iquote samples/c
 }
 

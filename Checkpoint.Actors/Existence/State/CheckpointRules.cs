@@ -130,11 +130,14 @@ public static class CheckpointRules
         {
             // Against what it was created with: a later RetentionDurationSet does not count (ais-ckpt OPN-18, OPN-40).
             var compared = open.CompareRetention ? wanted : wanted with { RetentionDuration = linked.Attributes.RetentionDuration };
+            compared = compared with { IsLinuxHa = linked.Attributes.IsLinuxHa };
             return compared == linked.Attributes
                 ? state.DecideJoin(linked, open.Opener)
                 : new Refuse(AisStatus.Exist, $"{open.Name} was created with {linked.Attributes.Differences(compared)}");
         }
 
+        if (wanted.IsLinuxHa && state.Lives.Count > 0)
+            return new Refuse(AisStatus.InvalidParam, $"{open.Name} is unlinked and still open");
         if (state.Lives.Count >= IncarnationsMax)
             return new Refuse(AisStatus.NoResources, $"{open.Name} has {state.Lives.Count} incarnations that are open; the limit is {IncarnationsMax}");
         return state.OpenersFull(open.Opener) ?? new Create(wanted);

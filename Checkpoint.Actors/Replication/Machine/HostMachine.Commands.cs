@@ -122,7 +122,7 @@ public sealed partial class HostMachine
 
     /// <summary>A checkpoint of one section is created with that section.</summary>
     private static bool IsEmpty(Replica replica) =>
-        replica.Table is { BytesUsed: 0 } table && (table.Count == 0 || replica.State.Attributes.MaxSections == 1);
+        replica.Table is { BytesUsed: 0 } table && table.Count <= (replica.State.Attributes.HasDefaultSection ? 1 : 0);
 
     private static IReply Refusal(ICommand command, AisStatus status, string reason) => command switch
     {

@@ -34,7 +34,7 @@ public static class HandleChecks
     private static Refusal? CheckArguments(Command command, CreationAttributes attributes, ProfileRules rules) => command switch
     {
         Change { Op: ContentOp.IfUnchanged conditional } change => CheckArguments(change with { Op = conditional.Change }, attributes, rules),
-        Change { Op: ContentOp.Set set } when set.Id.IsDefault != attributes.HasDefaultSection => Refusal.Invalid(set.Id.IsDefault
+        Change { Op: ContentOp.Set set } when (set.Id.IsDefault ? !attributes.HasDefaultSection : attributes.MaxSections == 1) => Refusal.Invalid(set.Id.IsDefault
             ? "the section has no id; only a checkpoint with max-sections 1 has a section without one"
             : $"section {set.Id}: max-sections is 1, there is only the default section"),
         Change { Op: ContentOp.Write write } => CheckWrite(write, attributes, rules),
@@ -69,7 +69,7 @@ public static class HandleChecks
     }
 
     private static Refusal? OtherId(SectionId id, CreationAttributes attributes, ProfileRules rules) =>
-        rules.RefusesOtherIdBesideDefault && attributes.HasDefaultSection && !id.IsDefault
+        rules.RefusesOtherIdBesideDefault && attributes.MaxSections == 1 && !id.IsDefault
             ? Refusal.Invalid($"section {id}: max-sections is 1, there is only the default section")
             : null;
 

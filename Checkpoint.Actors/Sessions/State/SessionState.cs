@@ -157,6 +157,8 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     {
         if (_isLeaving || IsEnded)
             return;
+        foreach (var waiting in _pending.Where(pending => pending.Command is GetMembers).ToList())
+            Finish(waiting, AisStatus.TryAgain, "the host leaves", effects); // It waits for the next view, which waits for this leave.
         _isLeaving = true;
         _farewellIsSaid = canGoElsewhere;
         _leavesForGood = isForGood && !canGoElsewhere;

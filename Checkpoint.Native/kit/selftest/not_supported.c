@@ -1,13 +1,20 @@
 /* A libSaCkpt that is of no use: every function answers NOT_SUPPORTED. What the kit passes against it proves nothing (self-test.sh).
- * With -DCRASH Initialize dies, with -DHANG it never returns. */
+ * With -DCRASH Initialize dies, with -DHANG it never returns, with -DAGREE all is OK. -DA01 makes it a libckpt, and -DCLM a libSaClm. */
 #include <unistd.h>
 
+#ifdef A01
+#define NOT_SUPPORTED 20
+#else
 #define NOT_SUPPORTED 19
+#endif
 
 static int useless(void) {
 #ifdef CRASH
     volatile int *nowhere = 0;
     return *nowhere;
+#endif
+#ifdef AGREE
+    return 1;
 #endif
 #ifdef HANG
     for (;;)
@@ -22,6 +29,30 @@ static int useless(void) {
         return useless();                                                                                                                \
     }
 
+#ifdef A01
+FUNCTION(saCkptActiveCheckpointSet)
+FUNCTION(saCkptSectionIteratorInitialize)
+FUNCTION(saCkptSectionIteratorNext)
+FUNCTION(saCkptSectionIteratorFinalize)
+#endif
+
+#ifdef CLM
+FUNCTION(saClmInitialize)
+FUNCTION(saClmSelectionObjectGet)
+FUNCTION(saClmDispatch)
+FUNCTION(saClmFinalize)
+FUNCTION(saClmClusterTrack)
+FUNCTION(saClmClusterTrackStop)
+FUNCTION(saClmClusterNodeGet)
+FUNCTION(saClmClusterNodeGetAsync)
+#ifndef B1
+FUNCTION(saClmInitialize_4)
+FUNCTION(saClmClusterTrack_4)
+FUNCTION(saClmClusterNodeGet_4)
+FUNCTION(saClmClusterNotificationFree_4)
+FUNCTION(saClmResponse_4)
+#endif
+#else
 FUNCTION(saCkptInitialize)
 FUNCTION(saCkptSelectionObjectGet)
 FUNCTION(saCkptDispatch)
@@ -65,4 +96,5 @@ const char *saAisNameBorrow(const void *name) {
     (void)name;
     return "";
 }
+#endif
 #endif

@@ -1,24 +1,11 @@
 /*
- * The functions that both binary interfaces share, defined here once for the front that includes this. A call cannot be cancelled in the
- * middle: the thread's locks would be lost. So cancellation waits until the call is done.
+ * The functions that both binary interfaces share, defined here once for the front that includes this.
  */
 #ifndef CKPT_FRONT_H
 #define CKPT_FRONT_H
 
-#include <pthread.h>
-
+#include "abi/export.h"
 #include "calls/core.h"
-
-#define EXPORTED __attribute__((visibility("default")))
-
-#define WITHOUT_CANCELLATION(call)                                  \
-    do {                                                            \
-        int cancel_state;                                           \
-        pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancel_state); \
-        SaAisErrorT outcome = (call);                               \
-        pthread_setcancelstate(cancel_state, NULL);                 \
-        return outcome;                                             \
-    } while (0)
 
 EXPORTED SaAisErrorT saCkptInitialize(SaCkptHandleT *ckptHandle, const SaCkptCallbacksT *callbacks, SaVersionT *version)
 {

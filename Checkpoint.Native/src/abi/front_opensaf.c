@@ -4,7 +4,6 @@
 #include <opensaf/cpsv_papi.h>
 
 #include "abi/front.h"
-#include "base/name.h"
 
 const struct flavour flavour = {
     .major = 2, .minor = 3, .profile = PROFILE_OPENSAF, .extended_names = true, .read_sets_data_size = false};
@@ -81,15 +80,4 @@ EXPORTED SaAisErrorT saCkptCheckpointTrackStop(SaCkptCheckpointHandleT checkpoin
 EXPORTED SaAisErrorT ncsCkptRegisterCkptArrivalCallback(SaCkptHandleT ckptHandle, ncsCkptCkptArrivalCallbackT ckptArrivalCallback)
 {
     WITHOUT_CANCELLATION(ckpt_arrival_register(ckptHandle, ckptArrivalCallback));
-}
-
-/* Weak: other libraries of the SA Forum family define these two as well. */
-__attribute__((weak)) EXPORTED void saAisNameLend(SaConstStringT value, SaNameT *name)
-{
-    name_lend(value, name);
-}
-
-__attribute__((weak)) EXPORTED SaConstStringT saAisNameBorrow(const SaNameT *name)
-{
-    return name_borrow(name);
 }

@@ -6,7 +6,7 @@
 enum profile profile_of_environment(void)
 {
     const char *name = getenv("CHECKPOINT_PROFILE");
-    if (name == NULL)
+    if (name == NULL || flavour.has_own_rules)
         return flavour.profile;
     if (strcmp(name, "strict") == 0)
         return PROFILE_STRICT;
@@ -40,7 +40,7 @@ void rules_init(struct rules *rules, enum profile profile, const SaVersionT *req
     bool opensaf = profile == PROFILE_OPENSAF;
     bool openais = profile == PROFILE_OPENAIS;
     bool strict = !opensaf && !openais;
-    bool is_b2 = counts_as_b2(profile, requested);
+    bool is_b2 = !flavour.has_own_rules && counts_as_b2(profile, requested);
     *rules = (struct rules){
         .profile = profile,
         .is_b2 = is_b2,

@@ -21,6 +21,10 @@ struct flavour {
     bool extended_names;
     /* Where Read allocates the buffer, dataSize gets its length too. */
     bool read_sets_data_size;
+    /* The front has rules of its own, and needs the core to be strict whatever the environment says. Handles then outlive an eviction of the host. */
+    bool has_own_rules;
+    /* It creates checkpoints as A.01.01 does: with a default section beside the named ones, and of any declared size. */
+    bool is_linux_ha;
 };
 
 extern const struct flavour flavour;

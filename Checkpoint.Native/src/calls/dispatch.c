@@ -25,6 +25,10 @@ static void call_back(const struct dispatch *dispatch)
     case CALLBACK_SYNCHRONIZE:
         functions->synchronize(callback->invocation, callback->error);
         break;
+    case CALLBACK_MEMBERS:
+    case CALLBACK_NODE:
+        callback->run(callback);
+        break;
     case CALLBACK_TRACK:
         if (dispatch->tracks)
             functions->track(callback->handle, callback->vector, callback->count);

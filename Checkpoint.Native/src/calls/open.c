@@ -29,7 +29,7 @@ static SaAisErrorT check_attributes(const SaCkptCheckpointCreationAttributesT *a
     if (attributes == NULL)
         return SA_AIS_OK;
     bool sound = creation_flags_are_legal(attributes->creationFlags) && attributes->maxSections > 0 && attributes->retentionDuration >= 0
-        && size_fits(attributes);
+        && (flavour.is_linux_ha || size_fits(attributes));
     return sound ? SA_AIS_OK : SA_AIS_ERR_INVALID_PARAM;
 }
 
@@ -67,6 +67,8 @@ static bool build(
     if (from != NULL) {
         struct attributes attributes = {
             from->creationFlags, from->checkpointSize, from->retentionDuration, from->maxSections, from->maxSectionSize, from->maxSectionIdSize};
+        if (flavour.is_linux_ha)
+            attributes.creation_flags |= CREATED_BY_LINUX_HA;
         message_put_attributes(&request->fixed, &attributes);
     }
     request_finish(request);

@@ -261,6 +261,16 @@ static bool attached(struct client *client, struct async *async, struct answer *
     return true;
 }
 
+static bool heard_members(struct client *client, struct async *async, struct answer *answer)
+{
+    if (answer->status != SA_AIS_OK) {
+        try_again(client, async, deadline_now());
+        return true;
+    }
+    discard(client, async);
+    return client->listener->answered(client->listener, answer);
+}
+
 /* Of an attempt to attach a handle again. */
 static bool is_final(uint16_t status)
 {
@@ -278,6 +288,8 @@ void async_answered(struct client *client, struct async *async, const struct fra
     async->sent = false;
     if (!message_read_answer(&reader, &answer))
         understood = false;
+    else if (async->purpose == PURPOSE_MEMBERS)
+        understood = heard_members(client, async, &answer);
     else if (answer.status == SA_AIS_ERR_TRY_AGAIN || (async->purpose == PURPOSE_ATTACH && !is_final(answer.status)))
         try_again(client, async, deadline_now());
     else if (answer.status == SA_AIS_OK && async->purpose == PURPOSE_OPEN)
@@ -298,9 +310,11 @@ void asyncs_lost(struct client *client)
         async->sent = false;
         async->not_before = 0;
         /* Ours belong to the connection. A program's open or synchronize does no more when it is asked twice: the lost session's opens are closed. */
-        if (async->purpose == PURPOSE_ATTACH || async->purpose == PURPOSE_TRACK)
+        if (async->purpose == PURPOSE_ATTACH || async->purpose == PURPOSE_TRACK || async->purpose == PURPOSE_MEMBERS)
             discard(client, async);
     }
+    if (client->listener != NULL && !client->finalized)
+        client->listener->lost(client->listener);
 }
 
 void asyncs_cancel(struct client *client, const struct checkpoint *checkpoint)

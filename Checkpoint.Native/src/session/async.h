@@ -15,8 +15,10 @@ enum purpose {
     PURPOSE_SYNCHRONIZE,
     /* Ours: attach a handle again over a new connection, */
     PURPOSE_ATTACH,
-    /* be told of changes, or not any more. */
-    PURPOSE_TRACK
+    /* be told of changes, or not any more, */
+    PURPOSE_TRACK,
+    /* hear of the next membership, for the client's listener. */
+    PURPOSE_MEMBERS
 };
 
 struct async {

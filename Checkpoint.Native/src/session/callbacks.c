@@ -24,6 +24,7 @@ void callback_destroy(struct callback *callback)
     if (callback->checkpoint != NULL)
         object_release(&callback->checkpoint->object);
     free(callback->vector);
+    free(callback->payload);
     free(callback);
 }
 
@@ -154,13 +155,13 @@ void callbacks_remind(struct client *client)
         descriptor_raise(&client->selection);
 }
 
-void callbacks_cancel(struct client *client, const struct checkpoint *checkpoint)
+static void cancel(struct client *client, const struct checkpoint *checkpoint, const enum callback_kind *kind)
 {
     struct callback **link = &client->first_callback;
     client->last_callback = NULL;
     while (*link != NULL) {
         struct callback *callback = *link;
-        if (checkpoint != NULL && callback->checkpoint != checkpoint) {
+        if ((checkpoint != NULL && callback->checkpoint != checkpoint) || (kind != NULL && callback->kind != *kind)) {
             client->last_callback = callback;
             link = &callback->next;
             continue;
@@ -169,6 +170,16 @@ void callbacks_cancel(struct client *client, const struct checkpoint *checkpoint
         client->callback_count--;
         callback_destroy(callback);
     }
+}
+
+void callbacks_cancel(struct client *client, const struct checkpoint *checkpoint)
+{
+    cancel(client, checkpoint, NULL);
+}
+
+void callbacks_cancel_kind(struct client *client, enum callback_kind kind)
+{
+    cancel(client, NULL, &kind);
 }
 
 void callbacks_wake_all(struct client *client)

@@ -6,7 +6,7 @@
 
 #include "session/client.h"
 
-enum callback_kind { CALLBACK_OPEN, CALLBACK_SYNCHRONIZE, CALLBACK_TRACK };
+enum callback_kind { CALLBACK_OPEN, CALLBACK_SYNCHRONIZE, CALLBACK_TRACK, CALLBACK_MEMBERS, CALLBACK_NODE };
 
 enum {
     /* Queued, or requested and not answered yet. */
@@ -25,6 +25,9 @@ struct callback {
     /* Tracking: the vector, and the ids behind it. */
     SaCkptIOVectorElementT *vector;
     SaUint32T count;
+    /* Membership: what calls the program, and one block that is freed afterwards. */
+    void (*run)(const struct callback *callback);
+    void *payload;
     /* While it runs: its Dispatch's reference to the client, and the callback in which that Dispatch was called. */
     struct client *client;
     struct callback *outer;
@@ -51,6 +54,7 @@ void callbacks_remind(struct client *client);
 
 /* Those that refer to a checkpoint; NULL: all. The selection object stays readable until the next Dispatch. */
 void callbacks_cancel(struct client *client, const struct checkpoint *checkpoint);
+void callbacks_cancel_kind(struct client *client, enum callback_kind kind);
 
 /* The selection object becomes readable and stays so; wakes every waiting thread. */
 void callbacks_wake_all(struct client *client);

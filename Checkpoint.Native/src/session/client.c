@@ -39,6 +39,8 @@ static void destroy(struct object *object)
     descriptor_close(&client->wake);
     frame_parser_destroy(&client->parser);
     shown_close(&client->shown);
+    if (client->listener != NULL)
+        client->listener->destroy(client->listener);
     free(client->outbox.bytes);
     free(client->calls.slots);
     free(client->socket_path);

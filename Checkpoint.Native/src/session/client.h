@@ -79,6 +79,15 @@ struct reason {
     bool is_to_tell;
 };
 
+/* Follows the membership for libSaClm. Called with the client's lock held, except destroy. */
+struct listener {
+    /* False: the answer is not understood. */
+    bool (*answered)(struct listener *listener, struct answer *answer);
+    /* The connection has ended, and the request with it. */
+    void (*lost)(struct listener *listener);
+    void (*destroy)(struct listener *listener);
+};
+
 struct client {
     struct object object;
     pthread_mutex_t lock;
@@ -91,6 +100,7 @@ struct client {
     struct rules rules;
     struct functions functions;
     arrival_function arrival;
+    struct listener *listener;
     bool tracking;
     /* Why the host refused to tell changes, or OK: the first reason since the last ones who asked. */
     SaAisErrorT tracking_error;

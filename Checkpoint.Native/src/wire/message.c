@@ -22,7 +22,7 @@ static void skip_text(struct wire_reader *reader)
 
 static void read_attributes(struct wire_reader *reader, struct attributes *attributes)
 {
-    attributes->creation_flags = wire_u32(reader);
+    attributes->creation_flags = wire_u32(reader) & ~CREATED_BY_LINUX_HA;
     attributes->checkpoint_size = wire_u64(reader);
     attributes->retention = wire_i64(reader);
     attributes->max_sections = wire_u32(reader);

@@ -35,7 +35,8 @@ enum command {
     COMMAND_ITERATION_BEGIN = 11,
     COMMAND_ITERATION_NEXT = 12,
     COMMAND_ITERATION_END = 13,
-    COMMAND_TRACK = 14
+    COMMAND_TRACK = 14,
+    COMMAND_MEMBERS = 48
 };
 
 enum change {
@@ -53,7 +54,8 @@ enum result {
     RESULT_SECTION_CREATED = 3,
     RESULT_DATA = 4,
     RESULT_ITERATION = 5,
-    RESULT_SECTIONS = 6
+    RESULT_SECTIONS = 6,
+    RESULT_MEMBERS = 45
 };
 
 /* Of a SectionChange. */
@@ -74,6 +76,9 @@ enum {
 
 /* The position of a gap after which nothing follows. */
 #define GAP_FOR_EVER INT64_MAX
+
+/* In the creation flags on the wire; programs never see it. */
+#define CREATED_BY_LINUX_HA UINT32_C(0x80000000)
 
 struct attributes {
     uint32_t creation_flags;

@@ -90,6 +90,7 @@ internal static class SessionSamples
         new GetNodeAlarms(),
         new CompareReplicas(Incarnation),
         new GetNodeStore(Name),
+        new GetMembers(7),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -118,5 +119,6 @@ internal static class SessionSamples
         new NodeAlarms([new(Alarm.JournalDiverged, "what", "cure", [Host])]),
         new ReplicasCompared(99, [new("node1", 2, 1000, "0a1b"), new("node2", 0, 0, null)]),
         new NodeStore("/s", new(4, 5, 6, true, 7), SaveLevel.Fsync),
+        new Members(7, 2, [new(2, "n", "127.0.0.1", 5, 6)]),
     ];
 }

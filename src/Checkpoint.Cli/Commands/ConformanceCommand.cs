@@ -13,10 +13,10 @@ public static class ConformanceCommand
     {
         var arguments = new Argument<string[]>("ARGUMENT")
         {
-            Description = "Options: --lib PATH [--profile strict|opensaf|openais] [--prefix NAME] [--filter ID]... [--jobs N] [--slower N] [--json], or --list",
+            Description = "Options: --lib PATH [--profile strict|opensaf|openais] [--prefix NAME] [--filter ID]... [--jobs N] [--slower N] [--nodes FILE] [--junit FILE] [--html FILE] [--json], or --list",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        var command = new Command("conformance", "Test any vendor's libSaCkpt.so against the specification; without --lib, that of this checkout") { arguments };
+        var command = new Command("conformance", "Test any vendor's libSaCkpt, libckpt or libSaClm against the specification; without --lib, our libSaCkpt") { arguments };
         tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetValue(arguments) ?? [], cancel));
         return command;
     }

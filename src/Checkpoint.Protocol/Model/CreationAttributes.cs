@@ -14,8 +14,14 @@ public sealed record CreationAttributes(
     ulong MaxSectionSize,
     ulong MaxSectionIdSize)
 {
-    /// <summary>Whether the checkpoint has one section only, which exists from its creation.</summary>
-    public bool HasDefaultSection => MaxSections == 1;
+    /// <summary>On the wire, <see cref="IsLinuxHa"/> is this bit of the flags.</summary>
+    internal const uint LinuxHaBit = 1u << 31;
+
+    /// <summary>Created through AIS A.01.01: it has a default section beside its named ones, and any declared size. An open does not compare this.</summary>
+    public bool IsLinuxHa { get; init; }
+
+    /// <summary>Whether the checkpoint has a section without an id, which exists from its creation.</summary>
+    public bool HasDefaultSection => MaxSections == 1 || IsLinuxHa;
 
     /// <summary>The reason why an Open with these attributes is INVALID_PARAM, or null (ais-ckpt 1.5).</summary>
     public string? Fault()
@@ -26,7 +32,7 @@ public sealed record CreationAttributes(
             return "max-sections is 0; a checkpoint holds at least one section";
         if (RetentionDuration < 0)
             return $"retention duration {RetentionDuration} ns is negative";
-        if (CheckpointSize > (UInt128)MaxSections * MaxSectionSize)
+        if (!IsLinuxHa && CheckpointSize > (UInt128)MaxSections * MaxSectionSize)
             return $"checkpoint size {CheckpointSize} is above max-sections {MaxSections} x max-section-size {MaxSectionSize}";
         return null;
     }

@@ -103,6 +103,7 @@ internal static class CommandCodec
             45 => new GetNodeAlarms(),
             46 => new CompareReplicas(from.Incarnation()),
             47 => new GetNodeStore(from.Bool() ? from.Name() : null),
+            48 => new GetMembers(from.I64()),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -178,6 +179,10 @@ internal static class CommandCodec
                 break;
             case GetNodeLoss:
                 to.U8(44);
+                break;
+            case GetMembers members:
+                to.U8(48);
+                to.I64(members.After);
                 break;
             case GetNodeAlarms:
                 to.U8(45);

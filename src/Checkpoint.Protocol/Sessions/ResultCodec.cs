@@ -92,6 +92,7 @@ internal static class ResultCodec
             42 => AlarmCodec.Read(ref from),
             43 => ComparisonCodec.Read(ref from),
             44 => StoreCodec.Read(ref from),
+            45 => MemberCodec.Read(ref from),
             _ => throw new WireFormatException($"result {tag} is unknown"),
         };
     }

@@ -163,6 +163,13 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="NodeAlarms"/>. Likewise.</summary>
     public sealed record GetNodeAlarms : Command;
 
+    /// <summary>Ok with <see cref="Members"/>: the first view after that one. If none comes within <see cref="WaitMax"/>, the newest.</summary>
+    /// <param name="After">0: the newest, at once.</param>
+    public sealed record GetMembers(long After) : Command
+    {
+        public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
+    }
+
     /// <summary>Ok with <see cref="ReplicasCompared"/>, or NOT_EXIST. Likewise.</summary>
     public sealed record CompareReplicas(IncarnationId Incarnation) : Command;
 
@@ -300,6 +307,16 @@ public static class SessionProtocol
 
     /// <summary>What the answering host cannot put right by itself; empty when all is well.</summary>
     public sealed record NodeAlarms(IReadOnlyList<Alarm> Rows) : Report;
+
+    /// <summary>The hosts of a view that has served, by rising id.</summary>
+    /// <param name="Self">The id of the host that answers.</param>
+    public sealed record Members(long View, uint Self, IReadOnlyList<MemberRow> Rows) : Report;
+
+    /// <param name="Id">The same for each run at one address and port; neither 0 nor above 2^31.</param>
+    /// <param name="Address">IPv4 with dots, or IPv6 in eight groups; empty if its name does not resolve.</param>
+    /// <param name="BootTime">Of its machine, in nanoseconds since 1970 UTC.</param>
+    /// <param name="Since">The view in which this run joined.</param>
+    public sealed record MemberRow(uint Id, string NodeName, string Address, long BootTime, long Since);
 
     /// <summary>The content of all full replicas as of one update.</summary>
     public sealed record ReplicasCompared(long Position, IReadOnlyList<ComparedReplica> Replicas) : Report

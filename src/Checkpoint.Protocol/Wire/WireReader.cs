@@ -94,6 +94,9 @@ public struct WireReader(ReadOnlyMemory<byte> message)
 
     public SectionOwner Owner() => new(Session(), Host(), I64(), I64());
 
-    public CreationAttributes Attributes() =>
-        new((CreationFlags)U32(), U64(), I64(), U32(), U64(), U64());
+    public CreationAttributes Attributes()
+    {
+        var flags = U32();
+        return new((CreationFlags)(flags & ~CreationAttributes.LinuxHaBit), U64(), I64(), U32(), U64(), U64()) { IsLinuxHa = (flags & CreationAttributes.LinuxHaBit) != 0 };
+    }
 }

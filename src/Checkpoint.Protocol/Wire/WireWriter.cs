@@ -154,7 +154,7 @@ public sealed class WireWriter(int capacity = 256, bool refersToLarge = false)
 
     public void Attributes(CreationAttributes attributes)
     {
-        U32((uint)attributes.Flags);
+        U32((uint)attributes.Flags | (attributes.IsLinuxHa ? CreationAttributes.LinuxHaBit : 0));
         U64(attributes.CheckpointSize);
         I64(attributes.RetentionDuration);
         U32(attributes.MaxSections);

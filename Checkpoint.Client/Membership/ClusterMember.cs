@@ -1,0 +1,32 @@
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Client;
+
+/// <summary>A host of the cluster, as the AIS Cluster Membership Service describes it to C programs.</summary>
+public sealed class ClusterMember
+{
+    private readonly SessionProtocol.MemberRow _row;
+
+    internal ClusterMember(SessionProtocol.MemberRow row, bool isLocal) => (_row, IsLocal) = (row, isLocal);
+
+    /// <summary>Unique among the members, and the same after a restart at the same address and port.</summary>
+    public uint Id => _row.Id;
+
+    /// <summary>Its <c>node-name</c>.</summary>
+    public string Name => _row.NodeName;
+
+    /// <summary>Its IP address.</summary>
+    public string Address => _row.Address;
+
+    /// <summary>When its machine was booted.</summary>
+    public DateTimeOffset BootTime => AisTime.ToUtc(_row.BootTime);
+
+    /// <summary>The view in which it joined. It is higher after a restart.</summary>
+    public long InitialView => _row.Since;
+
+    /// <summary>Whether it is the host that served this client.</summary>
+    public bool IsLocal { get; }
+
+    /// <summary>Its name.</summary>
+    public override string ToString() => Name;
+}

@@ -1,0 +1,11 @@
+/* Holds a header to the sizes and offsets that existing programs were compiled with, on machines of 64 bits. */
+#ifndef CKPT_LAYOUT_H
+#define CKPT_LAYOUT_H
+
+#include <stddef.h>
+
+#define SIZE(type, bytes) _Static_assert(sizeof(void *) != 8 || sizeof(type) == (bytes), #type)
+#define FIELD(type, field, offset, bytes) \
+    _Static_assert(sizeof(void *) != 8 || (offsetof(type, field) == (offset) && sizeof(__typeof__(((type *)0)->field)) == (bytes)), #type "." #field)
+
+#endif

@@ -1,0 +1,47 @@
+/*
+ * The membership of one library handle. It always has a request for the next view at the host, so calls are answered from memory.
+ *
+ *   member --connection ends--> the own node has left --a host answers again--> member
+ *
+ * All with the client's lock held.
+ */
+#ifndef CLM_TRACKER_H
+#define CLM_TRACKER_H
+
+#include "membership/view.h"
+#include "session/callbacks.h"
+
+/* The program's callbacks. Those of the other version are NULL. */
+struct clm_program {
+    bool is_b4;
+    SaClmCallbacksT b1;
+    SaClmCallbacksT_4 b4;
+};
+
+struct tracker {
+    struct listener listener;
+    struct client *client;
+    struct clm_program program;
+    struct view *view;
+    /* Its field member is false while there is no host. */
+    SaClmClusterNodeT_4 self;
+    /* Of the tracking that is on, or 0. */
+    unsigned flags;
+    /* The program has been told that it misses changes. */
+    bool has_overflowed;
+};
+
+/* Defined by the front: the library is of the openais family. */
+extern const bool clm_is_openais;
+
+/* Makes the client's listener, and waits for the first view. */
+SaAisErrorT tracker_start(struct client *client, const struct clm_program *program);
+
+/* The answer to SA_TRACK_CURRENT. NULL: no memory. */
+struct notice *tracker_current(const struct tracker *tracker, unsigned flags);
+
+/* Queue a callback. They take the notice, which may be NULL for lack of memory. */
+SaAisErrorT tracker_tell(struct tracker *tracker, struct notice *notice);
+SaAisErrorT tracker_tell_node(struct tracker *tracker, SaInvocationT invocation, struct notice *notice, SaAisErrorT error);
+
+#endif

@@ -1,0 +1,91 @@
+#!/usr/bin/env bash
+# The whole conformance kit for each of our C libraries, on three hosts at the ports 4761 to 4763. The reports are in .run/conformance.
+# usage: tools/Checkpoint.Trials/conformance.sh [--only "LIBRARY..."] [--cases "ID..."] [--asan | --valgrind] | --planted | --kills N
+#   --planted   instead: does the kit catch each fault of Checkpoint.Native/kit/selftest/faults.txt?
+#   --kills N   instead: the time from kill -9 of a host to the callback of a tracking program on another
+# shellcheck source=tools/Checkpoint.Trials/common.sh
+. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+
+only="libSaCkpt.so.1 libSaCkpt.so.3 libSaCkpt.so.2 openais-0.70/libSaCkpt.so.1 libckpt.so.0 libSaClm.so.0 libSaClm.so.3 libSaClm.so.2 libSaClm.so.1"
+cases="" asan="" valgrind="" planted="" kills=0 texts="only cases" failed=0
+read_options kills "asan valgrind planted" "$@"
+rm -rf "$run"
+mkdir -p "$run"
+[ -n "${CHECKPOINT_IS_BUILT-}" ] || build_host .
+"$native/build.sh" ${asan:+asan}
+built=$native/build${asan:+/asan}
+cp -r hocon "$run"
+sed -i 's/\b471\([123]\)\b/476\1/g' "$run"/hocon/node?.conf
+
+export CKPT_NODES_DIRECTORY=$run CKPT_NODES_HOST=$PWD/$build/bin/Checkpoint.Host/release/checkpointd
+export CKPT_KIT_FAULT=$run/fault CKPT_KIT_RESTART=$run/restart
+file=$native/kit/checkpoint-nodes.sh
+# shellcheck source=Checkpoint.Native/kit/checkpoint-nodes.sh
+. "$file"
+printf '#!/bin/sh\nexec ./checkpoint fault "$@"\n' >"$run/fault"
+printf '#!/usr/bin/env -S setsid --wait bash\n. %q && node_kill 1 && node_start 1\n' "$file" >"$run/restart"
+chmod +x "$run/fault" "$run/restart"
+[ -n "${CHECKPOINT_IS_BUILT-}" ] || ./checkpoint --version >/dev/null
+trap 'node_kill 1; node_kill 2; node_kill 3' EXIT
+node_start 2 &
+node_start 3 &
+node_start 1
+wait
+
+kit() { # library, beginnings of ids, option...
+  local id filters=()
+  for id in $2; do filters+=(--filter "$id"); done
+  node_run 1 "${inside[@]}" "$built/conformance" --lib "$1" --nodes "$file" "${filters[@]}" "${@:3}"
+}
+
+try_libraries() {
+  local library report slower=1
+  [ -z "$asan$valgrind" ] || slower=5
+  if [ -n "$valgrind" ]; then
+    inside=(valgrind --quiet --leak-check=full "--show-leak-kinds=definite,indirect" --trace-children=yes '--trace-children-skip=*sh,*/fault,*/restart' "--log-file=$run/valgrind.%p")
+    printf '. %q\nnode_run() { CHECKPOINT_SOCKET=%s %s "%s"; }\n' "$file" "$run/.run/node\$1/checkpoint.sock" "${inside[*]@Q}" "\${@:2}" >"$run/nodes.sh"
+    file=$run/nodes.sh
+  fi
+  for library in $only; do
+    report=$run/${library//\//-}
+    kit "$built/$library" "$cases" --slower "$slower" --junit "$report.xml" --html "$report.html" >"$report.txt" || failed=1
+    awk '$2 == "fail" || $2 == "error"' "$report.txt"
+    echo "$library: $(tail -1 "$report.txt")"
+  done
+  find "$run" -name 'valgrind.*' -empty -delete
+  ! compgen -G "$run/valgrind.*" || failed=1
+}
+
+plant_faults() {
+  local source area right wrong text library caught copy=$PWD/$run/native
+  mkdir "$copy"
+  cp -r "$native"/{Makefile,build.sh,include,kit,src} "$copy"
+  while IFS=$'\t' read -r -u 3 library area source right wrong; do
+    text=$(<"$native/src/$source")
+    [[ $text == *"$right"* ]] || { echo "$trial.sh: $source does not have: $right" >&2; exit 2; }
+    printf '%s\n' "${text/"$right"/"$wrong"}" >"$copy/src/$source"
+    CFLAGS=-w "$copy/build.sh" library "$copy/build"
+    kit "$copy/build/$library" "$area" >"$run/planted.txt" || [ $? = 1 ]
+    caught=$(awk '$2 == "fail" || $2 == "error" { printf " %s", $1 }' "$run/planted.txt")
+    echo "$source: '$right' as '$wrong':${caught:- NOT CAUGHT}"
+    [ -n "$caught" ] || failed=1
+    cp "$native/src/$source" "$copy/src/$source"
+  done 3< <(grep -v '^#' "$native/kit/selftest/faults.txt")
+}
+
+measure_kills() {
+  local round victim
+  gcc -O2 tools/Checkpoint.Trials/Takeovers/departure.c -I "$native/include" -L "$built" -Wl,-rpath,"$built" -lSaClm -o "$run/departure"
+  for ((round = 0; round < kills; round++)); do
+    victim=$((RANDOM % 3 + 1))
+    node_run $(((victim + RANDOM % 2) % 3 + 1)) "$run/departure" "$(<"$run/node$victim.pid")" >>"$run/kills.ms"
+    node_kill "$victim"
+    node_start "$victim"
+  done
+  sort -n "$run/kills.ms" | awk '{ ms[NR] = $1; quick += $1 <= 200 }
+    END { printf "%d of %d within 200 ms; median %d ms, worst %d ms\n", quick, NR, ms[int((NR + 1) / 2)], ms[NR]; exit quick < 0.95 * NR }' || failed=1
+}
+
+RANDOM=$seed
+if [ -n "$planted" ]; then plant_faults; elif [ "$kills" -gt 0 ]; then measure_kills; else try_libraries; fi
+[ "$failed" = 0 ]
