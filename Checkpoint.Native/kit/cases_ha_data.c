@@ -37,6 +37,7 @@ KIT_CASE(AWR_05, "AWR-05", KIT_A01 | KIT_S, "a bad element changes nothing") {
     for (int i = 0; i < 4; i++)
         HA_REFUSED(HA.CheckpointWrite(&f.h, &bad[i], 1, NULL));
     ha_expect(&f.h, "a", HA_DATA, 14);
+    KIT_OK(HA.CheckpointWrite(&f.h, ha_element("a", 14, 86), 1, NULL));
 }
 
 KIT_CASE(AWR_06, "AWR-06", KIT_A01 | KIT_S, "Write needs an element") {
@@ -94,6 +95,7 @@ KIT_CASE(AOW_02, "AOW-02", KIT_A01 | KIT_S, "Overwrite refuses bad data and read
     HA_REFUSED(HA.SectionOverwrite(&f.h, ha_id("a"), HA_DATA, -1));
     HA_REFUSED(HA.SectionOverwrite(&f.h, ha_id("a"), HA_DATA, 101));
     KIT_EXPECT(HA.SectionOverwrite(ha_open(&f, HA_READ), ha_id("a"), HA_DATA, 1), SA_AIS_ERR_ACCESS);
+    KIT_OK(HA.SectionOverwrite(&f.h, ha_id("a"), HA_DATA, 100));
 }
 
 KIT_CASE(AOW_03, "AOW-03", KIT_A01 | KIT_S, "Overwrite of an absent section answers INVALID_PARAM") {

@@ -15,6 +15,7 @@ KIT_CASE(AIN_03, "AIN-03", KIT_A01 | KIT_S, "minor version 255 stands for any") 
 
 KIT_CASE(AIN_04, "AIN-04", KIT_A01 | KIT_S, "other versions answer VERSION") {
     KIT_EXPECT(HA.Initialize(&(int){0}, NULL, &(SaVersionT){'B', '1', '2'}), SA_AIS_ERR_VERSION);
+    KIT_EXPECT(HA.Initialize(&(int){0}, NULL, &(SaVersionT){'B', 1, 1}), SA_AIS_ERR_VERSION);
     KIT_EXPECT(HA.Initialize(&(int){0}, NULL, &(SaVersionT){'A', 2, 1}), SA_AIS_ERR_VERSION);
     KIT_EXPECT(HA.Initialize(&(int){0}, NULL, &(SaVersionT){'A', 1, 2}), SA_AIS_ERR_VERSION);
 }

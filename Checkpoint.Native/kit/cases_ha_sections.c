@@ -48,6 +48,7 @@ KIT_CASE(ASC_02, "ASC-02", KIT_A01 | KIT_S, "initial data may be NULL only with 
 KIT_CASE(ASC_04, "ASC-04", KIT_A01 | KIT_S, "too much initial data answers FAILED_OPERATION") {
     struct ha_f f = ha_fixture();
     KIT_EXPECT(HA.SectionCreate(&f.h, &(struct ha_creation){ha_id("a"), SA_TIME_END}, HA_DATA, 101), HA_FAILED_OPERATION);
+    KIT_OK(HA.SectionCreate(&f.h, &(struct ha_creation){ha_id("a"), SA_TIME_END}, HA_DATA, 100));
 }
 
 KIT_CASE(ASC_05, "ASC-05", KIT_A01 | KIT_S, "SectionCreate refuses missing attributes and half an id") {

@@ -19,7 +19,8 @@ case that did not apply has its reason. `--junit FILE` writes the same for a CI 
 
 ## Three nodes
 
-`--nodes FILE` enables the cases of class N. **They stop, kill and cut off nodes 2 and 3**, so use a test cluster. Start exactly three nodes, and run
+`--nodes FILE` enables the cases of class N, except those whose remark says why they are only listed, such as all of MEM and NOD.
+**They stop, kill and cut off nodes 2 and 3**, so use a test cluster. Start exactly three nodes, and run
 the kit on node 1. The kit and the library must have the same paths on all three, and their clocks must agree.
 
 The file defines bash functions that take the node's number, and return 0 on success:
@@ -34,6 +35,7 @@ The file defines bash functions that take the node's number, and return 0 on suc
 | `node_lock N`, `node_unlock N` | Take the node out of the membership while its programs live on, and let it in again. |
 
 Only the first two are required. A case that needs a missing function is not applicable. After each case the kit undoes what it did.
+The checkpoint interfaces do not show a node, so the kit trusts that `node_run` reaches three different ones. Reports name the file.
 
     node_run() { local words=("${@:2}"); ssh "node$1" "${words[@]@Q}"; }
     node_start() { node_run "$1" systemctl start my-service; }

@@ -1,12 +1,13 @@
 /* The reports that a customer files: JUnit XML, and one HTML page that needs no other file. */
 #include <errno.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <time.h>
 
 #include "command.h"
 #include "report.h"
 
-enum { AREA_LENGTH = 3, FACTS = 7 };
+enum { AREA_LENGTH = 3, FACTS = 8 };
 
 struct results {
     const struct kit_result *from, *to;
@@ -186,9 +187,10 @@ bool kit_write_reports(const struct kit_run *run, const struct kit_result *resul
     sum[strcspn(sum, " ")] = '\0';
     (void)strftime(date, sizeof date, "%F %T UTC", gmtime(&(time_t){time(NULL)}));
     (void)snprintf(slower, sizeof slower, "%u x the default", run->slower);
+    const char *nodes = getenv(KIT_NODES_VARIABLE);
     const struct fact facts[FACTS] = {
         {"Library", kit_vendor_file()}, {"Soname", kit_vendor_soname()}, {"SHA-256", sum}, {"Profile", kit_profile_name()},
-        {"Cases", run->filters[0] == NULL ? "all" : "a selection (--filter)"}, {"Deadlines", slower}, {"Date", date},
+        {"Cases", run->filters[0] == NULL ? "all" : "a selection (--filter)"}, {"Nodes file", nodes != NULL ? nodes : "none"}, {"Deadlines", slower}, {"Date", date},
     };
     struct results all = {results, results + count};
     bool has_junit = write_to(run->junit, put_junit, facts, all);

@@ -12,14 +12,14 @@ public sealed class LinuxHaSpecs
         #include <saf/ais.h>
         #include <stdio.h>
         #define DO(call) while ((error = (call)) != SA_OK) if (error != SA_ERR_TRY_AGAIN) return printf("%d of %s", error, #call)
-        int main(void) {
+        int main(int argc, char **argv) {
             char text[100] = "";
             SaErrorT error;
             SaCkptHandleT library;
             SaCkptCheckpointHandleT h;
             SaCkptCheckpointStatusT status;
             SaCkptIOVectorElementT element = {SA_CKPT_DEFAULT_SECTION_ID, text, 99};
-            SaCkptCheckpointCreationAttributesT attributes = {SA_CKPT_WR_ALL_REPLICAS, 5000, SA_TIME_END, 10, 100, 10};
+            SaCkptCheckpointCreationAttributesT attributes = {SA_CKPT_WR_ALL_REPLICAS, argc > 1 ? 100 : 5000, SA_TIME_END, argc > 1 ? 1 : 10, 100, 10};
             DO(saCkptInitialize(&library, NULL, &(SaVersionT){'A', 1, 1}));
             DO(saCkptCheckpointOpen(&library, &(SaNameT){10, "safCkpt=ha"}, &attributes, 7, SA_TIME_END, &h));
             DO(saCkptCheckpointStatusGet(&h, &status));
@@ -63,6 +63,13 @@ public sealed class LinuxHaSpecs
 
         Assert.Equal("2 from C", await RunAsync());
 
-        async Task<string> RunAsync() => (await NativeRun.OfAsync(program, [], socket, HostUnderTest.Patience)).Out;
+        // A.01.01 has no creation flag for a collocated checkpoint, and opens one all the same.
+        await using var creator = await CheckpointClient.ConnectAsync(new CheckpointClientOptions { SocketPath = socket });
+        await creator.UnlinkAsync("safCkpt=ha");
+        await using var collocated = await creator.OpenExactlyAsync(
+            "safCkpt=ha", new(new CheckpointAttributes().Flags | CreationFlags.Collocated, 100, long.MaxValue, 1, 100, 10), OpenFlags.Read, CancellationToken.None);
+        Assert.Equal("1 ", await RunAsync("with one section"));
+
+        async Task<string> RunAsync(params string[] arguments) => (await NativeRun.OfAsync(program, arguments, socket, HostUnderTest.Patience)).Out;
     }
 }

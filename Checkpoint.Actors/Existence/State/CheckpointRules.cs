@@ -131,6 +131,8 @@ public static class CheckpointRules
             // Against what it was created with: a later RetentionDurationSet does not count (ais-ckpt OPN-18, OPN-40).
             var compared = open.CompareRetention ? wanted : wanted with { RetentionDuration = linked.Attributes.RetentionDuration };
             compared = compared with { IsLinuxHa = linked.Attributes.IsLinuxHa };
+            if (wanted.IsLinuxHa) // A.01.01 has no such flag.
+                compared = compared with { Flags = compared.Flags | (linked.Attributes.Flags & CreationFlags.Collocated) };
             return compared == linked.Attributes
                 ? state.DecideJoin(linked, open.Opener)
                 : new Refuse(AisStatus.Exist, $"{open.Name} was created with {linked.Attributes.Differences(compared)}");
