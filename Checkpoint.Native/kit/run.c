@@ -300,7 +300,8 @@ static bool has_service(const struct kit_run *run, const sigset_t *signals) {
 }
 
 int kit_run_cases(const struct kit_run *run) {
-    struct plan plan = {.run = run, .cases = kit_sorted_cases()};
+    static struct plan plan; /* Its results live as long as the process. */
+    plan = (struct plan){.run = run, .cases = kit_sorted_cases()};
     for (size_t i = 0; plan.cases[i] != NULL; i++)
         if ((plan.cases[i]->flags & (KIT_A01 | KIT_CLM)) == kit_interface() && kit_filter_takes(run->filters, plan.cases[i]->id))
             plan.cases[plan.count++] = plan.cases[i];
