@@ -25,7 +25,7 @@ internal static class RowText
         .Where(property => property.CanWrite)
         .OrderBy(property => property.Name, StringComparer.Ordinal)
         .Select(property => (property.Name, Text: Of(property.GetValue(value))))
-        .Where(field => field.Text.Length > 0)
+        .Where(field => field.Text.Length > 0 && field is not ("IsLinuxHa", "False")) // Added later, and unset.
         .Select(field => field.Name == "Value" ? field.Text : $"{field.Name}={field.Text}");
 
     private static string List(IEnumerable<string> items, string open, string close) => string.Join(' ', items) is { Length: > 0 } text ? open + text + close : "";
