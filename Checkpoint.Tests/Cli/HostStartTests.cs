@@ -9,7 +9,7 @@ public sealed class HostStartTests : IDisposable
     public void Dispose() => _root.Delete(recursive: true);
 
     [Theory(DisplayName = "What is advised when no host answers is what can be done on this machine")]
-    [InlineData("run", "", "", "start it: this machine has no systemd, and docs/OPERATIONS.md (\"Install\") has the command; or name ")]
+    [InlineData("run", "", "", "start it: this machine has no systemd, and docs/INSTALL.md (\"Without systemd\") has the command; or name ")]
     [InlineData("run/systemd/system", "bash", "", "start it: 'systemctl start checkpointd'; or name ")]
     [InlineData("run/systemd/system", "pacemakerd", "", "start it: Pacemaker does it ")]
     [InlineData("run/systemd/system", "bash", "/srv/checkout", "start it: './run.sh --keep' starts three in this checkout; or name ")]

@@ -5,7 +5,7 @@ using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Packaging;
 
-/// <summary>The configurations in packaging/container, as their hosts read them. docs/CONTAINERS.md says what of the rest was tried.</summary>
+/// <summary>The configurations in packaging/container, as their hosts read them. docs/INSTALL.md says what of the rest was tried.</summary>
 public sealed partial class ContainerTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("ckpt-");

@@ -6,7 +6,7 @@ namespace Checkpoint.Tests.Packaging;
 public sealed class ContainerfileTests
 {
     [Theory(DisplayName = "The image begins with nothing but a root of our own, and whoever builds it makes that root first")]
-    [InlineData("docs/CONTAINERS.md")]
+    [InlineData("docs/INSTALL.md")]
     [InlineData("tools/Checkpoint.Trials/kubernetes/images.sh")]
     public void From_scratch(string builder)
     {

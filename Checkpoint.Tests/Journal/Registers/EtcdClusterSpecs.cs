@@ -48,7 +48,7 @@ public sealed class EtcdClusterSpecs : IAsyncLifetime
         Assert.Contains("checkpoints 3,", await cluster.StatusAsync(2, CliExit.Ok), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "From PostgreSQL to etcd as docs/JOURNAL.md says: the content comes along and fencing numbers rise; then a restart restores the journal")]
+    [Fact(DisplayName = "From PostgreSQL to etcd as docs/DURABILITY.md says: the content comes along and fencing numbers rise; then a restart restores the journal")]
     public async Task From_postgresql()
     {
         var server = new PostgreSqlServer();

@@ -24,7 +24,7 @@ public sealed class HostStart(Func<string, string?> environment, string root = "
             return "'checkpoint serve'";
         return Directory.Exists(Path.Combine(root, "run/systemd/system"))
             ? "'systemctl start checkpointd'"
-            : "this machine has no systemd, and docs/OPERATIONS.md (\"Install\") has the command";
+            : "this machine has no systemd, and docs/INSTALL.md (\"Without systemd\") has the command";
     }
 
     private string? ProcessCalled(string name) => Directory.EnumerateDirectories(Path.Combine(root, "proc"))
