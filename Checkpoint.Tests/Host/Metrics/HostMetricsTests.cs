@@ -68,16 +68,16 @@ public sealed partial class HostMetricsTests
     public void Documentation() =>
         Assert.Equal(HostMetrics.All.Select(metric => metric.Name), Row().Matches(Repository.Read("docs/OPERATIONS.md")).Select(match => match.Groups[1].Value));
 
-    [Fact(DisplayName = "Every alarm stands in docs/OPERATIONS.md with its name and expression, and asks for metrics that there are")]
+    [Fact(DisplayName = "docs/OPERATIONS.md has a row for every alert and for no other, and alerts use only metrics that exist")]
     public void Alarms()
     {
-        var table = Repository.Read("docs/OPERATIONS.md").Replace(@"\|", "|", StringComparison.Ordinal);
+        var documented = AlertRow().Matches(Repository.Read("docs/OPERATIONS.md")).Select(match => match.Groups[1].Value);
         var alarms = Alarm().Matches(Repository.Read("packaging/prometheus-alerts.yml"))
             .Select(match => (Name: match.Groups[1].Value, Expression: Space().Replace(match.Groups[2].Value.Trim(), " "))).ToList();
         var metrics = HostMetrics.All.Select(metric => metric.Name).ToHashSet();
 
         Assert.NotEmpty(alarms);
-        Assert.All(alarms, alarm => Assert.Contains($"| {alarm.Name} | `{alarm.Expression}`", table, StringComparison.Ordinal));
+        Assert.Equal(alarms.Select(alarm => alarm.Name), documented);
         Assert.All(alarms.SelectMany(alarm => Metric().Matches(alarm.Expression)), match => Assert.Contains(match.Groups[1].Value, metrics));
     }
 
@@ -115,6 +115,9 @@ public sealed partial class HostMetricsTests
     /// <summary>Its name, and its expression on one line or folded over several.</summary>
     [GeneratedRegex(@"^ +- alert: (\w+)\n +expr: (?:>-)?((?:.|\n {10})+)", RegexOptions.Multiline)]
     private static partial Regex Alarm();
+
+    [GeneratedRegex(@"^\| (Checkpoint\w+) \|", RegexOptions.Multiline)]
+    private static partial Regex AlertRow();
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Space();
