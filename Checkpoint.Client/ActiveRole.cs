@@ -79,12 +79,12 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
         while (true)
         {
             var (claim, connectionChanged) = await ClaimAsync(checkpoint, cancel).ConfigureAwait(false);
-            if (claim.Standing == Standing.Others)
+            if (claim.Ownership == Ownership.Others)
             {
                 StandsBy?.Invoke();
                 await UntilTouchedAsync(changes, cancel).ConfigureAwait(false);
             }
-            else if (claim.Standing == Standing.Own)
+            else if (claim.Ownership == Ownership.Own)
             {
                 var lease = new LeaderLease(Calls, new SessionProtocol.FindOwner(checkpoint.Id, section), claim, connectionChanged);
                 if (await WorkAsync(lease, claim.Fencing, cancel).ConfigureAwait(false) is { } done)
@@ -105,7 +105,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
             CallDoor.OkOrThrow(created);
         var (connectionChanged, askedAt) = (Calls.Connection.NextChange, Calls.Clock.GetTimestamp());
         var claim = Claim.Of(await Calls.TryCallAsync(new SessionProtocol.FindOwner(checkpoint.Id, section), cancel).ConfigureAwait(false), askedAt);
-        return claim.Standing == Standing.Unknown ? throw new CheckpointException(AisStatus.TryAgain, "the leader is not known yet") : (claim, connectionChanged);
+        return claim.Ownership == Ownership.Unknown ? throw new CheckpointException(AisStatus.TryAgain, "the leader is not known yet") : (claim, connectionChanged);
     }
 
     /// <returns>The work when it has ended; null when this program was not the active one any more by then.</returns>

@@ -8,8 +8,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Checkpoints;
 
 /// <summary>
-/// Akka.Cluster.Sharding with one shard for each run of a host. The view says on which host a name is at home, and so in which shard its entity runs.
-/// A region keeps its shard while the coordinator is away, so only a host that joins needs the coordinator.
+/// Akka.Cluster.Sharding with one shard per host. The view assigns each name to a host, and so to a shard. A region keeps its shard while
+/// the coordinator is unavailable, so only a joining host needs the coordinator.
 /// </summary>
 internal static class HostShard
 {
@@ -19,14 +19,15 @@ internal static class HostShard
     /// <summary>No checkpoint has this entity id.</summary>
     private const string GreeterId = "greeter";
 
-    /// <param name="entity">What an entity is started with, by its id.</param>
+    /// <param name="entity">Makes the props of an entity from its id.</param>
     /// <param name="started">Called once, when this host's shard runs.</param>
     /// <returns>This host's shard region. It takes a <see cref="ShardingEnvelope"/>.</returns>
     public static IActorRef Start(ActorSystem system, HostId self, Func<string, Props> entity, Action started)
     {
         var (sharding, cluster) = (ClusterSharding.Get(system), Cluster.Get(system));
 
-        // An entity whose history cannot be read would fail without end. The next command starts it again, and is answered.
+        // An entity that cannot read its history would restart forever. Stop it instead: the next command starts it again and gets an
+        // answer.
         var settings = ClusterShardingSettings.Create(system).WithSupervisorStrategy(new OneForOneStrategy(_ => Directive.Stop));
         var region = sharding.Start(
             TypeName,
@@ -44,7 +45,9 @@ internal static class HostShard
 
     private static string IdOf(HostId host) => host.ToString();
 
-    /// <summary>Commands reach their home before they enter Sharding, so a region is only ever asked for the shard of its own host.</summary>
+    /// <summary>
+    /// A command is routed to its entity's host before it enters Sharding, so a region is only asked for its own host's shard.
+    /// </summary>
     private sealed class OwnShard(string shardId) : IMessageExtractor
     {
         public string? EntityId(object message) => null; // Sharding opens its own envelope.
@@ -56,7 +59,9 @@ internal static class HostShard
         public string ShardId(string entityId, object? messageHint = null) => shardId;
     }
 
-    /// <summary>Puts each shard on the run that it is named after, and never moves it. The shard of a run that is gone is put nowhere.</summary>
+    /// <summary>
+    /// Allocates each shard on the host that it is named after, and never moves it. The shard of a dead host is not allocated.
+    /// </summary>
     private sealed class AtItsHost(Cluster cluster) : IShardAllocationStrategy
     {
         public Task<IActorRef> AllocateShard(IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations)
@@ -72,7 +77,7 @@ internal static class HostShard
             Task.FromResult<IImmutableSet<string>>(ImmutableHashSet<string>.Empty);
     }
 
-    /// <summary>The first entity of the shard. A shard is allocated only for a message.</summary>
+    /// <summary>A dummy entity that forces the allocation of the shard: Sharding allocates one only when a message needs it.</summary>
     private sealed class Greeter(Action started) : UntypedActor
     {
         protected override void OnReceive(object message)

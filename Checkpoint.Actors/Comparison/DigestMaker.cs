@@ -6,8 +6,8 @@ using Checkpoint.Actors.Views;
 namespace Checkpoint.Actors.Comparison;
 
 /// <summary>
-/// <c>/user/checkpoint/digests</c>: hashes this host's content for a comparison, one checkpoint at a time and away from the agent's thread, and sends the digest to the
-/// same actor of the host that asked. There it is published for the <see cref="ReplicaComparison"/> that waits for it.
+/// <c>/user/checkpoint/digests</c>: hashes this host's content for a comparison, one checkpoint at a time and off the agent's thread. It
+/// sends the digest to the same actor on the requesting host, which publishes it for the waiting <see cref="ReplicaComparison"/>.
 /// </summary>
 internal sealed class DigestMaker : ReceiveActor
 {

@@ -7,8 +7,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Comparison;
 
 /// <summary>
-/// One comparison of a checkpoint's replicas. It is an update in the checkpoint's order, so every host hashes the same state while writes go on.
-/// The actor ends with the last digest, or at the deadline.
+/// One comparison of a checkpoint's replicas. The request is an entry of the checkpoint's log, so every host hashes the same state while
+/// writes continue. The actor stops at the last digest, or at the deadline.
 /// </summary>
 internal sealed class ReplicaComparison : ReceiveActor, IWithTimers
 {
@@ -53,7 +53,7 @@ internal sealed class ReplicaComparison : ReceiveActor, IWithTimers
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    /// <summary>A request that was sent twice is ordered twice. Only digests of the same update are compared.</summary>
+    /// <summary>A retried request appears twice in the log. Only digests of the same log entry are compared.</summary>
     private void OnDigest(ReplicaDigest digest)
     {
         if (digest.Number != _number)

@@ -5,9 +5,9 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Comparison;
 
-/// <summary>What one host had of a checkpoint when it applied a <see cref="LogBody.Compare"/>.</summary>
-/// <param name="Number">The asker's number of the comparison.</param>
-/// <param name="FullHosts">The hosts from which such a digest will come.</param>
+/// <summary>The digest of one host's replica at the moment it applied a <see cref="LogBody.Compare"/>.</summary>
+/// <param name="Number">Identifies the comparison on the requesting host.</param>
+/// <param name="FullHosts">The hosts that will send a digest.</param>
 public sealed record ReplicaDigest(ulong Number, long Sequence, HostId Host, IReadOnlyList<HostId> FullHosts, SessionProtocol.ComparedReplica Replica)
 {
     public const string Manifest = "rd";
@@ -22,7 +22,7 @@ public sealed record ReplicaDigest(ulong Number, long Sequence, HostId Host, IRe
         content.FullHosts,
         content.Content is { } table ? new(nodeName, table.SectionCount, table.BytesUsed, Hash(table)) : new(nodeName, 0, 0, null));
 
-    /// <exception cref="WireFormatException">The bytes are something else.</exception>
+    /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static ReplicaDigest Read(ReadOnlyMemory<byte> bytes)
     {
         var from = new WireReader(bytes);
@@ -48,7 +48,7 @@ public sealed record ReplicaDigest(ulong Number, long Sequence, HostId Host, IRe
         return to.ToArray();
     }
 
-    /// <summary>Part by part: all hosts have the same parts.</summary>
+    /// <summary>Hashes part by part, since all hosts have the same parts.</summary>
     private static string Hash(TableSnapshot table)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

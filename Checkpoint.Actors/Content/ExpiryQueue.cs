@@ -1,4 +1,4 @@
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;

@@ -1,4 +1,4 @@
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
@@ -22,13 +22,13 @@ internal sealed class MissedChanges(SectionTable table, long after)
     /// <summary>When it is done; null when there are too many.</summary>
     public IReadOnlyList<MissedChange>? Found => _found.Count <= CountMax ? _found : null;
 
-    public long Work => ContentWork.Of(table.Store.Count / LooksPerElement, 0);
+    public long Work => ContentWork.Of(table.Records.Count / LooksPerElement, 0);
 
     /// <summary>About so much work (<see cref="ContentWork"/>); the table must not change between two steps.</summary>
     /// <returns>True when it is done.</returns>
     public bool Step(long work)
     {
-        for (var parts = table.Store.Parts; _part < parts.Count; _part++)
+        for (var parts = table.Records.Parts; _part < parts.Count; _part++)
         {
             if (work <= 0)
                 return false;

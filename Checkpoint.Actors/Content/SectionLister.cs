@@ -1,4 +1,4 @@
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
@@ -18,7 +18,7 @@ internal sealed class SectionLister(SectionTable table, SectionsChosen chosen, l
 
     public PackedIds Ids => _ids ??= chosen == SectionsChosen.Any ? new(CountMax, (int)IdBytesMax) : [];
 
-    public long Work => ContentWork.Of(table.Store.Count / ListsPerElement, 0);
+    public long Work => ContentWork.Of(table.Records.Count / ListsPerElement, 0);
 
     /// <value>Bytes that the list has if all sections match.</value>
     public long BytesMax => PackedIds.BytesOf(CountMax, IdBytesMax);
@@ -31,7 +31,7 @@ internal sealed class SectionLister(SectionTable table, SectionsChosen chosen, l
 
     public bool Step(long work)
     {
-        for (var parts = table.Store.Parts; work > 0 && _part < parts.Count; _part++)
+        for (var parts = table.Records.Parts; work > 0 && _part < parts.Count; _part++)
         {
             List(parts[_part]);
             work -= (parts[_part].Count + 1) * (ContentWork.PerElement / ListsPerElement);

@@ -1,4 +1,4 @@
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
@@ -26,7 +26,7 @@ public sealed class SectionTable
             Put(SectionId.Default, null, new(0, AisTime.End, false, creationTime, 0, null), null);
     }
 
-    private SectionTable(CreationAttributes attributes, ContentMemory memory) => (Attributes, Store) = (attributes, new(memory));
+    private SectionTable(CreationAttributes attributes, ContentMemory memory) => (Attributes, Records) = (attributes, new(memory));
 
     public CreationAttributes Attributes { get; }
 
@@ -46,14 +46,14 @@ public sealed class SectionTable
     internal long DeletionsBytes => _deletions?.Bytes ?? 0;
 
     /// <value>The update applied last.</value>
-    public long Sequence => Store.Sequence;
+    public long Sequence => Records.Sequence;
 
     public int CorruptCount { get; private set; }
 
     /// <value>Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> when nothing expires.</value>
     public long NextExpiration => _expiry?.Next ?? AisTime.End;
 
-    internal RecordStore Store { get; }
+    internal RecordHashTable Records { get; }
 
     internal EphemeralSections Ephemeral => _ephemeral ?? EphemeralSections.None;
 
@@ -75,7 +75,7 @@ public sealed class SectionTable
     }
 
     /// <param name="id">The bytes of an id.</param>
-    public Section Find(ReadOnlySpan<byte> id) => new(Store, new(id));
+    public Section Find(ReadOnlySpan<byte> id) => new(Records, new(id));
 
     /// <summary>
     /// May <paramref name="op"/> be ordered after everything in <paramref name="pending"/>? The result is Ok, or the exact refusal with
@@ -161,7 +161,7 @@ public sealed class SectionTable
     {
         if (sequence <= Sequence)
             throw new BrokenOrderException($"Update {sequence} comes after update {Sequence}.");
-        Store.Sequence = sequence;
+        Records.Sequence = sequence;
     }
 
     /// <summary>A restored table goes on from a later sequence. It cannot tell what changed before that.</summary>
@@ -175,18 +175,18 @@ public sealed class SectionTable
     public IReadOnlyList<SectionId> DueAt(long wallTime, int max) => _expiry?.DueAt(wallTime, max) ?? [];
 
     /// <summary>A consistent state, to be read while updates go on. Not during an update in slices.</summary>
-    public TableSnapshot Snapshot() => new(this, [.. Store.Parts.Select(part => part.Snapshot())]);
+    public TableSnapshot Snapshot() => new(this, [.. Records.Parts.Select(part => part.Snapshot())]);
 
     /// <summary>Gives its memory back; the table is not used afterwards.</summary>
     public void Release()
     {
-        Store.Release();
+        Records.Release();
         _expiry = null;
     }
 
     /// <summary>Without sections, not even a default one.</summary>
     internal static SectionTable Empty(CreationAttributes attributes, long sequence, ContentMemory memory) =>
-        new(attributes, memory) { Store = { Sequence = sequence }, _filledAt = sequence };
+        new(attributes, memory) { Records = { Sequence = sequence }, _filledAt = sequence };
 
     internal void RememberDeletion(SectionChange deletion) => (_deletions ??= new()).Add(Sequence, deletion);
 
@@ -200,11 +200,11 @@ public sealed class SectionTable
             var header = SectionHeader.Encode(section, stackalloc byte[SectionHeader.LengthBytes]);
             var behind = SectionHeader.BytesBehind(section.Size);
             var (at, data) = behind > 0 && written is not null ? ((int)written.Offset, written.Data) : default;
-            Store.Write(key, header.Length + behind, header, header.Length + at, data.Span);
+            Records.Write(key, header.Length + behind, header, header.Length + at, data.Span);
         }
         else
-            Store.Remove(key);
-        Account(key.Id, Store.PartOf(key), before, after);
+            Records.Remove(key);
+        Account(key.Id, Records.PartOf(key), before, after);
     }
 
     /// <summary>A section grows beyond one page: the bytes behind its header become its first page.</summary>
@@ -220,10 +220,10 @@ public sealed class SectionTable
     internal void WritePage(SectionId id, int page, int start, ReadOnlySpan<byte> data, bool isWhole)
     {
         var key = new RecordKey(id.Bytes.Span).Of(page);
-        Store.Write(key, Math.Max(start + data.Length, isWhole ? 0 : Store.Find(key).Value.Length), default, start, data);
+        Records.Write(key, Math.Max(start + data.Length, isWhole ? 0 : Records.Find(key).Value.Length), default, start, data);
     }
 
-    internal void RemovePage(SectionId id, int page) => Store.Remove(new RecordKey(id.Bytes.Span).Of(page));
+    internal void RemovePage(SectionId id, int page) => Records.Remove(new RecordKey(id.Bytes.Span).Of(page));
 
     /// <summary>The sums and indexes follow a section whose header page in <paramref name="part"/> has changed.</summary>
     internal void Account(ReadOnlySpan<byte> id, TablePart part, SectionOutline? before, SectionOutline? after)
@@ -235,7 +235,7 @@ public sealed class SectionTable
         FootprintBytes += (after is { } now ? SectionPages.FootprintOf(id.Length, now.Size) : 0) - (before is { } old ? SectionPages.FootprintOf(id.Length, old.Size) : 0);
         CorruptCount += (after is { IsCorrupted: true } ? 1 : 0) - (before is { IsCorrupted: true } ? 1 : 0);
         if (after is { ExpirationTime: not AisTime.End } && _expiry is null)
-            Store.Reshaped = (_expiry = new()).LookThrough;
+            Records.Reshaped = (_expiry = new()).LookThrough;
         _expiry?.Move(part, before?.ExpirationTime ?? AisTime.End, after?.ExpirationTime ?? AisTime.End);
         if (added != 0 && (after ?? before)?.Owner is not null)
             (_ephemeral ??= new()).Move(new(id.ToArray()), before?.Owner, after?.Owner);

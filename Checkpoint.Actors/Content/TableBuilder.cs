@@ -1,4 +1,4 @@
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
@@ -69,7 +69,7 @@ public sealed class TableBuilder(CreationAttributes attributes, long sequence, C
         var number = NextPart();
         if (number >= _parts || stamp < 0 || stamp > sequence || records < 0 || bytes is < 0 or > ContentLimits.PartSizeMaxBytes || records > bytes / PageRecord.OverheadBytes)
             throw new WireFormatException($"part {number} of {_parts} with {records} pages of {bytes} bytes, as of update {stamp}");
-        (_part, _records, _bytes) = (_table.Store.Restore(number, stamp, records, bytes), records, bytes);
+        (_part, _records, _bytes) = (_table.Records.Restore(number, stamp, records, bytes), records, bytes);
     }
 
     private void TakePage(ReadOnlySpan<byte> id, int page, ReadOnlySpan<byte> value)
@@ -78,7 +78,7 @@ public sealed class TableBuilder(CreationAttributes attributes, long sequence, C
         if (page < PageRecord.Header || page >= SectionPages.CountOf(ContentLimits.SectionSizeMaxBytes) || value.Length > (isHeader ? ushort.MaxValue : ContentLimits.PageSizeBytes))
             throw new WireFormatException($"page {page} of {value.Length} bytes");
         var key = new RecordKey(id).Of(page);
-        if (_part is null || _part.Count == _records || RecordStore.NumberOf(key.Hash, _parts) != _part.Number || _part.Find(key).Exists)
+        if (_part is null || _part.Count == _records || RecordHashTable.NumberOf(key.Hash, _parts) != _part.Number || _part.Find(key).Exists)
             throw new WireFormatException($"page {page} of section {new SectionId(id.ToArray())} is in the wrong part, or there twice");
         var outline = isHeader ? SectionHeader.Check(value) : default(SectionOutline?);
         value.CopyTo(_part.Edit(key, value.Length, isKept: false));

@@ -22,7 +22,7 @@ public sealed class HostCounters
     /// <summary>Bytes of native memory that hold content.</summary>
     public Func<long> ContentBytes { get; init; } = () => 0;
 
-    public CollectorPauses Pauses { get; init; } = new(() => TimeSpan.Zero);
+    public GcPauses Pauses { get; init; } = new(() => TimeSpan.Zero);
 
     /// <summary>Programs that have a session here.</summary>
     public int Clients

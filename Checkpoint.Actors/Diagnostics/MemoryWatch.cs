@@ -16,7 +16,7 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
     private const int ExhaustedPercent = 85;
     private const int NearlyOverPercent = 90;
 
-    private readonly FreedContent _freed = new(static () => ThreadPool.UnsafeQueueUserWorkItem(static _ => NativeHeap.GiveBack(), null));
+    private readonly HeapTrimmer _freed = new(static () => ThreadPool.UnsafeQueueUserWorkItem(static _ => NativeHeap.GiveBack(), null));
     private long _lookAt = long.MinValue;
     private long _collectAt = long.MinValue;
     private volatile bool _isExhausted;
@@ -31,7 +31,7 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
     /// <summary>Bytes of native memory that hold content.</summary>
     public Func<long> ContentBytes { get; private init; } = () => 0;
 
-    public CollectorPauses Pauses { get; } = new(GC.GetTotalPauseDuration);
+    public GcPauses Pauses { get; } = new(GC.GetTotalPauseDuration);
 
     /// <summary>No section may be made or become longer.</summary>
     public bool IsExhausted => _isExhausted;
@@ -42,11 +42,11 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
     /// <param name="now">Monotonic nanoseconds.</param>
     public void Tick(long now)
     {
-        Pauses.Look();
+        Pauses.Sample();
         if (now < _lookAt)
             return;
         _lookAt = now + LookInterval;
-        _freed.Look(ContentBytes());
+        _freed.Sample(ContentBytes());
         var (heap, max) = look();
         _isExhausted = IsAbove(heap, max, _isExhausted ? RoomPercent : ExhaustedPercent);
         _isNearlyOver = IsAbove(heap, max, _isNearlyOver ? ExhaustedPercent : NearlyOverPercent);

@@ -6,12 +6,12 @@ using static Checkpoint.Actors.Existence.CheckpointEvents;
 namespace Checkpoint.Actors.Existence;
 
 /// <summary>
-/// An entity that nobody asks leaves an <see cref="EntityNote"/> with the replicas and stops. The next run takes its openers from the note instead of a roll call.
-/// An incarnation without a note has a running entity, or the waker starts one.
+/// An idle entity stores an <see cref="EntityNote"/> in the replicas and stops. When it starts again it reads its openers from the note
+/// instead of asking all hosts. An incarnation without a note has a running entity, or the waker starts one.
 /// </summary>
 internal sealed partial class EntityMachine
 {
-    /// <summary>Nanoseconds. The journal and the note may disagree by so much on the end of a retention before the note counts.</summary>
+    /// <summary>Nanoseconds. If journal and note disagree by more than this on the end of a retention, the note wins.</summary>
     private const long RetentionTolerance = AisTime.NanosecondsPerSecond;
 
     private long _usedAt = long.MinValue;
@@ -19,23 +19,25 @@ internal sealed partial class EntityMachine
     /// <summary>The term under which this run removed the notes; 0 if it has only created.</summary>
     private long _claim;
 
-    /// <summary>The term of the run before this one.</summary>
+    /// <summary>The term of this entity's previous run.</summary>
     private long _formerTerm;
 
-    /// <summary>An open was answered since the last roll call. Its client may have given up, and would never close it.</summary>
+    /// <summary>
+    /// An open was answered since the hosts last reported their openers. Its client may have timed out, and would then never close it.
+    /// </summary>
     private bool _hasUnconfirmedOpeners;
     private bool _isPassivated;
 
     /// <summary>Lost openers are not closed before this time.</summary>
     private long _lostKeptUntil = long.MinValue;
 
-    /// <summary>Nothing is left to do but to wait for a command or for the end of a retention.</summary>
+    /// <summary>The entity only waits for a command or for the end of a retention.</summary>
     private bool IsAtRest =>
         _errands.IsEmpty && !_commands.AnyWaits && _inFlight.Count == 0 && _awaitedSince.Count == 0 && _answers.Count == 0 && _rollCall is null or { IsComplete: true }
         && !State.IsAbsent && State.OpenerCount <= (_options.IsResident ? 0 : EntityNote.OpenersMax)
         && !_lostAt.Keys.Any(host => State.Lives.Values.Any(life => life.HasOpenerOn(host)));
 
-    /// <summary>Not shortly before the end of a retention: the entity would have to start again at once.</summary>
+    /// <summary>An entity is not passivated shortly before a retention ends, since it would have to start again at once.</summary>
     private long PassivationTime =>
         IsAtRest && After(_options.PassivateAfter, _usedAt) is var at && State.NextRetentionEnd > After(_options.PassivateAfter, at)
             ? Math.Max(at, _heldBackUntil)
@@ -60,7 +62,7 @@ internal sealed partial class EntityMachine
         if (!IsAtRest || Phase != EntityPhase.Ready)
             yield break;
 
-        // A note may take effect whatever the answer is, so this run decides nothing more.
+        // A note may take effect even if its request fails, so this run must not change any state after this point.
         var isNoted = true;
         foreach (var life in State.Lives.Values)
         {
@@ -76,7 +78,9 @@ internal sealed partial class EntityMachine
         Remaining.Of(life.Openers.IsEmpty ? life.RetentionEnd : AisTime.End, _now),
         [.. life.Openers.Values.Select(opener => new NotedOpener(opener.Host, opener.Session, opener.Handle, opener.Flags))]);
 
-    /// <summary>Removes the notes, before this run answers anybody. From then on the primary refuses the late note of an earlier run.</summary>
+    /// <summary>
+    /// Removes the notes before this run answers any command. From then on the primary rejects a delayed note of an earlier run.
+    /// </summary>
     private IEnumerable<Wait?> Claim()
     {
         _claim = State.Term;
@@ -112,12 +116,15 @@ internal sealed partial class EntityMachine
             }
         }
 
-        // The grace may be over by now. A client's command goes first, since it may be the opener that comes back. A ping goes last, which paces the waker.
+        // The grace period may be over by now. A waiting client command runs first, since it may be a lost opener that reattaches. A ping
+        // runs last, which paces the waker.
         if (_commands.AnyClientWaits)
             _lostKeptUntil = After(_options.RetryInterval);
     }
 
-    /// <summary>The replicas have counted the retention by monotonic clocks. The journal's time may be that of a host whose clock nobody remembers.</summary>
+    /// <summary>
+    /// The replicas measured the retention with monotonic clocks. The journal's time may come from a host whose clock offset is unknown.
+    /// </summary>
     private List<IEvent> RetentionsBy(Dictionary<IncarnationId, ReplicaAgentProtocol.HeldNote> notes) => [.. State.Lives.Values
         .Where(life => life is { Unlinked: false, RetentionEnd: not AisTime.End } && notes[life.Id].WakeAt is not AisTime.End and var end
             && Math.Abs(Saturating.Subtract(end, life.RetentionEnd)) > RetentionTolerance)

@@ -35,7 +35,7 @@ internal sealed partial class EntityMachine
     private readonly RefusedUnlinks _refused;
     private readonly CommandQueue _commands;
     private readonly AgentErrands _errands = new();
-    private readonly RowMemory _memory = new();
+    private readonly RowHistory _memory = new();
     private List<EntityEffect> _effects = [];
     private IEnumerator<Wait?>? _work;
     private Wait? _wait;
@@ -139,7 +139,7 @@ internal sealed partial class EntityMachine
     /// <summary>
     /// Rows are deleted from the first one on, so what is left has no gap. A row before a gap is of a writer that was late by several rows: its number was free
     /// again. No run has ever acted on it. Or the journal has lost the rows of the gap: then the state begins at the next row that needs none before it, and the
-    /// replicas tell the rest (<see cref="RowMemory"/>).
+    /// replicas tell the rest (<see cref="RowHistory"/>).
     /// </summary>
     private void Recover(EntityInput.Recovered recovered)
     {

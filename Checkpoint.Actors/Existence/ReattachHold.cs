@@ -3,15 +3,15 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Existence;
 
 /// <summary>
-/// A program with thousands of handles needs longer than the grace to attach them all again. While one host sees such a series, it closes no lost opener: the
-/// grace counts from the last attach. Thread-safe; times are monotonic.
+/// Extends the grace period while a program reattaches many handles, which can take longer than the period itself. During such a series the
+/// host closes no lost opener: the period counts from the last attach. Thread-safe; times are monotonic.
 /// </summary>
 internal sealed class ReattachHold(TimeSpan grace)
 {
-    /// <summary>Fewer attaches are over long before the grace.</summary>
+    /// <summary>A shorter series ends well within the grace period.</summary>
     internal const int SeriesMin = 32;
 
-    /// <summary>A series holds for at most so many times the grace, so that a client that reconnects all the time keeps nothing open for ever.</summary>
+    /// <summary>The longest extension, in grace periods. A client that keeps reconnecting must not keep checkpoints open forever.</summary>
     internal const int GracesMax = 120;
 
     private readonly Lock _gate = new();

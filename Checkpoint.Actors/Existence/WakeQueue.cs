@@ -11,7 +11,7 @@ internal sealed class WakeQueue(CheckpointEntityOptions options, ReattachHold ho
     private readonly Alarms _lost = new();
     private readonly long _grace = AisTime.FromTimeSpan(options.ReattachGrace);
 
-    /// <summary>When <see cref="Take"/> has a name; <see cref="AisTime.End"/> if none waits.</summary>
+    /// <summary>When <see cref="Take"/> will next return a name; <see cref="AisTime.End"/> if the queue is empty.</summary>
     public long NextDue => Math.Min(_plain.Next, _lost.Next);
 
     /// <summary>Later wake-ups are left to a later sweep.</summary>
@@ -25,7 +25,9 @@ internal sealed class WakeQueue(CheckpointEntityOptions options, ReattachHold ho
             _plain.Add(wakeUp.Name, wakeUp.At);
     }
 
-    /// <summary>While a program attaches many handles again, most lost openers are about to be replaced. A later sweep finds the others.</summary>
+    /// <summary>
+    /// While a program reattaches many handles, most lost openers are about to be replaced. A later sweep finds the others.
+    /// </summary>
     public CheckpointName? Take(long now)
     {
         if (now < hold.Until)
@@ -33,7 +35,7 @@ internal sealed class WakeQueue(CheckpointEntityOptions options, ReattachHold ho
         return _plain.Take(now) ?? _lost.Take(now);
     }
 
-    /// <summary>The earliest time of each name.</summary>
+    /// <summary>The earliest wake-up time of each name.</summary>
     private sealed class Alarms
     {
         private readonly Dictionary<CheckpointName, long> _times = [];

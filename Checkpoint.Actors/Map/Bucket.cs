@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Akka.DistributedData;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Map;
@@ -91,8 +91,8 @@ public sealed class BucketKey(string id) : Key<Bucket>(id)
 {
     public const string Prefix = "checkpoint-bucket-";
 
-    /// <summary>An update of this empty bucket ends a cut: the store commits what it has been given before.</summary>
-    public static readonly BucketKey Cut = new($"{Prefix}cut");
+    /// <summary>An update of this empty bucket ends a write batch: the store commits what it has been given before.</summary>
+    public static readonly BucketKey EndOfBatch = new($"{Prefix}cut");
 
     public static BucketKey Of(BucketPool pool, int bucket) => new($"{Prefix}{pool.Count}-{bucket}");
 }

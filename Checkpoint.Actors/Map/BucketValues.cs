@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace Checkpoint.Actors.Map;
 
-/// <summary>A value for each bucket that an incarnation has a part in. A small one has a single bucket, and a dictionary would cost it 190 bytes.</summary>
+/// <summary>
+/// One value per bucket that holds a part of an incarnation. A small incarnation has a single bucket, for which a dictionary would cost 190
+/// bytes.
+/// </summary>
 internal struct BucketValues<T>
     where T : struct
 {

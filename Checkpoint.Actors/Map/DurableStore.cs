@@ -2,22 +2,24 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.DistributedData;
 using Akka.DistributedData.Durable;
-using Checkpoint.Actors.Saving;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
+using Checkpoint.Actors.Store;
+using StoreBucket = Akka.DistributedData.Durable.Store;
 
 namespace Checkpoint.Actors.Map;
 
 /// <summary>
-/// DistributedData's durable store on a host that has a <see cref="ContentStore"/>. A transaction for each bucket would tear vectors, so it gathers buckets,
-/// and commits their parts together when the key of a cut comes.
+/// DistributedData's durable store on a host that has a <see cref="ContentStore"/>. One transaction per bucket would break the atomicity of
+/// vector writes. So it buffers the buckets, and commits their parts together when the end-of-batch key arrives.
 /// <code>
-///   Replicator --bucket--> gathered, confirmed at once      Replicator --cut key--> the cut's parts --> writer's thread --commit--> CutEnded
+///   Replicator --bucket--------> buffered, confirmed at once
+///   Replicator --end of batch--> the batch's parts --> writer's thread --commit--> SaveResult
 /// </code>
-/// It loads nothing into the map. A restore takes each checkpoint from one host's store, which a view decides; the map then follows the restored table.
+/// It loads nothing into the map. The view chooses the store from which each checkpoint is restored, and the map follows that table.
 /// </summary>
 public sealed class DurableStore : ReceiveActor
 {
-    /// <summary>What a host with a store adds to its configuration.</summary>
+    /// <summary>The configuration that a host with a store adds.</summary>
     public static readonly string Settings = $$"""
         akka.cluster.distributed-data.durable {
           keys = ["{{BucketKey.Prefix}}*"]
@@ -25,7 +27,7 @@ public sealed class DurableStore : ReceiveActor
         }
         """;
 
-    private readonly Dictionary<string, Bucket> _gathered = [];
+    private readonly Dictionary<string, Bucket> _buffered = [];
     private readonly IActorRef _writer = Context.ActorOf(Props.Create(() => new Writer()).WithDispatcher("checkpoint-store-dispatcher"), "writer");
 
     /// <param name="config">Akka gives it to every durable store.</param>
@@ -33,64 +35,66 @@ public sealed class DurableStore : ReceiveActor
     {
         ArgumentNullException.ThrowIfNull(config);
         Receive<LoadAll>(_ => Sender.Tell(LoadAllCompleted.Instance));
-        Receive<Store>(OnStore);
+        Receive<StoreBucket>(OnStore);
     }
 
-    private void OnStore(Store store)
+    private void OnStore(StoreBucket store)
     {
         if (store.Reply is not { SuccessMessage: UpdateSuccess update } reply)
-            return; // Gossip changes no part of this host's.
-        if (update.Request is CutRequest request)
+            return; // Gossip never changes this host's own parts.
+        if (update.Request is SaveRequest request)
         {
-            _writer.Tell(new Commit(request.Cut with { Copies = [.. request.Cut.Copies.Select(copy => AsGathered(copy, request.Pool))] }), reply.ReplyTo);
-            _gathered.Clear();
+            _writer.Tell(new Commit(request.Batch with { Checkpoints = [.. request.Batch.Checkpoints.Select(delta => WithBufferedParts(delta, request.Pool))] }), reply.ReplyTo);
+            _buffered.Clear();
             return;
         }
 
-        _gathered[store.Key] = (Bucket)store.Data.Data;
+        _buffered[store.Key] = (Bucket)store.Data.Data;
         reply.ReplyTo.Tell(update);
     }
 
-    /// <returns>The copy with the parts that the map has; with none, and a count of 0, if the map lacks one.</returns>
-    private CopyChange AsGathered(CopyChange copy, BucketPool pool)
+    /// <returns>The delta with the map's parts. If the map lacks one, it has no parts and a part count of 0.</returns>
+    private CheckpointDelta WithBufferedParts(CheckpointDelta delta, BucketPool pool)
     {
-        var incarnation = copy.State.Incarnation;
+        var incarnation = delta.State.Incarnation;
         List<PartSnapshot> parts = [];
-        foreach (var wanted in copy.Parts)
+        foreach (var wanted in delta.Parts)
         {
-            var bucket = _gathered.GetValueOrDefault(BucketKey.Of(pool, pool.BucketOf(incarnation, wanted.Number)).Id);
+            var bucket = _buffered.GetValueOrDefault(BucketKey.Of(pool, pool.BucketOf(incarnation, wanted.Number)).Id);
             if (bucket?.Parts.GetValueOrDefault(incarnation)?.Own is not { } part || (part.Number, part.Stamp) != (wanted.Number, wanted.Stamp))
-                return copy with { PartCount = 0, Parts = [] };
+                return delta with { PartCount = 0, Parts = [] };
             parts.Add(part);
         }
 
-        return copy with { Parts = parts };
+        return delta with { Parts = parts };
     }
 
-    /// <summary>Goes with the update of <see cref="BucketKey.Cut"/>, which is answered by <see cref="SectionMapProtocol.CutEnded"/>.</summary>
-    internal sealed record CutRequest(StoreCut Cut, BucketPool Pool) : INoSerializationVerificationNeeded;
+    /// <summary>
+    /// Sent with the update of <see cref="BucketKey.EndOfBatch"/>. Answered by <see cref="SectionMapProtocol.SaveResult"/>.
+    /// </summary>
+    internal sealed record SaveRequest(WriteBatch Batch, BucketPool Pool) : INoSerializationVerificationNeeded;
 
-    private sealed record Commit(StoreCut Cut) : INoSerializationVerificationNeeded;
+    private sealed record Commit(WriteBatch Batch) : INoSerializationVerificationNeeded;
 
-    /// <summary>It waits for the disk, on a thread of its own.</summary>
+    /// <summary>Blocks on disk I/O, so it has its own thread.</summary>
     private sealed class Writer : ReceiveActor
     {
         public Writer() => Receive<Commit>(commit =>
         {
             var store = MapExtension.Get(Context.System).Store!;
-            Sender.Tell(new SectionMapProtocol.CutEnded(Failure(store, commit.Cut), store.Count, store.Bytes));
+            Sender.Tell(new SectionMapProtocol.SaveResult(Failure(store, commit.Batch), store.Count, store.Bytes));
         });
 
-        private static string? Failure(ContentStore store, StoreCut cut)
+        private static string? Failure(ContentStore store, WriteBatch batch)
         {
-            if (cut.Copies.FirstOrDefault(copy => copy.PartCount == 0) is { } lacking)
+            if (batch.Checkpoints.FirstOrDefault(delta => delta.PartCount == 0) is { } lacking)
                 return $"the section map lacks a part of {lacking.State.Name}";
             try
             {
-                store.Commit(cut);
+                store.Commit(batch);
                 return null;
             }
-            catch (Exception e) // Whatever it is, the host goes on from memory and reports it.
+            catch (Exception e) // After any error the host keeps serving from memory, and reports it.
             {
                 return e.Message.ReplaceLineEndings(" ");
             }

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Checkpoint.Actors.Saving;
+using Checkpoint.Actors.Store;
 
 namespace Checkpoint.Actors.Map;
 
@@ -12,7 +12,7 @@ public sealed class MapExtension : IExtension
 
     public HeldIncarnations Held { get; } = new();
 
-    /// <summary>For the <see cref="DurableStore"/>, which Akka makes too. Set before the first cut; null on a host without a store.</summary>
+    /// <summary>For the <see cref="DurableStore"/>, which Akka makes too. Set before the first write batch; null on a host without a store.</summary>
     public ContentStore? Store { get; set; }
 
     public static MapExtension Get(ActorSystem system) => system.WithExtension<MapExtension, Provider>();

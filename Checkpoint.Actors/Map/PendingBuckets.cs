@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Map;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.DistributedData;
 using Akka.Event;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Map;
@@ -14,7 +14,7 @@ namespace Checkpoint.Actors.Map;
 ///                                                  `------------ UpdateSuccess ---------'
 /// </code>
 /// WriteLocal, because every host's agent writes the same stable content to its own Replicator; gossip repairs what then still differs.
-/// Behind a slow Replicator it gathers, of each part the newest snapshot only. The buckets of a cut do not wait for the timer, and the cut's key follows them.
+/// Behind a slow Replicator it gathers, of each part the newest snapshot only. The buckets of a write batch do not wait for the timer, and the end-of-batch key follows them.
 /// </summary>
 public sealed class SectionMap : ReceiveActor
 {
@@ -27,12 +27,12 @@ public sealed class SectionMap : ReceiveActor
     private readonly HashSet<IncarnationId> _leftOut = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
-    /// <summary>The buckets of the cut that the Replicator has yet to get.</summary>
-    private readonly HashSet<int> _cutBuckets = [];
+    /// <summary>The buckets of the write batch that the Replicator has yet to get.</summary>
+    private readonly HashSet<int> _batchBuckets = [];
 
-    /// <summary>Drops that wait for the end of the cut, whose parts the store reads until then.</summary>
-    private readonly List<SectionMapProtocol.Dropped> _afterCut = [];
-    private (SectionMapProtocol.Cut Cut, IActorRef Asker, bool IsSent)? _cut;
+    /// <summary>Drops that wait for the end of the write batch, whose parts the store reads until then.</summary>
+    private readonly List<SectionMapProtocol.Dropped> _afterSave = [];
+    private (SectionMapProtocol.Save Save, IActorRef Asker, bool IsSent)? _save;
     private ITimer? _flushTimer;
 
     public SectionMap(IActorRef replicator, BucketPool pool, SectionMapOptions options, TimeProvider clock)
@@ -46,7 +46,7 @@ public sealed class SectionMap : ReceiveActor
         Receive<SectionMapProtocol.PartsChanged>(OnPartsChanged);
         Receive<SectionMapProtocol.Dropped>(OnDropped);
         Receive<SectionMapProtocol.Batch>(OnBatch);
-        Receive<SectionMapProtocol.CutEnded>(OnCutEnded);
+        Receive<SectionMapProtocol.SaveResult>(OnSaveResult);
         Receive<Flush>(OnFlush);
         Receive<UpdateSuccess>(OnUpdateSuccess);
         Receive<ModifyFailure>(OnModifyFailure);
@@ -67,36 +67,36 @@ public sealed class SectionMap : ReceiveActor
         foreach (var message in batch.Messages)
             if (message is SectionMapProtocol.Dropped dropped)
                 OnDropped(dropped);
-            else if (message is SectionMapProtocol.Cut cut)
-                OnCut(cut);
+            else if (message is SectionMapProtocol.Save save)
+                OnSave(save);
             else
                 OnPartsChanged((SectionMapProtocol.PartsChanged)message);
     }
 
-    private void OnCut(SectionMapProtocol.Cut cut)
+    private void OnSave(SectionMapProtocol.Save save)
     {
-        foreach (var copy in cut.Changes.Copies)
+        foreach (var delta in save.Changes.Checkpoints)
         {
-            var incarnation = copy.State.Incarnation;
+            var incarnation = delta.State.Incarnation;
             _held.AddSaved(incarnation);
             _held.Add(incarnation);
-            _pending.Take(new(incarnation, copy.Parts));
-            foreach (var part in copy.Parts)
-                _cutBuckets.Add(_pool.BucketOf(incarnation, part.Number));
+            _pending.Take(new(incarnation, delta.Parts));
+            foreach (var part in delta.Parts)
+                _batchBuckets.Add(_pool.BucketOf(incarnation, part.Number));
         }
 
-        foreach (var bucket in _cutBuckets)
+        foreach (var bucket in _batchBuckets)
             _pending.Hurry(bucket);
-        _cut = (cut, Sender, IsSent: false);
+        _save = (save, Sender, IsSent: false);
         SendUpdates();
     }
 
-    private void OnCutEnded(SectionMapProtocol.CutEnded ended)
+    private void OnSaveResult(SectionMapProtocol.SaveResult result)
     {
-        _cut!.Value.Asker.Tell(ended);
-        _cut = null;
-        _afterCut.ForEach(OnDropped);
-        _afterCut.Clear();
+        _save!.Value.Asker.Tell(result);
+        _save = null;
+        _afterSave.ForEach(OnDropped);
+        _afterSave.Clear();
     }
 
     private void OnPartsChanged(SectionMapProtocol.PartsChanged changed)
@@ -132,9 +132,9 @@ public sealed class SectionMap : ReceiveActor
 
     private void OnDropped(SectionMapProtocol.Dropped dropped)
     {
-        if (_cut is not null && _held.IsSaved(dropped.Incarnation))
+        if (_save is not null && _held.IsSaved(dropped.Incarnation))
         {
-            _afterCut.Add(dropped);
+            _afterSave.Add(dropped);
             return;
         }
 
@@ -164,13 +164,13 @@ public sealed class SectionMap : ReceiveActor
     {
         if (failure.Request is not BucketUpdate update)
         {
-            OnCutEnded(new($"the section map: {failure.Cause.Message}", 0, 0));
+            OnSaveResult(new($"the section map: {failure.Cause.Message}", 0, 0));
             return;
         }
 
         _pending.Written(update.Bucket);
         foreach (var incarnation in update.Changes.Keys)
-            if (_held.Contains(incarnation) && !_held.IsSaved(incarnation)) // The cut of a saved one fails, and is made again.
+            if (_held.Contains(incarnation) && !_held.IsSaved(incarnation)) // The write batch of a saved one fails, and is retried.
                 LeaveOut(incarnation, failure.Cause);
         SendUpdates();
         ArmFlush();
@@ -180,15 +180,15 @@ public sealed class SectionMap : ReceiveActor
     {
         while (_pending.InFlightCount < _options.UpdatesInFlightMax && _pending.TryTake(out var bucket, out var changes))
         {
-            _cutBuckets.Remove(bucket);
+            _batchBuckets.Remove(bucket);
             _replicator.Tell(Dsl.Update(
                 BucketKey.Of(_pool, bucket), Bucket.Empty(_held), WriteLocal.Instance, new BucketUpdate(bucket, changes), value => value.With(changes)));
         }
 
-        if (_cut is not { IsSent: false } open || _cutBuckets.Count > 0)
+        if (_save is not { IsSent: false } open || _batchBuckets.Count > 0)
             return;
-        _cut = open with { IsSent = true };
-        _replicator.Tell(Dsl.Update(BucketKey.Cut, Bucket.Empty(_held), WriteLocal.Instance, new DurableStore.CutRequest(open.Cut.Changes, _pool), value => value));
+        _save = open with { IsSent = true };
+        _replicator.Tell(Dsl.Update(BucketKey.EndOfBatch, Bucket.Empty(_held), WriteLocal.Instance, new DurableStore.SaveRequest(open.Save.Changes, _pool), value => value));
     }
 
     private void ArmFlush()

@@ -1,5 +1,5 @@
-using Checkpoint.Actors.Saving;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
+using Checkpoint.Actors.Store;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Map;
@@ -15,15 +15,15 @@ public static class SectionMapProtocol
 
     /// <summary>
     /// The only way by which parts of saved checkpoints come: they go into the map, and from there into the store. The map disposes of them.
-    /// Answered by <see cref="CutEnded"/>; one is under way at a time.
+    /// Answered by <see cref="SaveResult"/>; one is under way at a time.
     /// </summary>
-    public sealed record Cut(StoreCut Changes);
+    public sealed record Save(WriteBatch Changes);
 
-    /// <param name="Failure">Null: the cut is on disk.</param>
-    /// <param name="Copies">In the store.</param>
+    /// <param name="Failure">Null: the batch is on disk.</param>
+    /// <param name="Checkpoints">In the store.</param>
     /// <param name="Bytes">Of the store's files.</param>
-    public sealed record CutEnded(string? Failure, int Copies, long Bytes) : Akka.Actor.INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
+    public sealed record SaveResult(string? Failure, int Checkpoints, long Bytes) : Akka.Actor.INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
 
-    /// <summary><see cref="PartsChanged"/>, <see cref="Dropped"/> and <see cref="Cut"/>, in order. A message for each would cost more than its work does.</summary>
+    /// <summary><see cref="PartsChanged"/>, <see cref="Dropped"/> and <see cref="Save"/>, in order. A message for each would cost more than its work does.</summary>
     public sealed record Batch(IReadOnlyList<object> Messages);
 }

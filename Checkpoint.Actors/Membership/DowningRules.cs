@@ -28,7 +28,7 @@ public sealed class DowningRules(long strangerAfter, long goingAfter, long savin
     {
         _everInAView.UnionWith(view.Hosts);
         _everInAView.UnionWith(view.Previous);
-        if (!view.Keepers.IsEmpty)
+        if (!view.RequiredStores.IsEmpty)
             _maybeSaving.UnionWith(view.Dead); // A host that has left counts as dead.
         if (_adopted is null || view.Number > _adopted.Number)
             _adopted = view;

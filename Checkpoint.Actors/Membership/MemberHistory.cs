@@ -5,8 +5,8 @@ using static Checkpoint.Protocol.SessionProtocol;
 namespace Checkpoint.Actors.Views;
 
 /// <summary>
-/// The memberships that programs are told; pure. A view counts once it serves, since the leases of the hosts that it evicts have then ended, and once all its hosts
-/// have introduced themselves. So every host reports the same for the same view.
+/// The membership history that programs see. Pure. A view is reported once it serves, since the leases of evicted hosts have then expired,
+/// and once the details of all its hosts are known. So all hosts report the same members for a view.
 /// </summary>
 internal sealed class MemberHistory(HostId self)
 {
@@ -18,8 +18,8 @@ internal sealed class MemberHistory(HostId self)
     private View? _adopted;
     private View? _serving;
 
-    /// <summary>Hosts that have yet to be asked who they are.</summary>
-    public IEnumerable<HostId> Strangers => _adopted?.Hosts.Where(host => !_introduced.ContainsKey(host)) ?? [];
+    /// <summary>Hosts whose name, address and boot time are not known yet.</summary>
+    public IEnumerable<HostId> UnknownHosts => _adopted?.Hosts.Where(host => !_introduced.ContainsKey(host)) ?? [];
 
     public void OnAdopted(View view) => _adopted = view;
 
@@ -49,7 +49,7 @@ internal sealed class MemberHistory(HostId self)
         List<MemberRow> rows = [];
         foreach (var (host, since) in view.Hosts.Zip(view.Since))
         {
-            // A view lists older hosts first, so of two with the same hash the newcomer yields.
+            // A view lists older hosts first, so on a hash collision the newer host takes the next id.
             var id = (uint)StableHash.Of(Encoding.UTF8.GetBytes(host.Address)) & int.MaxValue;
             while (id == 0 || rows.Exists(row => row.Id == id))
                 id = (id + 1) & int.MaxValue;

@@ -5,9 +5,11 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Views;
 
 /// <summary>
-/// What a host adds to its hello for one that has it as a seed. The question has <see cref="Asked"/>; earlier releases pass over it and add nothing.
+/// The fields that a seed adds to its hello when the request has <see cref="Asked"/>. Earlier releases ignore that key and add nothing.
 /// </summary>
-/// <param name="SharesJournal">Its journal has the row that the asking run wrote into its own. A copy of a journal has the cluster's identity, but not that row.</param>
+/// <param name="SharesJournal">
+/// The seed's journal has the startup row of the asking host. A copy of a journal has the same cluster id, but not that row.
+/// </param>
 /// <param name="View">The number of its view; 0 when it is in none.</param>
 /// <param name="Proposer">The uid of that view's proposer.</param>
 /// <param name="Hosts">How many hosts that view has.</param>
@@ -31,10 +33,10 @@ public sealed record SeedAnswer(bool SharesJournal, long View, long Proposer, lo
             : null;
     }
 
-    /// <summary>By what all hosts of a view have in common, so that they come to the same result.</summary>
+    /// <summary>Compares only values that all hosts of a view share, so they all get the same result.</summary>
     public bool Outranks(SeedAnswer other) => Rank().CompareTo(other.Rank()) > 0;
 
-    /// <summary>The journal has its view, or has dropped it as old.</summary>
+    /// <summary>Whether the journal has the seed's view, or has pruned it.</summary>
     public bool IsIn(IReadOnlyList<View> rows) =>
         View == 0 || (rows.Count > 0 && View < rows[0].Number) || rows.Any(row => row.Number == View && row.Proposer.Uid == Proposer);
 

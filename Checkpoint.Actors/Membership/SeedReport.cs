@@ -1,11 +1,11 @@
 namespace Checkpoint.Actors.Views;
 
-/// <summary>What a host last found at the address of one of its seeds.</summary>
-/// <param name="Address">As the seed calls itself, where that is known; else as configured.</param>
-/// <param name="Why">For the operator, where the seed is in the way.</param>
-public sealed record SeedReport(string Address, SeedStanding Standing, string Why = "")
+/// <summary>The result of the last probe of a seed.</summary>
+/// <param name="Address">The address that the seed advertises, if known; otherwise the configured one.</param>
+/// <param name="Why">For the operator: why the seed blocks this host.</param>
+public sealed record SeedReport(string Address, SeedStatus Status, string Why = "")
 {
-    /// <summary>How many times in a row it was found so.</summary>
+    /// <summary>The number of consecutive probes with this result.</summary>
     public int Times { get; init; } = 1;
 
     /// <summary>A host at that address has used this host's journal before.</summary>
@@ -17,31 +17,31 @@ public sealed record SeedReport(string Address, SeedStanding Standing, string Wh
     /// <summary>It has stopped serving because of a second cluster.</summary>
     public bool HasYielded { get; init; }
 
-    /// <summary>Its cluster has more hosts than this host's; of two single hosts it has run longer.</summary>
+    /// <summary>Its cluster has more hosts than this host's. Between two single hosts, the older one wins.</summary>
     public bool Outranks { get; init; }
 }
 
-public enum SeedStanding
+public enum SeedStatus
 {
-    /// <summary>Not asked yet, or it has let this host in and the question is under way.</summary>
+    /// <summary>Not probed yet, or the handshake succeeded and the answer is outstanding.</summary>
     Pending,
 
     /// <summary>Nothing listens there, or the address cannot be reached.</summary>
     Absent,
 
-    /// <summary>Something takes connections there and does not answer.</summary>
+    /// <summary>The port accepts connections and does not answer.</summary>
     Silent,
 
-    /// <summary>Something takes connections there and ends them without a word.</summary>
+    /// <summary>The port accepts connections and closes them without sending anything.</summary>
     Closes,
 
-    /// <summary>The two do not accept each other's secret or certificate.</summary>
+    /// <summary>The two hosts reject each other's secret or certificate.</summary>
     Refuses,
 
-    /// <summary>It is a host of a release that cannot form a cluster with this one, and that answers no hello.</summary>
+    /// <summary>It runs a release that cannot form a cluster with this one, and that does not answer a hello.</summary>
     Older,
 
-    /// <summary>It has another journal.</summary>
+    /// <summary>It uses a different journal.</summary>
     Foreign,
 
     /// <summary>It has this host's journal, and a setting that must be equal differs.</summary>

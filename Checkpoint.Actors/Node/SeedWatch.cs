@@ -6,8 +6,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Node;
 
 /// <summary>
-/// Asks each seed that is not in this host's view, for as long as the host runs, and does what <see cref="SeedRules"/> say: it holds back or ends the start, and
-/// later suspends the service while a seed serves another cluster.
+/// Probes each seed outside this host's view for as long as the host runs, and applies <see cref="SeedRules"/>. It delays or aborts the
+/// start, and later suspends the service while a seed serves another cluster.
 /// </summary>
 public sealed class SeedWatch
 {
@@ -17,7 +17,7 @@ public sealed class SeedWatch
     private readonly TaskCompletionSource<string> _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _cleared = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _memberFound = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _signed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _hasStartupRow = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private readonly Dictionary<Address, SeedReport> _reports;
     private readonly HashSet<string> _warned = [];
@@ -25,7 +25,7 @@ public sealed class SeedWatch
     private readonly ISeedJournal _journal;
     private readonly HostHello _own;
     private readonly TimeProvider _clock;
-    private readonly SeedInquiry _inquiry;
+    private readonly SeedProbe _probe;
     private readonly Suspension _suspension;
     private readonly long _started;
     private volatile View? _view;
@@ -35,19 +35,19 @@ public sealed class SeedWatch
     private Guid _cluster;
 
     /// <param name="seeds">Without this host.</param>
-    /// <param name="own">This host's hello, without the cluster's identity.</param>
+    /// <param name="own">This host's hello, without the cluster id.</param>
     public SeedWatch(ActorSystem system, IEnumerable<Address> seeds, ISeedJournal journal, HostHello own, OlderHostCheck older, TimeProvider clock)
     {
         (_system, _journal, _own, _clock, _started) = (system, journal, own, clock, AisTime.Now(clock));
-        _reports = seeds.Distinct().ToDictionary(seed => seed, seed => new SeedReport(HostIds.Of(seed), SeedStanding.Pending));
+        _reports = seeds.Distinct().ToDictionary(seed => seed, seed => new SeedReport(HostIds.Of(seed), SeedStatus.Pending));
         _suspension = new Suspension(system, own, clock);
-        _inquiry = new SeedInquiry(system, journal, own, older, () => _view?.Cluster ?? _cluster, () => Standing(sharesJournal: true), Warn);
+        _probe = new SeedProbe(system, journal, own, older, () => _view?.Cluster ?? _cluster, () => OwnAnswer(sharesJournal: true), Warn);
     }
 
     /// <summary>Completes with the reason when this host must not join.</summary>
     public Task<string> Refused => _refused.Task;
 
-    /// <summary>Completes when no seed is in the way: the host may join a cluster, or found one.</summary>
+    /// <summary>Completes when no seed blocks the start: the host may join a cluster, or form one.</summary>
     public Task Cleared => _cleared.Task;
 
     /// <summary>Completes when a seed is found to be in a view of this host's cluster.</summary>
@@ -56,7 +56,7 @@ public sealed class SeedWatch
     /// <summary>Why <see cref="Cleared"/> has not completed, for the operator; empty when nothing is known.</summary>
     public string Waits => _waits;
 
-    /// <summary>Runs until it is stopped. Questions that need the journal wait for <see cref="AnswerAsync"/>.</summary>
+    /// <summary>Runs until it is stopped. Probes that need the journal wait for <see cref="AnswerAsync"/>.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         Address[] seeds;
@@ -69,18 +69,22 @@ public sealed class SeedWatch
         await Task.WhenAll(seeds.Select(seed => WatchAsync(seed, stop)));
     }
 
-    /// <summary>The journal works and has this run's row. From now on the host answers others.</summary>
-    /// <param name="told">What it says in its answers only. No question has it, so nobody compares it.</param>
+    /// <summary>
+    /// Call this once the journal works and has this host's startup row. From then on the host answers other hosts' probes.
+    /// </summary>
+    /// <param name="told">Fields that are sent only in answers, so they are never compared.</param>
     public async Task AnswerAsync(IReadOnlyList<HostLimit> told, CancellationToken stop)
     {
         var rows = await _journal.ViewsAsync(stop);
         _cluster = rows.Count == 0 ? Guid.Empty : rows[^1].Cluster;
         var answer = _own with { IsAnswer = true, Cluster = _cluster, Limits = [.. _own.Limits, .. told] };
         _system.ActorOf(Props.Create(() => new HelloActor(answer, this)), SeedHellos.Name);
-        _signed.SetResult();
+        _hasStartupRow.SetResult();
     }
 
-    /// <summary>The start is over. From now on a seed in the way suspends the service, and ends nothing.</summary>
+    /// <summary>
+    /// Call this when the start is complete. From then on a conflicting seed suspends the service instead of stopping the host.
+    /// </summary>
     public void Guard(IActorRef agent)
     {
         lock (_gate)
@@ -102,10 +106,10 @@ public sealed class SeedWatch
     internal async Task<SeedAnswer> AnswerToAsync(HostId asker)
     {
         using var late = new CancellationTokenSource(SeedHellos.AnswerPatience, _clock);
-        return Standing(await _journal.SignerAsync(asker.Address, late.Token) == asker.Uid);
+        return OwnAnswer(await _journal.ReadStartupUidAsync(asker.Address, late.Token) == asker.Uid);
     }
 
-    private SeedAnswer Standing(bool sharesJournal) => _view is { } view
+    private SeedAnswer OwnAnswer(bool sharesJournal) => _view is { } view
         ? new SeedAnswer(sharesJournal, view.Number, view.Proposer.Uid, view.Hosts.Length, _started, _suspension.IsOn)
         : new SeedAnswer(sharesJournal, 0, 0, 0, _started, HasYielded: false);
 
@@ -113,36 +117,36 @@ public sealed class SeedWatch
     {
         try
         {
-            for (var report = new SeedReport(HostIds.Of(seed), SeedStanding.Pending); report is not null; await PauseAsync(report, stop))
+            for (var report = new SeedReport(HostIds.Of(seed), SeedStatus.Pending); report is not null; await PauseAsync(report, stop))
             {
-                if (report.Standing != SeedStanding.Same || _view?.Hosts.Any(host => host.Address == report.Address) != true)
-                    report = Take(seed, await LookAsync(seed, report, stop));
+                if (report.Status != SeedStatus.Same || _view?.Hosts.Any(host => host.Address == report.Address) != true)
+                    report = Take(seed, await ProbeOnceAsync(seed, report, stop));
             }
         }
         catch (Exception) when (stop.IsCancellationRequested || CoordinatedShutdown.Get(_system).ShutdownReason is not null)
         {
-            // The host ends, and with it the actors and sockets that a question needs.
+            // The host is stopping, and with it the actors and sockets that a probe needs.
         }
-        catch (Exception e) // A bug of ours, for which nobody waits.
+        catch (Exception e) // A bug. Nothing awaits this task, so it is logged here.
         {
             _system.Log.Error(e, "the seed {0} is no longer watched: {1}", seed, e.Message);
         }
     }
 
-    private async Task<SeedReport?> LookAsync(Address seed, SeedReport before, CancellationToken stop)
+    private async Task<SeedReport?> ProbeOnceAsync(Address seed, SeedReport before, CancellationToken stop)
     {
-        var knocked = await _inquiry.KnockAsync(seed, stop);
-        if (knocked.Standing is SeedStanding.Absent or SeedStanding.Older || (knocked.Standing == SeedStanding.Refuses && !_signed.Task.IsCompleted))
-            return knocked;
-        if (knocked.Standing == SeedStanding.Pending && before.Standing == SeedStanding.Absent)
-            Take(seed, knocked);
-        await _signed.Task.WaitAsync(stop);
-        return await _inquiry.AskAsync(seed, knocked, before, stop);
+        var probed = await _probe.ProbeAsync(seed, stop);
+        if (probed.Status is SeedStatus.Absent or SeedStatus.Older || (probed.Status == SeedStatus.Refuses && !_hasStartupRow.Task.IsCompleted))
+            return probed;
+        if (probed.Status == SeedStatus.Pending && before.Status == SeedStatus.Absent)
+            Take(seed, probed);
+        await _hasStartupRow.Task.WaitAsync(stop);
+        return await _probe.AskAsync(seed, probed, before, stop);
     }
 
-    /// <summary>Short while a finding waits for its confirmation, or the start for a seed.</summary>
+    /// <summary>The pause is short while a result awaits confirmation, or while the start waits for a seed.</summary>
     private Task PauseAsync(SeedReport? report, CancellationToken stop) => Task.Delay(
-        !Cleared.IsCompleted || report is { Standing: SeedStanding.Foreign, Times: < SeedRules.TimesSure } ? StartPause : Pause, _clock, stop);
+        !Cleared.IsCompleted || report is { Status: SeedStatus.Foreign, Times: < SeedRules.ProbesToConfirm } ? StartPause : Pause, _clock, stop);
 
     /// <param name="report">Null: the seed is this host.</param>
     private SeedReport? Take(Address seed, SeedReport? report)
@@ -152,8 +156,8 @@ public sealed class SeedWatch
             if (report is null)
                 _reports.Remove(seed);
             else if (_reports[seed] is var before)
-                _reports[seed] = report = report with { Times = (before.Standing, before.IsMember) == (report.Standing, report.IsMember) ? before.Times + 1 : 1 };
-            if (report is { Standing: SeedStanding.Same, IsMember: true })
+                _reports[seed] = report = report with { Times = (before.Status, before.IsMember) == (report.Status, report.IsMember) ? before.Times + 1 : 1 };
+            if (report is { Status: SeedStatus.Same, IsMember: true })
                 _memberFound.TrySetResult();
             Decide();
             return report;
@@ -177,7 +181,7 @@ public sealed class SeedWatch
     {
         if (!_cleared.TrySetResult())
             return;
-        foreach (var seed in _reports.Values.Where(seed => seed.Standing == SeedStanding.Absent))
+        foreach (var seed in _reports.Values.Where(seed => seed.Status == SeedStatus.Absent))
             _system.Log.Info("the seed {0} cannot be reached, so this host starts without it: {1}", seed.Address, seed.Why);
     }
 

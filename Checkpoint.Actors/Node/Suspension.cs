@@ -8,8 +8,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Node;
 
 /// <summary>
-/// Suspends a whole view while one of its hosts gives way to a second cluster. The others may have other seeds, so that host tells them in a hello, again and
-/// again. They resume when it has not done so for a while. Any thread may call.
+/// Suspends all hosts of a view while one of them yields to a second cluster. The others may have different seeds, so that host notifies
+/// them with periodic hellos. They resume when the hellos stop. Thread-safe.
 /// </summary>
 internal sealed class Suspension(ActorSystem system, HostHello own, TimeProvider clock)
 {
@@ -28,7 +28,7 @@ internal sealed class Suspension(ActorSystem system, HostHello own, TimeProvider
 
     public void Begin(IActorRef agent) => Change(() => _agent = agent);
 
-    /// <param name="rival">The seed to which this host gives way; null: none.</param>
+    /// <param name="rival">The seed to which this host yields; null if there is none.</param>
     public void OnRival(SeedReport? rival, View view)
     {
         var why = rival is null ? null : $"the seed {rival.Address} of {own.NodeName} is not of this cluster: {rival.Why}";
@@ -39,7 +39,7 @@ internal sealed class Suspension(ActorSystem system, HostHello own, TimeProvider
             SeedHellos.At(system, HostIds.AddressOf(host, Cluster.Get(system).SelfAddress)).Tell(own with { IsAnswer = true, Limits = [new(Key, why)] });
     }
 
-    /// <param name="hello">Of a host of this host's view.</param>
+    /// <param name="hello">From a host of this host's view.</param>
     public void OnTold(HostHello hello)
     {
         if (hello.Limits.FirstOrDefault(limit => limit.Key == Key) is not { } told)
@@ -69,7 +69,7 @@ internal sealed class Suspension(ActorSystem system, HostHello own, TimeProvider
             if (alarm is null)
                 system.Log.Info("no seed serves another cluster any more: this host serves again");
             else
-                system.Log.Error("{0}. Next: {1}", alarm.What, alarm.Cure);
+                system.Log.Error("{0}. Next: {1}", alarm.What, alarm.Advice);
             _agent.Tell(new MachineInput.Yield(alarm), ActorRefs.NoSender);
         }
     }

@@ -1,4 +1,4 @@
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
@@ -13,8 +13,8 @@ internal sealed class FrozenRange : IDisposable
     private FrozenBytes[] _pages;
     private int _copied;
 
-    /// <param name="section">The default value if pending changes have replaced it.</param>
-    /// <param name="pending">Writes that lie over it, the oldest first.</param>
+    /// <param name="section">The default value if uncommitted changes have replaced the section.</param>
+    /// <param name="pending">Uncommitted writes to apply on top, oldest first.</param>
     public FrozenRange(Section section, long offset, int length, WriteElement[] pending)
     {
         (_offset, _length, _pending) = (offset, length, pending);
@@ -26,12 +26,12 @@ internal sealed class FrozenRange : IDisposable
 
     public bool IsCopied => _copied == _copies.Length;
 
-    /// <summary>When it is copied.</summary>
+    /// <summary>Valid once <see cref="IsCopied"/> is true.</summary>
     public ReadOnlyMemory<byte> Bytes => _copies is [var only] ? only : new PagedMemory(_copies, _length).Memory;
 
     private int FirstPage => (int)(_offset / ContentLimits.PageSizeBytes);
 
-    /// <returns>Bytes.</returns>
+    /// <returns>The number of bytes copied.</returns>
     public int CopyNext()
     {
         var done = _copied * ContentLimits.PageSizeBytes;

@@ -1,4 +1,4 @@
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
@@ -9,15 +9,15 @@ namespace Checkpoint.Actors.Content;
 /// </summary>
 public readonly ref struct Section
 {
-    private readonly RecordStore _store;
+    private readonly RecordHashTable _records;
     private readonly RecordKey _key;
     private readonly ReadOnlySpan<byte> _header;
 
-    internal Section(RecordStore store, RecordKey key)
+    internal Section(RecordHashTable records, RecordKey key)
     {
-        _store = store;
+        _records = records;
         _key = key;
-        _header = store.Find(key).Value;
+        _header = records.Find(key).Value;
         Outline = Exists ? SectionHeader.Read(_header) : default;
     }
 
@@ -36,20 +36,20 @@ public readonly ref struct Section
             offset += length;
         }
 
-        GC.KeepAlive(_store); // Its blocks have finalizers.
+        GC.KeepAlive(_records); // Its blocks have finalizers.
     }
 
     internal FrozenBytes Freeze(int page)
     {
         if (SectionPages.CountOf(Outline.Size) > 0)
-            return _store.PartOf(_key.Of(page)).Freeze(_key.Of(page), 0);
-        return page == 0 ? _store.PartOf(_key).Freeze(_key, _header.Length - (int)Outline.Size) : default;
+            return _records.PartOf(_key.Of(page)).Freeze(_key.Of(page), 0);
+        return page == 0 ? _records.PartOf(_key).Freeze(_key, _header.Length - (int)Outline.Size) : default;
     }
 
     private ReadOnlySpan<byte> PageOf(int page)
     {
         if (SectionPages.CountOf(Outline.Size) > 0)
-            return _store.Find(_key.Of(page)).Value;
+            return _records.Find(_key.Of(page)).Value;
         return page == 0 ? _header[^(int)Outline.Size..] : default;
     }
 }

@@ -1,4 +1,4 @@
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 
 namespace Checkpoint.Actors.Content;
 

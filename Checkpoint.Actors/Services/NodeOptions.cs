@@ -7,8 +7,8 @@ using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Replication;
-using Checkpoint.Actors.Saving;
 using Checkpoint.Actors.Sessions;
+using Checkpoint.Actors.Store;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 

@@ -151,13 +151,13 @@ public sealed class Administration : ReceiveActor
 
         _draining = host;
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberRemoved));
-        Context.ActorSelection(MemberHost.RegistryPath(member.Address)).Tell(isForced ? new NodeProtocol.DrainNode(_order.Number) : DrainNews.Request(_setup.Node));
+        Context.ActorSelection(MemberHost.RegistryPath(member.Address)).Tell(isForced ? new NodeProtocol.DrainNode(_order.Number) : DrainMessages.Request(_setup.Node));
     }
 
     /// <summary>The host has refused, or it is of a release that makes no such check. Then this host checks for it, by its own view.</summary>
     private void OnNotDraining(HostHello answer)
     {
-        var refusal = DrainNews.RefusalIn(answer)
+        var refusal = DrainMessages.RefusalIn(answer)
             ?? LastReplicas.Of(_status!, _draining!, answer.NodeName, _status!.Unheard.ToDictionary(host => host, LastReplicas.NoAnswer));
         if (refusal is null)
             Sender.Tell(new NodeProtocol.DrainNode(_order.Number));

@@ -3,7 +3,10 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Sessions;
 
-/// <summary>Which checkpoints would end if a host left now. Another host's replica counts only if it is complete, and that host stays. A saved one does not end.</summary>
+/// <summary>
+/// Finds the checkpoints that would be lost if a host left now. Another host's replica counts only if it is complete and that host stays. A
+/// saved checkpoint is not lost.
+/// </summary>
 internal static class LastReplicas
 {
     /// <param name="unfit">Hosts whose replicas do not count, each with the reason.</param>

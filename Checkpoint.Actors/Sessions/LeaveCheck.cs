@@ -7,23 +7,23 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Node;
 
 /// <summary>
-/// Asks the peers of a host that is about to leave whether they stay. A host calls itself leaving before it asks. So of two hosts that leave at the same time,
-/// at least one learns of the other.
+/// Asks the peers of a leaving host whether they stay. A host marks itself as leaving before it asks, so if two leave at the same time, at
+/// least one learns of the other.
 /// </summary>
 internal static class LeaveCheck
 {
     /// <summary>Returns as soon as every checkpoint is known to be safe.</summary>
-    /// <param name="patience">For the agent's answer, and again for those of the peers.</param>
+    /// <param name="timeout">The timeout for the agent's answer, and again for those of the peers.</param>
     /// <returns>As <see cref="LastReplicas.Of"/>.</returns>
     /// <exception cref="AskTimeoutException">The agent does not answer.</exception>
-    public static async Task<string?> RunAsync(ActorSystem system, NodeServices node, TimeSpan patience)
+    public static async Task<string?> RunAsync(ActorSystem system, NodeServices node, TimeSpan timeout)
     {
-        var status = await node.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(new ReplicaAgentProtocol.GetAgentStatus(0), patience);
+        var status = await node.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(new ReplicaAgentProtocol.GetAgentStatus(0), timeout);
         var unfit = status.ViewHosts.Where(host => host != node.Self).ToDictionary(host => host, LastReplicas.NoAnswer);
         if (LastReplicas.Of(status, node.Self, node.NodeName, unfit) is null)
             return null;
 
-        await foreach (var answer in Task.WhenEach(unfit.Keys.Select(peer => AskAsync(system, node, peer, patience)).ToList()))
+        await foreach (var answer in Task.WhenEach(unfit.Keys.Select(peer => AskAsync(system, node, peer, timeout)).ToList()))
         {
             var (peer, why) = await answer;
             if (why is not null)
@@ -36,18 +36,18 @@ internal static class LeaveCheck
     }
 
     /// <returns>Why the peer's replicas do not count; null: it stays.</returns>
-    private static async Task<(HostId Peer, string? Why)> AskAsync(ActorSystem system, NodeServices node, HostId peer, TimeSpan patience)
+    private static async Task<(HostId Peer, string? Why)> AskAsync(ActorSystem system, NodeServices node, HostId peer, TimeSpan timeout)
     {
         var cluster = Cluster.Get(system);
         try
         {
             var registry = system.ActorSelection(MemberHost.RegistryPath(MemberHost.AddressOf(peer, cluster.SelfAddress)));
-            var answer = await registry.Ask<HostHello>(MissingNews.Question(node), patience);
+            var answer = await registry.Ask<HostHello>(MissingNews.Question(node), timeout);
             if (answer.Sender != peer)
                 return (peer, $"{answer.NodeName} has restarted");
 
             // An older host does not say that it leaves; gossip may.
-            var isLeaving = DrainNews.IsLeaving(answer) || cluster.State.Members.Any(member =>
+            var isLeaving = DrainMessages.IsLeaving(answer) || cluster.State.Members.Any(member =>
                 MemberHost.Of(member.UniqueAddress) == peer && member.Status is MemberStatus.Leaving or MemberStatus.Exiting or MemberStatus.Down);
             return (peer, isLeaving ? $"{answer.NodeName} is leaving too" : null);
         }

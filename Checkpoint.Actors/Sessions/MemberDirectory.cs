@@ -32,14 +32,14 @@ internal sealed class MemberDirectory : ReceiveActor, IWithTimers
         Receive<ViewAdopted>(adopted =>
         {
             _history.OnAdopted(adopted.View);
-            AskStrangers();
+            AskUnknownHosts();
         });
         Receive<ReplicaAgentProtocol.ViewServing>(serving =>
         {
             _history.OnServing(serving.ViewNumber);
             AnswerWaiting();
         });
-        Receive<AskAgain>(_ => AskStrangers());
+        Receive<AskAgain>(_ => AskUnknownHosts());
         Receive<HostHello>(hello => hello.IsAnswer, Learn);
         Receive<HostHello>(_ => Sender.Tell(_own with { IsAnswer = true }));
         Receive<Question>(OnQuestion);
@@ -57,9 +57,9 @@ internal sealed class MemberDirectory : ReceiveActor, IWithTimers
         var four => four.ToString(),
     };
 
-    private void AskStrangers()
+    private void AskUnknownHosts()
     {
-        foreach (var host in _history.Strangers)
+        foreach (var host in _history.UnknownHosts)
         {
             Context.ActorSelection(new RootActorPath(HostIds.AddressOf(host, Cluster.Get(Context.System).SelfAddress)) / Self.Path.Elements).Tell(_own);
             Timers.StartSingleTimer(nameof(AskAgain), new AskAgain(), AskInterval);

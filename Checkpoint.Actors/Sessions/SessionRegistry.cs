@@ -60,7 +60,7 @@ public sealed class SessionRegistry : ReceiveActor
         Receive<ClusterEvent.UnreachableMember>(silent => Lose(silent.Member, silent.Member.Status));
         Receive<ClusterEvent.MemberRemoved>(OnRemoved);
         Receive<NodeProtocol.Introduction>(OnIntroduction);
-        Receive<HostHello>(DrainNews.IsRequest, _ => CheckDrain());
+        Receive<HostHello>(DrainMessages.IsRequest, _ => CheckDrain());
         Receive<HostHello>(OnMissingNews);
         Receive<DrainChecked>(OnDrainChecked);
         Receive<Forget>(forget => ForgetEverywhere(forget.Host));
@@ -242,7 +242,7 @@ public sealed class SessionRegistry : ReceiveActor
         if (!news.IsAnswer)
         {
             var answer = MissingNews.Of(_node, _missing.Rows, _missing.Forgotten);
-            Sender.Tell(IsLeaving ? DrainNews.WithLeaving(answer) : answer);
+            Sender.Tell(IsLeaving ? DrainMessages.WithLeaving(answer) : answer);
         }
 
         foreach (var row in MissingNews.MissingIn(news).Where(row => !_nodeNames.Any(there => there.Key.Address == row.Host.Address || there.Value == row.NodeName)))
@@ -271,7 +271,7 @@ public sealed class SessionRegistry : ReceiveActor
     {
         _drainChecks--;
         if (check.Refusal is { } refusal)
-            Sender.Tell(DrainNews.Refusal(_node, refusal));
+            Sender.Tell(DrainMessages.Refusal(_node, refusal));
         else
             OnDrain(new NodeProtocol.DrainNode(0));
     }

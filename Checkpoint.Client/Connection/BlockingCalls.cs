@@ -30,7 +30,9 @@ internal static class BlockingCalls
         }
     }
 
-    /// <summary>For work that synchronous and asynchronous callers share: it must not wait for the pool, whoever has begun it.</summary>
+    /// <summary>
+    /// For work that synchronous and asynchronous callers share. It must not depend on the thread pool, whichever caller started it.
+    /// </summary>
     public static Task<T> RunOn<T>(WorkerThreads threads, Func<ValueTask<T>> calls) =>
         threads.RunAsync(() => Run(calls), TaskCreationOptions.RunContinuationsAsynchronously);
 

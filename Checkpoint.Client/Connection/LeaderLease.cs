@@ -3,8 +3,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Client.Connection;
 
 /// <summary>
-/// Renews a leader's lease and notices its end. It blocks the thread that calls it, and uses no timer and no other thread but the link's: the leader's work
-/// may have taken the whole thread pool.
+/// Renews a leader's lease and detects its expiry. It blocks the calling thread, and uses no timer and no other thread than the link's,
+/// because the leader's work may have exhausted the thread pool.
 /// </summary>
 /// <param name="claim">The answer that made this program the leader.</param>
 /// <param name="connectionChanged">Completes, with the reason, when the session that owns the section has ended.</param>
@@ -15,7 +15,9 @@ internal sealed class LeaderLease(CallDoor calls, SessionProtocol.FindOwner ques
 
     private static readonly TimeSpan RenewTimeout = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The kernel's timed waits do not count a suspend. A lease that ended during one is noticed so long after it at most.</summary>
+    /// <summary>
+    /// The kernel's timed waits exclude time in suspend. A lease that expired during a suspend is noticed at most this long after it.
+    /// </summary>
     private static readonly TimeSpan WaitMax = RenewInterval / 2;
 
     private Claim _last = claim;
@@ -25,7 +27,10 @@ internal sealed class LeaderLease(CallDoor calls, SessionProtocol.FindOwner ques
 
     private TimeSpan Left => _last.Lease - calls.Clock.GetElapsedTime(_last.AskedAt);
 
-    /// <summary>Before the work starts. The first answer may have waited for the thread pool until its lease was nearly over: then it asks again.</summary>
+    /// <summary>
+    /// Call this before the work starts. If the first answer waited for the thread pool until its lease had nearly expired, this asks
+    /// again.
+    /// </summary>
     /// <returns>Why this program is not the leader; null: it is.</returns>
     public string? Confirm()
     {
@@ -34,7 +39,7 @@ internal sealed class LeaderLease(CallDoor calls, SessionProtocol.FindOwner ques
         return WhyLost();
     }
 
-    /// <returns>Why the leadership was lost; null: the work has ended before.</returns>
+    /// <returns>Why the leadership was lost; null if the work finished first.</returns>
     public string? KeepUntil(Task work)
     {
         while (!work.IsCompleted)
@@ -66,9 +71,9 @@ internal sealed class LeaderLease(CallDoor calls, SessionProtocol.FindOwner ques
         _asked = null;
         CallTelemetry.Tell(nameof(SessionProtocol.FindOwner), answer.Status, calls.Clock.GetElapsedTime(_askedAt));
         var now = Claim.Of(answer, _askedAt);
-        if (now.Standing == Standing.Own && now.Fencing == _last.Fencing)
+        if (now.Ownership == Ownership.Own && now.Fencing == _last.Fencing)
             _last = now;
-        else if (now.Standing != Standing.Unknown)
+        else if (now.Ownership != Ownership.Unknown)
             _isTaken = true;
     }
 

@@ -13,8 +13,8 @@ public static class LeaderJobHosting
     /// the leadership ends. Its constructor may take the <see cref="ICheckpoint"/> of that name, and the <see cref="LeaderTerm"/>.
     /// A job that throws is logged and started again, here or elsewhere; it never ends the application. A job that returns keeps the leadership.
     /// </summary>
-    /// <param name="name">Of the leadership and of the checkpoint; 1 to 200 bytes of UTF-8.</param>
-    /// <param name="attributes">Of the checkpoint. By default it is kept until it is unlinked.</param>
+    /// <param name="name">The name of the leadership and of the checkpoint; 1 to 200 bytes of UTF-8.</param>
+    /// <param name="attributes">The checkpoint's attributes. By default it is kept until it is unlinked.</param>
     /// <exception cref="ArgumentException">The name is empty or too long.</exception>
     public static IServiceCollection AddLeaderJob<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TJob>(
         this IServiceCollection services, string name, CheckpointAttributes? attributes = null)

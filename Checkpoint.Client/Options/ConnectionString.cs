@@ -11,7 +11,7 @@ internal static class ConnectionString
     /// <summary>Whether it has contact points or one of our keys. If not, it may be for a database.</summary>
     public static bool IsOurs(string text) => Keyed(text).Split(';').Any(pair => CheckpointClientSection.IsOption(pair.Split('=', '.')[0].Trim()));
 
-    /// <param name="source">What messages call it.</param>
+    /// <param name="source">Its name in error messages.</param>
     public static CheckpointClientOptions Read(string text, string source, CheckpointClientOptions defaults, List<string> faults)
     {
         if (string.IsNullOrWhiteSpace(text))

@@ -13,7 +13,7 @@ internal static class DefaultSocket
     /// <summary>A link that <c>checkpoint serve</c> keeps pointed at one of its running hosts.</summary>
     public static string OfServe(string home) => Path.Combine(home, ".checkpoint", "checkpoint.sock");
 
-    /// <param name="root">Of the machine's files.</param>
+    /// <param name="root">The root of the file system; set by tests.</param>
     public static bool IsHostInstalled(string root = "") => File.Exists(root + InstalledFile) || Directory.Exists(root + Path.GetDirectoryName(OfSystem));
 
     /// <param name="home">The variable HOME.</param>

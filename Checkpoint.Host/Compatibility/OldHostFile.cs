@@ -19,7 +19,9 @@ internal static class OldHostFile
     private const string ShutdownHook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
     private const int HeartbeatsInLeaseMin = 3;
 
-    /// <param name="sources">The strongest first. Each is translated separately, so that <c>--set</c> overrides the file under either name of a key.</param>
+    /// <param name="sources">
+    /// Highest priority first. Each is translated separately, so that <c>--set</c> overrides the file under either name of a key.
+    /// </param>
     public static Config Translate(IReadOnlyList<Config> sources, List<string> faults, List<string> warnings)
     {
         var config = sources.Select(source => OldTransportKeys.Forward(source, faults, warnings)).Aggregate((above, below) => above.WithFallback(below));

@@ -33,7 +33,7 @@ internal static class OldTransportKeys
     };
 
     /// <summary>Keys that are accepted with one value only, and what to do about any other.</summary>
-    private static readonly Dictionary<string, (string Value, string Cure)> Fixed = new()
+    private static readonly Dictionary<string, (string Value, string Advice)> Fixed = new()
     {
         [$"{Old}.bind-hostname"] = ("", $"set {New}.hostname to the address to listen on, and {New}.public-hostname to the one that others use"),
         [$"{Old}.bind-port"] = ("", $"set {New}.port to the port to listen on, and {New}.public-port to the one that others use"),
@@ -47,7 +47,7 @@ internal static class OldTransportKeys
     };
 
     /// <summary>As <see cref="Fixed"/>, but only with TLS.</summary>
-    private static readonly Dictionary<string, (string Value, string Cure)> FixedWithTls = new()
+    private static readonly Dictionary<string, (string Value, string Advice)> FixedWithTls = new()
     {
         [$"{Old}.ssl.suppress-validation"] = ("off", "certificates are always validated; name their issuer in checkpoint.tls.authority"),
         [$"{Old}.ssl.require-mutual-authentication"] = ("on", "TLS is always mutual; give each client a certificate of checkpoint.tls.authority"),
@@ -100,7 +100,7 @@ internal static class OldTransportKeys
             CheckFixed(config, key, FixedWithTls[key], faults);
     }
 
-    /// <summary>Adds the key that the user wrote to a fault of the key that it was forwarded to.</summary>
+    /// <summary>Adds the old key that the user wrote to an error about the key that it was forwarded to.</summary>
     public static string NameOldKey(string fault, Config config) =>
         Forwarded.FirstOrDefault(pair => fault.StartsWith($"{pair.Value} ", StringComparison.Ordinal) && config.GetValue(pair.Key) is not null).Key is { } old
             ? $"{fault} (set by {old})"
@@ -123,10 +123,10 @@ internal static class OldTransportKeys
         return null;
     }
 
-    private static void CheckFixed(Config config, string key, (string Value, string Cure) rule, List<string> faults)
+    private static void CheckFixed(Config config, string key, (string Value, string Advice) rule, List<string> faults)
     {
         if (Read(config, key, isSwitch: true)?.Replace(" ", "") != rule.Value)
-            faults.Add($"{key} = {HoconLeaves.Text(config, key)}, is no longer supported: {rule.Cure}");
+            faults.Add($"{key} = {HoconLeaves.Text(config, key)}, is no longer supported: {rule.Advice}");
     }
 
     private static string? Read(Config config, string key, bool isSwitch) =>

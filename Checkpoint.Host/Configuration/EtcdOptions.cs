@@ -54,7 +54,7 @@ public sealed record EtcdOptions(IReadOnlyList<Uri> Endpoints, string Prefix, Tl
             Authority = PathOf(own.Authority.Length > 0 ? "journal.etcd.authority" : "tls.authority"),
         };
         if (own is { Certificate: "", Key: "", Authority: "" } && reader.Switch("tls.enabled"))
-            return tls; // TlsRules judges these files.
+            return tls; // TlsRules validates these files.
         if (own is { Certificate: "", Key: not "" } || tls.Certificate.Length == 0)
             reader.Fault(CertificateKey, own.Key.Length > 0 ? "must be set with journal.etcd.key" : "or checkpoint.tls.certificate must be set for an https endpoint");
         else if (FaultOf(tls) is { } fault)

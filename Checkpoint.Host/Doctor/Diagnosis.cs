@@ -36,7 +36,7 @@ public sealed class Diagnosis(Func<ProcessLimits?, HostConfiguration> load, Time
             findings.Add(new($"the journal's database server refuses: {refusal}", "check checkpoint.journal.connection-string and the user's privileges on the server"));
         if (configuration.Options.Journal.IsInCluster && await CheckAsync(configuration.Options.Journal) is { } alarm)
         {
-            findings.Add(new(alarm.What, alarm.Cure));
+            findings.Add(new(alarm.What, alarm.Advice));
             if (alarm.Kind == Alarm.JournalWithoutQuorum)
                 return findings; // The questions to the other hosts need the journal.
         }

@@ -45,7 +45,7 @@ internal static class StartFiles
 
     private static string? File(string path, int rights = Readable | Writable) => Path.Exists(path) ? Denial(path, rights) : Folder(Path.GetDirectoryName(path)!);
 
-    /// <summary>What is missing is made, in the nearest directory that exists.</summary>
+    /// <summary>A missing directory would be created, so this checks its nearest existing ancestor.</summary>
     private static string? Folder(string path) => Path.Exists(path) ? Denial(path, Writable | Searchable) : Folder(Path.GetDirectoryName(path) ?? "/");
 
     private static string? Denial(string path, int rights) => access(Encoding.UTF8.GetBytes($"{path}\0"), rights) == 0

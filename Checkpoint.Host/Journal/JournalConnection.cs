@@ -10,7 +10,7 @@ namespace Checkpoint.Host.Journal;
 /// <summary>Plain SQL on either kind of journal, for work across all names, which Akka.Persistence cannot do.</summary>
 internal static class JournalConnection
 {
-    /// <exception cref="DbException">The journal is away.</exception>
+    /// <exception cref="DbException">The journal is unavailable.</exception>
     public static async Task<DbConnection> OpenAsync(JournalOptions journal, CancellationToken stop)
     {
         var connection = journal.IsSqlite ? Sqlite(journal.ConnectionString) : PostgreSql(journal.ConnectionString);
@@ -46,7 +46,7 @@ internal static class JournalConnection
     private static SqliteConnection Sqlite(string connectionString) =>
         new(new SqliteConnectionStringBuilder(connectionString) { Pooling = false }.ConnectionString);
 
-    /// <summary>Not part of its caller: a host with SQLite would load Npgsql for it.</summary>
+    /// <summary>Not inlined, or a host with SQLite would load Npgsql.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     [SuppressMessage("Performance", "CA1859", Justification = "A return type of Npgsql would make the caller load that assembly.")]
     private static DbConnection PostgreSql(string connectionString) => new NpgsqlConnection(connectionString);

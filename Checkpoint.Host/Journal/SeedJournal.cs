@@ -7,7 +7,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Journal;
 
-/// <summary>A host's journal as its seeds are compared with it. The row of a run is the one that <see cref="JournalWarmUp"/> leaves.</summary>
+/// <summary>The journal operations for probing seeds. A host's startup row is the one that <see cref="JournalWarmUp"/> writes.</summary>
 /// <param name="address">This host's.</param>
 /// <param name="oneTry">How long one read or write may take before it is tried again.</param>
 public sealed class SeedJournal(ActorSystem system, string address, TimeSpan oneTry, TimeProvider clock) : ISeedJournal
@@ -18,9 +18,9 @@ public sealed class SeedJournal(ActorSystem system, string address, TimeSpan one
 
     public Task<IReadOnlyList<View>> ViewsAsync(CancellationToken cancel) => JournalViews.ReadAsync(system, oneTry, clock, cancel);
 
-    public Task SignAsync(CancellationToken cancel) => JournalWarmUp.RunAsync(system, Plugin, address, oneTry, clock, Failed, cancel);
+    public Task WriteStartupRowAsync(CancellationToken cancel) => JournalWarmUp.RunAsync(system, Plugin, address, oneTry, clock, Failed, cancel);
 
-    public async Task<long?> SignerAsync(string other, CancellationToken cancel)
+    public async Task<long?> ReadStartupUidAsync(string other, CancellationToken cancel)
     {
         while (true)
         {
@@ -30,7 +30,7 @@ public sealed class SeedJournal(ActorSystem system, string address, TimeSpan one
             {
                 return await read.Task.WaitAsync(oneTry, clock, cancel);
             }
-            catch (Exception e) when (!cancel.IsCancellationRequested) // Of whatever type the driver's is.
+            catch (Exception e) when (!cancel.IsCancellationRequested) // The exception's type depends on the database driver.
             {
                 Failed(e.Message);
             }
@@ -43,7 +43,7 @@ public sealed class SeedJournal(ActorSystem system, string address, TimeSpan one
         }
     }
 
-    /// <summary>The agent reports a journal that is away.</summary>
+    /// <summary>The agent already reports an unavailable journal.</summary>
     private void Failed(string why) => system.Log.Debug("the journal has not answered a question about the seeds: {0}", why);
 
     private sealed class Reader : ReceivePersistentActor

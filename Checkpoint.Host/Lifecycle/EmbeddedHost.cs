@@ -5,7 +5,7 @@ using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Host.Lifecycle;
 
-/// <summary>What keeps a host inside an application off the thread pool, which the application may block for longer than a lease lasts.</summary>
+/// <summary>Keeps an embedded host off the thread pool, which the application may block for longer than a lease lasts.</summary>
 public static class EmbeddedHost
 {
     private static readonly Config Threads = ConfigurationFactory.ParseString($"""
@@ -15,7 +15,7 @@ public static class EmbeddedHost
         checkpoint-journal-dispatcher.own-threads = on
         """);
 
-    /// <summary>Counts a suspend, as the clock of <c>checkpointd</c> does.</summary>
+    /// <summary>Includes time in suspend, as the clock of <c>checkpointd</c> does.</summary>
     public static TimeProvider Clock { get; } = new WorkerTimers(BootClock.Instance);
 
     /// <summary>The same host, with actors and connections on threads of its own.</summary>

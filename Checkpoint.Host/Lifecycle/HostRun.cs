@@ -116,7 +116,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var views = journal.ViewsAsync(waiting);
         await Within("read the journal's views", views, waiting);
         var newest = await views is [.., var last] ? last : null;
-        state.AwaitsStores = newest is { Keepers.IsEmpty: false };
+        state.AwaitsStores = newest is { RequiredStores.IsEmpty: false };
         if (state.AwaitsStores)
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
         return _store.Open(newest);
@@ -133,14 +133,14 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     }
 
     /// <summary>All that comes before the service's actors, which would found a cluster where the journal has none.</summary>
-    private async Task<LossSurvey> PrepareAsync(SeedWatch seeds, SeedJournal journal, string address, CancellationToken waiting)
+    private async Task<LossDetector> PrepareAsync(SeedWatch seeds, SeedJournal journal, string address, CancellationToken waiting)
     {
         foreach (var plugin in HostConfiguration.JournalPlugins)
             await WarmUpAsync(plugin, address, waiting);
         await Within("read the journal's views", seeds.AnswerAsync(state.Http is { } http ? [Http.PageOrigins.Told(http)] : [], waiting), waiting);
         await Within("looked for hosts of an older release", RefuseOlderViewAsync(journal, waiting), waiting);
         await Within("played a checkpoint's life through", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
-        var losses = await LossSurvey.BeginAsync(system, _options.Journal, seeds.MemberFound, clock, waiting);
+        var losses = await LossDetector.BeginAsync(system, _options.Journal, seeds.MemberFound, clock, waiting);
         try
         {
             await seeds.Cleared.WaitAsync(waiting);

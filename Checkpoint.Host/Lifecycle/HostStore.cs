@@ -1,14 +1,14 @@
 using Akka.Event;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Actors.Node;
-using Checkpoint.Actors.Saving;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Store;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Store;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Lifecycle;
 
-/// <summary>The store of one run of a host: read and compared with the journal before the host joins, and closed when the run is over.</summary>
+/// <summary>Opens a host's store, checks it against the journal before the host joins, and closes it when the host stops.</summary>
 internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter log, TimeProvider clock) : IDisposable
 {
     private readonly string _path = configuration.Options.StoreDirectory;
@@ -51,14 +51,14 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
                 ExitCode.BadConfiguration);
         }
 
-        if (StoreRules.WhyAnother(_opened.Contents!.Standing, node, newest) is { } why)
+        if (StoreRules.WhyNeedsNewId(_opened.Contents!.Metadata, node, newest) is { } why)
         {
             log.Warning("The store in {0} counts as another store: {1}.", _path, why);
-            _opened = _opened.Renamed(node);
+            _opened = _opened.WithNewId(node);
         }
 
-        var copies = _opened.Contents!.Copies;
-        log.Info("Read {0} checkpoints with {1} sections from the store in {2:0.000} s.", copies.Count, copies.Sum(copy => (long)copy.Table.Count), clock.GetElapsedTime(began).TotalSeconds);
+        var checkpoints = _opened.Contents!.Checkpoints;
+        log.Info("Read {0} checkpoints with {1} sections from the store in {2:0.000} s.", checkpoints.Count, checkpoints.Sum(checkpoint => (long)checkpoint.Table.Count), clock.GetElapsedTime(began).TotalSeconds);
         return new(_path, _opened.Store, _opened.Contents, memory);
     }
 }

@@ -2,10 +2,10 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Losses;
 
-/// <summary>What a <see cref="LossSurvey"/> needs of a journal.</summary>
+/// <summary>What a <see cref="LossDetector"/> needs of a journal.</summary>
 internal interface ILossJournal : IAsyncDisposable
 {
-    /// <summary>Tells of the checkpoints that should have a replica. It may leave out those that have one.</summary>
+    /// <summary>Lists the checkpoints that should have a replica. It may omit those that have one.</summary>
     /// <param name="includesLost">Also those that an entity has recorded as lost, which it does when somebody opens the name.</param>
     Task ListAsync(bool includesLost, Action<IncarnationId, CheckpointName> found, CancellationToken stop);
 
@@ -13,5 +13,5 @@ internal interface ILossJournal : IAsyncDisposable
     Task<(long Sequence, LossRecord? Record)> ReadAsync(CancellationToken stop);
 
     /// <summary>Does nothing when another host has written this sequence number: read again.</summary>
-    Task OfferAsync(long sequence, LossRecord record, CancellationToken stop);
+    Task AppendIfAbsentAsync(long sequence, LossRecord record, CancellationToken stop);
 }

@@ -12,7 +12,7 @@ namespace Checkpoint.Host.Losses;
 /// <param name="wall">Nanoseconds since 1970 UTC.</param>
 internal sealed class JournalCheckpoints(DbConnection connection, long wall, ILoggingAdapter log)
 {
-    /// <summary>A short statement holds up nobody who wants to lock the table.</summary>
+    /// <summary>Short statements do not block others that want to lock the table.</summary>
     private const int PageRows = 2_000;
 
     // Other rows are blanked, not filtered: with a filter, PostgreSQL without fresh statistics sorts the whole table for each page.
@@ -24,10 +24,10 @@ internal sealed class JournalCheckpoints(DbConnection connection, long wall, ILo
         LIMIT @rows
         """;
 
-    private readonly JournalLives _lives = new(wall, log);
+    private readonly JournalReplay _replay = new(wall, log);
 
     /// <param name="includesLost">Also those that an entity has recorded as lost, which it does when somebody opens the name.</param>
-    /// <exception cref="DbException">The journal is away.</exception>
+    /// <exception cref="DbException">The journal is unavailable.</exception>
     public async Task ReadAsync(bool includesLost, Action<IncarnationId, CheckpointName> found, CancellationToken stop)
     {
         List<Row> rows = [];
@@ -63,7 +63,7 @@ internal sealed class JournalCheckpoints(DbConnection connection, long wall, ILo
     private void Replay(List<Row> rows, bool includesLost, Action<IncarnationId, CheckpointName> found)
     {
         if (rows.Count > 0)
-            _lives.Replay(rows[0].Id, rows.Select(row => (row.Manifest, (ReadOnlyMemory<byte>)row.Message)), includesLost, found);
+            _replay.Replay(rows[0].Id, rows.Select(row => (row.Manifest, (ReadOnlyMemory<byte>)row.Message)), includesLost, found);
     }
 
     /// <param name="Message">Null: the row is deleted, or is no event of a checkpoint.</param>

@@ -9,9 +9,11 @@ public sealed record LossRecord(SessionProtocol.Loss Last, IReadOnlySet<Incarnat
     private const byte Version = 1;
     private const int IncarnationBytes = 16;
 
-    /// <summary>The record after a starting host has found these lost; <paramref name="before"/> itself when none of them is new.</summary>
-    /// <param name="listed">All that the journal listed at this host's start. What it no longer lists is forgotten.</param>
-    /// <param name="startedAt">A record from after this time is of the same loss: hosts that start together each find it, or a part of it.</param>
+    /// <summary>Returns the record with these lost checkpoints added; <paramref name="before"/> itself if none of them is new.</summary>
+    /// <param name="listed">The incarnations that the journal listed at this host's start. Others are dropped from the record.</param>
+    /// <param name="startedAt">
+    /// A record from after this time describes the same loss: hosts that start together each find all or part of it.
+    /// </param>
     public static LossRecord? After(
         LossRecord? before, IReadOnlyDictionary<IncarnationId, CheckpointName> lost, IReadOnlySet<IncarnationId> listed, long startedAt, long now)
     {
@@ -26,7 +28,7 @@ public sealed record LossRecord(SessionProtocol.Loss Last, IReadOnlySet<Incarnat
             new SessionProtocol.Loss(last.FoundAt, last.Count + news.Count, CheckpointsText.Sample(last.Names.Concat(news.Values))), kept.Concat(news.Keys).ToHashSet());
     }
 
-    /// <exception cref="WireFormatException">The bytes are something else, or of a later version.</exception>
+    /// <exception cref="WireFormatException">The bytes are malformed, or of a later version.</exception>
     public static LossRecord Decode(ReadOnlyMemory<byte> bytes)
     {
         var from = new WireReader(bytes);

@@ -1,5 +1,6 @@
-using Checkpoint.Actors.Saving;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
+using Checkpoint.Actors.Store;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Store;
 
@@ -7,12 +8,12 @@ namespace Checkpoint.Host.Store;
 /// <param name="Contents">Null if the store has no rows.</param>
 public sealed record StoreDirectory(StoreFile File, ContentStore Store, StoreContents? Contents) : IDisposable
 {
-    /// <summary>Has the last damaged store. The one before it is in the same name with <c>.1</c>.</summary>
+    /// <summary>The directory for the last damaged store. The one before it has the suffix <c>.1</c>.</summary>
     public const string DamagedName = "damaged";
 
     private const UnixFileMode Private = StoreFile.Private | UnixFileMode.UserExecute;
 
-    /// <summary>Reads and checks what is there.</summary>
+    /// <summary>Loads and verifies the store.</summary>
     /// <exception cref="StoreDamagedException">It is damaged, and left as it was.</exception>
     /// <exception cref="NotSupportedException">A later release wrote it.</exception>
     /// <exception cref="IOException">It cannot be read, or another process has it.</exception>
@@ -36,8 +37,8 @@ public sealed record StoreDirectory(StoreFile File, ContentStore Store, StoreCon
         }
     }
 
-    /// <summary>For a host. A damaged store is moved aside, and a new one is made where there is none.</summary>
-    /// <param name="warn">Is told of damage.</param>
+    /// <summary>Opens a host's store. A damaged one is moved to a subdirectory, and a missing one is created.</summary>
+    /// <param name="warn">Receives the warning about a damaged store.</param>
     /// <returns>A store with <see cref="Contents"/>.</returns>
     /// <exception cref="NotSupportedException">A later release wrote it.</exception>
     /// <exception cref="IOException">It can be neither read nor made.</exception>
@@ -56,14 +57,18 @@ public sealed record StoreDirectory(StoreFile File, ContentStore Store, StoreCon
             (opened, wasDamaged) = (Read(path, memory), true);
         }
 
-        return opened.Contents is null ? opened.With(new(new(Guid.NewGuid(), node, 0, 0, wasDamaged), Guid.Empty, [])) : opened;
+        if (opened.Contents is not null)
+            return opened;
+        var metadata = new StoreMetadata(Guid.NewGuid(), node, WrittenInView: 0, CompleteInView: 0, ReplacesDamaged: wasDamaged);
+        return opened.CommitHeader(new StoreContents(metadata, Cluster: Guid.Empty, Checkpoints: []));
     }
 
-    /// <summary>The same copies under a new id.</summary>
+    /// <summary>Gives the store a new id. Its checkpoints stay.</summary>
     /// <exception cref="IOException">That cannot be committed; the store is closed.</exception>
-    public StoreDirectory Renamed(string node) => With(Contents! with { Standing = Contents.Standing with { Id = Guid.NewGuid(), Node = node } });
+    public StoreDirectory WithNewId(string node) =>
+        CommitHeader(Contents! with { Metadata = Contents.Metadata with { Id = Guid.NewGuid(), Node = node } });
 
-    /// <summary>The tables belong to whoever took <see cref="Contents"/>.</summary>
+    /// <summary>Closes the file. The tables belong to the caller that took <see cref="Contents"/>.</summary>
     public void Dispose() => File.Dispose();
 
     private static string MoveAside(string path)
@@ -82,11 +87,11 @@ public sealed record StoreDirectory(StoreFile File, ContentStore Store, StoreCon
         return aside;
     }
 
-    private StoreDirectory With(StoreContents contents)
+    private StoreDirectory CommitHeader(StoreContents contents)
     {
         try
         {
-            Store.Commit(new(contents.Standing, contents.Cluster, [], []));
+            Store.Commit(new WriteBatch(contents.Metadata, contents.Cluster, Checkpoints: [], Deleted: []));
             return this with { Contents = contents };
         }
         catch

@@ -1,5 +1,5 @@
-using Checkpoint.Actors.Saving;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
+using Checkpoint.Actors.Store;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Store;
@@ -10,7 +10,7 @@ namespace Checkpoint.Host.Store;
 /// </summary>
 public static class StoreDump
 {
-    /// <returns>Why it cannot be done; null when it is.</returns>
+    /// <returns>The error; null on success.</returns>
     public static string? Write(string directory, Stream output)
     {
         if (!File.Exists(Path.Combine(directory, StoreFile.Name)))
@@ -22,8 +22,8 @@ public static class StoreDump
             var record = new WireWriter();
 
             // A crash may leave two linked checkpoints of one name. The later one replaced the other.
-            foreach (var copies in (opened.Contents?.Copies.Where(copy => copy.State.Incarnation != JournalCheckpoint.Id) ?? []).Where(copy => !copy.State.Unlinked).GroupBy(copy => copy.State.Name))
-                Write(copies.MaxBy(copy => copy.State.CreationTime)!, record, buffered);
+            foreach (var checkpoints in (opened.Contents?.Checkpoints.Where(checkpoint => checkpoint.State.Incarnation != JournalCheckpoint.Id) ?? []).Where(checkpoint => !checkpoint.State.Unlinked).GroupBy(checkpoint => checkpoint.State.Name))
+                Write(checkpoints.MaxBy(checkpoint => checkpoint.State.CreationTime)!, record, buffered);
             return null;
         }
         catch (StoreDamagedException e)
@@ -36,17 +36,17 @@ public static class StoreDump
         }
     }
 
-    private static void Write(StoredCopy copy, WireWriter record, Stream output)
+    private static void Write(StoredCheckpoint checkpoint, WireWriter record, Stream output)
     {
         Begin(record, StoreDumpRecord.Checkpoint);
-        record.Name(copy.State.Name);
-        record.Attributes(copy.State.Attributes);
-        record.I64(copy.State.RetentionDuration);
-        record.I64(copy.State.CreationTime);
+        record.Name(checkpoint.State.Name);
+        record.Attributes(checkpoint.State.Attributes);
+        record.I64(checkpoint.State.RetentionDuration);
+        record.I64(checkpoint.State.CreationTime);
         End(record, output);
-        foreach (var id in copy.Table.Ids())
+        foreach (var id in checkpoint.Table.Ids())
         {
-            var section = copy.Table.Find(id.Bytes.Span);
+            var section = checkpoint.Table.Find(id.Bytes.Span);
             var kind = section.Outline.IsCorrupted ? StoreDumpRecord.Corrupted : section.Outline.Owner is null ? StoreDumpRecord.Section : StoreDumpRecord.Ephemeral;
             Begin(record, kind);
             if (kind == StoreDumpRecord.Section)

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using Checkpoint.Actors.Saving;
+using Checkpoint.Actors.Store;
 using Microsoft.Data.Sqlite;
 using Microsoft.Win32.SafeHandles;
 using SQLitePCL;
@@ -17,11 +17,11 @@ public sealed class StoreFile : IStoreRows, IDisposable
     public const string LastCommitName = "last-commit";
     public const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>Given back when the disk is full, so that deletions can still be committed.</summary>
+    /// <summary>A file that is deleted when the disk is full, so that deletions can still be committed.</summary>
     private const string ReserveName = "reserve";
     private const int ReserveBytes = 4 * 1024 * 1024;
 
-    /// <summary>Free pages that may stay in the file, and that one transaction gives back.</summary>
+    /// <summary>The most free pages that may stay in the file, and that one vacuum step releases.</summary>
     private const int FreePagesMax = 1024;
     private const int NoSpace = 28;
 
@@ -45,7 +45,7 @@ public sealed class StoreFile : IStoreRows, IDisposable
 
     /// <summary>Creates the file if there is none.</summary>
     /// <exception cref="IOException">It cannot be opened, or another process has it.</exception>
-    /// <exception cref="StoreDamagedException">It is no SQLite file.</exception>
+    /// <exception cref="StoreDamagedException">It is not a SQLite file.</exception>
     public StoreFile(string directory)
     {
         _directory = directory;
@@ -69,7 +69,7 @@ public sealed class StoreFile : IStoreRows, IDisposable
 
     public long Bytes => LengthOf(Name) + LengthOf($"{Name}-wal");
 
-    /// <summary>The store has had at least so many commits; 0 if that is not known.</summary>
+    /// <summary>A lower bound of the number of commits; 0 if it is unknown.</summary>
     public long LastCommit =>
         File.Exists(PathOf(LastCommitName)) && File.ReadAllBytes(PathOf(LastCommitName)) is { Length: 2 * sizeof(long) } bytes
         && BinaryPrimitives.ReadInt64LittleEndian(bytes) is var number && ~number == BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(sizeof(long)))
@@ -98,13 +98,13 @@ public sealed class StoreFile : IStoreRows, IDisposable
             }
             catch (Exception e)
             {
-                GiveUp();
+                RollBackAndFreeSpace();
                 if (e is StoreDamagedException)
                     throw new IOException($"{e.Message}; restart this host, and it replaces the store", e);
                 throw;
             }
 
-            Tidy(number);
+            Maintain(number);
         }
     }
 
@@ -174,8 +174,10 @@ public sealed class StoreFile : IStoreRows, IDisposable
     [DllImport("libc")]
     private static extern int posix_fallocate(SafeFileHandle file, long offset, long length);
 
-    /// <summary>After a failed transaction. A log that is merged into the file is used again from its start, which needs no room.</summary>
-    private void GiveUp()
+    /// <summary>
+    /// Rolls back and frees disk space after a failure. A checkpointed log is reused from its start, which needs no new space.
+    /// </summary>
+    private void RollBackAndFreeSpace()
     {
         if (raw.sqlite3_get_autocommit(_connection.Handle) == 0)
             raw.sqlite3_exec(_connection.Handle, "ROLLBACK");
@@ -185,8 +187,10 @@ public sealed class StoreFile : IStoreRows, IDisposable
         raw.sqlite3_exec(_connection.Handle, "PRAGMA wal_checkpoint(TRUNCATE)");
     }
 
-    /// <summary>The commit stands whatever comes of this. Each step is tried again after the next one.</summary>
-    private void Tidy(long number)
+    /// <summary>
+    /// Maintenance after a commit. A failure here does not affect the commit, and each step is tried again after the next one.
+    /// </summary>
+    private void Maintain(long number)
     {
         Span<byte> bytes = stackalloc byte[2 * sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
@@ -206,7 +210,7 @@ public sealed class StoreFile : IStoreRows, IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StoreDamagedException)
         {
-            GiveUp(); // A disk that stays so fails the next commit, which is reported.
+            RollBackAndFreeSpace(); // If the disk error persists, the next commit fails and reports it.
         }
     }
 

@@ -25,7 +25,7 @@ public sealed class ComparisonSpec(SharedCluster cluster)
         await writing;
         Assert.Equal(0, cluster.Hosts[1].Node.Services.Counters.ReplicaDifferences());
 
-        cluster.Hosts[2].Node.Services.Machine!.Machine.Replicas.Peek(checkpoint.Incarnation)!.Table!.Store.Find(new("still"u8)).Value[^1] ^= 1;
+        cluster.Hosts[2].Node.Services.Machine!.Machine.Replicas.Peek(checkpoint.Incarnation)!.Table!.Records.Find(new("still"u8)).Value[^1] ^= 1;
         var different = await CompareAsync(checkpoint);
 
         Assert.True(different.Differ);

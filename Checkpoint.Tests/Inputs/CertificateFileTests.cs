@@ -74,23 +74,23 @@ public sealed class CertificateFileTests : IDisposable
         var authority = _files.Write("authority", _middle.Pem);
         var everybody = _files.Write("everybody", _root.Pem + _middle.Pem);
         await using var host = SystemOf(_own, "", authority);
-        (Issued Own, string Chain, string Authority, KnockOutcome Outcome)[] peers =
+        (Issued Own, string Chain, string Authority, ProbeOutcome Outcome)[] peers =
         [
-            (_middle.For(), "", authority, KnockOutcome.Admitted),
-            (_middle.For(), _middle.Pem + _root.Pem, everybody, KnockOutcome.Admitted),
-            (sibling.For(), sibling.Pem + _root.Pem + _middle.Pem, everybody, KnockOutcome.Refused),
-            (_root.For(), _middle.Pem, everybody, KnockOutcome.Refused),
-            (namesake.For(), "", everybody, KnockOutcome.Refused),
-            (namesake.For(), namesake.Pem, everybody, KnockOutcome.Refused),
-            (_middle.For().For(), "", everybody, KnockOutcome.Refused),
-            (_middle.For(life: TimeSpan.FromMinutes(-1)), "", everybody, KnockOutcome.Refused),
+            (_middle.For(), "", authority, ProbeOutcome.Admitted),
+            (_middle.For(), _middle.Pem + _root.Pem, everybody, ProbeOutcome.Admitted),
+            (sibling.For(), sibling.Pem + _root.Pem + _middle.Pem, everybody, ProbeOutcome.Refused),
+            (_root.For(), _middle.Pem, everybody, ProbeOutcome.Refused),
+            (namesake.For(), "", everybody, ProbeOutcome.Refused),
+            (namesake.For(), namesake.Pem, everybody, ProbeOutcome.Refused),
+            (_middle.For().For(), "", everybody, ProbeOutcome.Refused),
+            (_middle.For(life: TimeSpan.FromMinutes(-1)), "", everybody, ProbeOutcome.Refused),
         ];
 
         foreach (var (own, chain, trusted, outcome) in peers)
         {
             await using var peer = SystemOf(own, chain, trusted);
-            Assert.Equal(outcome, (await KnockAsync(peer, host)).Outcome);
-            Assert.Equal(outcome, (await KnockAsync(host, peer)).Outcome);
+            Assert.Equal(outcome, (await ProbeAsync(peer, host)).Outcome);
+            Assert.Equal(outcome, (await ProbeAsync(host, peer)).Outcome);
         }
     }
 
@@ -102,21 +102,21 @@ public sealed class CertificateFileTests : IDisposable
         File.CreateSymbolicLink(link, _files.Write("old", expired.Pem + expired.KeyPem));
         await using var host = SystemOf(_root.For(), "", authority);
         await using var peer = RemoteSystem.OfOwn(RemoteSystem.Tls(link, authority));
-        Assert.Equal(KnockOutcome.Refused, (await KnockAsync(peer, host)).Outcome);
+        Assert.Equal(ProbeOutcome.Refused, (await ProbeAsync(peer, host)).Outcome);
 
         File.Delete(link);
         File.CreateSymbolicLink(link, _files.Write("new", fresh.Pem + fresh.KeyPem));
-        Assert.Equal(KnockOutcome.Admitted, (await KnockAsync(peer, host)).Outcome);
+        Assert.Equal(ProbeOutcome.Admitted, (await ProbeAsync(peer, host)).Outcome);
 
         _files.Write("new", _root.For().Pem + fresh.KeyPem);
-        Assert.Equal(KnockOutcome.Admitted, (await KnockAsync(host, peer)).Outcome);
+        Assert.Equal(ProbeOutcome.Admitted, (await ProbeAsync(host, peer)).Outcome);
         await peer.WarningAsync("still use the certificates from before");
     }
 
     private static byte[] Bytes(string text) => System.Text.Encoding.ASCII.GetBytes(text);
 
-    private static Task<Knock> KnockAsync(RemoteSystem from, RemoteSystem to) =>
-        from.Transport.KnockAsync(to.Address.Host!, to.Address.Port!.Value, RemoteSystem.Patience, CancellationToken.None);
+    private static Task<ConnectionProbe> ProbeAsync(RemoteSystem from, RemoteSystem to) =>
+        from.Transport.ProbeAsync(to.Address.Host!, to.Address.Port!.Value, RemoteSystem.Patience, CancellationToken.None);
 
     private static void AssertFault(string cause, Func<TlsCredentials> load) => Assert.Contains(cause, Assert.Throws<TlsException>(load).Message, StringComparison.Ordinal);
 

@@ -1,6 +1,6 @@
 using Checkpoint.Actors.Content;
-using Checkpoint.Actors.Saving;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
+using Checkpoint.Actors.Store;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Store;
 using Checkpoint.Protocol;
@@ -25,7 +25,7 @@ public sealed class StoreFileTests : IDisposable
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
-    [Theory(DisplayName = "D1: a copy follows a table that grows and shrinks, also into a host with fewer parts")]
+    [Theory(DisplayName = "D1: a checkpoint follows a table that grows and shrinks, also into a host with fewer parts")]
     [InlineData(int.MaxValue)]
     [InlineData(3)]
     public void Round_trip(int partsMax)
@@ -38,9 +38,9 @@ public sealed class StoreFileTests : IDisposable
 
         using var again = StoreDirectory.Read(Store, new ContentMemory { PartsMax = partsMax });
 
-        var copy = Assert.Single(again.Contents!.Copies);
-        Assert.Equal((State.Name, SaveLevel.Fsync, 5400L), (copy.State.Name, copy.State.Level, copy.Table.Sequence));
-        Assert.Equal(SimChecker.Bytes(_table), SimChecker.Bytes(copy.Table));
+        var checkpoint = Assert.Single(again.Contents!.Checkpoints);
+        Assert.Equal((State.Name, SaveLevel.Fsync, 5400L), (checkpoint.State.Name, checkpoint.State.Level, checkpoint.Table.Sequence));
+        Assert.Equal(SimChecker.Bytes(_table), SimChecker.Bytes(checkpoint.Table));
         Assert.All(Directory.GetFiles(Store), file => Assert.Equal(StoreFile.Private, File.GetUnixFileMode(file)));
     }
 
@@ -50,13 +50,13 @@ public sealed class StoreFileTests : IDisposable
         using (var opened = Open())
         {
             Commit(opened, Enumerable.Range(0, 30_000).Select(Create));
-            opened.Store.Commit(new(opened.Contents!.Standing, Guid.Empty, [], [State.Incarnation]));
+            opened.Store.Commit(new(opened.Contents!.Metadata, Guid.Empty, [], [State.Incarnation]));
         }
 
         Assert.InRange(new FileInfo(Path.Combine(Store, StoreFile.Name)).Length, 1, 5 << 20);
     }
 
-    [Theory(DisplayName = "D3: a damaged store is moved aside, and its successor has another id")]
+    [Theory(DisplayName = "D3: a damaged store is moved aside, and its replacement has another id")]
     [InlineData("content.db", "flipped")]
     [InlineData("content.db", "cut")]
     [InlineData("content.db", "emptied")]
@@ -76,11 +76,11 @@ public sealed class StoreFileTests : IDisposable
         bytes[bytes.AsSpan().LastIndexOf(Enumerable.Repeat((byte)50, 100).ToArray())] ^= 1;
         File.WriteAllBytes(Path.Combine(crashed, name), how switch { "flipped" => bytes, "cut" => bytes[..(bytes.Length / 2)], _ => [] });
 
-        using var successor = StoreDirectory.Open(crashed, "node", new(), _warnings.Add);
+        using var replacement = StoreDirectory.Open(crashed, "node", new(), _warnings.Add);
 
         Assert.Contains("is damaged", Assert.Single(_warnings), StringComparison.Ordinal);
-        Assert.True(successor.Contents is { Standing.IsSuccessor: true, Copies.Count: 0 });
-        Assert.NotEqual(opened.Contents!.Standing.Id, successor.Contents!.Standing.Id);
+        Assert.True(replacement.Contents is { Metadata.ReplacesDamaged: true, Checkpoints.Count: 0 });
+        Assert.NotEqual(opened.Contents!.Metadata.Id, replacement.Contents!.Metadata.Id);
         Assert.True(File.Exists(Path.Combine(crashed, StoreDirectory.DamagedName, name)));
     }
 
@@ -107,6 +107,6 @@ public sealed class StoreFileTests : IDisposable
     {
         foreach (var change in changes)
             _table.Apply(change, _table.Sequence + 1, 7);
-        opened.Store.Commit(new(opened.Contents!.Standing, Guid.Empty, [new(State, _table.Sequence, _table.Store.Parts.Count, _table.Store.TakeChanges())], []));
+        opened.Store.Commit(new(opened.Contents!.Metadata, Guid.Empty, [new(State, _table.Sequence, _table.Records.Parts.Count, _table.Records.TakeChanges())], []));
     }
 }

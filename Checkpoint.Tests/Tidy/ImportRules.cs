@@ -38,7 +38,7 @@ public sealed partial class ImportRules
         "Membership/HostIds", "Membership/HostSerializer", "Membership/ViewDowning", "Membership/ViewJournal", "Membership/ViewRows",
     ];
 
-    private static readonly string[] Features = ["Checkpoints", "Content", "Existence", "Map", "Membership", "Messages", "Replication", "Sections", "Sessions", "Storage"];
+    private static readonly string[] Features = ["Checkpoints", "Content", "Existence", "Map", "Membership", "Memory", "Messages", "Replication", "Sections", "Sessions"];
 
     [Fact(DisplayName = "Projects reference only what their place in the house allows")]
     public void Project_references()

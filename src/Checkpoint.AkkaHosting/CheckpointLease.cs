@@ -3,7 +3,9 @@ using Akka.Coordination;
 
 namespace Checkpoint.Client;
 
-/// <summary>Akka's lease on our leadership. Akka makes it by reflection. Each attempt to hold it is a <see cref="LeaseTerm"/>.</summary>
+/// <summary>
+/// Implements Akka's lease with a leadership. Akka creates it by reflection. Each attempt to hold it is a <see cref="LeaseTerm"/>.
+/// </summary>
 internal sealed class CheckpointLease : Lease
 {
     private readonly Lock _gate = new();

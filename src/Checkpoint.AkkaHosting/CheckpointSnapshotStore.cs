@@ -15,7 +15,7 @@ namespace Checkpoint.Client;
 [SuppressMessage("Design", "CA1001", Justification = "An actor disposes of its fields in PostStop.")]
 internal sealed class CheckpointSnapshotStore : SnapshotStore
 {
-    /// <summary>Of one actor. Each save rewrites its index.</summary>
+    /// <summary>The limit per actor, since each save rewrites that actor's index.</summary>
     private const int SnapshotsMax = 10_000;
 
     private static readonly CheckpointAttributes Attributes = new()

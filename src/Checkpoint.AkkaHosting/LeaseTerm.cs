@@ -7,9 +7,10 @@ using Checkpoint.Client.Connection;
 namespace Checkpoint.Client;
 
 /// <summary>
-/// One attempt to hold a lease. Leadership makes it exclusive, but passes on as soon as a connection breaks. Akka needs more time: a singleton has to stop, and the
-/// other side of a partition asks seconds later. So the owner also keeps a reservation, a section that expires <c>heartbeat-timeout</c> after its last renewal.
-/// A paused owner keeps its connection, and with it the leadership: whoever gets the reservation next deletes that claim.
+/// One attempt to hold a lease. A leadership makes it exclusive, but passes to another program as soon as a connection breaks. Akka needs
+/// more time: a singleton has to stop, and the other side of a partition asks seconds later. So the owner also keeps a reservation, a
+/// section that expires <c>heartbeat-timeout</c> after its last renewal. A paused owner keeps its connection and so the leadership; the
+/// next owner of the reservation evicts it.
 /// <code>
 ///   asking --leader, and not reserved by another--> held --released, or leadership lost--> over
 ///      `--another has reserved it-------------------------------------------------------> over
@@ -20,7 +21,7 @@ internal sealed class LeaseTerm
 {
     private const string Reservations = "akka-leases";
 
-    /// <summary>Of a leadership. A longer name is replaced by its hash.</summary>
+    /// <summary>The longest name of a leadership. A longer name is replaced by its hash.</summary>
     private const int NameMaxBytes = 200;
 
     private readonly TaskCompletionSource<bool> _acquired = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -9,7 +9,7 @@ namespace Checkpoint.Caching;
 /// The entries of a cache, one section each. All of it may be done twice, and by several servers at a time: the last value that was set is there, with its own
 /// expiration.
 /// </summary>
-internal sealed class CacheEntries(SharedCheckpoint shared, CacheRoom room, CacheUses uses, int maxEntrySize, TimeProvider clock, CacheLog log)
+internal sealed class CacheEntries(SharedCheckpoint shared, CacheRoom room, AccessRecorder uses, int maxEntrySize, TimeProvider clock, CacheLog log)
 {
     /// <summary>Attempts to move an expiration. One fails when another server has set, moved or touched the entry meanwhile.</summary>
     private const int MovesMax = 8;

@@ -4,10 +4,10 @@ using Checkpoint.Transport.Threads;
 namespace Checkpoint.Caching;
 
 /// <summary>
-/// Makes room in a cache that is full: a cache evicts, it does not fail. The least recently used entries go first (<see cref="CacheUses"/>). It works on
+/// Makes room in a cache that is full: a cache evicts, it does not fail. The least recently used entries go first (<see cref="AccessRecorder"/>). It works on
 /// threads of its own, since synchronous callers wait for it.
 /// </summary>
-internal sealed class CacheRoom(long maxBytes, CacheUses uses, CacheLog log)
+internal sealed class CacheRoom(long maxBytes, AccessRecorder uses, CacheLog log)
 {
     /// <summary>Dropped at a time, so that a full cache is not walked through for each entry.</summary>
     private const int Share = 16;

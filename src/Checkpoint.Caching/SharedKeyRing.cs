@@ -19,7 +19,7 @@ internal sealed class SharedKeyRing(IKeyRingProvider cached, IKeyManager keys, F
         return _ring is { } ring && ring.Cached == current ? ring : _ring = new Ring(current, keys, isConnected);
     }
 
-    /// <summary>What it has looked up goes with the cached ring, so a revocation counts as soon as for any other key.</summary>
+    /// <summary>Looked-up keys are dropped with the cached ring, so a revocation takes effect as soon as for any other key.</summary>
     private sealed class Ring(IKeyRing cached, IKeyManager keys, Func<bool> isConnected) : IKeyRing
     {
         private volatile IReadOnlyCollection<IKey> _lookedUp = [];
@@ -43,7 +43,7 @@ internal sealed class SharedKeyRing(IKeyRingProvider cached, IKeyManager keys, F
             IKey? Find(IReadOnlyCollection<IKey> all) => all.FirstOrDefault(one => one.KeyId == keyId);
         }
 
-        /// <summary>One lookup at a time, and it serves all who were waiting when it began.</summary>
+        /// <summary>One lookup runs at a time. It serves all callers that were waiting when it began.</summary>
         private IReadOnlyCollection<IKey> LookUp()
         {
             var before = Interlocked.Read(ref _lookups);

@@ -1,8 +1,8 @@
 namespace Checkpoint.Transport;
 
 /// <summary>
-/// The names that other systems give themselves, and the addresses that they were reached at. The two differ behind an alias or a forwarded port, and Akka
-/// delivers only to a system's own name. Thread-safe.
+/// Maps the addresses that were dialled to the names that those systems advertise. The two differ behind an alias or a forwarded port, and
+/// Akka delivers only to the advertised name. Thread-safe.
 /// </summary>
 internal sealed class PeerNames
 {

@@ -55,7 +55,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     private readonly TaskCompletionSource<IAssociationEventListener> _listenerPromise = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<SocketAssociation, Task> _associations = new(ReferenceEqualityComparer.Instance); // Akka's compare by address.
     private readonly PeerNames _names = new();
-    private readonly Reception _reception;
+    private readonly ConnectionAcceptor _acceptor;
     private readonly Lock _starting = new();
     private Listener? _listener;
     private Address? _local;
@@ -78,7 +78,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         _handshakes = new Handshakes(_options.Connections.HandshakesMax, _options.Connections.HandshakeTimeout, _clock);
         Tls = _options.Tls is null ? null : new TlsSource(_options.Tls, Say);
         _security = new Security(Tls, Secret(_options), _options.Role);
-        _reception = new Reception(_security, _options.Connections, _threads, _clock);
+        _acceptor = new ConnectionAcceptor(_security, _options.Connections, _threads, _clock);
         SchemeIdentifier = Tls is null ? "tcp" : "ssl.tcp";
         MaximumPayloadBytes = _options.Connections.FrameMaxBytes;
         Running.AddOrUpdate(system, this);
@@ -125,7 +125,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
 
     /// <summary>Connections to the remoting port that begin with the gateway's preamble.</summary>
     /// <param name="kind">What connects there, for the log.</param>
-    public ThreadSockets ShareRemotingPort(string kind) => _reception.Gateway = new ThreadSockets(null, _security, _options.Connections, _clock, kind, Say);
+    public ThreadSockets ShareRemotingPort(string kind) => _acceptor.Gateway = new ThreadSockets(null, _security, _options.Connections, _clock, kind, Say);
 
     /// <summary>To such a port of another system. Blocks until both sides know each other.</summary>
     /// <param name="limit">For that, and for all that is read and written until <see cref="ThreadSocket.EndLimit"/>.</param>
@@ -134,29 +134,29 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
 
     /// <summary>Connects to another system's remoting port, proves the secret and the certificate, and closes. Akka hears nothing of it, on either side.</summary>
     /// <param name="limit">For the connection and the handshake together.</param>
-    public async Task<Knock> KnockAsync(string host, int port, TimeSpan limit, CancellationToken stop)
+    public async Task<ConnectionProbe> ProbeAsync(string host, int port, TimeSpan limit, CancellationToken stop)
     {
         using var late = new CancellationTokenSource(limit, _clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        HeardStream? heard = null;
+        ReadTrackingStream? heard = null;
         try
         {
             await socket.ConnectAsync(host.Trim('[', ']'), port, either.Token).ConfigureAwait(false);
             if (Equals(socket.LocalEndPoint, socket.RemoteEndPoint)) // TCP can connect a socket to itself, where nobody listens.
-                return new Knock(KnockOutcome.Absent, "connection refused");
-            heard = new HeardStream(socket);
+                return new ConnectionProbe(ProbeOutcome.Absent, "connection refused");
+            heard = new ReadTrackingStream(socket);
             var (stream, _) = await _security.AsClientAsync(socket, host, either.Token, heard).ConfigureAwait(false);
             await stream.DisposeAsync().ConfigureAwait(false);
-            return new Knock(KnockOutcome.Admitted);
+            return new ConnectionProbe(ProbeOutcome.Admitted);
         }
         catch (Exception e) when (Fails(e) && !stop.IsCancellationRequested)
         {
-            var outcome = heard is null ? KnockOutcome.Absent
-                : late.IsCancellationRequested ? KnockOutcome.Silent
-                : heard.HasHeard ? KnockOutcome.Refused
-                : KnockOutcome.Closed;
-            return new Knock(outcome, Told(e));
+            var outcome = heard is null ? ProbeOutcome.Absent
+                : late.IsCancellationRequested ? ProbeOutcome.Silent
+                : heard.HasReceived ? ProbeOutcome.Refused
+                : ProbeOutcome.Closed;
+            return new ConnectionProbe(outcome, Told(e));
         }
     }
 
@@ -272,7 +272,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         {
             peer = (IPEndPoint)socket.RemoteEndPoint!;
             socket.NoDelay = true;
-            if (await _handshakes.RunAsync(socket, stop => _reception.HearAsync(socket, stop), _stop.Token).ConfigureAwait(false) is not var (connection, role))
+            if (await _handshakes.RunAsync(socket, stop => _acceptor.AcceptAsync(socket, stop), _stop.Token).ConfigureAwait(false) is not var (connection, role))
                 return;
 
             // Provisional: Akka learns the other system's address from its first message.

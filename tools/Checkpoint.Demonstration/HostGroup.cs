@@ -7,13 +7,13 @@ public sealed class HostGroup(DemonstrationOptions options, Action<string> say)
 {
     public const int Size = 3;
 
-    /// <summary>The exit code of checkpointd that no restart cures.</summary>
+    /// <summary>The exit code of checkpointd for which a restart does not help.</summary>
     private const int BadConfiguration = 2;
 
     /// <summary>
     /// Limits for a machine that may be starved. They do not slow the failover: the kernel says at once that a killed host of the same machine is dead.
     /// </summary>
-    private static readonly string[] Patience =
+    private static readonly string[] RelaxedTimeouts =
     [
         "checkpoint.replication.detection=10s", "checkpoint.replication.lease=3s", "checkpoint.startup-timeout=5m", "checkpoint.views.journal-timeout=30s",
         "checkpoint.journal.busy-timeout=30s", "checkpoint.gateway.handshake-timeout=1m", "checkpoint.sessions.silence-max=20s",
@@ -87,7 +87,7 @@ public sealed class HostGroup(DemonstrationOptions options, Action<string> say)
             Members = Members,
             Index = index,
             SecretFile = options.SecretFile,
-            Settings = [.. Patience, "checkpoint.store.level=background", $"checkpoint.journal.file={Path.Combine(options.Directory, "journal", "journal.db")}"],
+            Settings = [.. RelaxedTimeouts, "checkpoint.store.level=background", $"checkpoint.journal.file={Path.Combine(options.Directory, "journal", "journal.db")}"],
         });
         PidFile.Append(options.PidFile, host.Pid, host.Name);
         return host;

@@ -26,8 +26,8 @@ public static class Recount
 
     public static async Task<Dictionary<WordKey, long>> OfCheckpointAsync(string socket, CancellationToken cancel)
     {
-        var patience = TimeSpan.FromMinutes(1);
-        await using var client = await CheckpointClient.ConnectAsync(new() { SocketPath = socket, CallTimeout = patience, SilenceMax = patience }, cancel);
+        var timeout = TimeSpan.FromMinutes(1);
+        await using var client = await CheckpointClient.ConnectAsync(new() { SocketPath = socket, CallTimeout = timeout, SilenceMax = timeout }, cancel);
         await using var checkpoint = await client.OpenAsync(CountStore.Name, OpenFlags.Read, cancel);
         Dictionary<WordKey, long> counts = [];
         for (var section = 0; section < SlotTable.Sections; section++)

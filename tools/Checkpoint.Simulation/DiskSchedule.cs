@@ -6,12 +6,12 @@ using static Checkpoint.Simulation.SimProfile;
 namespace Checkpoint.Simulation;
 
 /// <summary>
-/// A schedule whose hosts have stores. First clients work among faults of all kinds, power cuts included, and one disk may be harmed. Then, when all is well again,
-/// all hosts stop or lose their power once more, and nothing of any saved checkpoint may be lost.
+/// A schedule whose hosts have stores. First clients work under faults of all kinds, including power cuts, and one disk may be damaged or
+/// replaced. After recovery all hosts stop or lose power once more, and no saved checkpoint may lose anything.
 /// </summary>
 public sealed class DiskSchedule : ISchedule
 {
-    private readonly DiskJudge _judge;
+    private readonly DiskChecker _checker;
     private readonly SimStores _stores;
     private readonly SimRandom _random;
     private (int Slot, int View, SortedDictionary<long, byte[]> Rows) _image = (0, 0, []);
@@ -19,18 +19,18 @@ public sealed class DiskSchedule : ISchedule
     private bool _isHarmed;
     private bool _isWorking = true;
 
-    /// <summary>Every acknowledged write is promised, since hosts only stop cleanly.</summary>
+    /// <summary>Hosts only stop cleanly from now on, so every acknowledged write must survive.</summary>
     private bool _isStopping;
 
     public DiskSchedule(ulong seed, SimProfile profile)
     {
         World = new SimWorld(seed, profile) { Told = OnOutput };
-        (_judge, _stores, _random) = (new DiskJudge(World), World.Stores!, World.Random);
-        _stores.Loaded = _judge.OnLoaded;
-        _stores.Deleted = (slot, id) => _judge.OnAbsent(_judge.Checkpoints[id], $"disk {slot}");
-        World.Started = host => host.Machine.Replicas.Applied = (replica, entry) => _judge.OnApplied(host, replica, entry);
+        (_checker, _stores, _random) = (new DiskChecker(World), World.Stores!, World.Random);
+        _stores.Loaded = _checker.OnLoaded;
+        _stores.Deleted = (slot, id) => _checker.OnAbsent(_checker.Checkpoints[id], $"disk {slot}");
+        World.Started = host => host.Machine.Replicas.Applied = (replica, entry) => _checker.OnApplied(host, replica, entry);
         if (profile.HoldsJournal)
-            _judge.Checkpoints.Add(
+            _checker.Checkpoints.Add(
                 JournalCheckpoint.Id,
                 new(IncarnationState.Of(JournalCheckpoint.Id, JournalCheckpoint.Name, JournalCheckpoint.Attributes, new("", 0), 0), SaveLevel.Background) { IsCreated = true });
     }
@@ -43,7 +43,7 @@ public sealed class DiskSchedule : ISchedule
 
     public int ViewChanges => World.Journal.Rows.Count;
 
-    private IEnumerable<DiskCheckpoint> Saved => _judge.Checkpoints.Values.Where(checkpoint => checkpoint.Level != SaveLevel.Memory);
+    private IEnumerable<DiskCheckpoint> Saved => _checker.Checkpoints.Values.Where(checkpoint => checkpoint.Level != SaveLevel.Memory);
 
     public void Run()
     {
@@ -75,7 +75,7 @@ public sealed class DiskSchedule : ISchedule
     private void OnOutput(SimHost host, MachineOutput output)
     {
         if (output is MachineOutput.Publish { Event: ViewServing serving })
-            _judge.OnStarted(host, serving.ViewNumber);
+            _checker.OnStarted(host, serving.ViewNumber);
         if (output is not MachineOutput.Reply { Caller: Action<IReply> answered } reply)
             return;
         Calls++;
@@ -93,7 +93,7 @@ public sealed class DiskSchedule : ISchedule
 
     private void Call(SimHost host)
     {
-        var live = _judge.Checkpoints.Values.Where(checkpoint => checkpoint is { IsCreated: true, WasDeletionAsked: false, IsGone: false }).ToArray();
+        var live = _checker.Checkpoints.Values.Where(checkpoint => checkpoint is { IsCreated: true, WasDeletionAsked: false, IsGone: false }).ToArray();
         var deadline = host.ClockAt(World.Time) + (_random.Between(300, 2000) * Millisecond);
         if (World.IsFaulty && (live.Length == (World.Profile.HoldsJournal ? 1 : 0) || _random.Chance(0.06)))
             Create(host, deadline);
@@ -120,10 +120,10 @@ public sealed class DiskSchedule : ISchedule
 
     private void Create(SimHost host, long deadline)
     {
-        var name = new CheckpointName($"{_random.Pick(["f", "f", "f", "b", "b", "m"])}{_judge.Checkpoints.Count}");
+        var name = new CheckpointName($"{_random.Pick(["f", "f", "f", "b", "b", "m"])}{_checker.Checkpoints.Count}");
         var attributes = SimCheckpoint.Attributes with { Flags = (CreationFlags)_random.Pick([1, 1, 2, 9]) };
         var checkpoint = new DiskCheckpoint(IncarnationState.Of(new(_random.Guid()), name, attributes, host.Id, 0), SimStores.Levels.Of(name));
-        _judge.Checkpoints.Add(checkpoint.State.Incarnation, checkpoint);
+        _checker.Checkpoints.Add(checkpoint.State.Incarnation, checkpoint);
         Ask(host, new Control(++_number, checkpoint.State.Incarnation, new ControlBody.Create(checkpoint.State), deadline), reply =>
         {
             checkpoint.IsCreated = reply.Status == AisStatus.Ok;
@@ -149,7 +149,7 @@ public sealed class DiskSchedule : ISchedule
             Answered(checkpoint, () => checkpoint.State.Attributes.Flags.IsSynchronous() ? checkpoint.SequenceOf[number] : 0));
     }
 
-    /// <param name="promised">The update that an OK promises.</param>
+    /// <param name="promised">The update that must survive if the answer is OK.</param>
     private Action<IReply> Answered(DiskCheckpoint checkpoint, Func<long> promised)
     {
         var wasPromised = checkpoint.Promised > 0;
@@ -158,7 +158,7 @@ public sealed class DiskSchedule : ISchedule
             if (reply.Status == AisStatus.Ok && (checkpoint.Level == SaveLevel.Fsync || (_isStopping && checkpoint.Level == SaveLevel.Background)))
                 checkpoint.Promised = Math.Max(checkpoint.Promised, promised());
             if (wasPromised && reply.Status == AisStatus.NotExist && (reply.Reason!.Contains("no incarnation", StringComparison.Ordinal) || reply.Reason.Contains("is gone", StringComparison.Ordinal)))
-                _judge.OnAbsent(checkpoint, "an answer");
+                _checker.OnAbsent(checkpoint, "an answer");
         };
     }
 
@@ -209,7 +209,8 @@ public sealed class DiskSchedule : ISchedule
             return;
         _isHarmed = true;
 
-        // Nothing can tell an image of the last view from a disk that lags, and among faults an old one may be the only one with an update.
+        // A disk image from the last view is indistinguishable from a lagging disk, and during faults an old image may be the only one with
+        // an update.
         if (_random.Chance(0.4))
             _stores.Damage(_random.Below(World.Profile.Hosts));
         else
@@ -238,7 +239,9 @@ public sealed class DiskSchedule : ISchedule
         _isWorking = false;
     }
 
-    /// <summary>L1: all hosts serve, and every store is complete and has everything. An operator gives up only a store that was harmed.</summary>
+    /// <summary>
+    /// L1: all hosts serve, and every store is complete and up to date. An operator gives up only a store that was damaged or replaced.
+    /// </summary>
     /// <param name="mayLose">That store may have been the only one with an update.</param>
     private void Settle(string when, bool mayLose)
     {
@@ -249,7 +252,7 @@ public sealed class DiskSchedule : ISchedule
             foreach (var checkpoint in Saved.Where(_ => mayLose))
                 checkpoint.Promised = 0;
             var host = _random.Pick([.. World.Alive]);
-            Ask(host, new DeclareDead(++_number, [.. host.Machine.MissingStores.Select(keeper => keeper.Host with { Address = keeper.Node })]), _ => { });
+            Ask(host, new DeclareDead(++_number, [.. host.Machine.MissingStores.Select(required => required.Host with { Address = required.Node })]), _ => { });
             World.RunUntil(() => !IsStuck(), 5 * Second);
         }
     }
@@ -260,6 +263,6 @@ public sealed class DiskSchedule : ISchedule
     private bool IsStuck() => IsTogether() && World.Alive.All(host => !host.Machine.MissingStores.IsEmpty);
 
     private bool IsSettled() => IsTogether() && World.Alive.All(host =>
-        host.Machine.Serves.IsServing && _stores.CompleteIn[host.Slot] == World.Journal.Newest!.Number && host.Machine.NextTickAt != long.MinValue
+        host.Machine.Serves.IsServing && _stores.CompleteInView[host.Slot] == World.Journal.Newest!.Number && host.Machine.NextTickAt != long.MinValue
         && host.Machine.Replicas.All.All(replica => replica.IsFull && replica.Mark == replica.Log.End && (!replica.IsSaved || replica.Saving?.Committed == replica.Mark)));
 }

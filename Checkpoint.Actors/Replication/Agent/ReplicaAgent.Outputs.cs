@@ -38,7 +38,7 @@ public sealed partial class ReplicaAgent
                 break;
             case MachineOutput.Map map:
                 _toMap.Add(map.Message);
-                if (_toMap.Count >= ToMapMax || map.Message is SectionMapProtocol.Cut)
+                if (_toMap.Count >= ToMapMax || map.Message is SectionMapProtocol.Save)
                     TellMap(_clock.GetTimestamp());
                 break;
             case MachineOutput.Publish publish:
@@ -78,7 +78,7 @@ public sealed partial class ReplicaAgent
         _pace.Took(_clock.GetTimestamp() - began);
     }
 
-    /// <summary>Many at a time: nobody waits for the map but with a cut, and its thread would wake up for each update on every host.</summary>
+    /// <summary>Many at a time: nobody waits for the map but with a write batch, and its thread would wake up for each update on every host.</summary>
     private void TellMap(long now)
     {
         _toldMapAt = now;

@@ -167,7 +167,7 @@ public sealed partial class ReplicaAgent : UntypedActor
                 _log.Warning("The journal of views is unavailable: {0}", away.Reason);
                 Step(MachineInput.JournalAway.Instance);
                 break;
-            case Map.SectionMapProtocol.CutEnded ended:
+            case Map.SectionMapProtocol.SaveResult ended:
                 Step(new MachineInput.Stored(ended));
                 break;
             case Probed probed:

@@ -84,8 +84,8 @@ public abstract record MachineInput
     /// </summary>
     public sealed record Memory(bool IsExhausted) : MachineInput;
 
-    /// <summary>Answer to a <see cref="Map.SectionMapProtocol.Cut"/>.</summary>
-    public sealed record Stored(Map.SectionMapProtocol.CutEnded Outcome) : MachineInput;
+    /// <summary>Answer to a <see cref="Map.SectionMapProtocol.Save"/>.</summary>
+    public sealed record Stored(Map.SectionMapProtocol.SaveResult Outcome) : MachineInput;
 
     /// <summary>This host can run entities, so a view may take it in. Also on the EventStream.</summary>
     public sealed record ShardStarted : MachineInput

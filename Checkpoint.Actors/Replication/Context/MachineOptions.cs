@@ -1,5 +1,5 @@
 using Checkpoint.Actors.Diagnostics;
-using Checkpoint.Actors.Saving;
+using Checkpoint.Actors.Store;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;

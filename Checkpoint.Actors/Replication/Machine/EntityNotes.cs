@@ -3,10 +3,12 @@ using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
 
 namespace Checkpoint.Actors.Replication;
 
-/// <summary>Reads the notes of passivated entities: for the entity that starts again, and for the waker, which asks whose time has come.</summary>
+/// <summary>
+/// Reads the notes of passivated entities: for an entity that starts again, and for the waker, which asks which entities are due.
+/// </summary>
 internal sealed class EntityNotes(MachineContext context, Replicas replicas)
 {
-    /// <summary>Far more than any grace for lost openers. A host that is forgotten counts as lost just now.</summary>
+    /// <summary>Far longer than any grace period for lost openers. A host that is no longer remembered counts as just lost.</summary>
     private const long LossKeptFor = 3_600 * AisTime.NanosecondsPerSecond;
 
     private readonly Dictionary<HostId, long> _lostAt = [];
@@ -46,7 +48,7 @@ internal sealed class EntityNotes(MachineContext context, Replicas replicas)
         return due;
     }
 
-    /// <summary>The latest loss of an opener's host; null if all of them are in the view.</summary>
+    /// <summary>When the last of the openers' hosts was lost; null if all of them are in the view.</summary>
     private long? LostAt(IReadOnlyList<NotedOpener> openers)
     {
         long? latest = null;

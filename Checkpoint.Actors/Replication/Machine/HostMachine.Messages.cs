@@ -147,7 +147,7 @@ public sealed partial class HostMachine
                 break;
             case HostMessage.Saved saved:
                 if (_replicas.Peek(saved.Incarnation) is { } replica)
-                    _barriers.OnSaved(from, replica, saved.Sequence, saved.IsExcused);
+                    _barriers.OnSaved(from, replica, saved.Sequence, saved.IsDeferred);
                 break;
             default:
                 OnReplicaMessage(from, message);
@@ -186,11 +186,11 @@ public sealed partial class HostMachine
             case HostMessage.FillAck ack:
                 _replicas.Find(ack.Incarnation)?.Orderer?.Fills.OnAck(from, ack);
                 break;
-            case HostMessage.IdleCopies batch:
-                _idleFills.OnCopies(from, batch, _updates.OrdererChanged);
+            case HostMessage.IdleSnapshots batch:
+                _idleTransfers.OnSnapshots(from, batch, _updates.OrdererChanged);
                 break;
-            case HostMessage.IdleCopiesAck ack:
-                _idleFills.OnAck(from, ack);
+            case HostMessage.IdleSnapshotsAck ack:
+                _idleTransfers.OnAck(from, ack);
                 break;
             default:
                 throw new InvalidOperationException($"No rule takes {message.GetType().Name}.");

@@ -1,5 +1,5 @@
-using Checkpoint.Actors.Saving;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
+using Checkpoint.Actors.Store;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
@@ -33,7 +33,7 @@ public sealed partial class HostMachine
     private readonly Queries _queries;
     private readonly Tracking _tracking;
     private readonly Controls _controls;
-    private readonly IdleFills _idleFills;
+    private readonly IdleTransfers _idleTransfers;
     private readonly Fills _fills;
     private readonly Drain _drain;
     private readonly EntityNotes _notes;
@@ -74,12 +74,12 @@ public sealed partial class HostMachine
         _replicas = new Replicas(_context, memory ?? new(), shown);
         _repeats = new Repeats(_context);
         _updates = new Updates(_context, _keeper, _replicas, _repeats);
-        _idleFills = new IdleFills(_context, _keeper, _heartbeats, _replicas, _repeats);
-        _fills = new Fills(_context, _keeper, _heartbeats, _replicas, _idleFills);
-        _offers = new StoreOffers(store);
-        _recovery = new ViewStart(_context, _keeper, _heartbeats, _replicas, _fills, _offers) { Started = OnStarted };
+        _idleTransfers = new IdleTransfers(_context, _keeper, _heartbeats, _replicas, _repeats);
+        _fills = new Fills(_context, _keeper, _heartbeats, _replicas, _idleTransfers);
+        _loaded = new LoadedStore(store);
+        _recovery = new ViewStart(_context, _keeper, _heartbeats, _replicas, _fills, _loaded) { Started = OnStarted };
         _barriers = new Barriers(_context, _keeper, _recovery);
-        _saver = store is null ? null : new Saver(_context, _keeper, _replicas, _recovery, _offers, _barriers);
+        _saver = store is null ? null : new Saver(_context, _keeper, _replicas, _recovery, _loaded, _barriers);
         _quota = new Quota(_context, _keeper, _heartbeats, _replicas, _updates);
         _requests = new Requests(_context);
         _executor = new ChangeExecutor(_context, _keeper, _heartbeats, _replicas, _quota);
@@ -138,7 +138,7 @@ public sealed partial class HostMachine
                         replica.Trackers.Remove(forget.Caller);
                 break;
             case MachineInput.Stored stored:
-                _saver!.OnEnded(stored.Outcome);
+                _saver!.OnResult(stored.Outcome);
                 break;
             case MachineInput.ShardStarted:
                 _hasShard = true;
@@ -186,7 +186,7 @@ public sealed partial class HostMachine
         _shown?.ServeUntil(long.MinValue);
         _queries.Stop();
         _replicas.ReleaseTables();
-        _offers.Release();
+        _loaded.Release();
         _saver?.Release();
     }
 
@@ -392,7 +392,7 @@ public sealed partial class HostMachine
             _quota.ReceivedFrom(host))
         {
             LacksShard = !_hasShard,
-            Store = _offers.Standing,
+            Store = _loaded.Metadata,
             IsStoreFailing = _saver?.Failure is not null,
         });
 }

@@ -1,45 +1,45 @@
 using Checkpoint.Actors.Map;
-using Checkpoint.Actors.Saving;
+using Checkpoint.Actors.Store;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>
-/// Keeps this host's store up with its full replicas. A cut takes the changed parts of replicas, each between two updates, and is committed as a whole.
-/// One is under way at a time, so a slow disk builds no queue.
+/// Writes this host's full replicas to its store. A write batch captures the changed parts of each replica between two updates, and is
+/// committed atomically. Only one batch is in flight at a time, so a slow disk builds no queue.
 /// <code>
-///   dirty --interval over, or a caller waits--> in the cut --committed--> whoever asked is told
-///     ^--------------------------------------------'--failed: made again after the interval
+///   dirty --interval over, or a caller waits--> in a batch --committed--> waiting hosts are notified
+///     ^--------------------------------------------'--failed: retried after the interval
 /// </code>
 /// </summary>
-internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas replicas, ViewStart recovery, StoreOffers offers, Barriers barriers) : IReplicaSaver
+internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas replicas, ViewStart recovery, LoadedStore loaded, Barriers barriers) : IReplicaSaver
 {
-    /// <summary>Replicas with changes that no cut has, and when the oldest of those was applied.</summary>
+    /// <summary>Replicas with changes that are in no batch yet, and when the oldest of those changes was applied.</summary>
     private readonly Dictionary<Replica, long> _dirty = [];
 
-    /// <summary>Changes that were taken between two large updates, for the next cut.</summary>
-    private readonly Dictionary<Replica, Taken> _staged = [];
+    /// <summary>Changes that were captured between two large updates, for the next batch.</summary>
+    private readonly Dictionary<Replica, Capture> _staged = [];
     private readonly HashSet<IncarnationId> _deleted = [];
 
-    /// <summary>Hosts whose callers wait, and for which sequence.</summary>
-    private readonly Dictionary<Replica, Dictionary<HostId, long>> _askers = [];
+    /// <summary>For each replica, the hosts that wait for it to be on disk, and up to which sequence.</summary>
+    private readonly Dictionary<Replica, Dictionary<HostId, long>> _waiting = [];
     private readonly List<(ReplicaAgentProtocol.SaveAll Command, object Caller)> _stops = [];
-    private (StoreCut Cut, List<Taken> Taken, long Since)? _open;
+    private (WriteBatch Batch, List<Capture> Captures, long Since)? _inFlight;
     private long _nextAt = long.MinValue;
     private bool _triedDeletions;
 
-    /// <summary>The last view that was started here.</summary>
+    /// <summary>The number of the last view that this host started.</summary>
     private long _view;
 
-    /// <summary>Why the last cut failed; null if it did not.</summary>
+    /// <summary>Why the last batch failed; null if it succeeded.</summary>
     public string? Failure { get; private set; }
 
     /// <summary>As of the last commit.</summary>
-    public (int Copies, long Bytes) Size { get; private set; } = (offers.Ids.Count(), 0);
+    public (int Checkpoints, long Bytes) Size { get; private set; } = (loaded.Ids.Count(), 0);
 
     /// <summary>The age of the oldest change that is not on disk.</summary>
-    public long Lag => context.Now - _dirty.Values.Concat(_staged.Values.Select(taken => taken.Since)).Append(_open?.Since ?? context.Now).Min();
+    public long Lag => context.Now - _dirty.Values.Concat(_staged.Values.Select(capture => capture.Since)).Append(_inFlight?.Since ?? context.Now).Min();
 
     public void OnChanged(Replica replica)
     {
@@ -47,107 +47,112 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
             return;
         var saving = replica.Saving ??= new();
         _dirty.TryAdd(replica, context.Now);
-        if (saving.WasSkipped && !_staged.ContainsKey(replica) && replica.Mark == replica.Table!.Sequence && Take(replica) is { } taken)
-            _staged.Add(replica, taken);
+        if (saving.WasSkipped && !_staged.ContainsKey(replica) && replica.Mark == replica.Table!.Sequence && TryCapture(replica) is { } capture)
+            _staged.Add(replica, capture);
     }
 
     public void OnTableLost(Replica replica)
     {
         _dirty.Remove(replica);
-        _askers.Remove(replica);
+        _waiting.Remove(replica);
         if (_staged.Remove(replica, out var staged))
             Dispose(staged);
-        if (replica.Saving is { } saving && (saving.Sent >= 0 || replica.IsFull))
-            offers.Strand(replica.Id);
-        replica.Saving = new() { Owed = replica.Saving?.Owed ?? 0 };
+        if (replica.Saving is { } saving && (saving.Submitted >= 0 || replica.IsFull))
+            loaded.MarkUnloaded(replica.Id);
+        replica.Saving = new() { DeferredUpTo = replica.Saving?.DeferredUpTo ?? 0 };
         barriers.End(replica);
     }
 
     public void OnDeleted(Replica replica) => Delete(replica.Id);
 
-    public void OnAdopted() => _askers.Clear();
+    public void OnAdopted() => _waiting.Clear();
 
-    /// <summary>D2: a copy goes when its deletion is known, or when the view knows all checkpoints and does not have this one.</summary>
+    /// <summary>
+    /// D2: a stored checkpoint is deleted if its deletion is known, or if the view knows all checkpoints and this is not one of them.
+    /// </summary>
     public void OnStarted()
     {
         _view = keeper.Number;
-        foreach (var id in offers.Ids.ToArray())
+        foreach (var id in loaded.Ids.ToArray())
             if (replicas.Peek(id) is null && (!recovery.IsRecovering || replicas.Dropped.Contains(id)))
                 Delete(id);
         _nextAt = long.MinValue;
     }
 
-    /// <summary>A caller on that host waits until this store has the replica up to a committed update. A store that says that it is complete is never excused.</summary>
+    /// <summary>
+    /// That host waits until this store has the replica up to a committed update. A store that is still catching up answers at once that
+    /// the write is deferred. It must not do that while a batch in flight marks it as complete, because a restore relies on that mark.
+    /// </summary>
     public void OnAsked(HostId from, Replica replica, long sequence)
     {
         var saving = replica.Saving ??= new();
-        if (replica is not { IsFull: true, IsSetAside: false } || (saving.IsFirstCopy && _open?.Cut.Standing.CompleteIn != keeper.Number))
+        if (replica is not { IsFull: true, IsSetAside: false } || (saving.AwaitsFirstWrite && _inFlight?.Batch.Metadata.CompleteInView != keeper.Number))
         {
-            saving.Owed = Math.Max(saving.Owed, sequence);
-            Tell(from, replica, sequence, isExcused: true);
+            saving.DeferredUpTo = Math.Max(saving.DeferredUpTo, sequence);
+            Notify(from, replica, sequence, isDeferred: true);
             return;
         }
 
         if (saving.Committed >= sequence)
         {
-            Tell(from, replica, saving.Committed, isExcused: false);
+            Notify(from, replica, saving.Committed, isDeferred: false);
             return;
         }
 
         if (replica.IsJournal && Failure is not null)
         {
-            saving.Owed = Math.Max(saving.Owed, sequence);
-            Tell(from, replica, sequence, isExcused: true); // An unlink may be what makes room.
+            saving.DeferredUpTo = Math.Max(saving.DeferredUpTo, sequence);
+            Notify(from, replica, sequence, isDeferred: true); // Do not block the journal: an unlink may be what frees disk space.
             return;
         }
 
-        if (!_askers.TryGetValue(replica, out var askers))
-            _askers.Add(replica, askers = []);
-        askers[from] = Math.Max(sequence, askers.GetValueOrDefault(from));
+        if (!_waiting.TryGetValue(replica, out var hosts))
+            _waiting.Add(replica, hosts = []);
+        hosts[from] = Math.Max(sequence, hosts.GetValueOrDefault(from));
     }
 
-    /// <summary>For a stop. Nothing is applied any more.</summary>
+    /// <summary>Flushes everything before the host stops. No further updates are applied.</summary>
     public void SaveAll(ReplicaAgentProtocol.SaveAll command, object caller)
     {
         _stops.Add((command, caller));
         _nextAt = long.MinValue;
     }
 
-    /// <summary>At the end of every step, so that a cut has all updates of the step.</summary>
+    /// <summary>Called at the end of every step, so that a batch has all updates of the step.</summary>
     public void Proceed()
     {
-        if (_open is not null)
+        if (_inFlight is not null)
             return;
         if (context.Now >= _nextAt || (_stops.Count > 0 && Failure is null))
-            CutAll();
-        else if (Failure is null && (_askers.Count > 0 || _deleted.Count > 0))
-            Cut(TakeEach([.. _askers.Keys]), offers.Standing!);
-        if (_stops.Count > 0 && _open is null && _dirty.Count == 0)
+            SubmitAll();
+        else if (Failure is null && (_waiting.Count > 0 || _deleted.Count > 0))
+            Submit(CaptureEach([.. _waiting.Keys]), loaded.Metadata!);
+        if (_stops.Count > 0 && _inFlight is null && _dirty.Count == 0)
             AnswerStops(AisStatus.Ok);
     }
 
-    public void OnEnded(SectionMapProtocol.CutEnded outcome)
+    public void OnResult(SectionMapProtocol.SaveResult outcome)
     {
-        var (cut, taken, _) = _open!.Value;
-        _open = null;
-        taken.RemoveAll(one => one.Replica.Saving != one.Saving); // Its table has been lost since.
+        var (batch, captures, _) = _inFlight!.Value;
+        _inFlight = null;
+        captures.RemoveAll(capture => capture.Replica.Saving != capture.Saving); // Its table has been lost since.
         if (outcome.Failure is { } failure)
         {
-            OnFailed(cut, taken, failure);
+            OnFailed(batch, captures, failure);
             return;
         }
 
-        (offers.Standing, Size) = (cut.Standing, (outcome.Copies, outcome.Bytes));
-        if (Failure is not null && (cut.Copies.Count > 0 || _dirty.Count == 0))
+        (loaded.Metadata, Size) = (batch.Metadata, (outcome.Checkpoints, outcome.Bytes));
+        if (Failure is not null && (batch.Checkpoints.Count > 0 || _dirty.Count == 0))
         {
             Failure = null;
             context.Log(MachineOutput.LogLevel.Info, "The store is written again.");
         }
 
-        foreach (var one in taken)
+        foreach (var capture in captures)
         {
-            (one.Saving.Committed, one.Saving.IsFirstCopy) = (one.Change.Sequence, false);
-            TellAskers(one.Replica, one.Change.Sequence);
+            (capture.Saving.Committed, capture.Saving.AwaitsFirstWrite) = (capture.Delta.Sequence, false);
+            NotifyWaiting(capture.Replica, capture.Delta.Sequence);
         }
     }
 
@@ -159,19 +164,19 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
         _staged.Clear();
     }
 
-    private static void Dispose(Taken taken)
+    private static void Dispose(Capture capture)
     {
-        foreach (var part in taken.Change.Parts)
+        foreach (var part in capture.Delta.Parts)
             part.Dispose();
     }
 
     private void Delete(IncarnationId id)
     {
-        offers.Remove(id);
+        loaded.Remove(id);
         _deleted.Add(id);
     }
 
-    private void CutAll()
+    private void SubmitAll()
     {
         _nextAt = context.Now + context.Options.SaveInterval;
         if (keeper.Current is null)
@@ -181,101 +186,108 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
         _triedDeletions = Failure is not null && _deleted.Count > 0 && !_triedDeletions;
         if (_triedDeletions)
         {
-            Cut([], offers.Standing!);
+            Submit([], loaded.Metadata!);
             return;
         }
 
-        var taken = TakeEach([.. _dirty.Keys.Union(_staged.Keys)]);
-        Cut(taken, StandingAfter());
+        var captures = CaptureEach([.. _dirty.Keys.Union(_staged.Keys)]);
+        Submit(captures, MetadataAfter());
     }
 
-    /// <summary>Of a cut that has taken all that it could.</summary>
-    private StoreStanding StandingAfter()
+    /// <summary>The header for a batch that has captured every replica that it could.</summary>
+    private StoreMetadata MetadataAfter()
     {
-        var standing = offers.Standing!;
-        if (!recovery.IsStarted || standing.CompleteIn == _view)
-            return standing;
-        var isComplete = recovery.IsWhole && !_dirty.Keys.Any(Lacks) && !replicas.Active.Any(Lacks);
-        return isComplete ? standing with { CompleteIn = _view, IsSuccessor = false } : standing;
+        var metadata = loaded.Metadata!;
+        if (!recovery.IsStarted || metadata.CompleteInView == _view)
+            return metadata;
+        var isComplete = recovery.IsWhole && !_dirty.Keys.Any(IsBehind) && !replicas.Active.Any(IsBehind);
+        return isComplete ? metadata with { CompleteInView = _view, ReplacesDamaged = false } : metadata;
 
-        static bool Lacks(Replica replica) => replica.IsSaved && (replica.Saving is not { } saving || saving.Sent < Math.Max(replica.StartEnd, saving.Owed));
+        static bool IsBehind(Replica replica) => replica.IsSaved && (replica.Saving is not { } saving || saving.Submitted < Math.Max(replica.StartEnd, saving.DeferredUpTo));
     }
 
-    private void Cut(List<Taken> taken, StoreStanding standing)
+    private void Submit(List<Capture> captures, StoreMetadata metadata)
     {
-        if (standing.Written < _view)
-            standing = standing with { Written = _view };
-        if (taken.Count == 0 && _deleted.Count == 0 && standing == offers.Standing && Failure is null)
+        if (metadata.WrittenInView < _view)
+            metadata = metadata with { WrittenInView = _view };
+        if (captures.Count == 0 && _deleted.Count == 0 && metadata == loaded.Metadata && Failure is null)
             return;
-        var cut = new StoreCut(standing, keeper.Current!.Cluster, [.. taken.Select(one => one.Change)], [.. _deleted]);
+        var batch = new WriteBatch(metadata, keeper.Current!.Cluster, [.. captures.Select(capture => capture.Delta)], [.. _deleted]);
         _deleted.Clear();
-        _open = (cut, taken, taken.Count == 0 ? context.Now : taken.Min(one => one.Since));
-        context.Out(new MachineOutput.Map(new SectionMapProtocol.Cut(cut)));
+        _inFlight = (batch, captures, captures.Count == 0 ? context.Now : captures.Min(capture => capture.Since));
+        context.Out(new MachineOutput.Map(new SectionMapProtocol.Save(batch)));
     }
 
-    private List<Taken> TakeEach(Replica[] candidates)
+    private List<Capture> CaptureEach(Replica[] candidates)
     {
-        List<Taken> all = [];
+        List<Capture> all = [];
         foreach (var replica in candidates)
         {
-            if (!_staged.Remove(replica, out var taken) && _dirty.ContainsKey(replica) && !(replica.Saving!.WasSkipped = replica.IsPublishing))
-                taken = Take(replica);
-            if (taken is null)
+            if (!_staged.Remove(replica, out var capture) && _dirty.ContainsKey(replica))
+            {
+                replica.Saving!.WasSkipped = replica.IsPublishing;
+                if (!replica.Saving.WasSkipped)
+                    capture = TryCapture(replica);
+            }
+
+            if (capture is null)
                 continue;
-            taken.Saving.Sent = taken.Change.Sequence;
-            all.Add(taken);
+            capture.Saving.Submitted = capture.Delta.Sequence;
+            all.Add(capture);
         }
 
         return all;
     }
 
-    /// <returns>Null while the copy on disk is newer: this replica may not have applied yet what this host had before its restart.</returns>
-    private Taken? Take(Replica replica)
+    /// <returns>
+    /// Null while the stored checkpoint is newer: the replica may not have caught up with what this host had before its restart.
+    /// </returns>
+    private Capture? TryCapture(Replica replica)
     {
         var (table, saving) = (replica.Table!, replica.Saving!);
-        if (table.Sequence < offers.SequenceOf(replica.Id))
+        if (table.Sequence < loaded.SequenceOf(replica.Id))
             return null;
-        offers.Remove(replica.Id);
-        if (saving.NeedsAll)
-            table.Store.TakeAgainAfter(saving.Committed);
-        (saving.NeedsAll, saving.WasSkipped) = (false, false);
+        loaded.Remove(replica.Id);
+        if (saving.NeedsRescan)
+            table.Records.MarkChangedAfter(saving.Committed);
+        (saving.NeedsRescan, saving.WasSkipped) = (false, false);
         _dirty.Remove(replica, out var since);
-        return new(replica, saving, new(replica.State, table.Sequence, table.Store.Parts.Count, table.Store.TakeChanges()), since);
+        return new(replica, saving, new(replica.State, table.Sequence, table.Records.Parts.Count, table.Records.TakeChanges()), since);
     }
 
-    private void OnFailed(StoreCut cut, List<Taken> taken, string failure)
+    private void OnFailed(WriteBatch batch, List<Capture> captures, string failure)
     {
         if (failure != Failure)
             context.Log(MachineOutput.LogLevel.Warning, $"The store cannot be written: {failure}. The host serves from memory, and retries.");
         (Failure, _nextAt) = (failure, context.Now + context.Options.SaveInterval);
-        _deleted.UnionWith(cut.Deleted);
-        foreach (var one in taken)
+        _deleted.UnionWith(batch.Deleted);
+        foreach (var capture in captures)
         {
-            (one.Saving.Sent, one.Saving.NeedsAll) = (one.Saving.Committed, true);
-            _dirty[one.Replica] = one.Since;
-            if (_staged.Remove(one.Replica, out var staged))
-                Dispose(staged); // It builds on the cut that has failed.
+            (capture.Saving.Submitted, capture.Saving.NeedsRescan) = (capture.Saving.Committed, true);
+            _dirty[capture.Replica] = capture.Since;
+            if (_staged.Remove(capture.Replica, out var staged))
+                Dispose(staged); // It is a delta on top of the failed batch.
         }
 
         AnswerStops(AisStatus.NoResources);
     }
 
-    private void TellAskers(Replica replica, long sequence)
+    private void NotifyWaiting(Replica replica, long sequence)
     {
-        if (!_askers.Remove(replica, out var askers))
+        if (!_waiting.Remove(replica, out var hosts))
             return;
-        if (askers.Where(asker => asker.Value > sequence).ToDictionary() is { Count: > 0 } waiting)
-            _askers.Add(replica, waiting);
-        foreach (var host in askers.Keys)
-            Tell(host, replica, sequence, isExcused: false);
+        if (hosts.Where(host => host.Value > sequence).ToDictionary() is { Count: > 0 } waiting)
+            _waiting.Add(replica, waiting);
+        foreach (var host in hosts.Keys)
+            Notify(host, replica, sequence, isDeferred: false);
     }
 
-    private void Tell(HostId host, Replica replica, long sequence, bool isExcused)
+    private void Notify(HostId host, Replica replica, long sequence, bool isDeferred)
     {
         if (host == context.Self)
-            barriers.OnSaved(host, replica, sequence, isExcused);
+            barriers.OnSaved(host, replica, sequence, isDeferred);
         else
-            context.Send(host, new HostMessage.Saved(keeper.Number, replica.Id, sequence, isExcused));
+            context.Send(host, new HostMessage.Saved(keeper.Number, replica.Id, sequence, isDeferred));
     }
 
     private void AnswerStops(AisStatus status)
@@ -286,5 +298,5 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
     }
 
     /// <param name="Since">When its oldest change was applied.</param>
-    private sealed record Taken(Replica Replica, SaveProgress Saving, CopyChange Change, long Since);
+    private sealed record Capture(Replica Replica, SaveProgress Saving, CheckpointDelta Delta, long Since);
 }

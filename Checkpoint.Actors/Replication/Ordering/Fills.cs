@@ -4,7 +4,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>Begins the filling of newcomers for the incarnations that are ordered here, a few at a time for each newcomer.</summary>
-internal sealed class Fills(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, IdleFills idleFills)
+internal sealed class Fills(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, IdleTransfers idleTransfers)
 {
     private const int SmallBytesMax = 16 * 1024;
 
@@ -13,7 +13,7 @@ internal sealed class Fills(MachineContext context, ViewKeeper keeper, Heartbeat
 
     private readonly Dictionary<HostId, int> _underway = [];
 
-    /// <summary>Idle replicas that are too large for <see cref="IdleFills"/>.</summary>
+    /// <summary>Idle replicas that are too large for <see cref="IdleTransfers"/>.</summary>
     private readonly Queue<Replica> _large = new();
     private long _lookAt;
     private long _calm;
@@ -24,14 +24,14 @@ internal sealed class Fills(MachineContext context, ViewKeeper keeper, Heartbeat
     public void OnAdopted()
     {
         _large.Clear();
-        idleFills.OnAdopted();
+        idleTransfers.OnAdopted();
     }
 
     /// <summary>An idle replica that this host orders, and that a host of the view lacks.</summary>
     public void Add(Replica replica)
     {
         if (replica.FootprintBytes <= SmallBytesMax)
-            idleFills.Add(replica);
+            idleTransfers.Add(replica);
         else
             _large.Enqueue(replica);
     }
@@ -42,7 +42,7 @@ internal sealed class Fills(MachineContext context, ViewKeeper keeper, Heartbeat
             return;
         (_calm, IsAnyWanted) = (context.Calm, false);
         _lookAt = context.Now + (4 * context.Options.TickInterval);
-        idleFills.Send();
+        idleTransfers.Send();
         _underway.Clear();
         foreach (var replica in replicas.Active)
             if (replica.Orderer is { } orderer)
@@ -52,7 +52,7 @@ internal sealed class Fills(MachineContext context, ViewKeeper keeper, Heartbeat
             waiting += MustWait(view, replica) ? 1 : 0;
         while (waiting < WaitingMax && _large.TryDequeue(out var idle))
             waiting += replicas.Find(idle.Id) is { } replica && MustWait(view, replica) ? 1 : 0;
-        IsAnyWanted |= _large.Count > 0 || !idleFills.IsEmpty;
+        IsAnyWanted |= _large.Count > 0 || !idleTransfers.IsEmpty;
     }
 
     /// <summary>Begins what may begin.</summary>

@@ -4,8 +4,9 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>
-/// The START of a view whose hosts report idle replicas in short form. Where all full replicas are idle at the same sequence nothing has to be rolled forward, and
-/// the result is a short form too. All other incarnations go to <see cref="StartPlan"/>, with the state that the first host of the view has.
+/// Plans the view change when hosts report idle replicas in short form. If all full replicas of an incarnation are idle at the same
+/// sequence, nothing has to be rolled forward and the result is in short form too. All other incarnations go to <see cref="StartPlan"/>,
+/// with the state that the view's first host has.
 /// </summary>
 internal sealed class IdlePlan
 {
@@ -29,7 +30,7 @@ internal sealed class IdlePlan
     }
 
     /// <param name="logs">One answer of every host of the view.</param>
-    /// <param name="stateOf">Of a full replica of the view's first host.</param>
+    /// <param name="stateOf">Returns the state of a full replica on the view's first host.</param>
     /// <returns>Null if another host has an idle replica that is ahead of the first host: its summary is needed.</returns>
     public static HostMessage.Start? Make(View view, IReadOnlyDictionary<HostId, HostMessage.Logs> logs, Func<IncarnationId, IncarnationState> stateOf)
     {
@@ -57,7 +58,7 @@ internal sealed class IdlePlan
         return new IdleItem(state.Incarnation, end, full, (byte)orderer, state.Active == view.Hosts[orderer]);
     }
 
-    /// <summary>What <see cref="StartPlan"/> would have made of the state.</summary>
+    /// <summary>The state that <see cref="StartPlan"/> would have produced.</summary>
     public static IncarnationState StateIn(View view, IdleItem item, IncarnationState state)
     {
         var orderer = view.Hosts[item.Orderer];
@@ -89,7 +90,10 @@ internal sealed class IdlePlan
             _summaries[BitOperations.TrailingZeroCount(_agreeing[index])].Add(SummaryOf(_own[index]));
     }
 
-    /// <summary>Such a summary has the first host's state, which may be a later one. That does no harm as long as the first host's log wins against it.</summary>
+    /// <summary>
+    /// These summaries use the first host's state, which may be newer. That is harmless as long as the first host's log is at least as
+    /// long.
+    /// </summary>
     private bool TrySummarize(IEnumerable<(int Host, IdleLog Log)> others)
     {
         var ends = _summaries[0].Where(summary => !summary.IsSetAside).ToDictionary(summary => summary.State.Incarnation, summary => summary.LogEnd);
@@ -126,7 +130,9 @@ internal sealed class IdlePlan
 
     private static bool IsAmong(View view, HostId host, ulong full) => view.IndexOf(host) is >= 0 and var index && (full >> index & 1) != 0;
 
-    /// <summary>The view's number takes part, or all that one failover gave to a host would go to one host again in the next.</summary>
+    /// <summary>
+    /// The hash includes the view number. Otherwise all primaries that one failover moved to a host would move together again in the next.
+    /// </summary>
     private static int Chosen(View view, CheckpointName name, ulong full)
     {
         for (var skipped = IdleDigest.Mix((ulong)((view.Number << 32) + name.GetHashCode())) % (ulong)BitOperations.PopCount(full); skipped > 0; skipped--)

@@ -4,21 +4,21 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>
-/// Carries out what a START says of idle replicas. Those that are idle here stay so. One with ephemeral sections does not, because its primary has to look
-/// for the sections of lost hosts.
+/// Applies a view change to idle replicas. They stay idle, except for those with ephemeral sections, whose primary must delete the sections
+/// of lost hosts.
 /// </summary>
 internal sealed class IdleStart(Replicas replicas, Fills fills, View view, HostId self)
 {
     private readonly int _self = view.IndexOf(self);
     private readonly Dictionary<ulong, HostId[]> _fullHosts = [];
 
-    /// <summary>Those that do not stay idle, in long form.</summary>
+    /// <summary>The replicas that become active, in long form.</summary>
     public List<StartItem> Active { get; } = [];
 
     /// <summary>Collocated checkpoints of the digest whose last AIS replica is gone.</summary>
     public List<IncarnationId> Deleted { get; } = [];
 
-    /// <summary>Of those that stay idle.</summary>
+    /// <summary>The number of replicas that stay idle.</summary>
     public int Count { get; private set; }
 
     public void CarryOut(HostMessage.Start start)
@@ -35,7 +35,7 @@ internal sealed class IdleStart(Replicas replicas, Fills fills, View view, HostI
         }
     }
 
-    /// <summary>If no host has to be filled, most replicas only get a new primary. That can wait until somebody looks.</summary>
+    /// <summary>If no host needs a state transfer, most replicas only get a new primary. That can wait until they are first used.</summary>
     private void CarryOutDigest(ulong full)
     {
         var isDeferred = BitOperations.PopCount(full) == view.Hosts.Length;

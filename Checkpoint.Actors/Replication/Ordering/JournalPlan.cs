@@ -5,8 +5,11 @@ namespace Checkpoint.Actors.Replication;
 /// <summary>J1: every view that serves has the <see cref="JournalCheckpoint"/>. Pure.</summary>
 internal static class JournalPlan
 {
-    /// <summary>Adds an empty journal unless a host or a store has its content, or a missing store may have it. Entities then learn from the replicas what exists.</summary>
-    /// <param name="start">With all that is restored.</param>
+    /// <summary>
+    /// Adds an empty journal unless a host or a store has its content, or a missing store may have it. Entities then rebuild their state
+    /// from the replicas.
+    /// </summary>
+    /// <param name="start">Already includes the restored checkpoints.</param>
     /// <param name="wall">Nanoseconds since 1970 UTC.</param>
     public static HostMessage.Start Add(HostMessage.Start start, View view, IReadOnlyDictionary<HostId, HostMessage.Logs> logs, SaveLevel level, long wall)
     {

@@ -59,7 +59,7 @@ internal sealed class Orderer
     public bool CanOrder => IsCurrent && !IsClosing;
 
     /// <summary>The next primary has to know which hosts count.</summary>
-    public bool CanHandOver => CanOrder && !_replica.IsBeingCopied;
+    public bool CanHandOver => CanOrder && !_replica.IsInBatchTransfer;
 
     /// <summary>Room in the log for what is not stable yet; an empty log takes an update of any size.</summary>
     public bool HasRoom

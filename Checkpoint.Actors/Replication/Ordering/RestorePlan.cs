@@ -6,69 +6,72 @@ namespace Checkpoint.Actors.Replication;
 /// <summary>
 /// What a new view restores from the stores of its hosts. Pure.
 /// <code>
-///   a host has every saved checkpoint      nothing: the other copies on disk are old, or of deleted checkpoints
-///   a keeper is missing                    nothing yet: the view is recovering
-///   else                                   of each checkpoint without a full replica, the copy with the highest sequence
+///   a host has every saved checkpoint      nothing: what else is on disk is outdated or deleted
+///   a required store is missing            nothing yet: the view is recovering
+///   otherwise                              each checkpoint without a full replica, from the store with the highest sequence
 /// </code>
 /// </summary>
 internal static class RestorePlan
 {
     private const int SequenceBits = 40;
 
-    /// <summary>Above every sequence of earlier views. So no sequence is used twice, and a store that returns late cannot win.</summary>
+    /// <summary>
+    /// Higher than every sequence of earlier views, so no sequence is used twice and a store that returns late cannot win.
+    /// </summary>
     public static long FirstSequence(View view) => view.Number << SequenceBits;
 
-    /// <param name="start">What the full replicas in memory give; they always win.</param>
-    /// <param name="logs">One answer of every host of the view, with offers, and with a summary for each full replica.</param>
+    /// <param name="start">The plan from the full replicas in memory, which always take precedence.</param>
+    /// <param name="logs">The answer of every host of the view, with its store's inventory and a summary of each full replica.</param>
     /// <param name="wall">Nanoseconds since 1970 UTC.</param>
     public static HostMessage.Start Add(HostMessage.Start start, View view, IReadOnlyDictionary<HostId, HostMessage.Logs> logs, long wall)
     {
         if (logs.Values.Any(answer => answer.IsWhole))
             return start;
-        List<Offerer> offerers = [.. view.Hosts.Where(host => logs[host].Offer is not null).Select(host => new Offerer(host, logs[host].Offer!))];
-        var completeIn = offerers.Select(offerer => offerer.Store.CompleteIn).DefaultIfEmpty().Max();
-        if (Missing(view, offerers, completeIn) is { IsEmpty: false } missing)
+        List<HostInventory> inventories = [.. view.Hosts.Where(host => logs[host].Inventory is not null).Select(host => new HostInventory(host, logs[host].Inventory!))];
+        var completeInView = inventories.Select(inventory => inventory.Store.CompleteInView).DefaultIfEmpty().Max();
+        if (Missing(view, inventories, completeInView) is { IsEmpty: false } missing)
             return start with { Missing = missing };
 
         HashSet<IncarnationId> decided = [.. start.Deleted, .. start.Items.Select(item => item.State.Incarnation)];
-        var restored = offerers
-            .SelectMany(offerer => offerer.Offer.Copies.Select(copy => new Candidate(offerer, copy)))
-            .GroupBy(candidate => candidate.Copy.State.Incarnation)
-            .Where(copies => !decided.Contains(copies.Key) && !WasDeleted(copies, completeIn))
-            .OrderBy(copies => copies.Key)
-            .Select(copies => Item(view, [.. copies], wall));
+        var restored = inventories
+            .SelectMany(inventory => inventory.Inventory.Checkpoints.Select(entry => new Candidate(inventory, entry)))
+            .GroupBy(candidate => candidate.Entry.State.Incarnation)
+            .Where(candidates => !decided.Contains(candidates.Key) && !WasDeleted(candidates, completeInView))
+            .OrderBy(candidates => candidates.Key)
+            .Select(candidates => Item(view, [.. candidates], wall));
         return start with { Items = [.. start.Items, .. restored] };
     }
 
     /// <summary>
-    /// A store that was complete in a view has all of earlier views. A damaged store will not return; it is given up if that view was its last, since the
-    /// complete one has then been waited for by every acknowledged write too.
+    /// The required stores that are absent. A store that was complete in view N has all updates of earlier views, so stores whose last view
+    /// is before N are not needed. A damaged store never returns. It is not needed if its last view was N, because every write that was
+    /// acknowledged in N also waited for the complete store.
     /// </summary>
-    private static ImmutableArray<Keeper> Missing(View view, List<Offerer> offerers, long completeIn) =>
+    private static ImmutableArray<RequiredStore> Missing(View view, List<HostInventory> inventories, long completeInView) =>
     [
-        .. view.Keepers.Where(keeper => keeper.LastView >= completeIn
-            && !offerers.Exists(offerer => offerer.Store.Id == keeper.Store)
-            && !(keeper.LastView == completeIn && offerers.Exists(offerer => offerer.Store.IsSuccessor && offerer.Store.Node == keeper.Node))),
+        .. view.RequiredStores.Where(required => required.LastView >= completeInView
+            && !inventories.Exists(inventory => inventory.Store.Id == required.StoreId)
+            && !(required.LastView == completeInView && inventories.Exists(inventory => inventory.Store.ReplacesDamaged && inventory.Store.Node == required.Node))),
     ];
 
-    /// <summary>It existed before the view in which a store had every checkpoint, and that store lacks it.</summary>
-    private static bool WasDeleted(IEnumerable<Candidate> copies, long completeIn) =>
-        copies.All(candidate => candidate.Copy.Written < completeIn && candidate.By.Store.CompleteIn < completeIn);
+    /// <summary>The checkpoint existed before the view in which some store was complete, and that store does not have it.</summary>
+    private static bool WasDeleted(IEnumerable<Candidate> candidates, long completeInView) =>
+        candidates.All(candidate => candidate.Entry.WrittenInView < completeInView && candidate.Source.Store.CompleteInView < completeInView);
 
-    private static StartItem Item(View view, List<Candidate> copies, long wall)
+    private static StartItem Item(View view, List<Candidate> candidates, long wall)
     {
-        var highest = copies.Max(candidate => candidate.Copy.Sequence);
-        var winners = copies.FindAll(candidate => candidate.Copy.Sequence == highest);
-        var state = winners[0].Copy.State;
-        var primary = winners[(int)((uint)state.Name.GetHashCode() % (uint)winners.Count)].By.Host;
+        var highest = candidates.Max(candidate => candidate.Entry.Sequence);
+        var winners = candidates.FindAll(candidate => candidate.Entry.Sequence == highest);
+        var state = winners[0].Entry.State;
+        var primary = winners[(int)((uint)state.Name.GetHashCode() % (uint)winners.Count)].Source.Host;
         var first = FirstSequence(view);
-        return new(state with { NamedOrderer = primary, RestoredAt = wall }, primary, first, primary, [.. winners.Select(winner => new FullHost(winner.By.Host, first))]);
+        return new(state with { NamedOrderer = primary, RestoredAt = wall }, primary, first, primary, [.. winners.Select(winner => new FullHost(winner.Source.Host, first))]);
     }
 
-    private sealed record Offerer(HostId Host, StoreOffer Offer)
+    private sealed record HostInventory(HostId Host, StoreInventory Inventory)
     {
-        public StoreStanding Store => Offer.Store;
+        public StoreMetadata Store => Inventory.Store;
     }
 
-    private sealed record Candidate(Offerer By, OfferedCopy Copy);
+    private sealed record Candidate(HostInventory Source, InventoryEntry Entry);
 }

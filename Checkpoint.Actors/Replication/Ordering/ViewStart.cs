@@ -11,7 +11,7 @@ namespace Checkpoint.Actors.Replication;
 /// </code>
 /// </summary>
 /// <remarks>A host often does this for the first time in a failover. LINQ over value types is not precompiled and would add some 30 ms, so it is avoided here and in <see cref="StartPlan"/>.</remarks>
-internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Fills fills, StoreOffers offers)
+internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Fills fills, LoadedStore loaded)
 {
     private readonly Dictionary<HostId, HostMessage.Logs> _logs = [];
     private readonly Takeover _takeover = new(context, keeper, heartbeats);
@@ -33,7 +33,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
     public bool IsFullForAll => IsStarted ? replicas.IsFullForAll() : WasFullForAll;
 
     /// <summary>The stores that a restore waits for, as of the last START that this host had.</summary>
-    public ImmutableArray<Keeper> Missing { get; private set; } = [];
+    public ImmutableArray<RequiredStore> Missing { get; private set; } = [];
 
     /// <summary>A checkpoint that this host does not know may exist in a store that is missing.</summary>
     public bool IsRecovering => !Missing.IsEmpty;
@@ -67,13 +67,13 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
     {
         _takeover.OnAdopted(view);
         WasFullForAll = IsFullForAll;
-        _wasWhole = offers.Standing is not null && IsWhole;
+        _wasWhole = loaded.Metadata is not null && IsWhole;
         IsStarted = false;
         _logs.Clear();
         (_starts, replicas.Serving) = (null, null);
         fills.OnAdopted();
-        var wantsOffer = offers.Standing is not null && !_wasWhole;
-        _question = new(view.Number, wantsOffer || view.Hosts.Length > IdleItem.HostsMax ? IdleForm.Summaries : IdleForm.Digest) { WantsOffer = wantsOffer };
+        var wantsInventory = loaded.Metadata is not null && !_wasWhole;
+        _question = new(view.Number, wantsInventory || view.Hosts.Length > IdleItem.HostsMax ? IdleForm.Summaries : IdleForm.Digest) { WantsInventory = wantsInventory };
         _askAt = _tellAt = _answered.Until = long.MinValue;
     }
 
@@ -140,10 +140,10 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             return;
         }
 
-        if (_question.WantsOffer)
+        if (_question.WantsInventory)
             start = RestorePlan.Add(start, view, _logs, context.Wall);
         if (context.Options.HoldsJournal)
-            start = JournalPlan.Add(start, view, _logs, offers.Standing is null ? SaveLevel.Memory : SaveLevel.Background, context.Wall);
+            start = JournalPlan.Add(start, view, _logs, loaded.Metadata is null ? SaveLevel.Memory : SaveLevel.Background, context.Wall);
         _logs.Clear();
         _starts = [];
         for (var index = 1; index < view.Hosts.Length; index++)
@@ -260,7 +260,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             Digest = isDigest ? replicas.Digest.Value : 0,
             Idle = idle,
             IsWhole = _wasWhole,
-            Offer = question.WantsOffer ? offers.Make(replicas) : null,
+            Inventory = question.WantsInventory ? loaded.Inventory(replicas) : null,
         };
     }
 
@@ -307,7 +307,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
 
         replica.State = replicas.Shared(item.State);
         if (isFull && item.LogEnd == RestorePlan.FirstSequence(view))
-            replicas.Restore(replica, item.State.RestoredAt == 0 ? null : offers.Take(replica.Id), item.LogEnd);
+            replicas.Restore(replica, item.State.RestoredAt == 0 ? null : loaded.Take(replica.Id), item.LogEnd);
         replica.OrdererHost = item.Orderer;
         (replica.Tenure, replica.StartEnd) = (item.LogEnd, item.LogEnd);
         replica.Orderer = null;

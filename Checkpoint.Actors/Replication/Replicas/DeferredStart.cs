@@ -3,11 +3,13 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>
-/// Brings the idle replicas of the digest up to a START while its view already serves: each one when it is first looked up, and the others in slices.
-/// Whoever looks at <see cref="Replicas.All"/> finishes it at once; the calls that wait for a view do not.
+/// Applies a view change to the idle replicas lazily, while the view already serves: each replica when it is first looked up, and the rest
+/// in the background. Reading <see cref="Replicas.All"/> finishes the work at once; calls that wait for the view do not.
 /// </summary>
-/// <param name="replicas">All that there were at the START.</param>
-/// <param name="carryOut">Its result depends only on the replica and the START, so every host gets the same, whenever it is called.</param>
+/// <param name="replicas">All replicas at the time of the view change.</param>
+/// <param name="carryOut">
+/// Its result depends only on the replica and the view change, so it is the same on every host, whenever it is called.
+/// </param>
 internal sealed class DeferredStart(View view, Replica[] replicas, int perSlice, Action<Replica> carryOut) : MachineJob
 {
     private int _next;

@@ -1,12 +1,12 @@
 namespace Checkpoint.Actors.Replication;
 
-/// <summary>Is told what becomes of the replicas of saved checkpoints.</summary>
+/// <summary>Observes the replicas of saved checkpoints.</summary>
 internal interface IReplicaSaver
 {
-    /// <summary>Between two updates: its table is newer than before.</summary>
+    /// <summary>The table has changed. Called between two updates.</summary>
     void OnChanged(Replica replica);
 
-    /// <summary>Its table is gone. The checkpoint may live on.</summary>
+    /// <summary>The table was discarded. The checkpoint may still exist.</summary>
     void OnTableLost(Replica replica);
 
     /// <summary>The checkpoint is deleted.</summary>

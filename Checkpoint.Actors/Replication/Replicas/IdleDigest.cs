@@ -4,9 +4,9 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>
-/// One number for all full replicas that are idle here: the sum of their fingerprints. Hosts with equal digests have the same idle replicas, at the same
-/// sequences and with the same primaries, so a view change need not list them.
-/// A replica that becomes active between a view and its START stays in the digest, since no log changes in that time.
+/// A digest of all full replicas that are idle on this host: the sum of their fingerprints. Hosts with equal digests have the same idle
+/// replicas, at the same sequences and with the same primaries, so a view change need not list them. A replica that becomes active during a
+/// view change stays in the digest, since no log changes in that time.
 /// </summary>
 internal sealed class IdleDigest
 {
@@ -15,7 +15,7 @@ internal sealed class IdleDigest
 
     public int Count { get; private set; }
 
-    /// <param name="view">The view whose START gave the replica its primary, or a later one that this host has started.</param>
+    /// <param name="view">The view that gave the replica its primary, or a later one that this host has started.</param>
     public void Add(Replica replica, View view)
     {
         Remove(replica);

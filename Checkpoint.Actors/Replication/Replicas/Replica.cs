@@ -1,5 +1,5 @@
 using Checkpoint.Actors.Content;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
@@ -136,7 +136,7 @@ internal sealed class Replica(IncarnationState state)
     }
 
     /// <summary>This host has sent it in a batch of idle replicas that some host has not confirmed yet.</summary>
-    public bool IsBeingCopied { get; set; }
+    public bool IsInBatchTransfer { get; set; }
 
     /// <summary>Set while this host is being filled.</summary>
     public FillTarget? Fill { get; set; }

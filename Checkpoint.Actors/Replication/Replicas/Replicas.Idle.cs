@@ -4,8 +4,9 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <content>
-/// A replica that nobody has used for <see cref="MachineOptions.IdleAfter"/> becomes idle: no periodic work looks at it, it has no <see cref="Orderer"/> and no queues,
-/// and a view change reports it as a part of the <see cref="Digest"/>. Each host decides this for itself, and the next <see cref="Find"/> undoes it.
+/// A replica that is unused for <see cref="MachineOptions.IdleAfter"/> becomes idle: periodic work skips it, it has no
+/// <see cref="Orderer"/> and no queues, and a view change reports it only through the <see cref="Digest"/>. Each host decides this for
+/// itself, and the next <see cref="Find"/> activates the replica again.
 /// </content>
 internal sealed partial class Replicas
 {
@@ -14,20 +15,20 @@ internal sealed partial class Replicas
     private DeferredStart? _deferred;
     private long _idleBytes;
 
-    /// <summary>Idle replicas that are not full.</summary>
+    /// <summary>The number of idle replicas that are not full.</summary>
     private int _idleLacking;
 
     /// <summary>No section of an idle replica expires before this wall time.</summary>
     private long _idleExpiration = AisTime.End;
     private CreationAttributes? _lastAttributes;
 
-    /// <summary>Those that are not idle, in no order.</summary>
+    /// <summary>The replicas that are not idle, in no order.</summary>
     public IReadOnlyList<Replica> Active => _active;
 
-    /// <summary>Idle ones that the loss of a host may delete or change: those that are collocated or have ephemeral sections.</summary>
+    /// <summary>Idle replicas that the loss of a host may delete or change: collocated ones, and those with ephemeral sections.</summary>
     public IReadOnlyCollection<Replica> HostBound => _hostBound;
 
-    /// <summary>The view whose START this host has; null between a view and its START, when nobody orders.</summary>
+    /// <summary>The view that this host has started; null during a view change, when there are no primaries.</summary>
     public View? Serving
     {
         get;
@@ -49,13 +50,16 @@ internal sealed partial class Replicas
 
     public IdleDigest Digest { get; } = new();
 
-    /// <summary>Of the view that serves. Idle replicas share this list.</summary>
+    /// <summary>The hosts of the serving view. Idle replicas share this list.</summary>
     public IReadOnlyList<HostId> AllHosts { get; private set; } = [];
 
     /// <summary>The wall time at which <see cref="ActivateExpiring"/> has work.</summary>
     public long NextIdleExpiration => Saturating.Subtract(_idleExpiration, ExpiryHorizon / 2);
 
-    /// <summary>A replica with a section that expires within this time is active. So all replicas are searched for such sections at most once in half of it.</summary>
+    /// <summary>
+    /// A replica stays active if one of its sections expires within this time. So the scan for such sections runs at most twice per
+    /// horizon.
+    /// </summary>
     private long ExpiryHorizon => Saturating.Multiply(context.Options.IdleAfter, 4);
 
     /// <summary>At each heartbeat.</summary>
@@ -110,21 +114,21 @@ internal sealed partial class Replicas
         Busy.Add(replica);
     }
 
-    /// <summary>A replica of which this host holds nothing becomes a full one, and stays idle if it was.</summary>
-    public void TakeCopy(Replica replica, IdleCopy copy)
+    /// <summary>Turns an empty replica into a full one. It stays idle if it was.</summary>
+    public void ApplySnapshot(Replica replica, IdleSnapshot snapshot)
     {
         var wasIdle = replica.IsIdle;
         Enlist(replica);
         replica.Log.Reset(replica.StartEnd);
         (replica.Stage, replica.Mark) = (ReplicaStage.Full, replica.StartEnd);
-        replica.TakeNote(copy.NoteTerm, copy.Note, context.Now);
-        MakeAtOnce(replica, copy.Content);
+        replica.TakeNote(snapshot.NoteTerm, snapshot.Note, context.Now);
+        MakeAtOnce(replica, snapshot.Content);
         OnCaughtUp(replica);
         if (wasIdle && replica.IsSettled && !ExpiresSoon(replica))
             Idle(replica);
     }
 
-    /// <summary>The same state, made of objects that other replicas have too. Each decoded message has copies of its own.</summary>
+    /// <summary>Interns the state's attributes and primary to save memory: each decoded message has its own instances.</summary>
     public IncarnationState Shared(IncarnationState state)
     {
         if (state.Attributes != _lastAttributes)
@@ -135,7 +139,10 @@ internal sealed partial class Replicas
 
     private bool ExpiresSoon(Replica replica) => replica.Table is { } table && table.NextExpiration <= Saturating.Add(context.Wall, ExpiryHorizon);
 
-    /// <summary>A primary waits until every host of the view has all of it, so that <see cref="Activate"/> can make the same <see cref="Orderer"/> again.</summary>
+    /// <summary>
+    /// A primary stays active until every host of the view has caught up, so that <see cref="Activate"/> can recreate the same
+    /// <see cref="Orderer"/>.
+    /// </summary>
     private bool MayIdle(Replica replica) =>
         context.Now - replica.UsedAt >= context.Options.IdleAfter && Serving is { } view && replica.IsSettled && !ExpiresSoon(replica) && !Busy.Contains(replica) && !replica.IsJournal
         && (replica.Orderer is not { } orderer

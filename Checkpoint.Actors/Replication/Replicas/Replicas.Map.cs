@@ -2,25 +2,25 @@ using Checkpoint.Actors.Map;
 
 namespace Checkpoint.Actors.Replication;
 
-/// <content>When the section map and the store get snapshots of the tables.</content>
+/// <content>Passes snapshots of the tables to the section map and the store.</content>
 internal sealed partial class Replicas
 {
-    /// <summary>The replicas with changes that the map lacks, and when it gets them.</summary>
+    /// <summary>The replicas with changes that the map lacks, and when those are due.</summary>
     private readonly Dictionary<Replica, long> _mapDueAt = [];
 
     /// <summary>Null on a host without a store.</summary>
     public IReplicaSaver? Saver { get; set; }
 
-    /// <summary>A newcomer's replica counts from now on.</summary>
+    /// <summary>The state transfer is complete, and the replica counts from now on.</summary>
     public void OnCaughtUp(Replica replica)
     {
         if (SaverOf(replica) is not { } saver)
             return;
-        (replica.Saving ??= new()).IsFirstCopy = true;
+        (replica.Saving ??= new()).AwaitsFirstWrite = true;
         saver.OnChanged(replica);
     }
 
-    /// <summary>With each heartbeat. A table in the middle of an update has its turn when that is applied.</summary>
+    /// <summary>Called at each heartbeat. A table in the middle of an update is passed on once that update is applied.</summary>
     public void TellMap()
     {
         foreach (var (replica, dueAt) in _mapDueAt)
@@ -34,7 +34,7 @@ internal sealed partial class Replicas
     private void NoteForMap(Replica replica)
     {
         if (replica.IsSaved && Saver is not null)
-            return; // Its parts reach the map with the store's cuts.
+            return; // Its parts reach the map with the store's write batches.
         if (!_mapDueAt.TryAdd(replica, context.Now + context.Options.MapInterval) && context.Now >= _mapDueAt[replica])
             TellMap(replica);
     }
@@ -42,8 +42,8 @@ internal sealed partial class Replicas
     private void TellMap(Replica replica)
     {
         _mapDueAt.Remove(replica);
-        if (replica.Table is { Store: { HasChanges: true } store })
-            context.Out(new MachineOutput.Map(new SectionMapProtocol.PartsChanged(replica.Id, store.TakeChanges())));
+        if (replica.Table is { Records: { HasChanges: true } records })
+            context.Out(new MachineOutput.Map(new SectionMapProtocol.PartsChanged(replica.Id, records.TakeChanges())));
     }
 
     private void TakeFromMap(Replica replica)

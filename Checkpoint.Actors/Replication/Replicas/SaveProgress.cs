@@ -1,23 +1,25 @@
 namespace Checkpoint.Actors.Replication;
 
-/// <summary>How far this host's store follows one replica. Numbers are sequences; -1 is none.</summary>
+/// <summary>How much of one replica is in this host's store. Numbers are sequences; -1 means none.</summary>
 internal sealed class SaveProgress
 {
-    /// <summary>Of the present table.</summary>
+    /// <summary>The last update of the current table that is on disk.</summary>
     public long Committed { get; set; } = -1;
 
-    /// <summary>Of the present table: committed, or in the cut that is under way.</summary>
-    public long Sent { get; set; } = -1;
+    /// <summary>The last update of the current table that is on disk or in the batch in flight.</summary>
+    public long Submitted { get; set; } = -1;
 
-    /// <summary>Callers have been acknowledged up to here without this store.</summary>
-    public long Owed { get; set; }
+    /// <summary>Writes up to this sequence were acknowledged without waiting for this store.</summary>
+    public long DeferredUpTo { get; set; }
 
-    /// <summary>The table came by a state transfer and is not on disk yet. That takes long, so no caller waits for it.</summary>
-    public bool IsFirstCopy { get; set; }
+    /// <summary>The table came by state transfer and is not on disk yet. Writing it takes long, so no caller waits for that.</summary>
+    public bool AwaitsFirstWrite { get; set; }
 
-    /// <summary>The next cut needs all parts that are newer than <see cref="Committed"/>, and not only those that changed since the last cut.</summary>
-    public bool NeedsAll { get; set; } = true;
+    /// <summary>
+    /// The next batch needs all parts that are newer than <see cref="Committed"/>, not only those that changed since the last batch.
+    /// </summary>
+    public bool NeedsRescan { get; set; } = true;
 
-    /// <summary>A cut passed it by in the middle of a large update.</summary>
+    /// <summary>The last batch skipped the replica, because it was in the middle of a large update.</summary>
     public bool WasSkipped { get; set; }
 }

@@ -4,9 +4,9 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>
-/// Holds back the OK of a call on a checkpoint of the level fsync until its committed update is on disk. The host that would answer asks every host of the view,
-/// and asks again in each new view. A host that is still catching up is excused, but at least one store must have the update.
-/// A call that is still held at its deadline gets TIMEOUT.
+/// Delays the OK of a call on a checkpoint with the level fsync until its committed update is on disk. The answering host asks every host
+/// of the view, and asks again in each new view. A host that is still catching up may defer its write, but at least one store must have the
+/// update. A call that still waits at its deadline gets TIMEOUT.
 /// </summary>
 internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewStart recovery)
 {
@@ -39,12 +39,12 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
         Ask(replica, barrier);
     }
 
-    public void OnSaved(HostId from, Replica replica, long sequence, bool isExcused)
+    public void OnSaved(HostId from, Replica replica, long sequence, bool isDeferred)
     {
         if (!_barriers.TryGetValue(replica, out var barrier))
             return;
         barrier.Answered[from] = Math.Max(sequence, barrier.Answered.GetValueOrDefault(from));
-        if (!isExcused || replica.IsJournal)
+        if (!isDeferred || replica.IsJournal)
             barrier.OnDisk = Math.Max(barrier.OnDisk, sequence);
         Release(replica, barrier);
     }
@@ -58,7 +58,7 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
         }
     }
 
-    /// <summary>This host's replica is gone, or will be filled anew, perhaps from a copy without these updates.</summary>
+    /// <summary>This host's replica is gone, or will be replaced by a state transfer that may lack these updates.</summary>
     public void End(Replica replica)
     {
         if (_barriers.Remove(replica, out var barrier))
@@ -80,7 +80,9 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
         }
     }
 
-    /// <summary>The journal says whether a checkpoint of the level fsync exists, so it is as durable as that.</summary>
+    /// <summary>
+    /// The journal records whether a checkpoint with the level fsync exists, so it must be as durable as that checkpoint.
+    /// </summary>
     private bool WaitsForDisk(Replica replica) => replica.State.Level == SaveLevel.Fsync || (replica.IsJournal && context.Options.Levels.AnyFsync);
 
     private static bool TimeOut(Waiter waiter)
@@ -97,7 +99,9 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
             waiter.Request.Answer(waiter.Result);
     }
 
-    /// <param name="isAgain">Also those that were excused are asked: they may have it by now, and be the only ones.</param>
+    /// <param name="isAgain">
+    /// A retry. Hosts that deferred the write are asked too: they may have it by now, and be the only ones that do.
+    /// </param>
     private void Ask(Replica replica, Barrier barrier, bool isAgain = false)
     {
         if (!recovery.IsStarted)
@@ -129,7 +133,7 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
     {
         public List<Waiter> Held { get; } = [];
 
-        /// <summary>Up to where each host has it on disk, or is excused.</summary>
+        /// <summary>For each host, the sequence up to which it has written or deferred the updates.</summary>
         public Dictionary<HostId, long> Answered { get; } = [];
 
         /// <summary>The highest sequence that a store has.</summary>

@@ -4,14 +4,15 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>
-/// Gives the owner of a new ephemeral section its fencing number. While a host was suspended another cluster may have handed out higher numbers, none above
-/// the clock. So before the next claim it touches the section <see cref="ActiveNames.Floor"/>, and numbers go on from the time of that update.
+/// Assigns the fencing number of a new ephemeral section. While this host was suspended, another cluster may have issued higher numbers,
+/// though none above the wall clock. So before the next claim this host updates the section <see cref="ActiveNames.Floor"/>, and numbers
+/// continue from the time of that update.
 /// </summary>
 internal sealed class FencingNumbers(MachineContext context, ViewKeeper keeper)
 {
     private const long NanosecondsPerMicrosecond = 1000;
 
-    /// <summary>The update that must be ordered before a claim; null when there is none. It is returned once for each suspension.</summary>
+    /// <summary>The update that must precede a claim; null if there is none. It is returned once per suspension.</summary>
     public ContentOp? TakeRaise(Replica replica)
     {
         if (!keeper.WasSuspended || Next(replica) is not { } next)
@@ -24,7 +25,7 @@ internal sealed class FencingNumbers(MachineContext context, ViewKeeper keeper)
     public SectionOwner Owner(Replica replica, SessionId session, HostId host) =>
         Next(replica) is { } next ? new(session, host, 0, next) : new(session, host, keeper.Number, replica.Log.End + 1);
 
-    /// <returns>Null where numbers count by views.</returns>
+    /// <returns>Null if the numbers are derived from the view number instead.</returns>
     private static long? Next(Replica replica)
     {
         if (!ActiveNames.Checkpoint.Equals(replica.Name) || FencingBase.Of(replica.Id) is not { } first)

@@ -15,25 +15,25 @@ namespace Checkpoint.Actors.Views;
 /// </summary>
 internal sealed class JournalRepair(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, ViewJournalGate journal)
 {
-    private JournalStanding _standing;
+    private JournalStatus _status;
     private View? _newest;
 
     /// <summary>How often this host has found the journal without its view.</summary>
     public long Losses { get; private set; }
 
     /// <summary>No view can be proposed before the repair.</summary>
-    public bool IsNeeded => _standing != JournalStanding.Current;
+    public bool IsNeeded => _status != JournalStatus.Current;
 
     /// <summary>For the operator; null while the journal is current.</summary>
-    public Alarm? Alarm => _standing switch
+    public Alarm? Alarm => _status switch
     {
-        JournalStanding.Current => null,
-        JournalStanding.Behind => new(Alarm.JournalBehind, Behind, "the hosts write their view again; if this persists, check the database server", []),
-        JournalStanding.FarBehind => new(Alarm.JournalBehind, $"{Behind}, and names hosts that may still run", Cure, keeper.Rivals),
+        JournalStatus.Current => null,
+        JournalStatus.Behind => new(Alarm.JournalBehind, Behind, "the hosts write their view again; if this persists, check the database server", []),
+        JournalStatus.FarBehind => new(Alarm.JournalBehind, $"{Behind}, and names hosts that may still run", Advice, keeper.Rivals),
         _ => new(
             Alarm.JournalDiverged,
             $"the journal has lost view {keeper.Latest!.Number}, and has view {_newest!.Number} of {Addresses} instead; this host does not serve",
-            $"to keep their content, restart this host. To keep this host's content: {Cure}",
+            $"to keep their content, restart this host. To keep this host's content: {Advice}",
             keeper.Rivals),
     };
 
@@ -41,24 +41,24 @@ internal sealed class JournalRepair(MachineContext context, ViewKeeper keeper, H
 
     private string Addresses => string.Join(' ', keeper.Rivals.Select(host => host.Address).Distinct());
 
-    private string Cure => $"stop the hosts at {Addresses}, then run: checkpoint force {Addresses} --yes";
+    private string Advice => $"stop the hosts at {Addresses}, then run: checkpoint force {Addresses} --yes";
 
     /// <param name="rows">What the journal keeps, oldest first.</param>
     public void OnRows(IReadOnlyList<View> rows)
     {
-        var before = _standing;
+        var before = _status;
         _newest = rows.Count == 0 ? null : rows[^1];
-        _standing = keeper.Latest is { } latest && !keeper.IsLeftOut
+        _status = keeper.Latest is { } latest && !keeper.IsLeftOut
             ? keeper.History.Compare(rows, latest, journal.KnownAtRead, context.Self, before)
-            : JournalStanding.Current;
-        if (keeper.Current is null && _standing is JournalStanding.FarBehind or JournalStanding.Diverged)
+            : JournalStatus.Current;
+        if (keeper.Current is null && _status is JournalStatus.FarBehind or JournalStatus.Diverged)
         {
-            keeper.ForgetRows(); // It holds nothing, so it follows the journal.
-            _standing = JournalStanding.Current;
+            keeper.ForgetRows(); // This host holds no content, so it follows the journal.
+            _status = JournalStatus.Current;
         }
 
-        keeper.Dispute(_standing is JournalStanding.FarBehind or JournalStanding.Diverged ? _newest?.Hosts ?? [] : [], _standing == JournalStanding.Diverged);
-        if (_standing != before)
+        keeper.Dispute(_status is JournalStatus.FarBehind or JournalStatus.Diverged ? _newest?.Hosts ?? [] : [], _status == JournalStatus.Diverged);
+        if (_status != before)
             Report(before);
         if (!IsNeeded && _newest is not null)
             keeper.OnRow(_newest);
@@ -76,12 +76,12 @@ internal sealed class JournalRepair(MachineContext context, ViewKeeper keeper, H
             after);
     }
 
-    private void Report(JournalStanding before)
+    private void Report(JournalStatus before)
     {
-        Losses += before == JournalStanding.Current ? 1 : 0;
+        Losses += before == JournalStatus.Current ? 1 : 0;
         if (Alarm is not { } alarm)
             context.Log(MachineOutput.LogLevel.Info, "the journal has the view of the hosts again");
         else
-            context.Log(_standing == JournalStanding.Behind ? MachineOutput.LogLevel.Warning : MachineOutput.LogLevel.Error, $"{alarm.What}: {alarm.Cure}");
+            context.Log(_status == JournalStatus.Behind ? MachineOutput.LogLevel.Warning : MachineOutput.LogLevel.Error, $"{alarm.What}: {alarm.Advice}");
     }
 }

@@ -79,7 +79,7 @@ internal sealed class Peer(HostId host)
     public bool IsOutOfMemory { get; set; }
 
     /// <summary>As of its last heartbeat; null if it has no store.</summary>
-    public StoreStanding? Store { get; set; }
+    public StoreMetadata? Store { get; set; }
 
     /// <summary>Its last heartbeat said that its store cannot be written.</summary>
     public bool IsStoreFailing { get; set; }

@@ -2,7 +2,9 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Views;
 
-/// <summary>The views that led to a host's newest one. With them it tells a journal that lost rows from one that other hosts have continued.</summary>
+/// <summary>
+/// The ancestors of a host's newest view. They distinguish a journal that lost rows from one that other hosts have continued.
+/// </summary>
 internal sealed class ViewHistory
 {
     /// <summary>More than the journal keeps.</summary>
@@ -10,7 +12,9 @@ internal sealed class ViewHistory
 
     private readonly SortedList<long, View> _views = [];
 
-    /// <summary>The row keeps this host in the place that it had, and was built on the hosts of <paramref name="latest"/>.</summary>
+    /// <summary>
+    /// Whether the row is a successor of <paramref name="latest"/> in which this host has been a member without interruption.
+    /// </summary>
     public static bool Follows(View row, View latest, HostId self) =>
         row.Number > latest.Number && row.Cluster == latest.Cluster && row.Previous.SequenceEqual(latest.Hosts) && Shares(row, latest, self);
 
@@ -26,13 +30,13 @@ internal sealed class ViewHistory
     /// <param name="rows">What the journal keeps, oldest first.</param>
     /// <param name="knownAtRead">The number of the newest view that the host knew when it asked. A read cannot show what was written after it.</param>
     /// <param name="before">The result of the last comparison.</param>
-    public JournalStanding Compare(IReadOnlyList<View> rows, View latest, long knownAtRead, HostId self, JournalStanding before)
+    public JournalStatus Compare(IReadOnlyList<View> rows, View latest, long knownAtRead, HostId self, JournalStatus before)
     {
         if (rows.Count == 0)
-            return knownAtRead > 0 ? JournalStanding.Behind : before;
+            return knownAtRead > 0 ? JournalStatus.Behind : before;
         var newest = rows[^1];
         if (latest.Cluster != Guid.Empty && newest.Cluster != Guid.Empty && newest.Cluster != latest.Cluster)
-            return JournalStanding.Diverged;
+            return JournalStatus.Diverged;
         if (newest.Number < latest.Number)
             return newest.Number < knownAtRead ? CompareOlder(newest, latest) : before;
 
@@ -41,20 +45,20 @@ internal sealed class ViewHistory
         {
             foreach (var row in rows.Where(row => row.Number < latest.Number))
                 _views.TryAdd(row.Number, row);
-            return JournalStanding.Current;
+            return JournalStatus.Current;
         }
 
-        // Without a row to compare, the host has slept through more views than the journal keeps.
-        return rows.Any(row => Follows(row, latest, self)) || (same is null && before != JournalStanding.Diverged)
-            ? JournalStanding.Current
-            : JournalStanding.Diverged;
+        // If the journal no longer has the row, the host has missed more views than the journal keeps.
+        return rows.Any(row => Follows(row, latest, self)) || (same is null && before != JournalStatus.Diverged)
+            ? JournalStatus.Current
+            : JournalStatus.Diverged;
     }
 
-    private JournalStanding CompareOlder(View newest, View latest)
+    private JournalStatus CompareOlder(View newest, View latest)
     {
         if (_views.TryGetValue(newest.Number, out var known))
-            return IsSame(known, newest) ? JournalStanding.Behind : JournalStanding.Diverged;
-        return newest.Hosts.Any(host => Shares(newest, latest, host)) ? JournalStanding.Behind : JournalStanding.FarBehind;
+            return IsSame(known, newest) ? JournalStatus.Behind : JournalStatus.Diverged;
+        return newest.Hosts.Any(host => Shares(newest, latest, host)) ? JournalStatus.Behind : JournalStatus.FarBehind;
     }
 
     private static bool IsSame(View one, View other) => one.Proposer == other.Proposer && one.Hosts.SequenceEqual(other.Hosts);

@@ -38,7 +38,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     /// <summary>The rows that led to <see cref="Latest"/>.</summary>
     public ViewHistory History { get; } = new();
 
-    public Keepers Keepers { get; } = new(context.Self, heartbeats);
+    public RequiredStoreTracker RequiredStores { get; } = new(context.Self, heartbeats);
 
     /// <summary>The hosts of a row that the journal has in place of <see cref="Latest"/>. They get no heartbeats, but their death matters.</summary>
     public ImmutableArray<HostId> Rivals { get; private set; } = [];
@@ -137,7 +137,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
                 _former.Add(host);
         Latest = row;
         History.Add(row);
-        Keepers.OnRow(row);
+        RequiredStores.OnRow(row);
         Mattering = [.. row.Hosts.Union(row.Previous)];
         Near = [.. Up.Union(Mattering)];
         foreach (var host in row.Dead)
@@ -295,7 +295,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             context.Self)
         {
             Cluster = Latest is { } row && row.Cluster != Guid.Empty ? row.Cluster : context.NewIdentity(),
-            Keepers = Keepers.Next(Latest, hosts, number),
+            RequiredStores = RequiredStores.Next(Latest, hosts, number),
         };
     }
 }

@@ -15,7 +15,7 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
     /// <summary>The view has all members and no others, and all of them are heard: until a heartbeat is missing there is nothing to propose, probe or read.</summary>
     public bool IsContent =>
         _wanted.Count == 0 && journal.IsQuiet && !repair.IsNeeded && keeper.HasLease && keeper.MayServe() && keeper.Current is { } view && keeper.Latest!.Number == view.Number
-        && keeper.Up.Length == view.Hosts.Length && IsWhole(view) && !keeper.Keepers.IsAnyGivenUp(view);
+        && keeper.Up.Length == view.Hosts.Length && IsWhole(view) && !keeper.RequiredStores.IsAnyGivenUp(view);
 
     /// <param name="isFullForAll">This host is full for every checkpoint: only then may it leave out a host that is not known dead.</param>
     /// <param name="isStarted">This host has the START of its view.</param>
@@ -55,7 +55,7 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
         var survivors = next.Count;
         if (isAllStarted)
             next.AddRange(keeper.Up.Where(host => IsNewcomer(view, host)).Order());
-        if (survivors == view.Hosts.Length && next.Count == survivors && !keeper.Keepers.IsAnyGivenUp(view))
+        if (survivors == view.Hosts.Length && next.Count == survivors && !keeper.RequiredStores.IsAnyGivenUp(view))
         {
             _wanted = [];
             return;

@@ -6,10 +6,10 @@ namespace Checkpoint.Client.Connection;
 /// <summary>For a client that has never had a session. When every contact point that answers refuses it, this closes the client with the reason.</summary>
 internal sealed class WrongCredentialsCheck(ClientConnection connection, SocketTransport transport, IReadOnlyList<ActorPath> contacts)
 {
-    /// <summary>A host that stops ends handshakes too, but not again and again.</summary>
-    private const int TimesSure = 3;
+    /// <summary>A stopping host also aborts handshakes, but not this many in a row.</summary>
+    private const int ProbesToConfirm = 3;
 
-    private static readonly TimeSpan KnockTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
     private Task _check = Task.CompletedTask;
 
@@ -22,23 +22,23 @@ internal sealed class WrongCredentialsCheck(ClientConnection connection, SocketT
 
     private async Task CheckAsync()
     {
-        var knocks = await Task.WhenAll(contacts.Select(contact => KnockAsync(contact.Address))).ConfigureAwait(false);
-        var refusing = Array.FindIndex(knocks, knock => knock.Outcome == KnockOutcome.Refused);
-        if (refusing < 0 || knocks.Any(knock => knock.Outcome is KnockOutcome.Admitted or KnockOutcome.Silent))
+        var probes = await Task.WhenAll(contacts.Select(contact => ProbeAsync(contact.Address))).ConfigureAwait(false);
+        var refusing = Array.FindIndex(probes, probe => probe.Outcome == ProbeOutcome.Refused);
+        if (refusing < 0 || probes.Any(probe => probe.Outcome is ProbeOutcome.Admitted or ProbeOutcome.Silent))
             return;
         var address = contacts[refusing].Address;
         connection.Deny(
-            $"the host at {address.Host}:{address.Port} and this client refuse each other: {knocks[refusing].Reason.TrimEnd('.')}. "
+            $"the host at {address.Host}:{address.Port} and this client refuse each other: {probes[refusing].Reason.TrimEnd('.')}. "
             + "The option SecretFile must name the hosts' secret, and Tls a valid certificate from their authority");
     }
 
-    private async Task<Knock> KnockAsync(Address address)
+    private async Task<ConnectionProbe> ProbeAsync(Address address)
     {
         for (var times = 1; ; times++)
         {
-            var knock = await transport.KnockAsync(address.Host!, address.Port!.Value, KnockTimeout, CancellationToken.None).ConfigureAwait(false);
-            if (knock.Outcome != KnockOutcome.Refused || times == TimesSure)
-                return knock;
+            var probe = await transport.ProbeAsync(address.Host!, address.Port!.Value, ProbeTimeout, CancellationToken.None).ConfigureAwait(false);
+            if (probe.Outcome != ProbeOutcome.Refused || times == ProbesToConfirm)
+                return probe;
         }
     }
 }

@@ -34,7 +34,7 @@ internal static partial class LibpqString
         ["target_session_attrs"] = "Target Session Attributes",
     };
 
-    /// <returns>A string in Npgsql's form as it is.</returns>
+    /// <returns>A string that is already in Npgsql's form is returned unchanged.</returns>
     /// <exception cref="FormatException">The message follows the key's name, and holds no part of a password.</exception>
     public static string ForNpgsql(string text)
     {
@@ -95,7 +95,7 @@ internal static partial class LibpqString
         return text.ToString();
     }
 
-    /// <returns>Null: Npgsql does so by itself.</returns>
+    /// <returns>Null if no Npgsql setting is needed.</returns>
     private static (string Name, string Value)? Translate(string keyword, string value, OrderedDictionary<string, string> given) => (keyword, value) switch
     {
         // With an authority libpq verifies the server's certificate also where only encryption is asked for.
@@ -139,7 +139,7 @@ internal static partial class LibpqString
     [GeneratedRegex(@"(?:^|;)\s*(?:database|db)\s*=", RegexOptions.IgnoreCase)]
     private static partial Regex NpgsqlOnly();
 
-    /// <summary>A keyword in lower case whose value no semicolon ends.</summary>
+    /// <summary>A lower-case keyword whose value does not end in a semicolon.</summary>
     [GeneratedRegex(@"^[a-z_]+\s*=\s*(?:'|[^\s;]*(?:\s|$))")]
     private static partial Regex LibpqStart();
 

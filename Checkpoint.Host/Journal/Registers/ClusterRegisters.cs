@@ -6,16 +6,16 @@ using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
 namespace Checkpoint.Host.Journal;
 
 /// <summary>The sections of the <see cref="JournalCheckpoint"/>, through this host's agent. A call waits through a failover.</summary>
-/// <param name="kept">How long a value that may expire stays.</param>
+/// <param name="kept">How long an expiring value is kept.</param>
 /// <param name="clock">The agent's: its timestamps are nanoseconds.</param>
 public sealed class ClusterRegisters(Task<IActorRef> agent, TimeSpan kept, TimeProvider clock) : IRegisters
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly SessionId _session = new(Guid.NewGuid());
 
-    /// <summary>The numbers of a session must reach the agent in their order.</summary>
+    /// <summary>A session's request numbers must reach the agent in order.</summary>
     private readonly Lock _gate = new();
     private ulong _number;
 
@@ -46,7 +46,9 @@ public sealed class ClusterRegisters(Task<IActorRef> agent, TimeSpan kept, TimeP
     private Register? RegisterOf(SectionId id, QueryAnswer answer) =>
         answer.Result is QueryResult.Read { Data: [var head, var content] } ? RegisterOf(id, content, SectionHead.Read(head.Span).Sequence) : null;
 
-    /// <param name="sequence">Of the update that made it. With 0 the next write is in conflict, and its caller reads again.</param>
+    /// <param name="sequence">
+    /// The sequence of the update that wrote the content. With 0 the next write conflicts, and its caller reads again.
+    /// </param>
     private Register RegisterOf(SectionId id, ReadOnlyMemory<byte> content, long sequence) =>
         new(content, (value, mayExpire) => WriteAsync(id, new ContentOp.IfUnchanged(sequence, new ContentOp.Set(id, value, EndOf(mayExpire))), value));
 
@@ -67,12 +69,12 @@ public sealed class ClusterRegisters(Task<IActorRef> agent, TimeSpan kept, TimeP
     private async Task<(IReply Answer, bool HadTimeout)> AskAsync(Func<ulong, long, ICommand> command)
     {
         var to = await agent.ConfigureAwait(false);
-        var (deadline, hadTimeout) = (clock.GetTimestamp() + AisTime.FromTimeSpan(Patience), false);
+        var (deadline, hadTimeout) = (clock.GetTimestamp() + AisTime.FromTimeSpan(RequestTimeout), false);
         while (true)
         {
             Task<IReply> asked;
             lock (_gate)
-                asked = to.Ask<IReply>(command(++_number, deadline), 2 * Patience);
+                asked = to.Ask<IReply>(command(++_number, deadline), 2 * RequestTimeout);
             var answer = await asked.ConfigureAwait(false);
             hadTimeout |= answer.Status == AisStatus.Timeout;
             if (answer.Status is not (AisStatus.TryAgain or AisStatus.Timeout) || clock.GetTimestamp() >= deadline)

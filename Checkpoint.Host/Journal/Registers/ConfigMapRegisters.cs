@@ -19,7 +19,7 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
 {
     private const int KeyMax = 253;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromSeconds(10);
 
     private readonly Uri _uri = new(options.Server, $"api/v1/namespaces/{options.Namespace}/configmaps/{options.ConfigMap}");
@@ -86,7 +86,7 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
     {
         if (_throttled is var (since, wait) && clock.GetElapsedTime(since) < wait)
             throw new RegisterException($"the API server has asked this host to wait for {wait.TotalSeconds:0} s", isUnwritten: true);
-        using var late = new CancellationTokenSource(Patience, clock);
+        using var late = new CancellationTokenSource(RequestTimeout, clock);
         try
         {
             using var request = new HttpRequestMessage(patch is null ? HttpMethod.Get : HttpMethod.Patch, _uri);

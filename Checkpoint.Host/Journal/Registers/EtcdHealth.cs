@@ -2,11 +2,11 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Journal;
 
-/// <summary>What the answers of etcd's members mean for an operator. Pure.</summary>
+/// <summary>Turns the status of etcd's members into an alarm for the operator. Pure.</summary>
 public static class EtcdHealth
 {
     /// <returns>Null if nothing is wrong.</returns>
-    public static Alarm? Judge(IReadOnlyList<Member> members)
+    public static Alarm? Evaluate(IReadOnlyList<Member> members)
     {
         var missing = string.Join(", ", members.Where(member => member.Fault is not null).Select(member => $"{member.Endpoint} ({member.Fault!.TrimEnd('.')})"));
         if (members.All(member => member.Fault is not null))
@@ -22,7 +22,7 @@ public static class EtcdHealth
         return missing.Length == 0 ? null : Degraded($"a member of etcd is missing: {missing}", "start or replace it before another one fails");
     }
 
-    private static Alarm Degraded(string what, string cure) => new(Alarm.JournalDegraded, what, cure, []);
+    private static Alarm Degraded(string what, string advice) => new(Alarm.JournalDegraded, what, advice, []);
 
     /// <param name="Fault">Why it cannot serve; null if it can.</param>
     /// <param name="Cluster">The id of its cluster; 0 if it did not answer.</param>

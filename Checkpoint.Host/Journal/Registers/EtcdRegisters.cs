@@ -9,14 +9,15 @@ using Grpc.Net.Client;
 namespace Checkpoint.Host.Journal;
 
 /// <summary>
-/// Keys in etcd. The machine that has just died may have had etcd's leader or the member that this host uses, and a request to either gets no answer for seconds.
-/// So a request that is not answered at once is repeated at the next endpoint, and the first answer counts.
+/// Registers as keys in etcd. A machine that has just died may have run etcd's leader, or the member that this host uses, and a request to
+/// either hangs for seconds. So requests are hedged: one that is not answered at once is repeated at the next endpoint, and the first
+/// answer wins.
 /// </summary>
 public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IViewRegisters
 {
     private const int QuickRepeats = 20;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan QuickRepeat = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan SlowRepeat = TimeSpan.FromMilliseconds(200);
 
@@ -32,7 +33,7 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
     }
 
     /// <summary>This also keeps a connection to every endpoint, so that a failover needs no handshake.</summary>
-    public async Task<Alarm?> CheckAsync() => EtcdHealth.Judge(await Task.WhenAll(_channels.Select(StatusAsync)).ConfigureAwait(false));
+    public async Task<Alarm?> CheckAsync() => EtcdHealth.Evaluate(await Task.WhenAll(_channels.Select(StatusAsync)).ConfigureAwait(false));
 
     public void Dispose() => Array.ForEach(_channels, channel => channel.Dispose());
 
@@ -45,7 +46,7 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
 
     private static ByteString ValueOf(RangeResponse range) => range.Kvs is [var only] ? only.Value : ByteString.Empty;
 
-    private static string Told(Exception failure) => failure switch
+    private static string MessageOf(Exception failure) => failure switch
     {
         RpcException { StatusCode: StatusCode.Cancelled or StatusCode.DeadlineExceeded } => "no answer",
         RpcException { Status.DebugException: { } cause } => cause.GetBaseException().Message,
@@ -69,14 +70,14 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
         };
         var outcome = await AskAsync((kv, cancel) => kv.TxnAsync(transaction, cancellationToken: cancel), isRead: false).ConfigureAwait(false);
 
-        // A repetition finds what an earlier attempt wrote.
+        // A retry may find the value that an earlier attempt wrote.
         return outcome.Succeeded || ValueOf(outcome.Responses[0].ResponseRange) == value ? RegisterOf(range, value) : null;
     }
 
     private async Task<T> AskAsync<T>(Func<KV.KVClient, CancellationToken, AsyncUnaryCall<T>> call, bool isRead)
         where T : class
     {
-        using var over = new CancellationTokenSource(Patience, clock);
+        using var over = new CancellationTokenSource(RequestTimeout, clock);
         var (first, reasons) = (_preferred, Enumerable.Repeat("no answer", _channels.Length).ToArray());
         List<Task<T?>> attempts = [];
         try
@@ -116,7 +117,7 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
             }
             catch (Exception e) when (e is RpcException or ObjectDisposedException)
             {
-                reasons[index] = cancel.IsCancellationRequested ? reasons[index] : Told(e);
+                reasons[index] = cancel.IsCancellationRequested ? reasons[index] : MessageOf(e);
                 return null;
             }
         }
@@ -124,7 +125,7 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
 
     private async Task<EtcdHealth.Member> StatusAsync(GrpcChannel channel)
     {
-        using var late = new CancellationTokenSource(Patience, clock);
+        using var late = new CancellationTokenSource(RequestTimeout, clock);
         try
         {
             var status = await new Maintenance.MaintenanceClient(channel).StatusAsync(new(), cancellationToken: late.Token).ConfigureAwait(false);
@@ -132,7 +133,7 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {
-            return new(channel.Target, Told(e), 0, []);
+            return new(channel.Target, MessageOf(e), 0, []);
         }
     }
 }

@@ -1,7 +1,7 @@
 namespace Checkpoint.Host.Journal;
 
-/// <summary>Writes <paramref name="value"/> if the register still is what was read.</summary>
-/// <param name="mayExpire">It only fences late writers, and need not be kept for good.</param>
+/// <summary>Writes <paramref name="value"/> if the register has not changed since it was read.</summary>
+/// <param name="mayExpire">The value only fences late writers, and need not be kept forever.</param>
 /// <returns>The register with that value; null if it had changed.</returns>
 /// <exception cref="RegisterException">It was refused, or the outcome is unknown.</exception>
 public delegate Task<Register?> CompareAndSet(byte[] value, bool mayExpire);

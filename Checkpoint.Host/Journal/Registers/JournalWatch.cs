@@ -5,7 +5,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Journal;
 
-/// <summary>Checks the servers that decide the views, so that an operator hears of a fault before a failover needs them.</summary>
+/// <summary>Checks the servers that decide the views, so that an operator learns of a problem before a failover needs them.</summary>
 internal static class JournalWatch
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
@@ -22,7 +22,7 @@ internal static class JournalWatch
             if (alarm?.What != last?.What)
                 agent.Tell(new MachineInput.JournalHealth(alarm), ActorRefs.NoSender);
             if (alarm is not null && alarm.Kind != last?.Kind)
-                log.Warning("{0}: {1}", alarm.What, alarm.Cure);
+                log.Warning("{0}: {1}", alarm.What, alarm.Advice);
             else if (alarm is null && last is not null)
                 log.Info("the journal's servers are healthy again");
             last = alarm;

@@ -21,10 +21,12 @@ public sealed class RegisterJournal : AsyncWriteJournal
     private readonly Serialization _serialization = Context.System.Serialization;
     private readonly Lock _gate = new();
 
-    /// <summary>The last change of each id that has one under way.</summary>
+    /// <summary>For each id with changes in flight, the last of them.</summary>
     private readonly Dictionary<string, Task> _changes = [];
 
-    /// <summary>Registers as last seen. A write tries these first: a read behind a recent write waits up to a tick on a backup.</summary>
+    /// <summary>
+    /// Cached registers. A write tries these first, because on a backup a read after a recent write waits for up to one tick.
+    /// </summary>
     private readonly Dictionary<string, Register> _known = [];
 
     /// <param name="config">The plugin's block: <c>registers</c> is <c>views</c> or <c>entities</c>.</param>
@@ -57,7 +59,7 @@ public sealed class RegisterJournal : AsyncWriteJournal
         var added = events.ConvertAll(RowOf);
         if (!await ChangeAsync(id, before => before.Highest < first ? new(added[^1].Sequence, [.. before.Rows, .. added]) : null).ConfigureAwait(false))
             throw new RegisterException($"row {first} of {id} is late: another run has written it");
-        return null!; // As Akka has it: none was rejected.
+        return null!; // To Akka, null means that no write was rejected.
     }
 
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) => ChangeAsync(

@@ -9,7 +9,7 @@ public sealed record RegisterRows(long Highest, IReadOnlyList<RegisterRows.Row> 
     private const byte Version = 1;
     private const int RowMinBytes = 20;
 
-    /// <exception cref="RegisterException">The value is something else, or of a later release.</exception>
+    /// <exception cref="RegisterException">The value is malformed, or of a later release.</exception>
     public static RegisterRows Decode(string key, ReadOnlyMemory<byte> value)
     {
         if (value.IsEmpty)

@@ -19,7 +19,7 @@ public sealed class SystemRegisters : IExtension
 
     public IViewRegisters Views { get; }
 
-    /// <summary>In the cluster, from <see cref="Use"/> on. Before that they are in memory, for the warm-up and the rehearsal.</summary>
+    /// <summary>Kept in the cluster once <see cref="Use"/> is called. Until then they are in memory, for the warm-up.</summary>
     public IRegisters Entities => field ??= new Switch(this);
 
     /// <summary>Null before <see cref="Use"/>.</summary>
@@ -36,7 +36,7 @@ public sealed class SystemRegisters : IExtension
     /// <param name="clock">The agent's.</param>
     public void Use(Task<IActorRef> agent, TimeProvider clock) => Cluster = new(agent, _absentRowsKept, clock);
 
-    /// <summary>Not part of its caller: a host on Kubernetes would load gRPC for it.</summary>
+    /// <summary>Not inlined, or a host on Kubernetes would load gRPC.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static EtcdRegisters Etcd(EtcdOptions options) => new(options, TimeProvider.System);
 

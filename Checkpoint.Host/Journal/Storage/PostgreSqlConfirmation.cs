@@ -15,7 +15,7 @@ public static class PostgreSqlConfirmation
         SELECT 1 FROM journal WHERE persistence_id = 'checkpoint-views' AND position(@row IN message) > 0 FOR KEY SHARE
         """;
 
-    /// <exception cref="NpgsqlException">The server is away, no longer has the row, or did not wait for its standbys.</exception>
+    /// <exception cref="NpgsqlException">The server is unavailable, no longer has the row, or did not wait for its standbys.</exception>
     public static async Task ConfirmAsync(string connectionString, ViewRow row, CancellationToken cancel)
     {
         await using var connection = new NpgsqlConnection(connectionString);

@@ -1,5 +1,5 @@
 using Checkpoint.Actors.Content;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 using CsCheck;
 using static Checkpoint.Tests.Actors.Content.TableDriver;
@@ -35,7 +35,7 @@ public sealed class SectionTableModelTests
                 driver.Apply();
                 stable.Apply(oldest.Op, oldest.Time);
                 if (random.Next(3) == 0)
-                    snapshots.AddRange(driver.Table.Store.TakeChanges().Select(part => (part, PagesOf(part))));
+                    snapshots.AddRange(driver.Table.Records.TakeChanges().Select(part => (part, PagesOf(part))));
             }
             else
             {

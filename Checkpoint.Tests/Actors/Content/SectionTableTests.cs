@@ -1,5 +1,5 @@
 using Checkpoint.Actors.Content;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 using static Checkpoint.Tests.Actors.Content.TableDriver;
 

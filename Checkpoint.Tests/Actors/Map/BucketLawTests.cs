@@ -1,6 +1,6 @@
 using Akka.DistributedData;
 using Checkpoint.Actors.Map;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 using CsCheck;
 

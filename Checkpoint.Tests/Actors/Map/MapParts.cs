@@ -1,6 +1,6 @@
 using System.Text;
 using Checkpoint.Actors.Map;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Actors.Map;

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.DistributedData;
 using Checkpoint.Actors.Map;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 using static Checkpoint.Tests.Actors.Map.MapCluster;
 using static Checkpoint.Tests.Actors.Map.MapParts;

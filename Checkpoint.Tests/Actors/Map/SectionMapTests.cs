@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Checkpoint.Actors.Map;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 using static Checkpoint.Tests.Actors.Map.MapCluster;
 using static Checkpoint.Tests.Actors.Map.MapParts;

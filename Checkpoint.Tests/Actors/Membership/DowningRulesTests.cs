@@ -14,7 +14,7 @@ public sealed class DowningRulesTests
     [Fact(DisplayName = "A host that has left a view with stores is not downed during its last commit; an evicted or unreachable one is")]
     public void Last_commit()
     {
-        _rules.Adopted(new View(2, [A], [1], [A, B, C], [C], A) { Keepers = [new(Guid.NewGuid(), "c", C, 1, 1)] });
+        _rules.Adopted(new View(2, [A], [1], [A, B, C], [C], A) { RequiredStores = [new(Guid.NewGuid(), "c", C, 1, 1)] });
         _rules.Serving([A]);
         _rules.Due([Up(A), Up(B), Up(C)], 0);
 

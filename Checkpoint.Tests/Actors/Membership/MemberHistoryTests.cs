@@ -17,7 +17,7 @@ public sealed class MemberHistoryTests
         Adopt(1, A, B);
         _history.OnServing(1);
         Assert.Null(_history.Next(0));
-        Assert.Equal([B], _history.Strangers);
+        Assert.Equal([B], _history.UnknownHosts);
         _history.OnIntroduced(B, "b", "", 0);
         Assert.Equal(["a", "b"], _history.Next(0)!.Rows.Select(row => row.NodeName).Order());
 

@@ -60,7 +60,7 @@ public sealed class SeedRulesTests
     public void Serving(string seeds, bool hasYielded, bool yields)
     {
         var reports = Seeds(seeds);
-        HostId[] hosts = [new("self:1", 1), .. reports.Where(seed => seed.Standing == SeedStanding.Same).Select(seed => new HostId(seed.Address, 1))];
+        HostId[] hosts = [new("self:1", 1), .. reports.Where(seed => seed.Status == SeedStatus.Same).Select(seed => new HostId(seed.Address, 1))];
         var view = new View(1, [.. hosts], [.. hosts.Select(_ => 1L)], [], [], hosts[0]);
 
         Assert.Equal(yields, SeedRules.Rival(reports, view, hasYielded ? reports[0] : null) is not null);
@@ -76,7 +76,7 @@ public sealed class SeedRulesTests
     }
 
     private static SeedReport[] Seeds(string text) => [.. text.Split(", ", StringSplitOptions.RemoveEmptyEntries).Select(seed => seed.Split(' '))
-        .Select((words, index) => new SeedReport($"seed:{index}", Enum.Parse<SeedStanding>(words[0]), "why")
+        .Select((words, index) => new SeedReport($"seed:{index}", Enum.Parse<SeedStatus>(words[0]), "why")
         {
             Times = words.Where(word => char.IsAsciiDigit(word[0])).Select(int.Parse).FirstOrDefault(1),
             IsMember = words.Contains("member"),

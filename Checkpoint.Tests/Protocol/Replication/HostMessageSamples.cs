@@ -20,9 +20,9 @@ internal static class HostMessageSamples
 
     private static readonly IncarnationState Bare = State with { Incarnation = Two, Unlinked = true, Active = null, Replicas = [] };
 
-    private static readonly StoreStanding Store = new(One.Value, "node1", 6, 4, IsSuccessor: true);
+    private static readonly StoreMetadata Store = new(One.Value, "node1", 6, 4, ReplacesDamaged: true);
 
-    private static readonly Keeper Keeper = new(One.Value, "node1", A, 7, 6);
+    private static readonly RequiredStore RequiredStore = new(One.Value, "node1", A, 7, 6);
 
     private static readonly EntityNote Note = new(60, [new(B, Session, 2, OpenFlags.Read)]);
 
@@ -35,10 +35,10 @@ internal static class HostMessageSamples
         ("beat-ack", new BeatAck(7, 100, 1_700)),
         ("row", new Row(7, new View(7, [A, B], [1, 7], [A], [], A) { Cluster = new Guid("00112233-4455-6677-8899-aabbccddeeff") })),
         ("beat-store", new Beat(7, 100, true, false, true, [], [], 0, false, 0) { Store = Store, IsStoreFailing = true }),
-        ("row-keepers", new Row(7, new View(7, [A], [7], [], [], A) { Cluster = Two.Value, Keepers = [Keeper] })),
-        ("recover-offer", new Recover(7, IdleForm.Summaries) { WantsOffer = true }),
-        ("logs-offer", new Logs(7, [], []) { IsWhole = true, Offer = new(Store, [new(State with { Level = SaveLevel.Fsync, RestoredAt = 1_800 }, 12, 5)]) }),
-        ("start-recovering", new Start(7, [], []) { Missing = [Keeper] }),
+        ("row-keepers", new Row(7, new View(7, [A], [7], [], [], A) { Cluster = Two.Value, RequiredStores = [RequiredStore] })),
+        ("recover-offer", new Recover(7, IdleForm.Summaries) { WantsInventory = true }),
+        ("logs-offer", new Logs(7, [], []) { IsWhole = true, Inventory = new(Store, [new(State with { Level = SaveLevel.Fsync, RestoredAt = 1_800 }, 12, 5)]) }),
+        ("start-recovering", new Start(7, [], []) { Missing = [RequiredStore] }),
         ("recover", new Recover(7, IdleForm.NarrowedDigest) { Named = [Two] }),
         ("logs", new Logs(7, [new LogSummary(State, true, 5, 4, false, true), new LogSummary(Bare, false, 9, 9, true, false)], [Two]) { Form = IdleForm.List, Digest = 3, Idle = [new(Two, 6)] }),
         ("start", new Start(7, [new StartItem(State, A, 5, B, [new FullHost(A, 5), new FullHost(B, 4)])], [Two]) { DigestHosts = 3, Idle = [new(Two, 6, 1, 0, true)], States = [Bare] }),
@@ -55,10 +55,10 @@ internal static class HostMessageSamples
         ("drop", new Drop(7, One)),
         ("drop-ack", new DropAck(7, One)),
         ("save", new Save(7, One, 12)),
-        ("saved", new Saved(7, One, 12, IsExcused: true)),
+        ("saved", new Saved(7, One, 12, IsDeferred: true)),
         ("fill-start", new FillStart(7, One, 3, 2, 13, State, [A, B], true) { NoteTerm = 4, Note = Note }),
-        ("idle-copies", new IdleCopies(7, 2, [new(One, 5, new(60, []), new byte[] { 1, 2, 3 }), new(One, 0, null, default)])),
-        ("idle-copies-ack", new IdleCopiesAck(7, 2)),
+        ("idle-copies", new IdleSnapshots(7, 2, [new(One, 5, new(60, []), new byte[] { 1, 2, 3 }), new(One, 0, null, default)])),
+        ("idle-copies-ack", new IdleSnapshotsAck(7, 2)),
         ("fill-piece", new FillPiece(7, One, 2, 4, true, new byte[] { 1, 2, 3 })),
         ("fill-ack", new FillAck(7, One, 2, 5, true)),
     ];

@@ -7,7 +7,7 @@ namespace Checkpoint.Cli.Active;
 internal static class ActiveCheckpoint
 {
     /// <summary>Repeats a step until it returns true. The handle stays open until the client ends.</summary>
-    /// <exception cref="CheckpointException">The service refuses for good.</exception>
+    /// <exception cref="CheckpointException">The service returned an error that a retry cannot fix.</exception>
     public static async Task UntilAsync(CheckpointClient client, TimeSpan pause, Func<ICheckpoint, Task<bool>> step, CancellationToken cancel)
     {
         ICheckpoint? checkpoint = null;

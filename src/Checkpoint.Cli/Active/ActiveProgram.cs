@@ -7,8 +7,8 @@ internal sealed class ActiveProgram(RunPlan plan, Terminal terminal)
 {
     public const string FencingVariable = "CHECKPOINT_FENCING";
 
-    /// <summary>The kernel tells only a parent that a process is stopped, so the supervisor has to look.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
+    /// <summary>The kernel notifies only the parent that a process is stopped, so the supervisor has to poll.</summary>
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
     private readonly HashSet<int> _unkillable = [];
@@ -26,7 +26,7 @@ internal sealed class ActiveProgram(RunPlan plan, Terminal terminal)
         }
     }
 
-    /// <summary>Blocks its thread, whose end would kill the program.</summary>
+    /// <summary>Blocks its thread, because the kernel kills the program when that thread ends.</summary>
     /// <param name="lease">How long <c>checkpoint run</c> may be stopped.</param>
     /// <param name="lost">Kills everything at once.</param>
     /// <returns>The program's exit code or the negated signal that ended it; null when it was killed here.</returns>
@@ -57,7 +57,7 @@ internal sealed class ActiveProgram(RunPlan plan, Terminal terminal)
                 Kill();
             else if (status is not null)
                 TerminateLeftovers();
-            Posix.AwaitChild(LookInterval);
+            Posix.AwaitChild(PollInterval);
         }
     }
 

@@ -16,7 +16,10 @@ internal sealed class ActiveRun(RunPlan plan, Terminal terminal)
 {
     private static readonly int[] PassedOn = [Posix.Hangup, Posix.Quit, Posix.User1, Posix.User2, Posix.Alarm, Posix.WindowChanged];
 
-    /// <summary>A supervisor blocks all others, so that none that is sent to the process group ends it. These are faults and the runtime's own.</summary>
+    /// <summary>
+    /// The signals that a supervisor does not block: hardware faults and the runtime's own. It blocks all others, so that a signal to the
+    /// process group cannot end it.
+    /// </summary>
     private static readonly int[] Unblocked = [4, 5, 6, 7, 8, 11, 31, 32, 33, 34];
 
     private static readonly TimeSpan KillInterval = TimeSpan.FromMilliseconds(10);

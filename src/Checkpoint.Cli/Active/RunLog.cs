@@ -4,7 +4,7 @@ namespace Checkpoint.Cli.Active;
 
 internal static class RunLog
 {
-    /// <summary>With the time: it is read in a log, among the program's own lines.</summary>
+    /// <summary>Adds a timestamp, because the line ends up in a log among the program's own lines.</summary>
     public static void Log(this Terminal terminal, string what) =>
         terminal.Error.WriteLine($"checkpoint: {DurationText.OfTime(AisTime.Now(terminal.Clock))} {what}");
 }

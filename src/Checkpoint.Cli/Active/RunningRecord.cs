@@ -18,18 +18,18 @@ internal sealed class RunningRecord(CheckpointClient client, string name, Socket
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>The default. A host tells only what is left of its lease, which at times is little.</summary>
+    /// <summary>The default lease. A host reports only the remainder of its lease, which can be short.</summary>
     private static readonly TimeSpan LeaseMin = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The record of a name that nobody uses again must not take its place for ever.</summary>
-    private static readonly TimeSpan Life = TimeSpan.FromDays(7), RenewInterval = TimeSpan.FromHours(1);
+    /// <summary>The record of a name that is never used again must not stay forever.</summary>
+    private static readonly TimeSpan TimeToLive = TimeSpan.FromDays(7), RenewInterval = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Abstract sockets are those of one network namespace.</summary>
+    /// <summary>Identifies the machine and the network namespace, since abstract sockets are local to a namespace.</summary>
     private readonly string _machine = $"{File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim()}/{new FileInfo("/proc/self/ns/net").LinkTarget}";
 
-    /// <summary>No name begins with this byte, which UTF-8 lacks.</summary>
+    /// <summary>The prefix 0xff is invalid in UTF-8, so this id cannot collide with a name.</summary>
     private readonly SectionId _id = new([0xff, .. SHA256.HashData(Encoding.UTF8.GetBytes(name))]);
 
     private ICheckpoint? _checkpoint;
@@ -117,5 +117,5 @@ internal sealed class RunningRecord(CheckpointClient client, string name, Socket
 
     private bool IsOwn(SectionContent record) => record.Data.Span.SequenceEqual(Own);
 
-    private DateTimeOffset Expiration() => terminal.Clock.GetUtcNow() + Life;
+    private DateTimeOffset Expiration() => terminal.Clock.GetUtcNow() + TimeToLive;
 }

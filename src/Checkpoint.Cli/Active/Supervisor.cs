@@ -5,9 +5,10 @@ using Checkpoint.Client;
 namespace Checkpoint.Cli.Active;
 
 /// <summary>
-/// The child of <see cref="ActiveRun"/> that has the session, and so the leadership. It waits for it, runs the program once, and gives it up when the
-/// program's last descendant is gone. Its channel brings the plan and then signals, one byte each; the channel's end means that <c>run</c> is dead.
-/// It exits with the exit code for <c>run</c>, unless it writes a byte first: then the program has not run to its end.
+/// The child of <see cref="ActiveRun"/> that holds the session, and so the leadership. It waits to become the leader, runs the program
+/// once, and resigns when the program's last descendant is gone. Its channel carries the plan and then signals, one byte each; end of file
+/// means that <c>run</c> is dead. Its exit code is the one for <c>run</c>, unless it writes a byte first, which means that the program did
+/// not run to completion.
 /// </summary>
 internal sealed class Supervisor(RunPlan plan, Socket channel, Socket beacon, Terminal terminal) : IDisposable
 {
@@ -25,7 +26,7 @@ internal sealed class Supervisor(RunPlan plan, Socket channel, Socket beacon, Te
     private volatile string? _whyLost;
     private volatile bool _hasStarted;
 
-    /// <summary>The whole life of the process, from its main thread.</summary>
+    /// <summary>The entry point of the process. Call it on the main thread.</summary>
     public static async Task<int> RunAsync(string channelDescriptor, string beaconDescriptor, Terminal terminal)
     {
         RunPlan? plan = null;
@@ -80,7 +81,8 @@ internal sealed class Supervisor(RunPlan plan, Socket channel, Socket beacon, Te
             ClientName = $"checkpoint-run {plan.Run}",
             SilenceMax = TimeSpan.FromMinutes(1), // There is no other host to go to, and a leadership ends with its lease.
         };
-        await using var client = CheckpointClient.Create(options, turnLost: (_, why) => _whyLost = why); // Any host that comes to listen at the socket will do.
+        // Accept any host that listens at the socket, now or later.
+        await using var client = CheckpointClient.Create(options, turnLost: (_, why) => _whyLost = why);
         var watching = WatchOthersAsync(client);
         await using var late = terminal.Clock.CreateTimer(_ => GiveUpTrying(), null, plan.TryFor ?? Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         try

@@ -66,7 +66,7 @@ public static class ExportCommand
 
         private void Protect(string old, string successor)
         {
-            if (BackupGuard.Objection(old, successor, _report, AisTime.Now(invocation.Terminal.Clock)) is { } objection)
+            if (BackupGuard.WhyKeepOld(old, successor, _report, AisTime.Now(invocation.Terminal.Clock)) is { } objection)
             {
                 throw new CliFailure(
                     ExitCode.LocalFile,

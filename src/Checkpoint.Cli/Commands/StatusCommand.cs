@@ -47,7 +47,7 @@ public static class StatusCommand
             view.WriteText(invocation.Terminal.Out, invocation.Terminal.Style);
         if (!status.Serving)
             throw alarms.FirstOrDefault(alarm => alarm.StopsService) is { } why
-                ? new CliFailure(ExitCode.NotServing, $"{status.NodeName}: {why.What}", why.Cure)
+                ? new CliFailure(ExitCode.NotServing, $"{status.NodeName}: {why.What}", why.Advice)
                 : NotServing(status);
         if (expected > 0 && HostCount.Of(status, missing) is var hosts && (hosts.There < expected || hosts.Missing > 0))
             throw HostsMissing(hosts, expected, missing ?? []);

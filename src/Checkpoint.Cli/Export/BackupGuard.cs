@@ -5,23 +5,26 @@ using Contents = System.Collections.Generic.Dictionary<Checkpoint.CheckpointName
 namespace Checkpoint.Cli.Export;
 
 /// <summary>
-/// Decides whether a new export may replace an old one. What it lacks was deleted on purpose if the hosts have kept their content since the old file was written: they
-/// report no later loss, and still have a checkpoint of that time. Else it may lack no checkpoint, and no section of one that was created later, as programs do after a
-/// restart of all hosts. It may never lack sections of a checkpoint that has corrupted ones, or a checkpoint that the hosts still have.
+/// Decides whether a new export may replace an old one. The new export may lack a checkpoint only if that was deleted on purpose. This is
+/// assumed if the hosts no longer have it and have kept their content since the old file was written: they report no later loss, and still
+/// have a checkpoint from before that time. Sections are compared for two kinds of checkpoint: those with corrupted sections, and, if
+/// content may have been lost, those created after the old file. Programs recreate their checkpoints empty after a restart of all hosts.
 /// </summary>
 internal static class BackupGuard
 {
     private const int NamesShownMax = 10;
 
-    /// <param name="report">Of the new export.</param>
+    /// <param name="report">The report of the new export.</param>
     /// <param name="now">Nanoseconds since 1970 UTC. Sections that have expired by then are no loss.</param>
-    /// <returns>Why the old export must stay, or null. A file that is damaged or no export need not.</returns>
+    /// <returns>
+    /// Why the old export must be kept; null if it may be replaced. A file that is damaged or is not an export may always be replaced.
+    /// </returns>
     /// <exception cref="IOException">The new export cannot be read.</exception>
-    public static string? Objection(string oldPath, string newPath, ExportReport report, long now)
+    public static string? WhyKeepOld(string oldPath, string newPath, ExportReport report, long now)
     {
         var written = WrittenAt(oldPath);
-        var isUnbroken = !(report.LastLoss?.FoundAt >= written) && report.Checkpoints.Exists(checkpoint => checkpoint.Created < written);
-        var suspects = report.Checkpoints.Where(checkpoint => (!isUnbroken && checkpoint.Created >= written) || checkpoint.Corrupted > 0)
+        var hasKeptContent = !(report.LastLoss?.FoundAt >= written) && report.Checkpoints.Exists(checkpoint => checkpoint.Created < written);
+        var comparedBySection = report.Checkpoints.Where(checkpoint => (!hasKeptContent && checkpoint.Created >= written) || checkpoint.Corrupted > 0)
             .Select(checkpoint => checkpoint.Name).ToHashSet();
         Contents before;
         try
@@ -29,7 +32,7 @@ internal static class BackupGuard
             using var old = FileCalls.Open(oldPath, FileAccess.Read);
             if (ExportReader.IsOfLaterRelease(old))
                 return "it was written by a later release, and cannot be compared with the new export";
-            before = Read(old, suspects, now);
+            before = Read(old, comparedBySection, now);
         }
         catch (WireFormatException)
         {
@@ -41,13 +44,14 @@ internal static class BackupGuard
         }
 
         using var file = FileCalls.Open(newPath, FileAccess.Read);
-        var lost = Losses(before, Read(file, suspects, now), name => isUnbroken && !report.Existing.Contains(name)).Order(StringComparer.Ordinal).ToList();
+        var lost = Losses(before, Read(file, comparedBySection, now), name => hasKeptContent && !report.Existing.Contains(name)).Order(StringComparer.Ordinal).ToList();
         var more = lost.Count > NamesShownMax ? $" and {lost.Count - NamesShownMax} more" : "";
         return lost.Count == 0 ? null : $"it has what the new export lacks: {string.Join(", ", lost.Take(NamesShownMax))}{more}";
     }
 
     /// <summary>
-    /// After a loss programs may have written their first state under the same ids, which looks like a restored backup. So the last export before a loss gets a second name.
+    /// Keeps the last export before a loss under a second name. After a loss, programs may have written their initial state under the same
+    /// ids, which cannot be told from a restored backup.
     /// </summary>
     /// <returns>That name; null when there was no loss since the old file was written.</returns>
     /// <exception cref="IOException">The name cannot be made.</exception>
@@ -74,8 +78,8 @@ internal static class BackupGuard
         }
     }
 
-    /// <returns>Every checkpoint; for the suspects also each unexpired section, and whether it has data.</returns>
-    private static Contents Read(Stream file, HashSet<CheckpointName> suspects, long now)
+    /// <returns>Every checkpoint; for those that are compared by section also each unexpired section, and whether it has data.</returns>
+    private static Contents Read(Stream file, HashSet<CheckpointName> comparedBySection, long now)
     {
         using var reader = new ExportReader(file);
         Contents contents = [];
@@ -86,7 +90,7 @@ internal static class BackupGuard
             {
                 case ExportRecord.Checkpoint { Name: var name }:
                     contents[name] = [];
-                    sections = suspects.Contains(name) ? contents[name] : null;
+                    sections = comparedBySection.Contains(name) ? contents[name] : null;
                     break;
                 case ExportRecord.Section section when section.ExpirationTime > now:
                     sections?[section.Id] = !section.Data.IsEmpty;

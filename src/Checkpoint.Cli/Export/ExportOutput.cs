@@ -20,7 +20,7 @@ internal sealed class ExportOutput : IDisposable
     private readonly bool _replaces;
 
     /// <summary>Waits for the reader of a FIFO.</summary>
-    /// <exception cref="CliFailure">It exists and may not be replaced, or is no place for binary data.</exception>
+    /// <exception cref="CliFailure">The file exists and may not be replaced, or cannot take binary data.</exception>
     public ExportOutput(Terminal terminal, string path, bool replaces, CancellationToken cancel)
     {
         (_target, var descriptor) = ResolvedPath.Of(path, dash: StandardOutput);

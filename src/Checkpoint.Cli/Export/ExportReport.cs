@@ -8,7 +8,7 @@ internal sealed class ExportReport(string path)
 {
     public List<ExportedCheckpoint> Checkpoints { get; } = [];
 
-    /// <summary>Beside those that follow from <see cref="Checkpoints"/>.</summary>
+    /// <summary>Notes in addition to those that follow from <see cref="Checkpoints"/>.</summary>
     public List<string> Notes { get; } = [];
 
     /// <summary>The ephemeral sections of the service's own checkpoint: one for each leader.</summary>
@@ -17,7 +17,7 @@ internal sealed class ExportReport(string path)
     /// <summary>The last loss that the host knows; null also for a host of an earlier release.</summary>
     public SessionProtocol.Loss? LastLoss { get; set; }
 
-    /// <summary>The names that the hosts have, whether they were asked for and readable or not.</summary>
+    /// <summary>All names that the hosts have, including those that were not requested or could not be read.</summary>
     public HashSet<CheckpointName> Existing { get; } = [];
 
     private int Ephemeral => Leaders + Checkpoints.Sum(checkpoint => checkpoint.Ephemeral);

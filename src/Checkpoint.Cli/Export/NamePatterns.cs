@@ -10,7 +10,7 @@ internal sealed class NamePatterns(string[] patterns)
     public bool Match(CheckpointName name) => patterns.Length == 0 || patterns.Any(pattern => Matches(pattern, name));
 
     /// <returns>The patterns with a <c>*</c> that match none of the names.</returns>
-    /// <exception cref="CliFailure">One without it matches none, or all do.</exception>
+    /// <exception cref="CliFailure">A pattern without <c>*</c> matches no name, or no pattern matches any.</exception>
     public List<string> RequireIn(IEnumerable<CheckpointName> names)
     {
         var unmatched = patterns.Where(pattern => !names.Any(name => Matches(pattern, name))).ToList();

@@ -4,7 +4,10 @@ using System.Diagnostics;
 
 namespace Checkpoint.Cli.Export;
 
-/// <summary>Writes the store of a stopped host into an export file. <c>checkpointd</c> reads and checks the store, and tells its content through a pipe.</summary>
+/// <summary>
+/// Writes the store of a stopped host into an export file. <c>checkpointd</c> reads and checks the store, and streams its content through a
+/// pipe.
+/// </summary>
 internal sealed class StoreExporter(ExportWriter file, NamePatterns patterns, ExportReport report)
 {
     private bool _isWanted;
@@ -39,7 +42,7 @@ internal sealed class StoreExporter(ExportWriter file, NamePatterns patterns, Ex
         }
     }
 
-    /// <returns>False if it ends within a record, or is something else.</returns>
+    /// <returns>False if the stream ends within a record.</returns>
     private async Task<bool> CopyAsync(Stream dump, CancellationToken cancel)
     {
         var head = new byte[sizeof(uint)];

@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 
 namespace Checkpoint.Cli.Export;
 
-/// <summary>Looks at the first bytes of an export, also of one in a pipe, to see whether it is compressed.</summary>
+/// <summary>Detects by its first bytes whether an export is compressed, also on a pipe, and decompresses it.</summary>
 internal static class Unpacked
 {
     private const int MagicBytes = 4;

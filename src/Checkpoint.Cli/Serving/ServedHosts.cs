@@ -15,7 +15,7 @@ namespace Checkpoint.Cli.Serving;
 internal sealed class ServedHosts(ServeDirectory directory, DefaultLink link, string program, Terminal terminal)
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(20);
 
     private readonly Lock _gate = new();
     private readonly List<int> _ready = [];
@@ -29,7 +29,7 @@ internal sealed class ServedHosts(ServeDirectory directory, DefaultLink link, st
         _announce = announce;
         link.PointTo(directory.SocketOf(0)); // Already now, for 'status' and 'force' while a restore waits.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        await using var hint = terminal.Clock.CreateTimer(_ => SayIfWaiting(), null, StartPatience, Timeout.InfiniteTimeSpan);
+        await using var hint = terminal.Clock.CreateTimer(_ => SayIfWaiting(), null, StartWait, Timeout.InfiniteTimeSpan);
         await Task.WhenAll(Enumerable.Range(0, directory.Hosts).Select(async host =>
         {
             try

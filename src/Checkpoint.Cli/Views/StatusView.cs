@@ -38,7 +38,7 @@ public sealed class StatusView(
         if (Store?.Figures is { } store)
             to.WriteLine(FormattableString.Invariant($"store {Store.Directory}: {store.Checkpoints} checkpoints, {SizeText.Of(store.Bytes)}, {store.Lag / 1e9:0.0} s behind"));
         foreach (var alarm in Alarms)
-            to.WriteLine($"{style.Bad("alarm")} {alarm.What}{Environment.NewLine}  next: {alarm.Cure}");
+            to.WriteLine($"{style.Bad("alarm")} {alarm.What}{Environment.NewLine}  next: {alarm.Advice}");
         to.WriteLine($"checkpoints {status.Checkpoints}, memory {SizeText.Of(status.BytesUsed)} of {SizeText.Of(status.BytesMax)}");
         if (LastLoss is not null)
             to.WriteLine($"{style.Bad("lost")} {LossView.TextOf(LastLoss)}");
@@ -192,7 +192,7 @@ public sealed class StatusView(
             json.WriteStartObject();
             json.WriteString("kind", alarm.Kind);
             json.WriteString("what", alarm.What);
-            json.WriteString("next", alarm.Cure);
+            json.WriteString("next", alarm.Advice);
             json.WriteEndObject();
         }
 

@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace Checkpoint.Protocol;
 
-/// <summary>A list of section ids in two arrays, however many they are. An id becomes an object when it is asked for.</summary>
+/// <summary>A list of section ids, packed into two arrays. An object is allocated only for an id that is read.</summary>
 /// <param name="count">Ids that fit before it has to grow.</param>
 /// <param name="idBytes">The sum of their lengths.</param>
 public sealed class PackedIds(int count, int idBytes) : IReadOnlyList<SectionId>

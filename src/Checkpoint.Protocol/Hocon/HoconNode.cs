@@ -8,7 +8,7 @@ internal abstract class HoconNode
     /// <summary>How deep values may nest, and how many substitutions may lead to one.</summary>
     public const int DepthMax = 128;
 
-    /// <summary>What a key has after it was given both values.</summary>
+    /// <summary>The value of a key that was assigned both values, in this order.</summary>
     public static HoconNode Merge(HoconNode? older, HoconNode newer) => (older, newer) switch
     {
         (null, _) or (_, Scalar or List) => newer,
@@ -45,7 +45,7 @@ internal abstract class HoconNode
     /// <param name="origin">The file and the line.</param>
     public sealed class Substitution(string owner, string[] scope, string[] path, bool isOptional, string origin) : HoconNode
     {
-        /// <summary>The key at the top that it stands below.</summary>
+        /// <summary>The top-level key that contains it.</summary>
         public string Owner => owner;
 
         public string[] Scope => scope;

@@ -21,7 +21,7 @@ internal sealed class HoconParser(HoconScanner text, string[] scope, Func<HoconI
 
     private int _depth;
 
-    /// <exception cref="HoconException">The first thing that is wrong.</exception>
+    /// <exception cref="HoconException">The first syntax error.</exception>
     public Block Parse()
     {
         text.SkipBlank();

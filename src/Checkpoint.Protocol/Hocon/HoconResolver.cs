@@ -34,10 +34,10 @@ internal sealed class HoconResolver(Block root, Func<string[], HoconNode?> defau
         return Resolve(node);
     }
 
-    /// <param name="isOwn">Whether a key at the top means something to the reader. Others are left out if substitutions use them.</param>
+    /// <param name="isOwn">Whether the caller knows a top-level key. Unknown keys are omitted if substitutions use them.</param>
     public string Write(Func<string, bool> isOwn)
     {
-        Write(root, ""); // Finds every substitution, and every fault.
+        Write(root, ""); // Finds every substitution, and every error.
         _output.Clear();
         foreach (var (name, value) in root.Fields.Where(field => isOwn(field.Key) || !_referenced.Contains(field.Key)))
             WriteField(name, value, name);

@@ -4,7 +4,7 @@ using System.Text;
 namespace Checkpoint.Protocol;
 
 /// <summary>A position in a HOCON text. It reads white space, comments and strings.</summary>
-/// <param name="source">What messages call the text.</param>
+/// <param name="source">The text's name in error messages.</param>
 internal sealed class HoconScanner(string text, string source)
 {
     public const char End = '\0';

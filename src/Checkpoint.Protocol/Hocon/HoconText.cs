@@ -4,8 +4,9 @@ using static Checkpoint.Protocol.HoconNode;
 namespace Checkpoint.Protocol;
 
 /// <summary>
-/// Reads HOCON as its specification defines it, and returns a plain form of it for Akka's parser. That parser lacks optional substitutions, the environment,
-/// <c>+=</c> and most includes, names no lines, and silently misreads some faults. All members throw <see cref="HoconException"/>.
+/// Reads HOCON as its specification defines it, and returns a plain form of it for Akka's parser. That parser lacks optional substitutions,
+/// the environment, <c>+=</c> and most includes, reports no line numbers, and silently misreads some errors. All members throw
+/// <see cref="HoconException"/>.
 /// </summary>
 public sealed class HoconText
 {
@@ -21,7 +22,7 @@ public sealed class HoconText
     /// <summary>Built-in files in which a substitution is looked up if the text does not set its key. The last one wins.</summary>
     public IReadOnlyList<string> Defaults { get; init; } = [];
 
-    /// <summary>Whether a key at the top means something to the reader. Others are left out if substitutions use them.</summary>
+    /// <summary>Whether the caller knows a top-level key. Unknown keys are omitted if substitutions use them.</summary>
     public Func<string, bool> IsOwn { get; init; } = _ => true;
 
     /// <summary>The text as a HOCON string.</summary>
@@ -36,7 +37,7 @@ public sealed class HoconText
     }
 
     /// <summary>Its includes are relative to the working directory.</summary>
-    /// <param name="source">What messages call the text.</param>
+    /// <param name="source">The text's name in error messages.</param>
     public string Read(string text, string source) => Resolve(Parse(text, source, [], []), source);
 
     /// <summary>UTF-8, or UTF-16 and UTF-32 as editors on Windows write them.</summary>
@@ -58,7 +59,7 @@ public sealed class HoconText
         return text.Contains('\0', StringComparison.Ordinal) ? throw new IOException("it is not text: save it as UTF-8") : text;
     }
 
-    /// <summary>For the faults that have no line.</summary>
+    /// <summary>Adds the source's name to errors that have no line.</summary>
     private static T Naming<T>(string source, Func<T> read)
     {
         try
@@ -78,7 +79,7 @@ public sealed class HoconText
         return Naming(source, () => new HoconResolver(root, path => defaults.Value.Find(path), Environment.GetEnvironmentVariable).Write(IsOwn));
     }
 
-    /// <param name="files">Those that include the text, and last its own.</param>
+    /// <param name="files">The chain of includes, ending with the text's own file.</param>
     private Block Parse(string text, string source, string[] scope, string[] files) =>
         Naming(source, new HoconParser(new HoconScanner(text, source), scope, include => Include(include, files)).Parse);
 
@@ -100,7 +101,7 @@ public sealed class HoconText
         }
     }
 
-    /// <summary>The specification skips a file that is missing. Here that is a fault: the host would start without its settings.</summary>
+    /// <summary>The specification skips a missing file. Here that is an error, or the host would start without its settings.</summary>
     private Block Include(HoconInclude include, string[] files)
     {
         var (name, form) = (include.Name, include.Form);

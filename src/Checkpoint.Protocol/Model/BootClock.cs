@@ -18,7 +18,7 @@ public sealed class BootClock : TimeProvider
     {
     }
 
-    /// <summary>The only one.</summary>
+    /// <summary>The singleton.</summary>
     public static BootClock Instance { get; } = new();
 
     /// <inheritdoc/>

@@ -1,10 +1,12 @@
 namespace Checkpoint.Protocol;
 
 /// <summary>
-/// What a passivated entity leaves with the replicas of an incarnation: the part of its state that is not in the journal. The next run of the entity removes the note
-/// before it changes anything, so a note that exists is true.
+/// The state that a passivated entity stores in the replicas of an incarnation, because it is not in the journal. The entity's next run
+/// removes the note before it changes anything, so an existing note is always current.
 /// </summary>
-/// <param name="WakeAfter">Nanoseconds from the sending of the note until the retention ends; <see cref="AisTime.End"/> if it does not run.</param>
+/// <param name="WakeAfter">
+/// Nanoseconds from the sending of the note until the retention ends; <see cref="AisTime.End"/> if no retention is running.
+/// </param>
 public sealed record EntityNote(long WakeAfter, IReadOnlyList<NotedOpener> Openers)
 {
     /// <summary>An entity with more openers is not passivated.</summary>

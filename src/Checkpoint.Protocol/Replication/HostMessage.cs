@@ -36,7 +36,7 @@ public abstract record HostMessage(long View)
         public bool LacksShard { get; init; }
 
         /// <summary>Null if the sender has no store.</summary>
-        public StoreStanding? Store { get; init; }
+        public StoreMetadata? Store { get; init; }
 
         /// <summary>The last commit of its store failed: nobody may order what makes a saved checkpoint larger.</summary>
         public bool IsStoreFailing { get; init; }
@@ -58,7 +58,7 @@ public abstract record HostMessage(long View)
         public IReadOnlyList<IncarnationId> Named { get; init; } = [];
 
         /// <summary>The first host may lack a saved checkpoint, so it asks what the stores have.</summary>
-        public bool WantsOffer { get; init; }
+        public bool WantsInventory { get; init; }
     }
 
     /// <param name="Dropped">Incarnations whose deletion became stable here since the START before.</param>
@@ -76,8 +76,8 @@ public abstract record HostMessage(long View)
         /// <summary>The sender has a full replica of every saved checkpoint.</summary>
         public bool IsWhole { get; init; }
 
-        /// <summary>Null unless it was asked for, and the sender can offer all that its store has.</summary>
-        public StoreOffer? Offer { get; init; }
+        /// <summary>Null unless it was asked for, and the sender can restore all that its store has.</summary>
+        public StoreInventory? Inventory { get; init; }
     }
 
     /// <summary>The incarnations of the view. What is not listed is dropped. Repeated until the receiver's beat says that it has it.</summary>
@@ -96,7 +96,7 @@ public abstract record HostMessage(long View)
         public IReadOnlyList<IncarnationState> States { get; init; } = [];
 
         /// <summary>The stores that a restore waits for. Unless it is empty the view is recovering: a checkpoint that is not listed may exist.</summary>
-        public System.Collections.Immutable.ImmutableArray<Keeper> Missing { get; init; } = [];
+        public System.Collections.Immutable.ImmutableArray<RequiredStore> Missing { get; init; } = [];
     }
 
     // ---- updates ----
@@ -133,8 +133,8 @@ public abstract record HostMessage(long View)
     public sealed record Save(long View, IncarnationId Incarnation, long Sequence) : HostMessage(View);
 
     /// <summary>The sender's store has the updates up to <paramref name="Sequence"/>.</summary>
-    /// <param name="IsExcused">It does not have them, and nobody is to wait for it: the sender is still catching up.</param>
-    public sealed record Saved(long View, IncarnationId Incarnation, long Sequence, bool IsExcused) : HostMessage(View);
+    /// <param name="IsDeferred">It will write them later, and nobody is to wait for that: the sender is still catching up.</param>
+    public sealed record Saved(long View, IncarnationId Incarnation, long Sequence, bool IsDeferred) : HostMessage(View);
 
     // ---- filling ----
 
@@ -160,11 +160,11 @@ public abstract record HostMessage(long View)
     /// <param name="Pieces">So many pieces are there, in order: the credit for more.</param>
     public sealed record FillAck(long View, IncarnationId Incarnation, long Fill, int Pieces, bool IsComplete) : HostMessage(View);
 
-    /// <summary>Every host of the view counts as full for these from now on. Sent to all of them until each has answered with <see cref="IdleCopiesAck"/>.</summary>
+    /// <summary>Every host of the view counts as full for these from now on. Sent to all of them until each has answered with <see cref="IdleSnapshotsAck"/>.</summary>
     /// <param name="Number">Chosen by the sender; matches the answer.</param>
-    public sealed record IdleCopies(long View, long Number, IReadOnlyList<IdleCopy> Copies) : HostMessage(View);
+    public sealed record IdleSnapshots(long View, long Number, IReadOnlyList<IdleSnapshot> Snapshots) : HostMessage(View);
 
-    public sealed record IdleCopiesAck(long View, long Number) : HostMessage(View);
+    public sealed record IdleSnapshotsAck(long View, long Number) : HostMessage(View);
 
     // ---- requests ----
 
@@ -357,9 +357,9 @@ public abstract record ControlBody
 }
 
 /// <summary>What a host could restore from its store.</summary>
-/// <param name="Copies">Those of which it has no full replica.</param>
-public sealed record StoreOffer(StoreStanding Store, IReadOnlyList<OfferedCopy> Copies);
+/// <param name="Checkpoints">Those of which it has no full replica.</param>
+public sealed record StoreInventory(StoreMetadata Store, IReadOnlyList<InventoryEntry> Checkpoints);
 
-/// <param name="Sequence">The last update that the copy has.</param>
-/// <param name="Written">The view in which the copy was last written. The checkpoint existed then.</param>
-public sealed record OfferedCopy(IncarnationState State, long Sequence, long Written);
+/// <param name="Sequence">The last update that the stored checkpoint has.</param>
+/// <param name="WrittenInView">The view in which it was last written. The checkpoint existed then.</param>
+public sealed record InventoryEntry(IncarnationState State, long Sequence, long WrittenInView);

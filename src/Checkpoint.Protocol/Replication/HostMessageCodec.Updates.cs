@@ -51,7 +51,7 @@ public static partial class HostMessageCodec
             case Saved saved:
                 to.Incarnation(saved.Incarnation);
                 to.I64(saved.Sequence);
-                to.Bool(saved.IsExcused);
+                to.Bool(saved.IsDeferred);
                 return true;
             case DropAck ack:
                 to.Incarnation(ack.Incarnation);
@@ -89,11 +89,11 @@ public static partial class HostMessageCodec
                 to.I32(ack.Pieces);
                 to.Bool(ack.IsComplete);
                 return true;
-            case IdleCopies batch:
+            case IdleSnapshots batch:
                 to.I64(batch.Number);
-                to.List(batch.Copies, IdleCopy.Write);
+                to.List(batch.Snapshots, IdleSnapshot.Write);
                 return true;
-            case IdleCopiesAck ack:
+            case IdleSnapshotsAck ack:
                 to.I64(ack.Number);
                 return true;
             default:
@@ -120,8 +120,8 @@ public static partial class HostMessageCodec
         },
         Kind.FillPiece => new FillPiece(view, from.Incarnation(), from.I64(), from.I32(), from.Bool(), from.Bytes()),
         Kind.FillAck => new FillAck(view, from.Incarnation(), from.I64(), from.I32(), from.Bool()),
-        Kind.IdleCopies => new IdleCopies(view, from.I64(), from.List(IdleCopy.MinBytes, IdleCopy.Read)),
-        Kind.IdleCopiesAck => new IdleCopiesAck(view, from.I64()),
+        Kind.IdleSnapshots => new IdleSnapshots(view, from.I64(), from.List(IdleSnapshot.MinBytes, IdleSnapshot.Read)),
+        Kind.IdleSnapshotsAck => new IdleSnapshotsAck(view, from.I64()),
         _ => null,
     };
 

@@ -35,7 +35,7 @@ public static partial class HostMessageCodec
             case Recover recover:
                 to.U8((byte)recover.Form);
                 to.List(recover.Named, static (to, item) => to.Incarnation(item));
-                to.Bool(recover.WantsOffer);
+                to.Bool(recover.WantsInventory);
                 return true;
             case Logs logs:
                 Write(to, logs);
@@ -59,12 +59,12 @@ public static partial class HostMessageCodec
             view, from.I64(), from.Bool(), from.Bool(), from.Bool(), from.Hosts(), from.Hosts(), from.I64(), from.Bool(), from.I64())
         {
             LacksShard = from.Bool(),
-            Store = from.Bool() ? StoreWire.ReadStanding(ref from) : null,
+            Store = from.Bool() ? StoreWire.ReadMetadata(ref from) : null,
             IsStoreFailing = from.Bool(),
         },
         Kind.BeatAck => new BeatAck(view, from.I64(), from.I64()),
         Kind.Row => new Row(view, ViewCodec.Read(ref from)),
-        Kind.Recover => new Recover(view, ReadForm(ref from)) { Named = from.List(16, static (ref from) => from.Incarnation()), WantsOffer = from.Bool() },
+        Kind.Recover => new Recover(view, ReadForm(ref from)) { Named = from.List(16, static (ref from) => from.Incarnation()), WantsInventory = from.Bool() },
         Kind.Logs => new Logs(
             view, from.List(64, static (ref from) => ReadSummary(ref from)), from.List(16, static (ref from) => from.Incarnation()))
         {
@@ -72,7 +72,7 @@ public static partial class HostMessageCodec
             Digest = from.U64(),
             Idle = from.List(IdleLog.WireBytes, static (ref from) => new IdleLog(from.Incarnation(), from.I64())),
             IsWhole = from.Bool(),
-            Offer = from.Bool() ? ReadOffer(ref from) : null,
+            Inventory = from.Bool() ? ReadInventory(ref from) : null,
         },
         Kind.Start => new Start(
             view, from.List(64, static (ref from) => ReadStartItem(ref from)), from.List(16, static (ref from) => from.Incarnation()))
@@ -80,7 +80,7 @@ public static partial class HostMessageCodec
             DigestHosts = from.U64(),
             Idle = from.List(IdleItem.WireBytes, static (ref from) => new IdleItem(from.Incarnation(), from.I64(), from.U64(), from.U8(), from.Bool())),
             States = from.List(64, static (ref from) => from.State()),
-            Missing = StoreWire.ReadKeepers(ref from),
+            Missing = StoreWire.ReadRequiredStores(ref from),
         },
         _ => null,
     };
@@ -96,9 +96,9 @@ public static partial class HostMessageCodec
         to.U64(logs.Digest);
         to.List(logs.Idle, static (to, item) => Write(to, item));
         to.Bool(logs.IsWhole);
-        to.Bool(logs.Offer is not null);
-        if (logs.Offer is not null)
-            WriteOffer(to, logs.Offer);
+        to.Bool(logs.Inventory is not null);
+        if (logs.Inventory is not null)
+            WriteInventory(to, logs.Inventory);
     }
 
     private static void Write(WireWriter to, IdleLog log)
@@ -145,17 +145,17 @@ public static partial class HostMessageCodec
     private static StartItem ReadStartItem(ref WireReader from) => new(
         from.State(), from.Host(), from.I64(), from.Host(), from.List(20, static (ref from) => new FullHost(from.Host(), from.I64())));
 
-    private static void WriteOffer(WireWriter to, StoreOffer offer)
+    private static void WriteInventory(WireWriter to, StoreInventory inventory)
     {
-        StoreWire.Write(to, offer.Store);
-        to.List(offer.Copies, static (to, copy) =>
+        StoreWire.Write(to, inventory.Store);
+        to.List(inventory.Checkpoints, static (to, entry) =>
         {
-            to.State(copy.State);
-            to.I64(copy.Sequence);
-            to.I64(copy.Written);
+            to.State(entry.State);
+            to.I64(entry.Sequence);
+            to.I64(entry.WrittenInView);
         });
     }
 
-    private static StoreOffer ReadOffer(ref WireReader from) =>
-        new(StoreWire.ReadStanding(ref from), from.List(64, static (ref from) => new OfferedCopy(from.State(), from.I64(), from.I64())));
+    private static StoreInventory ReadInventory(ref WireReader from) =>
+        new(StoreWire.ReadMetadata(ref from), from.List(64, static (ref from) => new InventoryEntry(from.State(), from.I64(), from.I64())));
 }

@@ -24,7 +24,7 @@ public sealed record View(
     public Guid Cluster { get; init; }
 
     /// <summary>The stores of its hosts, and those of earlier views that may have content which no later one has. Empty where hosts have no store.</summary>
-    public ImmutableArray<Keeper> Keepers { get; init; } = [];
+    public ImmutableArray<RequiredStore> RequiredStores { get; init; } = [];
 
     public bool Contains(HostId host) => IndexOf(host) >= 0;
 

@@ -8,7 +8,7 @@ public static class ViewCodec
     public const byte Version = 3;
 
     /// <summary>A view without keepers is still written in it.</summary>
-    private const byte VersionWithoutKeepers = 2;
+    private const byte VersionWithoutStores = 2;
 
     /// <summary>Without the cluster's identity.</summary>
     private const byte VersionBefore = 1;
@@ -34,7 +34,7 @@ public static class ViewCodec
 
     public static void Write(WireWriter writer, View view)
     {
-        writer.U8(view.Keepers.IsEmpty ? VersionWithoutKeepers : Version);
+        writer.U8(view.RequiredStores.IsEmpty ? VersionWithoutStores : Version);
         writer.Guid(view.Cluster);
         writer.I64(view.Number);
         Write(writer, view.Hosts);
@@ -43,8 +43,8 @@ public static class ViewCodec
         Write(writer, view.Previous);
         Write(writer, view.Dead);
         writer.Host(view.Proposer);
-        if (!view.Keepers.IsEmpty)
-            StoreWire.Write(writer, view.Keepers);
+        if (!view.RequiredStores.IsEmpty)
+            StoreWire.Write(writer, view.RequiredStores);
     }
 
     public static View Read(ref WireReader reader)
@@ -61,7 +61,7 @@ public static class ViewCodec
         return new View(number, hosts, since.MoveToImmutable(), ReadHosts(ref reader), ReadHosts(ref reader), reader.Host())
         {
             Cluster = cluster,
-            Keepers = version == Version ? StoreWire.ReadKeepers(ref reader) : [],
+            RequiredStores = version == Version ? StoreWire.ReadRequiredStores(ref reader) : [],
         };
     }
 

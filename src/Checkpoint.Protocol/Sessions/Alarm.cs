@@ -1,10 +1,10 @@
 namespace Checkpoint.Protocol;
 
-/// <summary>Something that a host cannot put right by itself, or not yet, in words for its operator.</summary>
+/// <summary>A problem that a host cannot fix by itself, or not yet, described for its operator.</summary>
 /// <param name="Kind">For programs: one of the constants here, or of a later release.</param>
-/// <param name="Cure">What the operator can do.</param>
+/// <param name="Advice">What the operator can do.</param>
 /// <param name="Hosts">The hosts that <c>checkpoint force</c> may declare dead to end it.</param>
-public sealed record Alarm(string Kind, string What, string Cure, IReadOnlyList<HostId> Hosts)
+public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyList<HostId> Hosts)
 {
     /// <summary>The journal has lost the newest views. The host serves; views cannot change.</summary>
     public const string JournalBehind = "journal-behind";

@@ -15,7 +15,7 @@ internal static class AlarmCodec
         {
             to.Text(alarm.Kind);
             to.Text(alarm.What);
-            to.Text(alarm.Cure);
+            to.Text(alarm.Advice);
             to.Hosts(alarm.Hosts);
         }
     }
@@ -28,7 +28,7 @@ internal static class AlarmCodec
         return new NodeAlarms(rows);
     }
 
-    /// <summary>At least as many bytes as they take.</summary>
+    /// <summary>An upper bound of the encoded size.</summary>
     public static long SizeOf(NodeAlarms alarms) => alarms.Rows.Sum(alarm =>
-        AlarmMinBytes + (4L * (alarm.Kind.Length + alarm.What.Length + alarm.Cure.Length)) + alarm.Hosts.Sum(host => 12L + (4L * host.Address.Length)));
+        AlarmMinBytes + (4L * (alarm.Kind.Length + alarm.What.Length + alarm.Advice.Length)) + alarm.Hosts.Sum(host => 12L + (4L * host.Address.Length)));
 }

@@ -23,7 +23,7 @@ public static class ComparisonCodec
         to.OptionalText(replica.Digest);
     }
 
-    /// <exception cref="WireFormatException">The bytes are something else.</exception>
+    /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static ReplicasCompared Read(ref WireReader from)
     {
         var position = from.I64();

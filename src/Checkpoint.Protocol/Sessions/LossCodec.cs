@@ -14,7 +14,7 @@ public static class LossCodec
             to.Name(name);
     }
 
-    /// <exception cref="WireFormatException">The bytes are something else.</exception>
+    /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static Loss Read(ref WireReader from)
     {
         var (foundAt, count) = (from.I64(), from.I32());

@@ -31,6 +31,6 @@ internal static class MemberCodec
         return new(view, self, rows);
     }
 
-    /// <summary>At least as many bytes as they take.</summary>
+    /// <summary>An upper bound of the encoded size.</summary>
     public static long SizeOf(Members members) => 16 + members.Rows.Sum(row => RowMinBytes + (4L * (row.NodeName.Length + row.Address.Length)));
 }

@@ -1,6 +1,6 @@
 namespace Checkpoint.Protocol;
 
-/// <summary>What <c>checkpointd --dump-store</c> tells the command line.</summary>
+/// <summary>The record kinds that <c>checkpointd --dump-store</c> writes for the command line.</summary>
 public enum StoreDumpRecord : byte
 {
     /// <summary>Name, attributes, retention and creation time. Its sections follow.</summary>

@@ -9,7 +9,7 @@ namespace Checkpoint.Transport.Connections;
 /// A <see cref="FrameConnection"/> that needs no thread pool: the thread that runs it blocks in reads, and a second one in writes.
 /// </summary>
 /// <param name="socket">Its handshake is done. It belongs to the connection from now on.</param>
-/// <param name="threads">Has a thread for the writes.</param>
+/// <param name="threads">Supplies the thread for the writes.</param>
 internal sealed class ThreadConnection(ThreadSocket socket, ConnectionOptions options, WorkerThreads threads, TimeProvider clock) : IFrameConnection
 {
     private readonly LinkSocket _link = new(socket.Socket, socket.Raw, socket.Stream, options.FrameMaxBytes);

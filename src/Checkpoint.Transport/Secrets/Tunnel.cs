@@ -6,9 +6,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace Checkpoint.Transport.Secrets;
 
 /// <summary>
-/// TLS between two sides that have something in between, such as a forwarded port. The proofs of the secret cover the hash of the server's certificate
-/// (channel binding, RFC 5929). So whoever is in between can only pass bytes on: with a certificate of its own the proofs fail.
-/// A connection that has TLS already is its own tunnel.
+/// TLS between two peers that are connected through an intermediary, such as a forwarded port. The proofs of the secret cover the hash of
+/// the server's certificate (channel binding, RFC 5929). So the intermediary can only relay bytes: with a certificate of its own the proofs
+/// fail. A connection that already has TLS is its own tunnel.
 /// </summary>
 internal static class Tunnel
 {

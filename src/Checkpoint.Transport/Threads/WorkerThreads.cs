@@ -4,7 +4,7 @@ namespace Checkpoint.Transport.Threads;
 /// Threads for work that must go on while the application has blocked the runtime's thread pool. Work starts in order. A thread is started whenever work
 /// finds none idle, and ends after it has been idle for a while.
 /// </summary>
-/// <param name="name">Of the threads.</param>
+/// <param name="name">The name of the threads.</param>
 /// <param name="threadsMax">More work than this waits in a queue. With 1, work runs one item at a time.</param>
 public sealed class WorkerThreads(string name, int threadsMax)
 {
@@ -44,7 +44,7 @@ public sealed class WorkerThreads(string name, int threadsMax)
         }
         catch (Exception e) when (e is OutOfMemoryException or ThreadStartException)
         {
-            // The process may start no more threads. Late is better than never.
+            // The process cannot start more threads. Fall back to the pool, which may be late.
             ThreadPool.UnsafeQueueUserWorkItem(static threads => threads.Work(TimeSpan.Zero), this, preferLocal: false);
         }
     }

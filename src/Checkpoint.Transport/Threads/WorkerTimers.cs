@@ -1,13 +1,13 @@
 namespace Checkpoint.Transport.Threads;
 
 /// <summary>
-/// A clock whose timers fire on <see cref="WorkerThreads.Shared"/>. Those of <see cref="TimeProvider.System"/> fire on the thread pool, so not at all while an
-/// application has blocked it.
+/// A clock whose timers fire on <see cref="WorkerThreads.Shared"/>. Those of <see cref="TimeProvider.System"/> fire on the thread pool, so
+/// they stall while an application blocks it.
 /// </summary>
 /// <param name="clock">Tells the time. It must advance by itself.</param>
 public sealed class WorkerTimers(TimeProvider clock) : TimeProvider
 {
-    /// <summary>The kernel's timed waits do not count a suspend. After one, a timer is late by this much at most.</summary>
+    /// <summary>The kernel's timed waits exclude time in suspend. After a suspend, a timer is late by at most this much.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(1);
 
     private readonly object _gate = new();

@@ -53,7 +53,7 @@ internal sealed partial record CredentialFile(string Path, string Setting, byte[
         }
     }
 
-    /// <summary>An RSA or an ECDSA key. A password that it does not need is no fault.</summary>
+    /// <summary>Reads an RSA or ECDSA key. An unneeded password is ignored.</summary>
     public AsymmetricAlgorithm Key(string password)
     {
         var (labels, der) = IsPem ? KeyBlock() : (Shape() == Asn1Tag.Sequence && !IsCertificate() ? [Encrypted] : PlainKeys, Content);

@@ -17,7 +17,9 @@ internal sealed class TlsFiles(TlsOptions options)
     /// <returns>Null: those of the system are trusted.</returns>
     public X509Certificate2Collection? Authorities() => _authority?.Certificates(password: "");
 
-    /// <summary>The own certificate is the one that fits the key, wherever it stands in its file. Of several, the one that lasts longest.</summary>
+    /// <summary>
+    /// This side's certificate is the one that matches the key, wherever it is in its file. Of several, the one that expires last is used.
+    /// </summary>
     public (X509Certificate2 Own, X509Certificate2Collection Chain) Own()
     {
         var all = _certificate.Certificates(options.Password);

@@ -1,4 +1,4 @@
-using Checkpoint.Actors.Saving;
+using Checkpoint.Actors.Store;
 
 namespace Checkpoint.Simulation;
 

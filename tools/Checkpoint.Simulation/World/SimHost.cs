@@ -1,6 +1,6 @@
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Replication;
-using Checkpoint.Actors.Saving;
+using Checkpoint.Actors.Store;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 

@@ -1,10 +1,12 @@
 using Checkpoint.Actors.Map;
-using Checkpoint.Actors.Storage;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Simulation;
 
-/// <summary>Stands for the section maps of all hosts: it keeps each snapshot until the next one of its part comes. Freed blocks are poisoned.</summary>
+/// <summary>
+/// Replaces the section maps of all hosts: it keeps each snapshot until the next one of the same part arrives. Freed blocks are poisoned.
+/// </summary>
 public sealed class SimMap(SimChecker checker)
 {
     private readonly Dictionary<(SimHost Host, IncarnationId Incarnation), Dictionary<int, PartSnapshot>> _held = [];

@@ -1,12 +1,14 @@
 using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Replication;
-using Checkpoint.Actors.Saving;
+using Checkpoint.Actors.Store;
 using Checkpoint.Protocol;
 using static Checkpoint.Simulation.SimProfile;
 
 namespace Checkpoint.Simulation;
 
-/// <summary>The real <see cref="ContentStore"/> of each host on a simulated disk. A cut that a crash overtakes is lost.</summary>
+/// <summary>
+/// The real <see cref="ContentStore"/> of each host on a simulated disk. A batch that is in flight during a crash is lost.
+/// </summary>
 public sealed class SimStores(SimWorld world)
 {
     /// <summary>By the first letter of a name.</summary>
@@ -19,12 +21,12 @@ public sealed class SimStores(SimWorld world)
     public SimDisk[] Disks { get; } = [.. Enumerable.Range(0, world.Profile.Hosts).Select(_ => new SimDisk())];
 
     /// <summary>The view in which each store was last complete.</summary>
-    public long[] CompleteIn { get; } = new long[world.Profile.Hosts];
+    public long[] CompleteInView { get; } = new long[world.Profile.Hosts];
 
-    /// <summary>Told of what a starting host has read.</summary>
+    /// <summary>Called with what a starting host has loaded.</summary>
     public Action<int, StoreContents> Loaded { get; set; } = (_, _) => { };
 
-    /// <summary>Told of each copy that a commit deletes.</summary>
+    /// <summary>Called for each checkpoint that a commit deletes.</summary>
     public Action<int, IncarnationId> Deleted { get; set; } = (_, _) => { };
 
     /// <summary>Before that host's next start its disk gets these rows.</summary>
@@ -43,7 +45,7 @@ public sealed class SimStores(SimWorld world)
         _flipped.Add(slot);
     };
 
-    /// <summary>As a host's start does it.</summary>
+    /// <summary>Opens the store as a starting host does.</summary>
     public StoreContents Open(int slot)
     {
         var (disk, node) = (Disks[slot], $"node{slot}");
@@ -54,36 +56,36 @@ public sealed class SimStores(SimWorld world)
         var contents = Load(slot, isDamaged) ?? new(new(Guid.Empty, node, 0, 0, isDamaged), Guid.Empty, []);
         if (StoreRules.Refusal(contents, world.Journal.Newest) is { } refusal)
             world.Checker.Fail("D4", $"{node} is refused with its own journal: {refusal}");
-        if (contents.Standing.Written > 0 && StoreRules.Refusal(contents, world.Journal.Newest! with { Number = contents.Standing.Written - 1 }) is null)
+        if (contents.Metadata.WrittenInView > 0 && StoreRules.Refusal(contents, world.Journal.Newest! with { Number = contents.Metadata.WrittenInView - 1 }) is null)
             world.Checker.Fail("D4", $"{node} would start with an older journal");
-        if (contents.Standing.Id == Guid.Empty || StoreRules.WhyAnother(contents.Standing, node, world.Journal.Newest) is not null)
+        if (contents.Metadata.Id == Guid.Empty || StoreRules.WhyNeedsNewId(contents.Metadata, node, world.Journal.Newest) is not null)
         {
-            contents = contents with { Standing = contents.Standing with { Id = world.Random.Guid() } };
-            _stores[slot].Commit(new(contents.Standing, contents.Cluster, [], []));
+            contents = contents with { Metadata = contents.Metadata with { Id = world.Random.Guid() } };
+            _stores[slot].Commit(new(contents.Metadata, contents.Cluster, [], []));
         }
 
-        CompleteIn[slot] = contents.Standing.CompleteIn;
+        CompleteInView[slot] = contents.Metadata.CompleteInView;
         Loaded(slot, contents);
         return contents;
     }
 
-    public void Commit(SimHost host, StoreCut cut) => world.At(Delay(), () =>
+    public void Commit(SimHost host, WriteBatch batch) => world.At(Delay(), () =>
     {
-        var failure = host.IsAlive ? TryCommit(host.Slot, cut) : null;
-        foreach (var part in cut.Copies.SelectMany(copy => copy.Parts))
+        var failure = host.IsAlive ? TryCommit(host.Slot, batch) : null;
+        foreach (var part in batch.Checkpoints.SelectMany(checkpoint => checkpoint.Parts))
             part.Dispose();
-        world.At(Delay() / 4, () => world.Step(host, new MachineInput.Stored(new SectionMapProtocol.CutEnded(failure, 0, 0))));
+        world.At(Delay() / 4, () => world.Step(host, new MachineInput.Stored(new SectionMapProtocol.SaveResult(failure, 0, 0))));
     });
 
     private long Delay() => (world.IsFaulty && world.Random.Chance(0.1) ? world.Random.Between(50, 900) : world.Random.Between(1, 10)) * Millisecond;
 
-    private string? TryCommit(int slot, StoreCut cut)
+    private string? TryCommit(int slot, WriteBatch batch)
     {
         try
         {
-            _stores[slot].Commit(cut);
-            CompleteIn[slot] = cut.Standing.CompleteIn;
-            foreach (var id in cut.Deleted)
+            _stores[slot].Commit(batch);
+            CompleteInView[slot] = batch.Metadata.CompleteInView;
+            foreach (var id in batch.Deleted)
                 Deleted(slot, id);
             return null;
         }

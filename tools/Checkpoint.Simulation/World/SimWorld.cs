@@ -309,8 +309,8 @@ public sealed partial class SimWorld
                 if (!host.IsRetired || !Profile.Disks) // Otherwise it ends after its last commit: see DowningRules.
                     At(ending, () => Crash(host));
                 break;
-            case MachineOutput.Map { Message: Actors.Map.SectionMapProtocol.Cut cut }:
-                Stores!.Commit(host, cut.Changes);
+            case MachineOutput.Map { Message: Actors.Map.SectionMapProtocol.Save save }:
+                Stores!.Commit(host, save.Changes);
                 break;
             case MachineOutput.Map map:
                 _map.Take(host, map.Message);

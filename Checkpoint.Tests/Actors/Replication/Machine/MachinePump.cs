@@ -1,5 +1,5 @@
+using Checkpoint.Actors.Memory;
 using Checkpoint.Actors.Replication;
-using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Actors.Replication;

@@ -1,6 +1,6 @@
 using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Actors.Replication;
-using Checkpoint.Actors.Storage;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Actors.Content;
 

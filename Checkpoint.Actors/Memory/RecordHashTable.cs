@@ -1,0 +1,174 @@
+using System.Numerics;
+
+namespace Checkpoint.Actors.Memory;
+
+/// <summary>
+/// The records of one table, spread over parts by linear hashing: one part is split or merged at a time, so no update moves more than a few
+/// parts. The number of parts depends only on the order of updates, so it is the same on all hosts. Not thread-safe.
+/// </summary>
+internal sealed class RecordHashTable(ContentMemory memory)
+{
+    /// <summary>Parts are merged when their mean size falls below <see cref="ContentMemory.PartBytes"/> divided by this.</summary>
+    private const int MergeDivisor = 4;
+
+    /// <summary>A table with more parts is freed on another thread, since each part takes a system call.</summary>
+    private const int FreedAtOnceMax = 64;
+
+    private List<TablePart> _parts = [new(memory, 0)];
+    private List<TablePart>? _changed;
+    private long _liveBytes;
+
+    public IReadOnlyList<TablePart> Parts => _parts;
+
+    /// <summary>The sequence of the update that is being applied. Changed parts get it as their stamp.</summary>
+    public long Sequence { get; set; }
+
+    /// <summary>Called for both parts after a split or a merge.</summary>
+    public Action<TablePart>? Reshaped { get; set; }
+
+    /// <value>Records.</value>
+    public long Count => _parts.Sum(part => (long)part.Count);
+
+    public bool HasChanges => _changed is not null;
+
+    public TablePart PartOf(RecordKey key) => _parts[NumberOf(key.Hash, _parts.Count)];
+
+    public PageRecord Find(RecordKey key) => PartOf(key).Find(key);
+
+    /// <summary>The number of the part that holds this hash, in a table with that many parts.</summary>
+    public static int NumberOf(uint hash, int parts)
+    {
+        var range = BitOperations.RoundUpToPowerOf2((uint)parts);
+        var number = hash & (range - 1);
+        return (int)(number < parts ? number : number - (range / 2));
+    }
+
+    /// <summary>Creates or changes a record. Neither span may point into this table.</summary>
+    /// <param name="length">The new length of the value. Bytes that neither span covers are kept, and added ones are zero.</param>
+    /// <param name="front">Goes to the start of the value.</param>
+    /// <param name="at">Where <paramref name="data"/> goes.</param>
+    public void Write(RecordKey key, int length, ReadOnlySpan<byte> front, int at, ReadOnlySpan<byte> data)
+    {
+        var part = PartOf(key);
+        var before = part.LiveBytes;
+        var value = part.Edit(key, length, isKept: front.Length + data.Length < length);
+        front.CopyTo(value);
+        data.CopyTo(value[at..]);
+        Rebalance(part, before);
+    }
+
+    public void Remove(RecordKey key)
+    {
+        var part = PartOf(key);
+        var before = part.LiveBytes;
+        part.Remove(key);
+        if (part.LiveBytes != before)
+            Rebalance(part, before);
+    }
+
+    /// <summary>For a state transfer, which delivers the parts in order.</summary>
+    public TablePart Restore(int number, long stamp, int records, int bytes)
+    {
+        if (number > 0)
+            _parts.Add(new(memory, number));
+        var part = _parts[number];
+        part.Reserve(records, bytes);
+        _liveBytes += bytes;
+        if (stamp > 0 || records > 0)
+            MarkChanged(part);
+        part.Stamp = stamp;
+        return part;
+    }
+
+    /// <summary>For a restore from disk, where several stored parts may map to one part in memory.</summary>
+    public TablePart Extend(int number, int records, int bytes)
+    {
+        _parts[number].Reserve(records, bytes);
+        _liveBytes += bytes;
+        return _parts[number];
+    }
+
+    /// <summary>Makes the next <see cref="TakeChanges"/> include every part that changed after this sequence.</summary>
+    public void MarkChangedAfter(long sequence)
+    {
+        foreach (var part in _parts)
+            if (part.Stamp > sequence)
+                AddToChanged(part);
+    }
+
+    /// <summary>The parts that have changed since the last call. One that was merged into another is empty.</summary>
+    public PartSnapshot[] TakeChanges()
+    {
+        Dictionary<int, TablePart> newest = []; // A number that was merged away may have been split off again.
+        foreach (var part in _changed ?? [])
+            (newest[part.Number], part.IsChanged) = (part, false);
+        _changed = null;
+        return [.. newest.Values.Select(part => part.Snapshot())];
+    }
+
+    /// <summary>Frees all blocks that no snapshot holds. The table is empty afterwards.</summary>
+    public void Release()
+    {
+        var parts = _parts;
+        (_parts, _changed, _liveBytes) = ([new(memory, 0)], null, 0);
+        if (parts.Count <= FreedAtOnceMax)
+            Release(parts);
+        else
+            ThreadPool.UnsafeQueueUserWorkItem(Release, parts, preferLocal: false);
+    }
+
+    private static void Release(List<TablePart> parts) => parts.ForEach(static part => part.Release());
+
+    /// <summary>The hash bit that distinguishes a part from the one that it was split from.</summary>
+    private static uint BitOf(int number) => 1u << BitOperations.Log2((uint)number);
+
+    private void Rebalance(TablePart part, int bytesBefore)
+    {
+        _liveBytes += part.LiveBytes - bytesBefore;
+        MarkChanged(part);
+        part.Compact();
+        while (_liveBytes > (long)_parts.Count * memory.PartBytes && _parts.Count < memory.PartsMax)
+            Split();
+        while (_liveBytes < (long)(_parts.Count - 1) * memory.PartBytes / MergeDivisor)
+            Merge();
+    }
+
+    private void Split()
+    {
+        var number = _parts.Count;
+        var (source, added) = (_parts[number - (int)BitOf(number)], new TablePart(memory, number));
+        source.MoveTo(added, BitOf(number));
+        _parts.Add(added);
+        MarkBothChanged(source, added);
+    }
+
+    private void Merge()
+    {
+        var last = _parts[^1];
+        var target = _parts[last.Number - (int)BitOf(last.Number)];
+        last.MoveTo(target, bits: 0);
+        _parts.RemoveAt(last.Number);
+        MarkBothChanged(target, last);
+    }
+
+    private void MarkBothChanged(TablePart one, TablePart other)
+    {
+        MarkChanged(one);
+        MarkChanged(other);
+        Reshaped?.Invoke(one);
+        Reshaped?.Invoke(other);
+    }
+
+    private void MarkChanged(TablePart part)
+    {
+        part.Stamp = Sequence;
+        AddToChanged(part);
+    }
+
+    private void AddToChanged(TablePart part)
+    {
+        if (!part.IsChanged)
+            (_changed ??= []).Add(part);
+        part.IsChanged = true;
+    }
+}

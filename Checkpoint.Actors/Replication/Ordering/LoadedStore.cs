@@ -1,0 +1,54 @@
+using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Store;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Replication;
+
+/// <summary>
+/// What this host loaded from its store: the metadata, and the checkpoints that no replica has superseded yet. Each stays in memory until
+/// then, because the host that would send a newer state may die first.
+/// </summary>
+/// <param name="contents">Null on a host without a store.</param>
+internal sealed class LoadedStore(StoreContents? contents)
+{
+    private readonly Dictionary<IncarnationId, StoredCheckpoint> _checkpoints = (contents?.Checkpoints ?? []).ToDictionary(checkpoint => checkpoint.State.Incarnation);
+
+    /// <summary>Checkpoints that are on disk but not in memory, because the replica was quarantined after it had been saved.</summary>
+    private readonly HashSet<IncarnationId> _unloaded = [];
+
+    /// <summary>What the store's header says; null on a host without a store.</summary>
+    public StoreMetadata? Metadata { get; set; } = contents?.Metadata;
+
+    public IEnumerable<IncarnationId> Ids => _checkpoints.Keys.Concat(_unloaded);
+
+    /// <summary>0 if the checkpoint is not loaded.</summary>
+    public long SequenceOf(IncarnationId id) => _checkpoints.Count > 0 && _checkpoints.TryGetValue(id, out var checkpoint) ? checkpoint.Table.Sequence : 0;
+
+    /// <returns>
+    /// Null if the store has a checkpoint that is not in memory. A restore then waits until this host has restarted and read it again.
+    /// </returns>
+    public StoreInventory? Inventory(Replicas replicas) => Metadata is null || _unloaded.Any(id => replicas.Peek(id) is not { IsFull: true })
+        ? null
+        : new(Metadata, [.. _checkpoints.Values.Select(checkpoint => new InventoryEntry(checkpoint.State, checkpoint.Table.Sequence, checkpoint.WrittenInView))]);
+
+    /// <summary>The caller owns the table.</summary>
+    public SectionTable Take(IncarnationId id) =>
+        _checkpoints.Remove(id, out var checkpoint) ? checkpoint.Table : throw new InvalidOperationException($"The view restores {id} from this host, whose inventory does not list it.");
+
+    public void MarkUnloaded(IncarnationId id) => _unloaded.Add(id);
+
+    /// <summary>A replica has superseded the stored checkpoint, or the checkpoint is deleted.</summary>
+    public void Remove(IncarnationId id)
+    {
+        _unloaded.Remove(id);
+        if (_checkpoints.Remove(id, out var checkpoint))
+            checkpoint.Table.Release();
+    }
+
+    /// <summary>The host has stopped.</summary>
+    public void Release()
+    {
+        foreach (var id in _checkpoints.Keys.ToArray())
+            Remove(id);
+    }
+}

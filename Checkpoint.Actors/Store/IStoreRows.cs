@@ -1,0 +1,28 @@
+namespace Checkpoint.Actors.Store;
+
+/// <summary>The ordered key-value rows of a store. Not thread-safe.</summary>
+public interface IStoreRows
+{
+    /// <value>Bytes on disk.</value>
+    long Bytes { get; }
+
+    /// <summary>Reads all rows in key order. A value is valid only during its callback.</summary>
+    /// <exception cref="StoreDamagedException">They cannot be read to the end.</exception>
+    void Read(Action<long, ReadOnlySpan<byte>> take);
+
+    /// <summary>One transaction, which is on disk when this returns.</summary>
+    /// <param name="number">Rises by one with each commit.</param>
+    /// <param name="write">Calls <see cref="Put"/> and <see cref="Delete"/>.</param>
+    /// <exception cref="IOException">
+    /// The transaction was rolled back. If the process ends before the next commit, it may still turn out to be on disk.
+    /// </exception>
+    void Commit(long number, Action write);
+
+    void Put(long key, ReadOnlySpan<byte> value);
+
+    /// <summary>Both keys are included.</summary>
+    void Delete(long first, long last);
+}
+
+/// <summary>A store lacks committed data, or is corrupt.</summary>
+public sealed class StoreDamagedException(string message, Exception? inner = null) : Exception(message, inner);

@@ -1,0 +1,42 @@
+using System.IO.Enumeration;
+using System.Text;
+using Checkpoint.Actors.Configuration;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Store;
+
+/// <summary>Chooses the level of a new checkpoint by its name.</summary>
+/// <param name="Default">The level of a name that no pattern matches.</param>
+/// <param name="Patterns">The strongest level first.</param>
+public sealed record SaveLevels(SaveLevel Default, IReadOnlyList<(SaveLevel Level, string Pattern)> Patterns)
+{
+    private const int PatternsMax = 256;
+    private const string Prefix = "safCkpt=";
+
+    private static readonly SaveLevel[] StrongestFirst = [SaveLevel.Fsync, SaveLevel.Background, SaveLevel.Memory];
+
+    public static readonly SaveLevels None = new(SaveLevel.Memory, []);
+
+    /// <summary>Whether the host needs a store.</summary>
+    public bool AnySaved => Default != SaveLevel.Memory || Patterns.Any(pattern => pattern.Level != SaveLevel.Memory);
+
+    public bool AnyFsync { get; } = Default == SaveLevel.Fsync || Patterns.Any(pattern => pattern.Level == SaveLevel.Fsync);
+
+    public static SaveLevels Read(OptionsReader reader) => new(
+        Enum.Parse<SaveLevel>(reader.OneOf("store.level", "memory", "background", "fsync"), ignoreCase: true),
+        [.. StrongestFirst.SelectMany(level => reader.Texts($"store.{level.ToString().ToLowerInvariant()}", PatternsMax).Select(pattern => (level, pattern)))]);
+
+    /// <summary>A pattern may leave out <c>safCkpt=</c>. The leaders' claims end with their processes, so they are never saved.</summary>
+    public SaveLevel Of(CheckpointName name)
+    {
+        if (ActiveNames.Checkpoint.Equals(name))
+            return SaveLevel.Memory;
+        var text = Patterns.Count == 0 ? "" : Encoding.UTF8.GetString(name.Bytes.Span);
+        foreach (var (level, pattern) in Patterns)
+            if (Matches(pattern, text) || (text.StartsWith(Prefix, StringComparison.Ordinal) && Matches(pattern, text.AsSpan(Prefix.Length))))
+                return level;
+        return Default;
+    }
+
+    private static bool Matches(string pattern, ReadOnlySpan<char> name) => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+}

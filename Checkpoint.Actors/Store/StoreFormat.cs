@@ -1,0 +1,113 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using System.Numerics;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Store;
+
+/// <summary>
+/// The keys and values of a store's rows (docs/WIRE.md, "The content store"). They do not change with the host protocol.
+/// <code>
+///   0: header | n * 2^24: checkpoint n | n * 2^24 + 1 + 64 * part + slice: the pages of one slice of one part
+/// </code>
+/// Each value ends in a checksum that is seeded with its key. The header has the sum of all others.
+/// </summary>
+internal static class StoreFormat
+{
+    public const ushort Version = 1;
+    public const long HeaderKey = 0;
+    public const int SlicesMax = 64;
+
+    private const int CheckpointShift = 24;
+
+    /// <summary>The upper bound of the mean row size. A change of one small section rewrites one such row.</summary>
+    private const int SliceBytes = 1536;
+
+    public static long KeyOf(long checkpoint) => checkpoint << CheckpointShift;
+
+    public static long KeyOf(long checkpoint, int part, int slice = 0) => KeyOf(checkpoint) + 1 + ((long)part * SlicesMax) + slice;
+
+    /// <returns>The part is -1 for the checkpoint's own row.</returns>
+    public static (long Checkpoint, int Part, int Slice) PlaceOf(long key) => (int)(key & ((1 << CheckpointShift) - 1)) - 1 is >= 0 and var index
+        ? (key >> CheckpointShift, index / SlicesMax, index % SlicesMax)
+        : (key >> CheckpointShift, -1, 0);
+
+    /// <summary>A power of two. Readers do not depend on it, nor on <see cref="SliceOf"/>.</summary>
+    public static int SlicesFor(int partBytes) => (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp((partBytes + SliceBytes - 1) / SliceBytes, 1, SlicesMax));
+
+    /// <summary>Uses the high bits of a product, because the records of a part agree in the low bits of their hashes.</summary>
+    public static int SliceOf(uint hash, int slices) => (int)(((ulong)unchecked(hash * 0x9E3779B1u) * (uint)slices) >> 32);
+
+    /// <summary>Appends the checksum, which is never 0.</summary>
+    public static ulong Seal(long key, WireWriter value)
+    {
+        var checksum = ChecksumOf(key, value.Written.Span);
+        value.U64(checksum);
+        return checksum;
+    }
+
+    /// <returns>The value without its checksum.</returns>
+    /// <exception cref="StoreDamagedException">The checksum does not match.</exception>
+    public static ReadOnlySpan<byte> Open(long key, ReadOnlySpan<byte> value, out ulong checksum)
+    {
+        if (value.Length < sizeof(ulong) || (checksum = BinaryPrimitives.ReadUInt64LittleEndian(value[^sizeof(ulong)..])) != ChecksumOf(key, value[..^sizeof(ulong)]))
+            throw new StoreDamagedException($"row {key} has a wrong checksum");
+        return value[..^sizeof(ulong)];
+    }
+
+    public static void Write(WireWriter to, StoreHeader header)
+    {
+        var store = header.Metadata;
+        to.U16(Version);
+        to.Guid(store.Id);
+        to.Text(store.Node);
+        to.Guid(header.Cluster);
+        foreach (var number in (ReadOnlySpan<long>)[store.WrittenInView, store.CompleteInView, header.Commit])
+            to.I64(number);
+        to.Bool(store.ReplacesDamaged);
+        to.U64(header.Sum);
+    }
+
+    /// <exception cref="NotSupportedException">A later release wrote it.</exception>
+    public static StoreHeader ReadHeader(ReadOnlySpan<byte> value)
+    {
+        var from = new WireReader(value.ToArray());
+        if (from.U16() is not Version and var version)
+            throw new NotSupportedException($"it has format {version}, and this release reads format {Version}");
+        var (id, node, cluster) = (from.Guid(), from.Text(), from.Guid());
+        var (written, completeIn, commit) = (from.I64(), from.I64(), from.I64());
+        return new(new(id, node, written, completeIn, from.Bool()), cluster, commit, from.U64());
+    }
+
+    /// <summary>Host ids are not stored: no host process survives until a restore.</summary>
+    public static void Write(WireWriter to, CheckpointDelta checkpoint, long written)
+    {
+        to.I64(written);
+        to.Incarnation(checkpoint.State.Incarnation);
+        to.Name(checkpoint.State.Name);
+        to.Attributes(checkpoint.State.Attributes);
+        to.I64(checkpoint.State.CreationTime);
+        to.I64(checkpoint.State.RetentionDuration);
+        to.Bool(checkpoint.State.Unlinked);
+        to.U8((byte)checkpoint.State.Level);
+        to.I64(checkpoint.Sequence);
+        to.I32(checkpoint.PartCount);
+    }
+
+    public static CheckpointDelta ReadCheckpoint(ReadOnlySpan<byte> value, out long written)
+    {
+        var from = new WireReader(value.ToArray());
+        written = from.I64();
+        var state = new IncarnationState(from.Incarnation(), from.Name(), from.Attributes(), from.I64(), from.I64(), from.Bool(), new HostId("", 0), null, [])
+        {
+            Level = (SaveLevel)from.U8(),
+        };
+        return new(state, from.I64(), from.I32(), []);
+    }
+
+    private static ulong ChecksumOf(long key, ReadOnlySpan<byte> bytes) => XxHash3.HashToUInt64(bytes, key) | 1;
+}
+
+/// <param name="Commit">The number of the last commit.</param>
+/// <param name="Sum">The sum of the checksums of all other rows.</param>
+internal sealed record StoreHeader(StoreMetadata Metadata, Guid Cluster, long Commit, ulong Sum);

@@ -1,0 +1,36 @@
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Store;
+
+/// <summary>Whether a host may start with the store that it found. Pure.</summary>
+public static class StoreRules
+{
+    /// <summary>
+    /// D4: the journal must be of the store's cluster, and not older than the store. Otherwise view numbers and sequences would be used
+    /// twice, and deletions would be forgotten.
+    /// </summary>
+    /// <param name="newest">The journal's newest view; null if it has none.</param>
+    /// <returns>Null if it may start.</returns>
+    public static string? Refusal(StoreContents store, View? newest) => store.Metadata.WrittenInView switch
+    {
+        0 => null,
+        _ when newest is null => $"it is of cluster {store.Cluster}, and the journal is empty",
+        _ when newest.Cluster != store.Cluster => $"it is of cluster {store.Cluster}, and the journal of cluster {newest.Cluster}",
+        var written when written > newest.Number => $"it was written in view {written}, and the journal ends at view {newest.Number}",
+        _ => null,
+    };
+
+    /// <summary>
+    /// A store that was rolled back, or copied from another host, needs a new id. Its checkpoints can still be restored, but it cannot
+    /// replace the original as a required store.
+    /// </summary>
+    /// <returns>Null if it keeps its id.</returns>
+    public static string? WhyNeedsNewId(StoreMetadata store, string node, View? newest)
+    {
+        if (store.Node != node)
+            return $"it was written by {store.Node}";
+        return newest?.RequiredStores.FirstOrDefault(required => required.StoreId == store.Id) is { } known && known.WrittenInView > store.WrittenInView
+            ? $"it is of view {store.WrittenInView}, and had reached view {known.WrittenInView}"
+            : null;
+    }
+}

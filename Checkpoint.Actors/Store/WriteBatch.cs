@@ -1,0 +1,31 @@
+using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Memory;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Store;
+
+/// <summary>The changes that one transaction makes to a host's store.</summary>
+/// <param name="Metadata">For the header.</param>
+/// <param name="Cluster">For the header.</param>
+public sealed record WriteBatch(StoreMetadata Metadata, Guid Cluster, IReadOnlyList<CheckpointDelta> Checkpoints, IReadOnlyList<IncarnationId> Deleted);
+
+/// <summary>Brings one stored checkpoint up to <paramref name="Sequence"/>.</summary>
+/// <param name="PartCount">The number of parts of the whole table.</param>
+/// <param name="Parts">
+/// At least the parts that differ from the stored ones. A part that was merged away has a number of <paramref name="PartCount"/> or above.
+/// </param>
+public sealed record CheckpointDelta(IncarnationState State, long Sequence, int PartCount, IReadOnlyList<PartSnapshot> Parts);
+
+/// <summary>What a host read from its store at startup. The receiver owns the tables.</summary>
+/// <param name="Cluster">Empty if the store was never written in a view.</param>
+public sealed record StoreContents(StoreMetadata Metadata, Guid Cluster, IReadOnlyList<StoredCheckpoint> Checkpoints)
+{
+    public void Release()
+    {
+        foreach (var checkpoint in Checkpoints)
+            checkpoint.Table.Release();
+    }
+}
+
+/// <param name="WrittenInView">The view in which it was last written.</param>
+public sealed record StoredCheckpoint(IncarnationState State, SectionTable Table, long WrittenInView);
