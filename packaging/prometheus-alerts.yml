@@ -29,20 +29,20 @@ groups:
         for: 5m
         annotations:
           summary: >-
-            There are fewer copies of everything than hosts. Not in the view of {{ $labels.instance }}:
+            Checkpoints have fewer replicas than there are hosts. Not in the view of {{ $labels.instance }}:
             {{- range printf "checkpoint_host_missing{instance='%s'}" $labels.instance | query }} {{ .Labels.node }}{{ else }} a host that it has not seen{{ end }}
       - alert: CheckpointTakeover
         expr: max by (job) (increase(checkpoint_takeover_seconds_count{phase="start"}[5m])) > 0
         labels: { severity: info }
-        annotations: { summary: "A host went in the last 5 minutes, and the others took over; it may be back already" }
+        annotations: { summary: "A host failed in the last 5 minutes, and the others took over; it may be back already" }
       - alert: CheckpointViewsChange
         expr: changes(checkpoint_view_number[10m]) > 4
-        annotations: { summary: "Hosts come and go" }
+        annotations: { summary: "Hosts fail and rejoin repeatedly" }
       - alert: CheckpointHostSilent
         expr: >-
           increase(checkpoint_heartbeat_gap_seconds_count[10m])
           - ignoring(le) increase(checkpoint_heartbeat_gap_seconds_bucket{le="0.5"}[10m]) > 0
-        annotations: { summary: "In the last 10 minutes {{ $labels.instance }} heard nothing from {{ $labels.host }} for more than 0.5 s" }
+        annotations: { summary: "In the last 10 minutes {{ $labels.instance }} got no heartbeat from {{ $labels.host }} for more than 0.5 s" }
       - alert: CheckpointMemory
         expr: checkpoint_memory_used_bytes / checkpoint_memory_limit_bytes > 0.8
         annotations: { summary: "{{ $labels.instance }} will soon refuse growth with NO_RESOURCES" }
@@ -75,7 +75,7 @@ groups:
         annotations: { summary: "{{ $value }} checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }
       - alert: CheckpointSetAside
         expr: checkpoint_checkpoints_set_aside > 0
-        annotations: { summary: "{{ $labels.instance }} has lost the content of a checkpoint to a fault" }
+        annotations: { summary: "{{ $labels.instance }} has quarantined a replica after an internal error" }
       - alert: CheckpointReplicasDiffer
         expr: checkpoint_replica_differences_total > 0
         annotations: { summary: "{{ $labels.instance }} has found replicas with different content; 'checkpoint verify' names the checkpoints" }

@@ -85,7 +85,7 @@ public static class CheckpointEventCodec
                 Encode(writer, kept.Requests, times);
                 break;
             default:
-                throw new ArgumentException($"{e.GetType().Name} has no bytes", nameof(e));
+                throw new ArgumentException($"{e.GetType().Name} cannot be encoded", nameof(e));
         }
 
         if (origin is not null)

@@ -58,7 +58,7 @@ public static class CheckpointMessageCodec
                 OpenerTable.Write(writer, [.. present.Opens.Select(open => (open.Incarnation, open.Opener))]);
                 break;
             default:
-                throw new ArgumentException($"{message.GetType().Name} has no bytes", nameof(message));
+                throw new ArgumentException($"{message.GetType().Name} cannot be encoded", nameof(message));
         }
 
         return writer.ToArray();

@@ -53,7 +53,7 @@ public sealed class TableBuilder(CreationAttributes attributes, long sequence, C
             throw new WireFormatException($"chunk version {version}, this host knows {TableSnapshot.Version}");
         var (index, ofSequence, parts) = (reader.I32(), reader.I64(), reader.I32());
         if (ofSequence != sequence)
-            throw new WireFormatException($"a chunk of update {ofSequence} in the fill of update {sequence}");
+            throw new WireFormatException($"a chunk of update {ofSequence} in the state transfer of update {sequence}");
         if (index != Taken || IsComplete || parts < 1 || parts > memory.PartsMax || (index > 0 && parts != _parts))
             throw new WireFormatException($"chunk {index} of a table with {parts} parts after {Taken} chunks of one with {_parts}");
         _parts = parts;

@@ -37,7 +37,7 @@ public sealed class ViewJournal : ReceiveActor, IWithTimers
         Receive<Confirmed>(OnConfirmed, confirmed => confirmed.Look.Equals(_look));
         Receive<ViewRows.Failed>(OnFailed, _ => Sender.Equals(_look));
         Receive<LookTimedOut>(timedOut => OnFailed($"no answer within {_lookTimeout}", lookAgain: false), timedOut => timedOut.Look.Equals(_look));
-        Receive<Terminated>(_ => OnFailed("the look stopped without a word", lookAgain: true), stopped => stopped.ActorRef.Equals(_look));
+        Receive<Terminated>(_ => OnFailed("the journal reader stopped unexpectedly", lookAgain: true), stopped => stopped.ActorRef.Equals(_look));
         ReceiveAny(_ => { }); // A word of a look that was given up.
     }
 

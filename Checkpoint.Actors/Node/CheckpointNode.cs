@@ -92,14 +92,14 @@ public sealed class CheckpointNode
             System.Log.Warning("not everything was handed over within {0}: {1}", _drainTimeout, drained.Reason);
         if (await StepAsync("check for last replicas", () => LeaveCheck.RunAsync(System, Services, PeerPatience)) is { } last)
             System.Log.Warning("this stop destroys content: {0}", last);
-        await StepAsync("say farewell to its clients", () =>
+        await StepAsync("close its sessions", () =>
             Services.Sessions.Ask<SessionRegistry.Left>(SessionRegistry.LeaveNow.Instance, FarewellPatience));
         // Before the view changes: so no entity writes here while its next run begins elsewhere.
         await StepAsync("let its entities finish", () =>
             Services.Checkpoints.Ask<EntityAdmission.Left>(EntityAdmission.LeaveNow.Instance, TimeSpan.FromSeconds(1)));
         // When it answers, "retired" is on its way to every host, on the connections that the rest of the leave uses as well, and the
         // agent goes on saying so: the others need not wait for this host's lease.
-        await StepAsync("retire", () => Services.Agent.Ask<ReplicaAgent.RetireNow>(ReplicaAgent.RetireNow.Instance, TimeSpan.FromSeconds(1)));
+        await StepAsync("leave the view", () => Services.Agent.Ask<ReplicaAgent.RetireNow>(ReplicaAgent.RetireNow.Instance, TimeSpan.FromSeconds(1)));
         if (Restored is not null
             && await StepAsync("write its store", () => Services.Agent.Ask<ReplicaAgentProtocol.Done>(new ReplicaAgentProtocol.SaveAll(0), ViewDowning.SavePatience)) is { Status: not AisStatus.Ok } unsaved)
             System.Log.Warning("the store lacks the last updates: {0}", unsaved.Reason);

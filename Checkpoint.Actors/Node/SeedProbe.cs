@@ -31,7 +31,7 @@ internal sealed class SeedProbe(
         {
             ProbeOutcome.Absent => new(address, SeedStatus.Absent, probe.Reason),
             ProbeOutcome.Silent => Silent(address),
-            ProbeOutcome.Closed => new(address, SeedStatus.Closes, $"the seed {address} ends connections without a word. Is checkpoint.tls.enabled the same on both?"),
+            ProbeOutcome.Closed => new(address, SeedStatus.Closes, $"the seed {address} closes connections without answering. Is checkpoint.tls.enabled the same on both?"),
             ProbeOutcome.Refused => new(address, SeedStatus.Refuses, $"the seed {address} and this host refuse each other: {probe.Reason.TrimEnd('.')}. {Advice}"),
             _ => new(address, SeedStatus.Pending),
         };

@@ -70,7 +70,7 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
         }
         catch (Exception fault) when (ThreadSocket.Ends(fault))
         {
-            return new($"{seed.Host}:{seed.Port} cannot be spoken with: {Told(fault)}", AdviceOn(fault, seed));
+            return new($"cannot connect to {seed.Host}:{seed.Port}: {Told(fault)}", AdviceOn(fault, seed));
         }
     }
 

@@ -139,7 +139,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
             await WarmUpAsync(plugin, address, waiting);
         await Within("read the journal's views", seeds.AnswerAsync(state.Http is { } http ? [Http.PageOrigins.Told(http)] : [], waiting), waiting);
         await Within("looked for hosts of an older release", RefuseOlderViewAsync(journal, waiting), waiting);
-        await Within("played a checkpoint's life through", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
+        await Within("finished its warm-up", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
         var losses = await LossDetector.BeginAsync(system, _options.Journal, seeds.MemberFound, clock, waiting);
         try
         {

@@ -53,7 +53,7 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
 
         if (StoreRules.WhyNeedsNewId(_opened.Contents!.Metadata, node, newest) is { } why)
         {
-            log.Warning("The store in {0} counts as another store: {1}.", _path, why);
+            log.Warning("The store in {0} gets a new id, because it was rolled back or copied: {1}.", _path, why);
             _opened = _opened.WithNewId(node);
         }
 

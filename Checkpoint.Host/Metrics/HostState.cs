@@ -114,7 +114,7 @@ public sealed class HostState(TimeProvider clock)
         if (agent.Alarms.FirstOrDefault(alarm => alarm.StopsService) is { } alarm)
             return alarm.What.ReplaceLineEndings(" ");
         if (agent.Unheard.Count > 0)
-            return $"view {agent.ViewNumber} does not serve: {string.Join(", ", agent.Unheard.Select(host => host.Address))} not heard";
+            return $"view {agent.ViewNumber} does not serve: {string.Join(", ", agent.Unheard.Select(host => host.Address))} not responding";
         return agent.WithoutLease is { } time
             ? string.Create(CultureInfo.InvariantCulture, $"no lease for {time / (double)AisTime.NanosecondsPerSecond:0.0} s: this host or the others are starved or cut off")
             : $"view {agent.ViewNumber} does not serve yet";

@@ -31,7 +31,7 @@ public sealed class DoctorSpecs : IAsyncLifetime
         var findings = await FindAsync();
 
         Assert.Contains(findings, finding => finding.StartsWith($"akka.remote.checkpoint-tcp.port: {_cluster.AddressOf(0)} cannot be listened on: Address already in use\n  next: 'ss -ltnp", StringComparison.Ordinal));
-        Assert.Contains(findings, finding => finding.StartsWith($"{_cluster.AddressOf(1)} cannot be spoken with: Connection refused\n  next: start that host", StringComparison.Ordinal));
+        Assert.Contains(findings, finding => finding.StartsWith($"cannot connect to {_cluster.AddressOf(1)}: Connection refused\n  next: start that host", StringComparison.Ordinal));
         Assert.Equal(2, findings.Count);
     }
 
@@ -101,7 +101,7 @@ public sealed class DoctorSpecs : IAsyncLifetime
 
         Assert.Empty(await FindAsync());
         Assert.Contains("all hosts of a cluster share one journal\n  next: ", Assert.Single(await FindAsync("", $"checkpoint.journal.file = \"{own}\"")));
-        Assert.StartsWith($"{_cluster.AddressOf(0)} cannot be spoken with", Assert.Single(await FindAsync(index: 1))); // Its own ports are its own.
+        Assert.StartsWith($"cannot connect to {_cluster.AddressOf(0)}", Assert.Single(await FindAsync(index: 1))); // Its own ports are its own.
         Assert.DoesNotContain(other.Log, line => line.Contains("Welcome", StringComparison.Ordinal)); // Nobody has joined.
     }
 
@@ -118,7 +118,7 @@ public sealed class DoctorSpecs : IAsyncLifetime
         var strange = await FindAsync("", CertificateOf($"{Tls}/strange"));
 
         Assert.Empty(own);
-        Assert.Matches($"^{_cluster.AddressOf(1)} cannot be spoken with: .*certificate.*\n  next: give both hosts certificates of one authority", Assert.Single(strange));
+        Assert.Matches($"^cannot connect to {_cluster.AddressOf(1)}: .*certificate.*\n  next: give both hosts certificates of one authority", Assert.Single(strange));
 
         static string CertificateOf(string directory) =>
             $"checkpoint.tls {{ certificate = \"{directory}/127.0.0.1.pem\", key = \"{directory}/127.0.0.1.key\", authority = \"{directory}/authority.pem\" }}";

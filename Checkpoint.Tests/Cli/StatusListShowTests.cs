@@ -24,9 +24,9 @@ public sealed class StatusListShowTests
             missing node2 at 127.0.0.1:4712 since 2023-11-14T22:13:21.500Z: it does not answer
             lowered checkpoint.gateway.clients-max from 512 to 64: RLIMIT_NOFILE = 512
 
-            NODE   ADDRESS         MEMBER  REACHABILITY  IN VIEW     CLOCK  ORDERS  CHECKPOINTS ORDERED
-            node1  127.0.0.1:4711  Up      reachable     yes             0       1  words
-            node2  127.0.0.1:4712  Up      unreachable   yes      -1.500 s       0
+            NODE   ADDRESS         MEMBER  REACHABILITY  IN VIEW     CLOCK  PRIMARIES  PRIMARY FOR
+            node1  127.0.0.1:4711  Up      reachable     yes             0          1  words
+            node2  127.0.0.1:4712  Up      unreachable   yes      -1.500 s          0
 
             LINK TO  CONTROL  BULK    SENT  RECEIVED  ROUND TRIP  HEARTBEAT GAPS       P50       P99     P99.9       MAX
             node2    both     out   64 MiB     4 KiB      0.4 ms            1200  100.0 ms  120.0 ms  180.0 ms  250.0 ms
@@ -64,7 +64,7 @@ public sealed class StatusListShowTests
     [InlineData(2, 0, ExitCode.Ok, "")]
     [InlineData(1, 0, ExitCode.Ok, "")]
     [InlineData(3, 0, ExitCode.HostsMissing, "2 of 2 hosts are there, 3 were expected\n  next: start the others, and see their logs if they run")]
-    [InlineData(1, 1, ExitCode.HostsMissing, "2 of 3 hosts are there, 1 were expected; missing: node3\n  next: start node3 again. Who is gone for good: checkpoint drain node3")]
+    [InlineData(1, 1, ExitCode.HostsMissing, "2 of 3 hosts are there, 1 were expected; missing: node3\n  next: start node3 again. To remove one permanently: checkpoint drain node3")]
     public async Task Expected(int expected, int missing, int exitCode, string error)
     {
         SessionProtocol.MissingRow[] rows = [.. Enumerable.Repeat(new SessionProtocol.MissingRow("node3", new HostId("127.0.0.1:4713", 9), 1, HasLeft: false), missing)];

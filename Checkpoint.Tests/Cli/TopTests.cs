@@ -17,7 +17,7 @@ public sealed class TopTests
         Assert.Equal((ExitCode.Ok, ""), (run.ExitCode, run.Error));
         Assert.DoesNotContain('\e', run.Out);
         Assert.StartsWith("view 3, serving, 1 of 3 hosts; answered by node1\ncheckpoints 1, memory 2 KiB of 1 GiB, clients 1\nmissing node3 since ", run.Out);
-        Assert.Matches(@"\nHOST   REACHABILITY  IN VIEW  ORDERS  UPDATES/S  ROUND TRIP  LONGEST GAP\nnode1  reachable     yes +1 +[\d,.]+ +- +-\nnode2  unreachable   yes +0 +0 +0.42 ms +250 ms\n", run.Out);
+        Assert.Matches(@"\nHOST   REACHABILITY  IN VIEW  PRIMARIES  UPDATES/S  ROUND TRIP  LONGEST GAP\nnode1  reachable     yes +1 +[\d,.]+ +- +-\nnode2  unreachable   yes +0 +0 +0.42 ms +250 ms\n", run.Out);
         Assert.Matches(@"\nCALLS AT node1  CALLS/S  FAILED/S  P50 UP TO  P99 UP TO\noverwrite +[\d,.]+ +[\d,.]+ +0.005 ms +longer\n\n", run.Out);
         Assert.Matches(@"\n127.0.0.1:4712  2023-11-14T22:13:21.500Z     3       2080 ms\n", run.Out);
         Assert.Matches(@"\nCHECKPOINT  UPDATES/S  SECTIONS   SIZE  PRIMARY\nwords +[\d,.]+ +2  2 KiB  node1\n$", run.Out);

@@ -60,7 +60,7 @@ public sealed class OlderHostSpecs : IDisposable
         await using var host = new FileHost(1, _directory, _ports);
 
         await using (stranger)
-            await host.LogsAsync("ends connections without a word");
+            await host.LogsAsync("closes connections without answering");
 
         await host.ReadyAsync();
     }

@@ -85,7 +85,7 @@ public sealed class StoreSpecs
             await client.UnlinkAsync("safCkpt=large");
         }
 
-        await host.LineAsync("the recovery", line => line.Contains("The store is written again", StringComparison.Ordinal));
+        await host.LineAsync("the recovery", line => line.Contains("The store is writable again", StringComparison.Ordinal));
         host.Term();
         await host.ExitCodeAsync();
         await cluster.Start(0).ReadyAsync();

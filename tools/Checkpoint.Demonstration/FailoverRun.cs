@@ -132,7 +132,7 @@ public sealed class FailoverRun
         _hold.Point = PointOf(kill + 1);
         Say($"kill -9 {leader.Pid} ({leader.Name}) and {host.Pid} ({host.Name}, the primary) after piece {_points[kill]}, offset {leader.State.EndOffset}");
         if (leader.State.Host != host.Name)
-            Say($"{leader.Name} used {leader.State.Host}, which lives: two hosts of {HostGroup.Size} at one blow would stop the cluster");
+            Say($"{leader.Name} used {leader.State.Host}, which is not killed: losing two of {HostGroup.Size} hosts at once would stop the cluster");
         await host.ExitCodeAsync(cancel);
 
         // A piece can be counted although its acknowledgement is lost, so the successor may reach the next point or the end without one.
@@ -222,7 +222,7 @@ public sealed class FailoverRun
     private async Task<string> OrdererAsync(CancellationToken cancel)
     {
         var (socket, orderer) = (_hosts.Running[0].Launch.Socket, "");
-        await DuringAsync("the name of the orderer", async late => orderer = await _administration.OrdererAsync(socket, late), cancel);
+        await DuringAsync("the name of the primary", async late => orderer = await _administration.OrdererAsync(socket, late), cancel);
         return orderer;
     }
 

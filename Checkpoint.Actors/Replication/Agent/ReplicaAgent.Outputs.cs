@@ -100,7 +100,7 @@ public sealed partial class ReplicaAgent
     {
         if (_links.Unencoded is not { } e)
             return false;
-        _log.Warning("A {0} for another host has no bytes and is lost: {1}", what, SetAsideText.Of(e));
+        _log.Warning("A {0} message for another host could not be encoded, and was dropped: {1}", what, SetAsideText.Of(e));
         return true;
     }
 

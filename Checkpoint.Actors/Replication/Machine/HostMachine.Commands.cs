@@ -93,7 +93,7 @@ public sealed partial class HostMachine
         if (_keeper.IsLeftOut)
             return "this host is out of the view";
         if (_keeper.IsRetired)
-            return "this host has retired";
+            return "this host has left the cluster";
         if (_recovery.IsStarted && _keeper.HasLease)
         {
             _unservedSince = long.MinValue;

@@ -41,7 +41,7 @@ public sealed partial class HostMachine
             return;
         if (beat.IsRetired)
         {
-            _keeper.OnKnownDead(from, "it has retired");
+            _keeper.OnKnownDead(from, "it has left the cluster");
             ProposeNow();
             return;
         }

@@ -154,7 +154,7 @@ public sealed partial class HostMachine
                 break;
             case MachineInput.Retire:
                 _keeper.Retire();
-                EndAll("this host has retired");
+                EndAll("this host has left the cluster");
                 SendBeats();
                 break;
             default:

@@ -146,7 +146,7 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
         if (Failure is not null && (batch.Checkpoints.Count > 0 || _dirty.Count == 0))
         {
             Failure = null;
-            context.Log(MachineOutput.LogLevel.Info, "The store is written again.");
+            context.Log(MachineOutput.LogLevel.Info, "The store is writable again.");
         }
 
         foreach (var capture in captures)

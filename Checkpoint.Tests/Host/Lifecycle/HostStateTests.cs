@@ -39,7 +39,7 @@ public sealed class HostStateTests
         Assert.Equal(
             "no lease for 1.2 s: this host or the others are starved or cut off", HostState.WhyNotServing(agent with { WithoutLease = 1_234_000_000 }));
         Assert.Equal(
-            "view 3 does not serve: 127.0.0.1:2 not heard",
+            "view 3 does not serve: 127.0.0.1:2 not responding",
             HostState.WhyNotServing(agent with { WithoutLease = 1_234_000_000, Unheard = [new HostId("127.0.0.1:2", 1)] }));
     }
 }

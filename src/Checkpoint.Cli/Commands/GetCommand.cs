@@ -11,7 +11,7 @@ public static class GetCommand
     {
         var name = Values.Name();
         var sections = Values.Sections(
-            "Whose bytes to write to standard output, one after the other, all of one moment; \"\" is the default section", ArgumentArity.OneOrMore);
+            "The sections to write to standard output, in order, from one atomic read; \"\" is the default section", ArgumentArity.OneOrMore);
         var command = new Command("get", "Print the raw bytes of sections") { name, sections };
         tree.SetAction(command, (invocation, parsed, cancel) =>
             RunAsync(invocation, parsed.GetRequiredValue(name), parsed.GetRequiredValue(sections), cancel));

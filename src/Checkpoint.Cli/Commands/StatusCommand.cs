@@ -84,6 +84,6 @@ public static class StatusCommand
         return new CliFailure(
             ExitCode.HostsMissing,
             $"{hosts} are there, {expected} were expected{(names.Count > 0 ? $"; missing: {string.Join(", ", names)}" : "")}",
-            names.Count > 0 ? $"start {string.Join(" and ", names)} again. Who is gone for good: checkpoint drain {names[0]}" : "start the others, and see their logs if they run");
+            names.Count > 0 ? $"start {string.Join(" and ", names)} again. To remove one permanently: checkpoint drain {names[0]}" : "start the others, and see their logs if they run");
     }
 }

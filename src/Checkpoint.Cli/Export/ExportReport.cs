@@ -46,11 +46,11 @@ internal sealed class ExportReport(string path)
     private IEnumerable<string> AllNotes()
     {
         foreach (var checkpoint in Checkpoints.Where(checkpoint => !checkpoint.IsOneMoment))
-            yield return $"{checkpoint.Name} was read in parts while it may have changed: its sections are not all of one moment";
+            yield return $"{checkpoint.Name} was read in parts while it may have changed: its export is not a consistent snapshot";
         foreach (var note in Notes)
             yield return note;
         if (Ephemeral > 0)
-            yield return $"{Ephemeral} ephemeral sections are left out: they belong to programs that run";
+            yield return $"{Ephemeral} ephemeral sections are left out: they belong to running programs";
         if (Checkpoints.Count == 0)
             yield return "the export is empty";
     }

@@ -49,7 +49,7 @@ internal sealed class StoreExporter(ExportWriter file, NamePatterns patterns, Ex
         while (await dump.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, cancel) is > 0 and var read)
         {
             if (read < head.Length || BinaryPrimitives.ReadUInt32LittleEndian(head) is not (> 0 and <= ExportFormat.RecordMaxBytes and var length))
-                throw new CliFailure(ExitCode.LocalFile, "checkpointd does not tell the store's content", "is it of this release?");
+                throw new CliFailure(ExitCode.LocalFile, "checkpointd sent no valid dump of the store", "is it of this release?");
             var record = new byte[length];
             if (await dump.ReadAtLeastAsync(record, record.Length, throwOnEndOfStream: false, cancel) < length)
                 return false;

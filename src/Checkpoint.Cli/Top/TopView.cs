@@ -68,7 +68,7 @@ public sealed class TopView(TopSample before, TopSample now)
 
     private void WriteHosts(TextWriter to, Style style)
     {
-        var hosts = new TextTable("HOST", "REACHABILITY", "IN VIEW", ">ORDERS", ">UPDATES/S", ">ROUND TRIP", ">LONGEST GAP");
+        var hosts = new TextTable("HOST", "REACHABILITY", "IN VIEW", ">PRIMARIES", ">UPDATES/S", ">ROUND TRIP", ">LONGEST GAP");
         foreach (var host in Status.Nodes)
         {
             var link = now.Links.FirstOrDefault(row => row.Host == host.Host);

@@ -133,7 +133,7 @@ public sealed class StatusView(
 
     private void WriteNodes(TextWriter to, Style style)
     {
-        var nodes = new TextTable("NODE", "ADDRESS", "MEMBER", "REACHABILITY", "IN VIEW", ">CLOCK", ">ORDERS", "CHECKPOINTS ORDERED");
+        var nodes = new TextTable("NODE", "ADDRESS", "MEMBER", "REACHABILITY", "IN VIEW", ">CLOCK", ">PRIMARIES", "PRIMARY FOR");
         foreach (var node in status.Nodes)
         {
             nodes.Add(

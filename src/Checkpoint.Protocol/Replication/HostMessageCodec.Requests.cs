@@ -108,6 +108,6 @@ public static partial class HostMessageCodec
         var fate = from.U8();
         return fate is >= (byte)Fate.Unknown and <= (byte)Fate.Ordered
             ? (Fate)fate
-            : throw new WireFormatException($"{fate} is no fate of a change");
+            : throw new WireFormatException($"{fate} is not a valid outcome of a change");
     }
 }

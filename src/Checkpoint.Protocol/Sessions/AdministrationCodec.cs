@@ -78,7 +78,7 @@ internal static class AdministrationCodec
                     LossCodec.Write(to, loss.Last);
                 break;
             default:
-                throw new ArgumentException($"{result.GetType().Name} has no bytes", nameof(result));
+                throw new ArgumentException($"{result.GetType().Name} cannot be encoded", nameof(result));
         }
     }
 

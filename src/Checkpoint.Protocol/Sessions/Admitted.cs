@@ -34,6 +34,6 @@ public sealed record Admitted(string SessionPath, string SocketPath, string Endp
         var (path, ways) = (from.Text(), from.Text().Split(EndpointMark, 2));
         return SessionCodec.Read(from.Raw(from.Remaining)) is SessionProtocol.Welcome welcome
             ? new Admitted(path, ways[0], ways.Length > 1 ? ways[1] : "", welcome)
-            : throw new WireFormatException("the door's answer holds no welcome");
+            : throw new WireFormatException("the host's answer holds no welcome");
     }
 }

@@ -217,7 +217,7 @@ internal static class CommandCodec
                 to.Text(fault.Argument);
                 break;
             default:
-                throw new ArgumentException($"{command.GetType().Name} has no bytes", nameof(command));
+                throw new ArgumentException($"{command.GetType().Name} cannot be encoded", nameof(command));
         }
     }
 

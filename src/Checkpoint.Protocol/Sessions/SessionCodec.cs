@@ -213,7 +213,7 @@ public static class SessionCodec
                 to.Text(farewell.Reason);
                 break;
             default:
-                throw new ArgumentException($"{message.GetType().Name} has no bytes", nameof(message));
+                throw new ArgumentException($"{message.GetType().Name} cannot be encoded", nameof(message));
         }
     }
 

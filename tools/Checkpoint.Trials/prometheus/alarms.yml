@@ -103,9 +103,9 @@ tests:
         eval_time: 16m
         exp_alerts:
           - exp_labels: { job: checkpoint, instance: a }
-            exp_annotations: { summary: "There are fewer copies of everything than hosts. Not in the view of a: ckpt-c" }
+            exp_annotations: { summary: "Checkpoints have fewer replicas than there are hosts. Not in the view of a: ckpt-c" }
           - exp_labels: { job: checkpoint, instance: b }
-            exp_annotations: { summary: "There are fewer copies of everything than hosts. Not in the view of b: a host that it has not seen" }
+            exp_annotations: { summary: "Checkpoints have fewer replicas than there are hosts. Not in the view of b: a host that it has not seen" }
 
   - name: Two clusters in one Prometheus, told apart by their job or by a label; one of them lacks a host
     interval: 15s

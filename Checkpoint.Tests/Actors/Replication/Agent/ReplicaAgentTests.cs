@@ -136,7 +136,7 @@ public sealed class ReplicaAgentTests
 
         Assert.Equal(AisStatus.Timeout, (await b.ChangeAsync(checkpoint, CountedElements.Broken(0, [new WriteElement(Section, 0, new byte[1])]), seconds: 1)).Status);
 
-        await b.LogsAsync("A Change for another host has no bytes and is lost");
+        await b.LogsAsync("A Change message for another host could not be encoded, and was dropped");
         Assert.Equal(AisStatus.Ok, (await b.ChangeAsync(checkpoint, new ContentOp.CreateSection(Section, AisTime.End, default))).Status);
     }
 
