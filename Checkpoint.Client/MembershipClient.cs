@@ -14,7 +14,10 @@ public static class MembershipClient
     public static async ValueTask<IReadOnlyList<ClusterMember>> GetMembersAsync(this ICheckpointClient client, CancellationToken cancel = default) =>
         MembersOf(await CallsOf(client).CallAsync<SessionProtocol.Members>(new SessionProtocol.GetMembers(0), cancel).ConfigureAwait(false));
 
-    /// <summary>Yields the present members, and then each change. It continues across failovers and outages; what happened during those may come as one change.</summary>
+    /// <summary>
+    /// Yields the present members, and then each change. It continues across failovers and outages; what happened during those may come as
+    /// one change.
+    /// </summary>
     /// <exception cref="ArgumentException">The client is not a <see cref="CheckpointClient"/>.</exception>
     /// <exception cref="CheckpointException">BAD_HANDLE: the client was disposed of.</exception>
     public static async IAsyncEnumerable<MembershipChange> MembershipChangesAsync(this ICheckpointClient client, [EnumeratorCancellation] CancellationToken cancel = default)

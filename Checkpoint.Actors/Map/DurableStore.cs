@@ -44,7 +44,8 @@ public sealed class DurableStore : ReceiveActor
             return; // Gossip never changes this host's own parts.
         if (update.Request is SaveRequest request)
         {
-            _writer.Tell(new Commit(request.Batch with { Checkpoints = [.. request.Batch.Checkpoints.Select(delta => WithBufferedParts(delta, request.Pool))] }), reply.ReplyTo);
+            CheckpointDelta[] deltas = [.. request.Batch.Checkpoints.Select(delta => WithBufferedParts(delta, request.Pool))];
+            _writer.Tell(new Commit(request.Batch with { Checkpoints = deltas }), reply.ReplyTo);
             _buffered.Clear();
             return;
         }

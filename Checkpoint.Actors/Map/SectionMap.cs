@@ -14,7 +14,8 @@ namespace Checkpoint.Actors.Map;
 ///                                                  `------------ UpdateSuccess ---------'
 /// </code>
 /// WriteLocal, because every host's agent writes the same stable content to its own Replicator; gossip repairs what then still differs.
-/// Behind a slow Replicator it gathers, of each part the newest snapshot only. The buckets of a write batch do not wait for the timer, and the end-of-batch key follows them.
+/// Behind a slow Replicator it gathers, of each part the newest snapshot only.
+/// The buckets of a write batch do not wait for the timer, and the end-of-batch key follows them.
 /// </summary>
 public sealed class SectionMap : ReceiveActor
 {
@@ -188,7 +189,8 @@ public sealed class SectionMap : ReceiveActor
         if (_save is not { IsSent: false } open || _batchBuckets.Count > 0)
             return;
         _save = open with { IsSent = true };
-        _replicator.Tell(Dsl.Update(BucketKey.EndOfBatch, Bucket.Empty(_held), WriteLocal.Instance, new DurableStore.SaveRequest(open.Save.Changes, _pool), value => value));
+        var request = new DurableStore.SaveRequest(open.Save.Changes, _pool);
+        _replicator.Tell(Dsl.Update(BucketKey.EndOfBatch, Bucket.Empty(_held), WriteLocal.Instance, request, value => value));
     }
 
     private void ArmFlush()

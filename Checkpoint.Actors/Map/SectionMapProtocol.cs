@@ -22,7 +22,8 @@ public static class SectionMapProtocol
     /// <param name="Failure">Null: the batch is on disk.</param>
     /// <param name="Checkpoints">In the store.</param>
     /// <param name="Bytes">Of the store's files.</param>
-    public sealed record SaveResult(string? Failure, int Checkpoints, long Bytes) : Akka.Actor.INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
+    public sealed record SaveResult(string? Failure, int Checkpoints, long Bytes)
+        : Akka.Actor.INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
 
     /// <summary><see cref="PartsChanged"/>, <see cref="Dropped"/> and <see cref="Save"/>, in order. A message for each would cost more than its work does.</summary>
     public sealed record Batch(IReadOnlyList<object> Messages);

@@ -6,7 +6,9 @@ internal enum JournalStatus
     /// <summary>The journal has that view, or a successor of it.</summary>
     Current,
 
-    /// <summary>The journal lost its newest rows and ends at an ancestor of that view, or is empty. Any host may write the view again.</summary>
+    /// <summary>
+    /// The journal lost its newest rows and ends at an ancestor of that view, or is empty. Any host may write the view again.
+    /// </summary>
     Behind,
 
     /// <summary>The journal ends at an older view, and the host cannot tell whether that is an ancestor.</summary>

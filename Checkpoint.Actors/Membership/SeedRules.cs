@@ -30,7 +30,8 @@ public static class SeedRules
             return decided.Why;
 
         // An older host that was forgotten in an upgrade must not keep this one out of a running cluster, so the other seeds answer first.
-        if (seeds.FirstOrDefault(seed => seed.Status == SeedStatus.Older) is { } older && !seeds.Any(seed => IsOwnCluster(seed) || MayStillAnswer(seed)))
+        if (seeds.FirstOrDefault(seed => seed.Status == SeedStatus.Older) is { } older
+            && !seeds.Any(seed => IsOwnCluster(seed) || MayStillAnswer(seed)))
             return older.Why;
 
         // If the compatible hosts are the majority, they wait for the others to exit.
@@ -60,7 +61,8 @@ public static class SeedRules
                 SeedStatus.Foreign when seed.IsMember && seed.Outranks => hasYielded || seed.Times >= ProbesToConfirm,
                 SeedStatus.Foreign when seed.IsMember => !seed.HasYielded && (hasYielded || seed.Times >= ProbesBeforeYield),
                 // It may not even be a host, so it must not stop a cluster that has a majority of the seeds.
-                SeedStatus.Refuses => !isMajority && (hasYielded || seed.Times >= (seed.IsKnown ? ProbesBeforeYieldToKnown : ProbesBeforeYield)),
+                SeedStatus.Refuses => !isMajority
+                    && (hasYielded || seed.Times >= (seed.IsKnown ? ProbesBeforeYieldToKnown : ProbesBeforeYield)),
                 SeedStatus.Closes => !isMajority && !seed.IsKnown && (hasYielded || seed.Times >= ProbesBeforeYield),
                 SeedStatus.Silent => hasYielded,
                 _ => false,
@@ -70,7 +72,8 @@ public static class SeedRules
 
     private static bool IsAgainst(SeedReport seed) => seed.Status is SeedStatus.Refuses or SeedStatus.Foreign or SeedStatus.Differs;
 
-    private static bool MayStillAnswer(SeedReport seed) => seed is { Status: SeedStatus.Pending } or { Status: SeedStatus.Silent, Times: < ProbesToConfirm };
+    private static bool MayStillAnswer(SeedReport seed) =>
+        seed is { Status: SeedStatus.Pending } or { Status: SeedStatus.Silent, Times: < ProbesToConfirm };
 
     /// <summary>The seed is in a live view of this journal, so this host joins it and forms no new cluster.</summary>
     private static bool IsOwnCluster(SeedReport seed) => seed is { Status: SeedStatus.Same, IsMember: true };

@@ -1,6 +1,8 @@
 namespace Checkpoint.Actors.Memory;
 
-/// <summary>A block of native memory with a reference count. The last holder frees it. The finalizer frees one that was dropped without a release.</summary>
+/// <summary>
+/// A block of native memory with a reference count. The last holder frees it. The finalizer frees one that was dropped without a release.
+/// </summary>
 internal sealed unsafe class ContentBlock
 {
     private readonly ContentMemory _memory;

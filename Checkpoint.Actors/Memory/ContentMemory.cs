@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Checkpoint.Actors.Memory;
 
-/// <summary>The native memory in which one host keeps content. The garbage collector neither scans nor moves it. Any thread may use it.</summary>
+/// <summary>
+/// The native memory in which one host keeps content. The garbage collector neither scans nor moves it. Any thread may use it.
+/// </summary>
 public sealed class ContentMemory
 {
     /// <summary>

@@ -3,7 +3,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Memory;
 
 /// <summary>
-/// A part of a table as of one update. Immutable, so any thread may read it. It shares the table's block, and keeps it allocated until it is disposed of.
+/// A part of a table as of one update. Immutable, so any thread may read it. It shares the table's block, and keeps it allocated until it
+/// is disposed of.
 /// </summary>
 public sealed class PartSnapshot : IDisposable
 {
@@ -19,7 +20,9 @@ public sealed class PartSnapshot : IDisposable
     /// <value>Its index among the table's parts.</value>
     public int Number { get; }
 
-    /// <value>The sequence of the last update that changed it. Parts with equal number and stamp have the same records on all hosts.</value>
+    /// <value>
+    /// The sequence of the last update that changed it. Parts with equal number and stamp have the same records on all hosts.
+    /// </value>
     public long Stamp { get; }
 
     /// <value>Records.</value>
@@ -31,7 +34,10 @@ public sealed class PartSnapshot : IDisposable
     /// <summary>Whether replacing this snapshot with <paramref name="later"/> frees a large block.</summary>
     public bool HoldsMoreThan(PartSnapshot later) => _block != later._block && _end >= ContentMemory.LargeBytes;
 
-    /// <summary>Writes the records sorted by id and page, so that equal parts have equal bytes. It may run while another thread disposes of the snapshot.</summary>
+    /// <summary>
+    /// Writes the records sorted by id and page, so that equal parts have equal bytes. It may run while another thread disposes of the
+    /// snapshot.
+    /// </summary>
     /// <returns>False if its block is freed; nothing is written then.</returns>
     public bool TryWriteSorted(WireWriter to)
     {

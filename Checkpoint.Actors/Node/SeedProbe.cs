@@ -14,7 +14,8 @@ public delegate Task<string?> OlderHostCheck(Address seed, ConnectionProbe probe
 /// <param name="cluster">The cluster id, if known.</param>
 /// <param name="ownAnswer">This host's own current answer.</param>
 internal sealed class SeedProbe(
-    ActorSystem system, ISeedJournal journal, HostHello own, OlderHostCheck older, Func<Guid> cluster, Func<SeedAnswer> ownAnswer, Action<string> warn)
+    ActorSystem system, ISeedJournal journal, HostHello own, OlderHostCheck older,
+    Func<Guid> cluster, Func<SeedAnswer> ownAnswer, Action<string> warn)
 {
     private const string Advice =
         "Give all hosts of a cluster the same checkpoint.journal, and the same checkpoint.secret-file or certificates of one authority (checkpoint.tls). "

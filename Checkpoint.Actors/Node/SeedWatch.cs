@@ -136,7 +136,8 @@ public sealed class SeedWatch
     private async Task<SeedReport?> ProbeOnceAsync(Address seed, SeedReport before, CancellationToken stop)
     {
         var probed = await _probe.ProbeAsync(seed, stop);
-        if (probed.Status is SeedStatus.Absent or SeedStatus.Older || (probed.Status == SeedStatus.Refuses && !_hasStartupRow.Task.IsCompleted))
+        if (probed.Status is SeedStatus.Absent or SeedStatus.Older
+            || (probed.Status == SeedStatus.Refuses && !_hasStartupRow.Task.IsCompleted))
             return probed;
         if (probed.Status == SeedStatus.Pending && before.Status == SeedStatus.Absent)
             Take(seed, probed);

@@ -12,8 +12,8 @@ internal static class DrainMessages
     private const string Leaving = "leaving";
 
     /// <summary>
-    /// "Leave, unless you have a last replica." Answered by <see cref="NodeProtocol.Draining"/> or <see cref="Refusal"/>; an older host does nothing and
-    /// answers as it does any hello.
+    /// "Leave, unless you have a last replica." Answered by <see cref="NodeProtocol.Draining"/> or <see cref="Refusal"/>; an older host
+    /// does nothing and answers as it does any hello.
     /// </summary>
     public static HostHello Request(NodeServices node) => With(MissingNews.Question(node), Drain);
 

@@ -9,7 +9,9 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Sessions;
 
-/// <summary>Answers <see cref="SessionProtocol.GetMembers"/> from a <see cref="MemberHistory"/>, and asks the directories of new hosts who they are.</summary>
+/// <summary>
+/// Answers <see cref="SessionProtocol.GetMembers"/> from a <see cref="MemberHistory"/>, and asks the directories of new hosts who they are.
+/// </summary>
 internal sealed class MemberDirectory : ReceiveActor, IWithTimers
 {
     public const string Name = "members";

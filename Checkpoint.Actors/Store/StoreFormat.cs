@@ -28,9 +28,10 @@ internal static class StoreFormat
     public static long KeyOf(long checkpoint, int part, int slice = 0) => KeyOf(checkpoint) + 1 + ((long)part * SlicesMax) + slice;
 
     /// <returns>The part is -1 for the checkpoint's own row.</returns>
-    public static (long Checkpoint, int Part, int Slice) PlaceOf(long key) => (int)(key & ((1 << CheckpointShift) - 1)) - 1 is >= 0 and var index
-        ? (key >> CheckpointShift, index / SlicesMax, index % SlicesMax)
-        : (key >> CheckpointShift, -1, 0);
+    public static (long Checkpoint, int Part, int Slice) PlaceOf(long key) =>
+        (int)(key & ((1 << CheckpointShift) - 1)) - 1 is >= 0 and var index
+            ? (key >> CheckpointShift, index / SlicesMax, index % SlicesMax)
+            : (key >> CheckpointShift, -1, 0);
 
     /// <summary>A power of two. Readers do not depend on it, nor on <see cref="SliceOf"/>.</summary>
     public static int SlicesFor(int partBytes) => (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp((partBytes + SliceBytes - 1) / SliceBytes, 1, SlicesMax));

@@ -29,7 +29,8 @@ public static class StoreRules
     {
         if (store.Node != node)
             return $"it was written by {store.Node}";
-        return newest?.RequiredStores.FirstOrDefault(required => required.StoreId == store.Id) is { } known && known.WrittenInView > store.WrittenInView
+        var known = newest?.RequiredStores.FirstOrDefault(required => required.StoreId == store.Id);
+        return known is not null && known.WrittenInView > store.WrittenInView
             ? $"it is of view {store.WrittenInView}, and had reached view {known.WrittenInView}"
             : null;
     }

@@ -7,7 +7,8 @@ namespace Checkpoint.Actors.Store;
 /// <summary>The changes that one transaction makes to a host's store.</summary>
 /// <param name="Metadata">For the header.</param>
 /// <param name="Cluster">For the header.</param>
-public sealed record WriteBatch(StoreMetadata Metadata, Guid Cluster, IReadOnlyList<CheckpointDelta> Checkpoints, IReadOnlyList<IncarnationId> Deleted);
+public sealed record WriteBatch(
+    StoreMetadata Metadata, Guid Cluster, IReadOnlyList<CheckpointDelta> Checkpoints, IReadOnlyList<IncarnationId> Deleted);
 
 /// <summary>Brings one stored checkpoint up to <paramref name="Sequence"/>.</summary>
 /// <param name="PartCount">The number of parts of the whole table.</param>

@@ -60,8 +60,8 @@ public sealed class CheckpointHandle : IAsyncDisposable
         _checkpoint.DescriptorsAsync(chosen, time, cancel);
 
     /// <summary>
-    /// The changes from the start of the enumeration on, until it is cancelled. A gap stands for changes that were missed because the reader
-    /// was too slow or the client moved to another host.
+    /// The changes from the start of the enumeration on, until it is cancelled. A gap stands for changes that were missed because the
+    /// reader was too slow or the client moved to another host.
     /// </summary>
     /// <exception cref="InvalidOperationException">Another enumeration of this handle's changes is running.</exception>
     public IAsyncEnumerable<CheckpointChange> ChangesAsync(CancellationToken cancel = default) =>

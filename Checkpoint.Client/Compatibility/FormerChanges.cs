@@ -3,7 +3,9 @@ using Checkpoint.Client.Connection;
 
 namespace Checkpoint.Client.Compatibility;
 
-/// <summary>The former result of <c>ChangesAsync</c>: one enumeration subscribes, reads and unsubscribes, and one token cancels all of it.</summary>
+/// <summary>
+/// The former result of <c>ChangesAsync</c>: one enumeration subscribes, reads and unsubscribes, and one token cancels all of it.
+/// </summary>
 internal static class FormerChanges
 {
     public static async IAsyncEnumerable<CheckpointChange> ReadAsync(

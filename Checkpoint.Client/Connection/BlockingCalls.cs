@@ -3,8 +3,8 @@ using Checkpoint.Transport.Threads;
 namespace Checkpoint.Client.Connection;
 
 /// <summary>
-/// Runs asynchronous code synchronously. Inside <see cref="Run"/> each call of a client blocks its thread until the link's thread has the answer, and
-/// returns a completed task. So no continuation is ever queued, and the caller needs no thread of the pool.
+/// Runs asynchronous code synchronously. Inside <see cref="Run"/> each call of a client blocks its thread until the link's thread has the
+/// answer, and returns a completed task. So no continuation is ever queued, and the caller needs no thread of the pool.
 /// </summary>
 internal static class BlockingCalls
 {

@@ -9,9 +9,10 @@ namespace Checkpoint.Client;
 public static class LeaderJobHosting
 {
     /// <summary>
-    /// Runs <typeparamref name="TJob"/> on the leader of <paramref name="name"/> only. Each term gets a new job in a new scope, whose stopping token is cancelled when
-    /// the leadership ends. Its constructor may take the <see cref="ICheckpoint"/> of that name, and the <see cref="LeaderTerm"/>.
-    /// A job that throws is logged and started again, here or elsewhere; it never ends the application. A job that returns keeps the leadership.
+    /// Runs <typeparamref name="TJob"/> on the leader of <paramref name="name"/> only. Each term gets a new job in a new scope, whose
+    /// stopping token is cancelled when the leadership ends. Its constructor may take the <see cref="ICheckpoint"/> of that name, and the
+    /// <see cref="LeaderTerm"/>. A job that throws is logged and started again, here or elsewhere; it never ends the application. A job
+    /// that returns keeps the leadership.
     /// </summary>
     /// <param name="name">The name of the leadership and of the checkpoint; 1 to 200 bytes of UTF-8.</param>
     /// <param name="attributes">The checkpoint's attributes. By default it is kept until it is unlinked.</param>

@@ -1,6 +1,8 @@
 namespace Checkpoint.Client;
 
-/// <summary>A new membership, and how it differs from the one before. A host that has restarted in between has both left and joined.</summary>
+/// <summary>
+/// A new membership, and how it differs from the one before. A host that has restarted in between has both left and joined.
+/// </summary>
 public sealed class MembershipChange
 {
     internal MembershipChange(long view, IReadOnlyList<ClusterMember> members, IReadOnlyList<ClusterMember> before) =>

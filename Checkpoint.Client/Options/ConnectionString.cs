@@ -3,7 +3,10 @@ using Microsoft.Extensions.Configuration;
 
 namespace Checkpoint.Client;
 
-/// <summary>Options as one text: contact points, and then <c>key=value</c> pairs in the syntax of ADO.NET. Keys and values are those of the configuration section.</summary>
+/// <summary>
+/// Options as one text: contact points, and then <c>key=value</c> pairs in the syntax of ADO.NET. Keys and values are those of the
+/// configuration section.
+/// </summary>
 internal static class ConnectionString
 {
     private const string TlsPrefix = "tls.";

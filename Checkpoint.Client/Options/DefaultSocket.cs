@@ -1,8 +1,8 @@
 namespace Checkpoint.Client;
 
 /// <summary>
-/// The socket of a program that names no host. An installed host wins even while it is down, or its programs would silently switch to other data.
-/// The C library has the same rule, in <c>default_socket.c</c>.
+/// The socket of a program that names no host. An installed host wins even while it is down, or its programs would silently switch to other
+/// data. The C library has the same rule, in <c>default_socket.c</c>.
 /// </summary>
 internal static class DefaultSocket
 {

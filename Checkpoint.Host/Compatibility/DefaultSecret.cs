@@ -4,8 +4,8 @@ using System.Text;
 namespace Checkpoint.Host.Compatibility;
 
 /// <summary>
-/// The secret's file for a host whose configuration names none. Such a host listens on loopback, so all hosts of its cluster are on this machine and must
-/// arrive at the same path.
+/// The secret's file for a host whose configuration names none. Such a host listens on loopback, so all hosts of its cluster are on this
+/// machine and must arrive at the same path.
 /// </summary>
 internal static class DefaultSecret
 {

@@ -5,8 +5,8 @@ using Checkpoint.Transport;
 namespace Checkpoint.Host.Compatibility;
 
 /// <summary>
-/// The keys of Akka's DotNetty transport, which the first release used. Each is forwarded, ignored with a warning, or refused. Only tuning keys are ignored,
-/// so a host never listens elsewhere, or with less protection, than its file says.
+/// The keys of Akka's DotNetty transport, which the first release used. Each is forwarded, ignored with a warning, or refused. Only tuning
+/// keys are ignored, so a host never listens elsewhere, or with less protection, than its file says.
 /// </summary>
 internal static class OldTransportKeys
 {

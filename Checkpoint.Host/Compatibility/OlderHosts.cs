@@ -4,7 +4,10 @@ using Checkpoint.Transport;
 
 namespace Checkpoint.Host.Compatibility;
 
-/// <summary>Recognizes hosts of the first release. They know neither the handshake nor the hello in which later hosts compare their protocol versions.</summary>
+/// <summary>
+/// Recognizes hosts of the first release. They know neither the handshake nor the hello in which later hosts compare their protocol
+/// versions.
+/// </summary>
 /// <param name="hasHandshake">This host has a secret or TLS, so any peer that accepts its connection is of a later release.</param>
 internal sealed class OlderHosts(ActorSystem system, bool hasHandshake, TimeProvider clock)
 {
@@ -33,5 +36,6 @@ internal sealed class OlderHosts(ActorSystem system, bool hasHandshake, TimeProv
 
     /// <summary>The same, but probes the connection first.</summary>
     public async Task<string?> RefusalAsync(Address address, CancellationToken stop) =>
-        await RefusalAsync(address, await SocketTransport.Of(system)!.ProbeAsync(address.Host!, address.Port!.Value, ProbeTimeout, stop), stop);
+        await RefusalAsync(
+            address, await SocketTransport.Of(system)!.ProbeAsync(address.Host!, address.Port!.Value, ProbeTimeout, stop), stop);
 }

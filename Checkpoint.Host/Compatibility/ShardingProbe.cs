@@ -11,8 +11,8 @@ using Checkpoint.Transport.Tls;
 namespace Checkpoint.Host.Compatibility;
 
 /// <summary>
-/// Asks a port, in plain Akka.Remote, whether it has the shard region that only hosts of the first release have. It uses its own connection and its own
-/// system name, so it disturbs no association of this host. <see cref="AkkaFrame"/> lists the protobuf fields.
+/// Asks a port, in plain Akka.Remote, whether it has the shard region that only hosts of the first release have. It uses its own connection
+/// and its own system name, so it disturbs no association of this host. <see cref="AkkaFrame"/> lists the protobuf fields.
 /// </summary>
 internal static class ShardingProbe
 {
@@ -26,7 +26,9 @@ internal static class ShardingProbe
     private const int MiscellaneousSerializer = 16;
     private const int ChildName = 2;
 
-    /// <summary>DotNetty can hold back data that arrives with the end of a TLS handshake until more arrives, so the question is repeated.</summary>
+    /// <summary>
+    /// DotNetty can hold back data that arrives with the end of a TLS handshake until more arrives, so the question is repeated.
+    /// </summary>
     private static readonly TimeSpan Repeat = TimeSpan.FromMilliseconds(200);
 
     /// <param name="tls">Null: plain text.</param>

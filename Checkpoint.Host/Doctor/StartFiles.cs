@@ -5,7 +5,9 @@ using Checkpoint.Transport.Secrets;
 
 namespace Checkpoint.Host.Doctor;
 
-/// <summary>Finds the files that a start by this user would fail to read or write, for <c>config check</c> and <c>doctor</c>. It changes nothing.</summary>
+/// <summary>
+/// Finds the files that a start by this user would fail to read or write, for <c>config check</c> and <c>doctor</c>. It changes nothing.
+/// </summary>
 internal static class StartFiles
 {
     private const int Readable = 4;

@@ -18,7 +18,8 @@ public sealed class SeedJournal(ActorSystem system, string address, TimeSpan one
 
     public Task<IReadOnlyList<View>> ViewsAsync(CancellationToken cancel) => JournalViews.ReadAsync(system, oneTry, clock, cancel);
 
-    public Task WriteStartupRowAsync(CancellationToken cancel) => JournalWarmUp.RunAsync(system, Plugin, address, oneTry, clock, Failed, cancel);
+    public Task WriteStartupRowAsync(CancellationToken cancel) =>
+        JournalWarmUp.RunAsync(system, Plugin, address, oneTry, clock, Failed, cancel);
 
     public async Task<long?> ReadStartupUidAsync(string other, CancellationToken cancel)
     {

@@ -58,7 +58,11 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
         }
 
         var checkpoints = _opened.Contents!.Checkpoints;
-        log.Info("Read {0} checkpoints with {1} sections from the store in {2:0.000} s.", checkpoints.Count, checkpoints.Sum(checkpoint => (long)checkpoint.Table.Count), clock.GetElapsedTime(began).TotalSeconds);
+        log.Info(
+            "Read {0} checkpoints with {1} sections from the store in {2:0.000} s.",
+            checkpoints.Count,
+            checkpoints.Sum(checkpoint => (long)checkpoint.Table.Count),
+            clock.GetElapsedTime(began).TotalSeconds);
         return new(_path, _opened.Store, _opened.Contents, memory);
     }
 }

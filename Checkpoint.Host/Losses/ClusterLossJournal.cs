@@ -41,7 +41,8 @@ internal sealed class ClusterLossJournal(CheckpointNode node, TimeProvider clock
     public async Task SweepAsync(CancellationToken stop)
     {
         foreach (var (key, rows) in await WithoutReplicaAsync(stop))
-            if (NewReplay().StateOf(key, rows.Rows.Select(row => (row.Manifest, row.Message)), includesLost: false)?.Name is { } name && !ActiveNames.Checkpoint.Equals(name))
+            if (NewReplay().StateOf(key, rows.Rows.Select(row => (row.Manifest, row.Message)), includesLost: false)?.Name is { } name
+                && !ActiveNames.Checkpoint.Equals(name))
                 await node.Services.Checkpoints.Ask<CheckpointProtocol.IReply>(
                     new CheckpointProtocol.Ping(name, 0, node.Services.Clock.GetTimestamp() + AisTime.FromTimeSpan(RequestTimeout)), 2 * RequestTimeout, stop);
     }
@@ -53,7 +54,8 @@ internal sealed class ClusterLossJournal(CheckpointNode node, TimeProvider clock
     private async Task<List<(string Key, RegisterRows Rows)>> WithoutReplicaAsync(CancellationToken stop)
     {
         var keys = (await _registers.KeysAsync()).Where(key => key != LossRecordTable.PersistenceId).ToHashSet();
-        var status = await node.Services.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(new ReplicaAgentProtocol.GetAgentStatus(0), RequestTimeout, stop);
+        var status = await node.Services.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(
+            new ReplicaAgentProtocol.GetAgentStatus(0), RequestTimeout, stop);
         keys.ExceptWith(status.Incarnations.Select(held => CheckpointEntityId.PersistenceIdOf(CheckpointEntityId.Of(held.Name))));
         List<(string, RegisterRows)> all = [];
         foreach (var key in keys)

@@ -7,7 +7,9 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Host.Losses;
 
 /// <summary>Replays the rows of one name without its entity.</summary>
-/// <param name="wall">Nanoseconds since 1970 UTC. The hosts that wrote the rows may be gone, so retention is judged by wall clocks.</param>
+/// <param name="wall">
+/// Nanoseconds since 1970 UTC. The hosts that wrote the rows may be gone, so retention is measured by wall clocks.
+/// </param>
 internal sealed class JournalReplay(long wall, ILoggingAdapter log)
 {
     /// <summary>The present is 0 on the monotonic scale of the decoded events.</summary>

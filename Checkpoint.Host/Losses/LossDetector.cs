@@ -45,7 +45,8 @@ public sealed class LossDetector
 
     /// <summary>Reads the journal. Call it before the host joins: from then on an open of a lost name removes its rows.</summary>
     /// <param name="clusterRuns">Ends the wait for the read, since a running cluster already answers such opens.</param>
-    public static async Task<LossDetector> BeginAsync(ActorSystem system, JournalOptions journal, Task clusterRuns, TimeProvider clock, CancellationToken waiting)
+    public static async Task<LossDetector> BeginAsync(
+        ActorSystem system, JournalOptions journal, Task clusterRuns, TimeProvider clock, CancellationToken waiting)
     {
         var detector = new LossDetector(system, journal, clock);
         await detector.BrieflyAsync(Task.WhenAny(detector._hasRead.Task, clusterRuns), waiting);

@@ -3,7 +3,9 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Host.Losses;
 
 /// <summary>What the journal keeps about lost checkpoints. Every version of these bytes must load in every later release.</summary>
-/// <param name="Reported">Lost incarnations of this and earlier losses. Their rows stay in the journal until somebody opens the name, and must not count again.</param>
+/// <param name="Reported">
+/// Lost incarnations of this and earlier losses. Their rows stay in the journal until somebody opens the name, and must not count again.
+/// </param>
 public sealed record LossRecord(SessionProtocol.Loss Last, IReadOnlySet<IncarnationId> Reported)
 {
     private const byte Version = 1;

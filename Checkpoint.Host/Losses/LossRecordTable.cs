@@ -3,7 +3,10 @@ using Checkpoint.Host.Journal;
 
 namespace Checkpoint.Host.Losses;
 
-/// <summary>The <see cref="LossRecord"/> in the journal: the newest row of its own persistence id. The table's unique key decides between hosts that write at once.</summary>
+/// <summary>
+/// The <see cref="LossRecord"/> in the journal: the newest row of its own persistence id. The table's unique key decides between hosts that
+/// write at once.
+/// </summary>
 internal sealed class LossRecordTable(DbConnection connection, TimeProvider clock)
 {
     public const string PersistenceId = "checkpoint-losses";

@@ -14,7 +14,8 @@ internal sealed class SqlLossJournal(DbConnection connection, TimeProvider clock
 
     public Task<(long Sequence, LossRecord? Record)> ReadAsync(CancellationToken stop) => _table.ReadAsync(stop);
 
-    public Task AppendIfAbsentAsync(long sequence, LossRecord record, CancellationToken stop) => _table.AppendIfAbsentAsync(sequence, record, stop);
+    public Task AppendIfAbsentAsync(long sequence, LossRecord record, CancellationToken stop) =>
+        _table.AppendIfAbsentAsync(sequence, record, stop);
 
     public ValueTask DisposeAsync() => connection.DisposeAsync();
 }

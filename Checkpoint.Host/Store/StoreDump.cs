@@ -5,8 +5,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Host.Store;
 
 /// <summary>
-/// <c>checkpointd --dump-store</c>: the content of a stopped host's store, for <c>checkpoint export --store</c>, which has no SQLite. The two programs are of one
-/// release. Each record is a u32 length, a <see cref="StoreDumpRecord"/>, and its fields.
+/// <c>checkpointd --dump-store</c>: the content of a stopped host's store, for <c>checkpoint export --store</c>, which has no SQLite. The
+/// two programs are of one release. Each record is a u32 length, a <see cref="StoreDumpRecord"/>, and its fields.
 /// </summary>
 public static class StoreDump
 {
@@ -20,10 +20,12 @@ public static class StoreDump
             using var opened = StoreDirectory.Read(directory, new ContentMemory());
             using var buffered = new BufferedStream(output, 256 * 1024);
             var record = new WireWriter();
+            var linked = (opened.Contents?.Checkpoints ?? [])
+                .Where(checkpoint => checkpoint.State.Incarnation != JournalCheckpoint.Id && !checkpoint.State.Unlinked);
 
             // A crash may leave two linked checkpoints of one name. The later one replaced the other.
-            foreach (var checkpoints in (opened.Contents?.Checkpoints.Where(checkpoint => checkpoint.State.Incarnation != JournalCheckpoint.Id) ?? []).Where(checkpoint => !checkpoint.State.Unlinked).GroupBy(checkpoint => checkpoint.State.Name))
-                Write(checkpoints.MaxBy(checkpoint => checkpoint.State.CreationTime)!, record, buffered);
+            foreach (var sameName in linked.GroupBy(checkpoint => checkpoint.State.Name))
+                Write(sameName.MaxBy(checkpoint => checkpoint.State.CreationTime)!, record, buffered);
             return null;
         }
         catch (StoreDamagedException e)

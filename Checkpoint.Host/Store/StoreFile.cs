@@ -8,8 +8,9 @@ using SQLitePCL;
 namespace Checkpoint.Host.Store;
 
 /// <summary>
-/// The rows of a store in a SQLite file that this process has locked. SQLite does not notice a write-ahead log that is cut short or damaged: it opens an earlier
-/// commit. So a second file has the number of the last one. That file is written after the commit and never synced, so it may be behind, but never ahead.
+/// The rows of a store in a SQLite file that this process has locked. SQLite does not notice a write-ahead log that is cut short or
+/// damaged: it opens an earlier commit. So a second file has the number of the last one. That file is written after the commit and never
+/// synced, so it may be behind, but never ahead.
 /// </summary>
 public sealed class StoreFile : IStoreRows, IDisposable
 {
@@ -158,7 +159,9 @@ public sealed class StoreFile : IStoreRows, IDisposable
         Execute("COMMIT");
     }
 
-    /// <summary>A commit that fits into the log but not into the database could never be merged, and the log would keep the disk full.</summary>
+    /// <summary>
+    /// A commit that fits into the log but not into the database could never be merged, and the log would keep the disk full.
+    /// </summary>
     private void MakeRoom(SafeFileHandle file)
     {
         Step(_size!, resets: false);

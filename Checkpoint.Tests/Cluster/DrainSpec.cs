@@ -3,7 +3,7 @@ using static Checkpoint.Tests.Cluster.Samples;
 
 namespace Checkpoint.Tests.Cluster;
 
-/// <summary>A drain never takes the last replica of a checkpoint along.</summary>
+/// <summary>A drain never destroys the last replica of a checkpoint.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class DrainSpec
 {

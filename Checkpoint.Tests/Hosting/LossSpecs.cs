@@ -18,7 +18,7 @@ using Npgsql;
 
 namespace Checkpoint.Tests.Hosting;
 
-/// <summary>What operators are told before, at and after the end of the last replica.</summary>
+/// <summary>What operators are told before, during and after the loss of the last replica.</summary>
 [Collection(ClusterCollection.Name)]
 public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IDisposable
 {

@@ -40,7 +40,7 @@ public sealed class RenewalSpecs : IDisposable
         await checkpoint.SetAsync("n", BitConverter.GetBytes(0L));
         var writing = WriteAsync(checkpoint, end.Token);
 
-        // Certificates expire by the real clock. At the first kill, all that hosts and client began with have expired.
+        // Certificates expire by the real clock. By the first kill, all those that hosts and client started with have expired.
         foreach (var wait in new[] { Life + TimeSpan.FromSeconds(1), Life / 2 })
         {
             await Task.Delay(wait, TimeProvider.System);

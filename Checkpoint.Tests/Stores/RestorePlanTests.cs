@@ -9,7 +9,7 @@ public sealed class RestorePlanTests
     private static readonly HostId A = new("a", 1), B = new("b", 2);
     private static readonly IncarnationState State = IncarnationState.Of(new(Guid.NewGuid()), "x", new(CreationFlags.WriteAllReplicas, 0, 0, 2, 2, 2), A, 0);
 
-    [Theory(DisplayName = "The highest sequence wins, and equal checkpoints all count")]
+    [Theory(DisplayName = "The highest sequence wins, and all stores that have it count")]
     [InlineData(7, 8, "b")]
     [InlineData(8, 8, "a b")]
     public void Highest(long ofA, long ofB, string full)
@@ -44,7 +44,7 @@ public sealed class RestorePlanTests
     [InlineData(5, 1)]
     public void Old_store(long viewOfB, int restored) => Assert.Equal(restored, Plan(Inventory("a", 5, null), Inventory("b", viewOfB, 7)).Items.Count);
 
-    [Fact(DisplayName = "D2: a checkpoint of the last view counts, however long ago its store was complete")]
+    [Fact(DisplayName = "D2: a checkpoint written in the last view counts, however long ago its store was complete")]
     public void New_checkpoint_in_a_lagging_store() =>
         Assert.Single(Plan(Inventory("a", 5, null), Inventory("b", 2, null) with { Checkpoints = [new(State, 7, WrittenInView: 5)] }).Items);
 

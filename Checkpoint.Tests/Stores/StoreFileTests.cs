@@ -25,7 +25,7 @@ public sealed class StoreFileTests : IDisposable
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
-    [Theory(DisplayName = "D1: a checkpoint follows a table that grows and shrinks, also into a host with fewer parts")]
+    [Theory(DisplayName = "D1: a stored checkpoint follows a table that grows and shrinks, also into a host with fewer parts")]
     [InlineData(int.MaxValue)]
     [InlineData(3)]
     public void Round_trip(int partsMax)

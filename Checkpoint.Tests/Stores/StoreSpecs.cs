@@ -94,7 +94,7 @@ public sealed class StoreSpecs
 
     internal static string StoreOf(HostCluster cluster, int host) => Path.Combine(cluster.DataDirectory(host), "store");
 
-    /// <summary>They are paused first, so that none outlives another.</summary>
+    /// <summary>They are paused first, so that no host survives another.</summary>
     private static async Task KillAsync(IReadOnlyList<HostUnderTest> hosts)
     {
         foreach (var host in hosts)

@@ -14,7 +14,7 @@
 enum { TERMS_MAX = 100000, STEP_MS = 100 };
 
 struct term {
-    /* The initial view tells one life of a node from the next. */
+    /* The initial view distinguishes a restarted node from its previous run. */
     SaUint64T node, initial_view, count;
 };
 

@@ -4,7 +4,10 @@ using Akka.Hosting.Coordination;
 
 namespace Checkpoint.Client;
 
-/// <summary>Names the lease of <see cref="CheckpointAkkaHosting.WithCheckpointLease"/> as a <c>LeaseImplementation</c> in the options of Akka.Cluster.Hosting.</summary>
+/// <summary>
+/// Names the lease of <see cref="CheckpointAkkaHosting.WithCheckpointLease"/> as a <c>LeaseImplementation</c> in the options of
+/// Akka.Cluster.Hosting.
+/// </summary>
 public sealed class CheckpointLeaseOption : LeaseOptionBase
 {
     /// <inheritdoc/>

@@ -9,8 +9,9 @@ using Envelope = Akka.Persistence.Serialization.Snapshot;
 namespace Checkpoint.Client;
 
 /// <summary>
-/// Akka's snapshot store in one checkpoint. A snapshot is the section <c>SEQUENCE/ID</c>, in Akka's own envelope. It is listed in a <see cref="SnapshotIndex"/> before
-/// it is written, and until after it is deleted. So a crash leaves at most an entry without a section, which a load skips.
+/// Akka's snapshot store in one checkpoint. A snapshot is the section <c>SEQUENCE/ID</c>, in Akka's own envelope. It is listed in a
+/// <see cref="SnapshotIndex"/> before it is written, and until after it is deleted. So a crash leaves at most an entry without a section,
+/// which a load skips.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "An actor disposes of its fields in PostStop.")]
 internal sealed class CheckpointSnapshotStore : SnapshotStore

@@ -4,7 +4,10 @@ using Akka.Persistence;
 
 namespace Checkpoint.Client;
 
-/// <summary>The list of one actor's snapshots: the section <c>index/ID</c>, with a line <c>SEQUENCE TICKS</c> for each, in ascending order. Ticks are .NET's, in UTC.</summary>
+/// <summary>
+/// The list of one actor's snapshots: the section <c>index/ID</c>, with a line <c>SEQUENCE TICKS</c> for each, in ascending order. Ticks
+/// are .NET's, in UTC.
+/// </summary>
 internal sealed class SnapshotIndex(ICheckpoint checkpoint, string persistenceId)
 {
     public SectionId Id { get; } = new($"index/{persistenceId}");

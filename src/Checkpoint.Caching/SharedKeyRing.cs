@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
 namespace Checkpoint.Caching;
 
 /// <summary>
-/// Looks a key up in the repository when the key ring does not have it. ASP.NET Core caches its key ring for a day, and does so itself only in the first two
-/// minutes of a server. But after a restart of all hosts a new server makes a key and uses it at once.
+/// Looks a key up in the repository when the key ring does not have it. ASP.NET Core caches its key ring for a day, and does so itself only
+/// in the first two minutes of a server. But after a restart of all hosts a new server makes a key and uses it at once.
 /// </summary>
 /// <param name="isConnected">Without a host nothing is looked up: a request with an old cookie must not wait for one.</param>
 internal sealed class SharedKeyRing(IKeyRingProvider cached, IKeyManager keys, Func<bool> isConnected) : IKeyRingProvider

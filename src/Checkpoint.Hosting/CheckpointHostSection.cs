@@ -2,7 +2,9 @@ using Microsoft.Extensions.Configuration;
 
 namespace Checkpoint.Hosting;
 
-/// <summary>Reads a host's options from a configuration section. The binder alone would skip a value of the wrong shape, and store null.</summary>
+/// <summary>
+/// Reads a host's options from a configuration section. The binder alone would skip a value of the wrong shape, and store null.
+/// </summary>
 internal static class CheckpointHostSection
 {
     private const string Seeds = nameof(CheckpointHostOptions.Seeds);

@@ -4,14 +4,17 @@ using Akka.Dispatch;
 namespace Checkpoint.Transport.Threads;
 
 /// <summary>
-/// An executor for Akka's dispatchers that does not use the thread pool. All dispatchers of the process that name it share its threads. It keeps none while
-/// they are idle, where Akka's fork-join executor keeps several for each dispatcher.
+/// An executor for Akka's dispatchers that does not use the thread pool. All dispatchers of the process that name it share its threads. It
+/// keeps none while they are idle, where Akka's fork-join executor keeps several for each dispatcher.
 /// </summary>
 public sealed class WorkerExecutor(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
 {
     private const string Name = "\"Checkpoint.Transport.Threads.WorkerExecutor, Checkpoint.Transport\"";
 
-    /// <summary>HOCON that takes Akka's own actors, those of remoting and of the cluster among them, and <see cref="SocketTransport"/> off the thread pool.</summary>
+    /// <summary>
+    /// HOCON that takes Akka's own actors, those of remoting and of the cluster among them, and <see cref="SocketTransport"/> off the
+    /// thread pool.
+    /// </summary>
     public const string Hocon = $"""
         akka.actor.internal-dispatcher.executor = {Name}
         akka.remote.default-remote-dispatcher.executor = {Name}

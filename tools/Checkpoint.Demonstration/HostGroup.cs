@@ -2,7 +2,10 @@ using System.Net;
 
 namespace Checkpoint.Demonstration;
 
-/// <summary>The three hosts. Like a service manager it restarts one that ends unplanned: on a starved machine hosts are evicted, or miss their start-up limit.</summary>
+/// <summary>
+/// The three hosts. Like a service manager it restarts one that ends unplanned: on a starved machine hosts are evicted, or miss their
+/// start-up limit.
+/// </summary>
 public sealed class HostGroup(DemonstrationOptions options, Action<string> say)
 {
     public const int Size = 3;
@@ -11,7 +14,8 @@ public sealed class HostGroup(DemonstrationOptions options, Action<string> say)
     private const int BadConfiguration = 2;
 
     /// <summary>
-    /// Limits for a machine that may be starved. They do not slow the failover: the kernel says at once that a killed host of the same machine is dead.
+    /// Limits for a machine that may be starved. They do not slow the failover: the kernel says at once that a killed host of the same
+    /// machine is dead.
     /// </summary>
     private static readonly string[] RelaxedTimeouts =
     [

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Checkpoint.Demonstration;
 
 /// <summary>
-/// The list of the processes that the demonstration started. Each line has a process's start time as well as its id, so that run.sh never kills
-/// another process that has reused the id.
+/// The list of the processes that the demonstration started. Each line has a process's start time as well as its id, so that run.sh never
+/// kills another process that has reused the id.
 /// </summary>
 public static class PidFile
 {

@@ -3,7 +3,9 @@ using Checkpoint.Client;
 
 namespace Checkpoint.Demonstration;
 
-/// <summary>The counts of the checkpoint, and those of the file. The file is counted without the workers' code, so that it can contradict them.</summary>
+/// <summary>
+/// The counts of the checkpoint, and those of the file. The file is counted without the workers' code, so that it can contradict them.
+/// </summary>
 public static class Recount
 {
     /// <summary>The file is counted in memory.</summary>

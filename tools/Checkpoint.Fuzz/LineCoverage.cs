@@ -5,7 +5,9 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Fuzz;
 
-/// <summary>Reads coverlet's JSON report and counts only the lines that decode. Encoders share files with them, but no input can reach them all.</summary>
+/// <summary>
+/// Reads coverlet's JSON report and counts only the lines that decode. Encoders share files with them, but no input can reach them all.
+/// </summary>
 internal static partial class LineCoverage
 {
     private const int PercentMin = 90;
@@ -48,7 +50,9 @@ internal static partial class LineCoverage
             && !signature.Contains(nameof(WireWriter), StringComparison.Ordinal);
     }
 
-    /// <summary>For a lambda, a local function or an async method, the compiler puts the name of the source method in angle brackets.</summary>
+    /// <summary>
+    /// For a lambda, a local function or an async method, the compiler puts the name of the source method in angle brackets.
+    /// </summary>
     [GeneratedRegex(@"[/:]<+(?<name>\w+)>|::(?<name>[\w.]+)")]
     private static partial Regex SourceMethod();
 }

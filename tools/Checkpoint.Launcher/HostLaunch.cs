@@ -6,7 +6,9 @@ namespace Checkpoint.Launcher;
 /// <summary>How to start one host of a cluster on this machine.</summary>
 public sealed record HostLaunch
 {
-    /// <summary>The <c>checkpointd</c> program, after any wrappers that exec it, such as <c>prlimit</c> or <c>ip netns exec NAME</c>.</summary>
+    /// <summary>
+    /// The <c>checkpointd</c> program, after any wrappers that exec it, such as <c>prlimit</c> or <c>ip netns exec NAME</c>.
+    /// </summary>
     public required IReadOnlyList<string> Command { get; init; }
 
     public required string ConfigFile { get; init; }

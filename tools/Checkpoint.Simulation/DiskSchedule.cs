@@ -93,7 +93,8 @@ public sealed class DiskSchedule : ISchedule
 
     private void Call(SimHost host)
     {
-        var live = _checker.Checkpoints.Values.Where(checkpoint => checkpoint is { IsCreated: true, WasDeletionAsked: false, IsGone: false }).ToArray();
+        var live = _checker.Checkpoints.Values
+            .Where(checkpoint => checkpoint is { IsCreated: true, WasDeletionAsked: false, IsGone: false }).ToArray();
         var deadline = host.ClockAt(World.Time) + (_random.Between(300, 2000) * Millisecond);
         if (World.IsFaulty && (live.Length == (World.Profile.HoldsJournal ? 1 : 0) || _random.Chance(0.06)))
             Create(host, deadline);

@@ -14,10 +14,17 @@ public sealed partial class HostMachine
     private readonly Saver? _saver;
 
     /// <summary>The stores that a restore waits for. Internal, because the simulation checks it.</summary>
-    internal ImmutableArray<RequiredStore> MissingStores => _saver is null ? [] : _keeper.Current is null ? AwaitedStores() : _recovery.Missing;
+    internal ImmutableArray<RequiredStore> MissingStores =>
+        _saver is null ? [] : _keeper.Current is null ? AwaitedStores() : _recovery.Missing;
 
-    private SessionProtocol.StoreFigures? StoreFigures =>
-        _saver is { } saver ? new(saver.Size.Checkpoints, saver.Size.Bytes, saver.Lag, saver.Failure is not null || saver.Lag > _context.Options.SaveLagMax, MissingStores.Length) : null;
+    private SessionProtocol.StoreFigures? StoreFigures => _saver is { } saver
+        ? new(
+            saver.Size.Checkpoints,
+            saver.Size.Bytes,
+            saver.Lag,
+            IsFailing: saver.Failure is not null || saver.Lag > _context.Options.SaveLagMax,
+            MissingStores.Length)
+        : null;
 
     private Alarm? StoreMissing()
     {

@@ -13,7 +13,8 @@ namespace Checkpoint.Actors.Replication;
 ///     ^--------------------------------------------'--failed: retried after the interval
 /// </code>
 /// </summary>
-internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas replicas, ViewStart recovery, LoadedStore loaded, Barriers barriers) : IReplicaSaver
+internal sealed class Saver(
+    MachineContext context, ViewKeeper keeper, Replicas replicas, ViewStart recovery, LoadedStore loaded, Barriers barriers) : IReplicaSaver
 {
     /// <summary>Replicas with changes that are in no batch yet, and when the oldest of those changes was applied.</summary>
     private readonly Dictionary<Replica, long> _dirty = [];
@@ -39,7 +40,8 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
     public (int Checkpoints, long Bytes) Size { get; private set; } = (loaded.Ids.Count(), 0);
 
     /// <summary>The age of the oldest change that is not on disk.</summary>
-    public long Lag => context.Now - _dirty.Values.Concat(_staged.Values.Select(capture => capture.Since)).Append(_inFlight?.Since ?? context.Now).Min();
+    public long Lag =>
+        context.Now - _dirty.Values.Concat(_staged.Values.Select(capture => capture.Since)).Append(_inFlight?.Since ?? context.Now).Min();
 
     public void OnChanged(Replica replica)
     {
@@ -47,7 +49,8 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
             return;
         var saving = replica.Saving ??= new();
         _dirty.TryAdd(replica, context.Now);
-        if (saving.WasSkipped && !_staged.ContainsKey(replica) && replica.Mark == replica.Table!.Sequence && TryCapture(replica) is { } capture)
+        if (saving.WasSkipped && !_staged.ContainsKey(replica) && replica.Mark == replica.Table!.Sequence
+            && TryCapture(replica) is { } capture)
             _staged.Add(replica, capture);
     }
 
@@ -86,7 +89,8 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
     public void OnAsked(HostId from, Replica replica, long sequence)
     {
         var saving = replica.Saving ??= new();
-        if (replica is not { IsFull: true, IsSetAside: false } || (saving.AwaitsFirstWrite && _inFlight?.Batch.Metadata.CompleteInView != keeper.Number))
+        if (replica is not { IsFull: true, IsSetAside: false }
+            || (saving.AwaitsFirstWrite && _inFlight?.Batch.Metadata.CompleteInView != keeper.Number))
         {
             saving.DeferredUpTo = Math.Max(saving.DeferredUpTo, sequence);
             Notify(from, replica, sequence, isDeferred: true);
@@ -203,7 +207,8 @@ internal sealed class Saver(MachineContext context, ViewKeeper keeper, Replicas 
         var isComplete = recovery.IsWhole && !_dirty.Keys.Any(IsBehind) && !replicas.Active.Any(IsBehind);
         return isComplete ? metadata with { CompleteInView = _view, ReplacesDamaged = false } : metadata;
 
-        static bool IsBehind(Replica replica) => replica.IsSaved && (replica.Saving is not { } saving || saving.Submitted < Math.Max(replica.StartEnd, saving.DeferredUpTo));
+        static bool IsBehind(Replica replica) => replica.IsSaved
+            && (replica.Saving is not { } saving || saving.Submitted < Math.Max(replica.StartEnd, saving.DeferredUpTo));
     }
 
     private void Submit(List<Capture> captures, StoreMetadata metadata)

@@ -16,7 +16,9 @@ internal sealed class IdlePlan
     private readonly Dictionary<IncarnationId, int> _indexOf;
     private readonly List<LogSummary>[] _summaries;
 
-    /// <summary>For each of the first host's idle replicas, one bit for each host that is idle at the same sequence; 0 once it has summaries.</summary>
+    /// <summary>
+    /// For each of the first host's idle replicas, one bit for each host that is idle at the same sequence; 0 once it has summaries.
+    /// </summary>
     private readonly ulong[] _agreeing;
 
     private IdlePlan(View view, IReadOnlyDictionary<HostId, HostMessage.Logs> logs, Func<IncarnationId, IncarnationState> stateOf)

@@ -79,7 +79,8 @@ internal sealed class IdleTransfers(MachineContext context, ViewKeeper keeper, H
             return;
         var number = (long)context.NextId();
         _underWay.Add(batch);
-        repeats.Begin(default, number, view.Hosts, host => new HostMessage.IdleSnapshots(view.Number, number, snapshots[host]), () => OnConfirmed(batch));
+        repeats.Begin(
+            default, number, view.Hosts, host => new HostMessage.IdleSnapshots(view.Number, number, snapshots[host]), () => OnConfirmed(batch));
     }
 
     private void OnConfirmed(List<Replica> batch)

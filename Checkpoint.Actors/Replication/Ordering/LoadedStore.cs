@@ -11,7 +11,8 @@ namespace Checkpoint.Actors.Replication;
 /// <param name="contents">Null on a host without a store.</param>
 internal sealed class LoadedStore(StoreContents? contents)
 {
-    private readonly Dictionary<IncarnationId, StoredCheckpoint> _checkpoints = (contents?.Checkpoints ?? []).ToDictionary(checkpoint => checkpoint.State.Incarnation);
+    private readonly Dictionary<IncarnationId, StoredCheckpoint> _checkpoints =
+        (contents?.Checkpoints ?? []).ToDictionary(checkpoint => checkpoint.State.Incarnation);
 
     /// <summary>Checkpoints that are on disk but not in memory, because the replica was quarantined after it had been saved.</summary>
     private readonly HashSet<IncarnationId> _unloaded = [];
@@ -22,18 +23,21 @@ internal sealed class LoadedStore(StoreContents? contents)
     public IEnumerable<IncarnationId> Ids => _checkpoints.Keys.Concat(_unloaded);
 
     /// <summary>0 if the checkpoint is not loaded.</summary>
-    public long SequenceOf(IncarnationId id) => _checkpoints.Count > 0 && _checkpoints.TryGetValue(id, out var checkpoint) ? checkpoint.Table.Sequence : 0;
+    public long SequenceOf(IncarnationId id) =>
+        _checkpoints.Count > 0 && _checkpoints.TryGetValue(id, out var checkpoint) ? checkpoint.Table.Sequence : 0;
 
     /// <returns>
     /// Null if the store has a checkpoint that is not in memory. A restore then waits until this host has restarted and read it again.
     /// </returns>
-    public StoreInventory? Inventory(Replicas replicas) => Metadata is null || _unloaded.Any(id => replicas.Peek(id) is not { IsFull: true })
-        ? null
-        : new(Metadata, [.. _checkpoints.Values.Select(checkpoint => new InventoryEntry(checkpoint.State, checkpoint.Table.Sequence, checkpoint.WrittenInView))]);
+    public StoreInventory? Inventory(Replicas replicas) =>
+        Metadata is null || _unloaded.Any(id => replicas.Peek(id) is not { IsFull: true })
+            ? null
+            : new(Metadata, [.. _checkpoints.Values.Select(one => new InventoryEntry(one.State, one.Table.Sequence, one.WrittenInView))]);
 
     /// <summary>The caller owns the table.</summary>
-    public SectionTable Take(IncarnationId id) =>
-        _checkpoints.Remove(id, out var checkpoint) ? checkpoint.Table : throw new InvalidOperationException($"The view restores {id} from this host, whose inventory does not list it.");
+    public SectionTable Take(IncarnationId id) => _checkpoints.Remove(id, out var checkpoint)
+        ? checkpoint.Table
+        : throw new InvalidOperationException($"The view restores {id} from this host, whose inventory does not list it.");
 
     public void MarkUnloaded(IncarnationId id) => _unloaded.Add(id);
 

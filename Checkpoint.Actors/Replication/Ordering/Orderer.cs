@@ -102,7 +102,7 @@ internal sealed class Orderer
     public LogEntry Order(LogBody body)
     {
         if (!CanOrder)
-            throw new InvalidOperationException($"{_replica.Id}: nothing can be ordered after {_replica.Log.End} by the primary of sequence {_replica.Tenure}");
+            throw new InvalidOperationException($"{_replica.Id}: nothing can be ordered after {_replica.Log.End} in tenure {_replica.Tenure}");
         var entry = new LogEntry(_replica.Log.End + 1, _view.Number, _context.Wall, body);
         _replicas.Append(_replica, entry);
         _replicas.Count(entry);

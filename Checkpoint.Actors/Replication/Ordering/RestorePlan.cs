@@ -27,7 +27,8 @@ internal static class RestorePlan
     {
         if (logs.Values.Any(answer => answer.IsWhole))
             return start;
-        List<HostInventory> inventories = [.. view.Hosts.Where(host => logs[host].Inventory is not null).Select(host => new HostInventory(host, logs[host].Inventory!))];
+        List<HostInventory> inventories =
+            [.. view.Hosts.Where(host => logs[host].Inventory is not null).Select(host => new HostInventory(host, logs[host].Inventory!))];
         var completeInView = inventories.Select(inventory => inventory.Store.CompleteInView).DefaultIfEmpty().Max();
         if (Missing(view, inventories, completeInView) is { IsEmpty: false } missing)
             return start with { Missing = missing };
@@ -51,12 +52,14 @@ internal static class RestorePlan
     [
         .. view.RequiredStores.Where(required => required.LastView >= completeInView
             && !inventories.Exists(inventory => inventory.Store.Id == required.StoreId)
-            && !(required.LastView == completeInView && inventories.Exists(inventory => inventory.Store.ReplacesDamaged && inventory.Store.Node == required.Node))),
+            && !(required.LastView == completeInView
+                && inventories.Exists(inventory => inventory.Store.ReplacesDamaged && inventory.Store.Node == required.Node))),
     ];
 
     /// <summary>The checkpoint existed before the view in which some store was complete, and that store does not have it.</summary>
     private static bool WasDeleted(IEnumerable<Candidate> candidates, long completeInView) =>
-        candidates.All(candidate => candidate.Entry.WrittenInView < completeInView && candidate.Source.Store.CompleteInView < completeInView);
+        candidates.All(candidate =>
+            candidate.Entry.WrittenInView < completeInView && candidate.Source.Store.CompleteInView < completeInView);
 
     private static StartItem Item(View view, List<Candidate> candidates, long wall)
     {
@@ -65,7 +68,8 @@ internal static class RestorePlan
         var state = winners[0].Entry.State;
         var primary = winners[(int)((uint)state.Name.GetHashCode() % (uint)winners.Count)].Source.Host;
         var first = FirstSequence(view);
-        return new(state with { NamedOrderer = primary, RestoredAt = wall }, primary, first, primary, [.. winners.Select(winner => new FullHost(winner.Source.Host, first))]);
+        var restored = state with { NamedOrderer = primary, RestoredAt = wall };
+        return new(restored, primary, first, primary, [.. winners.Select(winner => new FullHost(winner.Source.Host, first))]);
     }
 
     private sealed record HostInventory(HostId Host, StoreInventory Inventory)

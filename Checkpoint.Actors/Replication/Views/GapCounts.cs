@@ -4,8 +4,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Views;
 
 /// <summary>
-/// Counts the gaps between one peer's heartbeats, in nanoseconds. This is not an HdrHistogram because hosts also run inside applications, which would
-/// all get that package, and because loading it costs an idle host megabytes.
+/// Counts the gaps between one peer's heartbeats, in nanoseconds. This is not an HdrHistogram because hosts also run inside applications,
+/// which would all get that package, and because loading it costs an idle host megabytes.
 /// </summary>
 internal sealed class GapCounts
 {

@@ -4,7 +4,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Views;
 
 /// <summary>
-/// Notices that the journal has lost views, as after a database failover or a restore, and writes this host's view again where that is safe.
+/// Notices that the journal has lost views, as after a database failover or a restore, and writes this host's view again where that is
+/// safe.
 /// <code>
 ///   the journal's newest row             this host
 ///   an ancestor of its view, or none     serves, and writes its view again

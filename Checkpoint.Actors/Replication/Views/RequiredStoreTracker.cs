@@ -18,10 +18,12 @@ internal sealed class RequiredStoreTracker(HostId self, Heartbeats heartbeats)
     public void GiveUp(RequiredStore required) => _givenUp.Add(required.StoreId);
 
     /// <summary>Whether the view still requires a store that an operator has given up.</summary>
-    public bool IsAnyGivenUp(View row) => _givenUp.Count > 0 && row.RequiredStores.Any(required => _givenUp.Contains(required.StoreId) && !row.Contains(required.Host));
+    public bool IsAnyGivenUp(View row) => _givenUp.Count > 0
+        && row.RequiredStores.Any(required => _givenUp.Contains(required.StoreId) && !row.Contains(required.Host));
 
     /// <summary>Forgets given-up stores that the view no longer lists, so one that returns later is required again.</summary>
-    public void OnRow(View row) => _givenUp.RemoveWhere(store => !row.RequiredStores.Any(required => required.StoreId == store && !row.Contains(required.Host)));
+    public void OnRow(View row) =>
+        _givenUp.RemoveWhere(store => !row.RequiredStores.Any(required => required.StoreId == store && !row.Contains(required.Host)));
 
     public ImmutableArray<RequiredStore> Next(View? latest, IReadOnlyList<HostId> hosts, long number)
     {
@@ -43,7 +45,8 @@ internal sealed class RequiredStoreTracker(HostId self, Heartbeats heartbeats)
         }
 
         foreach (var required in before)
-            if (required.LastView >= completeInView && !_givenUp.Contains(required.StoreId) && !next.Exists(member => member.StoreId == required.StoreId))
+            if (required.LastView >= completeInView && !_givenUp.Contains(required.StoreId)
+                && !next.Exists(member => member.StoreId == required.StoreId))
                 next.Add(required);
         return [.. next];
     }

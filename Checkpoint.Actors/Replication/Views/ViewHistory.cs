@@ -28,7 +28,9 @@ internal sealed class ViewHistory
     public void Clear() => _views.Clear();
 
     /// <param name="rows">What the journal keeps, oldest first.</param>
-    /// <param name="knownAtRead">The number of the newest view that the host knew when it asked. A read cannot show what was written after it.</param>
+    /// <param name="knownAtRead">
+    /// The number of the newest view that the host knew when it asked. A read cannot show what was written after it.
+    /// </param>
     /// <param name="before">The result of the last comparison.</param>
     public JournalStatus Compare(IReadOnlyList<View> rows, View latest, long knownAtRead, HostId self, JournalStatus before)
     {

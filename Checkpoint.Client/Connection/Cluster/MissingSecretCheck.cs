@@ -11,7 +11,9 @@ internal sealed class MissingSecretCheck(ClientConnection connection, IEnumerabl
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The latest probe of each contact point. An application's own actor system has other peers too, which are left alone.</summary>
+    /// <summary>
+    /// The latest probe of each contact point. An application's own actor system has other peers too, which are left alone.
+    /// </summary>
     private readonly Dictionary<Address, Task> _probes = contacts.Select(contact => contact.Address).Distinct()
         .ToDictionary(address => address, _ => Task.CompletedTask);
 

@@ -3,7 +3,9 @@ using Checkpoint.Transport;
 
 namespace Checkpoint.Client.Connection;
 
-/// <summary>For a client that has never had a session. When every contact point that answers refuses it, this closes the client with the reason.</summary>
+/// <summary>
+/// For a client that has never had a session. When every contact point that answers refuses it, this closes the client with the reason.
+/// </summary>
 internal sealed class WrongCredentialsCheck(ClientConnection connection, SocketTransport transport, IReadOnlyList<ActorPath> contacts)
 {
     /// <summary>A stopping host also aborts handshakes, but not this many in a row.</summary>
@@ -36,7 +38,8 @@ internal sealed class WrongCredentialsCheck(ClientConnection connection, SocketT
     {
         for (var times = 1; ; times++)
         {
-            var probe = await transport.ProbeAsync(address.Host!, address.Port!.Value, ProbeTimeout, CancellationToken.None).ConfigureAwait(false);
+            var probe = await transport.ProbeAsync(address.Host!, address.Port!.Value, ProbeTimeout, CancellationToken.None)
+                .ConfigureAwait(false);
             if (probe.Outcome != ProbeOutcome.Refused || times == ProbesToConfirm)
                 return probe;
         }

@@ -12,8 +12,8 @@ using Checkpoint.Transport.Tls;
 namespace Checkpoint.Host.Journal;
 
 /// <summary>
-/// The <c>binaryData</c> of one ConfigMap. A GET without a resource version is linearizable, and a merge patch that names one is a compare-and-set.
-/// The token is read for each request, because the kubelet rotates it.
+/// The <c>binaryData</c> of one ConfigMap. A GET without a resource version is linearizable, and a merge patch that names one is a
+/// compare-and-set. The token is read for each request, because the kubelet rotates it.
 /// </summary>
 public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider clock) : IViewRegisters
 {

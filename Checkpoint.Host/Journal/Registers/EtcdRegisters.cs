@@ -56,7 +56,9 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
 
     private Register RegisterOf(RangeRequest range, ByteString before) => new(before.Memory, (value, _) => TryReplaceAsync(range, before, UnsafeByteOperations.UnsafeWrap(value)));
 
-    /// <summary>It compares the value and not the revision, because an etcd that was restored from a snapshot uses revisions again.</summary>
+    /// <summary>
+    /// It compares the value and not the revision, because an etcd that was restored from a snapshot uses revisions again.
+    /// </summary>
     private async Task<Register?> TryReplaceAsync(RangeRequest range, ByteString before, ByteString value)
     {
         var unchanged = before.IsEmpty

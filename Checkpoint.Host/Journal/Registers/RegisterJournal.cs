@@ -8,8 +8,8 @@ using Akka.Serialization;
 namespace Checkpoint.Host.Journal;
 
 /// <summary>
-/// An Akka.Persistence journal that keeps each persistence id in one register. Compare-and-set is the fence: a row is refused unless its number is above all
-/// earlier ones. A read sees every change of its id that was asked for before it.
+/// An Akka.Persistence journal that keeps each persistence id in one register. Compare-and-set is the fence: a row is refused unless its
+/// number is above all earlier ones. A read sees every change of its id that was asked for before it.
 /// </summary>
 public sealed class RegisterJournal : AsyncWriteJournal
 {

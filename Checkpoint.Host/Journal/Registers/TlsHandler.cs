@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace Checkpoint.Host.Journal;
 
-/// <summary>HTTP connections that read their certificates when they are made, so renewed files need no restart. They never use a proxy.</summary>
+/// <summary>
+/// HTTP connections that read their certificates when they are made, so renewed files need no restart. They never use a proxy.
+/// </summary>
 internal static class TlsHandler
 {
     /// <param name="tlsFor">By the server's name; null for plain connections.</param>

@@ -4,8 +4,9 @@ using Npgsql;
 namespace Checkpoint.Host.Journal;
 
 /// <summary>
-/// Makes sure that a view's row has reached the synchronous standbys. A readable row proves nothing: when a commit's wait for the standby is cancelled, or the
-/// primary restarts, the row becomes visible without being replicated. Locking the row writes to the WAL behind it, so a commit of that lock covers the row too.
+/// Makes sure that a view's row has reached the synchronous standbys. A readable row proves nothing: when a commit's wait for the standby
+/// is cancelled, or the primary restarts, the row becomes visible without being replicated. Locking the row writes to the WAL behind it, so
+/// a commit of that lock covers the row too.
 /// </summary>
 public static class PostgreSqlConfirmation
 {

@@ -1,4 +1,4 @@
-/* What every front defines its functions with. A call cannot be cancelled in the middle, or its locks would be lost. */
+/* Macros for defining exported functions. They disable thread cancellation during a call, which would leak its locks. */
 #ifndef CKPT_EXPORT_H
 #define CKPT_EXPORT_H
 

@@ -3,10 +3,10 @@
 #include "base/profile.h"
 #include "linuxha/service.h"
 
-/* As B.2 the host does not compare the retention at an open. */
+/* Version B.2, so that the host does not compare the retention at an open. */
 const struct flavour flavour = {.major = 2, .minor = 2, .profile = PROFILE_STRICT, .has_own_rules = true, .is_linux_ha = true};
 
-/* The core's header declares most of these names with other types, so they get theirs from the assembler. */
+/* The core's header declares most of these names with other types, so the symbols are named with asm labels. */
 #define FUNCTION(name, call, ...)                            \
     EXPORTED int front_##name(__VA_ARGS__) __asm__(#name); \
     int front_##name(__VA_ARGS__)                            \

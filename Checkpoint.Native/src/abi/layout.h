@@ -1,4 +1,4 @@
-/* Holds a header to the sizes and offsets that existing programs were compiled with, on machines of 64 bits. */
+/* Asserts the sizes and offsets that existing 64-bit programs were compiled with. */
 #ifndef CKPT_LAYOUT_H
 #define CKPT_LAYOUT_H
 

@@ -9,7 +9,7 @@
 #include "linuxha/service.h"
 #include "session/callbacks.h"
 
-/* Of Open and Synchronize, whatever time the program names. */
+/* The timeout of Open and Synchronize, whatever the program passes. */
 #define CALL_LIMIT (10 * NS_PER_S)
 
 enum { ANY_MINOR = 0xFF };
@@ -27,7 +27,7 @@ static int narrow(uint64_t size)
     return size > INT_MAX ? INT_MAX : (int)size;
 }
 
-/* As far as a program of A.01.01 can name them: it knows no collocated checkpoint, and no size above INT_MAX. */
+/* Compares only what A.01.01 can express: it has no collocated flag, and no size above INT_MAX. */
 static bool are_equal(const SaCkptCheckpointCreationAttributesT *wanted, const SaCkptCheckpointCreationAttributesT *found)
 {
     return wanted->creationFlags == (found->creationFlags & ~(SaUint32T)SA_CKPT_CHECKPOINT_COLLOCATED) && wanted->maxSections == found->maxSections
@@ -35,7 +35,7 @@ static bool are_equal(const SaCkptCheckpointCreationAttributesT *wanted, const S
         && wanted->maxSectionIdSize == found->maxSectionIdSize;
 }
 
-/* Makes a handle of what the core has answered to an open. */
+/* Creates a handle from the core's answer to an open. */
 static SaAisErrorT adopt(struct ha_entry entry, SaAisErrorT error, int *out)
 {
     struct handle_call call;

@@ -35,7 +35,7 @@ bool ha_add(enum ha_kind kind, struct ha_entry *entry);
 /* False if the pointer is NULL, or the number is no handle. */
 bool ha_find(enum ha_kind kind, const int *number, struct ha_entry *entry);
 
-/* The same, and it ends, with what belongs to it. Iterators end with the last library. */
+/* The same, but also removes the entry and those that belong to it. Iterators are removed with the last library. */
 bool ha_remove(enum ha_kind kind, const int *number, struct ha_entry *entry);
 
 /* Gives a library that was inherited through fork its new session. False if it has one by now, or has ended. */

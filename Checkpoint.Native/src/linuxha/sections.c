@@ -12,7 +12,7 @@ static SaAisErrorT find_for(const int *checkpoint, unsigned long access, struct 
     return (entry->flags & access) == access ? SA_AIS_OK : SA_AIS_ERR_ACCESS;
 }
 
-/* An id without length is the default section, wherever it points. */
+/* An id of length 0 is the default section, whatever its pointer. */
 static bool read_id(const struct ha_id *from, SaCkptSectionIdT *id)
 {
     if (from == NULL || from->length > UINT16_MAX || (from->bytes == NULL && from->length > 0))
@@ -140,7 +140,7 @@ SaAisErrorT ha_read(const int *checkpoint, struct ha_element *vector, unsigned l
         error = ckpt_read(transfer.entry.core, transfer.elements, (SaUint32T)count, &transfer.index);
     for (size_t i = 0; i < count && error == SA_AIS_OK; i++) {
         vector[i].read_size = (int)transfer.elements[i].readSize;
-        if (vector[i].read_size == 0) { /* By this programs tell a new checkpoint. */
+        if (vector[i].read_size == 0) { /* Programs recognize a new checkpoint by this code. */
             error = SA_AIS_ERR_FAILED_OPERATION;
             transfer.index = (SaUint32T)i;
         }

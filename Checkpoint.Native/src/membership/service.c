@@ -11,7 +11,7 @@ enum {
     B4_FLAGS = B1_FLAGS | SA_TRACK_LOCAL | SA_TRACK_START_STEP | SA_TRACK_VALIDATE_STEP
 };
 
-/* With the client's lock and a reference, which leave() gives back; or NULL. */
+/* Takes the client's lock and a reference, which leave() releases. NULL for a bad handle. */
 static struct tracker *enter(SaClmHandleT handle)
 {
     struct client *client = client_find(handle);

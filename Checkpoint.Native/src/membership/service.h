@@ -1,5 +1,6 @@
 /*
- * The Cluster Membership Service as both fronts offer it. Arguments that can be judged alone come first, then the handle, its version, and the rest.
+ * The Cluster Membership Service behind both binary interfaces.
+ * Checks run in this order: arguments that need no context, the handle, its version, and the rest.
  * Selection object, Dispatch and Finalize are those of the core.
  */
 #ifndef CLM_SERVICE_H

@@ -51,7 +51,7 @@ static void run_node(const struct callback *callback)
         program->b1.saClmClusterNodeGetCallback(callback->invocation, &narrow, callback->error);
 }
 
-/* Takes the payload. */
+/* Takes ownership of the payload. */
 static SaAisErrorT push(struct tracker *tracker, struct callback model)
 {
     struct callback *callback = callback_create(model.kind, model.invocation, NULL);
@@ -85,7 +85,7 @@ SaAisErrorT tracker_tell_node(struct tracker *tracker, SaInvocationT invocation,
     return push_if_room(tracker, (struct callback){.kind = CALLBACK_NODE, .invocation = invocation, .payload = notice, .error = error});
 }
 
-/* Changes that find no room end in one callback with the error, after which the program tracks anew. */
+/* If the queue is full, the program gets one callback with the error, and must then start tracking again. */
 static void tell_change(struct tracker *tracker, struct notice *notice)
 {
     SaAisErrorT error = tracker_tell(tracker, notice);
@@ -95,7 +95,7 @@ static void tell_change(struct tracker *tracker, struct notice *notice)
         tracker->has_overflowed = push(tracker, (struct callback){.kind = CALLBACK_MEMBERS, .error = error}) == SA_AIS_OK;
 }
 
-/* Takes the view. */
+/* Takes ownership of the view. */
 static void move_to(struct tracker *tracker, struct view *view)
 {
     bool is_wanted = (tracker->flags & SA_TRACK_LOCAL) == 0 || (!tracker->self.member && view_find(view, view->self) != NULL);

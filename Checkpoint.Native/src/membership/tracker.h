@@ -3,7 +3,7 @@
  *
  *   member --connection ends--> the own node has left --a host answers again--> member
  *
- * All with the client's lock held.
+ * Call all functions with the client's lock held.
  */
 #ifndef CLM_TRACKER_H
 #define CLM_TRACKER_H
@@ -25,7 +25,7 @@ struct tracker {
     struct view *view;
     /* Its field member is false while there is no host. */
     SaClmClusterNodeT_4 self;
-    /* Of the tracking that is on, or 0. */
+    /* The track flags; 0 while tracking is off. */
     unsigned flags;
     /* The program has been told that it misses changes. */
     bool has_overflowed;

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A row with two empty texts; and what leaves room for the rest of the name. */
+/* The size of a row with two empty texts, and the longest node name that leaves room for the rest of the full name. */
 enum { ROW_MIN_BYTES = 28, NODE_NAME_MAX = 200 };
 
 static struct view *view_create(uint32_t room)

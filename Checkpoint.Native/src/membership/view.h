@@ -21,7 +21,7 @@ struct notice {
     SaClmClusterNotificationT_4 items[];
 };
 
-/* NULL: no memory, or not a view that has its own host. */
+/* NULL: no memory, or the view lacks the local host. */
 struct view *view_read(struct wire_reader *reader);
 
 const SaClmClusterNodeT_4 *view_find(const struct view *view, SaClmNodeIdT id);
@@ -29,7 +29,7 @@ const SaClmClusterNodeT_4 *view_find(const struct view *view, SaClmNodeIdT id);
 /* The nodes of `before` that have stayed until `after` without a restart, under the later number. NULL: no memory. */
 struct view *view_survivors(const struct view *before, const struct view *after);
 
-/* Takes the own node out. */
+/* Removes the local node. */
 void view_leave(struct view *view);
 
 /* The items that these track flags ask for. NULL: no memory. */

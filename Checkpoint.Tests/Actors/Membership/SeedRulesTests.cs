@@ -3,7 +3,9 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Actors.Views;
 
-/// <summary>A seed is written as its standing, then any of: member, known, yielded, outranks, and how many times in a row it was found so.</summary>
+/// <summary>
+/// A seed is written as its status, then any of: member, known, yielded, outranks, and the number of consecutive probes with that result.
+/// </summary>
 public sealed class SeedRulesTests
 {
     [Theory(DisplayName = "A starting host goes on, waits or is refused by what it finds at its seeds")]

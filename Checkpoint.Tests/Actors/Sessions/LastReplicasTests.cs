@@ -19,7 +19,7 @@ public sealed class LastReplicasTests
         why is null ? null : $"a has the last replica of 1 checkpoint (demo): {why}",
         LastReplicas.Of(Status(new CheckpointName("demo"), complete), View[0], "a", silent.Select(host => View[host]).ToDictionary(host => host, LastReplicas.NoAnswer)));
 
-    [Fact(DisplayName = "A quarantined copy is no replica")]
+    [Fact(DisplayName = "A quarantined replica does not count")]
     public void Quarantined_copy()
     {
         var status = Status(new CheckpointName("demo"), [0, 1]);

@@ -57,7 +57,9 @@ internal static class Posix
         }
     }
 
-    /// <summary>From now on an orphaned descendant becomes a child of this process, and only <see cref="Reap"/> collects children.</summary>
+    /// <summary>
+    /// From now on an orphaned descendant becomes a child of this process, and only <see cref="Reap"/> collects children.
+    /// </summary>
     public static void BecomeSubreaper()
     {
         Check(prctl(SetChildSubreaper, 1, 0, 0, 0), "prctl");
@@ -84,7 +86,10 @@ internal static class Posix
     /// <returns>False when the process exists and may not be signalled.</returns>
     public static bool TrySignal(int process, int signal) => kill(process, signal) == 0 || Marshal.GetLastPInvokeError() == NoSuchProcess;
 
-    /// <summary>The runtime ignores SIGPIPE, and children would inherit that. A handler that does nothing has the same effect here, and exec resets it.</summary>
+    /// <summary>
+    /// The runtime ignores SIGPIPE, and children would inherit that. A handler that does nothing has the same effect here, and exec resets
+    /// it.
+    /// </summary>
     public static void KeepBrokenPipeFromChildren() => _ = signal(Pipe, NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "getpid"));
 
     public static void LeaveSession() => Check(setsid(), "setsid");

@@ -4,7 +4,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Checkpoint.Cli.Active;
 
-/// <summary>What the program inherits: the state in which <c>checkpoint run</c> was started, before a launcher or the runtime changed it.</summary>
+/// <summary>
+/// What the program inherits: the state in which <c>checkpoint run</c> was started, before a launcher or the runtime changed it.
+/// </summary>
 /// <param name="Arguments">Bytes, like <paramref name="Variables"/>: they need not be UTF-8.</param>
 /// <param name="Blocked">The signal mask.</param>
 /// <param name="Ignored">Signals, as under nohup.</param>
@@ -14,7 +16,9 @@ internal sealed record ProgramStart(IReadOnlyList<byte[]> Arguments, IReadOnlyLi
     /// <summary>Set by ./checkpoint: a descriptor with the caller's environment in base64.</summary>
     private const string CallerEnvironment = "CHECKPOINT_CALLER_ENVIRONMENT";
 
-    /// <summary>Set by ./checkpoint and by the Debian package's launcher: the runtime raises the limit before any code of ours runs.</summary>
+    /// <summary>
+    /// Set by ./checkpoint and by the Debian package's launcher: the runtime raises the limit before any code of ours runs.
+    /// </summary>
     private const string CallerOpenFiles = "CHECKPOINT_CALLER_OPEN_FILES";
 
     public static IReadOnlyList<byte[]> OwnVariables => Split(File.ReadAllBytes("/proc/self/environ"));
@@ -45,7 +49,9 @@ internal sealed record ProgramStart(IReadOnlyList<byte[]> Arguments, IReadOnlyLi
         to.Write(OpenFiles);
     }
 
-    /// <summary>The kernel kills the program when the calling thread ends. If the program cannot be executed, the child exits with 126 or 127.</summary>
+    /// <summary>
+    /// The kernel kills the program when the calling thread ends. If the program cannot be executed, the child exits with 126 or 127.
+    /// </summary>
     /// <exception cref="CliFailure">No child was started.</exception>
     public int Spawn(string variable, string value)
     {

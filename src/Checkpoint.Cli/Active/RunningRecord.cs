@@ -6,8 +6,9 @@ using Checkpoint.Client;
 namespace Checkpoint.Cli.Active;
 
 /// <summary>
-/// A section that says "this leader's program may be running". The leadership can pass on before its holder knows, for example when the host dies.
-/// So a leader writes this record before it starts its program and deletes it when nothing is left, and a successor that finds one waits:
+/// A section that says "this leader's program may be running". The leadership can pass on before its holder knows, for example when the
+/// host dies. So a leader writes this record before it starts its program and deletes it when nothing is left, and a successor that finds
+/// one waits:
 /// <list type="bullet">
 /// <item>on the same machine until the record's <em>beacon</em> is closed, a listening socket that the old leader holds while its program may run;</item>
 /// <item>on another machine for one lease, after which the old leader has killed its program.</item>

@@ -3,12 +3,14 @@ using HdrHistogram;
 namespace Checkpoint.Cli.Bench;
 
 /// <summary>
-/// Latencies in nanoseconds: an HdrHistogram, accurate to 1 part in 128, and the exact maximum, which the library would round. Not thread-safe: each
-/// worker has its own, and they are merged at the end.
+/// Latencies in nanoseconds: an HdrHistogram, accurate to 1 part in 128, and the exact maximum, which the library would round. Not
+/// thread-safe: each worker has its own, and they are merged at the end.
 /// </summary>
 public sealed class LatencyHistogram
 {
-    /// <summary>275 seconds. The library computes wrong bucket widths above this, so percentiles count a longer latency as this long.</summary>
+    /// <summary>
+    /// 275 seconds. The library computes wrong bucket widths above this, so percentiles count a longer latency as this long.
+    /// </summary>
     public const long TrackedMax = (1L << 38) - 1;
 
     private readonly LongHistogram _counts = new(TrackedMax, numberOfSignificantValueDigits: 2);

@@ -5,7 +5,10 @@ namespace Checkpoint.Cli.Connection;
 /// <summary>For commands that must not miss a checkpoint.</summary>
 public static class CurrentList
 {
-    /// <summary>The checkpoints that have a name. A host knows all of them only while it serves, also before it has caught up on their content; this waits for that.</summary>
+    /// <summary>
+    /// The checkpoints that have a name. A host knows all of them only while it serves, also before it has caught up on their content; this
+    /// waits for that.
+    /// </summary>
     public static Task<List<SessionProtocol.CheckpointRow>> ListCurrentAsync(this HostLink link, CancellationToken cancel) => link.CallAsync(
         async client =>
         {

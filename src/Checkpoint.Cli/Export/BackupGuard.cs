@@ -23,8 +23,10 @@ internal static class BackupGuard
     public static string? WhyKeepOld(string oldPath, string newPath, ExportReport report, long now)
     {
         var written = WrittenAt(oldPath);
-        var hasKeptContent = !(report.LastLoss?.FoundAt >= written) && report.Checkpoints.Exists(checkpoint => checkpoint.Created < written);
-        var comparedBySection = report.Checkpoints.Where(checkpoint => (!hasKeptContent && checkpoint.Created >= written) || checkpoint.Corrupted > 0)
+        var hasKeptContent = !(report.LastLoss?.FoundAt >= written)
+            && report.Checkpoints.Exists(checkpoint => checkpoint.Created < written);
+        var comparedBySection = report.Checkpoints
+            .Where(checkpoint => (!hasKeptContent && checkpoint.Created >= written) || checkpoint.Corrupted > 0)
             .Select(checkpoint => checkpoint.Name).ToHashSet();
         Contents before;
         try
@@ -44,7 +46,8 @@ internal static class BackupGuard
         }
 
         using var file = FileCalls.Open(newPath, FileAccess.Read);
-        var lost = Losses(before, Read(file, comparedBySection, now), name => hasKeptContent && !report.Existing.Contains(name)).Order(StringComparer.Ordinal).ToList();
+        var lost = Losses(before, Read(file, comparedBySection, now), name => hasKeptContent && !report.Existing.Contains(name))
+            .Order(StringComparer.Ordinal).ToList();
         var more = lost.Count > NamesShownMax ? $" and {lost.Count - NamesShownMax} more" : "";
         return lost.Count == 0 ? null : $"it has what the new export lacks: {string.Join(", ", lost.Take(NamesShownMax))}{more}";
     }

@@ -5,8 +5,9 @@ using Checkpoint.Cli.Streams;
 namespace Checkpoint.Cli.Export;
 
 /// <summary>
-/// Where an export goes. A regular file is replaced atomically, behind any symbolic links, and gzipped if its name ends in .gz. Descriptors, FIFOs and character devices are written to as they are.
-/// All members throw <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>.
+/// Where an export goes. A regular file is replaced atomically, behind any symbolic links, and gzipped if its name ends in .gz.
+/// Descriptors, FIFOs and character devices are written to as they are. All members throw <see cref="IOException"/> or
+/// <see cref="UnauthorizedAccessException"/>.
 /// </summary>
 internal sealed class ExportOutput : IDisposable
 {
@@ -55,7 +56,9 @@ internal sealed class ExportOutput : IDisposable
     /// <summary>Then nothing else may be written there.</summary>
     public bool IsStandardOutput { get; }
 
-    /// <summary>The file that <see cref="Commit"/> would replace and the one that would take its place; null when nothing is replaced.</summary>
+    /// <summary>
+    /// The file that <see cref="Commit"/> would replace and the one that would take its place; null when nothing is replaced.
+    /// </summary>
     public (string Old, string New)? Replacement => _file is not null && _replaces && File.Exists(_target) ? (_target, _file.PartialPath) : null;
 
     /// <summary>Nothing more is written: the new file can be read to its end.</summary>

@@ -2,7 +2,9 @@ using Checkpoint.Cli.Files;
 
 namespace Checkpoint.Cli.Export;
 
-/// <summary>An export that was checked to its end, ready to be read again. One from a pipe is copied into a temporary file that has no name.</summary>
+/// <summary>
+/// An export that was checked to its end, ready to be read again. One from a pipe is copied into a temporary file that has no name.
+/// </summary>
 /// <param name="File">At its beginning.</param>
 /// <param name="IsStream">Its path names no regular file, so nothing can be saved beside it.</param>
 internal sealed record ImportInput(Stream File, IReadOnlyList<PlannedCheckpoint> Plan, bool IsStream) : IDisposable

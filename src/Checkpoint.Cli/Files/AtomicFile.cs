@@ -3,8 +3,8 @@ using Checkpoint.Cli.Streams;
 namespace Checkpoint.Cli.Files;
 
 /// <summary>
-/// A file that gets its name only when it is complete and on the disk. Until then it has a temporary name in the same directory, and is deleted on a failure or signal.
-/// All members throw <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>.
+/// A file that gets its name only when it is complete and on the disk. Until then it has a temporary name in the same directory, and is
+/// deleted on a failure or signal. All members throw <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>.
 /// </summary>
 internal sealed class AtomicFile : IDisposable
 {
@@ -16,7 +16,9 @@ internal sealed class AtomicFile : IDisposable
     private readonly CancellationToken _cancel;
     private readonly CancellationTokenRegistration _onCancel;
 
-    /// <param name="cancel">Deletes the temporary file at once: after a signal the process does not wait for a command that is stuck.</param>
+    /// <param name="cancel">
+    /// Deletes the temporary file at once: after a signal the process does not wait for a command that is stuck.
+    /// </param>
     public AtomicFile(string path, UnixFileMode mode, CancellationToken cancel = default)
     {
         (_path, _cancel) = (Path.GetFullPath(path), cancel);

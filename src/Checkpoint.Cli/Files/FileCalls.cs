@@ -5,7 +5,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Checkpoint.Cli.Files;
 
-/// <summary>The calls on files that .NET lacks, or whose errors it drops. Each throws <see cref="IOException"/> with the system's reason.</summary>
+/// <summary>
+/// The calls on files that .NET lacks, or whose errors it drops. Each throws <see cref="IOException"/> with the system's reason.
+/// </summary>
 internal static class FileCalls
 {
     private const int NoSuchFile = 2; // ENOENT
@@ -58,7 +60,10 @@ internal static class FileCalls
         }
     }
 
-    /// <summary>Waits until the name of <paramref name="file"/> is on the disk. A directory that may not be read cannot be opened, so its whole file system is synchronized.</summary>
+    /// <summary>
+    /// Waits until the name of <paramref name="file"/> is on the disk. A directory that may not be read cannot be opened, so its whole file
+    /// system is synchronized.
+    /// </summary>
     public static void SyncDirectory(string directory, FileStream file)
     {
         var descriptor = open(directory, CloseOnExec);

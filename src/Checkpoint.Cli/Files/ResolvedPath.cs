@@ -4,7 +4,9 @@ namespace Checkpoint.Cli.Files;
 
 /// <summary>Where a FILE argument leads, after its symbolic links.</summary>
 /// <param name="Target">The file, which need not exist.</param>
-/// <param name="Descriptor">Set when it names a descriptor of this process, as <c>-</c>, <c>/dev/stdout</c> and <c>/dev/fd/63</c> do.</param>
+/// <param name="Descriptor">
+/// Set when it names a descriptor of this process, as <c>-</c>, <c>/dev/stdout</c> and <c>/dev/fd/63</c> do.
+/// </param>
 internal sealed record ResolvedPath(string Target, int? Descriptor)
 {
     /// <summary>As in the kernel.</summary>

@@ -2,7 +2,9 @@ using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Serving;
 
-/// <summary>The link by which this user's programs find <c>serve</c> (<see cref="DefaultSocket"/>). Of several that run at once, the first owns it.</summary>
+/// <summary>
+/// The link by which this user's programs find <c>serve</c> (<see cref="DefaultSocket"/>). Of several that run at once, the first owns it.
+/// </summary>
 internal sealed class DefaultLink : IDisposable
 {
     private readonly FileStream? _lock;

@@ -8,7 +8,9 @@ namespace Checkpoint.Protocol;
 /// <param name="Origin">The file and the line.</param>
 internal sealed record HoconInclude(string Form, string Name, string[] Scope, string Origin);
 
-/// <summary>The syntax of HOCON. It also refuses what the specification allows and a writer cannot have meant, such as single quotes.</summary>
+/// <summary>
+/// The syntax of HOCON. It also refuses what the specification allows and a writer cannot have meant, such as single quotes.
+/// </summary>
 /// <param name="scope">The block that this text is included in.</param>
 internal sealed class HoconParser(HoconScanner text, string[] scope, Func<HoconInclude, Block> include)
 {

@@ -50,7 +50,9 @@ internal sealed class HoconResolver(Block root, Func<string[], HoconNode?> defau
             ? new List([.. block.Fields.OrderBy(field => int.Parse(field.Key, CultureInfo.InvariantCulture)).Select(field => field.Value)])
             : null;
 
-    /// <returns>A scalar, a list or a block, whose children may be unresolved; null for an optional substitution that has no value.</returns>
+    /// <returns>
+    /// A scalar, a list or a block, whose children may be unresolved; null for an optional substitution that has no value.
+    /// </returns>
     private HoconNode? Resolve(HoconNode? node)
     {
         if (node is null or Scalar or List or Block)

@@ -4,8 +4,9 @@ using System.Runtime.InteropServices;
 namespace Checkpoint.Protocol;
 
 /// <summary>
-/// The clock of leases and deadlines. Unlike that of <see cref="TimeProvider.System"/> it goes on while the machine is suspended: a lease that was granted
-/// before a suspend must be over after it. It is CLOCK_BOOTTIME on Linux and CLOCK_MONOTONIC on macOS. The runtime's clock on Windows counts a suspend itself.
+/// The clock of leases and deadlines. Unlike that of <see cref="TimeProvider.System"/> it goes on while the machine is suspended: a lease
+/// that was granted before a suspend must be over after it. It is CLOCK_BOOTTIME on Linux and CLOCK_MONOTONIC on macOS. The runtime's clock
+/// on Windows counts a suspend itself.
 /// </summary>
 public sealed class BootClock : TimeProvider
 {
@@ -24,7 +25,9 @@ public sealed class BootClock : TimeProvider
     /// <inheritdoc/>
     public override long TimestampFrequency => ClockId is null ? Stopwatch.Frequency : AisTime.NanosecondsPerSecond;
 
-    /// <summary>On Linux, a timestamp of this clock as one of CLOCK_MONOTONIC: never later than the true one, unless a suspend follows.</summary>
+    /// <summary>
+    /// On Linux, a timestamp of this clock as one of CLOCK_MONOTONIC: never later than the true one, unless a suspend follows.
+    /// </summary>
     public static long ToMonotonic(long timestamp)
     {
         var monotonic = Stopwatch.GetTimestamp();

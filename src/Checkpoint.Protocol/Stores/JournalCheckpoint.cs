@@ -1,8 +1,8 @@
 namespace Checkpoint.Protocol;
 
 /// <summary>
-/// The hidden checkpoint that holds the entities' journal when etcd or Kubernetes decides the views. It has one section for each persistence id, and no entity.
-/// Only its id identifies it, so a program may use its name.
+/// The hidden checkpoint that holds the entities' journal when etcd or Kubernetes decides the views. It has one section for each
+/// persistence id, and no entity. Only its id identifies it, so a program may use its name.
 /// </summary>
 public static class JournalCheckpoint
 {

@@ -44,5 +44,6 @@ public static class StoreWire
     });
 
     internal static ImmutableArray<RequiredStore> ReadRequiredStores(ref WireReader from) =>
-        [.. from.List(RequiredStoreMinBytes, static (ref from) => new RequiredStore(from.Guid(), from.Text(), from.Host(), from.I64(), from.I64()))];
+        [.. from.List(RequiredStoreMinBytes, static (ref from) =>
+            new RequiredStore(from.Guid(), from.Text(), from.Host(), from.I64(), from.I64()))];
 }

@@ -1,8 +1,8 @@
 namespace Checkpoint.Transport.Threads;
 
 /// <summary>
-/// Threads for work that must go on while the application has blocked the runtime's thread pool. Work starts in order. A thread is started whenever work
-/// finds none idle, and ends after it has been idle for a while.
+/// Threads for work that must go on while the application has blocked the runtime's thread pool. Work starts in order. A thread is started
+/// whenever work finds none idle, and ends after it has been idle for a while.
 /// </summary>
 /// <param name="name">The name of the threads.</param>
 /// <param name="threadsMax">More work than this waits in a queue. With 1, work runs one item at a time.</param>

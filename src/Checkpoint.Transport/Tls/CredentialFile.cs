@@ -6,7 +6,8 @@ using System.Text.RegularExpressions;
 namespace Checkpoint.Transport.Tls;
 
 /// <summary>
-/// The content of a file with certificates or a key: PEM, DER, PKCS#7 or PKCS#12, whatever its name. All members throw <see cref="TlsException"/>.
+/// The content of a file with certificates or a key: PEM, DER, PKCS#7 or PKCS#12, whatever its name. All members throw
+/// <see cref="TlsException"/>.
 /// </summary>
 /// <param name="Setting">See <see cref="TlsException.Setting"/>.</param>
 internal sealed partial record CredentialFile(string Path, string Setting, byte[] Content)

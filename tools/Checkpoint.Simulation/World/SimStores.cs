@@ -56,7 +56,8 @@ public sealed class SimStores(SimWorld world)
         var contents = Load(slot, isDamaged) ?? new(new(Guid.Empty, node, 0, 0, isDamaged), Guid.Empty, []);
         if (StoreRules.Refusal(contents, world.Journal.Newest) is { } refusal)
             world.Checker.Fail("D4", $"{node} is refused with its own journal: {refusal}");
-        if (contents.Metadata.WrittenInView > 0 && StoreRules.Refusal(contents, world.Journal.Newest! with { Number = contents.Metadata.WrittenInView - 1 }) is null)
+        if (contents.Metadata.WrittenInView > 0
+            && StoreRules.Refusal(contents, world.Journal.Newest! with { Number = contents.Metadata.WrittenInView - 1 }) is null)
             world.Checker.Fail("D4", $"{node} would start with an older journal");
         if (contents.Metadata.Id == Guid.Empty || StoreRules.WhyNeedsNewId(contents.Metadata, node, world.Journal.Newest) is not null)
         {

@@ -3,7 +3,9 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Actors.Views;
 
-/// <summary>A peer's heartbeats seem an hour old. Either they are, or its clock has not counted a suspend, as that of an earlier release does not.</summary>
+/// <summary>
+/// A peer's heartbeats seem an hour old. Either they are, or its clock excludes time in suspend, as that of an earlier release does.
+/// </summary>
 public sealed class PeerSuspendTests
 {
     private const long Beat = 100 * AisTime.NanosecondsPerMillisecond;
