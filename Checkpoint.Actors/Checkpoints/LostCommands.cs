@@ -18,7 +18,7 @@ internal sealed class LostCommands : ReceiveActor
         if (letter.Message is not CheckpointProtocol.ICommand command || !shard.Equals(letter.Recipient.Path.Parent))
             return;
         admission.Tell(new EntityAdmission.Started(letter.Recipient.Path.Name));
-        letter.Sender.Tell(new CheckpointProtocol.Refused(command.Number, AisStatus.TryAgain, "the checkpoint's owner stopped before it came to this"));
+        letter.Sender.Tell(new CheckpointProtocol.Refused(command.Number, AisStatus.TryAgain, "the checkpoint's owner stopped before it began the call"));
     });
 
     public static Props Props(ActorPath shard, IActorRef admission) => Akka.Actor.Props.Create(() => new LostCommands(shard, admission));

@@ -304,7 +304,7 @@ internal sealed partial class EntityMachine
 
     private void OnStopped()
     {
-        AnswerUnknown("the checkpoint's owner stopped while at it");
+        AnswerUnknown("the checkpoint's owner stopped during the call");
         _commands.RefuseWaiting(MovingText);
         // Rows of an absent name, too: only its entity takes them away.
         if (Name is not null && !_isPassivated && (_rows > 0 || !_errands.IsEmpty))

@@ -44,7 +44,7 @@ internal sealed class ClusterJoiner : ReceiveActor
                 _joining.Strand(advice.Founds
                     ? $"it did not become a member of the cluster that it forms within {Patience.TotalSeconds:0} s"
                     : advice.Heard.Count > 0 ? $"a host that it asked to let it in is gone, and the others have not taken it in within {Patience.TotalSeconds:0} s"
-                    : $"it is a member of a cluster in which no host of view {advice.ViewNumber} speaks to it");
+                    : $"it is a member of a cluster in which no host of view {advice.ViewNumber} responds");
                 break;
         }
     }

@@ -224,7 +224,7 @@ internal sealed class Changes(
     private bool TrySettle(ChangeRequest change)
     {
         if (change is not { IsWatched: true, Outgoing.Replica: { IsSetAside: false } replica } || replica.Outgoing.IsPassedOver(change))
-            change.Answer(new(AisStatus.Timeout, $"{change.Peer} does not say what became of it"));
+            change.Answer(new(AisStatus.Timeout, $"{change.Peer} has not reported its outcome"));
         else if (change.Seen is { } entry ? replica.IsSynchronous && replica.Mark < entry.Sequence : replica.Log.End < Math.Max(replica.StartEnd, replica.Tenure))
             return false;
         else if (change.Seen is { } done)

@@ -164,7 +164,7 @@ internal sealed class SimEntity
     private static void Refuse(EntityInput input)
     {
         if (input is EntityInput.Asked { Command: var command, Caller: Action<CheckpointReply> caller })
-            caller(new CheckpointProtocol.Refused(command.Number, AisStatus.TryAgain, "the checkpoint's owner stopped before it came to this"));
+            caller(new CheckpointProtocol.Refused(command.Number, AisStatus.TryAgain, "the checkpoint's owner stopped before it began the call"));
     }
 
     private void Arm()
