@@ -8,7 +8,7 @@ using Checkpoint.Tests.Cluster;
 
 namespace Checkpoint.Tests.Compatibility;
 
-/// <summary>A host in this process, started as <c>checkpointd --config FILE --set ...</c> starts it, from a node file of the first release.</summary>
+/// <summary>A host in this process, started as <c>checkpointd --config FILE --set ...</c> starts it, from a node file of an earlier release.</summary>
 internal sealed class FileHost : IAsyncDisposable
 {
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
@@ -22,18 +22,20 @@ internal sealed class FileHost : IAsyncDisposable
     /// <param name="node">1 to 3.</param>
     /// <param name="directory">Takes the place of <c>.run</c>.</param>
     /// <param name="seeds">Ports on loopback. The one at <paramref name="node"/> is this host's.</param>
-    public FileHost(int node, string directory, int[] seeds, params string[] settings)
+    public FileHost(string release, int node, string directory, int[] seeds, params string[] settings)
     {
+        string[] secret = release == Release.First ? [] : [$"checkpoint.secret-file={directory}/secret"];
+        var transport = release == Release.First ? "dot-netty.tcp" : "checkpoint-tcp";
         var scheme = settings.Contains("akka.remote.dot-netty.tcp.enable-ssl=true") ? "akka.ssl.tcp" : "akka.tcp";
         string[] placed =
         [
             $"checkpoint.data-directory={directory}/node{node}",
             $"checkpoint.journal.file={directory}/journal.db",
             "checkpoint.replication.detection=5s",
-            $"akka.remote.dot-netty.tcp.port={seeds[node - 1]}",
+            $"akka.remote.{transport}.port={seeds[node - 1]}",
             $"akka.cluster.seed-nodes=[{string.Join(", ", seeds.Select(port => $"\"{scheme}://checkpoint@127.0.0.1:{port}\""))}]",
         ];
-        var loaded = HostConfiguration.Load(Release.PathOf(Release.First, $"hocon/node{node}.conf"), [.. placed, .. settings]);
+        var loaded = HostConfiguration.Load(Release.PathOf(release, $"hocon/node{node}.conf"), [.. placed, .. secret, .. settings]);
         var configuration = EmbeddedHost.WithOwnThreads(loaded with { Node = loaded.Node with { Agent = loaded.Node.Agent with { OwnsProcess = false } } });
         Options = configuration.Options;
         _output = new LineQueue("the test's log", _log, TimeProvider.System);

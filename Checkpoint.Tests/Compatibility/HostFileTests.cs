@@ -2,6 +2,7 @@ using System.Text.Json;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Host.Configuration;
+using Checkpoint.Tests.Journal;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Tidy;
 using Checkpoint.Transport;
@@ -27,6 +28,8 @@ public sealed class HostFileTests : IDisposable
     [InlineData(Release.First, false, ".run/journal/journal.db.secret")]
     [InlineData(Release.Second, true, ".run/secret")]
     [InlineData(Release.Second, false, ".run/secret")]
+    [InlineData(Release.Third, true, ".run/secret")]
+    [InlineData(Release.Third, false, ".run/secret")]
     public void Node_files(string release, bool hasOwnIncludes, string secret)
     {
         foreach (var node in new[] { 1, 2, 3 })
@@ -59,6 +62,37 @@ public sealed class HostFileTests : IDisposable
         Assert.Contains("is not a name of the certificate", Fault(file, trust));
         Assert.Contains($"(set by {Old}.ssl.certificate.password)", Fault(file, trust, $"{Old}.ssl.certificate.password=wrong"));
     }
+
+    [Theory(DisplayName = "The third release's files for production, packages and containers give their journal, store and socket")]
+    [InlineData("hocon/node-production.conf", "etcd", true)]
+    [InlineData("packaged/node.conf", "sqlite", false)]
+    [InlineData("packaged/laptop.conf", "sqlite", false)]
+    [InlineData("packaged/compose.conf", "postgresql", true)]
+    [InlineData("packaged/kubernetes.conf", "kubernetes", true)]
+    public void Packaged_files(string file, string journal, bool hasTls)
+    {
+        using var authority = new TestAuthority(_directory, "authority");
+        using var kubernetes = new FakeApiServer();
+        var copy = Path.Combine(_directory, "own.conf");
+        File.WriteAllText(copy, File.ReadAllText(Release.PathOf(Release.Third, file))
+            .Replace("/etc/checkpoint/node.conf", Release.PathOf(Release.Third, "packaged/node.conf")));
+        string[] identity =
+        [
+            "checkpoint.node-name=a", $"{New}.hostname=127.0.0.1", $"checkpoint.tls.certificate={authority.Issue("a")}",
+            "checkpoint.tls.key=", $"checkpoint.tls.authority={authority.PemFile}",
+            "akka.cluster.seed-nodes=[\"akka.ssl.tcp://checkpoint@127.0.0.1:4711\"]",
+            .. kubernetes.Settings.Where(setting => journal == "kubernetes" && setting.Contains(".kubernetes.", StringComparison.Ordinal)),
+        ];
+
+        var host = Load(copy, hasTls ? identity : []);
+
+        Assert.Empty(host.Warnings);
+        Assert.Equal((journal, hasTls), (host.Akka.GetString("checkpoint.journal.kind"), host.Options.Tls is not null));
+        Assert.Equal(("/var/lib/checkpoint/store", "/run/checkpoint/checkpoint.sock"), (host.Options.StoreDirectory, host.Options.SocketPath));
+    }
+
+    [Fact(DisplayName = "The third release's carrier profile is accepted without a warning")]
+    public void Carrier_profile() => Assert.Empty(Load(With(NewNode, $"include \"{Release.PathOf(Release.Third, "hocon/carrier.conf")}\"")).Warnings);
 
     [Theory(DisplayName = "An old key sets today's key")]
     [InlineData("hostname=localhost", $"{New}.hostname", "localhost")]

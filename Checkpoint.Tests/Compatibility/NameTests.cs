@@ -43,8 +43,22 @@ public sealed partial class NameTests
         Assert.Empty(NodeText.FaultsOf(() => HostConfiguration.From(node.WithFallback(defaults))));
     }
 
-    [Fact(DisplayName = "Each key of the transport of an earlier release exists")]
-    public void Transport_keys() => Release.AssertKept(Release.Second, "transport-keys.txt", ConfigKeys.Of(SocketTransportOptions.Reference.Root, SocketTransport.Section));
+    [Fact(DisplayName = "Each configuration key of the third release has the same default")]
+    public void Defaults()
+    {
+        var defaults = ConfigurationFactory.ParseString(File.ReadAllText(Release.PathOf(Release.Third, "defaults.conf")));
+        var today = ConfigurationFactory.ParseString(Repository.Read("hocon/checkpoint.reference.conf"));
+
+        Assert.Equal(Values(defaults), Values(today));
+
+        IEnumerable<string> Values(Config config) =>
+            ConfigKeys.Below(defaults, "checkpoint").Select(key => $"{key} = {config.GetValue($"checkpoint.{key}")}");
+    }
+
+    [Theory(DisplayName = "Each key of the transport of an earlier release exists")]
+    [MemberData(nameof(Release.SinceSecond), MemberType = typeof(Release))]
+    public void Transport_keys(string release) =>
+        Release.AssertKept(release, "transport-keys.txt", ConfigKeys.Of(SocketTransportOptions.Reference.Root, SocketTransport.Section));
 
     /// <summary>For what no quick test can run, such as the JSON of <c>bench</c> or the variables of systemd.</summary>
     [Theory(DisplayName = "Each JSON field, environment variable, client metric and checkpointd option of an earlier release is still named in the product's source")]

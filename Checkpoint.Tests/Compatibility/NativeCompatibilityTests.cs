@@ -23,8 +23,12 @@ public sealed class NativeCompatibilityTests
         var expected = Lines(release, "c-exports.txt");
 
         var exported = expected.Select(line => line.Split(' ')[0]).Distinct()
-            .Select(soname => new ElfLibrary(NativeBuild.PathOf(soname)))
-            .SelectMany(library => library.Exports.Select(export => $"{library.Name} {export.Name}@{export.Version}".TrimEnd('@')));
+            .SelectMany(file =>
+            {
+                var library = new ElfLibrary(NativeBuild.PathOf(file));
+                Assert.Equal(Path.GetFileName(file), library.Name);
+                return library.Exports.Select(export => $"{file} {export.Name}@{export.Version}".TrimEnd('@'));
+            });
 
         Assert.Empty(expected.Except(exported));
     }

@@ -12,16 +12,17 @@ namespace Checkpoint.Tests.Compatibility;
 [Collection(ExportHost.Name)]
 public sealed class OldExportTests(ExportHost host)
 {
-    private static readonly string[] Attributes = ["kind", "CreationFlags", "Size", "UsedSize", "RetDuration", "MaxSections", "MaxSectionSize", "MaxSectionIdSize"];
+    internal static readonly string[] Attributes = ["kind", "CreationFlags", "Size", "UsedSize", "RetDuration", "MaxSections", "MaxSectionSize", "MaxSectionIdSize"];
     private static readonly string[] SectionFields = ["id", "size", "state", "expirationTime", "data"];
 
-    [Fact(DisplayName = "An export file of an earlier release gives every checkpoint, attribute, section and byte")]
-    public async Task Import()
+    [Theory(DisplayName = "An export file of an earlier release gives every checkpoint, attribute, section and byte")]
+    [MemberData(nameof(Release.SinceSecond), MemberType = typeof(Release))]
+    public async Task Import(string release)
     {
         using var file = new TemporaryFile();
-        await File.WriteAllBytesAsync(file.Path, Convert.FromBase64String(string.Concat(Release.Lines(Release.Second, "export.base64"))));
+        await File.WriteAllBytesAsync(file.Path, Release.Bytes(release, "export.base64"));
 
-        await AssertImportsAsync(file, Release.Second);
+        await AssertImportsAsync(file, release);
     }
 
     [Fact(DisplayName = "export-old-cluster.py saves what the first release's command line prints, and leaves no file when that fails")]
@@ -65,7 +66,7 @@ public sealed class OldExportTests(ExportHost host)
         }
     }
 
-    private static string Values(JsonElement of, string[] fields) => string.Join(' ', fields.Select(field => of.GetProperty(field)));
+    internal static string Values(JsonElement of, string[] fields) => string.Join(' ', fields.Select(field => of.GetProperty(field)));
 
     internal static IEnumerable<string> Sections(JsonElement dump) => dump.GetProperty("sections").EnumerateArray().Select(section => Values(section, SectionFields));
 

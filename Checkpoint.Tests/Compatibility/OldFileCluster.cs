@@ -2,8 +2,8 @@ using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Compatibility;
 
-/// <summary>Three of today's hosts, started from the first release's node1.conf to node3.conf and its includes.</summary>
-public sealed class OldFileCluster : IAsyncLifetime
+/// <summary>Three of today's hosts, started from node1.conf to node3.conf of an earlier release, with its includes.</summary>
+public abstract class OldFileCluster(string release, params string[] settings) : IAsyncLifetime
 {
     private FileHost[] _hosts = [];
 
@@ -16,7 +16,8 @@ public sealed class OldFileCluster : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _hosts = [.. Enumerable.Range(1, 3).Select(node => new FileHost(node, Directory, Ports[..3], "checkpoint.faults.enabled=on", $"checkpoint.http.endpoint={Ports[2 + node]}"))];
+        _hosts = [.. Enumerable.Range(1, 3).Select(node => new FileHost(
+            release, node, Directory, Ports[..3], ["checkpoint.faults.enabled=on", $"checkpoint.http.endpoint={Ports[2 + node]}", .. settings]))];
         await Task.WhenAll(_hosts.Select(host => host.ReadyAsync()));
         await _hosts[0].RunAsync("status", "--expect", "3");
         await _hosts[0].RunAsync("put", "safCkpt=page", "text", "--text", "hello");
@@ -28,4 +29,8 @@ public sealed class OldFileCluster : IAsyncLifetime
             await host.DisposeAsync();
         System.IO.Directory.Delete(Directory, recursive: true);
     }
+
+    public sealed class OfFirstRelease() : OldFileCluster(Release.First);
+
+    public sealed class OfThirdRelease() : OldFileCluster(Release.Third, "checkpoint.store.level=background", "checkpoint.store.fsync=[\"sync*\"]");
 }

@@ -1,7 +1,9 @@
 using System.Data.Common;
-using System.Net;
-using System.Net.Sockets;
-using System.Text;
+using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Existence;
+using Checkpoint.Actors.Serialization;
+using Checkpoint.Actors.Views;
+using Checkpoint.Protocol;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
@@ -10,15 +12,22 @@ namespace Checkpoint.Tests.Compatibility;
 /// <summary>A journal that hosts of an earlier release wrote, restored from its SQL dump.</summary>
 internal sealed class OldJournal : IDisposable
 {
-    private readonly DbConnection _connection;
+    /// <summary>Later than every row. With both clocks equal, decoded times are times since 1970.</summary>
+    private const long Now = 2_000_000_000_000_000_000;
 
-    /// <summary>Bound and not listening, so that the recorded hosts are known to be dead.</summary>
-    private readonly List<Socket> _ports = [];
+    private readonly DbConnection _connection;
+    private DeadHosts? _hosts;
 
     private OldJournal(DbConnection connection) => _connection = connection;
 
-    /// <summary>Replaces 127.0.0.1 in the rows, where a developer's own hosts may run. It has the same length, and differs between test runs.</summary>
-    public static IPAddress HostAddress { get; } = new([127, Digit(1), Digit(9), Digit(81)]);
+    /// <summary>Each row must decode to what its own release read.</summary>
+    public static void AssertRead(string release, string kind, IEnumerable<Row> rows)
+    {
+        var text = new RowText(HasNames: release is Release.First or Release.Second);
+        var read = rows.Select(row => $"{row.Decode().GetType().Name} {row.Sequence} {text.Of(row.Decode())}");
+
+        Assert.Equal(Release.Lines(release, $"{kind}-rows.txt"), read);
+    }
 
     /// <param name="directory">For the SQLite file.</param>
     /// <param name="postgreSql">The connection string of a database to use instead; it is emptied.</param>
@@ -30,12 +39,8 @@ internal sealed class OldJournal : IDisposable
             postgreSql is null ? new SqliteConnection($"Data Source={directory}/journal.db;Pooling=False") : new NpgsqlConnection($"{postgreSql};Pooling=false"));
         if (movesHosts)
         {
-            sql = sql.Replace(Hex("127.0.0.1:"), Hex($"{HostAddress}:"));
-            foreach (var port in new[] { 4711, 4712, 4713 })
-            {
-                journal._ports.Add(new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
-                journal._ports[^1].Bind(new IPEndPoint(HostAddress, port));
-            }
+            journal._hosts = new DeadHosts();
+            sql = DeadHosts.Move(sql);
         }
 
         await journal._connection.OpenAsync();
@@ -59,13 +64,18 @@ internal sealed class OldJournal : IDisposable
 
     public void Dispose()
     {
-        _ports.ForEach(port => port.Dispose());
+        _hosts?.Dispose();
         _connection.Dispose();
     }
 
-    private static byte Digit(int place) => (byte)(1 + (Environment.ProcessId / place % 9));
-
-    private static string Hex(string text) => Convert.ToHexStringLower(Encoding.ASCII.GetBytes(text));
-
-    public sealed record Row(string Id, long Sequence, bool IsDeleted, int Serializer, string Manifest, byte[] Message);
+    public sealed record Row(string Id, long Sequence, bool IsDeleted, int Serializer, string Manifest, byte[] Message)
+    {
+        /// <summary>Both codecs throw when bytes are left over. The other rows are plain bytes that a starting host writes.</summary>
+        public object Decode() => Serializer switch
+        {
+            CheckpointJournalSerializer.Id => CheckpointEventCodec.Decode(Manifest, Message, new JournalTimes(null, Now, Now, new HostClocks())),
+            HostSerializer.Id => ViewCodec.Decode(((ViewRow)new HostSerializer(null!).FromBinary(Message, Manifest)).Encoded),
+            _ => Convert.ToHexString(Message),
+        };
+    }
 }

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Existence;
 using Checkpoint.Actors.Serialization;
-using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Journal;
@@ -17,9 +16,6 @@ namespace Checkpoint.Tests.Compatibility;
 [Collection(ClusterCollection.Name)]
 public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IDisposable
 {
-    /// <summary>Later than every row. With both clocks equal, decoded times are times since 1970.</summary>
-    private const long Now = 2_000_000_000_000_000_000;
-
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;
 
     public static TheoryData<string, string> Journals => new()
@@ -31,14 +27,16 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
 
     [Theory(DisplayName = "Every row decodes to its last byte, to what its own release read, and the events give the checkpoints that this release showed")]
     [MemberData(nameof(Journals))]
+    [InlineData(Release.Third, "sqlite")]
+    [InlineData(Release.Third, "postgresql")]
     public async Task Rows(string release, string kind)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory, PostgreSql(kind), movesHosts: false);
         var rows = await journal.RowsAsync();
 
-        Assert.Equal(Release.Lines(release, $"{kind}-rows.txt"), rows.Select(row => $"{Decode(row).GetType().Name} {row.Sequence} {RowText.Of(Decode(row))}"));
+        OldJournal.AssertRead(release, kind, rows);
         var linked = rows.Where(row => row is { Serializer: CheckpointJournalSerializer.Id, IsDeleted: false })
-            .GroupBy(row => row.Id, row => (CheckpointEvents.IEvent)Decode(row))
+            .GroupBy(row => row.Id, row => (CheckpointEvents.IEvent)row.Decode())
             .Select(events => events.Aggregate(CheckpointState.Absent, (state, happened) => state.Apply(happened)))
             .Where(state => state.Linked is not null);
         Assert.Equal(Release.Documents(release, $"{kind}-shown.jsonl").Select(Shown).Order(), linked.Select(Replayed).Order());
@@ -55,7 +53,7 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
             ? ["checkpoint.journal.kind=postgresql", "checkpoint.journal.file=", $"checkpoint.journal.connection-string={connection}"]
             : [];
 
-        await using var host = new FileHost(1, _directory, HostCluster.FreePorts(1), settings);
+        await using var host = new FileHost(Release.First, 1, _directory, HostCluster.FreePorts(1), settings);
         await host.ReadyAsync();
 
         await host.LogsAsync($"Lost {names.Count} checkpoints");
@@ -72,8 +70,8 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
     {
         using var journal = await OldJournal.LoadAsync(Release.Second, _directory, null);
         var export = Path.Combine(_directory, "content.export");
-        await File.WriteAllBytesAsync(export, Convert.FromBase64String(string.Concat(Release.Lines(Release.Second, "export.base64"))));
-        await using var host = new FileHost(1, _directory, HostCluster.FreePorts(1));
+        await File.WriteAllBytesAsync(export, Release.Bytes(Release.Second, "export.base64"));
+        await using var host = new FileHost(Release.First, 1, _directory, HostCluster.FreePorts(1));
         await host.ReadyAsync();
 
         await host.RunAsync("import", export, "--retention", "1h");
@@ -89,14 +87,6 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
 
     private static async Task<List<string>> ViewsAsync(OldJournal journal) =>
         [.. (await journal.RowsAsync()).Where(row => row.Serializer == HostSerializer.Id).Select(row => Convert.ToHexString(row.Message))];
-
-    /// <summary>Both codecs throw when bytes are left over. The other rows are plain bytes that a starting host writes.</summary>
-    private static object Decode(OldJournal.Row row) => row.Serializer switch
-    {
-        CheckpointJournalSerializer.Id => CheckpointEventCodec.Decode(row.Manifest, row.Message, new JournalTimes(null, Now, Now, new HostClocks())),
-        HostSerializer.Id => ViewCodec.Decode(((ViewRow)new HostSerializer(null!).FromBinary(row.Message, row.Manifest)).Encoded),
-        _ => Convert.ToHexString(row.Message),
-    };
 
     private static string Shown(JsonElement shown) => string.Join(
         ' ',

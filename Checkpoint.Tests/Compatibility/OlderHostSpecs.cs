@@ -33,7 +33,7 @@ public sealed class OlderHostSpecs : IDisposable
             _ => [],
         };
 
-        await using var host = new FileHost(1, _directory, _ports, settings);
+        await using var host = new FileHost(Release.First, 1, _directory, _ports, settings);
 
         await AssertRefusedAsync(host, LastSeed);
     }
@@ -42,10 +42,10 @@ public sealed class OlderHostSpecs : IDisposable
     public async Task Older_host_in_the_view()
     {
         using var journal = await OldJournal.LoadAsync(Release.First, _directory);
-        var at = new IPEndPoint(OldJournal.HostAddress, 4712);
+        var at = new IPEndPoint(DeadHosts.Address, 4712);
         await using var older = new ReplayedHost(at, null, OlderAnswers);
 
-        await using var host = new FileHost(1, _directory, _ports[..1]);
+        await using var host = new FileHost(Release.First, 1, _directory, _ports[..1]);
 
         await AssertRefusedAsync(host, at);
     }
@@ -57,7 +57,7 @@ public sealed class OlderHostSpecs : IDisposable
     {
         byte[][] answers = speaksAkka ? [ReplayedHost.Frame("association"), ReplayedHost.Frame("actor-not-found")] : ["HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray()];
         var stranger = new ReplayedHost(LastSeed, null, answers);
-        await using var host = new FileHost(1, _directory, _ports);
+        await using var host = new FileHost(Release.First, 1, _directory, _ports);
 
         await using (stranger)
             await host.LogsAsync("closes connections without answering");
@@ -68,11 +68,11 @@ public sealed class OlderHostSpecs : IDisposable
     [Fact(DisplayName = "An older host that comes back neither stops a running cluster nor keeps a host from joining it")]
     public async Task Forgotten_host()
     {
-        await using var running = new FileHost(1, _directory, _ports);
+        await using var running = new FileHost(Release.First, 1, _directory, _ports);
         await running.ReadyAsync();
         await using var older = new ReplayedHost(LastSeed, null, OlderAnswers);
 
-        await using var joining = new FileHost(2, _directory, _ports);
+        await using var joining = new FileHost(Release.First, 2, _directory, _ports);
         await joining.ReadyAsync();
 
         await running.RunAsync("status", "--expect", "2");

@@ -8,13 +8,19 @@ internal static class Release
 {
     public const string First = "fba2b72";
     public const string Second = "79e0d2f";
+    public const string Third = "11876bc4";
 
-    public static TheoryData<string> All => [First, Second];
+    public static TheoryData<string> All => [First, Second, Third];
+
+    public static TheoryData<string> SinceSecond => [Second, Third];
 
     public static string PathOf(string release, string file) => Repository.PathOf($"Checkpoint.Tests/Compatibility/testdata/{release}/{file}");
 
     public static string[] Lines(string release, string file) =>
         File.ReadAllLines(PathOf(release, file)) is { Length: > 0 } lines ? lines : throw new InvalidDataException($"{release}/{file} is empty");
+
+    /// <summary>Of a file in base64.</summary>
+    public static byte[] Bytes(string release, string file) => Convert.FromBase64String(string.Concat(Lines(release, file)));
 
     /// <summary>Of a file with one JSON document per line.</summary>
     public static JsonElement[] Documents(string release, string file) => [.. Lines(release, file).Select(line => JsonSerializer.Deserialize<JsonElement>(line))];

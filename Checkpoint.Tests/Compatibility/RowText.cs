@@ -7,9 +7,10 @@ namespace Checkpoint.Tests.Compatibility;
 /// Writes every field of a decoded journal row. The <c>*-rows.txt</c> fixtures are this text of what each release's own decoder read. Empty fields are
 /// omitted, so a field that is added later changes nothing.
 /// </summary>
-internal static class RowText
+/// <param name="HasNames">False: only the values, in the order of their declaration, so that internal names can change.</param>
+internal sealed record RowText(bool HasNames)
 {
-    public static string Of(object? value) => value switch
+    public string Of(object? value) => value switch
     {
         null => "",
         Guid guid => guid == Guid.Empty ? "" : guid.ToString("N"),
@@ -21,12 +22,13 @@ internal static class RowText
         _ => List(Fields(value), "(", ")"),
     };
 
-    private static IEnumerable<string> Fields(object value) => value.GetType().GetProperties()
+    private IEnumerable<string> Fields(object value) => value.GetType().GetProperties()
         .Where(property => property.CanWrite)
-        .OrderBy(property => property.Name, StringComparer.Ordinal)
+        .OrderBy(property => HasNames ? property.Name : "", StringComparer.Ordinal)
+        .ThenBy(property => property.MetadataToken)
         .Select(property => (property.Name, Text: Of(property.GetValue(value))))
         .Where(field => field.Text.Length > 0 && field is not ("IsLinuxHa", "False")) // Added later, and unset.
-        .Select(field => field.Name == "Value" ? field.Text : $"{field.Name}={field.Text}");
+        .Select(field => !HasNames || field.Name == "Value" ? field.Text : $"{field.Name}={field.Text}");
 
     private static string List(IEnumerable<string> items, string open, string close) => string.Join(' ', items) is { Length: > 0 } text ? open + text + close : "";
 }

@@ -17,10 +17,11 @@ internal sealed class EarlierPrograms(OutsideProject project, string firstHost, 
         project.Add("readme", Source("fba2b72-readme").Replace("127.0.0.1:4711", firstHost).Replace("127.0.0.1:4712", secondHost), client);
         project.Add("members", Source("fba2b72-members"), client, isWeb: true);
         project.Add("imports", Source("79e0d2f-imports"), client);
+        project.Add("third", Source("11876bc4-readme").Replace("\"calls\"", "\"calls-11876bc4\""), client);
         project.Write( // Makes the use of an obsolete member an error again.
             "imports/Directory.Build.targets",
             "<Project><PropertyGroup><WarningsNotAsErrors>NU1801</WarningsNotAsErrors></PropertyGroup></Project>");
-        return ["readme", "members", "imports"];
+        return ["readme", "members", "imports", "third"];
     }
 
     public async Task RunAsync()
@@ -33,6 +34,7 @@ internal sealed class EarlierPrograms(OutsideProject project, string firstHost, 
             project.StartAsync("readme"), project.StartAsync("members", firstHost, socket), project.StartAsync("imports", socket));
 
         Assert.Equal(["", "ok\n", "01:00:00\n01:00:00\n01:00:00\n"], outputs);
+        Assert.Equal("Alice has talked for 10 s\n", await project.StartAsync("third"));
         Assert.Equal([1, 7], (await calls.ReadAsync("call-17")).ToArray());
     }
 

@@ -44,6 +44,9 @@ public sealed class FakeApiServer : IDisposable
 
     public int Requests => _requests;
 
+    /// <summary>Sets a key of the ConfigMap, before a host uses it.</summary>
+    public void Put(string key, byte[] value) => _data[key] = Convert.ToBase64String(value);
+
     public void RotateToken() => File.WriteAllText(Path.Combine(_account, "token"), (_token = Guid.NewGuid().ToString()) + "\n");
 
     public void Dispose()
