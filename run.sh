@@ -149,7 +149,6 @@ progress() {
 step "building (the first time takes some minutes)"
 mkdir -p "$build"
 for project in Checkpoint.Host tools/Checkpoint.Demonstration; do
-  [ -z "${CHECKPOINT_IS_BUILT-}" ] || break # A trial has built them just now.
   echo "$project ..."
   if ! dotnet build "$project" -c Release --artifacts-path "$build" -v minimal -nologo 2>&1 | tee "$build/log" | progress; then
     cat "$build/log" >&2

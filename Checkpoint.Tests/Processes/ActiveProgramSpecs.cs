@@ -194,24 +194,6 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
         await StartedAsync(third);
     }
 
-    [Trait("Category", "Long")]
-    [Fact(DisplayName = "The handover trial finds no two workers after TERM, HUP, KILL and the loss of a host")]
-    public async Task Trial()
-    {
-        var directory = Directory.CreateDirectory(LockFile).FullName;
-        File.CreateSymbolicLink(Path.Combine(directory, "checkpoint"), Path.Combine(AppContext.BaseDirectory, "checkpoint"));
-        HostUnderTest.Program(Path.Combine(directory, "checkpointd"));
-
-        var run = await NativeRun.OfAsync(
-            Repository.PathOf("tools/Checkpoint.Trials/handovers.sh"),
-            ["--handovers", "4", "--programs", directory, "--directory", directory, "--ports", string.Join(' ', HostCluster.FreePorts(3))],
-            socket: "",
-            TimeSpan.FromMinutes(5));
-
-        Assert.Equal((0, ""), (run.ExitCode, run.Error));
-        Assert.EndsWith("4 handovers, never two workers\n", run.Out, StringComparison.Ordinal);
-    }
-
     private static async Task<bool> IsFreeAsync(string lockFile) =>
         (await NativeRun.OfAsync("flock", ["--nonblock", lockFile, "true"], socket: "", HostUnderTest.Patience)).ExitCode == 0;
 

@@ -12,7 +12,6 @@ using Checkpoint.Trials.Stores;
 using Checkpoint.Trials.Takeovers;
 
 const string Usage = """
-    Checkpoint.Trials calls --kills N --names N COMMON
     Checkpoint.Trials faults --minutes N --each N [--kinds TEXT] --nodes N --caller FILE --journal DIR [--certificates DIR [--etcd 1]] COMMON
     Checkpoint.Trials stores --each N [--kinds TEXT] --nodes N --programs DIR COMMON
     Checkpoint.Trials restore --sections N --minutes N --programs DIR COMMON
@@ -22,7 +21,8 @@ const string Usage = """
     Checkpoint.Trials limits --kills N [--only LIMIT,...] COMMON
     Checkpoint.Trials millions --sections N --minutes N --programs DIR [--only STAGE,...] COMMON
     Checkpoint.Trials partitions --hosts N --rounds N --postgresql DIR COMMON
-    Checkpoint.Trials etcd --kills N --away N --lives N --limit MILLISECONDS --certificates DIR COMMON
+    Checkpoint.Trials machines --kills N --away N --certificates DIR COMMON
+    Checkpoint.Trials journals --warm N --rounds N --certificates DIR COMMON
     Checkpoint.Trials peers --rounds N --row NAME --json 0|1 --programs DIR COMMON
     Checkpoint.Trials mortal SOCKET       the program that dies in the faults trial
     Checkpoint.Trials embedded KEY=VALUE...   the application with a host in the millions trial
@@ -52,11 +52,6 @@ try
     var only = given.GetValueOrDefault("--only", "").Split(',', StringSplitOptions.RemoveEmptyEntries);
     switch (args.FirstOrDefault())
     {
-        case "calls":
-            var names = Number("--names") is > 0 and var count ? count : throw new FormatException("--names has to be 1 at least");
-            var report = await new CallTrial(new TrialOptions(Number("--kills"), names, Number("--seed"), site) { Budget = TimeSpan.FromSeconds(2) }, Console.Out).RunAsync(stop.Token);
-            report.Print(Console.Out);
-            return report.Faults.Count == 0 ? 0 : 1;
         case "faults":
             var nodes = Number("--nodes") is 2 or 3 or 5 ? Number("--nodes") : throw new FormatException("--nodes has to be 2, 3 or 5");
             var faults = FaultOptions.Local(TimeSpan.FromMinutes(Number("--minutes")), Number("--seed"), nodes, One("--caller"), One("--journal"), site) with
@@ -99,11 +94,11 @@ try
             var cut = await new PartitionTrial(Number("--hosts"), Number("--rounds"), site with { Journal = TrialSite.PostgreSql(One("--postgresql")) }, Console.Out).RunAsync(stop.Token);
             cut.Print(Console.Out);
             return cut.Faults.Count == 0 ? 0 : 1;
-        case "etcd" when Number("--lives") > 0:
-            await new JournalComparison(new(One("--certificates")), site, Console.Out).RunAsync(Number("--lives"), stop.Token);
+        case "journals":
+            await new JournalComparison(new(One("--certificates")), site, Console.Out).RunAsync(Number("--warm"), Number("--rounds"), stop.Token);
             return 0;
-        case "etcd":
-            var machines = new MachineTrial(new(One("--certificates")), TimeSpan.FromMilliseconds(Number("--limit")), site, Console.Out);
+        case "machines":
+            var machines = new MachineTrial(new(One("--certificates")), site, Console.Out);
             var deaths = await machines.RunAsync(Number("--kills"), TimeSpan.FromSeconds(Number("--away")), stop.Token);
             deaths.Print(Console.Out);
             return deaths.Faults.Count == 0 ? 0 : 1;

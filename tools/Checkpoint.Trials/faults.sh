@@ -20,40 +20,30 @@
 # Prints a line for each fault and for each window of calls, the few calls that contradict one another if any do, and one line for all. Exit code 0 when there was none, 1 when there was,
 # or one that could not be decided, or anything else was wrong (a host ended as none should, a client was not served again, two leaders had one number), or the run
 # broke off. Everything it writes is in .run/faults.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
 minutes=10 each=0 kinds= nodes=3 profile=default network=0 etcd=0 store=0 texts="profile kinds" options=()
 read_options "minutes each nodes" "network etcd store" "$@"
 [ "$etcd" = 0 ] || network=1
 
 if [ "$store" = 1 ]; then
-  build_all
+  prepare checkpointd Checkpoint.Trials
   gcc -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -shared -fPIC tools/Checkpoint.Trials/Stores/disk.c -o "$run/programs/disk.so"
   [ "$each" != 0 ] || each=3
   [ -z "$kinds" ] || options=(--kinds "$kinds")
   echo "this run again: ./checkpoint faults --store --each $each${kinds:+ --kinds \"$kinds\"} --nodes $nodes --seed $seed"
-  trial=stores run_trial --each "$each" --nodes "$nodes" --programs "$run/programs" "${options[@]}"
+  run_trial stores --each "$each" --nodes "$nodes" --programs "$run/programs" "${options[@]}"
 fi
 if [ "$network" = 1 ]; then
-  [ "$(id -u)" = 0 ] || { echo "faults.sh: --network needs root" >&2; exit 2; }
-  command -v ip >/dev/null || { echo "faults.sh: apt-get install iproute2" >&2; exit 2; }
-  command -v nft >/dev/null || { echo "faults.sh: apt-get install nftables" >&2; exit 2; }
-  if [ "$etcd" = 0 ]; then
-    . tools/Checkpoint.Trials/postgresql.sh
-  elif ! { command -v etcd && command -v etcdctl; } >/dev/null; then
-    echo "faults.sh: apt-get install etcd-server etcd-client" >&2
-    exit 2
-  fi
+  . tools/Checkpoint.Trials/lib/machines.bash
+  need nftables nft
+  if [ "$etcd" = 0 ]; then . tools/Checkpoint.Trials/lib/postgresql.bash; else need "etcd-server etcd-client" etcd etcdctl; fi
 fi
-build_all Faults/caller.c
+prepare checkpointd Checkpoint.Trials
+build_c Faults/caller.c
 if [ "$network" = 1 ]; then
-  . tools/Checkpoint.Trials/certificates.sh
-  machines=$((nodes + 3 * etcd))
-  for ((i = 1; i <= machines; i++)); do issue "node$i" "IP:10.78.0.1$i"; done
-  issue peer IP:10.78.0.1
-  config=$run/host.conf options=(--certificates "$certificates")
-  echo "include \"$PWD/hocon/host.conf\"" >"$config"
-  inside=(unshare --net --mount bash tools/Checkpoint.Trials/Partitions/network.sh "$machines")
+  use_machines_with_tls $((nodes + 3 * etcd))
+  options=(--certificates "$certificates")
   if [ "$etcd" = 1 ]; then
     journal=$run options+=(--etcd 1)
   else
@@ -71,4 +61,4 @@ use_profile "$profile"
 [ "$each" = 0 ] && length=(--minutes "$minutes") || length=(--each "$each")
 [ -z "$kinds" ] || options+=(--kinds "$kinds")
 echo "this run again: ./checkpoint faults ${length[*]}${kinds:+ --kinds \"$kinds\"} --nodes $nodes --profile $profile$([ "$network" = 0 ] || echo " --network")$([ "$etcd" = 0 ] || echo " --etcd") --seed $seed"
-run_trial --minutes "$minutes" --each "$each" --nodes "$nodes" --caller "$run/programs/caller" --journal "$journal" "${options[@]}"
+run_trial faults --minutes "$minutes" --each "$each" --nodes "$nodes" --caller "$run/programs/caller" --journal "$journal" "${options[@]}"

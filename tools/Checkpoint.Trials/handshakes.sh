@@ -5,16 +5,17 @@
 # something else answers at its address while it is away. No other host may end, no client may end, nothing acknowledged may be lost.
 # usage: tools/Checkpoint.Trials/handshakes.sh [--rounds N] [--points N] [--seed S]     (10 rounds, 200 points, a random seed; some 10 minutes; root)
 # Prints a line for each step and one for all; exit code 0 when nothing was wrong. Everything it writes is in .run/handshakes.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
 rounds=10 points=200
 read_options "rounds points" "" "$@"
-[ "$(id -u)" = 0 ] || { echo "handshakes.sh: network namespaces need root" >&2; exit 2; }
-command -v ip >/dev/null || { echo "handshakes.sh: apt-get install iproute2" >&2; exit 2; }
-. tools/Checkpoint.Trials/postgresql.sh
+need_root "a network namespace"
+need iproute2 ip
+. tools/Checkpoint.Trials/lib/postgresql.bash
 
-build_all Restarts/writer.c
-. tools/Checkpoint.Trials/certificates.sh
+prepare checkpointd Checkpoint.Trials
+build_c Restarts/writer.c
+. tools/Checkpoint.Trials/lib/certificates.bash
 
 namespaces=(ckpt-trial ckpt-node1 ckpt-node2 ckpt-node3 ckpt-node4)
 end() {
@@ -45,4 +46,4 @@ start_postgresql
 config=$run/host.conf inside=(ip netns exec ckpt-trial)
 echo "include \"$PWD/hocon/host.conf\"" >"$config"
 echo "$rounds rounds, $points points; this run again: tools/Checkpoint.Trials/handshakes.sh --rounds $rounds --points $points --seed $seed"
-run_trial --rounds "$rounds" --points "$points" --programs "$run/programs" --certificates "$certificates" --postgresql "$journal"
+run_trial handshakes --rounds "$rounds" --points "$points" --programs "$run/programs" --certificates "$certificates" --postgresql "$journal"

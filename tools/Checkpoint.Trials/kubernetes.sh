@@ -7,7 +7,7 @@
 #   --keep              then runs commands that are typed: kubectl get pods
 # Kubernetes comes from conda-forge: micromamba create -p FOLDER -c conda-forge kubernetes-server kubernetes-node kubernetes-client etcd coredns, and PATH=FOLDER/bin:$PATH
 # Prints a line for each thing that was looked at; exit code 0 when all are as they should be. Logs are in .run/kubernetes.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
 folder=.run/debian packages="" keep="" texts="folder packages"
 read_options "" keep "$@"

@@ -1,44 +1,55 @@
 #!/usr/bin/env bash
-# Sourced by trials that measure with Peers/measure.c; after common.sh.
+# Measures one figure of docs/PERFORMANCE.md. Use an otherwise quiet machine.
+# usage: tools/Checkpoint.Trials/measure.sh FIGURE [OPTION...]
+#   lifecycle     [--rounds 3] [--warm 60] [--seconds 20] [--same] [--against REVISION]     (strace, sqlite3)
+#       A C program creates, closes and unlinks checkpoints, with new names or always the --same. For each checkpoint: the times of the calls,
+#       the CPU time of three hosts above idle, their context switches and, in a run under strace, their system calls and journal rows.
+#       The default warm-up outlasts the entities of the first checkpoints, which stop after 35 s: that is part of the cost.
+#   idle          [--rounds 1] [--warm 60] [--seconds 30] [--threads] [--against REVISION]
+#       CPU time, context switches and memory of three hosts that hold 300 KiB and get no call. --threads: also by thread, for the first host.
+#   bulk          [--warm 20] [--seconds 600] [--mebibytes 64]     (libhiredis-dev)
+#       Writes of 64 bytes, and the gaps between heartbeats, while a C program at each of three hosts overwrites a large section.
+#   first-write   [--rounds 7] [--host PATH]     (the installed tool `checkpoint` on the PATH)
+#       From the start of `checkpoint serve` to the first acknowledged write; by turns with Garnet if garnet-server is on the PATH.
+#       Each client is a C program that is tried every 20 ms. --host: another checkpointd than the tool's.
+#   etcd          [--rounds 10] [--warm 20]     (root, iproute2, etcd)
+#       Create, write, close and unlink with etcd and with a SQLite journal, by turns of 1 s.
+# --warm      seconds before the measurement, in which the runtime compiles what runs often
+# --against   also another revision of this repository, by turns; prints this build's figures divided by the other's
+# Exit code 1 when a call fails. Figures are not judged. It writes to .run/measure and, for --against, to .build/revisions.
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
+. tools/Checkpoint.Trials/lib/hosts.bash
 
-# Debian's redis-tools has the server under the name redis-check-rdb; the package redis-server adds no program, but a service that would run from then on.
-install_missing() {
-  local missing=()
-  command -v redis-server redis-check-rdb >/dev/null || missing+=(redis-tools)
-  [ -f /usr/include/hiredis/hiredis.h ] || missing+=(libhiredis-dev)
-  [ ${#missing[@]} -gt 0 ] || return 0
-  echo "installing ${missing[*]} ..."
-  local root=()
-  [ "$(id -u)" -eq 0 ] || root=(sudo -n)
-  if ! { "${root[@]}" apt-get update -q && "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${missing[@]}"; }; then
-    echo "peers.sh: could not install them; as an administrator: apt-get install --no-install-recommends ${missing[*]}" >&2
-    exit 1
-  fi
+figure=${1-} against="" certificates=""
+[ $# -eq 0 ] || shift
+
+# HEADING: calls `measure ROOT NAME ROUND` for each round, with this build and with that of $against
+by_turns() {
+  local round
+  [ -z "$against" ] || build_revision "$against"
+  trap stop_hosts EXIT
+  echo "$1"
+  for ((round = 1; round <= rounds; round++)); do
+    measure "$PWD" this "$round"
+    [ -z "$against" ] || measure "$other" "$commit" "$round"
+  done
 }
 
-# As $run/programs/redis-server.
-link_redis() {
-  install_missing
-  ln -s "$(command -v redis-server || command -v redis-check-rdb)" "$run/programs/redis-server"
-}
-
-# As $run/programs/measure.
-build_measure() {
-  install_missing
-  mkdir -p "$run/programs"
-  "$native/build.sh"
-  gcc -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -pthread -I"$native/include" -I"$native/bench" \
-    tools/Checkpoint.Trials/Peers/*.c "$native"/bench/{loop,histogram,service}.c \
-    -o "$run/programs/measure" -L"$native/build" -Wl,-rpath,"$native/build" -lSaCkpt -lhiredis
-}
-
-# PLACE NUMBER of a host, NAME of a new checkpoint, OPERATION BYTES CLIENTS SECONDS: prints calls, calls a second, and p50, p99 and the longest in µs
-measure_at() {
-  "$run/programs/measure" checkpoint "$1/.run/node$2/checkpoint.sock" "safCkpt=$3" "$4" "$5" "$6" $(($7 * 1000)) | awk '
-    $1 == "error" { print > "/dev/stderr"; exit 1 }
-    function quantile(share,  i, below) { for (i = 4; below < share * calls; i++) below += count[i]; return time[i - 1] / 1000 }
-    {
-      for (i = 4; i <= NF; i++) { split($i, bucket, ":"); time[i] = bucket[1]; calls += count[i] = bucket[2] }
-      printf "%d %.1f %.0f %.0f %.0f\n", calls, calls / $1 * 1e9, quantile(0.5), quantile(0.99), $3 / 1000
-    }'
-}
+case $figure in
+  lifecycle) . tools/Checkpoint.Trials/measure/lifecycle.bash ;;
+  idle) . tools/Checkpoint.Trials/measure/idle.bash ;;
+  bulk) . tools/Checkpoint.Trials/measure/bulk.bash ;;
+  first-write) . tools/Checkpoint.Trials/measure/first-write.bash ;;
+  etcd)
+    rounds=10 warm=20
+    read_options "rounds warm" "" "$@"
+    need_positive rounds
+    . tools/Checkpoint.Trials/lib/machines.bash
+    need etcd-server etcd
+    prepare checkpointd Checkpoint.Trials
+    use_machines_with_tls 3
+    run_trial journals --rounds "$rounds" --warm "$warm" --certificates "$certificates"
+    ;;
+  -h | --help) read_options "" "" --help ;;
+  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write and etcd" ;;
+esac

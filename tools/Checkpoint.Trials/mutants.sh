@@ -5,7 +5,7 @@
 #        tools/Checkpoint.Trials/mutants.sh --harness [--only NAME]           (a build, and 1 to 10 minutes for each fault)
 #   --harness  the faults of harness.txt, which sit in what transcripts and simulation do not contain: ./checkpoint faults has to find them, on real hosts and clients (one needs its --network)
 # Ends with 1 when there is such a fault or transcript. Everything it writes is in .build/mutants; results/NAME.said there has what the hosts said with that fault.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
 schedules=500 only="" harness=0 texts=only
 read_options schedules harness "$@"

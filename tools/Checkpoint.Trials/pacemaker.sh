@@ -7,11 +7,11 @@
 #   --packages FOLDER   what packaging/deb.sh has made there, instead of making them
 #   --keep              kills nothing, and runs commands that are typed: node1 crm_mon -1
 # Exit code 0 when the program has gone on each time with the number after its last.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
 folder=.run/debian packages="" keep="" texts="folder packages"
 read_options "" keep "$@"
-. tools/Checkpoint.Trials/debian.sh
+. tools/Checkpoint.Trials/lib/debian.bash
 page=docs/FROM-LINUX-HA.md
 network=ckpt-pacemaker
 postgresql=$(compgen -G '/usr/lib/postgresql/*/bin' | tail -1) || { echo "$trial.sh: apt-get install postgresql" >&2; exit 2; }

@@ -6,11 +6,11 @@
 #   --packages FOLDER   what packaging/deb.sh has made there, instead of making them
 #   --keep              leaves the machine running at the end, and says how to enter it
 # Prints a line for each thing that was looked at; exit code 0 when all are as they should be.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
 folder=.run/debian packages="" keep="" texts="folder packages"
 read_options "" keep "$@"
-. tools/Checkpoint.Trials/debian.sh
+. tools/Checkpoint.Trials/lib/debian.bash
 
 # The same packages with a higher version, for the upgrade.
 newer=$(mktemp -d)

@@ -3,14 +3,14 @@
 # usage: ./checkpoint bench --peers [--rounds N] [--row NAME] [--json]     (5 rounds, all rows; --row takes those whose names begin so)
 #        ./checkpoint bench --peers --row disk [--rounds N]     instead: the levels background and fsync, beside etcd (which must be on the PATH) and a Redis that syncs
 # Prints medians and how they compare; every measurement on standard error. Everything it starts ends with it; logs of our hosts are in .run/peers.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-. tools/Checkpoint.Trials/measure.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
+. tools/Checkpoint.Trials/lib/peers.bash
 
 rounds=5 row="" json=0 texts=row
 read_options rounds json "$@"
 trap 'exit 143' TERM # A build is not left alone; the trial itself takes the signal.
 
-build_all >&2
+prepare checkpointd Checkpoint.Trials >&2
 build_measure >&2
 link_redis >&2
 if valkey=$(command -v valkey-server); then ln -s "$valkey" "$run/programs/valkey-server"; fi
@@ -19,4 +19,4 @@ if [ "$row" = disk ]; then
   [ "$json" = 0 ] || { echo "peers.sh: --row disk has no --json" >&2; exit 2; }
   ln -s "$etcd" "$run/programs/etcd"
 fi
-run_trial --rounds "$rounds" --row "$row" --json "$json" --programs "$run/programs"
+run_trial peers --rounds "$rounds" --row "$row" --json "$json" --programs "$run/programs"

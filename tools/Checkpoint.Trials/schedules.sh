@@ -5,10 +5,10 @@
 # opening, closing, unlinking), disks (stores, power cuts, restores), or all of them.
 # Prints what was broken with its seed, what a schedule is like, and how many ran in a minute; exit code 0 when no promise was broken. A transcript
 # has every step; it is meant for --schedules 1.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
 schedules=10000 kind=all transcript="" texts="kind transcript"
 read_options "schedules" "" "$@"
-build_simulation
+build_programs Checkpoint.Simulation
 echo "this run again: tools/Checkpoint.Trials/schedules.sh --schedules $schedules --seed $seed --kind $kind"
-exec "$build/bin/Checkpoint.Simulation/release/Checkpoint.Simulation" --schedules "$schedules" --seed "$seed" --kind "$kind" ${transcript:+--transcript "$transcript"}
+exec "$programs/Checkpoint.Simulation" --schedules "$schedules" --seed "$seed" --kind "$kind" ${transcript:+--transcript "$transcript"}

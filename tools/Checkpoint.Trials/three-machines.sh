@@ -8,7 +8,7 @@
 #   --keep          then runs commands that are typed: ckpt-a checkpoint status
 # The page's text is the test: "..." stands for anything, alone for any lines; a number stands for any number. What only shows something is asked again
 # for 60 s until it shows that. Exit code 0 when everything was as on the page.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
 until="" keep="" replace=0 texts=until
 read_options replace keep "$@"

@@ -2,15 +2,14 @@
 # What the page of Checkpoint.Client says of small programs is true: samples/Hello, with the package and the host of its own machine, is published trimmed and by native
 # AOT, without a warning, runs, and goes on where the other one stopped.
 # usage: tools/Checkpoint.Trials/trimmed.sh
-# Native AOT needs gcc or clang and zlib's headers. Everything it writes is in .run/trimmed and .build. Ports 4731 to 4733.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-. tools/Checkpoint.Trials/hosts.sh
+# Native AOT needs gcc or clang and zlib's headers. Everything it writes is in .run/trimmed and .build.
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
+. tools/Checkpoint.Trials/lib/hosts.bash
 read_options "" "" "$@"
 trap stop_hosts EXIT
 
-rm -rf "$run"
-mkdir -p "$run/program"
-dotnet build Checkpoint.Host -c Release --artifacts-path "$build" -v quiet -nologo "-clp:ErrorsOnly;NoSummary" -p:PublishReadyToRun=false # It need not start fast.
+prepare checkpointd
+mkdir "$run/program"
 ./pack.sh --output "$PWD/$run/packages" --version 0.0.0-trimmed
 start_hosts "$PWD" hosts
 # The programs want libicu as little as the SDK does.

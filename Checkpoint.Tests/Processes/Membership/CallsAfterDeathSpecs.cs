@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Checkpoint.Tests.Processes;
 
-/// <summary>A short case of <c>tools/Checkpoint.Trials/calls.sh</c>.</summary>
+/// <summary>Calls by name in the first seconds after the death of a host.</summary>
 [Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class CallsAfterDeathSpecs(ITestOutputHelper output)

@@ -14,6 +14,6 @@ public sealed record TrialOptions(int Kills, int Names, int Seed, TrialSite Site
     /// <summary>Names that a .NET client of the victim has open, around each kill.</summary>
     public const int MovedNames = 8;
 
-    /// <summary>For each call. A test leaves it long: its machine may be busy.</summary>
-    public TimeSpan Budget { get; init; } = TimeSpan.FromSeconds(10);
+    /// <summary>For each call. It is long, since the machine may be busy.</summary>
+    public TimeSpan Budget { get; } = TimeSpan.FromSeconds(10);
 }

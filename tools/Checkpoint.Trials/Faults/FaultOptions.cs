@@ -47,7 +47,7 @@ public sealed record FaultOptions(TimeSpan Duration, int Seed, IReadOnlyList<Tri
         });
 
     /// <summary>As on several machines: networks of their own, mutual TLS, a server as journal.</summary>
-    /// <param name="certificates">The directory that certificates.sh has filled.</param>
+    /// <param name="certificates">The directory that lib/certificates.bash has filled.</param>
     /// <param name="hasEtcd">Instead of PostgreSQL, in three namespaces after those of the hosts.</param>
     public FaultOptions OnNetwork(string certificates, bool hasEtcd)
     {

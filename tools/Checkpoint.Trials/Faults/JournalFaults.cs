@@ -94,7 +94,7 @@ public sealed class JournalFaults(string directory, HostKeeper keeper, Random ra
 
     private async Task ServerAsync(string order)
     {
-        using var script = Process.Start(new ProcessStartInfo("bash", ["tools/Checkpoint.Trials/postgresql.sh", order, directory]) { RedirectStandardOutput = true })!;
+        using var script = Process.Start(new ProcessStartInfo("bash", ["tools/Checkpoint.Trials/lib/postgresql.bash", order, directory]) { RedirectStandardOutput = true })!;
         await script.StandardOutput.ReadToEndAsync();
         await script.WaitForExitAsync();
         if (script.ExitCode != 0)

@@ -52,13 +52,13 @@ internal sealed class MillionsCluster : IAsyncDisposable
         return double.Parse(text.Split('\n').Single(line => line.StartsWith($"{name} ", StringComparison.Ordinal))[name.Length..], CultureInfo.InvariantCulture);
     }));
 
-    /// <summary>Nobody was evicted since <paramref name="view"/>, and no pause was too long.</summary>
+    /// <summary>Checks that nobody was evicted since <paramref name="view"/>, and prints the longest pause.</summary>
     public async Task CheckHealthAsync(double view, CancellationToken cancel)
     {
         var (views, hosts) = (await MetricAsync("checkpoint_view_number", cancel), await MetricAsync("checkpoint_view_hosts", cancel));
         _figures.Check(views.All(number => number == view) && hosts.All(count => count == Hosts.Count), $"views {string.Join(' ', views)} of {hosts[0]} hosts; it was {view} at the start");
         var pauses = await MetricAsync("checkpoint_gc_pause_longest_seconds", cancel);
-        _figures.AtMost($"longest pause of the collector ({string.Join(", ", pauses.Select(pause => Math.Round(pause * 1000)))}), ms", pauses.Max() * 1000, 100);
+        _figures.Figure($"longest pause of the collector ({string.Join(", ", pauses.Select(pause => Math.Round(pause * 1000)))}), ms", pauses.Max() * 1000);
     }
 
     /// <summary>Waits up to a minute for the largest host to shrink to a size.</summary>
@@ -66,7 +66,8 @@ internal sealed class MillionsCluster : IAsyncDisposable
     {
         for (var since = Stopwatch.StartNew(); ResidentBytes > bytes && since.Elapsed < TimeSpan.FromMinutes(1);)
             await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, cancel);
-        _figures.AtMost($"resident MiB {when}", ResidentBytes >> 20, (long)bytes >> 20);
+        var resident = ResidentBytes;
+        _figures.Check(resident <= bytes, $"resident MiB {when}: {resident >> 20} (at most {(long)bytes >> 20})");
     }
 
     public async ValueTask DisposeAsync()

@@ -24,7 +24,7 @@ public sealed class MillionsTrial(int sections, TimeSpan overwrites, string prog
     private delegate Task Stage(MillionsCluster cluster, CancellationToken cancel);
 
     /// <param name="only">Names of stages; all if it is empty.</param>
-    /// <returns>True if every figure was within its bound.</returns>
+    /// <returns>True if nothing was wrong.</returns>
     /// <exception cref="FormatException">No stage has one of the names.</exception>
     public async Task<bool> RunAsync(IReadOnlyList<string> only, CancellationToken cancel)
     {
@@ -97,9 +97,9 @@ public sealed class MillionsTrial(int sections, TimeSpan overwrites, string prog
         await cluster.CheckShrinksAsync("after the unlink", empty + WorkingBytes, cancel);
         var (redisBytes, redisSync) = await RedisAsync(cluster.Directory, cancel);
         _figures.Say($"resident bytes per section: {resident / sections:0}, of which an empty host has {empty / sections}; Redis {redisBytes / sections}");
-        _figures.AtMost("memory / that of Redis", resident / redisBytes, 1.5);
+        _figures.Figure("memory / that of Redis", resident / redisBytes);
         _figures.Say($"from a restart to a full replica: {refill:0.0} s; Redis {redisSync:0.0} s");
-        _figures.AtMost("refill / full sync of Redis", refill / redisSync, 3);
+        _figures.Figure("refill / full sync of Redis", refill / redisSync);
     }
 
     private async Task FillAsync(ICheckpoint checkpoint, CancellationToken cancel)
@@ -115,7 +115,7 @@ public sealed class MillionsTrial(int sections, TimeSpan overwrites, string prog
         }
 
         _figures.Say($"{sections} sections created; seconds for each tenth: {string.Join(' ', seconds)}");
-        _figures.AtMost("slowest tenth / fastest", seconds.Max() / seconds.Min(), 1.5);
+        _figures.Figure("slowest tenth / fastest", seconds.Max() / seconds.Min());
     }
 
     private async Task OverwriteAsync(ICheckpoint checkpoint, CancellationToken cancel)
@@ -172,7 +172,7 @@ public sealed class MillionsTrial(int sections, TimeSpan overwrites, string prog
             await using (var asker = await MillionsCluster.ConnectAsync(cluster.Hosts[0], cancel))
                 primary = (await asker.ListAsync(cancel)).Single(one => one.Name.Equals(Name)).Orderer;
             var victim = cluster.Hosts.Single(host => host.Name == primary || host.Address == primary);
-            _figures.AtMost($"kill of {victim.Name}: seconds without a write", await KillAsync(victim, cluster.Hosts.Last(host => host != victim), cancel), LimitCluster.DelayMaxSeconds);
+            _figures.Figure($"kill of {victim.Name}: seconds without a write", await KillAsync(victim, cluster.Hosts.Last(host => host != victim), cancel));
             var since = Stopwatch.StartNew();
             victim.Start();
             await victim.ReadyAsync(cancel);

@@ -40,8 +40,9 @@ run_control() {
   printf '%-50s %s\n' "no fault $*" "$(tail -n 1 "$results/none")"
 }
 
+unset CHECKPOINT_TRIAL_PROGRAMS # The first run builds the programs with the faults.
 run_control
-export CHECKPOINT_IS_BUILT=1
+export CHECKPOINT_TRIAL_PROGRAMS=$tree/$build/programs
 
 missed=0 count=0
 while read -r name property options; do

@@ -7,15 +7,13 @@ namespace Checkpoint.Trials.Partitions;
 /// <summary>Create, close and unlink on two clusters of three hosts on loopback, by turns: one with SQLite, one with etcd.</summary>
 public sealed class JournalComparison(TrialCertificates certificates, TrialSite site, TextWriter output)
 {
-    /// <summary>Rounds that are not counted, since the runtime still compiles.</summary>
-    private const int WarmUp = 20;
-
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
     private static readonly string[] Calls = ["create", "close", "unlink", "write"];
 
     private int _names;
 
-    public async Task RunAsync(int rounds, CancellationToken cancel)
+    /// <param name="warmUp">Rounds that are not counted, since the runtime still compiles.</param>
+    public async Task RunAsync(int warmUp, int rounds, CancellationToken cancel)
     {
         using var etcd = PartitionNetwork.Etcd(certificates, site.Directory, [1, 2, 3]);
         await etcd.StartAsync(cancel);
@@ -33,11 +31,11 @@ public sealed class JournalComparison(TrialCertificates certificates, TrialSite 
                     $"checkpoint.journal.etcd.certificate={certificates.Peer.Certificate}", $"checkpoint.journal.etcd.authority={certificates.Peer.Authority}",
                 ],
             };
-            await CompareAsync(level, [sqlite, other], rounds, cancel);
+            await CompareAsync(level, [sqlite, other], warmUp, rounds, cancel);
         }
     }
 
-    private async Task CompareAsync(string level, TrialSite[] sites, int rounds, CancellationToken cancel)
+    private async Task CompareAsync(string level, TrialSite[] sites, int warmUp, int rounds, CancellationToken cancel)
     {
         var hosts = sites.Select(one => TrialHost.Of(one)).ToArray();
         var times = sites.Select(_ => new List<double[]>()).ToArray();
@@ -47,7 +45,7 @@ public sealed class JournalComparison(TrialCertificates certificates, TrialSite 
             foreach (var host in hosts.SelectMany(cluster => cluster))
                 host.Start();
             await Task.WhenAll(hosts.SelectMany(cluster => cluster).Select(host => host.ReadyAsync(cancel)));
-            for (var round = -WarmUp; round < rounds; round++)
+            for (var round = -warmUp; round < rounds; round++)
                 for (var index = 0; index < sites.Length; index++)
                     await TurnAsync(hosts[index][0], round < 0 ? [] : times[index], cancel);
         }

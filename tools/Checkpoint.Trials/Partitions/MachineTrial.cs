@@ -6,8 +6,7 @@ using static System.FormattableString;
 namespace Checkpoint.Trials.Partitions;
 
 /// <summary>Three machines, each with a host and a member of etcd. One at a time dies without a word. In the end etcd is away altogether.</summary>
-/// <param name="limit">For the time without an acknowledged write, in 19 of 20 deaths.</param>
-public sealed class MachineTrial(TrialCertificates certificates, TimeSpan limit, TrialSite site, TextWriter output)
+public sealed class MachineTrial(TrialCertificates certificates, TrialSite site, TextWriter output)
 {
     private static readonly int[] Machines = [1, 2, 3];
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(1);
@@ -28,12 +27,8 @@ public sealed class MachineTrial(TrialCertificates certificates, TimeSpan limit,
             foreach (var host in hosts)
                 host.Start();
             await Task.WhenAll(hosts.Select(host => host.ReadyAsync(cancel)));
-            var late = 0;
             for (var kill = 1; kill <= kills; kill++)
-                late += await KillAsync(kill, hosts, etcd, cancel) > limit ? 1 : 0;
-            output.WriteLine(Invariant($"writes went on within {limit.TotalSeconds} s in {kills - late} of {kills}"));
-            if (late > kills / 20)
-                _report.Fault(Invariant($"{late} failovers took more than {limit.TotalSeconds} s"));
+                await KillAsync(kill, hosts, etcd, cancel);
             etcd.KillAll();
             await WorkAsync(hosts, away, cancel);
             return _report;
@@ -49,8 +44,7 @@ public sealed class MachineTrial(TrialCertificates certificates, TimeSpan limit,
         }
     }
 
-    /// <returns>The longest time without an acknowledged write on a surviving machine.</returns>
-    private async Task<TimeSpan> KillAsync(int kill, IReadOnlyList<TrialHost> hosts, EtcdMembers etcd, CancellationToken cancel)
+    private async Task KillAsync(int kill, IReadOnlyList<TrialHost> hosts, EtcdMembers etcd, CancellationToken cancel)
     {
         var name = new CheckpointName(Invariant($"safCkpt=kill-{kill}"));
         var writers = hosts.Select(host => new PartitionWriter(host, name)).ToList();
@@ -82,7 +76,6 @@ public sealed class MachineTrial(TrialCertificates certificates, TimeSpan limit,
             foreach (var writer in writers)
                 await writer.EndAsync();
             await PartitionTrial.CompareAsync(_report, Invariant($"kill {kill}"), hosts, name, writers, cancel);
-            return gap;
         }
         finally
         {

@@ -57,6 +57,9 @@ public sealed class PartitionTrial(int hostCount, int rounds, TrialSite site, Te
             await PartitionNetwork.CutAsync(partition, cancel);
             var cutAt = Stopwatch.GetTimestamp();
             await Task.Delay(CutFor, TimeProvider.System, cancel);
+            while (Stopwatch.GetElapsedTime(cutAt) < ViewPatience
+                && !partition.MayGoOn.Any(group => group.All(host => writers[host - 1].CountBetween(cutAt, long.MaxValue) > 0)))
+                await Task.Delay(Before, TimeProvider.System, cancel); // A busy machine needs longer.
             var healedAt = Stopwatch.GetTimestamp();
             await PartitionNetwork.HealAsync(partition, cancel);
 

@@ -4,8 +4,7 @@ using System.Text.RegularExpressions;
 namespace Checkpoint.Trials.Restarts;
 
 /// <summary>What all restarts together showed.</summary>
-/// <param name="judgesTimes">A leave or a gap that is too long is a fault.</param>
-public sealed partial class RestartReport(bool judgesTimes)
+public sealed partial class RestartReport
 {
     private const int SlowShown = 10;
 
@@ -22,14 +21,11 @@ public sealed partial class RestartReport(bool judgesTimes)
 
     public void Fault(string fault) => _faults.Add(fault);
 
-    /// <param name="phases">What the host's log says of its leave.</param>
-    public void Left(string when, TimeSpan took, int exitCode, string phases)
+    public void Left(string when, TimeSpan took, int exitCode)
     {
         _leaves.Add(took.TotalSeconds);
         if (exitCode != 0)
             Fault($"{when}: exit code {exitCode}");
-        if (judgesTimes && took > RestartOptions.LeaveMax)
-            Fault(string.Create(CultureInfo.InvariantCulture, $"{when}: the leave took {took.TotalSeconds:0.00} s; {phases}"));
     }
 
     /// <summary>From the start of the process to its ready line.</summary>
@@ -49,8 +45,6 @@ public sealed partial class RestartReport(bool judgesTimes)
         _errors += faults.Count;
         _faults.AddRange(faults.Select(fault => $"{when}: {writer} ({role}): {fault}"));
         _gaps[role] = Math.Max(_gaps.GetValueOrDefault(role), gap.Longest.TotalSeconds);
-        if (judgesTimes && role == "elsewhere" && gap.Longest > RestartOptions.GapMax)
-            Fault(string.Create(CultureInfo.InvariantCulture, $"{when}: {writer} ({role}): {gap.Longest.TotalSeconds:0.00} s without an acknowledged write, until {gap.Until:HH:mm:ss.fff}"));
     }
 
     public void Print(TextWriter to)

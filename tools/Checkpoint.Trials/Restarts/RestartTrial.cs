@@ -12,7 +12,7 @@ public sealed class RestartTrial(RestartOptions options, TextWriter output)
     private static readonly TimeSpan ViewPatience = TimeSpan.FromSeconds(10);
 
     private readonly Random _random = new(options.Seed);
-    private readonly RestartReport _report = new(judgesTimes: options.BusyLoops == 0);
+    private readonly RestartReport _report = new();
     private readonly List<IWriter> _writers = [];
     private readonly Dictionary<TrialHost, int> _leftOut = [];
     private readonly Dictionary<IWriter, string> _roles = [];
@@ -94,7 +94,7 @@ public sealed class RestartTrial(RestartOptions options, TextWriter output)
         var left = since.Elapsed;
         var phases = File.ReadLines(host.LogFile).LastOrDefault(line => line.Contains(": left in ", StringComparison.Ordinal)) ?? "(the log does not say)";
         phases = phases[(phases.IndexOf(": left in ", StringComparison.Ordinal) + 2)..];
-        _report.Left(when, left, exitCode, phases);
+        _report.Left(when, left, exitCode);
         ChangeRelease(host);
         await ComeBackAsync(when, host, machine, cancel);
         var back = since.Elapsed - left;

@@ -2,7 +2,7 @@ using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Trials;
 
-/// <summary>What certificates.sh has made: <c>NAME.pem</c> with its key, for the hosts and <c>peer</c>, and <c>authority.pem</c>.</summary>
+/// <summary>What lib/certificates.bash has made: <c>NAME.pem</c> with its key, for the hosts and <c>peer</c>, and <c>authority.pem</c>.</summary>
 public sealed record TrialCertificates(string Directory)
 {
     /// <summary>Of the trial's own clients.</summary>

@@ -97,6 +97,8 @@ public sealed class StoreFaultTrial(TrialSite site, int nodes, string layer, int
             if (kind == "store full")
                 await FillAsync(victim, cancel);
             await Task.Delay(TimeSpan.FromMilliseconds(_random.Next(500, writers.Length == _writers.Length ? 1200 : 2600)), TimeProvider.System, cancel);
+            for (var since = Stopwatch.StartNew(); writers.Any(writer => writer.Acknowledged == 0) && since.Elapsed < site.StartPatience;)
+                await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancel);
             if (writers.Any(writer => writer.Acknowledged == 0))
                 _figures.Check(false, $"{kind}: a writer got no write through");
             var endedAt = Stopwatch.GetTimestamp();

@@ -1,4 +1,4 @@
-/* Creates, closes and unlinks checkpoints, one after the other, through libSaCkpt: `lives COUNT NAME [same]`. NAME begins their names; with `same` all have
+/* Creates, closes and unlinks checkpoints, one after the other, through libSaCkpt: `lifecycle COUNT NAME [same]`. NAME begins their names; with `same` all have
  * one. Prints the median and the 99th percentile of create, close, unlink and the three together in microseconds, then the lives a second. */
 #include <stdbool.h>
 #include <stdio.h>
@@ -20,7 +20,7 @@ static double now_us(void) {
 static void check(SaAisErrorT code, const char *what) {
     if (code == SA_AIS_OK)
         return;
-    fprintf(stderr, "lives: %s: error %d\n", what, (int)code);
+    fprintf(stderr, "lifecycle: %s: error %d\n", what, (int)code);
     exit(1);
 }
 
@@ -58,7 +58,7 @@ int main(int argc, char **argv) {
     bool same = argc > 3 && strcmp(argv[3], "same") == 0;
     double *times[STEPS], step[STEPS];
     if (count < 1) {
-        fprintf(stderr, "usage: lives COUNT NAME [same]\n");
+        fprintf(stderr, "usage: lifecycle COUNT NAME [same]\n");
         return 2;
     }
     for (int s = 0; s < STEPS; s++)

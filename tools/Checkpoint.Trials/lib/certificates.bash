@@ -1,6 +1,6 @@
-#!/usr/bin/env bash
-# Sourced by trials whose hosts speak mutual TLS; after build_all. Makes an authority in $certificates; `issue` makes the others.
-command -v openssl >/dev/null || { echo "$trial.sh: apt-get install openssl" >&2; exit 2; }
+# shellcheck shell=bash
+# Sourced by trials whose hosts speak mutual TLS; after prepare. Makes an authority in $certificates; `issue` makes the others.
+need openssl openssl
 certificates=$run/certificates
 mkdir "$certificates"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=authority -keyout "$certificates/authority.key" -out "$certificates/authority.pem" 2>/dev/null

@@ -1,27 +1,15 @@
-#!/usr/bin/env bash
-# What the life of a checkpoint costs: a C program creates, closes and unlinks checkpoints of ever new names, one after the other, at the first of three hosts.
-# For each life: the processor time of the three hosts above what they use at rest, their context switches and, in a run of its own under strace, what they ask of the kernel and the journal.
-# usage: tools/Checkpoint.Trials/lives.sh [--against REVISION] [--rounds N] [--seconds N] [--warm N] [--same]
-#   (3 rounds of some 20 seconds, after 60 seconds of lives that are not counted)
-# By then the runtime has compiled what runs often, and the entities of the first lives end, 35 s after them: that is a part of the price.
-# --against: another revision of this repository as well, by turns, and the medians of this build's figures divided by the other's.
-# --same: all checkpoints have one name.
-# Needs strace and sqlite3. Everything it writes is in .run/lives and, for other revisions, .build/revisions. Ports 4731 to 4733.
-against=""
-if [ "${1:-}" = --against ]; then
-  against=${2:?lives.sh: --against needs a revision}
-  shift 2
-fi
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-. tools/Checkpoint.Trials/hosts.sh
-
-rounds=3 seconds=20 warm=60 same=0 traced=50 settle_seconds=10 rest_seconds=10
+# shellcheck shell=bash
+# Sourced by measure.sh for the figure lifecycle.
+rounds=3 seconds=20 warm=60 same=0 traced=50 texts=against
 read_options "rounds seconds warm" same "$@"
+need_positive rounds seconds
+need "strace sqlite3" strace sqlite3
+settle_seconds=$((warm < 10 ? warm : 10)) rest_seconds=$((seconds < 10 ? seconds : 10))
 [ "$same" = 0 ] && kind=new || kind=same
 
 # ROOT NAME COUNT BEGIN: medians and p99 of create, close, unlink and all three, in µs; lives a second
 live() {
-  CHECKPOINT_SOCKET=$run/$2/.run/node1/checkpoint.sock LD_LIBRARY_PATH=$1/Checkpoint.Native/build "$run/lives" "$3" "$4" "$kind"
+  CHECKPOINT_SOCKET=$run/$2/.run/node1/checkpoint.sock LD_LIBRARY_PATH=$1/Checkpoint.Native/build "$run/programs/lifecycle" "$3" "$4" "$kind"
 }
 
 # All hosts: ms of processor time, context switches
@@ -38,8 +26,11 @@ trace() {
   before=$(rows "$2")
   strace -f -qq -e trace=fcntl,pwrite64,fsync,fdatasync,sendto,sendmsg -o "$run/$2/calls" "${pids[@]/#/--attach=}" &
   tracer=$!
-  until [ -s "$run/$2/calls" ]; do sleep 0.1; done # Hosts at rest send heartbeats.
-  live "$1" "$2" "$traced" traced >/dev/null
+  until [ -s "$run/$2/calls" ]; do # Idle hosts send heartbeats.
+    kill -0 "$tracer" 2>/dev/null || { echo "$trial.sh: strace cannot attach to the hosts; it may need root" >&2; exit 1; }
+    sleep 0.1
+  done
+  live "$1" "$2" "$traced" traced >/dev/null || { kill "$tracer"; exit 1; }
   kill -INT "$tracer"
   wait "$tracer" || true
   # A writer to SQLite's log locks byte 120 of the file that its processes share, and unlocks it once.
@@ -72,23 +63,10 @@ measure() {
   stop_hosts
 }
 
-rm -rf "$run"
-mkdir -p "$run"
-trap stop_hosts EXIT
-build_host .
-"$native/build.sh" >/dev/null
-if [ -n "$against" ]; then
-  build_revision "$against"
-  "$other/Checkpoint.Native/build.sh" >/dev/null
-fi
-gcc -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -I"$native/include" tools/Checkpoint.Trials/Lives/lives.c -o "$run/lives" -L"$native/build" -lSaCkpt
-
-echo "                  lives  create  close unlink    all     CPU  context        trans- writes"
-echo "build     round     /s  µs p50    p50    p50    p99      ms switches  rows actions to files fsyncs sends"
-for ((round = 1; round <= rounds; round++)); do
-  measure "$PWD" this "$round"
-  [ -z "$against" ] || measure "$PWD/$other" "$commit" "$round"
-done
+prepare checkpointd
+build_c measure/lifecycle.c
+by_turns "                  lives  create  close unlink    all     CPU  context        trans- writes
+build     round     /s  µs p50    p50    p50    p99      ms switches  rows actions to files fsyncs sends"
 [ -z "$against" ] || for column in {3..14}; do
   for build in this "$commit"; do
     awk -v build="$build" -v column="$column" '$1 == build { print $column }' "$run/figures" | sort -n | sed -n "$(((rounds + 1) / 2))p"

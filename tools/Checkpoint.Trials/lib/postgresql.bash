@@ -1,17 +1,20 @@
-#!/usr/bin/env bash
-# Sourced by trials whose hosts need a PostgreSQL server as journal; after common.sh. Its data and its socket are in $journal.
-# Run by such a trial, `postgresql.sh stop|start|hang|continue JOURNAL` takes the server away and brings it back.
-postgresql=$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -1)
+# shellcheck shell=bash
+# Sourced by trials whose hosts need a PostgreSQL server as journal; after common.bash. Its data and its socket are in $journal.
+# Run by such a trial, `bash postgresql.bash stop|start|hang|continue JOURNAL` takes the server away and brings it back.
+postgresql=$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -1) || true
 [ -n "$postgresql" ] || { echo "${trial:-postgresql}.sh: apt-get install postgresql" >&2; exit 2; }
 journal=""
 
-server() { runuser -u postgres -- "$postgresql/pg_ctl" -D "$journal/data" -w -l "$journal/log" "$@"; }
+# PostgreSQL refuses to run as root.
+[ "$(id -u)" = 0 ] && as_postgres=(runuser -u postgres --) || as_postgres=()
+
+server() { "${as_postgres[@]}" "$postgresql/pg_ctl" -D "$journal/data" -w -l "$journal/log" "$@"; }
 
 # Without a network: the hosts reach it by its socket, whatever is cut between them.
 start_postgresql() {
   journal=$(mktemp -d "${TMPDIR:-/tmp}/ckpg-XXXXXX")
-  chown postgres "$journal"
-  runuser -u postgres -- "$postgresql/initdb" -D "$journal/data" -U ckpt -A trust -E UTF8 --no-sync --no-instructions >"$run/postgresql.log"
+  [ ${#as_postgres[@]} -eq 0 ] || chown postgres "$journal"
+  "${as_postgres[@]}" "$postgresql/initdb" -D "$journal/data" -U ckpt -A trust -E UTF8 --no-sync --no-instructions >"$run/postgresql.log"
   printf '%s\n' "unix_socket_directories = '$journal'" "listen_addresses = ''" "max_connections = 200" >>"$journal/data/postgresql.conf"
   server start >>"$run/postgresql.log"
 }

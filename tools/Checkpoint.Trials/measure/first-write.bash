@@ -1,21 +1,19 @@
-#!/usr/bin/env bash
-# The time from the start of a server to its first acknowledged write: `checkpoint serve` and Garnet, both as installed dotnet tools, by turns, each with an empty directory.
-# usage: tools/Checkpoint.Trials/first-write.sh [--rounds N] [--host PATH]     (7 rounds; checkpoint, garnet-server and redis-cli on the PATH; port 16379)
-#   --host PATH   another checkpointd than that of the tool
-# Both clients are C programs that are tried every 20 ms. Prints the medians and their ratio.
-# shellcheck source=tools/Checkpoint.Trials/common.sh
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-
+# shellcheck shell=bash disable=SC2034,SC2154 # It shares its variables with lib/common.bash.
+# Sourced by measure.sh for the figure first-write.
 rounds=7 host="" texts=host
 read_options rounds "" "$@"
-rm -rf "$run"
-mkdir -p "$run"
-"$native/build.sh"
+need_positive rounds
+command -v checkpoint >/dev/null || usage_error "checkpoint is not on the PATH: ./pack.sh --install"
+garnet=$(command -v garnet-server || true)
+[ -z "$garnet" ] || need redis-tools redis-cli
+port=$(free_ports 1)
+prepare
+build_c
 gcc samples/c/hello.c -I "$native/include" -L "$native/build" -Wl,-rpath,"$native/build" -lSaCkpt -o "$run/hello"
 
 has_written() {
   if [ "$1" = garnet ]; then
-    [ "$(redis-cli -p 16379 set key value 2>&1)" = OK ]
+    [ "$(redis-cli -p "$port" set key value 2>&1)" = OK ]
   else
     [ -S "$run/home/.checkpoint/checkpoint.sock" ] && CHECKPOINT_SOCKET=$run/home/.checkpoint/checkpoint.sock "$run/hello" >/dev/null
   fi
@@ -41,6 +39,10 @@ median() { sort -n "$run/$1.ms" | sed -n "$(((rounds + 1) / 2))p"; }
 
 for ((round = 0; round < rounds; round++)); do
   measure serve checkpoint serve ${host:+--host-program "$host"}
-  measure garnet garnet-server --bind 127.0.0.1 --port 16379
+  [ -z "$garnet" ] || measure garnet "$garnet" --bind 127.0.0.1 --port "$port"
 done
-awk -v ours="$(median serve)" -v garnet="$(median garnet)" 'BEGIN { printf "serve %d ms, Garnet %d ms: %.2f\n", ours, garnet, ours / garnet }'
+if [ -z "$garnet" ]; then
+  echo "serve $(median serve) ms; garnet-server is not on the PATH"
+else
+  awk -v ours="$(median serve)" -v garnet="$(median garnet)" 'BEGIN { printf "serve %d ms, Garnet %d ms: %.2f\n", ours, garnet, ours / garnet }'
+fi

@@ -1,4 +1,4 @@
-#!/usr/bin/env bash
+# shellcheck shell=bash
 # Sourced by the trials that need machines with systemd. Each is a debootstrapped Debian 12 that boots in namespaces, with a disk of its own on top.
 # $folder keeps that Debian for the next time; MIRROR is where it is taken from. $packages is what packaging/deb.sh has made, or it is made here.
 [ "$(id -u)" = 0 ] || { echo "$trial.sh: only root can boot a machine" >&2; exit 2; }

@@ -1,0 +1,29 @@
+# shellcheck shell=bash
+# Sourced by trials that compare with Redis, or measure with Peers/measure.c; after common.bash.
+
+# PACKAGE of Debian
+install_package() {
+  echo "installing $1 ..."
+  local root=()
+  [ "$(id -u)" -eq 0 ] || root=(sudo -n)
+  if ! { "${root[@]}" apt-get update -q && "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$1"; }; then
+    echo "$trial.sh: could not install it; as an administrator: apt-get install --no-install-recommends $1" >&2
+    exit 1
+  fi
+}
+
+# As $run/programs/redis-server. Debian's redis-tools has the server under the name redis-check-rdb; the package redis-server adds no program,
+# but a service that would run from then on.
+link_redis() {
+  command -v redis-server redis-check-rdb >/dev/null || install_package redis-tools
+  ln -s "$(command -v redis-server || command -v redis-check-rdb)" "$run/programs/redis-server"
+}
+
+# As $run/programs/measure.
+build_measure() {
+  [ -f /usr/include/hiredis/hiredis.h ] || install_package libhiredis-dev
+  "$native/build.sh"
+  gcc -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -pthread -I"$native/include" -I"$native/bench" \
+    tools/Checkpoint.Trials/Peers/*.c "$native"/bench/{loop,histogram,service}.c \
+    -o "$run/programs/measure" -L"$native/build" -Wl,-rpath,"$native/build" -lSaCkpt -lhiredis
+}
