@@ -97,13 +97,13 @@ public sealed class TrialSpecs(ITestOutputHelper output) : IDisposable
     public Task Restarts() => RunAsync("restarts.sh --rounds 1", $"3 restarts: .* {Positive} writes, 0 errors, .* 0 faults");
 
     [TrialFact(Root, "ip", "openssl", PostgreSql, DisplayName = "handshakes.sh breaks handshakes off without harm")]
-    public Task Handshakes() => RunAsync("handshakes.sh --rounds 0 --points 2", $"{Positive} handshakes broken off, .* 0 faults");
+    public Task Handshakes() => RunAsync("handshakes.sh --rounds 0 --points 8", $"{Positive} handshakes broken off, .* 0 faults");
 
     [TrialFact(DisplayName = "handovers.sh finds no two workers after TERM, HUP, KILL and the loss of a host")]
     public Task Handovers() => RunAsync("handovers.sh --handovers 4", "4 handovers, never two workers");
 
     [TrialFact(DisplayName = "conformance.sh runs a case of the kit on three hosts")]
-    public Task Conformance() => RunAsync("conformance.sh --only libSaCkpt.so.1 --cases NOD-01", "libSaCkpt.so.1: .*1 pass");
+    public Task Conformance() => RunAsync("conformance.sh --only libSaClm.so.3 --cases CTR-01", "libSaClm.so.3: 1 passed, 0 failed");
 
     [TrialFact("prometheus", "promtool", "curl", "jq", DisplayName = "prometheus.sh tests the alerts and scrapes three hosts")]
     public Task Prometheus() => RunAsync("prometheus.sh --no-faults", @"three hosts serve \(after(?s:.*)programs write \(after");

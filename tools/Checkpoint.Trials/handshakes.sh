@@ -9,6 +9,7 @@
 
 rounds=10 points=200
 read_options "rounds points" "" "$@"
+[ "$points" -ge 8 ] || usage_error "--points has to be at least 8" # One for each lane.
 need_root "a network namespace"
 need iproute2 ip
 . tools/Checkpoint.Trials/lib/postgresql.bash

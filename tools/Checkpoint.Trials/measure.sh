@@ -27,7 +27,7 @@ figure=${1-} against="" certificates=""
 by_turns() {
   local round
   [ -z "$against" ] || build_revision "$against"
-  trap stop_hosts EXIT
+  trap kill_hosts EXIT
   echo "$1"
   for ((round = 1; round <= rounds; round++)); do
     measure "$PWD" this "$round"

@@ -19,7 +19,7 @@ build_c Restarts/writer.c
 others=()
 end() {
   [ ${#others[@]} -eq 0 ] || kill "${others[@]}" 2>/dev/null || true
-  stop_hosts
+  kill_hosts
 }
 trap end EXIT
 

@@ -6,7 +6,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 . tools/Checkpoint.Trials/lib/hosts.bash
 read_options "" "" "$@"
-trap stop_hosts EXIT
+trap kill_hosts EXIT
 
 prepare checkpointd
 mkdir "$run/program"

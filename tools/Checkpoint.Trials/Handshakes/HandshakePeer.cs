@@ -27,6 +27,7 @@ public sealed class HandshakePeer : IAsyncDisposable
               transport-class = "Checkpoint.Transport.SocketTransport, Checkpoint.Transport"
               hostname = "{{address}}"
               port = {{port}}
+              role = member # A client would bypass the relay once it has learned the host's own address.
               tls { enabled = on, certificate = "{{tls.Certificate}}", key = "{{tls.Key}}", authority = "{{tls.Authority}}" }
             }
           }

@@ -2,9 +2,8 @@ using System.Globalization;
 
 namespace Checkpoint.Trials.Takeovers;
 
-/// <summary>What all takeovers together showed. Times are told beside what is wanted, and not judged: a machine has other things to do.</summary>
-/// <param name="stops">Hosts were stopped, not killed: the takeover may take a second, and a program is told only after the loss is found.</param>
-public sealed class TakeoverReport(bool stops)
+/// <summary>What all takeovers together showed. Times are printed, not judged: a machine has other things to do.</summary>
+public sealed class TakeoverReport
 {
     private readonly List<string> _faults = [];
     private readonly List<double> _opened = [];
@@ -41,11 +40,11 @@ public sealed class TakeoverReport(bool stops)
         if (_opened.Count == 0)
             return;
         to.WriteLine($"{_opened.Count} takeovers; seconds   median    95 %   worst");
-        to.WriteLine(Line("open by name and read", _opened, stops ? 1 : 0.5));
-        to.WriteLine(Line("without a write", _gaps, stops ? 1 : 0.2));
-        to.WriteLine(Line("until the next is active", _led, stops ? 1 : 0.3));
-        to.WriteLine(Line("until the loss is found", _found, 0.25));
-        to.WriteLine(Line("until its program is told", _told, stops ? 0.35 : 0.1));
+        to.WriteLine(Line("open by name and read", _opened));
+        to.WriteLine(Line("without a write", _gaps));
+        to.WriteLine(Line("until the next is active", _led));
+        to.WriteLine(Line("until the loss is found", _found));
+        to.WriteLine(Line("until its program is told", _told));
         var overlaps = _told.Zip(_led, (told, led) => told - led).ToList();
         var both = overlaps.Count(overlap => overlap > 0);
         to.WriteLine(string.Create(
@@ -55,9 +54,9 @@ public sealed class TakeoverReport(bool stops)
             to.WriteLine($"FAULT {fault}");
     }
 
-    private static string Line(string what, List<double> seconds, double wanted) => string.Create(
+    private static string Line(string what, List<double> seconds) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{what,-28} {At(seconds, 50):0.000}   {At(seconds, 95):0.000}   {seconds.Max():0.000}   {seconds.Count(time => time <= wanted)} within {wanted} s");
+        $"{what,-28} {At(seconds, 50):0.000}   {At(seconds, 95):0.000}   {seconds.Max():0.000}");
 
     private static double At(List<double> values, int percent) => values.Order().ElementAt((values.Count - 1) * percent / 100);
 }

@@ -25,7 +25,7 @@ public sealed class TakeoverTrial(int kills, IReadOnlyList<TrialPlace> places, b
 
     private static readonly SectionId State = new("state");
 
-    private readonly TakeoverReport _report = new(stops);
+    private readonly TakeoverReport _report = new();
 
     /// <summary>The last number of the present writer that was acknowledged.</summary>
     private long _written;

@@ -19,7 +19,7 @@ end_writers() {
 end() {
   end_writers
   stop_postgresql
-  stop_hosts
+  kill_hosts
 }
 trap end EXIT
 

@@ -9,12 +9,6 @@ kill_hosts() {
   pids=()
 }
 
-stop_hosts() {
-  [ ${#pids[@]} -eq 0 ] || kill "${pids[@]}" 2>/dev/null || true
-  wait
-  pids=()
-}
-
 # COUNT: prints so many ports that no socket uses now. They are below the range from which the kernel takes the ports of connections.
 free_ports() {
   local port count=0

@@ -18,7 +18,7 @@ measure_at() {
 
 prepare checkpointd checkpoint
 build_measure >&2
-trap stop_hosts EXIT # Programs end with their hosts.
+trap kill_hosts EXIT # Programs end with their hosts.
 start_hosts "$PWD" hosts
 place=$run/hosts
 

@@ -41,7 +41,7 @@ measure() {
     { id = $3; s = $1 - switches[id]; t = $2 - time[id]; $1 = $2 = $3 = ""; n[$0]++; sums[$0] += s; times[$0] += t }
     END { for (name in n) printf "  %7.3f %% %7.1f switches/s %3d %s\n", times[name] / 1e7 / seconds, sums[name] / seconds, n[name], name }' \
     "$place/threads-before" "$place/threads-after" | sort -rn | head -n 20
-  stop_hosts
+  kill_hosts
 }
 
 prepare checkpointd checkpoint

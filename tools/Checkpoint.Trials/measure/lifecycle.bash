@@ -54,13 +54,13 @@ measure() {
   before=$(sums)
   times=$(live "$1" "$2" "$lives" measured)
   after=$(sums)
-  stop_hosts
+  kill_hosts
   start_hosts "$1" "$2" # Hosts without a past: the rows of earlier lives would be taken away meanwhile.
   calls=$(trace "$1" "$2")
   echo "$2 $3 $before $after $times $calls $resting $rested" | awk -v n="$lives" -v rest="$rest_seconds" '{
     printf "%-9s %5d %7.1f %6d %6d %6d %6d %7.2f %8.0f %5.1f %5.1f %6.1f %6.2f %6.1f\n",
       $1, $2, $15, $7, $9, $11, $14, ($5 - $3) / n - ($23 - $21) / rest / $15, ($6 - $4) / n, $16, $17, $18, $19, $20 }' | tee -a "$run/figures"
-  stop_hosts
+  kill_hosts
 }
 
 prepare checkpointd
