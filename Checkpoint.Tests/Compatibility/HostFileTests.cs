@@ -88,11 +88,13 @@ public sealed class HostFileTests : IDisposable
 
         Assert.Empty(host.Warnings);
         Assert.Equal((journal, hasTls), (host.Akka.GetString("checkpoint.journal.kind"), host.Options.Tls is not null));
-        Assert.Equal(("/var/lib/checkpoint/store", "/run/checkpoint/checkpoint.sock"), (host.Options.StoreDirectory, host.Options.SocketPath));
+        Assert.Equal("/var/lib/checkpoint/store", host.Options.StoreDirectory);
+        Assert.Equal("/run/checkpoint/checkpoint.sock", host.Options.SocketPath);
     }
 
     [Fact(DisplayName = "The third release's carrier profile is accepted without a warning")]
-    public void Carrier_profile() => Assert.Empty(Load(With(NewNode, $"include \"{Release.PathOf(Release.Third, "hocon/carrier.conf")}\"")).Warnings);
+    public void Carrier_profile() =>
+        Assert.Empty(Load(With(NewNode, $"include \"{Release.PathOf(Release.Third, "hocon/carrier.conf")}\"")).Warnings);
 
     [Theory(DisplayName = "An old key sets today's key")]
     [InlineData("hostname=localhost", $"{New}.hostname", "localhost")]

@@ -12,7 +12,8 @@ namespace Checkpoint.Tests.Compatibility;
 [Collection(ExportHost.Name)]
 public sealed class OldExportTests(ExportHost host)
 {
-    internal static readonly string[] Attributes = ["kind", "CreationFlags", "Size", "UsedSize", "RetDuration", "MaxSections", "MaxSectionSize", "MaxSectionIdSize"];
+    internal static readonly string[] Attributes =
+        ["kind", "CreationFlags", "Size", "UsedSize", "RetDuration", "MaxSections", "MaxSectionSize", "MaxSectionIdSize"];
     private static readonly string[] SectionFields = ["id", "size", "state", "expirationTime", "data"];
 
     [Theory(DisplayName = "An export file of an earlier release gives every checkpoint, attribute, section and byte")]

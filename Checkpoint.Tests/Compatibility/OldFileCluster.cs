@@ -17,7 +17,8 @@ public abstract class OldFileCluster(string release, params string[] settings) :
     public async Task InitializeAsync()
     {
         _hosts = [.. Enumerable.Range(1, 3).Select(node => new FileHost(
-            release, node, Directory, Ports[..3], ["checkpoint.faults.enabled=on", $"checkpoint.http.endpoint={Ports[2 + node]}", .. settings]))];
+            release, node, Directory, Ports[..3],
+            ["checkpoint.faults.enabled=on", $"checkpoint.http.endpoint={Ports[2 + node]}", .. settings]))];
         await Task.WhenAll(_hosts.Select(host => host.ReadyAsync()));
         await _hosts[0].RunAsync("status", "--expect", "3");
         await _hosts[0].RunAsync("put", "safCkpt=page", "text", "--text", "hello");
@@ -32,5 +33,6 @@ public abstract class OldFileCluster(string release, params string[] settings) :
 
     public sealed class OfFirstRelease() : OldFileCluster(Release.First);
 
-    public sealed class OfThirdRelease() : OldFileCluster(Release.Third, "checkpoint.store.level=background", "checkpoint.store.fsync=[\"sync*\"]");
+    public sealed class OfThirdRelease()
+        : OldFileCluster(Release.Third, "checkpoint.store.level=background", "checkpoint.store.fsync=[\"sync*\"]");
 }

@@ -73,7 +73,8 @@ internal sealed class OldJournal : IDisposable
         /// <summary>Both codecs throw when bytes are left over. The other rows are plain bytes that a starting host writes.</summary>
         public object Decode() => Serializer switch
         {
-            CheckpointJournalSerializer.Id => CheckpointEventCodec.Decode(Manifest, Message, new JournalTimes(null, Now, Now, new HostClocks())),
+            CheckpointJournalSerializer.Id =>
+                CheckpointEventCodec.Decode(Manifest, Message, new JournalTimes(null, Now, Now, new HostClocks())),
             HostSerializer.Id => ViewCodec.Decode(((ViewRow)new HostSerializer(null!).FromBinary(Message, Manifest)).Encoded),
             _ => Convert.ToHexString(Message),
         };

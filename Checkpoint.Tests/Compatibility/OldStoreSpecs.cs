@@ -19,7 +19,8 @@ namespace Checkpoint.Tests.Compatibility;
 public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     : IClassFixture<PostgreSqlServer>, IClassFixture<TestEtcd>, IDisposable
 {
-    private static readonly string[] Attributes = [.. OldExportTests.Attributes, "incarnation", "CreationTimestamp", "NumSections", "level"];
+    private static readonly string[] Attributes =
+        [.. OldExportTests.Attributes, "incarnation", "CreationTimestamp", "NumSections", "level"];
 
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;
 
@@ -39,8 +40,8 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         using var journal = await OldJournal.LoadAsync(Release.Third, _directory, postgreSql.ConnectionString);
 
         await AssertRestoresAsync(
-            "postgresql",
-            "checkpoint.journal.kind=postgresql", "checkpoint.journal.file=", $"checkpoint.journal.connection-string={postgreSql.ConnectionString}");
+            "postgresql", "checkpoint.journal.kind=postgresql", "checkpoint.journal.file=",
+            $"checkpoint.journal.connection-string={postgreSql.ConnectionString}");
     }
 
     [Fact(DisplayName = "A store and its values in etcd give every saved checkpoint, attribute, section and byte")]
@@ -79,8 +80,10 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
 
     private static async Task AssertWholeAsync(string kind, FileHost host)
     {
-        var dumps = Release.Documents(Release.Third, $"{kind}-dumped.jsonl").ToDictionary(dump => dump.GetProperty("safCkpt").GetString()!);
-        var saved = Release.Documents(Release.Third, $"{kind}-shown.jsonl").Where(shown => shown.GetProperty("level").GetString() != "memory");
+        var dumps = Release.Documents(Release.Third, $"{kind}-dumped.jsonl")
+            .ToDictionary(dump => dump.GetProperty("safCkpt").GetString()!);
+        var saved = Release.Documents(Release.Third, $"{kind}-shown.jsonl")
+            .Where(shown => shown.GetProperty("level").GetString() != "memory");
 
         // A restored collocated checkpoint has no active replica, and cannot be read without one.
         await using var client = await CheckpointClient.ConnectAsync(
@@ -109,7 +112,8 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
 
     private async Task AssertRestoresAsync(string kind, params string[] settings)
     {
-        await using (var stores = new GZipStream(new MemoryStream(Release.Bytes(Release.Third, $"{kind}-stores.tar.gz.base64")), CompressionMode.Decompress))
+        var packed = Release.Bytes(Release.Third, $"{kind}-stores.tar.gz.base64");
+        await using (var stores = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress))
             await TarFile.ExtractToDirectoryAsync(stores, _directory, overwriteFiles: false);
         var ports = HostCluster.FreePorts(Directory.GetDirectories(_directory, "node*").Length);
         List<FileHost> hosts = [.. Enumerable.Range(1, ports.Length)

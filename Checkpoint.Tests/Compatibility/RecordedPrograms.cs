@@ -32,7 +32,8 @@ internal sealed partial class RecordedPrograms(OldFileCluster cluster, string re
 
             // Round trips and clock offsets are null until the hosts have measured them.
             var began = TimeProvider.System.GetTimestamp();
-            while (step.Words[0] is "status" or "top" && Missing().Length > 0 && TimeProvider.System.GetElapsedTime(began) < TimeSpan.FromSeconds(10))
+            while (step.Words[0] is "status" or "top" && Missing().Length > 0
+                && TimeProvider.System.GetElapsedTime(began) < TimeSpan.FromSeconds(10))
                 run = await RunAsync(step);
             faults.AddRange(Missing().Select(fact => $"{recorded.Line}: no longer '{fact}' (exit {run.ExitCode}) {run.Error}"));
 
@@ -47,7 +48,8 @@ internal sealed partial class RecordedPrograms(OldFileCluster cluster, string re
         var uid = Uid().Match(await First.ReadyAsync()).Groups[1].Value;
         var secret = Convert.FromHexString((await File.ReadAllTextAsync(First.Options.SecretFile)).Trim());
         var proof = Convert.ToHexString(HMACSHA256.HashData(secret, Encoding.ASCII.GetBytes($"P {Page} {uid}")));
-        var checkpoint = JsonSerializer.Deserialize<JsonElement>((await First.RunAsync("show", "safCkpt=page", "--json")).Out).GetProperty("incarnation").GetString();
+        var shown = await First.RunAsync("show", "safCkpt=page", "--json");
+        var checkpoint = JsonSerializer.Deserialize<JsonElement>(shown.Out).GetProperty("incarnation").GetString();
         using var http = new HttpClient();
 
         // A host asks the others for the addresses of their pages when its own is first requested.
@@ -56,7 +58,8 @@ internal sealed partial class RecordedPrograms(OldFileCluster cluster, string re
 
         foreach (var step in RecordedStep.Read(release, "http.txt"))
         {
-            using var answer = await http.GetAsync(new Uri($"http://{Page}{step.Words[1].Replace("{proof}", proof).Replace("{checkpoint}", checkpoint)}"));
+            var route = step.Words[1].Replace("{proof}", proof).Replace("{checkpoint}", checkpoint);
+            using var answer = await http.GetAsync(new Uri($"http://{Page}{route}"));
             var missing = step.Missing((int)answer.StatusCode, await answer.Content.ReadAsByteArrayAsync(), "");
             Assert.True(missing.Length == 0, $"{step.Line}: no longer {string.Join(", ", missing)}");
         }
@@ -68,7 +71,8 @@ internal sealed partial class RecordedPrograms(OldFileCluster cluster, string re
         var live = await http.GetStringAsync(new Uri($"http://{Page}/metrics"));
         var withMissingHost = PrometheusText.Of(HostMetrics.All, HostMetricsTests.Reading());
 
-        Release.AssertKept(release, "metrics.txt", (live + withMissingHost).Split('\n').Select(line => line.StartsWith('#') ? line : Values().Replace(line, "")));
+        var lines = (live + withMissingHost).Split('\n');
+        Release.AssertKept(release, "metrics.txt", lines.Select(line => line.StartsWith('#') ? line : Values().Replace(line, "")));
     }
 
     [GeneratedRegex(@" uid=(\S+)")]
