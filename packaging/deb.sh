@@ -145,7 +145,8 @@ chmod 755 "$tree/usr/bin/checkpoint"
 put packaging/pacemaker/active usr/lib/ocf/resource.d/checkpoint/active 755
 put packaging/pacemaker/logrotate etc/logrotate.d/checkpoint-tools
 command=$programs/tools/checkpoint
-"$command" manual | gzip -9n >"$tree/usr/share/man/man1/checkpoint.1.gz"
+# Outside the checkout, so that the page omits what needs one.
+env --chdir=/ --unset=CHECKPOINT_HOME "$command" manual | gzip -9n >"$tree/usr/share/man/man1/checkpoint.1.gz"
 "$command" completion bash >"$tree/usr/share/bash-completion/completions/checkpoint"
 "$command" completion zsh >"$tree/usr/share/zsh/vendor-completions/_checkpoint"
 "$command" completion fish >"$tree/usr/share/fish/vendor_completions.d/checkpoint.fish"

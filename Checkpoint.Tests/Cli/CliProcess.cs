@@ -29,13 +29,20 @@ public sealed class CliProcess : IAsyncDisposable
     public static CliProcess StartIn(string script, params string[] arguments) =>
         Start("bash", ["-c", script, "bash", "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, "checkpoint.dll"), .. arguments]);
 
-    /// <summary>A copy of it that everybody may read, as <see cref="OtherUser"/>.</summary>
-    public static CliProcess StartAsOther(string directory, params string[] arguments)
+    /// <summary>Makes a copy of it that everybody may read.</summary>
+    /// <returns>The words that call the copy.</returns>
+    public static string[] CopyTo(string directory)
     {
         foreach (var file in (string[])
             ["checkpoint.dll", "checkpoint.runtimeconfig.json", "System.CommandLine.dll", "Checkpoint.Abstractions.dll", "Checkpoint.Protocol.dll", "Checkpoint.Client.dll"])
             File.Copy(Path.Combine(AppContext.BaseDirectory, file), Path.Combine(directory, file));
-        string[] call = ["dotnet", "exec", Path.Combine(directory, "checkpoint.dll"), .. arguments];
+        return ["dotnet", "exec", Path.Combine(directory, "checkpoint.dll")];
+    }
+
+    /// <summary>A copy of it, as <see cref="OtherUser"/>.</summary>
+    public static CliProcess StartAsOther(string directory, params string[] arguments)
+    {
+        string[] call = [.. CopyTo(directory), .. arguments];
         return OtherUser.IsRoot
             ? Start("setpriv", [$"--reuid={OtherUser.Id}", $"--regid={OtherUser.Id}", "--clear-groups", "--", .. call])
             : Start(call[0], call[1..]);

@@ -267,6 +267,9 @@ public sealed class OutcomeTests
         var run = await CliRun.OfAsync(["bench"], "", CancellationToken.None, new() { ["CHECKPOINT_SOCKET"] = "/nowhere/host.sock" });
 
         Assert.Equal(ExitCode.Unreachable, run.ExitCode);
+        Assert.Contains("next: 'checkpoint serve --hosts 3' starts three hosts here", run.Error);
+
+        run = await CliRun.OfAsync(["bench"], "", CancellationToken.None, new() { ["CHECKPOINT_SOCKET"] = "/nowhere/host.sock", ["CHECKPOINT_HOME"] = "/nowhere" });
         Assert.Contains("next: './run.sh --keep' starts three hosts here, then './checkpoint bench'", run.Error);
     }
 

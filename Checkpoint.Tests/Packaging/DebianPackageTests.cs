@@ -48,7 +48,9 @@ public sealed partial class DebianPackageTests : IDisposable
         Assert.True(File.GetUnixFileMode(PathOf(started.Groups[1].Value)).HasFlag(UnixFileMode.OtherExecute));
         var host = HostConfiguration.Load(PathOf(started.Groups[2].Value), [], process: null);
         Assert.Equal("/run/checkpoint/checkpoint.sock", host.Options.Gateway.SocketPath);
-        Assert.StartsWith(".TH CHECKPOINT 1", await RunAsync("gzip", "-dc", PathOf("usr/share/man/man1/checkpoint.1.gz")), StringComparison.Ordinal);
+        var page = await RunAsync("gzip", "-dc", PathOf("usr/share/man/man1/checkpoint.1.gz"));
+        Assert.StartsWith(".TH CHECKPOINT 1", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("peers", page, StringComparison.Ordinal);
         foreach (var file in (string[])["usr/bin/checkpoint", "usr/share/bash-completion/completions/checkpoint", "usr/include/saCkpt.h"])
             Assert.True(File.Exists(PathOf(file)), file);
 

@@ -27,14 +27,14 @@ public static class BenchCommand
             HelpName = "ADDRESS",
             DefaultValueFactory = _ => "127.0.0.1",
         };
-        var native = new Option<bool>("--c") { Description = "Measure through the C library; builds a C program first" };
+        var native = new Option<bool>("--c") { Description = "Measure through the C library; builds a C program first", Hidden = !tree.HasCheckout };
         var command = new Command(
             "bench", "Measures writes, reads, section create and delete, open and close, iteration; progress on standard error (a full run takes about 4 minutes)")
         {
             quick, native, contact, hostname,
         };
         var peers = new PeersBench();
-        peers.AddTo(command);
+        peers.AddTo(command, isHidden: !tree.HasCheckout);
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
             if (peers.IsAsked(parsed))
@@ -72,7 +72,7 @@ public static class BenchCommand
         var programs = await NativePrograms.BuildAsync(invocation.Terminal, cancel);
         var startedAt = invocation.Terminal.Clock.GetTimestamp();
         string node, socket;
-        await using (var link = await ConnectAsync(invocation.ConnectHereAsync, cancel))
+        await using (var link = await ConnectAsync(invocation.Terminal, invocation.ConnectHereAsync, cancel))
             (node, socket) = (link.HostName, link.SocketPath);
         var progress = new BenchProgress(invocation.Terminal, NativeBench.StepsOf(plan));
         var (measurements, flatness) = await new NativeBench(programs, plan, progress).RunAsync($"bench-{Guid.NewGuid():N}", socket, cancel);
@@ -90,7 +90,7 @@ public static class BenchCommand
     /// <summary>The nodes that the local host sees as good, and its socket.</summary>
     private static async Task<(IReadOnlyList<string> Contacts, string Socket)> ContactsAsync(Invocation invocation, CancellationToken cancel)
     {
-        await using var link = await ConnectAsync(invocation.ConnectAsync, cancel);
+        await using var link = await ConnectAsync(invocation.Terminal, invocation.ConnectAsync, cancel);
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
         string[] contacts = [.. status.Nodes.Where(node => node.InView && node.Reachability == "reachable").Select(node => node.Host.Address)];
         return contacts.Length > 0
@@ -98,7 +98,7 @@ public static class BenchCommand
             : throw new CliFailure(ExitCode.Refused, $"{status.NodeName} knows no reachable node in its view", "'checkpoint status' shows the nodes");
     }
 
-    private static async Task<Connection.HostLink> ConnectAsync(Func<CancellationToken, Task<Connection.HostLink>> connect, CancellationToken cancel)
+    private static async Task<Connection.HostLink> ConnectAsync(Terminal terminal, Func<CancellationToken, Task<Connection.HostLink>> connect, CancellationToken cancel)
     {
         try
         {
@@ -109,7 +109,9 @@ public static class BenchCommand
             throw new CliFailure(
                 none.ExitCode,
                 none.Message,
-                "'./run.sh --keep' starts three hosts here, then './checkpoint bench'; for hosts elsewhere: './checkpoint bench --contact HOST:PORT --hostname MY-ADDRESS'",
+                Checkout.IsPresent(terminal)
+                    ? "'./run.sh --keep' starts three hosts here, then './checkpoint bench'; for hosts elsewhere: './checkpoint bench --contact HOST:PORT --hostname MY-ADDRESS'"
+                    : "'checkpoint serve --hosts 3' starts three hosts here; for hosts elsewhere: 'checkpoint bench --contact HOST:PORT --hostname MY-ADDRESS'",
                 none.Status);
         }
     }

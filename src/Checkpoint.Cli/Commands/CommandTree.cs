@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Checkpoint.Cli.Commands;
 using Checkpoint.Cli.Connection;
+using Checkpoint.Cli.Native;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 
@@ -23,6 +24,7 @@ public sealed class CommandTree
     public CommandTree(Terminal terminal)
     {
         _terminal = terminal;
+        HasCheckout = Checkout.IsPresent(terminal);
         _host = new HostOptions(terminal.Variable);
         _timeout.Recursive = true;
         Root = new RootCommand("Run, inspect and administer the Checkpoint Service. Start with 'checkpoint serve' or 'checkpoint demo'.\n" + ExitCodes);
@@ -48,6 +50,9 @@ public sealed class CommandTree
     }
 
     public RootCommand Root { get; }
+
+    /// <summary>Without one, the commands and options that need it are hidden. They are still parsed, and say what they need.</summary>
+    public bool HasCheckout { get; }
 
     /// <summary>Set by a command that has something to bring to its end after a signal, and is not to be left behind.</summary>
     public bool EndsInItsOwnTime { get; set; }
@@ -157,8 +162,8 @@ public sealed class CommandTree
     private string Suggestion(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        var commands = command.Subcommands.Select(other => other.Name);
-        var options = command.Options.Concat(Root.Options).Select(option => option.Name).Distinct();
+        var commands = command.Subcommands.Where(other => !other.Hidden).Select(other => other.Name);
+        var options = command.Options.Concat(Root.Options).Where(option => !option.Hidden).Select(option => option.Name).Distinct();
         var meant = parsed.UnmatchedTokens.SelectMany(token => NearestNames.Of(token, token.StartsWith('-') ? options : commands)).ToList();
         return meant.Count > 0 ? $"did you mean {string.Join(" or ", meant)}? " : "";
     }

@@ -25,12 +25,17 @@ public static class ConformanceCommand
     private static async Task<int> RunAsync(Invocation invocation, IReadOnlyList<string> arguments, CancellationToken cancel)
     {
         var sockets = invocation.Host.Sockets();
-        var programs = await NativePrograms.BuildAsync(invocation.Terminal, cancel);
-        string[] library = arguments.Any(argument => argument is "--lib" or "--list") ? [] : ["--lib", programs.PathOf(OwnLibrary)];
+        var testsOwn = !arguments.Any(argument => argument is "--lib" or "--list");
+        var programs = await NativePrograms.BuildKitAsync(invocation.Terminal, withLibraries: testsOwn, cancel);
+        string[] library = testsOwn ? ["--lib", programs.PathOf(OwnLibrary)] : [];
         string[] json = invocation.Json ? ["--json"] : [];
 
         // Another vendor's library knows nothing of a socket, so nobody is asked whether a host listens.
         var socket = sockets.Count == 1 ? sockets[0] : sockets.FirstOrDefault(candidate => File.Exists(candidate.Path));
+
+        // The kit expects a library to obey CHECKPOINT_SOCKET once that is set (INI-16). Ours find the default host without it.
+        if (!testsOwn && socket is { IsDefault: true })
+            socket = null;
         return await programs.RunAsync(Kit, [.. library, .. arguments, .. json], socket?.PathToUse, null, cancel);
     }
 }

@@ -17,9 +17,10 @@ public static class FaultsCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         var command = new Command("faults", "Inject failures into a test cluster under load, and check every answer for linearizability") { arguments };
+        command.Hidden = !tree.HasCheckout;
         tree.SetAction(command, (invocation, parsed, cancel) =>
         {
-            var script = NativePrograms.FileOfCheckout(invocation.Terminal, Script);
+            var script = Checkout.FileOf(invocation.Terminal, Script);
             invocation.Terminal.Flush();
             return NativePrograms.RunAsync(new ProcessStartInfo("bash", [script, .. parsed.GetValue(arguments) ?? []]), null, null, cancel);
         });

@@ -17,8 +17,9 @@ public sealed class PeersBench
     private readonly ValueOption<int> _rounds = Values.Count("--rounds", "With --peers: how many times to measure each row", 5, "5");
     private readonly Option<string?> _row = new("--row") { Description = "With --peers: only the rows whose names have this prefix", HelpName = "NAME" };
 
-    public void AddTo(Command command)
+    public void AddTo(Command command, bool isHidden)
     {
+        _peers.Hidden = _rounds.Hidden = _row.Hidden = isHidden;
         command.Options.Add(_peers);
         command.Options.Add(_rounds);
         command.Options.Add(_row);
@@ -35,7 +36,7 @@ public sealed class PeersBench
     {
         List<string> arguments =
         [
-            NativePrograms.FileOfCheckout(invocation.Terminal, Script), "--rounds", _rounds.Of(parsed).ToString(CultureInfo.InvariantCulture),
+            Checkout.FileOf(invocation.Terminal, Script), "--rounds", _rounds.Of(parsed).ToString(CultureInfo.InvariantCulture),
         ];
         if (parsed.GetValue(_row) is { } row)
             arguments.AddRange(["--row", row]);

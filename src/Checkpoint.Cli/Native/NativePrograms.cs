@@ -6,7 +6,7 @@ using Checkpoint.Cli.Connection;
 namespace Checkpoint.Cli.Native;
 
 /// <summary>
-/// The C programs of this checkout: built by <c>Checkpoint.Native/build.sh</c> (which builds only what has changed) when they are needed,
+/// The C programs: built by <c>Checkpoint.Native/build.sh</c> (which builds only what has changed) when they are needed,
 /// and run as processes of their own.
 /// </summary>
 public sealed class NativePrograms
@@ -22,26 +22,28 @@ public sealed class NativePrograms
     /// <exception cref="CliFailure">This is no checkout of the sources, no compiler is there, or the build fails.</exception>
     public static async Task<NativePrograms> BuildAsync(Terminal terminal, CancellationToken cancel)
     {
-        var script = FileOfCheckout(terminal, "Checkpoint.Native/build.sh");
-        var compiler = terminal.Variable(CompilerVariable) is { Length: > 0 } own ? own : "gcc";
-        if (!IsOnPath(compiler, terminal.Variable("PATH") ?? ""))
-            throw new CliFailure(ExitCode.LocalFile, $"{compiler} is not on the PATH: the C programs cannot be built", "apt-get install gcc make libc6-dev");
-
-        var start = new ProcessStartInfo("bash", [script]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        var exitCode = await RunAsync(start, terminal.Error.WriteLine, terminal.Error.WriteLine, cancel);
-        return exitCode == 0
-            ? new NativePrograms(terminal, Path.Combine(Path.GetDirectoryName(script)!, "build"))
-            : throw new CliFailure(ExitCode.LocalFile, $"{script} ended with {exitCode}: the C programs cannot be built", "its messages stand above");
+        var script = Checkout.FileOf(terminal, Checkout.NativeBuild);
+        Require(terminal, terminal.Variable(CompilerVariable) is { Length: > 0 } own ? own : "gcc");
+        await MakeAsync(terminal, script, [], cancel);
+        return new NativePrograms(terminal, Path.Combine(Path.GetDirectoryName(script)!, "build"));
     }
 
-    /// <exception cref="CliFailure">This is no checkout of the sources.</exception>
-    public static string FileOfCheckout(Terminal terminal, string name)
+    /// <summary>The conformance kit: that of the checkout if there is one, else from <see cref="KitSources"/>.</summary>
+    /// <exception cref="CliFailure">No compiler is there, or the build fails.</exception>
+    public static async Task<NativePrograms> BuildKitAsync(Terminal terminal, bool withLibraries, CancellationToken cancel)
     {
-        var home = terminal.Variable(SocketCandidates.HomeVariable);
-        var file = Path.Combine(home is { Length: > 0 } ? home : Directory.GetCurrentDirectory(), name);
-        return File.Exists(file)
-            ? file
-            : throw new CliFailure(ExitCode.LocalFile, $"{file} is not there", "this command is for a checkout of the sources: call ./checkpoint at its root");
+        if (Checkout.IsPresent(terminal))
+            return await BuildAsync(terminal, cancel);
+
+        Require(terminal, "gcc");
+        Require(terminal, "make");
+        var sources = KitSources.Unpack(terminal);
+
+        // The user's compiler may be newer than ours, so its warnings are not errors.
+        await MakeAsync(terminal, Path.Combine(sources, "kit", "build.sh"), ["../build", "-Wno-error"], cancel);
+        if (withLibraries)
+            await MakeAsync(terminal, Path.Combine(sources, "build.sh"), ["library", "build"], cancel);
+        return new NativePrograms(terminal, Path.Combine(sources, "build"));
     }
 
     /// <summary>A file of the build.</summary>
@@ -104,6 +106,20 @@ public sealed class NativePrograms
             lock (gate)
                 to?.Invoke(line);
         }
+    }
+
+    private static void Require(Terminal terminal, string program)
+    {
+        if (!IsOnPath(program, terminal.Variable("PATH") ?? ""))
+            throw new CliFailure(ExitCode.LocalFile, $"{program} is not on the PATH: the C programs cannot be built", "apt-get install gcc make libc6-dev");
+    }
+
+    private static async Task MakeAsync(Terminal terminal, string script, string[] arguments, CancellationToken cancel)
+    {
+        var start = new ProcessStartInfo("bash", [script, .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var exitCode = await RunAsync(start, terminal.Error.WriteLine, terminal.Error.WriteLine, cancel);
+        if (exitCode != 0)
+            throw new CliFailure(ExitCode.LocalFile, $"{script} ended with {exitCode}: the C programs cannot be built", "its messages stand above");
     }
 
     private static async Task EndAsync(Process process, TimeSpan patience)

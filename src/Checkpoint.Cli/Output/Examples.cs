@@ -33,7 +33,7 @@ public static class Examples
         ["completion"] = ["source <(checkpoint completion bash)"],
         ["manual"] = ["checkpoint manual | man -l -"],
         ["bench"] = ["checkpoint bench --quick"],
-        ["conformance"] = ["checkpoint conformance --lib /usr/lib/libSaCkpt.so.1 --filter write"],
+        ["conformance"] = ["checkpoint conformance --lib /usr/lib/libSaCkpt.so.1 --filter WRI"],
         ["faults"] = ["checkpoint faults --minutes 3"],
     };
 

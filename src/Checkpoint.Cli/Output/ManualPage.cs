@@ -19,7 +19,7 @@ public static class ManualPage
         page.Append(".SH OPTIONS\nEvery command has these.\n");
         AppendOptions(page, root);
         page.Append(".SH COMMANDS\n");
-        foreach (var command in root.Subcommands)
+        foreach (var command in root.Subcommands.Where(command => !command.Hidden))
             AppendCommand(page, command, "");
         page.Append($".SH EXIT STATUS\n{Text(description[1])}\n");
         return page.ToString();
