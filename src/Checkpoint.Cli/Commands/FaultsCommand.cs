@@ -13,7 +13,7 @@ public static class FaultsCommand
     {
         var arguments = new Argument<string[]>("ARGUMENT")
         {
-            Description = "Options: [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network] [--store]",
+            Description = "Options: [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network | --etcd] [--store]",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var command = new Command("faults", "Inject failures into a test cluster under load, and check every answer for linearizability") { arguments };
