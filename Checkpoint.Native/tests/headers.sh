@@ -20,8 +20,7 @@ check() { # what command...
   fi
 }
 
-languages=("gcc -x c -std=c11 -Wpedantic" "gcc -x c -std=c99 -pedantic")
-command -v g++ >/dev/null && languages+=("g++ -x c++ -std=c++11 -Wpedantic" "g++ -x c++ -std=c++17 -pedantic")
+languages=("gcc -x c -std=c11 -Wpedantic" "gcc -x c -std=c99 -pedantic" "g++ -x c++ -std=c++11 -Wpedantic" "g++ -x c++ -std=c++17 -pedantic")
 
 # program WHAT FLAGS < text: in each language, without a warning.
 program() {
@@ -232,8 +231,7 @@ END
 done
 
 # Old programs are compiled as what they are. They have no inline functions and no long long of their own.
-old=("gcc -x c -std=c89" "gcc -x c -std=gnu89")
-command -v g++ >/dev/null && old+=("g++ -x c++ -std=c++98")
+old=("gcc -x c -std=c89" "gcc -x c -std=gnu89" "g++ -x c++ -std=c++98")
 for header in saCkpt.h openais/saCkpt.h opensaf/cpsv_papi.h; do
   printf '#include <%s>\nSaTimeT use(SaTimeT time);\nSaTimeT use(SaTimeT time) { return SA_HANDLE_INVALID == 0 ? time : SA_TIME_END - SA_TIME_ONE_DAY; }\n' \
     "$header" >"$work/program"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs into a temporary directory, builds a small program against each pkg-config name, and looks at what the programs ask the loader
-# for. Without pkg-config the flags come from the files themselves. Prints one line a check; exit code 0 when all hold.
+# for. Prints one line a check; exit code 0 when all hold.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -24,13 +24,8 @@ check() { # what command...
 
 # flags PC-NAME: with DESTDIR in front of the directories.
 flags() {
-  if command -v pkg-config >/dev/null; then
-    PKG_CONFIG_LIBDIR=$root/usr/lib/pkgconfig PKG_CONFIG_SYSROOT_DIR=$root PKG_CONFIG_ALLOW_SYSTEM_CFLAGS=1 \
-      PKG_CONFIG_ALLOW_SYSTEM_LIBS=1 pkg-config --cflags --libs "$1"
-  else
-    sed -n 's/^\(Cflags\|Libs\): //p' "$root/usr/lib/pkgconfig/$1.pc" \
-      | sed "s|\${libdir}|$root/usr/lib|g; s|\${includedir}|$root/usr/include|g" | tr '\n' ' '
-  fi
+  PKG_CONFIG_LIBDIR=$root/usr/lib/pkgconfig PKG_CONFIG_SYSROOT_DIR=$root PKG_CONFIG_ALLOW_SYSTEM_CFLAGS=1 \
+    PKG_CONFIG_ALLOW_SYSTEM_LIBS=1 pkg-config --cflags --libs "$1"
 }
 
 # program NAME INCLUDE DESCRIPTOR-BYTES
@@ -98,9 +93,7 @@ check "the openais program asks for its version node" \
   eval 'readelf -V "$work/openais" | grep -q "OPENAIS_CKPT_B.01.01"'
 check "the loader says nothing of versions" eval '! LD_LIBRARY_PATH=$root/usr/lib "$work/openais" 2>&1 | grep .'
 # C++ programs include the same headers.
-if command -v g++ >/dev/null; then
-  check "<saCkpt.h> in C++" g++ -x c++ -Wall -Wextra -Wpedantic -Werror -fsyntax-only -I"$root/usr/include" - <<<'#include <saCkpt.h>'
-  check "<openais/saCkpt.h> in C++" g++ -x c++ -Wall -Wextra -Wpedantic -Werror -fsyntax-only -I"$root/usr/include" - <<<'#include <openais/saCkpt.h>'
-fi
+check "<saCkpt.h> in C++" g++ -x c++ -Wall -Wextra -Wpedantic -Werror -fsyntax-only -I"$root/usr/include" - <<<'#include <saCkpt.h>'
+check "<openais/saCkpt.h> in C++" g++ -x c++ -Wall -Wextra -Wpedantic -Werror -fsyntax-only -I"$root/usr/include" - <<<'#include <openais/saCkpt.h>'
 check "each file is readable by everybody" eval '[ -z "$(find "$root" -type f ! -perm -444)" ] && [ -z "$(find "$root" -type d ! -perm -555)" ]'
 exit "$failed"

@@ -16,7 +16,8 @@ public sealed class ScriptTests
         Assert.Equal((0, "", "ABI-06 pass: 22 functions, Initialize of nothing answers 7\n"), (run.ExitCode, run.Error, run.Out));
     }
 
-    [Fact(DisplayName = "What install.sh installs has its links and names, and programs compile, link and run with each pkg-config name")]
+    [NeedsFact("g++", "pkg-config",
+        DisplayName = "What install.sh installs has its links and names, and programs compile, link and run with each pkg-config name")]
     public async Task Install()
     {
         Assert.True(File.Exists(NativeBuild.OpenSaf)); // Else the script would build, beside other tests.
@@ -25,10 +26,11 @@ public sealed class ScriptTests
         var checks = run.Out.Split('\n').Where(line => line.StartsWith("ok ", StringComparison.Ordinal)).ToList();
         Assert.True(run.ExitCode == 0, $"{run.ExitCode}: {run.Error}{run.Out}");
         Assert.DoesNotContain("FAIL", run.Out, StringComparison.Ordinal);
-        Assert.True(checks.Count >= 18, $"{checks.Count} checks:\n{run.Out}"); // Two more with a C++ compiler.
+        Assert.True(checks.Count >= 20, $"{checks.Count} checks:\n{run.Out}");
     }
 
-    [Fact(DisplayName = "Our headers compile beside other vendors' saAis.h, saAmf.h and saCkpt.h in both orders, and have what those take from them")]
+    [NeedsFact("g++",
+        DisplayName = "Our headers compile beside other vendors' saAis.h, saAmf.h and saCkpt.h in both orders, and have what those take from them")]
     public async Task Headers()
     {
         var run = await RunAsync("tests/headers.sh");
@@ -36,7 +38,7 @@ public sealed class ScriptTests
         var checks = run.Out.Split('\n').Where(line => line.StartsWith("ok ", StringComparison.Ordinal)).ToList();
         Assert.True(run.ExitCode == 0, $"{run.ExitCode}: {run.Error}{run.Out}");
         Assert.DoesNotContain("FAIL", run.Out, StringComparison.Ordinal);
-        Assert.True(checks.Count >= 23, $"{checks.Count} checks:\n{run.Out}"); // Ten more with a C++ compiler.
+        Assert.True(checks.Count >= 33, $"{checks.Count} checks:\n{run.Out}");
     }
 
     [Fact(DisplayName = "The conformance kit passes no library that does nothing, and tells a crash and a hang as such")]

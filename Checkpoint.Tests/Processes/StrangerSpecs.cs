@@ -82,12 +82,13 @@ public sealed class StrangerSpecs
         Assert.False(host.HasEnded, host.Tail());
     }
 
-    [Fact(DisplayName = "A user outside the group cannot read the secret")]
+    [Fact(DisplayName = "The secret's file is for its owner and its group")]
+    public void Mode_of_the_secret() =>
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead, File.GetUnixFileMode(TestSecret.File));
+
+    [NeedsFact(NeedsFactAttribute.Root, "setpriv", DisplayName = "A user outside the group cannot read the secret")]
     public async Task Another_user()
     {
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead, File.GetUnixFileMode(TestSecret.File));
-        if (!OtherUser.IsRoot)
-            return; // Nobody else can be played.
         using var cat = Process.Start(new ProcessStartInfo("setpriv", ["--reuid", OtherUser.Id, "--clear-groups", "--regid", OtherUser.Id, "cat", TestSecret.File])
         {
             RedirectStandardError = true,

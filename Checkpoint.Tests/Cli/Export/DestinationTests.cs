@@ -133,17 +133,27 @@ public sealed class DestinationTests(ExportHost host) : IAsyncLifetime
         Assert.Equal(_export, File.ReadAllBytes(target));
     }
 
-    [Fact(DisplayName = "The new file has the owner and mode of the old one; a note says that other hard links keep the old content")]
-    public async Task Owner_mode_and_hard_links()
+    [NeedsFact(NeedsFactAttribute.Root, DisplayName = "The new file has the owner of the old one")]
+    public async Task Owner()
     {
-        var owner = OtherUser.IsRoot ? $"{OtherUser.Id}:{OtherUser.Id}" : "$(id -u):$(id -g)";
+        var owner = $"{OtherUser.Id}:{OtherUser.Id}";
         await host.OkAsync("put", "safCkpt=calls", "bob", "--text", "two");
 
         var run = await host.ShellAsync(
-            Folder, $"chown {owner} export.ckpt; chmod 640 export.ckpt; ln export.ckpt yesterday; checkpoint export export.ckpt --replace >&2; stat -c '%u:%g %a' export.ckpt yesterday");
+            Folder, $"chown {owner} export.ckpt && checkpoint export export.ckpt --replace >&2 && stat -c %u:%g export.ckpt");
 
-        var lines = run.Out.Split('\n');
-        Assert.Equal(lines[1], lines[0]);
+        Assert.Equal($"{owner}\n", run.Out);
+    }
+
+    [Fact(DisplayName = "The new file has the mode of the old one; a note says that other hard links keep the old content")]
+    public async Task Mode_and_hard_links()
+    {
+        await host.OkAsync("put", "safCkpt=calls", "bob", "--text", "two");
+
+        var run = await host.ShellAsync(
+            Folder, "chmod 640 export.ckpt; ln export.ckpt yesterday; checkpoint export export.ckpt --replace >&2; stat -c %a export.ckpt");
+
+        Assert.Equal("640\n", run.Out);
         Assert.Contains("hard links", run.Error, StringComparison.Ordinal);
         Assert.Equal(_export, File.ReadAllBytes(Path.Combine(Folder, "yesterday")));
     }

@@ -52,8 +52,8 @@ public sealed class GatewayTests : GatewayFixture
         void Start() => GatewayServer.Start(Options, SessionOptions.Defaults, Registry, null, TimeProvider.System, Sys).Dispose();
     }
 
-    // Only root can become somebody else; for others this shows that their own user is let in.
-    [Fact(DisplayName = "Where the modes let everybody connect, who is neither the host's user nor in its group is told so, and not to try again")]
+    [NeedsFact(NeedsFactAttribute.Root, "setpriv",
+        DisplayName = "Where the modes let everybody connect, who is neither the host's user nor in its group is told so, and not to try again")]
     public async Task Turned_away()
     {
         const UnixFileMode Everybody = (UnixFileMode)0x1FF;
@@ -66,15 +66,8 @@ public sealed class GatewayTests : GatewayFixture
         var (exitCode, _, error) = await other.EndAsync();
 
         Directory.Delete(directory, recursive: true);
-        if (OtherUser.IsRoot)
-        {
-            Assert.Equal(ExitCode.NotPermitted, exitCode);
-            Assert.StartsWith($"checkpoint: SA_AIS_ERR_ACCESS: {Options.SocketPath}: the host refuses: Access: neither of the host's user nor of its group\n", error);
-        }
-        else
-        {
-            Assert.NotEqual(ExitCode.NotPermitted, exitCode);
-        }
+        Assert.Equal(ExitCode.NotPermitted, exitCode);
+        Assert.StartsWith($"checkpoint: SA_AIS_ERR_ACCESS: {Options.SocketPath}: the host refuses: Access: neither of the host's user nor of its group\n", error);
     }
 
     [Fact(DisplayName = "Hundreds of requests at once on one connection are each answered once, with what they asked for")]

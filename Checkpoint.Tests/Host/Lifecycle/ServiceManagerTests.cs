@@ -75,16 +75,13 @@ public sealed class ServiceManagerTests
     [Fact(DisplayName = "The socket's directory survives a stop, since containers have it mounted")]
     public void Runtime_directory_stays() => Assert.Contains("RuntimeDirectoryPreserve=yes", Unit.Split('\n'));
 
-    [Fact(DisplayName = "systemd finds nothing wrong with the unit, where it is installed")]
+    [NeedsFact("systemd-analyze", DisplayName = "systemd finds nothing wrong with the unit")]
     public async Task Unit_is_valid()
     {
-        const string Analyze = "/usr/bin/systemd-analyze";
-        if (!File.Exists(Analyze))
-            return;
         var directory = Directory.CreateTempSubdirectory("ckpt-");
         var file = Path.Combine(directory.FullName, "checkpointd.service");
         await File.WriteAllTextAsync(file, Unit.Replace("ExecStart=/usr/lib/checkpoint/checkpointd", "ExecStart=/bin/true", StringComparison.Ordinal)); // The host is not installed.
-        using var analyze = Process.Start(new ProcessStartInfo(Analyze, ["verify", file]) { RedirectStandardError = true })!;
+        using var analyze = Process.Start(new ProcessStartInfo("systemd-analyze", ["verify", file]) { RedirectStandardError = true })!;
         var said = await analyze.StandardError.ReadToEndAsync();
         await analyze.WaitForExitAsync();
         directory.Delete(recursive: true);

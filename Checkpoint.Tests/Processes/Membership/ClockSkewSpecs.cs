@@ -27,6 +27,11 @@ public sealed class ClockSkewSpecs(SkewedHosts skewed) : IClassFixture<SkewedHos
     /// <summary>By how much a heartbeat's way may mislead one host about the clock of another.</summary>
     private static readonly TimeSpan EarlyMax = TimeSpan.FromSeconds(0.5);
 
+    /// <summary>Where this is skipped, the other specs of the class run with skewed wall clocks only.</summary>
+    [TimeNamespaceFact(DisplayName = "The monotonic clocks of the hosts differ too")]
+    public void Monotonic_clocks() =>
+        Assert.Equal(3, skewed.Hosts.Select(host => File.ReadAllText($"/proc/{host.Pid}/timens_offsets")).Distinct().Count());
+
     [Fact(DisplayName = "Clocks 30 s apart: open, write, read, synchronize, unlink and close work from each host, with names whose entities live on each")]
     public async Task Calls()
     {

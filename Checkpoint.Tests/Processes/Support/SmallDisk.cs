@@ -49,7 +49,4 @@ public sealed class SmallDisk : IDisposable
 }
 
 /// <summary>A spec that mounts a <see cref="SmallDisk"/>.</summary>
-public sealed class SmallDiskFactAttribute : FactAttribute
-{
-    public SmallDiskFactAttribute() => Skip = Environment.IsPrivilegedProcess ? null : "only root can mount a small disk";
-}
+public sealed class SmallDiskFactAttribute() : NeedsFactAttribute(Root);

@@ -36,3 +36,9 @@ public static class TimeNamespace
         }
     }
 }
+
+/// <summary>A fact that is skipped where no <see cref="TimeNamespace"/> can be made.</summary>
+public sealed class TimeNamespaceFactAttribute : FactAttribute
+{
+    public TimeNamespaceFactAttribute() => Skip = TimeNamespace.IsAllowed ? null : "needs a time namespace: root, and Linux 6.3 or later";
+}
