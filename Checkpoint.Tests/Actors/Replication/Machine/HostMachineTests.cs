@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Sessions;
 using Checkpoint.Protocol;
@@ -140,7 +141,7 @@ public sealed class HostMachineTests
         var refused = pump.Change(0, checkpoint, new ContentOp.Overwrite(Section, new byte[95_000]));
 
         Assert.Equal(AisStatus.NoResources, refused.Status);
-        Assert.Matches("[0-9]+", refused.Reason);
+        Assert.Equal($"this host holds {pump.Machines[0].Replicas.BytesUsed} bytes and its limit is 87500", refused.Reason);
         pump.Pass(TimeSpan.FromMilliseconds(50));
         Assert.Equal((2, 2), (pump.Status(0, checkpoint).Position, pump.Status(1, checkpoint).Position));
         Assert.Equal(AisStatus.Ok, pump.Change(1, checkpoint, new ContentOp.Overwrite(Section, new byte[5_000])).Status);
@@ -173,7 +174,8 @@ public sealed class HostMachineTests
         while (last.Status == AisStatus.Ok && count < 1_000);
 
         Assert.Equal(AisStatus.NoResources, last.Status);
-        Assert.Matches("[0-9]+", last.Reason);
+        var needed = LogEntry.OverheadBytes + SectionPages.FootprintOf($"s{count - 1}".Length, 0);
+        Assert.Equal($"{pump.Hosts[1]} takes 36 more bytes from this host, and the update has {needed}", last.Reason);
         Assert.All([0, 1, 0, 1], host =>
         {
             pump.Pass(TimeSpan.FromMilliseconds(100)); // What a host holds is counted anew at each heartbeat.
