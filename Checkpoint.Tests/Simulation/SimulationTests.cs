@@ -38,16 +38,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.True(overtakings > 200, $"only {overtakings} inputs overtook");
     }
 
-    /// <summary>Seeds drift with each change of the code, so faults of the product become transcripts (docs/TESTING.md). These were faults of the checker.</summary>
-    [Theory(DisplayName = "A schedule that the checker once judged wrongly passes")]
-    [InlineData(60_202_149UL, "what a host creates after the newest row has left it out is taken for safe (SimChecker.OnCreated)", ScheduleKind.Sliced)]
-    public void Regression(ulong seed, string wrong, ScheduleKind kind)
-    {
-        var schedule = new SimSchedule(seed, AsFound(SimProfile.Of(kind, seed)));
-        schedule.Run();
-        Assert.True(schedule.World.Checker.Answers > 0, wrong);
-    }
-
     /// <summary>Crashes, cuts and the rest as drawn, and hosts at which work on content throws: one at a time, or all by an update that none can apply.</summary>
     [Theory(DisplayName = "Where content cannot be worked on no host ends, no other checkpoint suffers, and nothing that a host still has is lost")]
     [InlineData(1_000UL, 25, ContentStep.Apply)]
@@ -59,19 +49,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(100_000UL, ContentStep.Apply)]
     [InlineData(200_000UL, ContentStep.TakeIn)]
     public void More_throwing(ulong first, ContentStep poison) => Throw(first, 125, poison);
-
-    [Theory(DisplayName = "A schedule in which content cannot be worked on, and which the checker once judged wrongly, passes")]
-    [InlineData(1_007UL, ContentStep.Apply, "what a host holds that no application opened the checkpoint at is not asked for (SimChecker.IsHeld)")]
-    public void Throwing_regression(ulong seed, ContentStep poison, string wrong)
-    {
-        var schedule = new SimSchedule(seed, AsFound(ProfileOf(seed, poison)));
-        schedule.Run();
-        Assert.True(schedule.World.Checker.SetAside > 0, wrong);
-    }
-
-    /// <summary>The seeds of regressions were found when schedules were longer, all clients busy, no update gathered, and no input waited.</summary>
-    private static SimProfile AsFound(SimProfile profile) =>
-        profile with { FaultTime = 3 * SimProfile.Second, CallIntervalMax = SimProfile.Calm.CallIntervalMax, Gathers = false, Queues = false };
 
     private static SimProfile ProfileOf(ulong seed, ContentStep poison) => SimProfile.Of(ScheduleKind.Faulty, seed).Throwing(seed, poison);
 

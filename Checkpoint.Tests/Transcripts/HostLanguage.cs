@@ -35,6 +35,8 @@ namespace Checkpoint.Tests.Transcripts;
 ///   cut a b [from c]     heal    no message passes between them    journal away [a]  journal back
 ///   replicas idle                before the hosts start: after 100 ms without use, instead of never
 ///   journal in a server          before the hosts start            journal loses 2          its newest rows
+///   stores fsync                 before the hosts start: each has a store, and saves every checkpoint at that level (or background)
+///   disk a hangs                 no commit of its store ends       disk a works
 ///   yield a    a seed of it serves another cluster                 resume a      not any more         alarms      those of all hosts
 ///   lose KIND [from a] [to b]    such messages are lost; hold: they wait; copy: they arrive, and a copy waits
 ///   lose one KIND ...            only the next one is lost
@@ -98,6 +100,12 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["slow", var name, "by", var percent]:
                 _hosts.Running(name).Slow = (_hosts.Time, Number(percent));
+                break;
+            case ["stores", var level]:
+                _hosts.UseStores(Enum.Parse<SaveLevel>(level, ignoreCase: true));
+                break;
+            case ["disk", var name, "hangs" or "works"]:
+                _hosts.DiskOf(name).Hangs = words[2] == "hangs";
                 break;
             case ["throw", var step, "at", var name]:
                 _hosts.Running(name).Throws = Enum.Parse<ContentStep>(step);

@@ -1,11 +1,12 @@
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Store;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Transcripts;
 
 /// <summary>One run of one host of a transcript.</summary>
-internal sealed class TranscriptHost(string name, int run, MachineOptions options)
+internal sealed class TranscriptHost(string name, int run, MachineOptions options, StoreContents? store)
 {
     public string Name { get; } = name;
 
@@ -13,7 +14,7 @@ internal sealed class TranscriptHost(string name, int run, MachineOptions option
 
     public HostId Id { get; } = new($"{name}:1", run);
 
-    public HostMachine Machine => field ??= new(Id, options with { ContentFault = Work }, (ulong)(Name[0] * 1000 + Run));
+    public HostMachine Machine => field ??= new(Id, options with { ContentFault = Work }, (ulong)(Name[0] * 1000 + Run), store: store);
 
     /// <summary>Its process is there, running or stopped.</summary>
     public bool IsAlive { get; set; } = true;

@@ -1,4 +1,6 @@
+using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Store;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Transcripts;
@@ -31,6 +33,7 @@ internal sealed class TranscriptHosts
     private readonly List<(TranscriptHost From, TranscriptHost To, HostMessage Message)> _held = [];
     private readonly List<MachineOutput> _outputs = [];
     private readonly List<View> _rows = [];
+    private readonly Dictionary<string, TranscriptDisk> _disks = [];
     private MachineOptions _options = Options;
 
     public long Time => _time.Now;
@@ -69,7 +72,8 @@ internal sealed class TranscriptHosts
 
     public TranscriptHost Start(string name)
     {
-        var host = new TranscriptHost(name, 1 + All.Count(other => other.Name == name), _options);
+        var store = _options.Levels.AnySaved ? DiskOf(name).Open() : null;
+        var host = new TranscriptHost(name, 1 + All.Count(other => other.Name == name), _options, store);
         All.Add(host);
         Tick(host);
         TellMembers();
@@ -80,6 +84,11 @@ internal sealed class TranscriptHosts
     public void UseDatabaseServer() => _options = Options with { JournalLook = 1_000 * Millisecond, JournalSettling = 2_000 * Millisecond };
 
     public void LetReplicasIdle() => _options = _options with { IdleAfter = 100 * Millisecond };
+
+    /// <summary>Hosts that start from now on save every checkpoint at that level.</summary>
+    public void UseStores(SaveLevel level) => _options = _options with { Levels = new(level, []) };
+
+    public TranscriptDisk DiskOf(string name) => _disks.TryGetValue(name, out var disk) ? disk : _disks[name] = new(name);
 
     /// <summary>A failover of the database: the newest rows are gone.</summary>
     public void LoseRows(int count) => _rows.RemoveRange(Math.Max(0, _rows.Count - count), Math.Min(count, _rows.Count));
@@ -175,6 +184,9 @@ internal sealed class TranscriptHosts
             case MachineOutput.AppendView append:
                 At(2 * Millisecond, () => Append(host, append.Row, append.After));
                 break;
+            case MachineOutput.Map { Message: SectionMapProtocol.Save save }:
+                Commit(host, save.Changes);
+                break;
             case MachineOutput.Probe probe when All.Find(other => other.Id == probe.Host) is { IsAlive: false, IsNear: true }:
                 At(Millisecond, () => Step(host, new MachineInput.KnownDead(probe.Host, "the kernel says so")));
                 break;
@@ -186,6 +198,15 @@ internal sealed class TranscriptHosts
                 break;
         }
     }
+
+    /// <summary>Takes a millisecond, or until the disk works again. It is lost if the host dies before that.</summary>
+    private void Commit(TranscriptHost host, WriteBatch batch) => At(Millisecond, () => Do(host, () =>
+    {
+        if (DiskOf(host.Name).Hangs)
+            Commit(host, batch);
+        else
+            Take(host, new MachineInput.Stored(DiskOf(host.Name).Commit(batch)));
+    }));
 
     private void Append(TranscriptHost host, View row, long after)
     {

@@ -48,6 +48,9 @@ internal sealed class DiskChecker(SimWorld world)
 
     public Dictionary<IncarnationId, DiskCheckpoint> Checkpoints { get; } = [];
 
+    /// <summary>How often a view has restored a checkpoint from a store.</summary>
+    public int Restores => Checkpoints.Values.Sum(checkpoint => checkpoint.Bases.Values.Count(from => from > 0));
+
     public void OnApplied(SimHost host, Replica replica, LogEntry entry)
     {
         // A saved checkpoint may come from the host's own store, and so before the journal.

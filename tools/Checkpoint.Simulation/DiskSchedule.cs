@@ -43,6 +43,9 @@ public sealed class DiskSchedule : ISchedule
 
     public int ViewChanges => World.Journal.Rows.Count;
 
+    /// <summary>How often a view has restored a checkpoint from a store.</summary>
+    public int Restores => _checker.Restores;
+
     private IEnumerable<DiskCheckpoint> Saved => _checker.Checkpoints.Values.Where(checkpoint => checkpoint.Level != SaveLevel.Memory);
 
     public void Run()

@@ -21,6 +21,9 @@ public sealed class ScheduleRun(ScheduleKind kind, ulong first, int count)
     /// <summary>Schedules that have run.</summary>
     public int Done => _figures.Count;
 
+    /// <summary>How often a checkpoint was restored from a store, in all schedules together.</summary>
+    public int Restores => _figures.Sum(figures => figures.Restores);
+
     /// <summary>A file to which every step of every schedule is added; null: none. For one schedule, or a few on one thread.</summary>
     public string? Transcript { get; init; }
 
@@ -65,11 +68,11 @@ public sealed class ScheduleRun(ScheduleKind kind, ulong first, int count)
 
             if (Transcript is not null)
                 File.AppendAllLines(Transcript, [$"{kind} {seed}", .. schedule.World.Trace!]);
-            _figures.Add(new Figures(schedule.Calls, schedule.Faults, schedule.ViewChanges));
+            _figures.Add(new Figures(schedule.Calls, schedule.Faults, schedule.ViewChanges, (schedule as DiskSchedule)?.Restores ?? 0));
         }
     }
 
     private int Median(Func<Figures, int> figure) => _figures.Select(figure).Order().ElementAtOrDefault(_figures.Count / 2);
 
-    private readonly record struct Figures(int Calls, int Faults, int Views);
+    private readonly record struct Figures(int Calls, int Faults, int Views, int Restores);
 }

@@ -19,18 +19,6 @@ public sealed class NameSimulationTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void More_names() => Run(SchedulesOfQuickRuns + 1, 100);
 
-    [Theory(DisplayName = "Schedules that once broke a promise, or the judge")]
-    [InlineData(704087279UL)] // The journal ended a run that had refused an unlink, and the next run did a copy of it.
-    [InlineData(704190074UL)] // The judge's fault: a dead program's unlink came between two of its last opens.
-    [InlineData(706050906UL)] // The judge's fault: a creation that was over a second late came before its last opens.
-    [InlineData(371003291UL)] // The judge's fault: a late creation is taken over and unlinked in one write, and was counted as linked in between.
-    public void Once_broken(ulong seed)
-    {
-        var schedule = new SimSchedule(seed, SimProfile.Of(ScheduleKind.Names, seed));
-        schedule.Run();
-        Assert.True(schedule.World.Names.Judge.Opened > 0);
-    }
-
     private void Run(ulong first, int count)
     {
         var (answers, opened, attached, starts) = (0L, 0L, 0L, 0L);

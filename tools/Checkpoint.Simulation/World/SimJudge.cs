@@ -30,7 +30,12 @@ internal sealed class SimJudge(SimWorld world)
 
     public string Left => string.Join(", ", _lives.Values.Where(life => life.DeletedAt == long.MaxValue));
 
-    public bool IsLinked(IncarnationId incarnation) => _lives[incarnation].UnlinkedAt == long.MaxValue;
+    /// <summary>Opens after the last fault find one checkpoint, unless the unlink of a program that has died comes between them.</summary>
+    public void CheckLastOpens(CheckpointName name, IReadOnlyList<IncarnationId> opened)
+    {
+        if (opened.Count == 0 || opened.Distinct().Count(incarnation => _lives[incarnation].UnlinkedAt == long.MaxValue) > 1)
+            Fail("L1", $"{name} is several checkpoints at a time");
+    }
 
     /// <summary>A program's request is on its way to an entity under that id.</summary>
     public void OnAsked(RequestId id, SimProgram program, CheckpointCommand command)

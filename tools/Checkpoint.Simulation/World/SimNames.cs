@@ -116,10 +116,7 @@ public sealed class SimNames(SimWorld world)
             return;
         }
 
-        // The unlink of a program that has died may still come between two of them.
-        var opened = created.SelectMany(call => call.Program.Handles.Values).Select(handle => handle.Incarnation).Distinct().ToList();
-        if (opened.Count == 0 || opened.Count(Judge.IsLinked) > 1)
-            Fail("L1", $"{name} is several checkpoints at a time");
+        Judge.CheckLastOpens(name, [.. created.SelectMany(call => call.Program.Handles.Values).Select(handle => handle.Incarnation)]);
         foreach (var call in created)
             call.Program.End();
     }

@@ -1,0 +1,29 @@
+using Checkpoint.Actors.Map;
+using Checkpoint.Actors.Memory;
+using Checkpoint.Actors.Store;
+using Checkpoint.Simulation;
+
+namespace Checkpoint.Tests.Transcripts;
+
+/// <summary>The store of one host of a transcript. It outlives the host's runs.</summary>
+internal sealed class TranscriptDisk(string node)
+{
+    private readonly SimDisk _rows = new();
+    private ContentStore? _store;
+
+    /// <summary>No commit ends while it is set.</summary>
+    public bool Hangs { get; set; }
+
+    /// <summary>Loads the store as a starting host does.</summary>
+    public StoreContents Open()
+    {
+        _store = new ContentStore(_rows);
+        return _store.Load(new ContentMemory()) ?? new(new(new Guid(node[0], 0, 0, new byte[8]), node, 0, 0, false), Guid.Empty, []);
+    }
+
+    public SectionMapProtocol.SaveResult Commit(WriteBatch batch)
+    {
+        _store!.Commit(batch);
+        return new(null, 0, 0);
+    }
+}
