@@ -70,6 +70,7 @@ public sealed class CheckpointNode
             await node.DrainAsync();
             return Akka.Done.Instance;
         });
+        RemoteSenders.StopBeforeRemoting((ExtendedActorSystem)system);
         return node;
     }
 

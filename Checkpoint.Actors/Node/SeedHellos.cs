@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
 
@@ -28,6 +29,11 @@ public static class SeedHellos
 
     internal static Address OwnNameOf(ActorSystem system, Address seed) => SocketTransport.Of(system)?.OwnNameOf(seed) ?? seed;
 
-    /// <summary>Who answers hellos there.</summary>
-    internal static ActorSelection At(ActorSystem system, Address host) => system.ActorSelection($"{host}/user/{Name}");
+    /// <summary>
+    /// The actor that answers hellos at that host. Callers are no actors and may outlive remoting, where Akka logs a send as an ERROR. So
+    /// once this host has left the cluster, their messages are dead letters.
+    /// </summary>
+    internal static ActorSelection At(ActorSystem system, Address host) => Cluster.Get(system).IsTerminated
+        ? new ActorSelection(system.DeadLetters, Name)
+        : system.ActorSelection($"{host}/user/{Name}");
 }
