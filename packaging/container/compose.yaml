@@ -1,6 +1,6 @@
 # Three hosts on one machine, with mutual TLS between them (docs/INSTALL.md): docker compose up --detach --wait
-# After a change of the image or of this file, that command recreates all three at once, and the service pauses. To avoid that, update one at a time:
-#   for host in ckpt-a ckpt-b ckpt-c; do docker compose up --detach --wait --no-deps $host || break; done
+# After a change of the image or of this file, that command recreates all three at once, and the service pauses.
+# docs/INSTALL.md shows how to update one at a time.
 name: checkpoint
 
 x-host: &host
