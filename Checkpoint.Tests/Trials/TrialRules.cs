@@ -10,7 +10,9 @@ public sealed partial class TrialRules
 
     private static readonly Dictionary<string, string> ReasonsForNoShortForm = new()
     {
+        ["failover.sh --fault partition"] = "needs root, and is too slow for the suite",
         ["kubernetes.sh"] = "needs Kubernetes",
+        ["measure.sh etcd"] = "needs root, and is too slow for the suite",
         ["mutants.sh"] = "compiles a copy of the sources; ./test.sh --mutants runs it",
         ["pacemaker.sh"] = "boots machines with systemd",
         ["packages.sh"] = "boots a machine with systemd",

@@ -42,9 +42,6 @@ public sealed class TrialSpecs(ITestOutputHelper output) : IDisposable
     public Task Pause() => RunAsync(
         "failover.sh --fault pause --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults", EarlyDetection);
 
-    [TrialFact(Root, "ip", PostgreSql, DisplayName = "failover.sh finds that one side of a partition continues")]
-    public Task Partition() => RunAsync("failover.sh --fault partition --rounds 1 --hosts 2", "2 cuts, 0 faults", EarlyDetection);
-
     [TrialFact(Root, "ip", "etcd", "openssl", DisplayName = "failover.sh times the loss of a machine with a host and a member of etcd")]
     public Task Machine() => RunAsync(
         "failover.sh --fault machine --rounds 1 --seconds 1",
@@ -75,9 +72,6 @@ public sealed class TrialSpecs(ITestOutputHelper output) : IDisposable
 
     [TrialFact(DisplayName = "measure.sh times the first write after 'checkpoint serve'")]
     public Task First_write() => RunAsync($"measure.sh first-write --rounds 1 --host {_directory}/checkpointd", $"serve {Positive} ms");
-
-    [TrialFact(Root, "ip", "etcd", "openssl", DisplayName = "measure.sh compares etcd with a SQLite journal")]
-    public Task Etcd() => RunAsync("measure.sh etcd --rounds 1 --warm 0", $"background create +{Positive} +{Positive} ");
 
     [TrialFact("redis-server", Hiredis, DisplayName = "peers.sh compares a row with Redis")]
     public Task Peers() => RunAsync("peers.sh --rounds 1 --row net-sync-1k-1 --json", $"\"operationsPerSecond\": ?{Positive}");
