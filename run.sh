@@ -150,7 +150,7 @@ step "building (the first time takes some minutes)"
 mkdir -p "$build"
 for project in Checkpoint.Host tools/Checkpoint.Demonstration; do
   echo "$project ..."
-  if ! dotnet build "$project" -c Release --artifacts-path "$build" -v minimal -nologo 2>&1 | tee "$build/log" | progress; then
+  if ! dotnet build "$project" -c Release --artifacts-path "$build" -p:RunAnalyzers=false -v minimal -nologo 2>&1 | tee "$build/log" | progress; then
     cat "$build/log" >&2
     fail "$project does not build"
   fi
