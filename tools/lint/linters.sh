@@ -3,7 +3,6 @@
 # To add a language, extend language_of and install_linters, write its function, and add a planted fault to self-test.sh.
 
 config=$PWD/tools/lint/config
-# The linters write only here, so they can run beside the tests.
 work=$PWD/.build/lint
 
 # Debian 12 has no stylelint, and its eslint cannot parse the operators ?. and ??. These versions run on Debian's Node.js 18.
@@ -31,6 +30,17 @@ language_of() {
       fi
       ;;
   esac
+}
+
+# inputs_of LANGUAGE: the files that its linter reads beside the one that it checks, separated by NUL.
+inputs_of() {
+  local patterns=(tools/lint .editorconfig)
+  case $1 in
+    c) patterns+=('*.h') ;;
+    csharp) patterns+=(Checkpoint.sln) ;;
+    shell) patterns+=('*.sh') ;;
+  esac
+  git -c safe.directory='*' ls-files -z --cached --others --exclude-standard -- "${patterns[@]}"
 }
 
 # install_linters LANGUAGE...
@@ -80,34 +90,9 @@ project_of() {
   return 1
 }
 
-# format_csharp WORKSPACE FILE...: whitespace and code style.
-format_csharp() {
-  local workspace=$1 status=0 verify=(--verify-no-changes)
-  shift
-  [[ -z ${fix:-} ]] || verify=()
-  dotnet format whitespace --folder . "${verify[@]}" --include "$@" || status=1
-  dotnet format style "$workspace" --no-restore "${verify[@]}" --include "$@" || status=1
-  return "$status"
-}
-
-# analyze_csharp WORKSPACE FILE...: the compiler runs the analyzers, and only warnings in these files count.
-# "dotnet format analyzers" would skip the rules that AnalysisMode turns on (https://github.com/dotnet/sdk/issues/53750).
-analyze_csharp() {
-  local workspace=$1 output
-  shift
-  if ! output=$(dotnet build "$workspace" --no-restore -v quiet -tl:off -clp:NoSummary -p:AnalysisMode=Recommended \
-    -p:PublishReadyToRun=false -p:TreatWarningsAsErrors=false -p:MSBuildTreatWarningsAsErrors=false 2>&1); then
-    grep -v ': warning ' <<<"$output"
-    return 1
-  fi
-  ! grep -F -f <(printf '/%s(\n' "$@") <<<"$output" | sed 's/ \[[^]]*proj\]$//' | sort -u | grep .
-}
-
 lint_csharp() {
   local -x DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 MSBUILDDISABLENODEREUSE=1
-  # MSBuild properties. They are in the environment because dotnet format has no option for them.
-  local -x ArtifactsPath=$work/dotnet PublishReadyToRun=false
-  local file project name workspace="" status=0
+  local file project workspace="" status=0
   for file in "$@"; do
     # Such a file would be skipped silently.
     if ! project=$(project_of "$file") || ! grep -qF "\"${project//\//\\}\"" Checkpoint.sln; then
@@ -116,14 +101,15 @@ lint_csharp() {
       continue
     fi
     [[ -z $workspace || $workspace == "$project" ]] && workspace=$project || workspace=Checkpoint.sln
-    # A project that is up to date is not compiled, and so would give no warnings.
-    name=${project##*/}
-    rm -rf "$work/dotnet/obj/${name%.csproj}/debug"
   done
   [[ -n $workspace ]] || return 1
-  dotnet restore "$workspace" -v quiet || return
-  format_csharp "$workspace" "$@" || status=1
-  analyze_csharp "$workspace" "$@" || status=1
+  if [[ -n ${fix:-} ]]; then
+    dotnet format whitespace --folder . --include "$@" || status=1
+    dotnet format style "$workspace" --include "$@" || status=1
+  else
+    dotnet format whitespace --folder . --verify-no-changes --include "$@" || status=1
+  fi
+  [[ -n ${no_build:-} ]] || dotnet build "$workspace" -v quiet -tl:off -clp:NoSummary || status=1
   return "$status"
 }
 

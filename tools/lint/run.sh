@@ -3,6 +3,8 @@
 #   tools/lint/run.sh [PATH...]             all new files, or the new ones among these files and folders
 #   tools/lint/run.sh --fix [PATH...]       first lets dotnet format, eslint and stylelint correct what they can
 #   tools/lint/run.sh --install [PATH...]   only installs the linters
+#   --changed    leaves out the files that have passed as they are
+#   --no-build   leaves out the analyzers of C#, which every build runs (new-files.targets)
 # Last line: N passed, N failed, 0 skipped, where the check of old-files.txt and each language count once. Exit code 1 after a finding, 2 for bad usage.
 set -uo pipefail
 caller=$PWD
@@ -13,14 +15,16 @@ old_list=tools/lint/old-files.txt
 
 usage_error() { echo "lint: $1" >&2; exit 2; }
 
-fix="" only_install=""
+fix="" only_install="" only_changed="" no_build=""
 paths=()
 for argument in "$@"; do
   case $argument in
     --fix) fix=1 ;;
+    --changed) only_changed=1 ;;
+    --no-build) no_build=1 ;;
     --install) only_install=1 ;;
-    -h | --help) sed -n '2,6s/^# \{0,1\}//p' tools/lint/run.sh; exit 0 ;;
-    -*) usage_error "unknown option $argument (--fix, --install, --help)" ;;
+    -h | --help) sed -n '2,8s/^# \{0,1\}//p' tools/lint/run.sh; exit 0 ;;
+    -*) usage_error "unknown option $argument (--fix, --changed, --no-build, --install, --help)" ;;
     *)
       path=$(cd "$caller" && realpath -q -e --relative-base="$root" -- "$argument") || usage_error "$argument does not exist"
       [[ $path != /* ]] || usage_error "$argument is outside the repository"
@@ -81,13 +85,29 @@ check() {
   else
     printf 'FAILED: lint %s\n%s\n' "$title" "${output//"$root/"/}"
     failed=$((failed + 1))
+    return 1
   fi
+}
+
+# fingerprints LANGUAGE FILE...: a line for each file, which changes with the file and with all else that its linter reads.
+fingerprints() {
+  local shared
+  shared=$({ echo "$no_build"; inputs_of "$1" | xargs -0 sha256sum 2>&1; } | sha256sum)
+  sha256sum --zero -- "${@:2}" | tr '\0' '\n' | sed "s/^/${shared:0:16}/"
 }
 
 check "list of old files" check_old_list
 for language in "${languages[@]}"; do
   mapfile -t files < <(printf %s "${files_of[$language]}")
-  check "$language, ${#files[@]} file(s)" "lint_$language" "${files[@]}"
+  if [[ -n $only_changed ]]; then
+    record=$work/passed/$language
+    mkdir -p "${record%/*}" && touch "$record"
+    current=$(fingerprints "$language" "${files[@]}")
+    mapfile -t files < <(grep -vxF -f "$record" <<<"$current" | cut -d ' ' -f 3-)
+    [[ ${#files[@]} -gt 0 ]] || { echo "ok: lint $language, no file has changed"; passed=$((passed + 1)); continue; }
+  fi
+  check "$language, ${#files[@]} file(s)" "lint_$language" "${files[@]}" || continue
+  [[ -z $only_changed ]] || echo "$current" >"$record"
 done
 echo "$passed passed, $failed failed, 0 skipped"
 [[ $failed -eq 0 ]]

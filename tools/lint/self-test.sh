@@ -18,7 +18,7 @@ checks=0 failed=0
 # expect TITLE PATH EXIT-CODE TEXT...: lints PATH and looks for each TEXT in the output.
 expect() {
   local output text code=0
-  output=$(tools/lint/run.sh "$2" 2>&1) || code=$?
+  output=$(tools/lint/run.sh --changed "$2" 2>&1) || code=$?
   checks=$((checks + 1))
   for text in "${@:4}"; do
     if [[ $code -eq $3 && $output == *"$text"* ]]; then
@@ -39,8 +39,10 @@ plant() {
   : >tools/lint/old-files.txt
   printf '%b\n' "$2" >"$file"
   expect "$1, clean new file" sample 0 "2 passed"
+  expect "$1, the same file again" sample 0 "no file has changed"
   printf '%b\n' "$3" >"$file"
   expect "$1, fault in a new file" sample 1 "${@:4}"
+  expect "$1, the same fault again" sample 1 "$4"
   echo "$file" >tools/lint/old-files.txt
   expect "$1, fault in an old file" sample 0 "1 passed"
   rm "$file"
