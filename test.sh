@@ -1,30 +1,38 @@
 #!/usr/bin/env bash
 # Builds everything and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
-#   ./test.sh                 all tests and the linters (at most 30 minutes on 2 cores)
-#   ./test.sh --quick         without the linters and the tests of the category Long (at most 8 minutes from a fresh clone)
+#   ./test.sh                 before each commit: the linters, and all tests but those of the category Long (at most 12 minutes on 2 cores)
+#   ./test.sh --long          the tests of the category Long (at most 25 minutes more)
+#   ./test.sh --quick         as ./test.sh, without the linters that are no part of the build
+#   ./test.sh --filter WORD   only tests whose full name contains WORD; of both suites, unless --quick or --long chooses one
 #   ./test.sh --mutants       does a test notice when a rule is broken? (tools/Checkpoint.Trials/mutants.sh)
-#   ./test.sh --filter WORD   only tests whose full name contains WORD; with --quick too
 #   ./test.sh --lint [FILE]   only the linters, on all new files or on those named (tools/lint/run.sh)
 # Last line: N passed, N failed, N skipped. Exit code 0 only if something passed and nothing failed.
 set -uo pipefail
 caller=$PWD
 cd "$(dirname "$0")"
 
-filter=""
-# Unless a word chooses the tests, the last test fails for each public member that none has executed.
-export CHECKPOINT_TEST_API_COVERAGE=1
-add_filter() { filter="${filter:+$filter&}$1"; }
+usage_error() { echo "test.sh: $1" >&2; exit 2; }
+suite="" word=""
 while [ $# -gt 0 ]; do
   case "$1" in
-    --quick) add_filter "Category!=Long" ;;
-    --filter) [ $# -ge 2 ] || { echo "--filter needs a word" >&2; exit 2; }; add_filter "FullyQualifiedName~$2"; unset CHECKPOINT_TEST_API_COVERAGE; shift ;;
-    --mutants) shift; unset CHECKPOINT_TEST_API_COVERAGE; exec tools/Checkpoint.Trials/mutants.sh "$@" ;;
+    --quick|--long) [ -z "$suite" ] || [ "--$suite" = "$1" ] || usage_error "--quick and --long exclude each other"; suite=${1#--} ;;
+    --filter) [ $# -ge 2 ] && [ -n "$2" ] || usage_error "--filter needs a word"; word="${word:+$word&}FullyQualifiedName~$2"; shift ;;
+    --mutants|--lint) [ -z "$suite$word" ] || usage_error "$1 goes with no other option of this script" ;;&
+    --mutants) shift; exec tools/Checkpoint.Trials/mutants.sh "$@" ;;
     --lint) shift; root=$PWD; cd "$caller" && exec "$root/tools/lint/run.sh" "$@" ;;
-    -h|--help) sed -n '2,8s/^# \{0,1\}//p' "$0"; exit 0 ;;
-    *) echo "test.sh: $1? (--quick, --mutants, --filter WORD, --lint [FILE...])" >&2; exit 2 ;;
+    -h|--help) sed -n '2,9s/^# \{0,1\}//p' test.sh; exit 0 ;;
+    *) usage_error "$1? (--long, --quick, --filter WORD, --mutants, --lint [FILE...])" ;;
   esac
   shift
 done
+[ -n "$suite$word" ] || suite=short
+case $suite in
+  short|quick) filter="Category!=Long${word:+&$word}" ;;
+  long) filter="Category=Long${word:+&$word}" ;;
+  *) filter=$word ;;
+esac
+# The last test then fails for each public member that no test has executed.
+[ "$filter" != "Category!=Long" ] || export CHECKPOINT_TEST_API_COVERAGE=1
 
 step() { printf '\n== %s (%(%H:%M:%S)T)\n' "$1" -1; }
 end() { # passed failed skipped
@@ -48,15 +56,15 @@ install_packages() {
   as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$@" || broken "apt-get install $* failed"
 }
 
-# Debian's package would start a member of its own, unless a policy forbids that.
-install_etcd() {
+# install_server PACKAGE [UNIT]: Debian's package would start a server of its own, unless a policy forbids that.
+install_server() {
   local policy=/usr/sbin/policy-rc.d is_ours=""
   [ -e "$policy" ] || { is_ours=1; printf '#!/bin/sh\nexit 101\n' | as_root install -m 755 /dev/stdin "$policy"; }
-  (install_packages "tests run it privately; no server is left behind" etcd-server)
+  (install_packages "tests run it privately; no server is left behind" "$1")
   local code=$?
   [ -z "$is_ours" ] || as_root rm -f "$policy"
   [ "$code" -eq 0 ] || exit "$code"
-  ! command -v systemctl >/dev/null || as_root systemctl --quiet disable etcd
+  ! command -v systemctl >/dev/null || as_root systemctl --quiet disable "${2:-$1}"
 }
 
 install_missing() {
@@ -67,18 +75,26 @@ install_missing() {
     install_packages "two tests run it privately; no server is left behind" postgresql
   fi
   { command -v gcc >/dev/null && command -v make >/dev/null && [ -e /usr/include/stdio.h ]; } || install_packages "the C library and its tests" gcc make libc6-dev
-  command -v etcd >/dev/null || install_etcd
+  { command -v g++ >/dev/null && command -v pkg-config >/dev/null; } || install_packages "tests of the installed headers" g++ pkg-config
+  command -v etcd >/dev/null || install_server etcd-server etcd
   command -v etcdctl >/dev/null || install_packages "a test restores etcd from a snapshot" etcd-client
   command -v shellcheck >/dev/null || install_packages "a linter, and the test of the linters" shellcheck
   command -v python3 >/dev/null || install_packages "one test runs the export script for old clusters" python3
   command -v strace >/dev/null || install_packages "tests of export watch its fsync" strace
+  [[ $filter != 'Category!=Long'* ]] || return 0
   command -v dpkg-buildflags >/dev/null || install_packages "one test makes the Debian packages" dpkg-dev
   [ -e /usr/bin/chromium-headless-shell ] || [ -e /usr/bin/chromium ] || install_packages "a browser, for one test" chromium-headless-shell
+  [ "$suite" = long ] || return 0
+  command -v redis-server >/dev/null || install_server redis-server
+  command -v prometheus >/dev/null || install_server prometheus
+  { hash curl ip jq openssl sqlite3 2>/dev/null && [ -e /usr/include/hiredis ]; } || install_packages "the trials" curl iproute2 jq openssl sqlite3 libhiredis-dev
 }
 
 command -v dotnet >/dev/null || broken "the .NET 10 SDK is missing (dotnet is not on the PATH)"
 # The SDK itself ends at once where libicu is missing, unless it is told to do without; what it builds needs none.
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
+# The compiler and the processes of the tests are short-lived, so much of their time goes into just-in-time compilation. These make it cheaper.
+export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 install_missing
 
 results=$PWD/TestResults
@@ -105,32 +121,30 @@ linters=""
 end_linters() { [ -z "$linters" ] || kill -- "-$linters" 2>/dev/null; }
 trap 'end_linters; end_leftovers; rm -rf "$temporary"' EXIT
 
-step "building"
-Checkpoint.Native/build.sh & # Beside the restore, which leaves a core idle.
-native=$!
-[ -n "$filter" ] || tools/lint/run.sh --install >"$results/lint-install.log" 2>&1 &
-installer=$!
-dotnet build Checkpoint.sln -nologo -v minimal
-built=$?
-wait "$native" || broken "the build of Checkpoint.Native failed"
-wait "$installer" || { cat "$results/lint-install.log"; broken "the linters could not be installed"; }
-[ "$built" -eq 0 ] || broken "the build failed"
-
-if [ -z "$filter" ]; then
-  # They use the time that the tests leave idle. Job control gives them a process group, so that they can be ended together.
-  # The compiler server that the build left running is not nice, so they start one of their own.
+if [ "$suite" = short ]; then
+  tools/lint/run.sh --install || broken "the linters could not be installed"
+  # They use the time that the build and the tests leave idle. Job control gives them a process group, so that they can be ended together.
   set -m
-  TMPDIR=$temporary SharedCompilationId=lint-$$ nice -n 19 tools/lint/run.sh >"$results/lint.log" 2>&1 </dev/null &
+  TMPDIR=$temporary nice -n 19 tools/lint/run.sh --changed --no-build >"$results/lint.log" 2>&1 </dev/null &
   linters=$!
   set +m
 fi
 
-step "testing${filter:+ ($filter)}"
+step "building"
+Checkpoint.Native/build.sh & # Beside the restore, which leaves a core idle.
+native=$!
+dotnet build Checkpoint.sln -nologo -v minimal
+built=$?
+wait "$native" || broken "the build of Checkpoint.Native failed"
+[ "$built" -eq 0 ] || broken "the build failed"
+
+# Most long tests keep several processes busy, so fewer of their classes run at a time than xunit.runner.json says.
+[ "$suite" = long ] && settings=(-- xUnit.MaxParallelThreads=3) || settings=()
+step "testing ($filter)"
 # Under nohup or in the background these signals would be ignored by everything below, also by the hosts whose answer to them is tested.
-# Most processes of the tests end before profile-guided compilation would have paid for itself.
-TMPDIR=$temporary DOTNET_TieredPGO=0 env --default-signal=HUP,INT,QUIT dotnet test Checkpoint.Tests --no-build -nologo --results-directory "$results" \
+TMPDIR=$temporary env --default-signal=HUP,INT,QUIT dotnet test Checkpoint.Tests --no-build -nologo --results-directory "$results" \
   --logger "trx;LogFileName=tests.trx" --logger "console;verbosity=normal" \
-  --blame-hang-timeout 10m --blame-hang-dump-type none ${filter:+--filter "$filter"}
+  --blame-hang-timeout 10m --blame-hang-dump-type none --filter "$filter" "${settings[@]}"
 code=$?
 
 counters=$(grep -o '<Counters [^>]*' "$results/tests.trx" 2>/dev/null | tail -1)
@@ -148,6 +162,15 @@ say_failures() {
        /<\/ErrorInfo>/ { inside = 0 }' "$results/tests.trx" |
     sed -E 's/<[^>]*>//g; s/&lt;/</g; s/&gt;/>/g; s/&quot;/"/g; s/&apos;/'"'"'/g; s/&#x[AD];//g; s/&amp;/\&/g' | head -n 200
 }
+say_slowest() {
+  awk 'function value(name) { match($0, " " name "=\"[^\"]*"); return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) }
+       /<UnitTestResult .* duration=/ { split(value("duration"), time, ":"); seconds[value("testId")] += time[1] * 3600 + time[2] * 60 + time[3] }
+       /<UnitTest / { id = value("id") }
+       /<TestMethod / { total[value("className")] += seconds[id] }
+       END { for (class in total) printf "%6.0f s  %s\n", total[class], class }' "$results/tests.trx" | sort -rn | sed -n '1,20p'
+}
+step "the slowest classes"
+say_slowest
 [ "$failed" -eq 0 ] || say_failures
 if [ -n "$linters" ]; then
   step "linters"
@@ -159,5 +182,5 @@ if [ -n "$linters" ]; then
   findings=$(grep -c '^FAILED: lint ' "$results/lint.log")
   [ "$linted" -eq 0 ] || failed=$((failed + (findings > 0 ? findings : 1)))
 fi
-step "done; details in TestResults/tests.trx"
+step "done in $SECONDS s; details in TestResults/tests.trx"
 end "$passed" "$failed" "$skipped"

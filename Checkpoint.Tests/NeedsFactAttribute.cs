@@ -4,8 +4,10 @@ namespace Checkpoint.Tests;
 public class NeedsFactAttribute : FactAttribute
 {
     public const string Root = "root";
+    public const string PostgreSql = "/usr/lib/postgresql";
+    public const string Hiredis = "/usr/include/hiredis";
 
-    /// <param name="needs">Each is <see cref="Root"/>, or the name of a program on the PATH.</param>
+    /// <param name="needs">Each is <see cref="Root"/>, an absolute path, or the name of a program on the PATH.</param>
     public NeedsFactAttribute(params string[] needs)
     {
         if (needs.Where(need => !IsMet(need)).ToList() is [_, ..] missing)
@@ -14,5 +16,5 @@ public class NeedsFactAttribute : FactAttribute
 
     private static bool IsMet(string need) => need == Root
         ? Environment.IsPrivilegedProcess
-        : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(directory => File.Exists(Path.Combine(directory, need)));
+        : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(directory => Path.Exists(Path.Combine(directory, need)));
 }

@@ -14,7 +14,6 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace Checkpoint.Tests.AkkaApplications;
 
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class PartitionSpecs
 {

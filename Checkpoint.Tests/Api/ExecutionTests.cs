@@ -1,8 +1,5 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Xunit.Abstractions;
-
-[assembly: TestCollectionOrderer("Checkpoint.Tests.Api.ExecutionTestsLast", "Checkpoint.Tests")]
 
 namespace Checkpoint.Tests.Api;
 
@@ -47,18 +44,4 @@ public sealed class ExecutionTests
     {
         public RecordedFactAttribute() => Skip = _sinceStart is null ? $"needs a run of all tests, with {JudgeVariable} set" : null;
     }
-}
-
-/// <summary>Collections without parallelization run after all others, one by one.</summary>
-[CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class RunsLast
-{
-    public const string Name = "Last";
-}
-
-/// <summary>Keeps xunit's order, except that <see cref="RunsLast"/> is last.</summary>
-public sealed class ExecutionTestsLast : ITestCollectionOrderer
-{
-    public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        new Xunit.Sdk.DefaultTestCollectionOrderer().OrderTestCollections(testCollections).OrderBy(collection => collection.DisplayName == RunsLast.Name);
 }

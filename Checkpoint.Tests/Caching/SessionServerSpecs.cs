@@ -6,7 +6,7 @@ using Microsoft.Playwright;
 namespace Checkpoint.Tests.Caching;
 
 /// <summary>samples/SessionServer, as two machines of a web site run it.</summary>
-[Collection(ProcessSpecs.Name)]
+[Trait("Category", "Long")]
 public sealed class SessionServerSpecs
 {
     private static readonly TimeSpan Patience = HostUnderTest.Patience;

@@ -4,7 +4,6 @@ using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Cli;
 
-[Collection(ProcessSpecs.Name)]
 public sealed class CliProcessTests
 {
     /// <summary>The first call may have to build.</summary>
@@ -70,7 +69,7 @@ public sealed class CliProcessTests
     }
 
     [Trait("Category", "Long")]
-    [Fact(DisplayName = "./checkpoint builds itself once, and a later call builds nothing")]
+    [Fact(DisplayName = "./checkpoint builds itself once, and a later call builds nothing, not even a host for the help of serve")]
     public async Task Builds_once()
     {
         await using var host = FakeGateway.Answering(Samples.Answer);
@@ -80,6 +79,10 @@ public sealed class CliProcessTests
         await using var second = CliProcess.StartWrapper("list", "--socket", host.Path);
 
         var (exitCode, _, error) = await second.EndAsync();
+        Assert.Equal((ExitCode.Ok, ""), (exitCode, error));
+
+        await using var help = CliProcess.StartWrapper("serve", "--help");
+        (exitCode, _, error) = await help.EndAsync();
         Assert.Equal((ExitCode.Ok, ""), (exitCode, error));
     }
 }

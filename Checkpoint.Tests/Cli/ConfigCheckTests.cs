@@ -4,7 +4,6 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Cli;
 
 /// <summary><c>config check</c> with the real checkpointd.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class ConfigCheckTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("config-").FullName;

@@ -7,7 +7,6 @@ using static Checkpoint.Tests.Tidy.Repository;
 namespace Checkpoint.Tests.Cli;
 
 /// <summary><c>doctor</c> before a host is started, with the real checkpointd.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class DoctorSpecs : IAsyncLifetime
 {
     private const string Nowhere = "/nowhere/h.sock";
@@ -36,6 +35,7 @@ public sealed class DoctorSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "doctor finds a port that nothing comes through")]
+    [Trait("Category", "Long")]
     public async Task Blocked()
     {
         // The backlog is full and nobody accepts: the kernel drops what comes, as a firewall does.
@@ -61,6 +61,7 @@ public sealed class DoctorSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "doctor finds limits of descriptors and memory that are below what is configured")]
+    [Trait("Category", "Long")]
     public async Task Limits()
     {
         var findings = await FindAsync("DOTNET_GCHeapHardLimit=30000000 prlimit --nofile=600:600", "checkpoint.replication.memory-max = 1 GiB");

@@ -6,7 +6,6 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Cli;
 
 /// <summary>The command line against three real hosts.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class RealHostsSpecs
 {
     private const string Words = "safCkpt=words";

@@ -10,7 +10,6 @@ using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Cli;
 
-[Collection(ProcessSpecs.Name)]
 public sealed class ServeSpecs : IDisposable
 {
     private readonly Scratch _home = new();
@@ -23,7 +22,6 @@ public sealed class ServeSpecs : IDisposable
     public void Dispose() => _home.Dispose();
 
     [Fact(DisplayName = "Programs find serve with no option; it replaces a killed host, keeps content over a restart, and takes its hosts along when it is killed")]
-    [Trait("Category", "Long")]
     public async Task Serves()
     {
         var data = _home.PathOf($"a \"long\"; path {new string('x', 100)}");

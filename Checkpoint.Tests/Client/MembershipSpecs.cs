@@ -8,7 +8,6 @@ using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Client;
 
-[Collection(ProcessSpecs.Name)]
 public sealed class MembershipSpecs
 {
     [Fact(DisplayName = "The fake service has one member, and a stream ends by cancellation or with its client")]

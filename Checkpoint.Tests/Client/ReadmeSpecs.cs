@@ -9,7 +9,6 @@ using Xunit;
 namespace Checkpoint.Tests.Client;
 
 /// <summary>The .NET lines of the README, as printed, in a project outside this repository.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<OutsideProject>
 {
     [Fact(DisplayName = "A project elsewhere takes the packages and builds the README's program without a warning; run again it goes on where it stopped; the installed tool shows the hosts and runs the demonstration; another program is a host itself; programs of earlier releases build and run")]

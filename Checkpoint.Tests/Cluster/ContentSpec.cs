@@ -6,7 +6,6 @@ using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
 
 namespace Checkpoint.Tests.Cluster;
 
-[Collection(ClusterCollection.Name)]
 public sealed class ContentSpec
 {
     private static readonly SectionId Section = new("section");

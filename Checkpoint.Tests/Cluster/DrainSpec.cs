@@ -4,7 +4,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>A drain never destroys the last replica of a checkpoint.</summary>
-[Collection(ClusterCollection.Name)]
 public sealed class DrainSpec
 {
     [Fact(DisplayName = "A host that has the only replica of a collocated checkpoint is not drained until another host has one")]

@@ -13,7 +13,7 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>Nothing grows for ever: what was made and taken away leaves memory, map and journal where they were.</summary>
-[Collection(ClusterCollection.Name)]
+[Collection(RunsAlone.Name)]
 [Trait("Category", "Long")]
 public sealed class GrowthSpec(ITestOutputHelper output)
 {

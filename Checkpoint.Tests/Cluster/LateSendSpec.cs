@@ -6,7 +6,6 @@ using Checkpoint.Actors.Node;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>Akka logs an ERROR for a message that is sent after remoting has stopped. A clean stop has none.</summary>
-[Collection(ClusterCollection.Name)]
 public sealed class LateSendSpec
 {
     [Fact(DisplayName = "Akka's own actors that send until their last moment have stopped before remoting does")]

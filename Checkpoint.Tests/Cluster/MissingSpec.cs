@@ -3,7 +3,6 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>Which hosts a cluster misses: each host knows it, one that has just started too.</summary>
-[Collection(ClusterCollection.Name)]
 public sealed class MissingSpec
 {
     [Fact(DisplayName = "A host that has just started misses whom the others miss, and nobody misses one that was drained, before it went or after")]

@@ -5,7 +5,6 @@ using Checkpoint.Host.Lifecycle;
 
 namespace Checkpoint.Tests.Cluster;
 
-[Collection(ClusterCollection.Name)]
 public sealed class NodeGuardianSpec
 {
     [Fact(DisplayName = "A host whose agent fails ends: nothing is restarted behind its back")]

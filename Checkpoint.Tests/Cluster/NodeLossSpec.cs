@@ -6,7 +6,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>What the nodes that are left have of checkpoints whose orderer, and active replica, died under load (ais-ckpt 5.12).</summary>
-[Collection(ClusterCollection.Name)]
 [Trait("Category", "Long")]
 public sealed class NodeLossSpec(LostNode lost, ITestOutputHelper output) : IClassFixture<LostNode>
 {

@@ -8,7 +8,6 @@ using static Checkpoint.Actors.Checkpoints.CheckpointProtocol;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>Entities under Akka.Cluster.Sharding, as a probe on each node sees them.</summary>
-[Collection(ClusterCollection.Name)]
 public sealed class ShardingSpec
 {
     private static readonly CreationAttributes Attributes = new(CreationFlags.WriteAllReplicas, 0, 3_600 * AisTime.NanosecondsPerSecond, 4, 1024, 16);

@@ -8,7 +8,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>A member of the cluster that is no host: an application's actor system with a role of its own. The smallest cluster, where a majority is everybody.</summary>
-[Collection(ClusterCollection.Name)]
 [Trait("Category", "Long")]
 public sealed class StrangerSpec
 {

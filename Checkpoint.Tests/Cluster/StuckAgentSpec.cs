@@ -6,7 +6,6 @@ using Checkpoint.Host.Lifecycle;
 
 namespace Checkpoint.Tests.Cluster;
 
-[Collection(ClusterCollection.Name)]
 public sealed class StuckAgentSpec
 {
     [Fact(DisplayName = "A host whose agent is stuck sends no heartbeats, though its process and its connections live: the others leave it out, and it ends")]

@@ -3,7 +3,6 @@ using Checkpoint.Actors.Replication;
 
 namespace Checkpoint.Tests.Cluster;
 
-[Collection(ClusterCollection.Name)]
 public sealed class ViewSpec
 {
     [Fact(DisplayName = "Three hosts reach one serving view; a fourth joins it")]

@@ -6,7 +6,6 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>A starting host ends beside a host of the first release, and beside nothing else.</summary>
-[Collection(ClusterCollection.Name)]
 public sealed class OlderHostSpecs : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;

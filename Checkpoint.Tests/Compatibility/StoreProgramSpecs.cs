@@ -3,7 +3,6 @@ using Checkpoint.Tests.Cluster;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>As <see cref="ProgramSpecs"/>, for the third release and a cluster with stores.</summary>
-[Collection(ClusterCollection.Name)]
 public sealed class StoreProgramSpecs(OldFileCluster.OfThirdRelease cluster) : IClassFixture<OldFileCluster.OfThirdRelease>
 {
     [Fact(DisplayName = "Each HTTP route, metric and command of the third release gives the same status, names, bytes and JSON fields")]

@@ -19,7 +19,6 @@ using Npgsql;
 namespace Checkpoint.Tests.Hosting;
 
 /// <summary>What operators are told before, during and after the loss of the last replica.</summary>
-[Collection(ClusterCollection.Name)]
 public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IDisposable
 {
     private const string Destroys = "this stop destroys content";
@@ -35,6 +34,7 @@ public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSq
     [Theory(DisplayName = "A start that lost checkpoints says how many and when in the log, status, doctor and metrics; a later start reports only what is new")]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Reported_once(bool hasPostgreSql)
     {
         await UseJournalAsync(hasPostgreSql);
@@ -97,6 +97,7 @@ public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSq
     [Theory(DisplayName = "A loss of 100,000 checkpoints is counted exactly, without what a killed start has left, and is one row in the journal")]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Many_names(bool hasPostgreSql)
     {
         const int Names = 100_000;

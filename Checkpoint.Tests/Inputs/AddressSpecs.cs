@@ -11,7 +11,6 @@ using Checkpoint.Transport.Tls;
 namespace Checkpoint.Tests.Inputs;
 
 /// <summary>Real hosts that are reached by other addresses than their own.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class AddressSpecs : IDisposable
 {
     private const string Name = "safCkpt=reached";
@@ -24,6 +23,7 @@ public sealed class AddressSpecs : IDisposable
     [Theory(DisplayName = "A client and the command line reach a host by an alias, through a forwarded port, and at its remoting port")]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public async Task Alias_and_forward(bool hasSecret)
     {
         await using var cluster = HostCluster.Of(1);
@@ -81,6 +81,7 @@ public sealed class AddressSpecs : IDisposable
     }
 
     [Fact(DisplayName = "A wrong secret is named as the cause, to an application and to a host, also through a forwarded port")]
+    [Trait("Category", "Long")]
     public async Task Wrong_secret()
     {
         await using var cluster = HostCluster.Of(3);
@@ -99,6 +100,7 @@ public sealed class AddressSpecs : IDisposable
     }
 
     [Fact(DisplayName = "A host with Debian's line for its name in /etc/hosts can be reached from outside")]
+    [Trait("Category", "Long")]
     public async Task Debian_line()
     {
         await using var cluster = HostCluster.Of(1);
@@ -113,6 +115,7 @@ public sealed class AddressSpecs : IDisposable
     }
 
     [Fact(DisplayName = "Hosts and a client follow a host whose name has moved to another address")]
+    [Trait("Category", "Long")]
     public async Task Moved_name()
     {
         await using var cluster = HostCluster.Of(2);

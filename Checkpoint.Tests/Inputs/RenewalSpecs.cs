@@ -5,7 +5,6 @@ using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Tests.Inputs;
 
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class RenewalSpecs : IDisposable
 {

@@ -6,7 +6,6 @@ using CliExit = Checkpoint.Cli.ExitCode;
 namespace Checkpoint.Tests.Journal;
 
 /// <summary>Real hosts on a real PostgreSQL primary with a streaming standby, which takes over without the newest rows.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class PostgreSqlFailoverSpecs : IAsyncLifetime
 {

@@ -3,7 +3,6 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Native;
 
 /// <summary>The C library on a real host, with every allocation of its process counted (Checkpoint.Native/tests/hot_path.c).</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class AllocationSpecs
 {

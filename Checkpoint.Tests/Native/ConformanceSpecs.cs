@@ -6,7 +6,6 @@ using Xunit.Abstractions;
 namespace Checkpoint.Tests.Native;
 
 /// <summary>Our libraries under the conformance kit, on real hosts that may be given faults.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class ConformanceSpecs(ITestOutputHelper output)
 {
     /// <summary>The kit alone is to pass within 4 minutes; the machine may be busy with other tests, as its deadlines are here.</summary>

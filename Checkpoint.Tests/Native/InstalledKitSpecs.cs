@@ -7,7 +7,6 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Native;
 
 /// <summary><c>checkpoint conformance</c> as a vendor runs it: from a copy of the command line, with no checkout.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class InstalledKitSpecs : IDisposable
 {

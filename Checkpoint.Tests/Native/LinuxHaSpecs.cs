@@ -4,7 +4,6 @@ using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Native;
 
-[Collection(ProcessSpecs.Name)]
 public sealed class LinuxHaSpecs
 {
     /// <summary>Prints the default section and the number of sections, and overwrites the first.</summary>

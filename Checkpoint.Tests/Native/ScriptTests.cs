@@ -18,6 +18,7 @@ public sealed class ScriptTests
 
     [NeedsFact("g++", "pkg-config",
         DisplayName = "What install.sh installs has its links and names, and programs compile, link and run with each pkg-config name")]
+    [Trait("Category", "Long")]
     public async Task Install()
     {
         Assert.True(File.Exists(NativeBuild.OpenSaf)); // Else the script would build, beside other tests.

@@ -3,7 +3,6 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Native;
 
 /// <summary>Many threads on one handle of the C library, on a real host.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class ThreadSpecs
 {
     /// <summary>So many rounds of so many milliseconds.</summary>

@@ -10,6 +10,7 @@ namespace Checkpoint.Tests.Packaging;
 /// <summary>
 /// What packaging/deb.sh makes of programs that are built already. Installing it on a machine with systemd is <c>tools/Checkpoint.Trials/packages.sh</c>.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed partial class DebianPackageTests : IDisposable
 {
     /// <summary>It takes seconds; the machine may be busy with other tests.</summary>

@@ -5,7 +5,6 @@ using Checkpoint.Host.Lifecycle;
 
 namespace Checkpoint.Tests.Processes;
 
-[Collection(ProcessSpecs.Name)]
 public sealed partial class HostProcessSpecs
 {
     [Fact(DisplayName = "A bad configuration is refused with every fault in one message, exit code 2 and no stack trace")]
@@ -37,6 +36,7 @@ public sealed partial class HostProcessSpecs
     }
 
     [Fact(DisplayName = "The runtime's diagnostic port answers, though the host has replaced itself at its start, and nothing of it is left after the end")]
+    [Trait("Category", "Long")]
     public async Task Diagnostic_port()
     {
         await using var cluster = HostCluster.Of(1);
@@ -53,6 +53,7 @@ public sealed partial class HostProcessSpecs
     }
 
     [Fact(DisplayName = "A port in use ends the start with one line and exit code 4")]
+    [Trait("Category", "Long")]
     public async Task Port_in_use()
     {
         await using var cluster = HostCluster.Of(1);
@@ -65,6 +66,7 @@ public sealed partial class HostProcessSpecs
     }
 
     [Fact(DisplayName = "A data directory that a live host uses is refused")]
+    [Trait("Category", "Long")]
     public async Task Directory_in_use()
     {
         await using var cluster = HostCluster.Of(2);
@@ -103,6 +105,7 @@ public sealed partial class HostProcessSpecs
     [Theory(DisplayName = "The runtime has taken the host's settings for its garbage collector, and an operator's size of generation 0")]
     [InlineData(null, 16 << 20)]
     [InlineData("2000000", 32 << 20)]
+    [Trait("Category", "Long")]
     public async Task Collector(string? given, int youngBytes)
     {
         await using var cluster = HostCluster.Of(1);

@@ -5,7 +5,6 @@ using Checkpoint.Host.Lifecycle;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>All lines of a host's life have one format. A file stands in for journald's stream: it has a device and an inode as well.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class LogFormatSpecs
 {

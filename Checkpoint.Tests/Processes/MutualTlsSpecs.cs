@@ -15,7 +15,6 @@ using CliExitCode = Checkpoint.Cli.ExitCode;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Hosts that speak mutual TLS with each other, set up as <c>hocon/node-production.conf</c> says.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class MutualTlsSpecs
 {

@@ -8,7 +8,6 @@ using Checkpoint.Tests.Cli;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>What those who watch a host see of its life.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class OperatorSpecs
 {

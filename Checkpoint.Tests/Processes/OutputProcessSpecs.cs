@@ -5,7 +5,6 @@ using Checkpoint.Tests.Cluster;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>A host's lines are for people: whatever becomes of them, it starts, serves and leaves.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class OutputProcessSpecs
 {

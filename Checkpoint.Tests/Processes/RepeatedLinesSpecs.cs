@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>What a host whose peer is away does to its log.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class RepeatedLinesSpecs(ITestOutputHelper output)
 {

@@ -9,7 +9,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>What applications see of the service while its processes die and leave.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class ServiceProcessSpecs(ITestOutputHelper output)
 {

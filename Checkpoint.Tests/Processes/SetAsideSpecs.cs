@@ -6,7 +6,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>An update that throws when it is applied, on real hosts: they live, stay in the view and serve everything else.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class SetAsideSpecs : IAsyncLifetime
 {

@@ -7,7 +7,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>What a host shows to the programs of its machine, while it works, stands still and is dead.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class ShownSectionSpecs
 {
     private static readonly SessionProtocol.Hello Hello = new(SessionProtocol.Version, "looks", AisVersion.B22, Profile.Strict);

@@ -6,7 +6,6 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>What each signal does to a real host; the table is in docs/FAILURES.md.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class SignalProcessSpecs(SignalledHost fixture) : IClassFixture<SignalledHost>
 {
@@ -75,22 +74,6 @@ public sealed class SignalProcessSpecs(SignalledHost fixture) : IClassFixture<Si
         Assert.DoesNotContain(host.Log, line => line.EndsWith("leaving: SIGTERM received", StringComparison.Ordinal)); // It is no warning.
     }
 
-    [Fact(DisplayName = "SIGHUP at every moment of a host's life ends nothing: it becomes ready and leaves with code 0")]
-    public async Task Hangup_at_every_moment()
-    {
-        await using var cluster = HostCluster.Of(1);
-        var host = cluster.Start(0);
-        await Eventually.TrueAsync("its pid file", () => Task.FromResult(File.Exists(Path.Combine(cluster.DataDirectory(0), "checkpointd.pid"))));
-        var hangups = HangUpAsync(host);
-        await host.ReadyAsync();
-        host.Term();
-
-        Assert.True(await host.ExitCodeAsync() == ExitCode.Left, host.Tail());
-        Assert.InRange(await hangups, 10, int.MaxValue);
-        Assert.False(File.Exists(Path.Combine(cluster.DataDirectory(0), "ready")));
-        Assert.False(File.Exists(cluster.SocketPath(0)));
-    }
-
     [Theory(DisplayName = "SIGTERM, SIGINT and SIGQUIT begin a leave: code 0, and neither ready nor socket is left behind")]
     [InlineData(Signal.Term)]
     [InlineData(Signal.Int)]
@@ -127,6 +110,28 @@ public sealed class SignalProcessSpecs(SignalledHost fixture) : IClassFixture<Si
         }
 
         return sent;
+    }
+
+    /// <summary>Each signal makes the host read its configuration, which leaves no time for its start on a busy machine.</summary>
+    [Collection(RunsAlone.Name)]
+    [Trait("Category", "Long")]
+    public sealed class Alone
+    {
+        [Fact(DisplayName = "SIGHUP at every moment of a host's life ends nothing: it becomes ready and leaves with code 0")]
+        public async Task Hangup_at_every_moment()
+        {
+            await using var cluster = HostCluster.Of(1);
+            var host = cluster.Start(0);
+            await Eventually.TrueAsync("its pid file", () => Task.FromResult(File.Exists(Path.Combine(cluster.DataDirectory(0), "checkpointd.pid"))));
+            var hangups = HangUpAsync(host);
+            await host.ReadyAsync();
+            host.Term();
+
+            Assert.True(await host.ExitCodeAsync() == ExitCode.Left, host.Tail());
+            Assert.InRange(await hangups, 10, int.MaxValue);
+            Assert.False(File.Exists(Path.Combine(cluster.DataDirectory(0), "ready")));
+            Assert.False(File.Exists(cluster.SocketPath(0)));
+        }
     }
 }
 

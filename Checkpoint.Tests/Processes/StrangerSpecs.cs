@@ -9,7 +9,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Programs of the same machine that the remoting port is not meant for, or not all of it.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class StrangerSpecs
 {

@@ -6,7 +6,6 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Samples;
 
 /// <summary>What <c>run.sh --keep</c> leaves to a newcomer, who goes on with <c>./checkpoint</c>.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class KeptHostsSpecs
 {
     private const int Lines = 400;

@@ -11,7 +11,6 @@ using WordCount;
 namespace Checkpoint.Tests.Samples;
 
 /// <summary>The demonstration of <c>run.sh</c> while its processes get no processor time, or end as they do on a starved machine.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class StarvedDemonstrationSpecs : IDisposable
 {

@@ -6,38 +6,8 @@ using HostExit = Checkpoint.Host.Lifecycle.ExitCode;
 namespace Checkpoint.Tests.Stores;
 
 /// <summary>Real hosts with stores.</summary>
-[Collection(ProcessSpecs.Name)]
-[Trait("Category", "Long")]
 public sealed class StoreSpecs
 {
-    [Fact(DisplayName = "After a kill of all hosts a restore waits for a wiped store until it is given up, and keeps what is saved, with retention 0 too")]
-    public async Task Wiped()
-    {
-        await using var cluster = HostCluster.Of(2);
-        cluster.Settings.AddRange(["checkpoint.store.fsync=[\"kept*\"]", "checkpoint.entity.reattach-grace=0s"]);
-        var hosts = await cluster.StartAllAsync();
-        await cluster.SaveAsync(0, "kept", "lost");
-        await using var client = await cluster.ConnectAsync(0);
-        var open = await client.OpenOrCreateAsync("safCkpt=kept-open", new CheckpointAttributes { Retention = TimeSpan.Zero });
-        await open.SetAsync("section", "open"u8.ToArray());
-        await KillAsync(hosts);
-        Directory.Delete(StoreOf(cluster, 1), recursive: true);
-
-        hosts = [cluster.Start(1), cluster.Start(0)];
-        await hosts[1].LineAsync("the wait for the store", line => line.Contains("the restore waits for the store of node2 (", StringComparison.Ordinal) && !line.Contains("node1 (", StringComparison.Ordinal));
-        Assert.Contains("checkpoint force node2 --yes", await cluster.StatusAsync(0, CliExit.NotServing), StringComparison.Ordinal);
-        Assert.Matches("TRY_AGAIN: .*store of node2", (await cluster.CommandAsync(0, "get", "safCkpt=kept", "name", "--timeout", "3s")).Error);
-        Assert.Contains("lost for good", (await cluster.CommandAsync(0, "force", "node2")).Error, StringComparison.Ordinal);
-        Assert.Equal(CliExit.Ok, (await cluster.CommandAsync(0, "force", "node2", "--yes", "--timeout", "60s")).ExitCode);
-        await Task.WhenAll(hosts.Select(host => host.ReadyAsync()));
-
-        await cluster.AssertSavedAsync(1, "kept");
-        for (var read = 0; read < 2; read++) // The first one's close must not end it.
-            Assert.Equal("open", (await cluster.CommandAsync(1, "get", "safCkpt=kept-open", "section")).Out);
-        Assert.Contains("NOT_EXIST", (await cluster.CommandAsync(1, "get", "safCkpt=lost", "name")).Error, StringComparison.Ordinal);
-        Assert.Matches("level +fsync", (await cluster.CommandAsync(1, "show", "safCkpt=kept")).Out);
-    }
-
     [Fact(DisplayName = "The store of format 1 is restored and exported whole; D4: a host refuses it beside an empty journal")]
     public async Task Format_1()
     {
@@ -102,5 +72,39 @@ public sealed class StoreSpecs
         foreach (var host in hosts)
             host.Kill();
         await Task.WhenAll(hosts.Select(host => host.ExitCodeAsync()));
+    }
+
+    /// <summary>The host answers TRY_AGAIN just before the caller's deadline. On a busy machine the caller's TIMEOUT comes first.</summary>
+    [Collection(RunsAlone.Name)]
+    [Trait("Category", "Long")]
+    public sealed class Alone
+    {
+        [Fact(DisplayName = "After a kill of all hosts a restore waits for a wiped store until it is given up, and keeps what is saved, with retention 0 too")]
+        public async Task Wiped()
+        {
+            await using var cluster = HostCluster.Of(2);
+            cluster.Settings.AddRange(["checkpoint.store.fsync=[\"kept*\"]", "checkpoint.entity.reattach-grace=0s"]);
+            var hosts = await cluster.StartAllAsync();
+            await cluster.SaveAsync(0, "kept", "lost");
+            await using var client = await cluster.ConnectAsync(0);
+            var open = await client.OpenOrCreateAsync("safCkpt=kept-open", new CheckpointAttributes { Retention = TimeSpan.Zero });
+            await open.SetAsync("section", "open"u8.ToArray());
+            await KillAsync(hosts);
+            Directory.Delete(StoreOf(cluster, 1), recursive: true);
+
+            hosts = [cluster.Start(1), cluster.Start(0)];
+            await hosts[1].LineAsync("the wait for the store", line => line.Contains("the restore waits for the store of node2 (", StringComparison.Ordinal) && !line.Contains("node1 (", StringComparison.Ordinal));
+            Assert.Contains("checkpoint force node2 --yes", await cluster.StatusAsync(0, CliExit.NotServing), StringComparison.Ordinal);
+            Assert.Matches("TRY_AGAIN: .*store of node2", (await cluster.CommandAsync(0, "get", "safCkpt=kept", "name", "--timeout", "3s")).Error);
+            Assert.Contains("lost for good", (await cluster.CommandAsync(0, "force", "node2")).Error, StringComparison.Ordinal);
+            Assert.Equal(CliExit.Ok, (await cluster.CommandAsync(0, "force", "node2", "--yes", "--timeout", "60s")).ExitCode);
+            await Task.WhenAll(hosts.Select(host => host.ReadyAsync()));
+
+            await cluster.AssertSavedAsync(1, "kept");
+            for (var read = 0; read < 2; read++) // The first one's close must not end it.
+                Assert.Equal("open", (await cluster.CommandAsync(1, "get", "safCkpt=kept-open", "section")).Out);
+            Assert.Contains("NOT_EXIST", (await cluster.CommandAsync(1, "get", "safCkpt=lost", "name")).Error, StringComparison.Ordinal);
+            Assert.Matches("level +fsync", (await cluster.CommandAsync(1, "show", "safCkpt=kept")).Out);
+        }
     }
 }

@@ -23,7 +23,7 @@ public sealed partial class TrialRules
     [Fact(DisplayName = "Every trial, fault of failover.sh and figure of measure.sh has either a short form or a reason for none")]
     public void Short_forms()
     {
-        var specs = Repository.Read($"Checkpoint.Tests/Trials/{nameof(TrialSpecs)}.cs");
+        var specs = Repository.Read("Checkpoint.Tests/Trials/TrialSpecs.cs");
         var trials = Repository.Files
             .Where(file => Path.GetDirectoryName(file) == Folder && Path.GetExtension(file) == ".sh")
             .Select(file => Path.GetFileName(file))

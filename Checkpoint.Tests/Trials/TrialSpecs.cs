@@ -1,134 +1,103 @@
-using Checkpoint.Tests.Native;
-using Checkpoint.Tests.Processes;
-using Checkpoint.Tests.Tidy;
 using Xunit.Abstractions;
-using static Checkpoint.Tests.Trials.TrialFactAttribute;
+using static Checkpoint.Tests.NeedsFactAttribute;
 
 namespace Checkpoint.Tests.Trials;
 
-/// <summary>A short form of each script in <c>tools/Checkpoint.Trials</c>, with the programs that were built for these tests.</summary>
-[Collection(ProcessSpecs.Name)]
+// A short form of each trial, in several classes so that they run side by side.
+
 [Trait("Category", "Long")]
-public sealed class TrialSpecs(ITestOutputHelper output) : IDisposable
+public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
-    /// <summary>Keeps a busy machine from evicting a host. A killed host is found at once, by its closed connection.</summary>
-    private const string LateDetection = "--set checkpoint.replication.detection=10s";
-
-    /// <summary>For trials that wait until a silent host is found.</summary>
-    private const string EarlyDetection = "--set checkpoint.replication.detection=4s";
-
-    private const string Positive = "[1-9][0-9]*";
-
-    private readonly string _directory = Directory.CreateTempSubdirectory("tr-").FullName;
-
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
-
-    [TrialFact(DisplayName = "schedules.sh runs schedules of every kind")]
+    [Fact(DisplayName = "schedules.sh runs schedules of every kind")]
     public Task Schedules() => RunAsync("schedules.sh --schedules 2 --seed 1", $"all: {Positive} schedules, .* none broken");
 
-    [TrialFact(Root, DisplayName = "faults.sh finds a window of calls around faults linearizable")]
+    [NeedsFact(Root, DisplayName = "faults.sh finds a window of calls around faults linearizable")]
     public Task Faults() => RunAsync(
         "faults.sh --each 1 --kinds kill,leave,clock,program",
         $"8 faults in .* {Positive} calls .*: 0 windows with a violation, 0 undecided, 0 other things wrong");
 
-    [TrialFact(DisplayName = "faults.sh --store loses nothing when all hosts stop")]
+    [Fact(DisplayName = "faults.sh --store loses nothing when all hosts stop")]
     public Task Stores() => RunAsync(
         ["faults.sh", "--store", "--each", "1", "--kinds", "stop all"], $"{Positive} writes; .* nothing wrong");
 
-    [TrialFact(DisplayName = "failover.sh times the failover after a kill")]
+    [Fact(DisplayName = "failover.sh times the failover after a kill")]
     public Task Kill() => RunAsync("failover.sh --fault kill --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults");
 
-    [TrialFact(DisplayName = "failover.sh times the failover after a pause")]
+    [Fact(DisplayName = "failover.sh times the failover after a pause")]
     public Task Pause() => RunAsync(
         "failover.sh --fault pause --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults", EarlyDetection);
 
-    [TrialFact(Root, "ip", "etcd", "openssl", DisplayName = "failover.sh times the loss of a machine with a host and a member of etcd")]
+    [Fact(DisplayName = "failover.sh times 'checkpoint force' after the loss of the majority")]
+    public Task Majority() => RunAsync("failover.sh --fault majority --rounds 1", "round 1: [0-9.]+ s until it served", EarlyDetection);
+
+    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal is stopped")]
+    public Task Journal_stop() => RunAsync(
+        "failover.sh --fault journal-stop --seconds 2", @"\(stop\)(?s:.*)create: exit code 0(?s:.*): 0 faults");
+
+    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal hangs")]
+    public Task Journal_hang() => RunAsync(
+        "failover.sh --fault journal-hang --seconds 2", @"\(hang\)(?s:.*)create: exit code 0(?s:.*): 0 faults");
+
+    [Fact(DisplayName = "handovers.sh finds no two workers after TERM, HUP, KILL and the loss of a host")]
+    public Task Handovers() => RunAsync("handovers.sh --handovers 4", "4 handovers, never two workers");
+
+    [Fact(DisplayName = "conformance.sh runs a case of the kit on three hosts")]
+    public Task Conformance() => RunAsync("conformance.sh --only libSaClm.so.3 --cases CTR-01", "libSaClm.so.3: 1 passed, 0 failed");
+}
+
+[Trait("Category", "Long")]
+public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
+{
+    [NeedsFact(Root, "strace", "sqlite3", DisplayName = "measure.sh times the lifecycle of a checkpoint")]
+    public Task Lifecycle() => RunAsync("measure.sh lifecycle --rounds 1 --warm 0 --seconds 1", $"\nthis +1 +[0-9.]+( +{Positive}){{4}} ");
+
+    [Fact(DisplayName = "measure.sh reads what idle hosts use")]
+    public Task Idle() => RunAsync(
+        "measure.sh idle --warm 0 --seconds 1 --threads", $@"\nthis +1 node3 +[0-9.]+ +{Positive} +{Positive}\.");
+
+    [NeedsFact(Hiredis, DisplayName = "measure.sh times small writes beside large ones")]
+    public Task Bulk() => RunAsync(
+        "measure.sh bulk --warm 0 --seconds 2 --mebibytes 2", $"2-MiB-node3 +{Positive} (?s:.*)64-B-beside +{Positive} ");
+
+    [Fact(DisplayName = "measure.sh times the first write after 'checkpoint serve'")]
+    public Task First_write() => RunAsync($"measure.sh first-write --rounds 1 --host {Folder}/checkpointd", $"serve {Positive} ms");
+
+    [NeedsFact("redis-server", Hiredis, DisplayName = "peers.sh compares a row with Redis")]
+    public Task Peers() => RunAsync("peers.sh --rounds 1 --row net-sync-1k-1 --json", $"\"operationsPerSecond\": ?{Positive}");
+
+    [Fact(DisplayName = "limits.sh reaches a limit and fails over")]
+    public Task Limits() => RunAsync(
+        "limits.sh --only iterations --kills 1", "ok: one more iteration: (?s:.*)1 failovers: (?s:.*)ok: an iteration");
+
+    [NeedsFact("redis-server", DisplayName = "millions.sh fills, exports and refills a checkpoint")]
+    public Task Millions() => RunAsync(
+        "millions.sh --sections 1000 --minutes 0 --only embedded", "ok: an iteration gave 1000 sections(?s:.*)refill / full sync of Redis");
+
+    [NeedsFact("redis-server", DisplayName = "restore.sh restores every section")]
+    public Task Restore() => RunAsync("restore.sh --sections 1000 --minutes 0", "ok: 1000 sections: .* 0 wrong");
+
+    [NeedsFact("prometheus", "promtool", "curl", "jq", DisplayName = "prometheus.sh tests the alerts and scrapes three hosts")]
+    public Task Prometheus() => RunAsync("prometheus.sh --no-faults", @"three hosts serve \(after(?s:.*)programs write \(after");
+}
+
+[Trait("Category", "Long")]
+public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
+{
+    [NeedsFact(Root, "ip", "etcd", "openssl", DisplayName = "failover.sh times the loss of a machine with a host and a member of etcd")]
     public Task Machine() => RunAsync(
         "failover.sh --fault machine --rounds 1 --seconds 1",
         $"etcd away for 1 s: {Positive} rounds(?s:.*)1 cuts, 0 faults",
         EarlyDetection);
 
-    [TrialFact(DisplayName = "failover.sh times 'checkpoint force' after the loss of the majority")]
-    public Task Majority() => RunAsync("failover.sh --fault majority --rounds 1", "round 1: [0-9.]+ s until it served", EarlyDetection);
-
-    [TrialFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal is stopped")]
-    public Task Journal_stop() => RunAsync(
-        "failover.sh --fault journal-stop --seconds 2", @"\(stop\)(?s:.*)create: exit code 0(?s:.*): 0 faults");
-
-    [TrialFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal hangs")]
-    public Task Journal_hang() => RunAsync(
-        "failover.sh --fault journal-hang --seconds 2", @"\(hang\)(?s:.*)create: exit code 0(?s:.*): 0 faults");
-
-    [TrialFact(Root, "strace", "sqlite3", DisplayName = "measure.sh times the lifecycle of a checkpoint")]
-    public Task Lifecycle() => RunAsync("measure.sh lifecycle --rounds 1 --warm 0 --seconds 1", $"\nthis +1 +[0-9.]+( +{Positive}){{4}} ");
-
-    [TrialFact(DisplayName = "measure.sh reads what idle hosts use")]
-    public Task Idle() => RunAsync(
-        "measure.sh idle --warm 0 --seconds 1 --threads", $@"\nthis +1 node3 +[0-9.]+ +{Positive} +{Positive}\.");
-
-    [TrialFact(Hiredis, DisplayName = "measure.sh times small writes beside large ones")]
-    public Task Bulk() => RunAsync(
-        "measure.sh bulk --warm 0 --seconds 2 --mebibytes 2", $"2-MiB-node3 +{Positive} (?s:.*)64-B-beside +{Positive} ");
-
-    [TrialFact(DisplayName = "measure.sh times the first write after 'checkpoint serve'")]
-    public Task First_write() => RunAsync($"measure.sh first-write --rounds 1 --host {_directory}/checkpointd", $"serve {Positive} ms");
-
-    [TrialFact("redis-server", Hiredis, DisplayName = "peers.sh compares a row with Redis")]
-    public Task Peers() => RunAsync("peers.sh --rounds 1 --row net-sync-1k-1 --json", $"\"operationsPerSecond\": ?{Positive}");
-
-    [TrialFact(DisplayName = "limits.sh reaches a limit and fails over")]
-    public Task Limits() => RunAsync(
-        "limits.sh --only iterations --kills 1", "ok: one more iteration: (?s:.*)1 failovers: (?s:.*)ok: an iteration");
-
-    [TrialFact("redis-server", DisplayName = "millions.sh fills, exports and refills a checkpoint")]
-    public Task Millions() => RunAsync(
-        "millions.sh --sections 1000 --minutes 0 --only embedded", "ok: an iteration gave 1000 sections(?s:.*)refill / full sync of Redis");
-
-    [TrialFact("redis-server", DisplayName = "restore.sh restores every section")]
-    public Task Restore() => RunAsync("restore.sh --sections 1000 --minutes 0", "ok: 1000 sections: .* 0 wrong");
-
-    [TrialFact(DisplayName = "restarts.sh restarts each host under load")]
-    public Task Restarts() => RunAsync("restarts.sh --rounds 1", $"3 restarts: .* {Positive} writes, 0 errors, .* 0 faults");
-
-    [TrialFact(Root, "ip", "openssl", PostgreSql, DisplayName = "handshakes.sh breaks handshakes off without harm")]
+    [NeedsFact(Root, "ip", "openssl", PostgreSql, DisplayName = "handshakes.sh breaks handshakes off without harm")]
     public Task Handshakes() => RunAsync("handshakes.sh --rounds 0 --points 8", $"{Positive} handshakes broken off, .* 0 faults");
+}
 
-    [TrialFact(DisplayName = "handovers.sh finds no two workers after TERM, HUP, KILL and the loss of a host")]
-    public Task Handovers() => RunAsync("handovers.sh --handovers 4", "4 handovers, never two workers");
-
-    [TrialFact(DisplayName = "conformance.sh runs a case of the kit on three hosts")]
-    public Task Conformance() => RunAsync("conformance.sh --only libSaClm.so.3 --cases CTR-01", "libSaClm.so.3: 1 passed, 0 failed");
-
-    [TrialFact("prometheus", "promtool", "curl", "jq", DisplayName = "prometheus.sh tests the alerts and scrapes three hosts")]
-    public Task Prometheus() => RunAsync("prometheus.sh --no-faults", @"three hosts serve \(after(?s:.*)programs write \(after");
-
-    private Task RunAsync(string command, string pattern, string hostOptions = LateDetection) =>
-        RunAsync(command.Split(' '), pattern, hostOptions);
-
-    /// <param name="pattern">Output that shows that the work was done.</param>
-    private async Task RunAsync(string[] command, string pattern, string hostOptions = LateDetection)
-    {
-        foreach (var program in (string[])["checkpoint", "Checkpoint.Trials", "Checkpoint.Simulation"])
-            File.CreateSymbolicLink(Path.Combine(_directory, program), Path.Combine(AppContext.BaseDirectory, program));
-        var host = Path.Combine(_directory, "checkpointd");
-        await File.WriteAllTextAsync(host, $"#!/bin/sh\nexec dotnet exec '{HostUnderTest.Assembly()}' \"$@\" {hostOptions}\n");
-        File.SetUnixFileMode(host, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-
-        var run = await NativeRun.OfAsync(
-            Repository.PathOf($"tools/Checkpoint.Trials/{command[0]}"),
-            command[1..],
-            socket: "",
-            TimeSpan.FromMinutes(8),
-            ("CHECKPOINT_TRIAL_PROGRAMS", _directory),
-            ("CHECKPOINT_TRIAL_DIRECTORY", _directory),
-            ("PATH", $"{_directory}:{Environment.GetEnvironmentVariable("PATH")}"));
-
-        output.WriteLine(run.Out + run.Error);
-        if (run.ExitCode != 0)
-            Assert.Fail($"exit code {run.ExitCode}:\n{run.Out}{run.Error}{LogTails()}");
-        Assert.Matches(pattern, run.Out);
-    }
-
-    private string LogTails() => string.Concat(Directory.EnumerateFiles(_directory, "*.log", SearchOption.AllDirectories)
-        .Select(log => $"\n== {log}\n{string.Join('\n', File.ReadLines(log).TakeLast(15))}"));
+/// <summary>A host must be back before the calls that wait for it time out.</summary>
+[Collection(RunsAlone.Name)]
+[Trait("Category", "Long")]
+public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
+{
+    [Fact(DisplayName = "restarts.sh restarts each host under load")]
+    public Task Restarts() => RunAsync("restarts.sh --rounds 1", $"3 restarts: .* {Positive} writes, 0 errors, .* 0 faults");
 }

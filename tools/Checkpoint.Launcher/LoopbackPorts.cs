@@ -3,16 +3,35 @@ using System.Net.Sockets;
 
 namespace Checkpoint.Launcher;
 
+/// <summary>
+/// Ports for servers that bind them later, or again after a restart. They lie below Linux's ephemeral range, from which
+/// any other socket could get them meanwhile, and a process hands them out in turn.
+/// </summary>
 public static class LoopbackPorts
 {
+    private const int First = 10_240;
+    private const int Count = 32_768 - First;
+
+    private static int _turn = System.Security.Cryptography.RandomNumberGenerator.GetInt32(Count);
+
     /// <summary>Distinct ports that are free at this moment.</summary>
     public static int[] Free(int count)
     {
-        // All are held open together, so that they differ.
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
-        listeners.ForEach(listener => listener.Start());
-        var ports = listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port).ToArray();
-        listeners.ForEach(listener => listener.Dispose());
-        return ports;
+        int[] ports = [.. Enumerable.Range(0, Count).Select(_ => First + (Interlocked.Increment(ref _turn) % Count)).Where(IsFree).Take(count)];
+        return ports.Length == count ? ports : throw new IOException($"Fewer than {count} loopback ports from {First} on are free.");
+    }
+
+    private static bool IsFree(int port)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, port);
+        try
+        {
+            listener.Start();
+            return true;
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            return false;
+        }
     }
 }

@@ -10,7 +10,6 @@ using Xunit.Abstractions;
 namespace Checkpoint.Tests.Cli.Export;
 
 /// <summary><c>export</c> and <c>import</c> with real hosts.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class ExportSpecs(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Name = "safCkpt=exported";

@@ -32,7 +32,7 @@ public sealed class SharedCluster : IAsyncLifetime
     }
 }
 
-[CollectionDefinition(Name, DisableParallelization = true)]
+[CollectionDefinition(Name)]
 public sealed class SharedClusterCollection : ICollectionFixture<SharedCluster>
 {
     public const string Name = "Shared cluster";

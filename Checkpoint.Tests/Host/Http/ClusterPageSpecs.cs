@@ -9,7 +9,6 @@ using Microsoft.Playwright;
 namespace Checkpoint.Tests.Host.Http;
 
 /// <summary>The live page of three real hosts in a real browser. Pictures of it are kept beside the hosts' logs.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class ClusterPageSpecs
 {

@@ -9,7 +9,7 @@ using Microsoft.Playwright;
 namespace Checkpoint.Tests.Host.Http;
 
 /// <summary>The live page in a real browser, under its own policy, over made-up figures.</summary>
-[Collection(ProcessSpecs.Name)]
+[Trait("Category", "Long")]
 public sealed class LivePageSpecs
 {
     [Fact(DisplayName = "The live page shows a host, says when it does not serve and when it is gone, goes on when it is back, and fits a telephone")]

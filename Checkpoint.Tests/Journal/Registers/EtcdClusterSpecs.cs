@@ -8,8 +8,6 @@ using CliExit = Checkpoint.Cli.ExitCode;
 namespace Checkpoint.Tests.Journal;
 
 /// <summary>Real hosts on a real etcd.</summary>
-[Collection(ProcessSpecs.Name)]
-[Trait("Category", "Long")]
 public sealed class EtcdClusterSpecs : IAsyncLifetime
 {
     private readonly TestEtcd _etcd = new();
@@ -49,6 +47,7 @@ public sealed class EtcdClusterSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "From PostgreSQL to etcd as docs/DURABILITY.md says: the content comes along and fencing numbers rise; then a restart restores the journal")]
+    [Trait("Category", "Long")]
     public async Task From_postgresql()
     {
         var server = new PostgreSqlServer();

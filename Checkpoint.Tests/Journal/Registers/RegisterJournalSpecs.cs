@@ -41,7 +41,6 @@ public abstract class RegisterJournalSpecs(IEnumerable<string> settings) : Journ
 }
 
 /// <summary>One etcd for the class; each test has a prefix of its own.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class EtcdJournalSpecs(TestEtcd etcd) : RegisterJournalSpecs([.. etcd.Settings, $"checkpoint.journal.etcd.prefix=/{Guid.NewGuid()}/"]), IClassFixture<TestEtcd>
 {
@@ -87,7 +86,6 @@ public sealed class EtcdJournalSpecs(TestEtcd etcd) : RegisterJournalSpecs([.. e
     }
 }
 
-[Collection(ProcessSpecs.Name)]
 public sealed class KubernetesJournalSpecs : RegisterJournalSpecs
 {
     private readonly FakeApiServer _server;

@@ -9,7 +9,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>What clients have on their way costs a bounded amount of memory, whatever they do with it.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class AnswerMemorySpecs(ITestOutputHelper output)
 {

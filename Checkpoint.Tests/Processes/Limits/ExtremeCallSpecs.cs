@@ -12,7 +12,6 @@ namespace Checkpoint.Tests.Processes;
 /// Valid but extreme calls from C and from .NET against three real hosts, which live, stay in their view, log no error and go on serving a
 /// client beside. The whole tables: <c>Checkpoint.Native/extreme/run.sh</c>, and here with CHECKPOINT_EXTREME_CALLS=20000.
 /// </summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class ExtremeCallSpecs(ITestOutputHelper output) : IAsyncLifetime
 {

@@ -7,7 +7,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Files that may not grow, or not be written: they cost lines and names, never the host.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class FileLimitSpecs
 {

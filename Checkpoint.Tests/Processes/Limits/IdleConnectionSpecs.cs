@@ -7,7 +7,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Connections that never say anything keep nobody out, and cost no host its descriptors.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class IdleConnectionSpecs
 {

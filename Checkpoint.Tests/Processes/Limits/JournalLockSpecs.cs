@@ -3,7 +3,7 @@ using Checkpoint.Hosting;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Closing any descriptor of a file drops all POSIX locks that the process has on it, and SQLite relies on those locks.</summary>
-[Collection(ProcessSpecs.Name)]
+[Trait("Category", "Long")]
 public sealed class JournalLockSpecs
 {
     [Fact(DisplayName = "A host keeps its lock on the SQLite journal through SIGHUP, so that no other program deletes the write-ahead log")]

@@ -7,7 +7,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>The sizes that the specification of the service allows, on real hosts.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class LargeCheckpointSpecs(ITestOutputHelper output) : IAsyncLifetime
 {

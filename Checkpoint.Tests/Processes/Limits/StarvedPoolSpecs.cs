@@ -3,7 +3,7 @@ using Checkpoint.Client;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Applications whose thread pool has no free thread, and never gets one.</summary>
-[Collection(ProcessSpecs.Name)]
+[Trait("Category", "Long")]
 public sealed class StarvedPoolSpecs
 {
     private const string Lost = "leadership lost";

@@ -5,7 +5,6 @@ using Xunit.Abstractions;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Calls by name in the first seconds after the death of a host.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class CallsAfterDeathSpecs(ITestOutputHelper output)
 {

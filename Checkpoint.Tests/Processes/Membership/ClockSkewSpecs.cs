@@ -8,7 +8,6 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Three real hosts, whose clocks are right, 30 s ahead and 30 s behind. Whatever is no absolute time works as ever.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class ClockSkewSpecs(SkewedHosts skewed) : IClassFixture<SkewedHosts>
 {

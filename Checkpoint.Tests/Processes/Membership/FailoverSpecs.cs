@@ -7,7 +7,6 @@ using Checkpoint.Tests.Cluster;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>What the service is for, on real hosts with a real client.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class FailoverSpecs
 {
     private const int Slots = 1_000;
@@ -20,6 +19,7 @@ public sealed class FailoverSpecs
     private static readonly CheckpointAttributes Attributes = new() { MaxSections = 1, MaxSectionSize = (Slots + 2) * 8 };
 
     [Fact(DisplayName = "What is written through one host is read through the others")]
+    [Trait("Category", "Long")]
     public async Task Write_here_read_there()
     {
         await using var cluster = HostCluster.Of(3);
@@ -85,6 +85,7 @@ public sealed class FailoverSpecs
     }
 
     [Fact(DisplayName = "SIGTERM of the orderer's host under load: it leaves with exit code 0 and no call of the client fails")]
+    [Trait("Category", "Long")]
     public async Task Leave_under_load()
     {
         await using var cluster = HostCluster.Of(3);

@@ -7,7 +7,6 @@ using HostExit = Checkpoint.Host.Lifecycle.ExitCode;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>What only an operator can know.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class ForceSpecs
 {
     private const string Risk = "If node2 or node3 still runs and is only unreachable, both sides will accept writes";

@@ -3,7 +3,6 @@ using Checkpoint.Host.Lifecycle;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Real hosts become one cluster whichever of them are there and in whatever order they come.</summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class FormingSpecs
 {
     [Fact(DisplayName = "With the first seed down the others form the cluster; it comes in later, and so does each when all have been killed")]

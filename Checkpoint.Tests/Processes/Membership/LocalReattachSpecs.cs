@@ -10,7 +10,6 @@ namespace Checkpoint.Tests.Processes;
 /// What the C library does when the host of its machine is killed and comes back at the same socket: hello again, and each handle attached by
 /// its incarnation. Here by the frames alone.
 /// </summary>
-[Collection(ProcessSpecs.Name)]
 public sealed class LocalReattachSpecs
 {
     private const OpenFlags Both = OpenFlags.Read | OpenFlags.Write;
@@ -92,6 +91,7 @@ public sealed class LocalReattachSpecs
     }
 
     [Fact(DisplayName = "The only host of a cluster takes all data with it: an Attach after its return is NOT_EXIST, and the name is free")]
+    [Trait("Category", "Long")]
     public async Task Only_host()
     {
         await using var cluster = HostCluster.Of(1);

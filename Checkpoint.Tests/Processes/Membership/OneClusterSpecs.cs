@@ -6,7 +6,6 @@ using CliExit = Checkpoint.Cli.ExitCode;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Hosts that name each other as seeds never serve as two clusters, whatever is wrong with their configurations.</summary>
-[Collection(ProcessSpecs.Name)]
 [Trait("Category", "Long")]
 public sealed class OneClusterSpecs
 {

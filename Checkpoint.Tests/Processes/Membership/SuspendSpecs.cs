@@ -5,7 +5,7 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>A machine with a host and an application is suspended for longer than their leases.</summary>
-[Collection(ProcessSpecs.Name)]
+[Trait("Category", "Long")]
 public sealed class SuspendSpecs
 {
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(1.5);

@@ -116,15 +116,9 @@ public sealed class HostCluster : IAsyncDisposable
         SecretFile = TestSecret.File,
         UsesTls = _usesTls,
         Settings = [$"checkpoint.journal.file={Path.Combine(Directory, "journal.db")}", .. Settings, .. settings],
-        Variables = _environment,
+        // test.sh turns off the runtime's W^X, for speed. It takes descriptors and address space, so a host with limits gets it back.
+        Variables = Launcher.Count == 0 ? _environment : new(_environment) { ["DOTNET_EnableWriteXorExecute"] = "1" },
     };
 
     public static int[] FreePorts(int count) => LoopbackPorts.Free(count);
-}
-
-/// <summary>Specs with real processes run one after the other: two clusters at a time would only show how busy the machine is.</summary>
-[CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class ProcessSpecs
-{
-    public const string Name = "real processes";
 }

@@ -1,0 +1,56 @@
+using Checkpoint.Tests.Native;
+using Checkpoint.Tests.Processes;
+using Checkpoint.Tests.Tidy;
+using Xunit.Abstractions;
+
+namespace Checkpoint.Tests.Trials;
+
+/// <summary>Runs the scripts in <c>tools/Checkpoint.Trials</c>, with the programs that were built for these tests.</summary>
+public abstract class ShortTrials(ITestOutputHelper output) : IDisposable
+{
+    /// <summary>Keeps a busy machine from evicting a host. A killed host is found at once, by its closed connection.</summary>
+    private const string LateDetection = "--set checkpoint.replication.detection=10s";
+
+    /// <summary>For trials that wait until a silent host is found.</summary>
+    protected const string EarlyDetection = "--set checkpoint.replication.detection=4s";
+
+    protected const string Positive = "[1-9][0-9]*";
+
+    protected string Folder { get; } = Directory.CreateTempSubdirectory("tr-").FullName;
+
+    public void Dispose()
+    {
+        Directory.Delete(Folder, recursive: true);
+        GC.SuppressFinalize(this);
+    }
+
+    protected Task RunAsync(string command, string pattern, string hostOptions = LateDetection) =>
+        RunAsync(command.Split(' '), pattern, hostOptions);
+
+    /// <param name="pattern">Output that shows that the work was done.</param>
+    protected async Task RunAsync(string[] command, string pattern, string hostOptions = LateDetection)
+    {
+        foreach (var program in (string[])["checkpoint", "Checkpoint.Trials", "Checkpoint.Simulation"])
+            File.CreateSymbolicLink(Path.Combine(Folder, program), Path.Combine(AppContext.BaseDirectory, program));
+        var host = Path.Combine(Folder, "checkpointd");
+        await File.WriteAllTextAsync(host, $"#!/bin/sh\nexec dotnet exec '{HostUnderTest.Assembly()}' \"$@\" {hostOptions}\n");
+        File.SetUnixFileMode(host, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+
+        var run = await NativeRun.OfAsync(
+            Repository.PathOf($"tools/Checkpoint.Trials/{command[0]}"),
+            command[1..],
+            socket: "",
+            TimeSpan.FromMinutes(8),
+            ("CHECKPOINT_TRIAL_PROGRAMS", Folder),
+            ("CHECKPOINT_TRIAL_DIRECTORY", Folder),
+            ("PATH", $"{Folder}:{Environment.GetEnvironmentVariable("PATH")}"));
+
+        output.WriteLine(run.Out + run.Error);
+        if (run.ExitCode != 0)
+            Assert.Fail($"exit code {run.ExitCode}:\n{run.Out}{run.Error}{LogTails()}");
+        Assert.Matches(pattern, run.Out);
+    }
+
+    private string LogTails() => string.Concat(Directory.EnumerateFiles(Folder, "*.log", SearchOption.AllDirectories)
+        .Select(log => $"\n== {log}\n{string.Join('\n', File.ReadLines(log).TakeLast(15))}"));
+}
