@@ -10,7 +10,7 @@ namespace Checkpoint.Tests;
 /// </summary>
 public sealed class TestOrder : ITestCollectionOrderer
 {
-    private static readonly string[] Longest = ["TrialSpecs", "ConformanceSpecs", "ReadmeSpecs", "CliProcessTests", "DiskSimulationTests"];
+    private static readonly string[] Longest = ["TrialSpecs", "ConformanceSpecs", "ReadmeSpecs", "CliProcessTests"];
 
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
         testCollections.OrderBy(collection => RankOf(collection.DisplayName))

@@ -223,6 +223,7 @@ public sealed class SqliteJournalSpecs : SqlJournalSpecs
 }
 
 /// <summary>One server for the class; each test has a database of its own in it.</summary>
+[Trait("Category", "Long")]
 public sealed partial class PostgreSqlJournalSpecs(PostgreSqlServer server) : SqlJournalSpecs(Prepared(server)), IClassFixture<PostgreSqlServer>, IAsyncLifetime
 {
     /// <summary>As a host does before all else: the table gets its trigger.</summary>

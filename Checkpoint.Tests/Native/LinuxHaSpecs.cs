@@ -4,6 +4,7 @@ using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Native;
 
+[Trait("Category", "Long")]
 public sealed class LinuxHaSpecs
 {
     /// <summary>Prints the default section and the number of sections, and overwrites the first.</summary>

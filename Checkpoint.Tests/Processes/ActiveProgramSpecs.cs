@@ -104,6 +104,7 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     }
 
     [Fact(DisplayName = "--try exits with 75 while another is leader, and runs the program otherwise")]
+    [Trait("Category", "Long")]
     public async Task Try()
     {
         await using var leader = StartWorker(host.Socket);

@@ -35,6 +35,7 @@ public sealed class StoreSpecs
     }
 
     [SmallDiskFact(DisplayName = "On a full disk a host serves from memory, says so, lets nothing saved grow, and catches up when an unlink has made room")]
+    [Trait("Category", "Long")]
     public async Task Full_disk()
     {
         await using var cluster = HostCluster.Of(1);

@@ -51,8 +51,9 @@ check_old_list() {
 
 # The new files of each language, one per line.
 declare -A files_of=()
-mapfile -t -d '' candidates < <(git -c safe.directory='*' --literal-pathspecs ls-files -z --cached --others --exclude-standard --deduplicate -- "${paths[@]}")
-wait $! || usage_error "git cannot list the files; the linters need a git checkout"
+shopt -s lastpipe # So that mapfile runs in this shell. Waiting for a process substitution sometimes fails for one that has ended.
+git -c safe.directory='*' --literal-pathspecs ls-files -z --cached --others --exclude-standard --deduplicate -- "${paths[@]}" |
+  mapfile -t -d '' candidates || usage_error "git cannot list the files; the linters need a git checkout"
 for file in "${candidates[@]}"; do
   [[ -f $file && -z ${is_old[$file]:-} ]] || continue
   language=$(language_of "$file")
