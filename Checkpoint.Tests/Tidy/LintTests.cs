@@ -6,11 +6,18 @@ namespace Checkpoint.Tests.Tidy;
 public sealed class LintTests
 {
     [Fact(DisplayName = "A fault fails the linter in a new file and passes in an old one, and a listed old file that is gone is an error")]
-    public async Task New_files_only()
+    public Task New_files_only() => PlantAsync("sh");
+
+    [Fact(DisplayName = "The build applies the recommended analyzers to a new C# file")]
+    [Trait("Category", "Long")]
+    public Task Analyzers() => PlantAsync("cs");
+
+    private static async Task PlantAsync(string extension)
     {
-        var run = await NativeRun.OfAsync("bash", [Repository.PathOf("tools/lint/self-test.sh"), "sh"], socket: "", TimeSpan.FromMinutes(2));
+        var script = Repository.PathOf("tools/lint/self-test.sh");
+        var run = await NativeRun.OfAsync("bash", [script, extension], socket: "", TimeSpan.FromMinutes(5));
 
         Assert.True(run.ExitCode == 0, run.Out + run.Error);
-        Assert.Contains("ok: sh, fault in a new file", run.Out, StringComparison.Ordinal);
+        Assert.Contains($"ok: {extension}, fault in a new file", run.Out, StringComparison.Ordinal);
     }
 }

@@ -49,9 +49,9 @@ plant() {
 }
 
 if is_wanted cs; then
-  echo '<Project Sdk="Microsoft.NET.Sdk" />' >sample/Sample.csproj
+  echo '<Project Sdk="Microsoft.NET.Sdk" />' >sample/Checkpoint.Sample.csproj
   dotnet new sln --format sln --name Checkpoint >/dev/null
-  dotnet sln Checkpoint.sln add sample/Sample.csproj >/dev/null
+  dotnet sln Checkpoint.sln add sample/Checkpoint.Sample.csproj >/dev/null
 fi
 plant cs 'namespace Sample;\n\ninternal static class Numbers\n{\n    public static int[] None() => [];\n}' \
   'namespace Sample;\n\nstatic class Numbers\n{\n    public static int[] None() =>  new int[0];\n}' WHITESPACE IDE0040 CA1825
