@@ -108,7 +108,7 @@ public sealed class ContentSpec
         await cluster.ServingAsync(a, b);
         Assert.Equal(AisStatus.Ok, await checkpoint.WriteAsync(a, Section, "majority"));
         Assert.NotEqual(AisStatus.Ok, await minority);
-        Assert.IsType<NodeExit.LeftOut>(await c.Node.Exit.WaitAsync(TestCluster.Patience));
+        await c.EvictedAsync();
         await cluster.HealAsync();
 
         Assert.Equal("majority", await checkpoint.ReadAsync(a, Section));

@@ -20,7 +20,7 @@ public sealed class StuckAgentSpec
         Assert.True(caller.Holds, "the agent went on before it was let go");
 
         caller.Release();
-        Assert.IsType<NodeExit.LeftOut>(await c.Node.Exit.WaitAsync(TestCluster.Patience));
+        await c.EvictedAsync();
     }
 
     [Fact(DisplayName = "/healthz fails on a host whose agent hangs, and neither on one that waits for its peers nor on one that starts or stops")]

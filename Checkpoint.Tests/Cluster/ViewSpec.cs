@@ -26,8 +26,7 @@ public sealed class ViewSpec
         await cluster.CutOffAsync(c);
 
         await cluster.ServingAsync(a, b);
-        var exit = Assert.IsType<NodeExit.LeftOut>(await c.Node.Exit.WaitAsync(TestCluster.Patience));
-        Assert.NotEmpty(exit.Reason);
+        await c.EvictedAsync();
         await c.System.WhenTerminated.WaitAsync(TestCluster.Patience);
         Assert.False(a.Node.Exit.IsCompleted || b.Node.Exit.IsCompleted);
     }

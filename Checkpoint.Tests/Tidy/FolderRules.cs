@@ -28,6 +28,7 @@ public sealed class FolderRules
 
     [Theory(DisplayName = "The folders of a project form no circle but the accepted ones")]
     [MemberData(nameof(Projects))]
+    [Trait("Category", "Long")]
     public void No_circles(string project)
     {
         var graph = new FolderGraph(Repository.Files

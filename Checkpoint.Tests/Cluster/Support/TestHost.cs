@@ -47,6 +47,14 @@ public sealed class TestHost(string name, CheckpointNode node, NodeKit kit, Faul
         return Assert.IsType<T>(reply);
     }
 
+    /// <summary>Waits until the host has learned of its eviction. The journal's news races with Akka's, and a real host exits alike for both.</summary>
+    public async Task EvictedAsync()
+    {
+        await Task.WhenAny(node.Exit, System.WhenTerminated).WaitAsync(TestCluster.Patience);
+        object? why = node.Exit.IsCompleted ? await node.Exit : CoordinatedShutdown.Get(System).ShutdownReason;
+        Assert.True(why is NodeExit.LeftOut or NodeExit.Removed or CoordinatedShutdown.ClusterDowningReason, $"{Name} has ended for {why}");
+    }
+
     /// <summary>Ends as a crash: no goodbye, its port is closed.</summary>
     public async Task KillAsync()
     {
