@@ -24,6 +24,7 @@ public sealed class StuckAgentSpec
     }
 
     [Fact(DisplayName = "/healthz fails on a host whose agent hangs, and neither on one that waits for its peers nor on one that starts or stops")]
+    [Trait("Category", "Long")]
     public async Task Liveness()
     {
         await using var cluster = await TestCluster.StartAsync(3);

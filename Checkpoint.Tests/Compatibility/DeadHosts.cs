@@ -5,6 +5,7 @@ using System.Text;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>The ports of the hosts that an old journal names: bound and not listening, so that those hosts are known to be dead.</summary>
+/// <remarks>A process has one set of them, so the classes that use it share a collection.</remarks>
 internal sealed class DeadHosts : IDisposable
 {
     private readonly List<Socket> _ports = [];

@@ -13,6 +13,7 @@ namespace Checkpoint.Tests.Compatibility;
 /// Journals that real hosts of earlier releases wrote open whole. Each has every kind of event, a compacted name, and checkpoints that are open, unlinked and
 /// deleted. The <c>*-shown.jsonl</c> fixtures are what that release's <c>show --json</c> said at the time of the dump.
 /// </summary>
+[Collection(nameof(DeadHosts))]
 public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;

@@ -15,6 +15,7 @@ namespace Checkpoint.Tests.Compatibility;
 /// Today's hosts restore what hosts of the third release left in their stores and in each kind of journal. Those with SQLite and etcd were
 /// killed, and the others were stopped. <c>*-shown.jsonl</c> and <c>*-dumped.jsonl</c> are what <c>show</c> and <c>dump</c> said before.
 /// </summary>
+[Collection(nameof(DeadHosts))]
 public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     : IClassFixture<PostgreSqlServer>, IClassFixture<TestEtcd>, IDisposable
 {

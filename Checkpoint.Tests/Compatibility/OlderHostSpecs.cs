@@ -6,6 +6,7 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>A starting host ends beside a host of the first release, and beside nothing else.</summary>
+[Collection(nameof(DeadHosts))]
 public sealed class OlderHostSpecs : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;

@@ -38,6 +38,7 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     [InlineData("group", Signal.Kill, 137)]
     [InlineData("program", Signal.Usr1, 5)]
     [InlineData("parent", Signal.Kill, 137)]
+    [Trait("Category", "Long")]
     public async Task Handover(string target, Signal signal, int exitCode)
     {
         await using var leader = StartWorker(host.Socket);

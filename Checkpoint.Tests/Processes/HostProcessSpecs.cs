@@ -23,6 +23,7 @@ public sealed partial class HostProcessSpecs
     }
 
     [Fact(DisplayName = "A secret file that holds none is a fault in the configuration, which names the file")]
+    [Trait("Category", "Long")]
     public async Task Bad_secret()
     {
         await using var cluster = HostCluster.Of(1);

@@ -21,6 +21,7 @@ public sealed class BacklogTests
     {
         var (pump, checkpoint) = Filled(hosts);
         var (applied, largest, frames, total) = (0, 0, 0, 0);
+        var runnerFrames = new StackTrace(false).FrameCount;
         pump.Machines[0].Replicas.Applied = (_, _) =>
         {
             applied++;
@@ -36,7 +37,7 @@ public sealed class BacklogTests
         pump.Pass(TimeSpan.FromSeconds(1));
 
         Assert.Equal(Calls + 1, total);
-        Assert.InRange(frames, 1, 200);
+        Assert.InRange(frames - runnerFrames, 1, 100);
         Assert.InRange(largest, 1, PerStepMax);
     }
 
