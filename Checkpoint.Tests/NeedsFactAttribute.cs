@@ -1,3 +1,5 @@
+using Checkpoint.Tests.Tidy;
+
 namespace Checkpoint.Tests;
 
 /// <summary>A fact that is skipped on a machine that lacks something it needs.</summary>
@@ -7,7 +9,10 @@ public class NeedsFactAttribute : FactAttribute
     public const string PostgreSql = "/usr/lib/postgresql";
     public const string Hiredis = "/usr/include/hiredis";
 
-    /// <param name="needs">Each is <see cref="Root"/>, an absolute path, or the name of a program on the PATH.</param>
+    /// <summary>A clone that has the commits of earlier releases.</summary>
+    public const string History = "the git history";
+
+    /// <param name="needs">Each is <see cref="Root"/>, <see cref="History"/>, an absolute path, or the name of a program on the PATH.</param>
     public NeedsFactAttribute(params string[] needs)
     {
         if (needs.Where(need => !IsMet(need)).ToList() is [_, ..] missing)
@@ -16,5 +21,6 @@ public class NeedsFactAttribute : FactAttribute
 
     private static bool IsMet(string need) => need == Root
         ? Environment.IsPrivilegedProcess
+        : need == History ? Path.Exists(Repository.PathOf(".git")) && !File.Exists(Repository.PathOf(".git/shallow"))
         : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(directory => Path.Exists(Path.Combine(directory, need)));
 }

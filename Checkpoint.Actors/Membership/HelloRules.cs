@@ -12,7 +12,7 @@ public static class HelloRules
     /// <summary>Version and commit. Hosts of two releases work together where <see cref="Protocol"/> is equal.</summary>
     public const string Release = "the release";
 
-    /// <summary><see cref="HostProtocol.Version"/></summary>
+    /// <summary>Always <see cref="HostProtocol.Implied"/>, because release 0.3 refuses any other value.</summary>
     public const string Protocol = "the protocol between hosts";
 
     /// <summary>Said by a host that a view has taken in.</summary>

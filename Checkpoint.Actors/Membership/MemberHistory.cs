@@ -56,7 +56,10 @@ internal sealed class MemberHistory(HostId self)
             rows.Add(_introduced[host] with { Id = id, Since = since });
         }
 
-        _history.Add(new(view.Number, rows[view.IndexOf(self)].Id, [.. rows.OrderBy(row => row.Id)]));
+        // A view with the same hosts, such as that of an upgrade, is no change of membership.
+        var members = new Members(view.Number, rows[view.IndexOf(self)].Id, [.. rows.OrderBy(row => row.Id)]);
+        if (Next(0)?.Rows.SequenceEqual(members.Rows) != true)
+            _history.Add(members);
         if (_history.Count > ViewsMax)
             _history.RemoveAt(0);
         _serving = null;

@@ -18,6 +18,9 @@ public static class ReplicaAgentProtocol
     {
         /// <summary>Chosen by the sender to match the reply.</summary>
         ulong Number { get; }
+
+        /// <summary>The host protocol that it needs. A cluster with an older one answers NOT_SUPPORTED.</summary>
+        int Protocol => HostProtocol.Oldest;
     }
 
     public interface IReply
@@ -176,6 +179,8 @@ public static class ReplicaAgentProtocol
 
         public IReadOnlyList<Alarm> Alarms { get; init; } = [];
 
+        public SessionProtocol.NodeHosts Hosts { get; init; } = new(0, []);
+
         /// <summary>Null on a host without a store.</summary>
         public SessionProtocol.StoreFigures? Store { get; init; }
 
@@ -183,6 +188,9 @@ public static class ReplicaAgentProtocol
 
         public string? Reason => null;
     }
+
+    /// <summary>See <see cref="SessionProtocol.Upgrade"/>. Answered by <see cref="Done"/>.</summary>
+    public sealed record RaiseProtocol(ulong Number, long Deadline) : ICommand;
 
     /// <summary>An operator knows that these hosts are dead, or gives up the missing stores of these hosts. Answered by <see cref="Done"/>.</summary>
     public sealed record DeclareDead(ulong Number, IReadOnlyList<HostId> Hosts) : ICommand;
@@ -218,6 +226,8 @@ public static class ReplicaAgentProtocol
         public long? WithoutLease { get; init; }
 
         public IReadOnlyList<Alarm> Alarms { get; init; } = [];
+
+        public SessionProtocol.NodeHosts Hosts { get; init; } = new(0, []);
 
         /// <summary>Null on a host without a store.</summary>
         public SessionProtocol.StoreFigures? Store { get; init; }

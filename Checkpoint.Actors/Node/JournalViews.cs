@@ -13,6 +13,7 @@ public static class JournalViews
     /// <summary>A journal that is away is read again until it answers.</summary>
     /// <returns>Oldest first.</returns>
     /// <exception cref="OperationCanceledException">It has not answered by then.</exception>
+    /// <exception cref="NewerProtocolException">This release is too old for one of them.</exception>
     public static async Task<IReadOnlyList<View>> ReadAsync(ActorSystem system, TimeSpan lookTimeout, TimeProvider clock, CancellationToken stop)
     {
         var journal = system.ActorOf(ViewJournal.Props(lookTimeout));
@@ -21,7 +22,9 @@ public static class JournalViews
             while (true)
             {
                 if (await journal.Ask<object>(Read.Instance, Timeout.InfiniteTimeSpan, stop) is Rows { Kept: var rows })
-                    return [.. rows.Select(row => ViewCodec.Decode(row.Encoded))];
+                    return [.. rows.Select(row => ViewCodec.ProtocolOf(row.Encoded.Span) is > HostProtocol.Version and var newer
+                        ? throw new NewerProtocolException(newer)
+                        : ViewCodec.Decode(row.Encoded))];
                 await Task.Delay(Pause, clock, stop);
             }
         }

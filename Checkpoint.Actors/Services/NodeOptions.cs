@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Reflection;
 using Akka.Configuration;
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Configuration;
@@ -61,7 +60,7 @@ public sealed record NodeOptions(string NodeName, AgentOptions Agent, Checkpoint
         new HostLimit("checkpoint.replication.memory-max", string.Create(CultureInfo.InvariantCulture, $"{Math.Min(MapBytes ?? Machine.BytesMax, BucketPool.QuotaMaxBytes)} B")),
         new HostLimit("checkpoint.replication.lease", string.Create(CultureInfo.InvariantCulture, $"{Machine.Lease / AisTime.NanosecondsPerMillisecond}ms")),
         new HostLimit("checkpoint.store", Machine.Levels.AnySaved ? "on" : "off"),
-        new HostLimit(HelloRules.Protocol, HostProtocol.Version.ToString(CultureInfo.InvariantCulture)),
+        new HostLimit(HelloRules.Protocol, HostProtocol.Implied.ToString(CultureInfo.InvariantCulture)),
         new HostLimit(HelloRules.Release, Release),
     ];
 
@@ -69,7 +68,7 @@ public sealed record NodeOptions(string NodeName, AgentOptions Agent, Checkpoint
     public BucketPool Pool => BucketPool.ForQuota(MapBytes ?? Machine.BytesMax);
 
     /// <summary>Version and commit of this build.</summary>
-    public static string Release { get; } = typeof(NodeOptions).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
+    public static string Release => ReleaseRole.Own.Version;
 
     /// <exception cref="ConfigurationFaultsException">Names every fault.</exception>
     public static NodeOptions From(string nodeName, MachineOptions machine, Config root) =>

@@ -94,6 +94,12 @@ public sealed class Administration : ReceiveActor
             case SessionProtocol.GetNodeAlarms:
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeAlarms(_status!.Alarms));
                 break;
+            case SessionProtocol.GetNodeHosts:
+                Finish(AisStatus.Ok, body: _status!.Hosts);
+                break;
+            case SessionProtocol.Upgrade upgrade:
+                Upgrade(upgrade.IsForced);
+                break;
             case SessionProtocol.GetNodeLoss:
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeLoss(_setup.Node.Counters.LastLoss));
                 break;
@@ -136,6 +142,20 @@ public sealed class Administration : ReceiveActor
             Finish(AisStatus.Ok, body: report.Checkpoints.Detail(name, described));
         else
             Finish(reply.Status, (reply as CheckpointProtocol.Refused)?.Reason ?? $"checkpoint {name} is not there");
+    }
+
+    private void Upgrade(bool isForced)
+    {
+        if (!isForced && _nodes!.Missing.Count > 0 && _status!.Hosts.Protocol < HostProtocol.Version)
+        {
+            var names = string.Join(", ", _nodes.Missing.Select(row => row.NodeName));
+            Finish(AisStatus.BadOperation, $"a missing host could not return with an older release: {names}");
+            return;
+        }
+
+        // The agent gives up first, since only it can say whether anything was done.
+        var deadline = _setup.Node.Clock.GetTimestamp() + AisTime.FromTimeSpan(Patience() / 2);
+        _setup.Node.Agent.Tell(new ReplicaAgentProtocol.RaiseProtocol(_order.Number, deadline), Self);
     }
 
     private void Drain(string nodeName, bool isForced)

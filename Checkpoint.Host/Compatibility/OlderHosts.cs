@@ -29,7 +29,7 @@ internal sealed class OlderHosts(ActorSystem system, bool hasHandshake, TimeProv
             _ => false,
         };
         return mayBeOlder && await ShardingProbe.FindsRegionAsync(address, tls?.Current, ProbeTimeout, clock, stop)
-            ? $"the host at {address.Host}:{address.Port} is of an older release: it speaks host protocol 1, and this host speaks {HostProtocol.Version}. "
+            ? $"the host at {address.Host}:{address.Port} is of an older release: it speaks host protocol 1, and this host speaks {HostProtocol.Oldest} or later. "
                 + "They cannot form a cluster. Save the content, stop all older hosts, and then start this one (docs/UPGRADING.md)"
             : null;
     }

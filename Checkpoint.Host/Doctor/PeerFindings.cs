@@ -105,6 +105,10 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
             answers = [.. (await Task.WhenAll(seeds.Select(seed => SeedHellos.AskAsync(system, seed, question, late.Token)))).OfType<HostHello>()];
             own = await HostHellos.OwnAsync(system, configuration, clock, late.Token); // After them: one may have written the first view just now.
         }
+        catch (NewerProtocolException e)
+        {
+            return [new(e.Message, "see docs/UPGRADING.md")];
+        }
         catch (OperationCanceledException) when (late.IsCancellationRequested)
         {
             return [new($"the journal has not answered within {JournalPatience.TotalSeconds} s", "check the database server and checkpoint.journal.connection-string")];

@@ -16,11 +16,15 @@ public static class ClusterPage
             node.Self.Address,
             node.Self.Uid,
             agent.Serving,
+            agent.Hosts.Protocol,
+            PossibleProtocol = agent.Hosts.PossibleProtocol(missing.Count),
             Hosts = addresses.Select(address => new
             {
                 Address = address,
                 Name = NameOf(address),
                 Page = HelloOf(address) is { } hello ? PageOrigins.Of(hello) : null,
+                Release = ReportOf(address)?.Release?.Version,
+                NotReady = ReportOf(address) is { Readiness: not (HostReadiness.Ready or HostReadiness.Unknown) } late ? late.Text : null,
                 InView = agent.ViewHosts.Any(host => host.Address == address),
                 Linked = agent.Links.Any(link => link.Row.Host.Address == address && !agent.Unheard.Contains(link.Row.Host)
                     && link.Row.Control == (SessionProtocol.LinkEnds.In | SessionProtocol.LinkEnds.Out)),
@@ -34,6 +38,8 @@ public static class ClusterPage
                 Served = row.Served / AisTime.NanosecondsPerMillisecond,
             }),
         });
+
+        HostReport? ReportOf(string address) => agent.Hosts.Rows.FirstOrDefault(row => row.Host.Address == address);
 
         HostHello? HelloOf(string address) => hellos.FirstOrDefault(hello => hello.Sender.Address == address);
 

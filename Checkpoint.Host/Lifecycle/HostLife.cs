@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Diagnostics;
+using Checkpoint.Actors.Views;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Http;
 using Checkpoint.Host.Journal;
@@ -126,7 +127,8 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
         try
         {
             var connections = configuration.Node.Sessions.SessionsMax + HostsMax;
-            var config = ConfigurationFactory.ParseString($"{SocketTransport.Section}.connections-max = {connections}").WithFallback(configuration.Akka);
+            var config = ConfigurationFactory.ParseString($"{SocketTransport.Section}.connections-max = {connections}")
+                .WithFallback(ReleaseRole.AddTo(configuration.Akka));
             var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), log.Setup,
                 new InboundRules(PeerRules.Allows));
 

@@ -50,7 +50,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     /// <returns>The ready line.</returns>
     /// <exception cref="StartFailedException">It has not become ready, and another actor system would not either.</exception>
     /// <exception cref="StartAgainException">Another actor system may.</exception>
-    /// <param name="limit">Ends the start after <c>startup-timeout</c>. It stands still while a host waits for the stores of others.</param>
+    /// <param name="limit">Ends the start after <c>startup-timeout</c>. It stands still while a host waits for the stores of others, or catches up.</param>
     public async Task<string> StartAsync(CancellationTokenSource limit)
     {
         var late = limit.Token;
@@ -92,7 +92,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         if (!isEarly)
             OpenGateway(node, shown, endpoint);
         await RestoredAsync(node, limit, waiting.Token);
-        await FilledAsync(node, waiting.Token);
+        await FilledAsync(node, limit, waiting.Token);
         ThrowIfRefused(seeds);
         seeds.Guard(node.Services.Agent);
         await losses.ReportedAsync(waiting.Token);
@@ -129,7 +129,6 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         limit.CancelAfter(Timeout.InfiniteTimeSpan);
         await Within("found the stores that it needs", restored, waiting);
         state.AwaitsStores = false;
-        limit.CancelAfter(_options.StartupTimeout);
     }
 
     /// <summary>All that comes before the service's actors, which would found a cluster where the journal has none.</summary>
@@ -263,20 +262,18 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     private string Limit => $"checkpoint.startup-timeout = {_options.StartupTimeout.TotalSeconds:0.#} s";
 
     /// <summary>
-    /// "Ready" is the word for whoever restarts one host after the other: the next one may go. It serves already; a filling that takes longer than the
-    /// start may is said, and goes on.
+    /// "Ready" tells whoever restarts one host after the other that the next one may go. So catching up has no time limit. The host
+    /// serves meanwhile.
     /// </summary>
-    private static async Task FilledAsync(CheckpointNode node, CancellationToken waiting)
+    private async Task FilledAsync(CheckpointNode node, CancellationTokenSource limit, CancellationToken waiting)
     {
         if (!node.Filled.IsCompleted)
             node.System.Log.Info("serving; ready when this host holds every checkpoint of its view");
         try
         {
+            limit.CancelAfter(Timeout.InfiniteTimeSpan);
             await node.Filled.WaitAsync(waiting);
-        }
-        catch (OperationCanceledException) when (!node.System.WhenTerminated.IsCompleted)
-        {
-            node.System.Log.Warning("ready although this host does not hold every checkpoint yet: it is still catching up");
+            limit.CancelAfter(_options.StartupTimeout);
         }
         catch (OperationCanceledException e)
         {
@@ -379,6 +376,10 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         catch (OperationCanceledException e)
         {
             throw new StartFailedException(system.WhenTerminated.IsCompleted ? $"it ended before it had {what}" : $"it has not {what} within {Limit}", e);
+        }
+        catch (NewerProtocolException e)
+        {
+            throw new StartFailedException(e.Message, ExitCode.BadConfiguration);
         }
         catch (Exception e) when (e is not StartFailedException)
         {

@@ -70,11 +70,13 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
         _extensions?.Dispose();
     }
 
-    /// <summary>A host that waits for the stores of others has not failed to start, however long that takes.</summary>
+    /// <summary>Says what the start waits for. Waiting for stores and catching up are no failure, however long they take.</summary>
     private void ExtendStart()
     {
-        if (state.AwaitsStores && !_isStopping)
-            Send($"EXTEND_TIMEOUT_USEC={(long)(9 * ExtendInterval).TotalMicroseconds}\n{Status()}");
+        if (_isStopping)
+            return;
+        var hasNoLimit = state.AwaitsStores || state.Node?.Serving.IsCompleted == true;
+        Send(hasNoLimit ? $"EXTEND_TIMEOUT_USEC={(long)(9 * ExtendInterval).TotalMicroseconds}\n{Status()}" : Status());
     }
 
     /// <summary>

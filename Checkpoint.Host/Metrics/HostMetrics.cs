@@ -28,6 +28,16 @@ public static class HostMetrics
         OfAgent("checkpoint_view_number", Gauge, "", "Number of the view: each change of view adds one.", agent => agent.ViewNumber),
         OfAgent("checkpoint_view_hosts", Gauge, "", "Hosts of the view.", agent => agent.ViewHosts.Count),
         OfAgent("checkpoint_view_hosts_unheard", Gauge, "", "Hosts of the view that do not respond.", agent => agent.Unheard.Count),
+        OfAgent("checkpoint_view_hosts_ready", Gauge, "", "Hosts of the view that hold every checkpoint, in memory and in their store.",
+            agent => agent.Hosts.Rows.Count(row => row.Readiness == HostReadiness.Ready)),
+        OfAgent("checkpoint_cluster_protocol", Gauge, "", "The host protocol that the cluster uses.", agent => agent.Hosts.Protocol),
+        new("checkpoint_cluster_protocol_possible", Gauge, "", "The protocol to which 'checkpoint upgrade' can raise the cluster now.",
+            reading => reading is { Agent: { } agent, Counters: { } counters }
+                ? [new Sample(agent.Hosts.PossibleProtocol(counters.Missing.Count), "")]
+                : []),
+        OfAgents("checkpoint_host_release", Gauge, "", "1 for each host of the view; the label is its release.",
+            agent => agent.Hosts.Rows.Where(row => row.Release is not null)
+                .Select(row => new Sample(1, "", new("host", row.Host.Address), new("version", row.Release!.Version)))),
         OfCounters("checkpoint_host_missing", Gauge, "", "1 for each former or current member that does not respond or has left.",
             counters => counters.Missing.Select(missing => new Sample(1, "", new("host", missing.Host.Address), new("node", missing.NodeName)))),
         OfAgent("checkpoint_checkpoints", Gauge, "", "Checkpoints that this host holds.", agent => agent.Checkpoints),

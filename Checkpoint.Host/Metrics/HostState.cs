@@ -92,7 +92,7 @@ public sealed class HostState(TimeProvider clock)
         if (_leaving is { } leaving)
             return $"it leaves: {leaving}";
         if (_node is not { } node)
-            return "it starts: it has not joined yet";
+            return _awaitsJournal ? "it starts: it waits for the journal" : "it starts: it has not joined yet";
         if (Figures() is not { } agent)
             return "its replication does not respond";
         if (!agent.ViewHosts.Contains(node.Services.Self))
@@ -101,7 +101,8 @@ public sealed class HostState(TimeProvider clock)
             return WhyNotServing(agent);
         if (!_isOpen)
             return "its gateway is not open yet";
-        return node.Filled.IsCompleted ? null : "it does not hold every checkpoint yet";
+        var own = agent.Hosts.Rows.First(row => row.Host == node.Services.Self);
+        return node.Filled.IsCompleted ? null : $"it does not hold every checkpoint yet ({own.Text})";
     }
 
     /// <summary>A host whose store fails stays ready: it serves from memory.</summary>

@@ -66,6 +66,8 @@ internal static class Samples
         SessionProtocol.GetNodeMissing => new SessionProtocol.NodeMissing(
             [new("node3", new HostId("127.0.0.1:4713", 9), 1_700_000_000_000_000_000, true), new("node2", Other, 1_700_000_001_500_000_000, false)]),
         SessionProtocol.GetNodeAlarms => new SessionProtocol.NodeAlarms([]),
+        SessionProtocol.GetNodeHosts => new SessionProtocol.NodeHosts(
+            4, [new(FakeGateway.Host, new("0.4.0", 4, 5), HostReadiness.Ready), new(Other, HostRelease.Implied, HostReadiness.Ready)]),
         SessionProtocol.GetNodeLoss => new SessionProtocol.NodeLoss(null),
         SessionProtocol.GetNodeStore => new SessionProtocol.NodeStore("", null, SaveLevel.Memory),
         SessionProtocol.GetTakeovers => new SessionProtocol.Takeovers(

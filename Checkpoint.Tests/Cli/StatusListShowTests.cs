@@ -18,15 +18,16 @@ public sealed class StatusListShowTests
             """
             view 3, serving, 1 of 3 hosts; answered by node1
             journal ok
+            protocol 4; it can rise to 5 after the upgrade of node2
             checkpoints 1, memory 2 KiB of 1 GiB
             clocks 1.5 s apart: sections expire by the primary's clock
             missing node3 at 127.0.0.1:4713 since 2023-11-14T22:13:20.000Z: it has left
             missing node2 at 127.0.0.1:4712 since 2023-11-14T22:13:21.500Z: it does not answer
             lowered checkpoint.gateway.clients-max from 512 to 64: RLIMIT_NOFILE = 512
 
-            NODE   ADDRESS         MEMBER  REACHABILITY  IN VIEW     CLOCK  PRIMARIES  PRIMARY FOR
-            node1  127.0.0.1:4711  Up      reachable     yes             0          1  words
-            node2  127.0.0.1:4712  Up      unreachable   yes      -1.500 s          0
+            NODE   ADDRESS         MEMBER  REACHABILITY  IN VIEW  RELEASE     CLOCK  PRIMARIES  PRIMARY FOR
+            node1  127.0.0.1:4711  Up      reachable     yes      0.4.0           0          1  words
+            node2  127.0.0.1:4712  Up      unreachable   yes      0.3      -1.500 s          0
 
             LINK TO  CONTROL  BULK    SENT  RECEIVED  ROUND TRIP  HEARTBEAT GAPS       P50       P99     P99.9       MAX
             node2    both     out   64 MiB     4 KiB      0.4 ms            1200  100.0 ms  120.0 ms  180.0 ms  250.0 ms
@@ -143,6 +144,8 @@ public sealed class StatusListShowTests
               "serving": true,
               "journal": "ok",
               "journalAway": false,
+              "protocol": 4,
+              "possibleProtocol": 4,
               "alarms": [],
               "checkpoints": 1,
               "bytesUsed": 2048,
@@ -170,6 +173,8 @@ public sealed class StatusListShowTests
                   "memberStatus": "Up",
                   "reachability": "reachable",
                   "inView": true,
+                  "release": "0.4.0",
+                  "readiness": "ready",
                   "clockOffset": 0,
                   "orders": 1,
                   "orderedCheckpoints": [
@@ -183,6 +188,8 @@ public sealed class StatusListShowTests
                   "memberStatus": "Up",
                   "reachability": "unreachable",
                   "inView": true,
+                  "release": "0.3",
+                  "readiness": "ready",
                   "clockOffset": -1500000000,
                   "orders": 0,
                   "orderedCheckpoints": []

@@ -27,7 +27,7 @@ internal sealed record RowText(bool HasNames)
         .OrderBy(property => HasNames ? property.Name : "", StringComparer.Ordinal)
         .ThenBy(property => property.MetadataToken)
         .Select(property => (property.Name, Text: Of(property.GetValue(value))))
-        .Where(field => field.Text.Length > 0 && field is not ("IsLinuxHa", "False")) // Added later, and unset.
+        .Where(field => field.Text.Length > 0 && field is not (("IsLinuxHa", "False") or ("Protocol", "4"))) // Added later, and unset.
         .Select(field => !HasNames || field.Name == "Value" ? field.Text : $"{field.Name}={field.Text}");
 
     private static string List(IEnumerable<string> items, string open, string close) => string.Join(' ', items) is { Length: > 0 } text ? open + text + close : "";

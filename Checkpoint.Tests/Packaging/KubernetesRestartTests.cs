@@ -21,6 +21,7 @@ public sealed class KubernetesRestartTests : IDisposable
             grep -q "\"name\":\"$pod\"" || exit
             [ "$(grep -l True checkpoint-? | grep -vc "$pod")" = 2 ] || { echo "TooManyRequests" >&2; exit 1; }
             echo "new True" >"$pod" ;;
+          "exec "*" -- checkpoint status --expect 3") ! grep -l -e False -e Degraded checkpoint-? ;;
           *) exit 64 ;;
         esac
         """;
@@ -33,13 +34,14 @@ public sealed class KubernetesRestartTests : IDisposable
     [InlineData("True True True", 0, "0 1 2", "")]
     [InlineData("True False True", 0, "1 0 2", "")]
     [InlineData("False False True", 1, "", "kubernetes-restart.sh: gave up waiting to evict checkpoint-0: TooManyRequests\n")]
+    [InlineData("True True,Degraded True", 1, "", "kubernetes-restart.sh: gave up waiting to see 3 hosts hold everything: checkpoint-1\n")]
     public async Task Evicts(string readiness, int exitCode, string order, string error)
     {
         var kubectl = Path.Combine(_directory, "kubectl");
         await File.WriteAllTextAsync(kubectl, Kubectl);
         File.SetUnixFileMode(kubectl, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         foreach (var (number, ready) in readiness.Split(' ').Index())
-            await File.WriteAllTextAsync(Path.Combine(_directory, $"checkpoint-{number}"), $"old {ready}\n");
+            await File.WriteAllTextAsync(Path.Combine(_directory, $"checkpoint-{number}"), $"old {ready.Replace(',', ' ')}\n");
         var start = new ProcessStartInfo(Repository.PathOf("packaging/container/kubernetes-restart.sh"), ["checkpoint", "0"])
         {
             RedirectStandardOutput = true,

@@ -41,6 +41,7 @@ internal sealed partial class HostLanguage
             ["track", var name, "at", var host] => (host, new Track(++_number, Find(name))),
             ["track", var name, "after", var position, "at", var host] => (host, new TrackFrom(++_number, Find(name), Number(position))),
             ["leave" or "drain", var host] => (host, new DrainHost(++_number, _hosts.Time + (1_000 * Millisecond))),
+            ["upgrade", "at", var host] => (host, new RaiseProtocol(++_number, Deadline)),
             ["declare", var dead, "dead", "at", var host] => (host, (ICommand)new DeclareDead(++_number, [_hosts.All.Last(one => one.Name == dead).Id])),
             _ => throw new FormatException($"'{line}' is no command"),
         };

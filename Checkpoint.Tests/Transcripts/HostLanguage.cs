@@ -37,6 +37,9 @@ namespace Checkpoint.Tests.Transcripts;
 ///   journal in a server          before the hosts start            journal loses 2          its newest rows
 ///   stores fsync                 before the hosts start: each has a store, and saves every checkpoint at that level (or background)
 ///   disk a hangs                 no commit of its store ends       disk a works
+///   protocol 4                   before the hosts start            start d old              it reports the previous release
+///   upgrade at a                 protocols: that of each host      readiness at a           how it judges the hosts of its view
+///   report starts                before the hosts start: each says when it holds everything, which ends its start
 ///   yield a    a seed of it serves another cluster                 resume a      not any more         alarms      those of all hosts
 ///   lose KIND [from a] [to b]    such messages are lost; hold: they wait; copy: they arrive, and a copy waits
 ///   lose one KIND ...            only the next one is lost
@@ -55,6 +58,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
     private (string Line, int Index, int Times) _last;
     private ulong _number;
     private long _blockBegan;
+    private bool _reportsStarts;
 
     public HostLanguage() => _hosts.Told = OnOutput;
 
@@ -79,6 +83,21 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["start", var name]:
                 _hosts.Start(name);
+                break;
+            case ["start", var name, "old"]:
+                _hosts.Start(name, isOld: true);
+                break;
+            case ["protocol", var number]:
+                _hosts.FoundWith((int)Number(number));
+                break;
+            case ["protocols"]:
+                _said.AddRange(_hosts.Alive.Select(host => $"{host}: protocol {host.Machine.Hosts.Protocol}"));
+                break;
+            case ["report", "starts"]:
+                _reportsStarts = true;
+                break;
+            case ["readiness", "at", var name]:
+                _said.Add($"at {name}: {string.Join("; ", _hosts.Running(name).Machine.Hosts.Rows.Select(row => $"{Names([row.Host])} {row.Text}"))}");
                 break;
             case ["kill", var name]:
                 _hosts.End(_hosts.Running(name), isNear: true);
@@ -226,6 +245,10 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 throw new InvalidOperationException($"{reply.Message} is a second answer");
             case MachineOutput.Publish { Event: ViewServing serving }:
                 Say($"{host} serves view {serving.ViewNumber}: {Names(serving.Hosts)}");
+                break;
+            case MachineOutput.Publish { Event: HoldsAll } when _reportsStarts:
+                Say($"{host} holds everything");
+                _hosts.Step(host, MachineInput.Arrived.Instance);
                 break;
             case MachineOutput.Publish { Event: LeftOut left }:
                 Say($"{host} is left out of view {left.ViewNumber}");

@@ -1,6 +1,7 @@
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Store;
+using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Transcripts;
@@ -21,6 +22,8 @@ internal sealed class TranscriptHost(string name, int run, MachineOptions option
 
     /// <summary>The others' kernel would say so when it is dead.</summary>
     public bool IsNear { get; set; } = true;
+
+    public HostRelease Release { get; init; } = ReleaseRole.Own;
 
     public bool IsStopped { get; set; }
 

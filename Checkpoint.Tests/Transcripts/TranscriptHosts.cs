@@ -1,6 +1,7 @@
 using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Store;
+using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Transcripts;
@@ -70,10 +71,13 @@ internal sealed class TranscriptHosts
     public TranscriptHost Running(string name) =>
         Alive.FirstOrDefault(host => host.Name == name) ?? throw new FormatException($"no host {name} runs");
 
-    public TranscriptHost Start(string name)
+    public TranscriptHost Start(string name, bool isOld = false)
     {
         var store = _options.Levels.AnySaved ? DiskOf(name).Open() : null;
-        var host = new TranscriptHost(name, 1 + All.Count(other => other.Name == name), _options, store);
+        var host = new TranscriptHost(name, 1 + All.Count(other => other.Name == name), _options, store)
+        {
+            Release = isOld ? HostRelease.Implied : ReleaseRole.Own,
+        };
         All.Add(host);
         Tick(host);
         TellMembers();
@@ -82,6 +86,8 @@ internal sealed class TranscriptHosts
 
     /// <summary>Hosts that start from now on treat the journal as one in a database server.</summary>
     public void UseDatabaseServer() => _options = Options with { JournalLook = 1_000 * Millisecond, JournalSettling = 2_000 * Millisecond };
+
+    public void FoundWith(int protocol) => _options = _options with { FirstProtocol = protocol };
 
     public void LetReplicasIdle() => _options = _options with { IdleAfter = 100 * Millisecond };
 
@@ -98,7 +104,7 @@ internal sealed class TranscriptHosts
     {
         HostId[] up = [.. Alive.Select(host => host.Id)];
         foreach (var host in Alive.ToArray())
-            Step(host, new MachineInput.Membership(up, []));
+            Step(host, new MachineInput.Membership(up, []) { Releases = Alive.ToDictionary(one => one.Id, one => one.Release) });
     }
 
     public void Step(TranscriptHost host, MachineInput input) => Do(host, () => Take(host, input));

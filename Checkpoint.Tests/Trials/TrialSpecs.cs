@@ -100,4 +100,17 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 {
     [Fact(DisplayName = "restarts.sh restarts each host under load")]
     public Task Restarts() => RunAsync("restarts.sh --rounds 1", $"3 restarts: .* {Positive} writes, 0 errors, .* 0 faults");
+
+    // The machine that runs the tests may be noisy, so these allow any gap that a client survives.
+    [NeedsFact(History, DisplayName = "upgrade.sh upgrades hosts of the previous release one by one, with SQLite")]
+    public Task Upgrade() => RunAsync("upgrade.sh --gap 10000", "refused with exit code 4(?s:.*)nothing lost");
+
+    [NeedsFact(History, "etcd", "openssl", DisplayName = "upgrade.sh does the same with etcd and TLS")]
+    public Task Upgrade_with_etcd() => RunAsync("upgrade.sh --etcd --gap 10000", "refused with exit code 4(?s:.*)nothing lost");
+
+    [NeedsFact(Root, "ip", PostgreSql, DisplayName = "catch-up.sh loses nothing, though catching up outlasts the startup timeout")]
+    public Task Catch_up() => RunAsync(
+        "catch-up.sh --rounds 1 --mebibytes 100 --megabits 40",
+        $"catching up: {Positive} MiB copied(?s:.*)all 100 MiB were there",
+        $"{EarlyDetection} --set checkpoint.startup-timeout=20s");
 }

@@ -15,9 +15,9 @@ x-host: &host
       condition: service_healthy
     certificates:
       condition: service_completed_successfully
-  # 0 while the host serves. Nothing kills one that does not: it may be the last that has the content.
+  # 0 once the host has caught up, and while it serves. Nothing kills one that does not: it may be the last that has the content.
   healthcheck:
-    test: ["CMD", "checkpoint", "status"]
+    test: ["CMD-SHELL", "checkpoint status && test -e /var/lib/checkpoint/ready"]
     interval: 10s
     timeout: 10s
     start_period: 60s

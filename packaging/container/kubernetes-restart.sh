@@ -40,9 +40,16 @@ get poddisruptionbudget checkpoint >/dev/null
 # Pods that are not ready come first ("False" sorts before "True"): they use up the budget, and the new template may be their cure.
 pods=$(get pods --selector app=checkpoint --output 'jsonpath={range .items[*]}{.status.conditions[?(@.type=="Ready")].status}:{.metadata.name}{"\n"}{end}')
 [ -n "$pods" ] || { echo "kubernetes-restart.sh: the namespace $namespace has no pod with the label app=checkpoint" >&2; exit 1; }
-for pod in $(echo "$pods" | LC_ALL=C sort | cut -d: -f2); do
+count=$(echo "$pods" | grep -c .)
+replaced=
+for entry in $(echo "$pods" | LC_ALL=C sort); do
+  pod=${entry#*:}
+  # A pod stays ready when its store or the journal fails. The newest pod is asked, because release 0.3 checks neither.
+  [ "${entry%%:*}" != True ] || retry "see $count hosts hold everything" \
+    kubectl exec --namespace "$namespace" "${replaced:-$pod}" -- checkpoint status --expect "$count"
   uid=$(get pod "$pod" --output 'jsonpath={.metadata.uid}')
   retry "evict $pod" evict "$pod"
   retry "see a new $pod ready" is_replaced "$pod" "$uid"
   echo "$pod is replaced and ready"
+  replaced=$pod
 done

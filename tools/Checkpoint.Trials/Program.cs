@@ -10,12 +10,15 @@ using Checkpoint.Trials.Peers;
 using Checkpoint.Trials.Restarts;
 using Checkpoint.Trials.Stores;
 using Checkpoint.Trials.Takeovers;
+using Checkpoint.Trials.Upgrades;
 
 const string Usage = """
     Checkpoint.Trials faults --minutes N --each N [--kinds TEXT] --nodes N --caller FILE --journal DIR [--certificates DIR [--etcd 1]] COMMON
     Checkpoint.Trials stores --each N [--kinds TEXT] --nodes N --programs DIR COMMON
     Checkpoint.Trials restore --sections N --minutes N --programs DIR COMMON
-    Checkpoint.Trials restarts --rounds N --busy LOOPS [--other-host FILE] --programs DIR COMMON
+    Checkpoint.Trials restarts --rounds N --busy LOOPS --programs DIR COMMON
+    Checkpoint.Trials upgrade --gap MS --previous DIR --tool FILE --programs DIR [--certificates DIR] COMMON
+    Checkpoint.Trials catch-up --rounds N --mebibytes N --megabits N --tool FILE --postgresql DIR COMMON
     Checkpoint.Trials handshakes --rounds N --points N --programs DIR --certificates DIR --postgresql DIR COMMON
     Checkpoint.Trials takeovers --kills N --hosts N --stops 0|1 [--postgresql DIR] COMMON
     Checkpoint.Trials limits --kills N [--only LIMIT,...] COMMON
@@ -68,10 +71,23 @@ try
             var restore = new RestoreTrial(Math.Max(10, Number("--sections")), TimeSpan.FromMinutes(Number("--minutes")), Path.Combine(One("--programs"), "redis-server"), Number("--seed"), site, Console.Out);
             return await restore.RunAsync(stop.Token) ? 0 : 1;
         case "restarts":
-            var restarts = new RestartOptions(Number("--rounds"), Number("--seed"), One("--programs"), Number("--busy"), site) { OtherHost = given.GetValueOrDefault("--other-host", "") };
+            var restarts = new RestartOptions(Number("--rounds"), Number("--seed"), One("--programs"), Number("--busy"), site);
             var restarted = await new RestartTrial(restarts, Console.Out).RunAsync(stop.Token);
             restarted.Print(Console.Out);
             return restarted.Faults.Count == 0 ? 0 : 1;
+        case "upgrade":
+            var tls = given.TryGetValue("--certificates", out var folder) ? new TrialCertificates(folder) : null;
+            await using (var upgrade = new UpgradeTrial(site, tls, One("--programs"), Number("--seed"), Console.Out) { Previous = One("--previous"), Tool = One("--tool") })
+            {
+                var gap = (await upgrade.RunAsync(stop.Token)).TotalMilliseconds;
+                Console.WriteLine($"nothing lost; the longest gap of a planned step is {gap:0} ms, and {Number("--gap")} are allowed");
+                return gap <= Number("--gap") ? 0 : 1;
+            }
+
+        case "catch-up":
+            site = site with { Journal = TrialSite.PostgreSql(One("--postgresql")) };
+            await new CatchUpTrial(Number("--mebibytes"), Number("--megabits"), One("--tool"), site, Console.Out).RunAsync(Number("--rounds"), stop.Token);
+            return 0;
         case "handshakes":
             var handshakes = HandshakeOptions.Of(Number("--rounds"), Number("--points"), Number("--seed"), One("--programs"), One("--certificates"), One("--postgresql"), site);
             var shaken = await new HandshakeTrial(handshakes, Console.Out).RunAsync(stop.Token);

@@ -53,7 +53,10 @@ public sealed class ClusterWatch(Cluster cluster)
         yield return Membership();
     }
 
-    private MachineInput.Membership Membership() => new(
-        [.. _members.Where(member => member.Value.Status == MemberStatus.Up).Select(member => member.Key)],
-        [.. _unreachable]);
+    private MachineInput.Membership Membership()
+    {
+        var up = _members.Where(member => member.Value.Status == MemberStatus.Up)
+            .ToDictionary(member => member.Key, member => ReleaseRole.Of(member.Value.Roles));
+        return new([.. up.Keys], [.. _unreachable]) { Releases = up };
+    }
 }

@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
@@ -21,7 +22,11 @@ public abstract record MachineInput
     /// <summary>Cluster gossip changed. Whole sets each time, of members with the role <c>checkpoint</c> only, this host included.</summary>
     /// <param name="Up">Members Up (or Joining to be Up soon is NOT enough; Leaving and Exiting ones are not Up).</param>
     /// <param name="Unreachable">Those of them that Akka's failure detector holds unreachable. A hint only: the machine has its own heartbeats.</param>
-    public sealed record Membership(IReadOnlyCollection<HostId> Up, IReadOnlyCollection<HostId> Unreachable) : MachineInput;
+    public sealed record Membership(IReadOnlyCollection<HostId> Up, IReadOnlyCollection<HostId> Unreachable) : MachineInput
+    {
+        /// <summary>The release of each of <see cref="Up"/>.</summary>
+        public IReadOnlyDictionary<HostId, HostRelease> Releases { get; init; } = Up.ToDictionary(host => host, _ => ReleaseRole.Own);
+    }
 
     /// <summary>
     /// Certain knowledge: this run of this host is over (the machine's kernel says so, fencing, or the operator's force).

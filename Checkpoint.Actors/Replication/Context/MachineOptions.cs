@@ -180,6 +180,9 @@ public sealed record MachineOptions
     /// <summary>This host stays out of the others' views until <see cref="MachineInput.ShardStarted"/>.</summary>
     public bool AwaitsShard { get; init; }
 
+    /// <summary>The protocol of a cluster that this host founds.</summary>
+    public int FirstProtocol { get; init; } = HostProtocol.Version;
+
     /// <summary>Trackers of one incarnation on this host.</summary>
     public int TrackersMax { get; init; } = 10_000;
 

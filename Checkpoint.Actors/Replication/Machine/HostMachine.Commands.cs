@@ -21,6 +21,7 @@ public sealed partial class HostMachine
                 {
                     Alarms = Alarms,
                     Store = StoreFigures,
+                    Hosts = Hosts,
                     JournalLosses = _repair.Losses,
                 });
                 break;
@@ -41,6 +42,8 @@ public sealed partial class HostMachine
             default:
                 if (Unavailable() is { } reason)
                     _context.Reply(caller, Refusal(command, AisStatus.Unavailable, reason));
+                else if (command.Protocol > (_keeper.Current?.Protocol ?? HostProtocol.Oldest))
+                    _context.Reply(caller, NeedsUpgrade(command));
                 else
                     OnServed(command, caller);
                 break;
@@ -73,6 +76,9 @@ public sealed partial class HostMachine
             case Track track:
                 _tracking.Begin(track, caller);
                 break;
+            case RaiseProtocol raise:
+                _upgrade.Begin(raise, caller);
+                break;
             case GetLive live:
                 Live(live, caller);
                 break;
@@ -86,6 +92,11 @@ public sealed partial class HostMachine
                 throw new InvalidOperationException($"No rule takes {command.GetType().Name}.");
         }
     }
+
+    private IReply NeedsUpgrade(ICommand command) => _keeper.Current is { } view
+        ? Refusal(command, AisStatus.NotSupported, $"this needs host protocol {command.Protocol}, and the cluster uses {view.Protocol}: "
+            + "upgrade every host, then run 'checkpoint upgrade'")
+        : Refusal(command, AisStatus.TryAgain, "no view serves");
 
     /// <summary>Left out or retired for good, or without a serving view for very long.</summary>
     private string? Unavailable()

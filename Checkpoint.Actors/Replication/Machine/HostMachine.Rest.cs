@@ -35,5 +35,5 @@ public sealed partial class HostMachine
 
     private bool HasNothingUnderWay() =>
         _replicas.Busy.Count == 0 && _repeats.IsEmpty && _requests.IsEmpty && _barriers.IsEmpty && _executor.IsEmpty
-        && !_drain.IsOn && !_fills.IsAnyWanted && _hasHeldAll && _proposer.IsContent && _recovery.IsAllStarted();
+        && !_drain.IsOn && !_upgrade.IsOn && !_fills.IsAnyWanted && _hasHeldAll && _proposer.IsContent && _recovery.IsAllStarted();
 }

@@ -36,6 +36,7 @@ public sealed partial class HostMachine
     private readonly IdleTransfers _idleTransfers;
     private readonly Fills _fills;
     private readonly Drain _drain;
+    private readonly ProtocolUpgrade _upgrade;
     private readonly EntityNotes _notes;
     private readonly HostClocks? _clocks;
     private readonly ShownSections? _shown;
@@ -45,7 +46,6 @@ public sealed partial class HostMachine
     private long _steppedAt = long.MinValue;
     private readonly Expirations _expirations;
     private long _unservedSince = long.MinValue;
-    private bool _hasHeldAll;
     private bool _hasShard;
     private Alarm? _journalAlarm;
 
@@ -89,6 +89,7 @@ public sealed partial class HostMachine
         _controls = new Controls(_context, _keeper, _heartbeats, _replicas, _recovery, _quota, _requests);
         _expirations = new Expirations(_context, _replicas);
         _drain = new Drain(_context, _keeper, _heartbeats, _replicas, _repeats, _controls, _recovery);
+        _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery);
         _notes = new EntityNotes(_context, _replicas);
         _hasShard = !options.AwaitsShard;
         Connect();
@@ -107,6 +108,7 @@ public sealed partial class HostMachine
         {
             Alarms = Alarms,
             Store = StoreFigures,
+            Hosts = Hosts,
         };
 
     /// <param name="now">Monotonic nanoseconds of this host; never less than at the step before.</param>
@@ -229,6 +231,7 @@ public sealed partial class HostMachine
         switch (input)
         {
             case MachineInput.Membership membership:
+                _keeper.Releases = membership.Releases;
                 _keeper.OnMembership(membership.Up);
                 break;
             case MachineInput.KnownDead dead:
@@ -310,16 +313,8 @@ public sealed partial class HostMachine
         if (_requests.Sweep())
             _queries.Forget();
         _drain.Tick();
+        _upgrade.Tick();
         _executor.Tick();
-    }
-
-    /// <summary>Once in its life: a host that comes in later is filled before it calls itself ready.</summary>
-    private void TellWhenFilled()
-    {
-        if (_hasHeldAll || !_recovery.IsStarted || !_recovery.IsFullForAll || _recovery.IsRecovering)
-            return;
-        _hasHeldAll = true;
-        _context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.HoldsAll(_keeper.Number)));
     }
 
     private void ProposeNow() => _proposer.Tick(_recovery.IsFullForAll, _recovery.IsStarted, _recovery.IsAllStarted());
@@ -361,6 +356,7 @@ public sealed partial class HostMachine
     private void EndAll(string why)
     {
         _requests.EndAll(why);
+        _upgrade.End(why);
         _queries.Stop();
     }
 
@@ -382,7 +378,7 @@ public sealed partial class HostMachine
         _context.Send(host, new HostMessage.Beat(
             _keeper.Number,
             _context.Now,
-            _keeper.HasArrived && _recovery.IsStarted && _recovery.IsFullForAll,
+            IsFull,
             _recovery.IsStarted,
             _keeper.IsRetired,
             heard,

@@ -115,6 +115,9 @@ internal sealed class Saver(
         hosts[from] = Math.Max(sequence, hosts.GetValueOrDefault(from));
     }
 
+    /// <summary>The next batch does not wait for the interval.</summary>
+    public void Flush() => _nextAt = long.MinValue;
+
     /// <summary>Flushes everything before the host stops. No further updates are applied.</summary>
     public void SaveAll(ReplicaAgentProtocol.SaveAll command, object caller)
     {

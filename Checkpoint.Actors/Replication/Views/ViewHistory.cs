@@ -63,7 +63,8 @@ internal sealed class ViewHistory
         return newest.Hosts.Any(host => Shares(newest, latest, host)) ? JournalStatus.Behind : JournalStatus.FarBehind;
     }
 
-    private static bool IsSame(View one, View other) => one.Proposer == other.Proposer && one.Hosts.SequenceEqual(other.Hosts);
+    private static bool IsSame(View one, View other) =>
+        one.Proposer == other.Proposer && one.Protocol == other.Protocol && one.Hosts.SequenceEqual(other.Hosts);
 
     /// <summary>Both have the host, and since the same view.</summary>
     private static bool Shares(View one, View other, HostId host) =>

@@ -32,6 +32,9 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
 
     public ImmutableArray<HostId> Up { get; private set; } = [];
 
+    /// <summary>The release of each of <see cref="Up"/>.</summary>
+    public IReadOnlyDictionary<HostId, HostRelease> Releases { get; set; } = ImmutableDictionary<HostId, HostRelease>.Empty;
+
     /// <summary>Both: heartbeats go to them.</summary>
     public ImmutableArray<HostId> Near { get; private set; } = [];
 
@@ -241,6 +244,8 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
                 _arrivals[row.Hosts[index]] = context.Now;
         _strangers = [.. row.Hosts.Where(host => Current?.Contains(host) != true)];
         _adoptedAt = context.Now;
+        if (row.Protocol > Current?.Protocol)
+            context.Log(MachineOutput.LogLevel.Info, $"The cluster now uses host protocol {row.Protocol}.");
         Current = row;
         _majorityAt = long.MinValue;
         MayServeSince = null;
@@ -295,6 +300,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             context.Self)
         {
             Cluster = Latest is { } row && row.Cluster != Guid.Empty ? row.Cluster : context.NewIdentity(),
+            Protocol = Latest?.Protocol ?? context.Options.FirstProtocol,
             RequiredStores = RequiredStores.Next(Latest, hosts, number),
         };
     }

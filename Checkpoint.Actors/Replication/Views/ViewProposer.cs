@@ -104,7 +104,8 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
 
     /// <summary>One that has adopted no view: it holds nothing, even if an earlier row had it and it never heard of that.</summary>
     private bool IsNewcomer(View view, HostId host) =>
-        !view.Contains(host) && heartbeats.IsBothWays(host) && heartbeats.Of(host).View == 0 && !heartbeats.Of(host).LacksShard;
+        !view.Contains(host) && heartbeats.IsBothWays(host) && heartbeats.Of(host).View == 0 && !heartbeats.Of(host).LacksShard
+        && keeper.Releases[host].Speaks(view.Protocol);
 
     /// <summary>The same wish for so long: hosts further back in the list give those before them the time to write it.</summary>
     /// <param name="leavesOut">

@@ -82,10 +82,21 @@ function showCluster() {
     button.setAttribute("aria-pressed", originOf(host) === source);
     button.onclick = () => goTo(host);
     row.querySelector("[data-is=state]").className = state;
-    return { place: `${at + 1}`, name: host.name, state: words + (cut.length ? `; no link to ${cut.map(other => other.name).join(", ")}` : ""), address };
+    const notes = [words, host.notReady, cut.length && `no link to ${cut.map(other => other.name).join(", ")}`].filter(Boolean);
+    const release = host.release ? `release ${host.release.split("+")[0]}` : "";
+    return { place: `${at + 1}`, name: host.name, state: notes.join("; "), address, release };
   });
+  put($("protocol"), protocolText(cluster));
   drawCluster(hosts);
   showTimeLine(cluster.takeovers.slice(-TAKEOVERS_MAX).reverse());
+}
+
+/** A host of release 0.3 reports no protocol. */
+function protocolText({ protocol, possibleProtocol }) {
+  if (!protocol) return "";
+  return possibleProtocol > protocol
+    ? `Protocol ${protocol}. "checkpoint upgrade" can raise it to ${possibleProtocol}.`
+    : `Protocol ${protocol}, the newest that all hosts are known to speak.`;
 }
 
 /** Hosts on a circle, by their places in the list, and a line between each two. */

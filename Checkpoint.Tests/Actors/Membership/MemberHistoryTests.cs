@@ -33,11 +33,23 @@ public sealed class MemberHistoryTests
     {
         for (var number = 1; number <= 100; number++)
         {
-            Adopt(number, A);
+            _history.OnIntroduced(B, "b", "", 0);
+            Adopt(number, number % 2 == 0 ? [A] : [A, B]);
             _history.OnServing(number);
         }
 
         Assert.Equal((37, 51, 100), (_history.Next(1)!.View, _history.Next(50)!.View, _history.Next(0)!.View));
+    }
+
+    [Fact(DisplayName = "A view with the same hosts wakes no tracker")]
+    public void Unchanged()
+    {
+        Adopt(1, A);
+        _history.OnServing(1);
+        Adopt(2, A);
+        _history.OnServing(2);
+
+        Assert.Null(_history.Next(1));
     }
 
     private void Adopt(long number, params HostId[] hosts) => _history.OnAdopted(new(number, [.. hosts], [.. hosts.Select(_ => 1L)], [], [], A));

@@ -4,6 +4,7 @@ using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Views;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Protocol;
 
@@ -85,7 +86,7 @@ public sealed class TestCluster : IAsyncDisposable
     public async Task<TestHost> AddAsync()
     {
         var name = ((char)('A' + _hosts.Count)).ToString();
-        var system = ActorSystem.Create("checkpoint", Config(name));
+        var system = ActorSystem.Create("checkpoint", ReleaseRole.AddTo(Config(name)));
         var cluster = Akka.Cluster.Cluster.Get(system);
         cluster.Join(_hosts.Find(host => host.IsRunning)?.Address ?? cluster.SelfAddress);
         var kit = new NodeKit(system);

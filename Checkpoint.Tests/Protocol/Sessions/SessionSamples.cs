@@ -91,6 +91,8 @@ internal static class SessionSamples
         new CompareReplicas(Incarnation),
         new GetNodeStore(Name),
         new GetMembers(7),
+        new GetNodeHosts(),
+        new Upgrade(IsForced: true),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -120,5 +122,6 @@ internal static class SessionSamples
         new ReplicasCompared(99, [new("node1", 2, 1000, "0a1b"), new("node2", 0, 0, null)]),
         new NodeStore("/s", new(4, 5, 6, true, 7), SaveLevel.Fsync),
         new Members(7, 2, [new(2, "n", "127.0.0.1", 5, 6)]),
+        new NodeHosts(4, [new(Host, new("0.4.0", 4, 5), HostReadiness.CatchingUp) { CheckpointsLeft = 2, BytesCopied = 3 }]),
     ];
 }

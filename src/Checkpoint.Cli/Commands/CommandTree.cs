@@ -13,7 +13,7 @@ public sealed class CommandTree
 {
     private const string ExitCodes =
         "Exit codes: 0 done; 1 refused by the service (SA_AIS_ERR_...); 2 wrong command line; 3 no host answers; "
-        + "4 outcome unknown (TIMEOUT); 5 a problem with a local file; 6 and 7, from status: the host is not serving, hosts are missing; 70 internal error; "
+        + "4 outcome unknown (TIMEOUT); 5 a problem with a local file; 6 and 7, from status: the host is not serving, hosts are missing or not ready; 70 internal error; "
         + "75, of run --try: another is the leader; 77 no permission; 130 interrupted.";
 
     private readonly Terminal _terminal;
@@ -36,7 +36,7 @@ public sealed class CommandTree
                 ServeCommand.Build, DemoCommand.Build,
                 StatusCommand.Build, TopCommand.Build, ListCommand.Build, ShowCommand.Build, VerifyCommand.Build, GetCommand.Build, DumpCommand.Build, PutCommand.Build,
                 DeleteCommand.Build, UnlinkCommand.Build, RetentionCommand.Build, ExportCommand.Build, ImportCommand.Build,
-                WatchCommand.Build, DrainCommand.Build, ForceCommand.Build, FaultCommand.Build, RunCommand.Build,
+                WatchCommand.Build, DrainCommand.Build, ForceCommand.Build, UpgradeCommand.Build, FaultCommand.Build, RunCommand.Build,
                 ConfigCommand.Build, DoctorCommand.Build, CertsCommand.Build, CompletionCommand.Build, ManualCommand.Build, BenchCommand.Build, ConformanceCommand.Build, FaultsCommand.Build,
             ])
         {

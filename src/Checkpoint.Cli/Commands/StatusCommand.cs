@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
 using Checkpoint.Cli.Views;
@@ -7,11 +8,15 @@ namespace Checkpoint.Cli.Commands;
 
 public static class StatusCommand
 {
+    /// <summary>After a view change, hosts that lack nothing need a commit and a heartbeat to say so.</summary>
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SettlePause = TimeSpan.FromMilliseconds(100);
+
     public static Command Build(CommandTree tree)
     {
         var command = new Command("status", "Show the hosts, journal, clock skew, links, primaries and clients");
         var takeovers = new Option<bool>("--takeovers") { Description = "Show the latest failovers instead, with the time of each step" };
-        var expect = Values.Count("--expect", "For scripts: exit with 7 unless at least this many hosts serve and none is missing", 0, "only whether this host serves");
+        var expect = Values.Count("--expect", "For scripts: exit with 7 unless at least this many hosts hold everything, none is missing, and the journal works", 0, "only whether this host serves");
         command.Options.Add(takeovers);
         command.Options.Add(expect);
         tree.SetAction(
@@ -21,6 +26,14 @@ public static class StatusCommand
 
     /// <param name="expected">Hosts; 0: the caller wants to see, not to know.</param>
     private static async Task RunAsync(Invocation invocation, int expected, CancellationToken cancel)
+    {
+        var started = Stopwatch.GetTimestamp();
+        while (!await TryShowAsync(invocation, expected, mayWait: Stopwatch.GetElapsedTime(started) < SettleTime, cancel))
+            await Task.Delay(SettlePause, TimeProvider.System, cancel);
+    }
+
+    /// <returns>False if it showed nothing because enough hosts are about to be ready.</returns>
+    private static async Task<bool> TryShowAsync(Invocation invocation, int expected, bool mayWait, CancellationToken cancel)
     {
         await using var link = await invocation.ConnectAsync(cancel);
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
@@ -34,13 +47,19 @@ public static class StatusCommand
         var loss = missing is null ? null : await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel);
         var told = loss is null ? null : await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
         var store = told is null ? null : await link.AskNewerAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(), cancel);
+        var reports = store is null ? null : await link.AskNewerAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel);
+        if (reports is null && store is not null && expected > 0 && status.Serving)
+            reports = await new LegacyReadiness(invocation, status, hasStores: store.Figures is not null).JudgeAsync(cancel);
         var alarms = told?.Rows ?? [];
         var view = new StatusView(status, list?.Rows ?? [], limits?.Rows ?? [], new ClocksView(status.Host, clocks?.Rows ?? []), links, missing)
         {
             LastLoss = loss?.Last,
             Alarms = alarms,
             Store = store,
+            Hosts = new HostsView(status, reports, missing?.Count ?? 0),
         };
+        if (mayWait && view.Hosts.Ready < expected && view.Hosts.Ready + view.Hosts.Settling >= expected)
+            return false;
         if (invocation.Json)
             JsonOutput.Document(invocation.Terminal, view.WriteJson);
         else
@@ -51,6 +70,15 @@ public static class StatusCommand
                 : NotServing(status);
         if (expected > 0 && HostCount.Of(status, missing) is var hosts && (hosts.There < expected || hosts.Missing > 0))
             throw HostsMissing(hosts, expected, missing ?? []);
+        if (view.Hosts.Ready < expected)
+            throw new CliFailure(
+                ExitCode.HostsMissing,
+                $"{view.Hosts.Ready} of {expected} expected hosts hold everything; not ready: {string.Join(", ", view.Hosts.NotReady)}",
+                "stop no host that is ready, and ask again. If nothing changes, run 'checkpoint status' on the host that is not");
+        if (expected > 0 && (status.JournalAway || alarms.Any(alarm => alarm.BlocksViews)))
+            throw new CliFailure(
+                ExitCode.HostsMissing, "the journal cannot record a view, so no failover could finish", "stop no host until it works again");
+        return true;
     }
 
     private static async Task TakeoversAsync(Invocation invocation, CancellationToken cancel)

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json;
-using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 using static Checkpoint.Protocol.SessionProtocol;
@@ -30,7 +29,7 @@ public static class VerifyCommand
         List<(CheckpointName Name, ReplicasCompared Result)> shown = [];
         foreach (var row in rows.Where(row => name is null || row.Name.Equals(name)))
         {
-            if (await CompareAsync(link, row.Incarnation, cancel) is not { } result)
+            if (await link.CompareAsync(row.Incarnation, cancel) is not { } result)
                 continue;
             (compared, differing) = (compared + 1, differing + (result.Differ ? 1 : 0));
             if (name is not null || result.Differ || result.Replicas.Any(replica => replica.Digest is null))
@@ -46,19 +45,6 @@ public static class VerifyCommand
         if (differing > 0)
             throw new CliFailure(
                 ExitCode.ReplicasDiffer, $"the replicas of {Checkpoints(differing)} differ", "save each host's copy with 'checkpoint export --socket PATH', then restart the host whose digest is wrong");
-    }
-
-    /// <returns>Null if the checkpoint was deleted meanwhile.</returns>
-    private static async Task<ReplicasCompared?> CompareAsync(HostLink link, IncarnationId incarnation, CancellationToken cancel)
-    {
-        try
-        {
-            return await link.AskAsync<ReplicasCompared>(new CompareReplicas(incarnation), cancel);
-        }
-        catch (CheckpointException gone) when (gone.Status == AisStatus.NotExist)
-        {
-            return null;
-        }
     }
 
     private static void WriteText(TextWriter output, int compared, int differing, List<(CheckpointName Name, ReplicasCompared Result)> shown)

@@ -157,6 +157,19 @@ public sealed class HostLink : IAsyncDisposable
         }
     }
 
+    /// <returns>Null if the checkpoint was deleted meanwhile.</returns>
+    public async Task<SessionProtocol.ReplicasCompared?> CompareAsync(IncarnationId incarnation, CancellationToken cancel)
+    {
+        try
+        {
+            return await AskAsync<SessionProtocol.ReplicasCompared>(new SessionProtocol.CompareReplicas(incarnation), cancel);
+        }
+        catch (CheckpointException gone) when (gone.Status == AisStatus.NotExist)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Every section, in the byte order of their ids.</summary>
     /// <inheritdoc cref="CallAsync{T}"/>
     public async Task<IReadOnlyList<SectionDescriptor>> SectionsAsync(ICheckpoint opened, CancellationToken cancel)

@@ -25,6 +25,7 @@ public static class Examples
         ["watch"] = ["checkpoint watch calls"],
         ["drain"] = ["checkpoint drain ckpt-c"],
         ["force"] = ["checkpoint force ckpt-a ckpt-b --yes"],
+        ["upgrade"] = ["checkpoint upgrade"],
         ["fault"] = ["checkpoint fault stall 500", "checkpoint fault none"],
         ["run"] = ["checkpoint run --active gateway -- /usr/local/bin/start.sh", "checkpoint run --active nightly --try -- /usr/local/bin/report --all"],
         ["config check"] = ["checkpoint config check /etc/checkpoint/node.conf"],

@@ -28,6 +28,8 @@ public sealed class StatusView(
     /// <summary>Null: the host is older than the question.</summary>
     public SessionProtocol.NodeStore? Store { get; init; }
 
+    public HostsView Hosts { get; init; } = new(status, null, 0);
+
     private LinksView Links => new(links, host => status.Nodes.FirstOrDefault(node => node.Host == host)?.NodeName ?? host.Address);
 
     public void WriteText(TextWriter to, Style style)
@@ -37,6 +39,7 @@ public sealed class StatusView(
         to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("unavailable")}: {(status.Journal is "etcd" or "kubernetes" ? OnlyViewsWait : WhatWaits)}" : "")}");
         if (Store?.Figures is { } store)
             to.WriteLine(FormattableString.Invariant($"store {Store.Directory}: {store.Checkpoints} checkpoints, {SizeText.Of(store.Bytes)}, {store.Lag / 1e9:0.0} s behind"));
+        Hosts.WriteText(to, style);
         foreach (var alarm in Alarms)
             to.WriteLine($"{style.Bad("alarm")} {alarm.What}{Environment.NewLine}  next: {alarm.Advice}");
         to.WriteLine($"checkpoints {status.Checkpoints}, memory {SizeText.Of(status.BytesUsed)} of {SizeText.Of(status.BytesMax)}");
@@ -72,6 +75,7 @@ public sealed class StatusView(
         json.WriteBoolean("serving", status.Serving);
         json.WriteString("journal", status.Journal);
         json.WriteBoolean("journalAway", status.JournalAway);
+        Hosts.WriteJson(json);
         WriteStore(json);
         WriteAlarms(json);
         json.WriteNumber("checkpoints", status.Checkpoints);
@@ -133,7 +137,7 @@ public sealed class StatusView(
 
     private void WriteNodes(TextWriter to, Style style)
     {
-        var nodes = new TextTable("NODE", "ADDRESS", "MEMBER", "REACHABILITY", "IN VIEW", ">CLOCK", ">PRIMARIES", "PRIMARY FOR");
+        var nodes = new TextTable("NODE", "ADDRESS", "MEMBER", "REACHABILITY", "IN VIEW", "RELEASE", ">CLOCK", ">PRIMARIES", "PRIMARY FOR");
         foreach (var node in status.Nodes)
         {
             nodes.Add(
@@ -142,6 +146,7 @@ public sealed class StatusView(
                 node.MemberStatus,
                 node.Reachability,
                 node.InView ? "yes" : "no",
+                Hosts.ReleaseOf(node),
                 clocks.TextOf(node.Host),
                 node.Orders.ToString(),
                 Names(node));
@@ -159,6 +164,7 @@ public sealed class StatusView(
         json.WriteString("memberStatus", node.MemberStatus);
         json.WriteString("reachability", node.Reachability);
         json.WriteBoolean("inView", node.InView);
+        Hosts.WriteJson(json, node);
         if (clocks.OffsetOf(node.Host) is { } offset)
             json.WriteNumber("clockOffset", offset);
         else

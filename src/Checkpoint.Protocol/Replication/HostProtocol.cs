@@ -4,8 +4,14 @@ namespace Checkpoint.Protocol;
 public static class HostProtocol
 {
     /// <summary>
-    /// Releases of one version may be mixed in a cluster, so it is upgraded host by host. To be raised when a host of the release before would not read,
-    /// or would take otherwise, what a host of this one says.
+    /// The newest protocol of this release. A host sends and stores only what <see cref="View.Protocol"/> has. Anything that the previous
+    /// release would reject or misread belongs to this one, and waits for <c>checkpoint upgrade</c>.
     /// </summary>
-    public const int Version = 4;
+    public const int Version = 5;
+
+    /// <summary>The oldest protocol that this release speaks.</summary>
+    public const int Oldest = 4;
+
+    /// <summary>The protocol of release 0.3. It is implied by views and hosts that name none, and every hello states it.</summary>
+    public const int Implied = 4;
 }

@@ -26,6 +26,9 @@ public sealed record View(
     /// <summary>The stores of its hosts, and those of earlier views that may have content which no later one has. Empty where hosts have no store.</summary>
     public ImmutableArray<RequiredStore> RequiredStores { get; init; } = [];
 
+    /// <summary>The protocol that its hosts speak. Only <c>checkpoint upgrade</c> raises it.</summary>
+    public int Protocol { get; init; } = HostProtocol.Implied;
+
     public bool Contains(HostId host) => IndexOf(host) >= 0;
 
     /// <summary>The place of the host in the list, or -1.</summary>

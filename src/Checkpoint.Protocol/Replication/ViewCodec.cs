@@ -5,6 +5,7 @@ namespace Checkpoint.Protocol;
 /// <summary>Bytes of a <see cref="View"/>, on the wire and in the journal (docs/WIRE.md): u8 version, then the fields in order. Rows of version 1 load for ever.</summary>
 public static class ViewCodec
 {
+    /// <summary>The last version that implies its protocol. Later rows have their protocol as their version.</summary>
     public const byte Version = 3;
 
     /// <summary>A view without keepers is still written in it.</summary>
@@ -32,9 +33,14 @@ public static class ViewCodec
         return view;
     }
 
+    /// <summary>Works for the rows of later releases too.</summary>
+    public static int ProtocolOf(ReadOnlySpan<byte> row) => row is [> HostProtocol.Implied, ..] ? row[0] : HostProtocol.Implied;
+
     public static void Write(WireWriter writer, View view)
     {
-        writer.U8(view.RequiredStores.IsEmpty ? VersionWithoutStores : Version);
+        var version = view.Protocol > HostProtocol.Implied ? checked((byte)view.Protocol)
+            : view.RequiredStores.IsEmpty ? VersionWithoutStores : Version;
+        writer.U8(version);
         writer.Guid(view.Cluster);
         writer.I64(view.Number);
         Write(writer, view.Hosts);
@@ -43,15 +49,15 @@ public static class ViewCodec
         Write(writer, view.Previous);
         Write(writer, view.Dead);
         writer.Host(view.Proposer);
-        if (!view.RequiredStores.IsEmpty)
+        if (version >= Version)
             StoreWire.Write(writer, view.RequiredStores);
     }
 
     public static View Read(ref WireReader reader)
     {
         var version = reader.U8();
-        if (version is < VersionBefore or > Version)
-            throw new WireFormatException($"view of version {version}, this host reads {VersionBefore} to {Version}");
+        if (version is < VersionBefore or HostProtocol.Implied or > HostProtocol.Version)
+            throw new WireFormatException($"view of version {version}, this host reads {VersionBefore} to {Version} and {HostProtocol.Version}");
         var cluster = version == VersionBefore ? Guid.Empty : reader.Guid();
         var number = reader.I64();
         var hosts = ReadHosts(ref reader);
@@ -61,7 +67,8 @@ public static class ViewCodec
         return new View(number, hosts, since.MoveToImmutable(), ReadHosts(ref reader), ReadHosts(ref reader), reader.Host())
         {
             Cluster = cluster,
-            RequiredStores = version == Version ? StoreWire.ReadRequiredStores(ref reader) : [],
+            Protocol = ProtocolOf([version]),
+            RequiredStores = version >= Version ? StoreWire.ReadRequiredStores(ref reader) : [],
         };
     }
 

@@ -71,6 +71,10 @@ internal static class AdministrationCodec
                 to.U8(45);
                 MemberCodec.Write(to, members);
                 break;
+            case NodeHosts hosts:
+                to.U8(46);
+                HostReportCodec.Write(to, hosts);
+                break;
             case NodeLoss loss:
                 to.U8(41);
                 to.Bool(loss.Last is not null);
@@ -98,6 +102,7 @@ internal static class AdministrationCodec
         Takeovers takeovers => takeovers.Rows.Sum(row => 96L + (4L * row.Without.Address.Length)),
         Activity activity => (8L * activity.Bounds.Count) + activity.Calls.Sum(row => 16L + (4L * row.Call.Length) + (8L * row.Counts.Count)) + (24L * activity.Updates.Count),
         Members members => MemberCodec.SizeOf(members),
+        NodeHosts hosts => HostReportCodec.SizeOf(hosts),
         NodeAlarms alarms => AlarmCodec.SizeOf(alarms),
         ReplicasCompared compared => 16L + compared.Replicas.Sum(replica => 96L + (4L * replica.NodeName.Length)),
         NodeStore store => 40L + (4L * store.Directory.Length),

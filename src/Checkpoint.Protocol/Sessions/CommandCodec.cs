@@ -104,6 +104,8 @@ internal static class CommandCodec
             46 => new CompareReplicas(from.Incarnation()),
             47 => new GetNodeStore(from.Bool() ? from.Name() : null),
             48 => new GetMembers(from.I64()),
+            49 => new GetNodeHosts(),
+            50 => new Upgrade(from.Bool()),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -183,6 +185,13 @@ internal static class CommandCodec
             case GetMembers members:
                 to.U8(48);
                 to.I64(members.After);
+                break;
+            case GetNodeHosts:
+                to.U8(49);
+                break;
+            case Upgrade upgrade:
+                to.U8(50);
+                to.Bool(upgrade.IsForced);
                 break;
             case GetNodeAlarms:
                 to.U8(45);

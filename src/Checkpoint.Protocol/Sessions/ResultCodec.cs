@@ -93,6 +93,7 @@ internal static class ResultCodec
             43 => ComparisonCodec.Read(ref from),
             44 => StoreCodec.Read(ref from),
             45 => MemberCodec.Read(ref from),
+            46 => HostReportCodec.Read(ref from),
             _ => throw new WireFormatException($"result {tag} is unknown"),
         };
     }

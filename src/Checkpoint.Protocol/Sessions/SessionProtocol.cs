@@ -163,6 +163,16 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="NodeAlarms"/>. Likewise.</summary>
     public sealed record GetNodeAlarms : Command;
 
+    /// <summary>Ok with <see cref="NodeHosts"/>. Likewise.</summary>
+    public sealed record GetNodeHosts : Command;
+
+    /// <summary>
+    /// Raises the cluster's protocol to the newest of the answering host. Ok once a view of that protocol has started there.
+    /// BAD_OPERATION if a host does not speak it, or is missing: then nothing is done.
+    /// </summary>
+    /// <param name="IsForced">Even if a host is missing.</param>
+    public sealed record Upgrade(bool IsForced) : Command;
+
     /// <summary>Ok with <see cref="Members"/>: the first view after that one. If none comes within <see cref="WaitMax"/>, the newest.</summary>
     /// <param name="After">0: the newest, at once.</param>
     public sealed record GetMembers(long After) : Command
@@ -307,6 +317,15 @@ public static class SessionProtocol
 
     /// <summary>What the answering host cannot put right by itself; empty when all is well.</summary>
     public sealed record NodeAlarms(IReadOnlyList<Alarm> Rows) : Report;
+
+    /// <summary>The release and readiness of each host of the view.</summary>
+    /// <param name="Protocol">The cluster's; 0 while the answering host knows no view.</param>
+    public sealed record NodeHosts(int Protocol, IReadOnlyList<HostReport> Rows) : Report
+    {
+        /// <summary>The protocol to which an unforced upgrade can raise the cluster now; <see cref="Protocol"/> if it cannot.</summary>
+        public int PossibleProtocol(int missingHosts) =>
+            missingHosts > 0 || Rows.Count == 0 ? Protocol : Rows.Min(row => row.Release?.NewestProtocol ?? Protocol);
+    }
 
     /// <summary>The hosts of a view that has served, by rising id.</summary>
     /// <param name="Self">The id of the host that answers.</param>

@@ -23,4 +23,7 @@ public enum ScheduleKind
 
     /// <summary>The same with the journal in the cluster, and views that are decided long after their proposer gave up.</summary>
     Journals,
+
+    /// <summary>Hosts restart with the previous release or with this one, while an operator tries to raise the protocol.</summary>
+    Upgrades,
 }

@@ -93,6 +93,12 @@ public sealed record SimProfile
     /// <summary>As with etcd or Kubernetes.</summary>
     public bool HoldsJournal { get; init; }
 
+    /// <summary>The protocol with which the cluster is founded.</summary>
+    public int FirstProtocol { get; init; } = Protocol.HostProtocol.Version;
+
+    /// <summary>See <see cref="SimUpgrades"/>.</summary>
+    public bool Upgrades { get; init; }
+
     /// <summary>That of a schedule in a long run: the seed says all.</summary>
     public static SimProfile Of(ScheduleKind kind, ulong seed)
     {
@@ -106,6 +112,7 @@ public sealed record SimProfile
             ScheduleKind.Names => drawn with { Programs = 5 },
             ScheduleKind.Disks => drawn with { Hosts = 1 + (int)(seed % 4), Disks = true, Slices = seed % 3 == 1, FaultTime = 3 * Second },
             ScheduleKind.Journals => Of(ScheduleKind.Disks, seed) with { HoldsJournal = true },
+            ScheduleKind.Upgrades => drawn with { FirstProtocol = Protocol.HostProtocol.Oldest, Upgrades = true, Crashes = 2 },
             _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "no such kind"),
         };
     }

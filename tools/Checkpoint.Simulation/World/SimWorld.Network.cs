@@ -39,6 +39,7 @@ public sealed partial class SimWorld
     private void Send(SimHost from, MachineOutput.Send send)
     {
         Checker.OnSend(from, send.Message);
+        Sent(send.Message);
         if (from.Mailbox is { } mailbox)
             mailbox.Gather(send);
         else

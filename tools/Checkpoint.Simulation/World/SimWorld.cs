@@ -35,6 +35,7 @@ public sealed partial class SimWorld
     private const int OrderBits = 24;
 
     private readonly SimMap _map;
+    private readonly SimUpgrades _upgrades;
     private ulong _lastReadId;
     /// <summary>Moments, and for events of one moment the order in which they were asked for.</summary>
     private readonly PriorityQueue<int, long> _events = new();
@@ -54,6 +55,7 @@ public sealed partial class SimWorld
         (Seed, Profile, Random) = (seed, profile, new SimRandom(seed));
         (Checker, Owners, Counters, Names) = (new SimChecker(this), new SimOwners(this), new SimCounters(this), new SimNames(this));
         _map = new SimMap(Checker);
+        _upgrades = new SimUpgrades(this);
         Stores = profile.Disks ? new SimStores(this) : null;
         for (var slot = 0; slot < profile.Hosts; slot++)
             Start(slot, Random.Between(0, 200) * Millisecond);
@@ -98,6 +100,9 @@ public sealed partial class SimWorld
     public Action<SimHost, MachineOutput> Told { get; set; } = (_, _) => { };
 
     public Action<SimHost> Started { get; set; } = _ => { };
+
+    /// <summary>Told of every message between hosts.</summary>
+    public Action<HostMessage> Sent { get; set; } = _ => { };
 
     public List<string>? Trace { get; set; }
 
@@ -241,6 +246,7 @@ public sealed partial class SimWorld
         {
             ContentFault = (step, _, op) => Throw(host, step, op),
             ArrivalPatience = Profile.ArrivalPatience,
+            FirstProtocol = Profile.FirstProtocol,
         };
         if (Profile.Idles)
             options = options with { IdleAfter = Millisecond };
@@ -256,6 +262,7 @@ public sealed partial class SimWorld
         Hosts.Add(host);
         Tick(host);
         Started(host);
+        _upgrades.OnStarted(host);
         At(Random.Between(20, 200) * Millisecond, TellMembership);
     });
 
@@ -278,7 +285,7 @@ public sealed partial class SimWorld
     {
         HostId[] up = [.. Alive.Select(host => host.Id)];
         foreach (var host in Alive.ToArray())
-            Step(host, new MachineInput.Membership(up, []));
+            Step(host, new MachineInput.Membership(up, []) { Releases = up.ToDictionary(id => id, _upgrades.ReleaseOf) });
     }
 
     private void CarryOut(SimHost host, MachineOutput output)
@@ -315,6 +322,9 @@ public sealed partial class SimWorld
             case MachineOutput.Map map:
                 _map.Take(host, map.Message);
                 break;
+            case MachineOutput.Reply { Caller: SimUpgrades } reply:
+                _upgrades.OnReply(reply.Message);
+                break;
             case MachineOutput.Log log:
                 Trace?.Add($"{Time / 1000,10} {host.Id} LOG {log.Text}");
                 Checker.OnOutput(host, log);
@@ -332,6 +342,7 @@ public sealed partial class SimWorld
     private void OnRow(View row)
     {
         Checker.OnRow(row);
+        _upgrades.OnRow(row);
         Names.OnView();
     }
 

@@ -8,7 +8,4 @@ public sealed record RestartOptions(int Rounds, int Seed, string Programs, int B
 {
     /// <summary>Load before a leave, and after the host is back: at least.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(0.5);
-
-    /// <summary>Another release's <c>checkpointd</c>: hosts begin with it, and each restart is an upgrade or, in every second round, the way back. Empty: one release.</summary>
-    public string OtherHost { get; init; } = "";
 }

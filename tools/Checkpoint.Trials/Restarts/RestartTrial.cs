@@ -28,10 +28,7 @@ public sealed class RestartTrial(RestartOptions options, TextWriter output)
         try
         {
             foreach (var host in hosts)
-            {
-                ChangeRelease(host);
                 host.Start();
-            }
 
             await Task.WhenAll(hosts.Select(host => host.ReadyAsync(cancel)));
             await Writers.StartAsync(_writers, hosts, options.Programs, cancel);
@@ -95,7 +92,6 @@ public sealed class RestartTrial(RestartOptions options, TextWriter output)
         var phases = File.ReadLines(host.LogFile).LastOrDefault(line => line.Contains(": left in ", StringComparison.Ordinal)) ?? "(the log does not say)";
         phases = phases[(phases.IndexOf(": left in ", StringComparison.Ordinal) + 2)..];
         _report.Left(when, left, exitCode);
-        ChangeRelease(host);
         await ComeBackAsync(when, host, machine, cancel);
         var back = since.Elapsed - left;
         _report.Returned(back);
@@ -125,12 +121,6 @@ public sealed class RestartTrial(RestartOptions options, TextWriter output)
             output.WriteLine($"FAULT {wrong}");
         foreach (var other in leftOut)
             await BeginAnewAsync(other);
-    }
-
-    private void ChangeRelease(TrialHost host)
-    {
-        if (options.OtherHost.Length > 0)
-            host.Command = host.Command == options.Site.HostCommand ? [options.OtherHost] : options.Site.HostCommand;
     }
 
     /// <summary>The handles of a program whose node was left out are dead for good (UNAVAILABLE): it is started again.</summary>

@@ -72,13 +72,22 @@ usage() {
     END { print ticks, switches, resident, private }'
 }
 
-# REVISION: builds its host and its C library, in $other; $commit is its short name
+# REVISION [PROJECT...]: builds its host, its C library and those projects in $other, once; $commit is its short name
 build_revision() {
-  commit=$(git rev-parse --short "$1^{commit}")
+  local project
+  commit=$(git rev-parse --short=8 "$1^{commit}")
   other=$PWD/.build/revisions/$commit
-  [ -d "$other" ] || { mkdir -p "$other" && git archive "$commit" | tar -x -C "$other"; }
-  # Else it would say that it is of the revision around it.
-  (cd "$other" && dotnet build Checkpoint.Host -c Release --artifacts-path "$build" -v quiet -nologo "-clp:ErrorsOnly;NoSummary" \
-    -p:EnableSourceControlManagerQueries=false "-p:SourceRevisionId=$commit")
+  if [ ! -d "$other" ]; then
+    mkdir -p "$other.part"
+    git archive "$commit" | tar -x -C "$other.part"
+    mv "$other.part" "$other"
+  fi
+  for project in Checkpoint.Host "${@:2}"; do
+    [ ! -e "$other/$project/.built" ] || continue
+    # Without the last two options it would say that it is of the revision around it.
+    (cd "$other" && dotnet build "$project" -c Release --artifacts-path "$build" -v quiet -nologo "-clp:ErrorsOnly;NoSummary" \
+      -p:RunAnalyzers=false -p:EnableSourceControlManagerQueries=false "-p:SourceRevisionId=$commit")
+    touch "$other/$project/.built"
+  done
   "$other/Checkpoint.Native/build.sh" >/dev/null
 }

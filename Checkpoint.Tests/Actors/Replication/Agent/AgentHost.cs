@@ -76,7 +76,7 @@ internal sealed class AgentHost : IAsyncDisposable
 
     public static async Task<AgentHost> StartAsync(SharedRows rows, string role = "checkpoint")
     {
-        var system = ActorSystem.Create("checkpoint", ConfigurationFactory.ParseString($$"""
+        var system = ActorSystem.Create("checkpoint", ReleaseRole.AddTo(ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING
               stdout-loglevel = OFF
@@ -89,7 +89,7 @@ internal sealed class AgentHost : IAsyncDisposable
               remote.checkpoint-tcp.hostname = "127.0.0.1"
               cluster.roles = ["{{role}}"]
             }
-            """).WithFallback(CheckpointReference.Cluster()).WithFallback(CheckpointReference.Actors()));
+            """).WithFallback(CheckpointReference.Cluster()).WithFallback(CheckpointReference.Actors())));
         var cluster = Akka.Cluster.Cluster.Get(system);
         await cluster.JoinAsync(cluster.SelfAddress).WaitAsync(Patience);
         return new AgentHost(system, rows, await SocketTransport.Of(system)!.ListenForLinksAsync(0));

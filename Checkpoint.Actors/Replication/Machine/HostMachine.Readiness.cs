@@ -1,0 +1,82 @@
+using Checkpoint.Actors.Content;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Replication;
+
+/// <content>Judges which hosts hold everything. It needs only the heartbeats of protocol 4, so it judges release 0.3 too.</content>
+public sealed partial class HostMachine
+{
+    private bool _hasHeldAll;
+    private bool _hasFlushed;
+
+    internal SessionProtocol.NodeHosts Hosts => new(_keeper.Latest?.Protocol ?? 0, [.. (_keeper.Current?.Hosts ?? []).Select(ReportOf)]);
+
+    /// <summary>What this host's heartbeats say in <see cref="HostMessage.Beat.IsFull"/>.</summary>
+    private bool IsFull => _keeper.HasArrived && _recovery.IsStarted && _recovery.IsFullForAll;
+
+    /// <summary>
+    /// Ends this host's start. It does not wait for a store that cannot become complete without an operator, because the host must serve
+    /// the unlink that may be the remedy.
+    /// </summary>
+    private void TellWhenFilled()
+    {
+        if (_hasHeldAll || !_recovery.IsStarted || !_recovery.IsFullForAll || _recovery.IsRecovering)
+            return;
+        if (_saver is { Failure: null } && !IsComplete(_loaded.Metadata) && !HasQuarantined(_context.Self))
+        {
+            if (!_hasFlushed)
+                _saver.Flush();
+            _hasFlushed = true;
+            return;
+        }
+
+        _hasHeldAll = true;
+        _context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.HoldsAll(_keeper.Number)));
+    }
+
+    private HostReport ReportOf(HostId host)
+    {
+        var report = new HostReport(host, _keeper.Releases.GetValueOrDefault(host), HostReadiness.Unknown);
+        if (!Serves.IsServing || report.Release is null)
+            return report;
+        if (host == _context.Self)
+            return Judge(report, IsFull, _loaded.Metadata, _hasHeldAll && StoreFigures is { IsFailing: true });
+        return _heartbeats.IsBothWays(host) && _heartbeats.Of(host) is { IsDoubted: false } peer && peer.View == _keeper.Number
+            ? Judge(report, peer.HasArrived, peer.Store, peer.IsStoreFailing)
+            : report;
+    }
+
+    private HostReport Judge(HostReport report, bool isFull, StoreMetadata? store, bool isStoreFailing)
+    {
+        if (!isFull && WithProgress(report) is var progress && (progress.CheckpointsLeft > 0 || IsComplete(store)))
+            return progress;
+        return report with
+        {
+            Readiness = HasQuarantined(report.Host) ? HostReadiness.Quarantined
+                : isStoreFailing ? HostReadiness.StoreFailing
+                : IsComplete(store) ? HostReadiness.Ready
+                : HostReadiness.Saving,
+        };
+    }
+
+    private bool IsComplete(StoreMetadata? store) => store is null || store.CompleteInView >= _keeper.Number;
+
+    /// <summary>Only the primary knows that of another host. If just one host has the content, it is the primary.</summary>
+    private bool HasQuarantined(HostId host) =>
+        _replicas.Active.Any(replica => host == _context.Self ? replica.IsSetAside : replica.Orderer?.Aside.IsKnownAt(host) == true);
+
+    private HostReport WithProgress(HostReport report)
+    {
+        var (host, left, bytes) = (report.Host, 0, 0L);
+        foreach (var replica in _replicas.All.Where(replica => !replica.IsJournal))
+        {
+            var isFull = host == _context.Self ? replica.IsFull : replica.FullHosts.Contains(host);
+            var here = replica.Table?.BytesUsed ?? replica.Fill?.BytesTaken ?? 0;
+            var chunksSent = replica.Orderer?.Peers.Find(peer => peer.Host == host)?.Fill?.Acked ?? 0L;
+            left += isFull ? 0 : 1;
+            bytes += isFull || host == _context.Self ? here : Math.Min(here, chunksSent * ContentLimits.ChunkSizeMaxBytes);
+        }
+
+        return report with { Readiness = HostReadiness.CatchingUp, CheckpointsLeft = left, BytesCopied = bytes };
+    }
+}

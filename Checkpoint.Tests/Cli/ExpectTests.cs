@@ -1,0 +1,69 @@
+using Checkpoint.Cli;
+using Checkpoint.Protocol;
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Tests.Cli;
+
+/// <summary><c>status --expect</c> as the signal to stop the next host.</summary>
+public sealed class ExpectTests
+{
+    private static readonly NodeStatus Reachable =
+        Samples.Status with { Nodes = [.. Samples.Status.Nodes.Select(node => node with { Reachability = "reachable" })] };
+
+    [Theory(DisplayName = "A host counts only if it is known to hold everything")]
+    [InlineData(HostReadiness.CatchingUp, "catching up: 80 MiB copied, 2 checkpoints to go")]
+    [InlineData(HostReadiness.Saving, "writing its store")]
+    [InlineData(HostReadiness.StoreFailing, "its store is failing")]
+    [InlineData(HostReadiness.Unknown, "unknown")]
+    [InlineData((HostReadiness)99, "unknown")]
+    public async Task Not_ready(HostReadiness readiness, string text)
+    {
+        var other = new HostReport(Samples.Other, null, readiness) { CheckpointsLeft = 2, BytesCopied = 80 << 20 };
+        await using var host = FakeGateway.Answering(command =>
+            command is GetNodeHosts ? new NodeHosts(5, [new(FakeGateway.Host, null, HostReadiness.Ready), other]) : Whole(command));
+
+        var run = await CliRun.OfAsync("status", "--expect", "2", "--socket", host.Path);
+
+        Assert.Equal(ExitCode.HostsMissing, run.ExitCode);
+        Assert.Contains($"not ready node2 ({text})", run.Out.Split('\n'));
+    }
+
+    [Fact(DisplayName = "There is no signal while the journal is unavailable")]
+    public async Task Without_journal()
+    {
+        await using var host = FakeGateway.Answering(command =>
+            command is GetNodeStatus ? Reachable with { JournalAway = true } : Whole(command));
+
+        var run = await CliRun.OfAsync("status", "--expect", "2", "--socket", host.Path);
+
+        Assert.Equal(ExitCode.HostsMissing, run.ExitCode);
+        Assert.Contains("the journal cannot record a view", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory(DisplayName = "Through a host of release 0.3, hosts are judged by a comparison of replicas and by the lag of the store")]
+    [InlineData("node1 node2", null, "2", ExitCode.Ok)]
+    [InlineData("node1", null, "2", ExitCode.HostsMissing)]
+    [InlineData("node1", 0L, "1", ExitCode.Ok)]
+    [InlineData("node1", long.MaxValue, "1", ExitCode.HostsMissing)]
+    public async Task Previous_release(string holders, long? lag, string expected, int exitCode)
+    {
+        await using var host = new FakeGateway(request =>
+            request.Command is GetNodeHosts ? null : [new Answer(request.Id, AisStatus.Ok, Body: Old(request.Command))]);
+
+        Assert.Equal(exitCode, (await CliRun.OfAsync("status", "--expect", expected, "--socket", host.Path)).ExitCode);
+
+        Result? Old(Command command) => command switch
+        {
+            CompareReplicas => new ReplicasCompared(1, [.. holders.Split(' ').Select(node => new ComparedReplica(node, 1, 1, "0a"))]),
+            GetNodeStore when lag is { } age => new NodeStore("/store", new(1, 1, age, false, 0), SaveLevel.Memory),
+            _ => Whole(command),
+        };
+    }
+
+    private static Result? Whole(Command command) => command switch
+    {
+        GetNodeStatus => Reachable,
+        GetNodeMissing => new NodeMissing([]),
+        _ => Samples.Answer(command),
+    };
+}

@@ -1,0 +1,43 @@
+using System.Buffers;
+using Checkpoint.Protocol;
+using Checkpoint.Simulation;
+using Checkpoint.Tests.Native;
+using Checkpoint.Tests.Tidy;
+
+namespace Checkpoint.Tests.Upgrades;
+
+/// <summary>It runs alone, because the first build of the previous release takes both cores for minutes.</summary>
+[Collection(RunsAlone.Name)]
+[Trait("Category", "Long")]
+public sealed class PreviousReleaseTests
+{
+    [NeedsFact(NeedsFactAttribute.History, DisplayName = "The previous release reads every message and view of 200 schedules at protocol 4")]
+    public async Task Decodes()
+    {
+        var script = Repository.PathOf("tools/Checkpoint.Trials/upgrade.sh");
+        var build = await NativeRun.OfAsync(script, ["--only-build"], socket: "", TimeSpan.FromMinutes(8));
+        Assert.True(build.ExitCode == 0, build.Error);
+        var previous = new PreviousDecoder(Path.GetDirectoryName(build.Out.Trim())!);
+        var kinds = Enum.GetValues<ScheduleKind>();
+        HashSet<Type> unseen = [.. typeof(HostMessage).GetNestedTypes()];
+
+        for (var seed = 1UL; seed <= 200; seed++)
+        {
+            var profile = SimProfile.Of(kinds[(int)(seed / 4) % kinds.Length], seed) with { FirstProtocol = 4, Upgrades = false };
+            ISchedule schedule = profile.Disks ? new DiskSchedule(seed, profile) : new SimSchedule(seed, profile);
+            schedule.World.Sent = message =>
+            {
+                unseen.Remove(message.GetType());
+                AssertReads(nameof(HostMessageCodec), HostMessageCodec.Encode(message).ToArray());
+            };
+            schedule.Run();
+            foreach (var view in schedule.World.Journal.Rows)
+                AssertReads(nameof(ViewCodec), ViewCodec.Encode(view));
+        }
+
+        // Letters bypass the state machine, and few schedules need a fetch.
+        Assert.Subset(new HashSet<Type> { typeof(HostMessage.Letter), typeof(HostMessage.Fetch), typeof(HostMessage.Fetched) }, unseen);
+
+        void AssertReads(string codec, byte[] bytes) => Assert.Equal(bytes.AsSpan(), previous.RoundTrip(codec, bytes).AsSpan());
+    }
+}

@@ -1,0 +1,60 @@
+using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Views;
+using Checkpoint.Protocol;
+using Checkpoint.Simulation;
+using Checkpoint.Tests.Actors.Replication;
+using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
+
+namespace Checkpoint.Tests.Upgrades;
+
+public sealed class ProtocolTests
+{
+    private static readonly HostId A = new("a", 1);
+    private static readonly View Row = new(2, [A], [1], [A], [], A);
+
+    [Fact(DisplayName = "A new cluster starts at the newest protocol")]
+    public void New_cluster() => Assert.Equal(HostProtocol.Version, new MachinePump(2).Newest!.Protocol);
+
+    [Fact(DisplayName = "A row of protocol 5 begins with that number, and always lists its stores")]
+    public void Row_bytes()
+    {
+        var (before, after) = (ViewCodec.Encode(Row), ViewCodec.Encode(Row with { Protocol = 5 }));
+
+        Assert.Equal([5, .. before[1..], 0, 0, 0, 0], after);
+        Assert.Equal((4, 5), (ViewCodec.Decode(before).Protocol, ViewCodec.Decode(after).Protocol));
+    }
+
+    [Fact(DisplayName = "A journal whose view differs only in the protocol has diverged")]
+    public void Diverged() =>
+        Assert.Equal(JournalStatus.Diverged, new ViewHistory().Compare([Row], Row with { Protocol = 5 }, 2, A, JournalStatus.Current));
+
+    [Fact(DisplayName = "A command that needs a newer protocol is refused, with the way to get it")]
+    public void Feature()
+    {
+        var pump = new MachinePump(1, MachinePump.Options with { FirstProtocol = 4 });
+
+        var refused = pump.Ask<Done>(0, (number, _) => new NewFeature(number));
+
+        Assert.Equal(AisStatus.NotSupported, refused.Status);
+        Assert.Equal("this needs host protocol 5, and the cluster uses 4: upgrade every host, then run 'checkpoint upgrade'", refused.Reason);
+    }
+
+    [Fact(DisplayName = "U1 to U3: schedules with mixed releases and upgrades under faults")]
+    public void Schedules()
+    {
+        var raised = 0;
+        for (var seed = 1UL; seed <= 100; seed++)
+        {
+            var schedule = new SimSchedule(seed, SimProfile.Of(ScheduleKind.Upgrades, seed));
+            schedule.Run();
+            raised += schedule.World.Journal.Newest!.Protocol == HostProtocol.Version ? 1 : 0;
+        }
+
+        Assert.InRange(raised, 10, 90);
+    }
+
+    private sealed record NewFeature(ulong Number) : ICommand
+    {
+        public int Protocol => 5;
+    }
+}

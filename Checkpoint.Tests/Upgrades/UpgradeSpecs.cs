@@ -1,0 +1,70 @@
+using Checkpoint.Actors.Views;
+using Checkpoint.Tests.Cluster;
+using Checkpoint.Tests.Processes;
+using Checkpoint.Tests.Stores;
+using Microsoft.Data.Sqlite;
+using CliExit = Checkpoint.Cli.ExitCode;
+using HostExit = Checkpoint.Host.Lifecycle.ExitCode;
+
+namespace Checkpoint.Tests.Upgrades;
+
+/// <summary>Real hosts of this release on a journal and a store of protocol 4.</summary>
+public sealed class UpgradeSpecs
+{
+    [Fact(DisplayName = "An upgrade needs all hosts unless it is forced, keeps the content, and locks out a release that is too old")]
+    public async Task Raise()
+    {
+        await using var cluster = HostCluster.Of(2);
+        var port = HostCluster.FreePorts(1)[0];
+        cluster.Settings.Add("checkpoint.store.level=background");
+        StoreFixture.Unpack("content.db", StoreSpecs.StoreOf(cluster, 0));
+        StoreFixture.Unpack("journal.db", cluster.Directory);
+        var first = cluster.Start(0, $"checkpoint.http.endpoint={port}");
+        await first.ReadyAsync();
+        var second = cluster.Start(1);
+        await second.ReadyAsync();
+        await Eventually.TrueAsync("the signal", async () => (await cluster.CommandAsync(0, "status", "--expect", "2")).ExitCode == 0);
+        await AssertCanRiseAsync(cluster, port);
+
+        second.Term();
+        await first.LineAsync("the departure", line => line.EndsWith(" has left.", StringComparison.Ordinal));
+        var refused = await cluster.CommandAsync(0, "upgrade");
+        Assert.Equal(CliExit.Refused, refused.ExitCode);
+        Assert.Contains("a missing host could not return with an older release: node2", refused.Error, StringComparison.Ordinal);
+        Assert.Equal("raised the cluster's protocol from 4 to 5\n", (await cluster.CommandAsync(0, "upgrade", "--force")).Out);
+        Assert.StartsWith("the cluster already uses protocol 5", (await cluster.CommandAsync(0, "upgrade")).Out, StringComparison.Ordinal);
+        await StoreFixture.AssertWholeAsync(cluster);
+
+        first.Term();
+        await first.ExitCodeAsync();
+        MarkViewsAsProtocol6(cluster);
+        var tooOld = cluster.Start(0);
+        Assert.Equal(HostExit.BadConfiguration, await tooOld.ExitCodeAsync());
+        Assert.Contains("the cluster uses host protocol 6", tooOld.Tail(), StringComparison.Ordinal);
+    }
+
+    private static async Task AssertCanRiseAsync(HostCluster cluster, int port)
+    {
+        using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}") };
+        Assert.Contains("protocol 4; 'checkpoint upgrade' can raise it to 5", (await cluster.CommandAsync(0, "status")).Out.Split('\n'));
+        Assert.Contains("\"protocol\":4,\"possibleProtocol\":5", await http.GetStringAsync("/cluster"), StringComparison.Ordinal);
+        HashSet<string> expected =
+        [
+            "checkpoint_cluster_protocol 4",
+            "checkpoint_cluster_protocol_possible 5",
+            $"checkpoint_host_release{{host=\"{cluster.AddressOf(1)}\",version=\"{ReleaseRole.Own.Version}\"}} 1",
+        ];
+        Assert.Superset(expected, (await http.GetStringAsync("/metrics")).Split('\n').ToHashSet());
+    }
+
+    /// <summary>A row has its number and the view's length before the view.</summary>
+    private static void MarkViewsAsProtocol6(HostCluster cluster)
+    {
+        using var journal = new SqliteConnection($"Data Source={cluster.Directory}/journal.db;Pooling=false");
+        journal.Open();
+        using var update = new SqliteCommand(
+            "UPDATE journal SET message = unhex(hex(substr(message, 1, 12)) || '06' || hex(substr(message, 14))) WHERE manifest = 'V'",
+            journal);
+        Assert.NotEqual(0, update.ExecuteNonQuery());
+    }
+}
