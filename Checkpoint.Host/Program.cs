@@ -18,7 +18,7 @@ NativeHeap.Bound();
 PoolThreads.StartAll();
 if (args is ["--dump-store", var store])
 {
-    if (StoreDump.Write(store, Console.OpenStandardOutput()) is not { } failure)
+    if (StoreDump.Write(store, Console.OpenStandardOutput(), ProcessEnd.Say) is not { } failure)
         return ExitCode.Left;
     ProcessEnd.Say(failure);
     return ExitCode.StartFailed;
@@ -29,7 +29,7 @@ var set = new Option<string[]>("--set") { Description = "key=value: override a s
 var check = new Option<bool>("--check") { Description = "Only check the configuration; exit code 0 or 2" };
 var doctor = new Option<bool>("--doctor") { Description = "Only diagnose this machine, for 'checkpoint doctor'" };
 var supervised = new Option<bool>("--stop-at-eof") { Description = "Stop when standard input ends, so that the host does not outlive the program that started it" };
-var command = new RootCommand("checkpointd: one host of the Checkpoint service. Exit codes: 0 stopped cleanly, 2 bad configuration, 3 evicted, 4 could not start, 5 failed.")
+var command = new RootCommand("checkpointd: one host of the Checkpoint service. Exit codes: 0 stopped cleanly, 2 bad configuration, 3 evicted, 4 could not start, 5 failed, 6 stopped without saving everything.")
 {
     config,
     set,

@@ -99,7 +99,14 @@ public sealed class CheckpointActor : UntypedPersistentActor
     {
         // No error: when an entity moves, two runs may write at a time, and the journal takes one's row.
         Log.Warning("{0}: the journal did not confirm {1}, the next run reads what it has: {2}", _machine.Name, @event.GetType().Name, cause.Message);
+        _node.Counters.JournalFailure = cause.Message;
         Step(new EntityInput.NotStored(_node.ProvesUnwritten(cause), $"the journal did not confirm {@event.GetType().Name}: {cause.Message}"));
+    }
+
+    protected override void OnRecoveryFailure(Exception reason, object? message = null)
+    {
+        _node.Counters.JournalFailure = reason.Message;
+        base.OnRecoveryFailure(reason, message);
     }
 
     /// <summary>Not written, and the actor would go on as if it had been: start anew from the journal.</summary>
@@ -175,23 +182,35 @@ public sealed class CheckpointActor : UntypedPersistentActor
             if (--left > 0)
                 return;
             _node.Counters.JournalWrites.Record(_node.Clock.GetTimestamp() - began);
+            _node.Counters.JournalFailure = null;
+            var before = _machine.State;
             Step(EntityInput.Stored.Instance);
             foreach (var row in rows)
-                LogStored(row);
+                LogStored(row, before);
         });
     }
 
-    private void LogStored(IEvent row)
+    private void LogStored(IEvent row, CheckpointState before)
     {
         const string Text = "{0} view {1} term {2}: {3}";
 
-        if (row is Deleted { Reason: DeletionReason.Lost } lost && !ActiveNames.Checkpoint.Equals(_machine.Name))
+        const string DeletedAgain = "it was restored from a store, but the journal says that it was deleted, so it is deleted again. "
+            + "To bring it back from a copy of the store, use 'checkpoint export --store COPY' and 'checkpoint import'";
+        if (row is Deleted { Reason: DeletionReason.Unknown } && _machine.WasRestored)
+            Log.Warning(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, DeletedAgain);
+        else if (row is Deleted { Reason: DeletionReason.Lost } absent && WasNeverCreated(before.Lives[absent.Incarnation]))
+            Log.Info(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, $"{absent.Incarnation} was never created: its open failed");
+        else if (row is Deleted { Reason: DeletionReason.Lost } lost && !ActiveNames.Checkpoint.Equals(_machine.Name))
             Log.Warning(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, $"{lost.Incarnation} was lost: no running host has a replica");
         else if (ForOperators(row) is { } news)
             Log.Info(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, news);
         else
             Log.Debug(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, row);
     }
+
+    /// <summary>This host would have a replica of anything that was created while it was ready.</summary>
+    private bool WasNeverCreated(CheckpointLife life) =>
+        life.CreationTime > _node.Counters.ReadySince && life.ClosedAt is null && !life.Attributes.Flags.IsCollocated();
 
     /// <returns>Null for what no operator looks for: opens and closes come by the thousand.</returns>
     private static string? ForOperators(IEvent row) => row switch

@@ -35,7 +35,7 @@ public static class CheckpointEntities
         var waker = new Lazy<IActorRef>(() => system.ActorOf(CheckpointWaker.Props(node, options, caller!), "checkpoint-waker"));
         var region = HostShard.Start(system, node.Self, Entity, OnShardStarted);
         admission = system.ActorOf(EntityAdmission.Props(node.Self, node.Memory, node.Counters, region), "checkpoint-admission");
-        system.ActorOf(LostCommands.Props(HostShard.PathOf(region, node.Self), admission), "checkpoint-lost-commands");
+        system.ActorOf(LostCommands.Props(HostShard.PathOf(region, node.Self), admission, node.Counters), "checkpoint-lost-commands");
         caller = system.ActorOf(CheckpointCaller.Props(node, admission), "checkpoint-caller");
         _ = waker.Value;
         return caller;

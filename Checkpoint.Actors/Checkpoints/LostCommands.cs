@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Checkpoints;
@@ -13,15 +14,17 @@ internal sealed class LostCommands : ReceiveActor
 {
     /// <param name="shard">Of this host's entities: each is a child of it.</param>
     /// <param name="admission">It may have counted the command as the start of an entity.</param>
-    public LostCommands(ActorPath shard, IActorRef admission) => Receive<DeadLetter>(letter =>
+    public LostCommands(ActorPath shard, IActorRef admission, HostCounters counters) => Receive<DeadLetter>(letter =>
     {
         if (letter.Message is not CheckpointProtocol.ICommand command || !shard.Equals(letter.Recipient.Path.Parent))
             return;
         admission.Tell(new EntityAdmission.Started(letter.Recipient.Path.Name));
-        letter.Sender.Tell(new CheckpointProtocol.Refused(command.Number, AisStatus.TryAgain, "the checkpoint's owner stopped before it began the call"));
+        var why = counters.JournalFailure is { } failure ? $"the journal failed: {failure}" : "the checkpoint's owner stopped before it began the call";
+        letter.Sender.Tell(new CheckpointProtocol.Refused(command.Number, AisStatus.TryAgain, why));
     });
 
-    public static Props Props(ActorPath shard, IActorRef admission) => Akka.Actor.Props.Create(() => new LostCommands(shard, admission));
+    public static Props Props(ActorPath shard, IActorRef admission, HostCounters counters) =>
+        Akka.Actor.Props.Create(() => new LostCommands(shard, admission, counters));
 
     protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
 

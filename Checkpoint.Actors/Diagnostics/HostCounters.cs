@@ -24,6 +24,12 @@ public sealed class HostCounters
 
     public GcPauses Pauses { get; init; } = new(() => TimeSpan.Zero);
 
+    /// <summary>Why the journal last failed an entity or a health check; null if a write has worked since.</summary>
+    public string? JournalFailure { get; set; }
+
+    /// <summary>The wall time from which this host has held every checkpoint.</summary>
+    public long ReadySince { get; set; } = AisTime.End;
+
     /// <summary>Programs that have a session here.</summary>
     public int Clients
     {

@@ -15,8 +15,15 @@ internal sealed partial class EntityMachine
 
     private bool IsInRestoreGrace => _now < _restoreGraceEnd;
 
+    /// <summary>A replica of this name came from a store, as of the agent's last answer.</summary>
+    public bool WasRestored { get; private set; }
+
+    /// <summary>No program that starts can open it, so the grace after a restore is not for it.</summary>
+    private bool IsUnlinked(IncarnationId incarnation) => State.Lives.GetValueOrDefault(incarnation)?.Unlinked == true;
+
     private void NoteRestore(ReplicaAgentProtocol.Live live)
     {
+        WasRestored = live.Held.Any(held => held.State.RestoredAt != 0);
         var grace = AisTime.FromTimeSpan(_options.RestoreGrace);
         _restoreGraceEnd = long.MinValue;
         foreach (var held in live.Held)
@@ -36,7 +43,9 @@ internal sealed partial class EntityMachine
     {
         if (HoldsBack())
             yield break;
-        var over = _awaitedSince.Where(awaited => After(_options.ReattachGrace, awaited.Value) <= _now).ToDictionary();
+        var over = _awaitedSince.Where(awaited => After(_options.ReattachGrace, awaited.Value) <= _now)
+            .Where(awaited => !IsInRestoreGrace || IsUnlinked(awaited.Key))
+            .ToDictionary();
         yield return Record(State.DecideOrphans(id => over.TryGetValue(id, out var time) ? time : null).Events, AisStatus.TryAgain);
         foreach (var incarnation in over.Keys)
             _awaitedSince.Remove(incarnation);

@@ -53,6 +53,9 @@ internal sealed partial class EntityMachine
         yield return (Math.Max(State.NextRetentionEnd, Math.Max(_heldBackUntil, _restoreGraceEnd)), EndRetentions);
         if (_awaitedSince.Count > 0)
             yield return (Math.Max(AwaitedUntil, Math.Max(_heldBackUntil, _restoreGraceEnd)), CloseOrphans);
+        foreach (var (incarnation, since) in _awaitedSince)
+            if (IsInRestoreGrace && IsUnlinked(incarnation))
+                yield return (Math.Max(GraceEnd(since), _heldBackUntil), CloseOrphans);
         foreach (var (host, lostAt) in _lostAt)
             yield return (Math.Max(GraceEnd(lostAt), _lostKeptUntil), () => CloseLost(host));
     }

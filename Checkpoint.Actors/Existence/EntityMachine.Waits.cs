@@ -59,6 +59,7 @@ internal sealed partial class EntityMachine
 
     private void OnNotStored(Wait.Rows rows, EntityInput.NotStored failure)
     {
+        _mayHaveWritten = !failure.IsUnwritten;
         if ((failure.IsUnwritten ? rows.IfRefused : rows.IfLost) == AisStatus.TryAgain)
             Refuse(AisStatus.TryAgain, failure.Reason);
         else

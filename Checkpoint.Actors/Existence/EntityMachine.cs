@@ -49,6 +49,9 @@ internal sealed partial class EntityMachine
     private int _rows;
     private bool _isNew = true;
 
+    /// <summary>The journal may have rows that it did not confirm. A creation among them must be taken back.</summary>
+    private bool _mayHaveWritten;
+
     /// <summary>The agent has told this run what lives.</summary>
     private bool _hasLooked;
     private long _absentSince = AisTime.End;
@@ -307,7 +310,7 @@ internal sealed partial class EntityMachine
         AnswerUnknown("the checkpoint's owner stopped during the call");
         _commands.RefuseWaiting(MovingText);
         // Rows of an absent name, too: only its entity takes them away.
-        if (Name is not null && !_isPassivated && (_rows > 0 || !_errands.IsEmpty))
+        if (Name is not null && !_isPassivated && (_rows > 0 || !_errands.IsEmpty || _mayHaveWritten))
             _effects.Add(new EntityEffect.Wake(Name));
         Phase = EntityPhase.Ended;
     }

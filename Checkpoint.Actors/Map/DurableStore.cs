@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.DistributedData;
 using Akka.DistributedData.Durable;
+using Akka.Event;
 using Checkpoint.Actors.Memory;
 using Checkpoint.Actors.Store;
 using StoreBucket = Akka.DistributedData.Durable.Store;
@@ -77,14 +78,46 @@ public sealed class DurableStore : ReceiveActor
 
     private sealed record Commit(WriteBatch Batch) : INoSerializationVerificationNeeded;
 
+    private sealed record NextStep : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
     /// <summary>Blocks on disk I/O, so it has its own thread.</summary>
     private sealed class Writer : ReceiveActor
     {
-        public Writer() => Receive<Commit>(commit =>
+        private bool _isReclaiming;
+
+        public Writer()
         {
-            var store = MapExtension.Get(Context.System).Store!;
-            Sender.Tell(new SectionMapProtocol.SaveResult(Failure(store, commit.Batch), store.Count, store.Bytes));
-        });
+            Receive<Commit>(commit =>
+            {
+                Sender.Tell(new SectionMapProtocol.SaveResult(Failure(Store, commit.Batch), Store.Count, Store.Bytes)
+                {
+                    NeedsRewrite = Store.NeedsRewrite,
+                    IsShrinking = _isReclaiming || commit.Batch.Deleted.Count > 0,
+                });
+                if (!_isReclaiming && !Store.NeedsRewrite)
+                    Reclaim();
+            });
+            Receive<NextStep>(_ => Reclaim());
+        }
+
+        private static ContentStore Store => MapExtension.Get(Context.System).Store!;
+
+        /// <summary>One step per message, so that commits come in between.</summary>
+        private void Reclaim()
+        {
+            try
+            {
+                _isReclaiming = Store.Reclaim();
+            }
+            catch (Exception e) // The next commit tries again, and reports an error that persists.
+            {
+                _isReclaiming = false;
+                Context.GetLogger().Debug("The store could not give back disk space: {0}", e.Message);
+            }
+
+            if (_isReclaiming)
+                Self.Tell(new NextStep());
+        }
 
         private static string? Failure(ContentStore store, WriteBatch batch)
         {

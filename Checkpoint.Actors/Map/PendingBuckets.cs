@@ -51,7 +51,6 @@ internal sealed class PendingBuckets(BucketPool pool)
             return;
         foreach (var (bucket, slot) in place.Buckets)
         {
-            slot.Written?.Dispose();
             var dirty = DirtyOf(bucket);
             var mayBeThere = slot.Written is not null || wasGossiped || dirty.Dropped.Contains(incarnation);
             dirty.Set(incarnation, null);
@@ -63,6 +62,8 @@ internal sealed class PendingBuckets(BucketPool pool)
             else if (dirty.Parts.Remove(incarnation) && dirty.Parts.Count == 0)
                 Forget(dirty);
         }
+
+        place.Release();
     }
 
     /// <summary>The map has stopped.</summary>
@@ -80,11 +81,13 @@ internal sealed class PendingBuckets(BucketPool pool)
             MakeReady(oldest.Value);
     }
 
-    /// <summary>The bucket does not wait for a flush.</summary>
+    /// <summary>The bucket waits neither for a flush nor behind others, such as the thousands of a dropped table.</summary>
     public void Hurry(int bucket)
     {
-        if (_dirty.TryGetValue(bucket, out var dirty))
-            MakeReady(dirty);
+        if (!_dirty.TryGetValue(bucket, out var dirty))
+            return;
+        dirty.Node.List!.Remove(dirty.Node);
+        _ready.AddFirst(dirty.Node);
     }
 
     /// <summary>The next bucket to write. One that an update is on its way to waits for the end of that update.</summary>
@@ -169,6 +172,18 @@ internal sealed class PendingBuckets(BucketPool pool)
 
         /// <summary>Adds the bucket if it is new.</summary>
         public ref Slot At(int bucket) => ref _buckets.At(bucket);
+
+        /// <summary>These snapshots may be the last holders of a large table's blocks, and write batches must not wait for that.</summary>
+        public void Release()
+        {
+            List<PartSnapshot> parts = [.. Buckets.Select(bucket => bucket.Value.Written).OfType<PartSnapshot>()];
+            if (parts.Count <= RecordHashTable.FreedAtOnceMax)
+                DisposeAll(parts);
+            else
+                ThreadPool.UnsafeQueueUserWorkItem(DisposeAll, parts, preferLocal: false);
+
+            static void DisposeAll(List<PartSnapshot> all) => all.ForEach(static part => part.Dispose());
+        }
 
         public void Write(int bucket, PartSnapshot part)
         {

@@ -23,7 +23,14 @@ public static class SectionMapProtocol
     /// <param name="Checkpoints">In the store.</param>
     /// <param name="Bytes">Of the store's files.</param>
     public sealed record SaveResult(string? Failure, int Checkpoints, long Bytes)
-        : Akka.Actor.INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
+        : Akka.Actor.INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression
+    {
+        /// <inheritdoc cref="ContentStore.NeedsRewrite"/>
+        public bool NeedsRewrite { get; init; }
+
+        /// <summary>The store may be giving back disk space, so its size is not final.</summary>
+        public bool IsShrinking { get; init; }
+    }
 
     /// <summary><see cref="PartsChanged"/>, <see cref="Dropped"/> and <see cref="Save"/>, in order. A message for each would cost more than its work does.</summary>
     public sealed record Batch(IReadOnlyList<object> Messages);

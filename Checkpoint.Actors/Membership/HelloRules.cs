@@ -15,6 +15,9 @@ public static class HelloRules
     /// <summary>Always <see cref="HostProtocol.Implied"/>, because release 0.3 refuses any other value.</summary>
     public const string Protocol = "the protocol between hosts";
 
+    /// <summary>Only in answers: the memory that the sender's content takes.</summary>
+    public const string ContentBytes = "content bytes";
+
     /// <summary>Said by a host that a view has taken in.</summary>
     public static readonly HostLimit IsMember = new("of a view", "yes");
 

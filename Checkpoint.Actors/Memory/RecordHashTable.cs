@@ -12,7 +12,7 @@ internal sealed class RecordHashTable(ContentMemory memory)
     private const int MergeDivisor = 4;
 
     /// <summary>A table with more parts is freed on another thread, since each part takes a system call.</summary>
-    private const int FreedAtOnceMax = 64;
+    internal const int FreedAtOnceMax = 64;
 
     private List<TablePart> _parts = [new(memory, 0)];
     private List<TablePart>? _changed;

@@ -165,6 +165,9 @@ public static class ReplicaAgentProtocol
         long BytesUsed,
         long BytesMax) : IReply
     {
+        /// <summary>The stores that a restore waits for.</summary>
+        public IReadOnlyList<RequiredStore> MissingStores { get; init; } = [];
+
         /// <summary>Incarnations, listed or not.</summary>
         public int Count { get; init; }
 
@@ -231,6 +234,9 @@ public static class ReplicaAgentProtocol
 
         /// <summary>Null on a host without a store.</summary>
         public SessionProtocol.StoreFigures? Store { get; init; }
+
+        /// <summary>Another host of the view has finished its start.</summary>
+        public bool HasArrivedPeer { get; init; }
 
         /// <summary>How often this host has found that the journal lost its view.</summary>
         public long JournalLosses { get; init; }

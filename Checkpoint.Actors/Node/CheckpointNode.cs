@@ -45,6 +45,9 @@ public sealed class CheckpointNode
     /// <summary>Completes when the host first waits for no store. Null on a host without a store.</summary>
     public Task? Restored { get; private init; }
 
+    /// <summary>Set if a graceful leave could not save everything.</summary>
+    public string? Unsaved { get; private set; }
+
     /// <summary>Completes when the host cannot serve any more, with the reason. Never in a graceful leave.</summary>
     public Task<NodeExit> Exit => _exit.Task;
 
@@ -75,7 +78,11 @@ public sealed class CheckpointNode
     }
 
     /// <summary>The start is over: until then the other hosts bear a longer silence of this one.</summary>
-    public void HasArrived() => Services.Agent.Tell(ReplicaAgent.HasArrived.Instance, ActorRefs.NoSender);
+    public void HasArrived()
+    {
+        Services.Counters.ReadySince = AisTime.Now(Services.Clock);
+        Services.Agent.Tell(ReplicaAgent.HasArrived.Instance, ActorRefs.NoSender);
+    }
 
     /// <summary>
     /// The first half of a graceful leave: hands every orderer over, then answers nothing any more. At the latest after the drain
@@ -101,9 +108,13 @@ public sealed class CheckpointNode
         // When it answers, "retired" is on its way to every host, on the connections that the rest of the leave uses as well, and the
         // agent goes on saying so: the others need not wait for this host's lease.
         await StepAsync("leave the view", () => Services.Agent.Ask<ReplicaAgent.RetireNow>(ReplicaAgent.RetireNow.Instance, TimeSpan.FromSeconds(1)));
-        if (Restored is not null
-            && await StepAsync("write its store", () => Services.Agent.Ask<ReplicaAgentProtocol.Done>(new ReplicaAgentProtocol.SaveAll(0), ViewDowning.SavePatience)) is { Status: not AisStatus.Ok } unsaved)
-            System.Log.Warning("the store lacks the last updates: {0}", unsaved.Reason);
+        if (Restored is null)
+            return;
+        var saved = await StepAsync("write its store", () => Services.Agent.Ask<ReplicaAgentProtocol.Done>(new ReplicaAgentProtocol.SaveAll(0), ViewDowning.SavePatience));
+        if (saved is { Status: AisStatus.Ok })
+            return;
+        Unsaved = $"the store lacks the last updates: {saved?.Reason ?? "the disk is too slow, or hangs"}";
+        System.Log.Error("{0}. They are lost unless another host has them.", Unsaved);
     }
 
     /// <summary>One step that is not answered is no reason to leave out the next ones: clients and hosts have to hear of the leave.</summary>

@@ -43,7 +43,7 @@ internal sealed class HelloActor : ReceiveActor
         if (_seeds is not null && hello.Limits.Contains(SeedAnswer.Asked))
             _seeds.AnswerToAsync(hello.Sender).PipeTo(Self, success: answer => new Checked(asker, answer));
         else
-            asker.Tell(_own);
+            asker.Tell(_seeds is null ? _own : _own with { Limits = _own.Limits.Add(new(HelloRules.ContentBytes, $"{_seeds.ContentBytes()}")) });
         if (_own.Cluster == Guid.Empty || hello.Cluster == Guid.Empty || HelloRules.Refusal(_own, hello) is not { } refusal)
             return; // A journal that knows nothing may be this one, a moment ago.
         if (_said.Count < SaidMax && _said.Add(hello.Sender))

@@ -44,6 +44,9 @@ public sealed class SeedWatch
         _probe = new SeedProbe(system, journal, own, older, () => _view?.Cluster ?? _cluster, () => OwnAnswer(sharesJournal: true), Warn);
     }
 
+    /// <summary>What this host answers for <see cref="HelloRules.ContentBytes"/>.</summary>
+    public Func<long> ContentBytes { get; init; } = () => 0;
+
     /// <summary>Completes with the reason when this host must not join.</summary>
     public Task<string> Refused => _refused.Task;
 
@@ -115,21 +118,26 @@ public sealed class SeedWatch
 
     private async Task WatchAsync(Address seed, CancellationToken stop)
     {
-        try
+        var (report, lastError) = ((SeedReport?)new SeedReport(HostIds.Of(seed), SeedStatus.Pending), "");
+        while (report is not null && !stop.IsCancellationRequested)
         {
-            for (var report = new SeedReport(HostIds.Of(seed), SeedStatus.Pending); report is not null; await PauseAsync(report, stop))
+            try
             {
                 if (report.Status != SeedStatus.Same || _view?.Hosts.Any(host => host.Address == report.Address) != true)
                     report = Take(seed, await ProbeOnceAsync(seed, report, stop));
+                lastError = "";
             }
-        }
-        catch (Exception) when (stop.IsCancellationRequested || CoordinatedShutdown.Get(_system).ShutdownReason is not null)
-        {
-            // The host is stopping, and with it the actors and sockets that a probe needs.
-        }
-        catch (Exception e) // A bug. Nothing awaits this task, so it is logged here.
-        {
-            _system.Log.Error(e, "the seed {0} is no longer watched: {1}", seed, e.Message);
+            catch (Exception) when (stop.IsCancellationRequested || CoordinatedShutdown.Get(_system).ShutdownReason is not null)
+            {
+                return; // The host is stopping, and with it the actors and sockets that a probe needs.
+            }
+            catch (Exception e) // Such as a moment without a free descriptor.
+            {
+                if (e.Message != lastError)
+                    _system.Log.Warning("the seed {0} could not be probed; retrying: {1}", seed, lastError = e.Message);
+            }
+
+            await PauseAsync(report, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -4,6 +4,7 @@ using Akka.Cluster;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Diagnostics;
+using Checkpoint.Actors.Probes;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 
@@ -34,6 +35,7 @@ public sealed class Administration : ReceiveActor
         Receive<ReplicaAgentProtocol.IReply>(reply => Finish(reply.Status, reply.Reason));
         Receive<CheckpointProtocol.IReply>(OnEntity);
         Receive<NodeProtocol.Draining>(OnDraining);
+        Receive<Probed>(OnProbed);
         Receive<HostHello>(OnNotDraining);
         Receive<ClusterEvent.MemberRemoved>(
             gone => MemberHost.Of(gone.Member.UniqueAddress) == _draining, _ => Finish(AisStatus.Ok));
@@ -123,7 +125,10 @@ public sealed class Administration : ReceiveActor
                 Drain(drain.NodeName, drain.IsForced);
                 break;
             case SessionProtocol.DeclareDead dead:
-                _setup.Node.Agent.Tell(new ReplicaAgentProtocol.DeclareDead(_order.Number, dead.Hosts), Self);
+                LivingHosts.FindAsync(Context.System, _setup.Node.Self, _status!, dead.Hosts).PipeTo(
+                    Self,
+                    success: living => new Probed(dead, living is null ? null : $"a host at {living.Address} answers a handshake: stop it first"),
+                    failure: cause => new Probed(dead, $"the hosts could not be probed: {cause.Message}"));
                 break;
             case SessionProtocol.InjectFault fault:
                 Inject(fault, report);
@@ -144,12 +149,31 @@ public sealed class Administration : ReceiveActor
             Finish(reply.Status, (reply as CheckpointProtocol.Refused)?.Reason ?? $"checkpoint {name} is not there");
     }
 
+    /// <summary>No planned step may start then: it would stop all writes, or never end.</summary>
+    private string? WhyNoView() => _status!.Alarms.FirstOrDefault(alarm => alarm.BlocksViews) is var why && (why is not null || _status.JournalAway)
+        ? $"{Alarm.NoViewText}: {why?.What ?? "it is unavailable"}"
+        : null;
+
+    private void OnProbed(Probed probed)
+    {
+        if (probed.Refusal is null)
+            _setup.Node.Agent.Tell(new ReplicaAgentProtocol.DeclareDead(_order.Number, probed.Command.Hosts), Self);
+        else
+            Finish(AisStatus.BadOperation, probed.Refusal);
+    }
+
     private void Upgrade(bool isForced)
     {
         if (!isForced && _nodes!.Missing.Count > 0 && _status!.Hosts.Protocol < HostProtocol.Version)
         {
             var names = string.Join(", ", _nodes.Missing.Select(row => row.NodeName));
             Finish(AisStatus.BadOperation, $"a missing host could not return with an older release: {names}");
+            return;
+        }
+
+        if (_status!.Hosts.Protocol < HostProtocol.Version && WhyNoView() is { } why)
+        {
+            Finish(AisStatus.TryAgain, why);
             return;
         }
 
@@ -166,6 +190,12 @@ public sealed class Administration : ReceiveActor
         if (member is null)
         {
             Forget(nodeName);
+            return;
+        }
+
+        if (!isForced && _status!.ViewHosts.Count > 1 && WhyNoView() is { } why)
+        {
+            Finish(AisStatus.BadOperation, why);
             return;
         }
 
@@ -273,6 +303,8 @@ public sealed class Administration : ReceiveActor
     }
 
     internal sealed record Done(ulong Number, AisStatus Status, string? Reason, SessionProtocol.Result? Body) : INoSerializationVerificationNeeded;
+
+    private sealed record Probed(SessionProtocol.DeclareDead Command, string? Refusal) : INoSerializationVerificationNeeded;
 
     private sealed record TooLate : INoSerializationVerificationNeeded
     {

@@ -13,7 +13,7 @@ internal sealed class NodeReport(SessionSetup setup, ReplicaAgentProtocol.AgentS
         setup.Node.NodeName,
         setup.Node.Self,
         status.ViewNumber,
-        status.Serving,
+        status.Serving && !status.Alarms.Any(alarm => alarm.Kind == Alarm.FailoverBlocked),
         setup.Settings.Journal,
         status.JournalAway,
         cluster.Members.Select(member => Row(member, cluster)).OrderBy(row => row.NodeName, StringComparer.Ordinal).ToList(),

@@ -9,7 +9,14 @@ namespace Checkpoint.Actors.Store;
 /// </summary>
 public sealed class ContentStore(IStoreRows rows)
 {
+    /// <summary>About 2 MiB. A larger checkpoint is deleted in steps, so that other commits need not wait for all of it.</summary>
+    private const int PartsPerStep = 32;
+
     private readonly Dictionary<IncarnationId, Entry> _entries = [];
+
+    /// <summary>By number, the deleted checkpoints that still have rows, and how many of their parts are left.</summary>
+    private readonly Dictionary<long, int> _garbage = [];
+
     private readonly WireWriter[] _slices = [.. Enumerable.Range(0, StoreFormat.SlicesMax).Select(_ => new WireWriter())];
     private readonly WireWriter _row = new();
 
@@ -20,6 +27,9 @@ public sealed class ContentStore(IStoreRows rows)
 
     /// <value>The number of the last commit; 0 if there was none.</value>
     public long Commits { get; private set; }
+
+    /// <summary>It was damaged while open, and takes only a <see cref="WriteBatch.IsRewrite"/>.</summary>
+    public bool NeedsRewrite { get; private set; }
 
     public int Count => _entries.Count;
 
@@ -62,8 +72,14 @@ public sealed class ContentStore(IStoreRows rows)
                 return;
             }
 
-            _sum += checksum;
             var (number, part, slice) = StoreFormat.PlaceOf(key);
+            if (part >= 0 && entry?.Number != number && header.HasGarbage)
+            {
+                (_garbage[number], _lastNumber) = (part + 1, number);
+                return;
+            }
+
+            _sum += checksum;
             if (part < 0)
             {
                 var stored = StoreFormat.ReadCheckpoint(value, out var written);
@@ -85,13 +101,17 @@ public sealed class ContentStore(IStoreRows rows)
         var before = _sum;
         try
         {
-            rows.Commit(Commits + 1, () => Write(batch));
+            if (batch.IsRewrite)
+                Rewrite(batch);
+            else
+                rows.Commit(Commits + 1, () => Write(batch));
             Commits++;
             _onCommit.ForEach(static change => change());
         }
-        catch
+        catch (Exception e)
         {
             _sum = before;
+            NeedsRewrite |= e is StoreDamagedException;
             throw;
         }
         finally
@@ -100,20 +120,53 @@ public sealed class ContentStore(IStoreRows rows)
         }
     }
 
+    /// <summary>One short step toward giving back the space of deleted content. Call it between commits.</summary>
+    /// <returns>False if there was nothing to do.</returns>
+    /// <exception cref="IOException">The step failed, and nothing has changed.</exception>
+    public bool Reclaim()
+    {
+        if (rows.Shrink())
+            return true;
+        if (_garbage.Count == 0)
+            return false;
+        var (number, parts) = _garbage.First();
+        var left = Math.Max(0, parts - PartsPerStep);
+        rows.Commit(Commits, () => rows.Delete(StoreFormat.KeyOf(number, left), StoreFormat.KeyOf(number + 1) - 1));
+        if ((_garbage[number] = left) == 0)
+            _garbage.Remove(number);
+        return true;
+    }
+
+    private void Rewrite(WriteBatch batch)
+    {
+        _entries.Clear();
+        _garbage.Clear();
+        _sum = 0;
+        rows.Replace(Commits + 1, () => Write(batch));
+        NeedsRewrite = false;
+    }
+
     private void Write(WriteBatch batch)
     {
+        var (hasGarbage, parts) = (_garbage.Count > 0, 0);
         foreach (var id in batch.Deleted)
             if (_entries.TryGetValue(id, out var entry))
             {
                 _sum -= entry.Checksum + entry.SumFrom(0);
-                rows.Delete(StoreFormat.KeyOf(entry.Number), StoreFormat.KeyOf(entry.Number + 1) - 1);
+                parts += entry.Parts.Count;
+                var isDeferred = batch.Protocol >= StoreFormat.GarbageProtocol && entry.Parts.Count > 1 && parts > PartsPerStep;
+                var first = StoreFormat.KeyOf(entry.Number);
+                rows.Delete(first, isDeferred ? first : StoreFormat.KeyOf(entry.Number + 1) - 1);
+                hasGarbage |= isDeferred;
+                if (isDeferred)
+                    _onCommit.Add(() => _garbage.Add(entry.Number, entry.Parts.Count));
                 _onCommit.Add(() => _entries.Remove(id));
             }
 
         foreach (var change in batch.Checkpoints)
             Write(_entries.GetValueOrDefault(change.State.Incarnation) ?? new Entry(++_lastNumber), change, batch.Metadata.WrittenInView);
         _row.Clear();
-        StoreFormat.Write(_row, new StoreHeader(batch.Metadata, batch.Cluster, Commits + 1, _sum));
+        StoreFormat.Write(_row, new StoreHeader(batch.Metadata, batch.Cluster, Commits + 1, _sum, hasGarbage));
         StoreFormat.Seal(StoreFormat.HeaderKey, _row);
         rows.Put(StoreFormat.HeaderKey, _row.Written.Span);
     }

@@ -11,12 +11,20 @@ public interface IStoreRows
     void Read(Action<long, ReadOnlySpan<byte>> take);
 
     /// <summary>One transaction, which is on disk when this returns.</summary>
-    /// <param name="number">Rises by one with each commit.</param>
+    /// <param name="number">That of the header, which never falls.</param>
     /// <param name="write">Calls <see cref="Put"/> and <see cref="Delete"/>.</param>
     /// <exception cref="IOException">
     /// The transaction was rolled back. If the process ends before the next commit, it may still turn out to be on disk.
     /// </exception>
+    /// <exception cref="StoreDamagedException">The rows are no longer reliable, and only <see cref="Replace"/> works.</exception>
     void Commit(long number, Action write);
+
+    /// <summary>A commit that begins without any rows.</summary>
+    void Replace(long number, Action write);
+
+    /// <summary>Returns a little free space to the file system.</summary>
+    /// <returns>False if there is none to return, or that is not possible now.</returns>
+    bool Shrink();
 
     void Put(long key, ReadOnlySpan<byte> value);
 

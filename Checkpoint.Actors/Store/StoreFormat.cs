@@ -6,7 +6,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Store;
 
 /// <summary>
-/// The keys and values of a store's rows (docs/WIRE.md, "The content store"). They do not change with the host protocol.
+/// The keys and values of a store's rows (docs/WIRE.md, "The content store").
 /// <code>
 ///   0: header | n * 2^24: checkpoint n | n * 2^24 + 1 + 64 * part + slice: the pages of one slice of one part
 /// </code>
@@ -15,6 +15,13 @@ namespace Checkpoint.Actors.Store;
 internal static class StoreFormat
 {
     public const ushort Version = 1;
+
+    /// <summary>The same, with parts of deleted checkpoints, which are not in the sum. Written only while there are such parts.</summary>
+    public const ushort VersionWithGarbage = 2;
+
+    /// <summary>The host protocol that <see cref="VersionWithGarbage"/> needs.</summary>
+    public const int GarbageProtocol = 5;
+
     public const long HeaderKey = 0;
     public const int SlicesMax = 64;
 
@@ -59,7 +66,7 @@ internal static class StoreFormat
     public static void Write(WireWriter to, StoreHeader header)
     {
         var store = header.Metadata;
-        to.U16(Version);
+        to.U16(header.HasGarbage ? VersionWithGarbage : Version);
         to.Guid(store.Id);
         to.Text(store.Node);
         to.Guid(header.Cluster);
@@ -73,11 +80,12 @@ internal static class StoreFormat
     public static StoreHeader ReadHeader(ReadOnlySpan<byte> value)
     {
         var from = new WireReader(value.ToArray());
-        if (from.U16() is not Version and var version)
-            throw new NotSupportedException($"it has format {version}, and this release reads format {Version}");
+        var version = from.U16();
+        if (version is not (Version or VersionWithGarbage))
+            throw new NotSupportedException($"it has format {version}, and this release reads {Version} and {VersionWithGarbage}");
         var (id, node, cluster) = (from.Guid(), from.Text(), from.Guid());
         var (written, completeIn, commit) = (from.I64(), from.I64(), from.I64());
-        return new(new(id, node, written, completeIn, from.Bool()), cluster, commit, from.U64());
+        return new(new(id, node, written, completeIn, from.Bool()), cluster, commit, from.U64(), version == VersionWithGarbage);
     }
 
     /// <summary>Host ids are not stored: no host process survives until a restore.</summary>
@@ -111,4 +119,4 @@ internal static class StoreFormat
 
 /// <param name="Commit">The number of the last commit.</param>
 /// <param name="Sum">The sum of the checksums of all other rows.</param>
-internal sealed record StoreHeader(StoreMetadata Metadata, Guid Cluster, long Commit, ulong Sum);
+internal sealed record StoreHeader(StoreMetadata Metadata, Guid Cluster, long Commit, ulong Sum, bool HasGarbage);

@@ -20,6 +20,22 @@ public static class StoreRules
         _ => null,
     };
 
+    /// <summary>What the journal knows of this store; null if no restore needs it.</summary>
+    public static RequiredStore? Required(StoreMetadata store, View? newest) =>
+        newest?.RequiredStores.FirstOrDefault(required => required.StoreId == store.Id);
+
+    /// <summary>Its last host joined a view after the store was last written. So it is an older copy, or that host ended at once.</summary>
+    public static bool LacksLastRun(StoreMetadata store, View? newest) =>
+        Required(store, newest) is { } required && newest!.IndexOf(required.Host) is >= 0 and var index
+        && newest.Since[index] > store.WrittenInView;
+
+    /// <summary>
+    /// A store that has lost its last commits never returns, like a damaged one. What is left can be restored, but cannot vouch for the
+    /// writes of its last view.
+    /// </summary>
+    public static StoreMetadata WithoutLastCommits(StoreMetadata store) =>
+        store with { ReplacesDamaged = true, CompleteInView = Math.Clamp(store.WrittenInView - 1, 0, store.CompleteInView) };
+
     /// <summary>
     /// A store that was rolled back, or copied from another host, needs a new id. Its checkpoints can still be restored, but it cannot
     /// replace the original as a required store.
@@ -29,7 +45,7 @@ public static class StoreRules
     {
         if (store.Node != node)
             return $"it was written by {store.Node}";
-        var known = newest?.RequiredStores.FirstOrDefault(required => required.StoreId == store.Id);
+        var known = Required(store, newest);
         return known is not null && known.WrittenInView > store.WrittenInView
             ? $"it is of view {store.WrittenInView}, and had reached view {known.WrittenInView}"
             : null;

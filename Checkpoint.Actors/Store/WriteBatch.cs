@@ -8,7 +8,14 @@ namespace Checkpoint.Actors.Store;
 /// <param name="Metadata">For the header.</param>
 /// <param name="Cluster">For the header.</param>
 public sealed record WriteBatch(
-    StoreMetadata Metadata, Guid Cluster, IReadOnlyList<CheckpointDelta> Checkpoints, IReadOnlyList<IncarnationId> Deleted);
+    StoreMetadata Metadata, Guid Cluster, IReadOnlyList<CheckpointDelta> Checkpoints, IReadOnlyList<IncarnationId> Deleted)
+{
+    /// <summary>The cluster's, which decides what the store may contain.</summary>
+    public int Protocol { get; init; } = HostProtocol.Oldest;
+
+    /// <summary>It has every checkpoint in full, and replaces a store that was damaged while its host ran.</summary>
+    public bool IsRewrite { get; init; }
+}
 
 /// <summary>Brings one stored checkpoint up to <paramref name="Sequence"/>.</summary>
 /// <param name="PartCount">The number of parts of the whole table.</param>

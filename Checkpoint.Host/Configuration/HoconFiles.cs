@@ -10,18 +10,29 @@ namespace Checkpoint.Host.Configuration;
 /// </summary>
 public sealed class HoconFiles(List<string> faults)
 {
+    private string _overrides = "";
+
     /// <summary>What every host has where its file says nothing.</summary>
     public static Config HostDefaults() => ConfigurationFactory.ParseString(Reader().Read("include classpath(\"host.conf\")", "host.conf"));
 
     /// <returns>The parsed text; empty, with a fault noted, when it cannot be read.</returns>
-    public Config Load(string path) => Parsed(() => Reader().ReadFile(path));
+    public Config Load(string path) => Parsed(() => Reader(_overrides).ReadFile(path));
 
     /// <inheritdoc cref="Load"/>
     /// <param name="source">What a fault calls the text.</param>
     public Config Parse(string text, string source) => Parsed(() => Reader().Read(text, source));
 
-    private static HoconText Reader() => new()
+    /// <summary>As <see cref="Parse"/>, for a setting that wins over what is read later. Substitutions there get its value.</summary>
+    public Config ParseOverride(string text, string source) => Parsed(() =>
     {
+        var resolved = Reader(_overrides).Read(text, source);
+        _overrides += resolved;
+        return resolved;
+    });
+
+    private static HoconText Reader(string overrides = "") => new()
+    {
+        Overrides = overrides,
         BuiltIn = name => CheckpointReference.HostFiles.Contains(name) || name == CheckpointReference.FileName ? CheckpointReference.Text(name) : null,
         Defaults = [CheckpointReference.FileName, "host.conf"],
         IsOwn = OwnKeys.IsBlock,

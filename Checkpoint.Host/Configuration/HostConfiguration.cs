@@ -45,7 +45,8 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     public static HostConfiguration Load(string file, IEnumerable<string> settings, ProcessLimits? process)
     {
         List<string> faults = [];
-        Config[] sources = [Settings.Parse(settings, faults), new HoconFiles(faults).Load(file)];
+        var files = new HoconFiles(faults);
+        Config[] sources = [Settings.Parse(settings, faults, files), files.Load(file)];
         if (faults.Count > 0)
             throw new ConfigurationFaultsException(faults); // What was not understood would show up as missing below.
 

@@ -7,8 +7,10 @@ namespace Checkpoint.Host.Configuration;
 public static class Settings
 {
     /// <summary>A value that begins with <c>[</c>, <c>{</c> or a quote is HOCON; any other is taken as it stands. No fault repeats a value, which may be a password.</summary>
-    public static Config Parse(IEnumerable<string> settings, List<string> faults)
+    /// <param name="files">Will read the file that the settings override.</param>
+    public static Config Parse(IEnumerable<string> settings, List<string> faults, HoconFiles? files = null)
     {
+        files ??= new HoconFiles(faults);
         var config = Config.Empty;
         foreach (var (index, setting) in settings.Index())
         {
@@ -22,7 +24,7 @@ public static class Settings
 
             var value = key.Length < split ? setting[(split + 1)..].TrimStart() : setting[(split + 1)..];
             var hocon = value is ['[' or '{' or '"', ..] ? value : HoconText.Quoted(value);
-            if (new HoconFiles(faults).Parse($"{key} = {hocon}", $"--set {key}") is { IsEmpty: false } one)
+            if (files.ParseOverride($"{key} = {hocon}", $"--set {key}") is { IsEmpty: false } one)
                 config = one.WithFallback(config);
         }
 

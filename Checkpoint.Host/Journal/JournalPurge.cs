@@ -74,7 +74,7 @@ public sealed class JournalPurge(JournalOptions journal, TimeProvider clock, Ran
             if (await PurgeAsync(stop) is > 0 and var purged)
                 log.Info("purged the rows of {0} names that are absent for {1}", purged, journal.AbsentRowsKept);
         }
-        catch (DbException e)
+        catch (Exception e) when (!stop.IsCancellationRequested)
         {
             log.Warning("journal rows of deleted checkpoints could not be purged; will retry: {0}", e.Message.ReplaceLineEndings(" "));
         }

@@ -29,29 +29,37 @@ public static class JournalWarmUp
     {
         while (true)
         {
-            var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            var writer = system.ActorOf(Props.Create(() => new Writer(IdOf(pluginId, address), pluginId, done)));
-            try
-            {
-                await done.Task.WaitAsync(oneTry, clock, cancel);
-                if (system.Settings.Config.GetString($"{pluginId}.provider-name") == JournalOptions.PostgreSqlProvider)
-                    await PostgreSqlFence.InstallAsync(system.Settings.Config.GetString($"{pluginId}.connection-string"), cancel);
+            if (await TryAsync(system, pluginId, address, oneTry, clock, cancel, installsFence: true) is not { } why)
                 return;
-            }
-            catch (TimeoutException) when (!done.Task.IsCompleted)
-            {
-                failed($"no answer within {oneTry.TotalSeconds:0.#} s");
-            }
-            catch (Exception e) when (e is not OperationCanceledException || !cancel.IsCancellationRequested) // Of whatever type the driver's is.
-            {
-                failed(e.Message.ReplaceLineEndings(" "));
-            }
-            finally
-            {
-                system.Stop(writer);
-            }
-
+            failed(why);
             await Task.Delay(Pause, clock, cancel);
+        }
+    }
+
+    /// <returns>Why the one try has failed; null if it has worked.</returns>
+    public static async Task<string?> TryAsync(
+        ActorSystem system, string pluginId, string address, TimeSpan oneTry, TimeProvider clock, CancellationToken cancel, bool installsFence = false)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var writer = system.ActorOf(Props.Create(() => new Writer(IdOf(pluginId, address), pluginId, done)));
+        try
+        {
+            await done.Task.WaitAsync(oneTry, clock, cancel);
+            if (installsFence && system.Settings.Config.GetString($"{pluginId}.provider-name") == JournalOptions.PostgreSqlProvider)
+                await PostgreSqlFence.InstallAsync(system.Settings.Config.GetString($"{pluginId}.connection-string"), cancel);
+            return null;
+        }
+        catch (TimeoutException) when (!done.Task.IsCompleted)
+        {
+            return $"no answer within {oneTry.TotalSeconds:0.#} s";
+        }
+        catch (Exception e) when (e is not OperationCanceledException || !cancel.IsCancellationRequested) // Of whatever type the driver's is.
+        {
+            return e.Message.ReplaceLineEndings(" ");
+        }
+        finally
+        {
+            system.Stop(writer);
         }
     }
 

@@ -116,6 +116,7 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
             log.Write(new Info(null, typeof(LeaveTimes), summary));
         return shutdown.ShutdownReason switch
         {
+            { ExitCode: ExitCode.Left } when _state.Node?.Unsaved is { } unsaved => new HostEnds(unsaved, ExitCode.Unsaved),
             HostEnds end => end,
             { } reason => new HostEnds(reason.ToString() ?? "", reason.ExitCode),
             null => new HostEnds("its actor system has ended", ExitCode.Failed),

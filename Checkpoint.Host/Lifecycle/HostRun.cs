@@ -61,7 +61,10 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
 
         var journal = new SeedJournal(system, address, configuration.Node.Agent.JournalTimeout, clock);
         var seeds = new SeedWatch(
-            system, configuration.Seeds.Where(seed => !seed.Equals(self.Address)), journal, HostHellos.Own(system, configuration), _older.RefusalAsync, clock);
+            system, configuration.Seeds.Where(seed => !seed.Equals(self.Address)), journal, HostHellos.Own(system, configuration), _older.RefusalAsync, clock)
+        {
+            ContentBytes = () => state.Node?.Services.Machine?.BytesUsed ?? 0,
+        };
         _ = WatchAsync(seeds);
         var prepared = PrepareAsync(seeds, journal, address, waiting.Token);
         await Task.WhenAny(prepared, seeds.Refused);
@@ -73,6 +76,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var shown = ShowSections();
         var endpoint = await GatewayEndpoint.OpenAsync(system, _options.Gateway);
         var options = configuration.Node with { Shown = shown?.Sections, Endpoint = endpoint.Address, Store = store };
+        options = options with { Machine = options.Machine with { Predecessor = _store.Predecessor } };
         if (configuration.Seeds.TrueForAll(self.Address.Equals))
             options = options with { Machine = options.Machine with { FoundPatience = 0 } }; // It expects no other host to form the cluster.
         var node = await StartNodeAsync(options);
@@ -106,20 +110,25 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     public void Dispose()
     {
         _gateway?.Dispose(); // An abandoned run has no phases.
+        if (_joined is not null && system.WhenTerminated.IsCompleted)
+            _store.MarkStopped(_joined.Services.Self);
         _store.Dispose();
     }
 
     private async Task<NodeStore?> OpenStoreAsync(SeedJournal journal, CancellationTokenSource limit, CancellationToken waiting)
     {
-        if (!configuration.Node.Machine.Levels.AnySaved)
-            return _store.Open(null);
         var views = journal.ViewsAsync(waiting);
         await Within("read the journal's views", views, waiting);
         var newest = await views is [.., var last] ? last : null;
-        state.AwaitsStores = newest is { RequiredStores.IsEmpty: false };
+        state.AwaitsStores = configuration.Node.Machine.Levels.AnySaved && newest is { RequiredStores.IsEmpty: false };
         if (state.AwaitsStores)
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
-        return _store.Open(newest);
+        var checks = new JoinChecks(system, configuration, newest, clock);
+        await Within("asked the cluster for its size", checks.RefuseIfTooSmallAsync(waiting), waiting);
+        var store = await _store.OpenAsync(newest, HostIds.Of(Cluster.Get(system).SelfUniqueAddress), checks);
+        if (store is not { Contents.Metadata.WrittenInView: > 0 })
+            await Within("probed the hosts of the journal", checks.RefuseForeignJournalAsync(waiting), waiting);
+        return store;
     }
 
     private async Task RestoredAsync(CheckpointNode node, CancellationTokenSource limit, CancellationToken waiting)
@@ -179,8 +188,10 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         {
             var node = await CheckpointNode.StartAsync(system, options, nodeClock);
             agent.SetResult(node.Services.Agent);
-            if (_options.Journal.IsInCluster)
-                _ = JournalWatch.RunAsync(system, node.Services.Agent, clock);
+            Func<Task<Alarm?>> check = _options.Journal.IsInCluster
+                ? SystemRegisters.Of(system).Views.CheckAsync
+                : new SqlHealth(system, _options.Journal, node.Services, clock).CheckAsync;
+            _ = JournalWatch.RunAsync(system, check, node.Services.Agent, clock);
             return node;
         }
         catch (System.Net.Sockets.SocketException e)
@@ -244,7 +255,8 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var last = "";
         try
         {
-            await JournalWarmUp.RunAsync(system, plugin, address, JournalTry, clock, Failed, waiting);
+            var oneTry = _options.Journal.Kubernetes is null ? JournalTry : JournalTry + (2 * ConfigMapRegisters.PatchTimeout);
+            await JournalWarmUp.RunAsync(system, plugin, address, oneTry, clock, Failed, waiting);
         }
         catch (OperationCanceledException e)
         {
@@ -343,14 +355,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         using var ended = new CancellationTokenSource();
         _ = CancelAtEndAsync(ended);
         var log = Akka.Event.Logging.GetLogger(system, typeof(JournalPurge));
-        try
-        {
-            await new JournalPurge(_options.Journal, clock, new Random(Cluster.Get(system).SelfUniqueAddress.Uid), log).RunAsync(ended.Token);
-        }
-        catch (Exception e) // Not the journal's: a fault of ours, which nobody waits for. Rows stay, and the service goes on.
-        {
-            log.Error(e, "rows of absent names are no longer purged by this host: {0}", e.Message);
-        }
+        await new JournalPurge(_options.Journal, clock, new Random(Cluster.Get(system).SelfUniqueAddress.Uid), log).RunAsync(ended.Token);
     }
 
     /// <summary>Nothing that is waited for comes after the system's end.</summary>

@@ -11,13 +11,21 @@ namespace Checkpoint.Host.Lifecycle;
 /// <summary>Opens a host's store, checks it against the journal before the host joins, and closes it when the host stops.</summary>
 internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter log, TimeProvider clock) : IDisposable
 {
+    /// <summary>A file that names the last run that stopped with this store.</summary>
+    private const string StoppedName = "stopped";
+
+    private const string UseImport = "To go back to a copy, use 'checkpoint export --store COPY' and 'checkpoint import'";
+
     private readonly string _path = configuration.Options.StoreDirectory;
     private StoreDirectory? _opened;
+
+    /// <summary>The host of the newest view that is known to have stopped, even if its address cannot be asked.</summary>
+    public HostId? Predecessor { get; private set; }
 
     /// <param name="newest">The journal's newest view.</param>
     /// <returns>Null if the configuration asks for none.</returns>
     /// <exception cref="StartFailedException">The host cannot start with it.</exception>
-    public NodeStore? Open(View? newest)
+    public async Task<NodeStore?> OpenAsync(View? newest, HostId self, JoinChecks checks)
     {
         if (!configuration.Node.Machine.Levels.AnySaved)
         {
@@ -28,7 +36,7 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
 
         try
         {
-            return Load(newest);
+            return await LoadAsync(newest, self, checks);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
         {
@@ -36,26 +44,53 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
         }
     }
 
+    /// <summary>Call it after the actor system has ended.</summary>
+    public void MarkStopped(HostId self)
+    {
+        try
+        {
+            if (_opened is not null)
+                File.WriteAllText(Path.Combine(_path, StoppedName), self.ToString());
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.Warning("The stop cannot be recorded in {0}: {1}", _path, e.Message);
+        }
+    }
+
     public void Dispose() => _opened?.Dispose();
 
-    private NodeStore Load(View? newest)
+    private async Task<NodeStore> LoadAsync(View? newest, HostId self, JoinChecks checks)
     {
         var (node, began) = (configuration.Options.NodeName, clock.GetTimestamp());
         var memory = new ContentMemory { PartsMax = configuration.Node.Pool.Count };
         _opened = StoreDirectory.Open(_path, node, memory, line => log.Warning("{0}", line));
-        if (StoreRules.Refusal(_opened.Contents!, newest) is { } refusal)
+        var found = _opened.Contents!.Metadata;
+
+        // Only one process has an address, so there a store of another name is the original and not a copy.
+        var required = StoreRules.Required(found, newest);
+        var metadata = required?.Host.Address == self.Address ? found with { Node = node } : found;
+        if (StoreRules.Refusal(_opened.Contents, newest) is { } refusal)
+            throw Refuse($"does not belong to this journal: {refusal}. Check that checkpoint.journal names the right one, and that its disk "
+                + "is mounted. Only if it is lost for good, see \"Start a new cluster from the stores\" in DURABILITY.md");
+        if (metadata.Node != node && required is not null && !await checks.IsClusterRunningAsync())
+            throw Refuse($"is that of {found.Node} at {required.Host.Address}, and the restore needs it. Start with checkpoint.node-name = "
+                + $"{found.Node}; the name can change at a later start. If this is a copy, start {found.Node} first");
+
+        if ((_opened.WhyOlder ?? StoreRules.WhyNeedsNewId(metadata, node, newest)) is { } why)
         {
-            _opened.Contents!.Release();
-            throw new StartFailedException(
-                $"the store in {_path} does not belong to this journal: {refusal}. Bring back its journal; or save the content with 'checkpoint export --store', and move the store away",
-                ExitCode.BadConfiguration);
+            log.Warning("The store in {0} gets a new id, because it is an older copy or another node's: {1}. {2}.", _path, why, UseImport);
+            metadata = (_opened.WhyOlder is null ? metadata : StoreRules.WithoutLastCommits(metadata)) with { Id = Guid.NewGuid(), Node = node };
+        }
+        else if (StoreRules.LacksLastRun(metadata, newest))
+        {
+            log.Warning("The store in {0} has nothing of this host's last run, so it may be an older copy. {1}.", _path, UseImport);
         }
 
-        if (StoreRules.WhyNeedsNewId(_opened.Contents!.Metadata, node, newest) is { } why)
-        {
-            log.Warning("The store in {0} gets a new id, because it was rolled back or copied: {1}.", _path, why);
-            _opened = _opened.WithNewId(node);
-        }
+        if (metadata != found)
+            _opened = _opened.With(metadata);
+        if (Path.Combine(_path, StoppedName) is var marker && File.Exists(marker) && File.ReadAllText(marker) == required?.Host.ToString())
+            Predecessor = required.Host;
 
         var checkpoints = _opened.Contents!.Checkpoints;
         log.Info(
@@ -64,5 +99,11 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
             checkpoints.Sum(checkpoint => (long)checkpoint.Table.Count),
             clock.GetElapsedTime(began).TotalSeconds);
         return new(_path, _opened.Store, _opened.Contents, memory);
+    }
+
+    private StartFailedException Refuse(string why)
+    {
+        _opened!.Contents!.Release();
+        return new StartFailedException($"the store in {_path} {why}", ExitCode.BadConfiguration);
     }
 }

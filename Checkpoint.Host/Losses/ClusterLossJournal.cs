@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Existence;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Host.Journal;
@@ -17,7 +18,7 @@ internal sealed class ClusterLossJournal(CheckpointNode node, TimeProvider clock
 
     private readonly ClusterRegisters _registers = SystemRegisters.Of(node.System).Cluster!;
 
-    public async Task ListAsync(bool includesLost, Action<IncarnationId, CheckpointName> found, CancellationToken stop)
+    public async Task ListAsync(bool includesLost, Action<CheckpointLife, CheckpointName> found, CancellationToken stop)
     {
         foreach (var (key, rows) in await WithoutReplicaAsync(stop))
             NewReplay().Replay(key, rows.Rows.Select(row => (row.Manifest, row.Message)), includesLost, found);

@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Existence;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Losses;
@@ -7,7 +8,7 @@ internal interface ILossJournal : IAsyncDisposable
 {
     /// <summary>Lists the checkpoints that should have a replica. It may omit those that have one.</summary>
     /// <param name="includesLost">Also those that an entity has recorded as lost, which it does when somebody opens the name.</param>
-    Task ListAsync(bool includesLost, Action<IncarnationId, CheckpointName> found, CancellationToken stop);
+    Task ListAsync(bool includesLost, Action<CheckpointLife, CheckpointName> found, CancellationToken stop);
 
     /// <returns>0 and null when there has been no loss.</returns>
     Task<(long Sequence, LossRecord? Record)> ReadAsync(CancellationToken stop);

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Existence;
 using Checkpoint.Host.Journal;
 using Checkpoint.Protocol;
 
@@ -28,7 +29,7 @@ internal sealed class JournalCheckpoints(DbConnection connection, long wall, ILo
 
     /// <param name="includesLost">Also those that an entity has recorded as lost, which it does when somebody opens the name.</param>
     /// <exception cref="DbException">The journal is unavailable.</exception>
-    public async Task ReadAsync(bool includesLost, Action<IncarnationId, CheckpointName> found, CancellationToken stop)
+    public async Task ReadAsync(bool includesLost, Action<CheckpointLife, CheckpointName> found, CancellationToken stop)
     {
         List<Row> rows = [];
         List<Row> page = [];
@@ -60,7 +61,7 @@ internal sealed class JournalCheckpoints(DbConnection connection, long wall, ILo
         return page;
     }
 
-    private void Replay(List<Row> rows, bool includesLost, Action<IncarnationId, CheckpointName> found)
+    private void Replay(List<Row> rows, bool includesLost, Action<CheckpointLife, CheckpointName> found)
     {
         if (rows.Count > 0)
             _replay.Replay(rows[0].Id, rows.Select(row => (row.Manifest, (ReadOnlyMemory<byte>)row.Message)), includesLost, found);

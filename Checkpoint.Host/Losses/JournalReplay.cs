@@ -19,14 +19,14 @@ internal sealed class JournalReplay(long wall, ILoggingAdapter log)
     /// Lists the checkpoints that should have a replica: those of applications that are not deleted, not unlinked, and within their
     /// retention.
     /// </summary>
-    public void Replay(string id, IEnumerable<(string Manifest, ReadOnlyMemory<byte> Message)> rows, bool includesLost, Action<IncarnationId, CheckpointName> found)
+    public void Replay(string id, IEnumerable<(string Manifest, ReadOnlyMemory<byte> Message)> rows, bool includesLost, Action<CheckpointLife, CheckpointName> found)
     {
         if (StateOf(id, rows, includesLost) is not { Name: { } name } state || ActiveNames.Checkpoint.Equals(name))
             return;
-        foreach (var (incarnation, life) in state.Lives)
+        foreach (var life in state.Lives.Values)
         {
             if (!life.Unlinked && life.RetentionEnd > 0 && !CheckpointEntities.IsRehearsal(name, life.Attributes))
-                found(incarnation, name);
+                found(life, name);
         }
     }
 

@@ -1,7 +1,9 @@
 using System.Data.Common;
 using System.Globalization;
+using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
+using Checkpoint.Actors.Existence;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Host.Configuration;
@@ -94,7 +96,7 @@ public sealed class LossDetector
         if (_journal.IsInCluster)
             await WithJournalAsync(journal => ((ClusterLossJournal)journal).SweepAsync(stop), stop);
 
-        Task ListAsync() => WithJournalAsync(journal => journal.ListAsync(includesLost: false, (id, _) => listed.Add(id), stop), stop);
+        Task ListAsync() => WithJournalAsync(journal => journal.ListAsync(includesLost: false, (life, _) => listed.Add(life.Id), stop), stop);
     }
 
     private async Task<LossRecord?> CompareAsync(ILossJournal journal, CheckpointNode node, HashSet<IncarnationId> listed, CancellationToken stop)
@@ -106,10 +108,14 @@ public sealed class LossDetector
         if (missing.Count == 0)
             return record;
 
+        // A ready host has reported the losses before its start, and has held everything since. What it lacks was never created.
+        var figures = await node.Services.Agent.Ask<ReplicaAgentProtocol.AgentFigures>(
+            new ReplicaAgentProtocol.GetAgentFigures(0), AgentTimeout, stop);
         Dictionary<IncarnationId, CheckpointName> lost = [];
         await journal.ListAsync(includesLost: true, KeepIfMissing, stop);
         foreach (var id in await HeldAsync(node, stop))
             lost.Remove(id);
+        (sequence, record) = await journal.ReadAsync(stop);
 
         // Each round records these, or finds what another starting host has recorded.
         while (LossRecord.After(record, lost, listed, _startedAt, AisTime.Now(_clock)) is { } next && !ReferenceEquals(next, record))
@@ -120,10 +126,10 @@ public sealed class LossDetector
 
         return record;
 
-        void KeepIfMissing(IncarnationId id, CheckpointName name)
+        void KeepIfMissing(CheckpointLife life, CheckpointName name)
         {
-            if (missing.Contains(id))
-                lost[id] = name;
+            if (missing.Contains(life.Id) && (!figures.HasArrivedPeer || life.Attributes.Flags.IsCollocated()))
+                lost[life.Id] = name;
         }
     }
 
@@ -164,7 +170,7 @@ public sealed class LossDetector
                 await step(journal);
                 return;
             }
-            catch (Exception e) when (e is DbException or RegisterException or AskTimeoutException)
+            catch (Exception e) when (e is DbException or IOException or SocketException or TimeoutException or AskTimeoutException)
             {
                 _log.Warning("the check for lost checkpoints is tried again: {0}", e.Message.ReplaceLineEndings(" "));
             }

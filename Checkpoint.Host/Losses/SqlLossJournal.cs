@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Akka.Event;
+using Checkpoint.Actors.Existence;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Losses;
@@ -9,7 +10,7 @@ internal sealed class SqlLossJournal(DbConnection connection, TimeProvider clock
 {
     private readonly LossRecordTable _table = new(connection, clock);
 
-    public Task ListAsync(bool includesLost, Action<IncarnationId, CheckpointName> found, CancellationToken stop) =>
+    public Task ListAsync(bool includesLost, Action<CheckpointLife, CheckpointName> found, CancellationToken stop) =>
         new JournalCheckpoints(connection, AisTime.Now(clock), log).ReadAsync(includesLost, found, stop);
 
     public Task<(long Sequence, LossRecord? Record)> ReadAsync(CancellationToken stop) => _table.ReadAsync(stop);

@@ -96,8 +96,8 @@ public sealed class HostState(TimeProvider clock)
         if (Figures() is not { } agent)
             return "its replication does not respond";
         if (!agent.ViewHosts.Contains(node.Services.Self))
-            return agent.Alarms.FirstOrDefault(alarm => alarm.Kind == Alarm.StoreMissing)?.What ?? "it is in no view yet";
-        if (!agent.Serving)
+            return agent.Alarms.FirstOrDefault(alarm => alarm.Kind is Alarm.StoreMissing or Alarm.AddressChanged)?.What ?? "it is in no view yet";
+        if (!agent.Serving || agent.Alarms.Any(alarm => alarm.Kind == Alarm.FailoverBlocked))
             return WhyNotServing(agent);
         if (!_isOpen)
             return "its gateway is not open yet";

@@ -19,6 +19,9 @@ public static class ExitCode
 
     /// <summary>A part of it failed that it cannot work without.</summary>
     public const int Failed = 5;
+
+    /// <summary>It was told to leave, and could not write everything to its store.</summary>
+    public const int Unsaved = 6;
 }
 
 /// <summary>Why a host ends; <see cref="CoordinatedShutdown.Reason.ExitCode"/> becomes the process's.</summary>

@@ -6,34 +6,29 @@ namespace Checkpoint.Host.Store;
 
 /// <summary>A store's directory, opened and read.</summary>
 /// <param name="Contents">Null if the store has no rows.</param>
-public sealed record StoreDirectory(StoreFile File, ContentStore Store, StoreContents? Contents) : IDisposable
+public sealed record StoreDirectory(StoreRows Rows, ContentStore Store, StoreContents? Contents) : IDisposable
 {
-    /// <summary>The directory for the last damaged store. The one before it has the suffix <c>.1</c>.</summary>
-    public const string DamagedName = "damaged";
+    /// <summary>Set if its rows are sound but lack the last commits, as in a copy that was made while its host ran.</summary>
+    public string? WhyOlder { get; private init; }
 
-    private const UnixFileMode Private = StoreFile.Private | UnixFileMode.UserExecute;
-
-    /// <summary>Loads and verifies the store.</summary>
+    /// <summary>
+    /// Loads and verifies the store. SQLite reports a failed read as corruption, so a store counts as damaged only if its files can be read
+    /// and a second load fails in the same way.
+    /// </summary>
     /// <exception cref="StoreDamagedException">It is damaged, and left as it was.</exception>
     /// <exception cref="NotSupportedException">A later release wrote it.</exception>
     /// <exception cref="IOException">It cannot be read, or another process has it.</exception>
-    public static StoreDirectory Read(string path, ContentMemory memory)
+    public static StoreDirectory Read(string path, ContentMemory memory, bool isReadOnly = false)
     {
-        var file = new StoreFile(path);
         try
         {
-            var store = new ContentStore(file);
-            var contents = store.Load(memory);
-            if (store.Commits >= file.LastCommit)
-                return new(file, store, contents);
-            contents?.Release();
-            throw new StoreDamagedException($"it ends at commit {store.Commits}, and has had {file.LastCommit}");
+            return ReadOnce(path, memory, isReadOnly);
         }
-        catch
+        catch (StoreDamagedException damage)
         {
-            file.KeepLogOnClose();
-            file.Dispose();
-            throw;
+            if (DamageOf(path, memory) == damage.Message)
+                throw;
+            throw new IOException($"a read has failed, so check the disk: {damage.Message}", damage);
         }
     }
 
@@ -44,7 +39,7 @@ public sealed record StoreDirectory(StoreFile File, ContentStore Store, StoreCon
     /// <exception cref="IOException">It can be neither read nor made.</exception>
     public static StoreDirectory Open(string path, string node, ContentMemory memory, Action<string> warn)
     {
-        Directory.CreateDirectory(path, Private);
+        Directory.CreateDirectory(path, StoreRows.PrivateDirectory);
         StoreDirectory opened;
         var wasDamaged = false;
         try
@@ -53,7 +48,8 @@ public sealed record StoreDirectory(StoreFile File, ContentStore Store, StoreCon
         }
         catch (StoreDamagedException e)
         {
-            warn($"The store in {path} is damaged: {e.Message}. It is moved to {MoveAside(path)}, and this host gets the content from the others.");
+            warn($"The store in {path} is damaged: {e.Message}. It is moved to {StoreRows.MoveAside(path)}, and this host starts with "
+                + "an empty one. Other hosts or a backup must supply the content.");
             (opened, wasDamaged) = (Read(path, memory), true);
         }
 
@@ -63,28 +59,52 @@ public sealed record StoreDirectory(StoreFile File, ContentStore Store, StoreCon
         return opened.CommitHeader(new StoreContents(metadata, Cluster: Guid.Empty, Checkpoints: []));
     }
 
-    /// <summary>Gives the store a new id. Its checkpoints stay.</summary>
+    /// <summary>Changes the store's identity. Its checkpoints stay.</summary>
     /// <exception cref="IOException">That cannot be committed; the store is closed.</exception>
-    public StoreDirectory WithNewId(string node) =>
-        CommitHeader(Contents! with { Metadata = Contents.Metadata with { Id = Guid.NewGuid(), Node = node } });
+    public StoreDirectory With(StoreMetadata metadata) => CommitHeader(Contents! with { Metadata = metadata });
 
     /// <summary>Closes the file. The tables belong to the caller that took <see cref="Contents"/>.</summary>
-    public void Dispose() => File.Dispose();
+    public void Dispose() => Rows.Dispose();
 
-    private static string MoveAside(string path)
+    private static StoreDirectory ReadOnce(string path, ContentMemory memory, bool isReadOnly)
     {
-        var (aside, older) = (Path.Combine(path, DamagedName), Path.Combine(path, $"{DamagedName}.1"));
-        if (Directory.Exists(aside))
+        var file = new StoreFile(path, isReadOnly);
+        try
         {
-            if (Directory.Exists(older))
-                Directory.Delete(older, recursive: true);
-            Directory.Move(aside, older);
+            var rows = new StoreRows(path, file);
+            var store = new ContentStore(rows);
+            var (lastCommit, contents) = (file.LastCommit, store.Load(memory));
+            var whyOlder = store.Commits < lastCommit ? $"it ends at commit {store.Commits}, and has had {lastCommit}" : null;
+            return contents is null && whyOlder is not null
+                ? throw new StoreDamagedException(whyOlder)
+                : new(rows, store, contents) { WhyOlder = whyOlder };
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
+
+    /// <returns>Null if the store is sound.</returns>
+    private static string? DamageOf(string path, ContentMemory memory)
+    {
+        foreach (var name in Directory.GetFiles(path, $"{StoreFile.Name}*"))
+        {
+            using var bytes = File.OpenRead(name);
+            bytes.CopyTo(Stream.Null);
         }
 
-        Directory.CreateDirectory(aside, Private);
-        foreach (var name in new[] { $"{StoreFile.Name}-wal", StoreFile.Name, StoreFile.LastCommitName }.Where(name => System.IO.File.Exists(Path.Combine(path, name))))
-            System.IO.File.Move(Path.Combine(path, name), Path.Combine(aside, name));
-        return aside;
+        try
+        {
+            using var again = ReadOnce(path, memory, isReadOnly: true);
+            again.Contents?.Release();
+            return null;
+        }
+        catch (StoreDamagedException damage)
+        {
+            return damage.Message;
+        }
     }
 
     private StoreDirectory CommitHeader(StoreContents contents)

@@ -10,14 +10,21 @@ namespace Checkpoint.Host.Store;
 /// </summary>
 public static class StoreDump
 {
+    /// <summary>The bytes of a database that SQLite locks, and the error number of a lock that another process holds.</summary>
+    private const int LockOffset = 0x40000000, LockBytes = 512, Locked = 11;
+
+    /// <summary>Changes nothing in the directory, and needs no right to.</summary>
     /// <returns>The error; null on success.</returns>
-    public static string? Write(string directory, Stream output)
+    public static string? Write(string directory, Stream output, Action<string> warn)
     {
-        if (!File.Exists(Path.Combine(directory, StoreFile.Name)))
-            return $"{directory} has no {StoreFile.Name}";
         try
         {
-            using var opened = StoreDirectory.Read(directory, new ContentMemory());
+            using var database = new FileStream(Path.Combine(directory, StoreFile.Name), FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+            if (IsInUse(database))
+                return $"the store in {directory} cannot be read: another process has it open. If its host serves, export without --store";
+            using var opened = StoreDirectory.Read(directory, new ContentMemory(), isReadOnly: true);
+            if (opened.WhyOlder is { } why)
+                warn($"the store in {directory} is an older copy, and lacks the last writes: {why}");
             using var buffered = new BufferedStream(output, 256 * 1024);
             var record = new WireWriter();
             var linked = (opened.Contents?.Checkpoints ?? [])
@@ -28,6 +35,10 @@ public static class StoreDump
                 Write(sameName.MaxBy(checkpoint => checkpoint.State.CreationTime)!, record, buffered);
             return null;
         }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return $"{directory} has no {StoreFile.Name}";
+        }
         catch (StoreDamagedException e)
         {
             return $"the store in {directory} is damaged: {e.Message}";
@@ -35,6 +46,20 @@ public static class StoreDump
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
         {
             return $"the store in {directory} cannot be read: {e.Message}";
+        }
+    }
+
+    /// <summary>Takes a read lock, which keeps a host from starting meanwhile. A file system without locks has no running host.</summary>
+    private static bool IsInUse(FileStream database)
+    {
+        try
+        {
+            database.Lock(LockOffset, LockBytes);
+            return false;
+        }
+        catch (IOException failure)
+        {
+            return failure.HResult == Locked;
         }
     }
 

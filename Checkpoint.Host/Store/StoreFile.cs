@@ -12,9 +12,10 @@ namespace Checkpoint.Host.Store;
 /// damaged: it opens an earlier commit. So a second file has the number of the last one. That file is written after the commit and never
 /// synced, so it may be behind, but never ahead.
 /// </summary>
-public sealed class StoreFile : IStoreRows, IDisposable
+public sealed class StoreFile : IDisposable
 {
     public const string Name = "content.db";
+    public const string LogName = "content.db-wal";
     public const string LastCommitName = "last-commit";
     public const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
@@ -22,8 +23,11 @@ public sealed class StoreFile : IStoreRows, IDisposable
     private const string ReserveName = "reserve";
     private const int ReserveBytes = 4 * 1024 * 1024;
 
-    /// <summary>The most free pages that may stay in the file, and that one vacuum step releases.</summary>
+    /// <summary>The most free pages that may stay in a small file.</summary>
     private const int FreePagesMax = 1024;
+
+    /// <summary>The pages that one vacuum step releases. A commit may have to wait for one step.</summary>
+    private const int VacuumPages = 256;
     private const int NoSpace = 28;
 
     private const string Settings = "PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL; PRAGMA secure_delete = OFF; PRAGMA journal_size_limit = 8388608";
@@ -44,18 +48,24 @@ public sealed class StoreFile : IStoreRows, IDisposable
     private bool _hasReserve;
     private bool _isClosed;
 
-    /// <summary>Creates the file if there is none.</summary>
+    /// <summary>Creates the file if there is none, unless it is only to be read.</summary>
     /// <exception cref="IOException">It cannot be opened, or another process has it.</exception>
     /// <exception cref="StoreDamagedException">It is not a SQLite file.</exception>
-    public StoreFile(string directory)
+    public StoreFile(string directory, bool isReadOnly = false)
     {
         _directory = directory;
-        if (!File.Exists(PathOf(Name)))
+        if (!isReadOnly && !File.Exists(PathOf(Name)))
             Create(Name).Dispose(); // SQLite gives its log the same mode.
-        _connection = new(new SqliteConnectionStringBuilder { DataSource = PathOf(Name), Pooling = false }.ConnectionString);
+        _connection = new(new SqliteConnectionStringBuilder
+        {
+            DataSource = isReadOnly ? ReadOnlyUri() : PathOf(Name),
+            Mode = isReadOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWriteCreate,
+            Pooling = false,
+        }.ConnectionString);
         try
         {
             _connection.Open();
+            KeepLogOnClose(true);
             Execute(Settings);
             Execute("SELECT count(*) FROM sqlite_schema");
         }
@@ -68,7 +78,7 @@ public sealed class StoreFile : IStoreRows, IDisposable
         }
     }
 
-    public long Bytes => LengthOf(Name) + LengthOf($"{Name}-wal");
+    public long Bytes => LengthOf(Name) + LengthOf(LogName);
 
     /// <summary>A lower bound of the number of commits; 0 if it is unknown.</summary>
     public long LastCommit =>
@@ -97,15 +107,33 @@ public sealed class StoreFile : IStoreRows, IDisposable
             {
                 Transact(write);
             }
-            catch (Exception e)
+            catch (Exception e) when (e is not StoreDamagedException)
             {
                 RollBackAndFreeSpace();
-                if (e is StoreDamagedException)
-                    throw new IOException($"{e.Message}; restart this host, and it replaces the store", e);
                 throw;
             }
 
             Maintain(number);
+        }
+    }
+
+    /// <inheritdoc cref="IStoreRows.Shrink"/>
+    public bool Shrink()
+    {
+        lock (_gate)
+        {
+            try
+            {
+                if (_isClosed || _freePages is null || !Step(_freePages, resets: true))
+                    return false;
+                Execute($"PRAGMA incremental_vacuum({VacuumPages})");
+                return true;
+            }
+            catch (IOException)
+            {
+                RollBackAndFreeSpace(); // If the disk error persists, the next commit fails and reports it.
+                return false;
+            }
         }
     }
 
@@ -136,13 +164,22 @@ public sealed class StoreFile : IStoreRows, IDisposable
         _gate.Exit();
     }
 
-    /// <summary>SQLite would otherwise merge the log into a damaged file, and delete it.</summary>
-    public void KeepLogOnClose() => raw.sqlite3_db_config(_connection.Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
+    /// <summary>SQLite would otherwise merge the log into a file that may be damaged, and delete it. On until the first commit.</summary>
+    public void KeepLogOnClose(bool isOn) =>
+        raw.sqlite3_db_config(_connection.Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, isOn ? 1 : 0, out _);
+
+    /// <summary>
+    /// SQLite's locks need write access, so this takes none. SQLite would create a missing log, and delete that of an empty file, unless
+    /// it is told that the file is immutable.
+    /// </summary>
+    private string ReadOnlyUri()
+    {
+        var path = string.Join('/', Path.GetFullPath(PathOf(Name)).Split('/').Select(Uri.EscapeDataString));
+        return $"file:{path}?{(LengthOf(LogName) > 0 && LengthOf(Name) > 0 ? "vfs=unix-none" : "immutable=1")}";
+    }
 
     private void Transact(Action write)
     {
-        if (!File.Exists(PathOf(Name)))
-            throw new StoreDamagedException($"{PathOf(Name)} was removed");
         if (_freePages is null)
         {
             Execute(Schema);
@@ -157,6 +194,7 @@ public sealed class StoreFile : IStoreRows, IDisposable
         write();
         MakeRoom(_file!);
         Execute("COMMIT");
+        KeepLogOnClose(false);
     }
 
     /// <summary>
@@ -201,8 +239,6 @@ public sealed class StoreFile : IStoreRows, IDisposable
         try
         {
             RandomAccess.Write(_lastCommit ??= Create(LastCommitName), bytes, 0);
-            while (Step(_freePages!, resets: true))
-                Execute($"PRAGMA incremental_vacuum({FreePagesMax})");
             if (!_hasReserve && new DriveInfo(_directory).AvailableFreeSpace > 4 * ReserveBytes)
             {
                 using var reserve = Create(ReserveName);

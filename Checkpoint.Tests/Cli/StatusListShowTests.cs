@@ -298,7 +298,7 @@ public sealed class StatusListShowTests
         Assert.Equal(
             """
             checkpoint: node1 does not serve: of the 3 hosts of its view node2 and node3 do not answer
-              next: start 1 of them again, and do not stop node1: it may be the last that has the content. If they are gone for good: checkpoint force node2 node3
+              next: start 1 of them again, and do not stop node1: it may be the last that has the content. If they run, repair the network. Only if they are switched off for good: checkpoint force node2 node3
 
             """,
             run.Error);

@@ -44,19 +44,33 @@ public sealed class StoreFileTests : IDisposable
         Assert.All(Directory.GetFiles(Store), file => Assert.Equal(StoreFile.Private, File.GetUnixFileMode(file)));
     }
 
-    [Fact(DisplayName = "A deletion gives the room back")]
-    public void Shrinks()
+    [Theory(DisplayName = "A deletion gives the room back in steps, also after a restart; at protocol 4 it keeps format 1")]
+    [InlineData(4, 1)]
+    [InlineData(5, 2)]
+    public void Shrinks(int protocol, int format)
     {
         using (var opened = Open())
         {
             Commit(opened, Enumerable.Range(0, 30_000).Select(Create));
-            opened.Store.Commit(new(opened.Contents!.Metadata, Guid.Empty, [], [State.Incarnation]));
+            opened.Store.Commit(new(opened.Contents!.Metadata, Guid.Empty, [], [State.Incarnation]) { Protocol = protocol });
+            Assert.True(opened.Store.Reclaim());
+        }
+
+        using (var opened = Open())
+        {
+            Assert.Empty(_warnings);
+            Assert.Empty(opened.Contents!.Checkpoints);
+            opened.Rows.Read((key, value) => Assert.True(key != 0 || value[0] == format));
+            do
+                opened.Store.Commit(new(opened.Contents.Metadata, Guid.Empty, [], []));
+            while (opened.Store.Reclaim());
+            opened.Rows.Read((key, value) => Assert.Equal((0L, 1), (key, (int)value[0])));
         }
 
         Assert.InRange(new FileInfo(Path.Combine(Store, StoreFile.Name)).Length, 1, 5 << 20);
     }
 
-    [Theory(DisplayName = "D3: a damaged store is moved aside, and its replacement has another id")]
+    [Theory(DisplayName = "D3: a damaged database is moved aside and replaced; a damaged log leaves an older store")]
     [InlineData("content.db", "flipped")]
     [InlineData("content.db", "cut")]
     [InlineData("content.db", "emptied")]
@@ -78,10 +92,16 @@ public sealed class StoreFileTests : IDisposable
 
         using var replacement = StoreDirectory.Open(crashed, "node", new(), _warnings.Add);
 
+        if (name == StoreFile.LogName)
+        {
+            Assert.Equal("it ends at commit 1, and has had 2", replacement.WhyOlder);
+            return;
+        }
+
         Assert.Contains("is damaged", Assert.Single(_warnings), StringComparison.Ordinal);
         Assert.True(replacement.Contents is { Metadata.ReplacesDamaged: true, Checkpoints.Count: 0 });
         Assert.NotEqual(opened.Contents!.Metadata.Id, replacement.Contents!.Metadata.Id);
-        Assert.True(File.Exists(Path.Combine(crashed, StoreDirectory.DamagedName, name)));
+        Assert.True(File.Exists(Path.Combine(crashed, StoreRows.DamagedName, name)));
     }
 
     [Theory(DisplayName = "A name gets the strongest level of the patterns that match it, with or without its prefix")]

@@ -36,7 +36,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   replicas idle                before the hosts start: after 100 ms without use, instead of never
 ///   journal in a server          before the hosts start            journal loses 2          its newest rows
 ///   stores fsync                 before the hosts start: each has a store, and saves every checkpoint at that level (or background)
-///   disk a hangs                 no commit of its store ends       disk a works
+///   disk a hangs                 no commit of its store ends       disk a works             disk a wiped: under its running host
 ///   protocol 4                   before the hosts start            start d old              it reports the previous release
 ///   upgrade at a                 protocols: that of each host      readiness at a           how it judges the hosts of its view
 ///   report starts                before the hosts start: each says when it holds everything, which ends its start
@@ -125,6 +125,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["disk", var name, "hangs" or "works"]:
                 _hosts.DiskOf(name).Hangs = words[2] == "hangs";
+                break;
+            case ["disk", var name, "wiped"]:
+                _hosts.DiskOf(name).Wipe();
                 break;
             case ["throw", var step, "at", var name]:
                 _hosts.Running(name).Throws = Enum.Parse<ContentStep>(step);

@@ -23,7 +23,17 @@ internal sealed class TranscriptDisk(string node)
 
     public SectionMapProtocol.SaveResult Commit(WriteBatch batch)
     {
-        _store!.Commit(batch);
-        return new(null, 0, 0);
+        try
+        {
+            _store!.Commit(batch);
+            return new(null, 0, 0);
+        }
+        catch (StoreDamagedException damage)
+        {
+            return new(damage.Message, 0, 0) { NeedsRewrite = _store!.NeedsRewrite };
+        }
     }
+
+    /// <summary>Removes all rows under the running host.</summary>
+    public void Wipe() => (_rows.Rows, _rows.IsDamaged) = ([], true);
 }

@@ -62,6 +62,9 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     [Fact(DisplayName = "measure.sh times the first write after 'checkpoint serve'")]
     public Task First_write() => RunAsync($"measure.sh first-write --rounds 1 --host {Folder}/checkpointd", $"serve {Positive} ms");
 
+    [Fact(DisplayName = "measure.sh times fsync writes beside an unlink")]
+    public Task Unlink() => RunAsync("measure.sh unlink --mebibytes 40", $"{Positive} fsync writes, .* the space was back");
+
     [NeedsFact("redis-server", Hiredis, DisplayName = "peers.sh compares a row with Redis")]
     public Task Peers() => RunAsync("peers.sh --rounds 1 --row net-sync-1k-1 --json", $"\"operationsPerSecond\": ?{Positive}");
 

@@ -123,6 +123,7 @@ spec:
                 matchLabels: { app: checkpoint }
       securityContext:
         runAsNonRoot: true
+        seccompProfile: { type: RuntimeDefault }
         runAsUser: 471
         runAsGroup: 471
         fsGroup: 471
@@ -161,8 +162,9 @@ spec:
             timeoutSeconds: 2
           # A host that shares its processors with others may stand still for 1.5 s, and is left out then.
           # With less memory than 9.6 GiB checkpoint.replication.memory-max gives way.
+          # A host plans with its limit, so keep the request equal to it.
           resources:
-            requests: { cpu: "1", memory: 2Gi }
+            requests: { cpu: "1", memory: 10Gi }
             limits: { memory: 10Gi }
           securityContext:
             allowPrivilegeEscalation: false

@@ -256,7 +256,7 @@ public sealed class DiskSchedule : ISchedule
             foreach (var checkpoint in Saved.Where(_ => mayLose))
                 checkpoint.Promised = 0;
             var host = _random.Pick([.. World.Alive]);
-            Ask(host, new DeclareDead(++_number, [.. host.Machine.MissingStores.Select(required => required.Host with { Address = required.Node })]), _ => { });
+            Ask(host, new DeclareDead(++_number, [.. host.Machine.MissingStores.Select(required => required.NameForOperators)]), _ => { });
             World.RunUntil(() => !IsStuck(), 5 * Second);
         }
     }

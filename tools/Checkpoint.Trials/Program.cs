@@ -16,6 +16,7 @@ const string Usage = """
     Checkpoint.Trials faults --minutes N --each N [--kinds TEXT] --nodes N --caller FILE --journal DIR [--certificates DIR [--etcd 1]] COMMON
     Checkpoint.Trials stores --each N [--kinds TEXT] --nodes N --programs DIR COMMON
     Checkpoint.Trials restore --sections N --minutes N --programs DIR COMMON
+    Checkpoint.Trials unlink --mebibytes N --hosts N COMMON
     Checkpoint.Trials restarts --rounds N --busy LOOPS --programs DIR COMMON
     Checkpoint.Trials upgrade --gap MS --previous DIR --tool FILE --programs DIR [--certificates DIR] COMMON
     Checkpoint.Trials catch-up --rounds N --mebibytes N --megabits N --tool FILE --postgresql DIR COMMON
@@ -27,6 +28,7 @@ const string Usage = """
     Checkpoint.Trials machines --kills N --away N --certificates DIR COMMON
     Checkpoint.Trials journals --warm N --rounds N --certificates DIR COMMON
     Checkpoint.Trials peers --rounds N --row NAME --json 0|1 --programs DIR COMMON
+    Checkpoint.Trials witness TOOL SOCKET...   the writers of three-machines.sh
     Checkpoint.Trials mortal SOCKET       the program that dies in the faults trial
     Checkpoint.Trials embedded KEY=VALUE...   the application with a host in the millions trial
     COMMON: --seed N --directory DIR --host-program FILE --config FILE
@@ -41,6 +43,12 @@ try
     if (args is ["mortal", var socket])
     {
         await ProgramFaults.RunAsync(socket, stop.Token);
+        return 0;
+    }
+
+    if (args is ["witness", var tool, .. var sockets])
+    {
+        await new Checkpoint.Trials.Procedures.Witness(tool, sockets).RunAsync(Console.In, Console.Out, stop.Token);
         return 0;
     }
 
@@ -70,6 +78,9 @@ try
         case "restore":
             var restore = new RestoreTrial(Math.Max(10, Number("--sections")), TimeSpan.FromMinutes(Number("--minutes")), Path.Combine(One("--programs"), "redis-server"), Number("--seed"), site, Console.Out);
             return await restore.RunAsync(stop.Token) ? 0 : 1;
+        case "unlink":
+            await UnlinkTrial.RunAsync(Number("--mebibytes"), Number("--hosts"), site, Console.Out, stop.Token);
+            return 0;
         case "restarts":
             var restarts = new RestartOptions(Number("--rounds"), Number("--seed"), One("--programs"), Number("--busy"), site);
             var restarted = await new RestartTrial(restarts, Console.Out).RunAsync(stop.Token);

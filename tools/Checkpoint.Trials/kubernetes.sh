@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # docs/INSTALL.md on a real Kubernetes: an API server with its controllers, and three nodes with containerd and a kubelet each, in namespaces of this machine.
 # The page's commands start three hosts; one is killed, a pod is deleted, all are restarted one by one, a node is drained, and in the end all pods are deleted.
-# usage: tools/Checkpoint.Trials/kubernetes.sh [--folder FOLDER] [--packages FOLDER] [--keep]     (some 10 minutes, and the packages; root; 4 GB of memory)
+# usage: tools/Checkpoint.Trials/kubernetes.sh [--folder FOLDER] [--packages FOLDER] [--keep]     (some 10 minutes, and the packages; root; 12 GB of memory)
 #   --folder FOLDER     where the image's Debian is made, once, and kept for the next time (.run/debian)
 #   --packages FOLDER   what packaging/deb.sh has made there, instead of making them
 #   --keep              then runs commands that are typed: kubectl get pods

@@ -14,6 +14,8 @@
 #       Each client is a C program that is tried every 20 ms. --host: another checkpointd than the tool's.
 #   etcd          [--rounds 10] [--warm 20]     (root, iproute2, etcd)
 #       Create, write, close and unlink with etcd and with a SQLite journal, by turns of 1 s.
+#   unlink        [--mebibytes 1024] [--hosts 1]
+#       The median and the longest write at the level fsync while another checkpoint of that size is unlinked.
 # --warm      seconds before the measurement, in which the runtime compiles what runs often
 # --against   also another revision of this repository, by turns; prints this build's figures divided by the other's
 # Exit code 1 when a call fails. Figures are not judged. It writes to .run/measure and, for --against, to .build/revisions.
@@ -40,6 +42,13 @@ case $figure in
   idle) . tools/Checkpoint.Trials/measure/idle.bash ;;
   bulk) . tools/Checkpoint.Trials/measure/bulk.bash ;;
   first-write) . tools/Checkpoint.Trials/measure/first-write.bash ;;
+  unlink)
+    mebibytes=1024 hosts=1
+    read_options "mebibytes hosts" "" "$@"
+    need_positive mebibytes hosts
+    prepare checkpointd Checkpoint.Trials
+    run_trial unlink --mebibytes "$mebibytes" --hosts "$hosts"
+    ;;
   etcd)
     rounds=10 warm=20
     read_options "rounds warm" "" "$@"
@@ -51,5 +60,5 @@ case $figure in
     run_trial journals --rounds "$rounds" --warm "$warm" --certificates "$certificates"
     ;;
   -h | --help) read_options "" "" --help ;;
-  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write and etcd" ;;
+  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write, unlink and etcd" ;;
 esac

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# docs/THREE-MACHINES.md, tried out: its commands run in their order, each on the machine that its prompt names, and what they print is compared with what
-# the page shows. A machine is a set of namespaces (network, processes, mounts, name) on a bridge; its disk is this machine's with a layer of its own on top.
+# docs/THREE-MACHINES.md and docs/RECOVERY.md, tried out: their commands run in order, each on the machine that its prompt names, and what they print
+# is compared with what the page shows. A comment "<!-- trial: COMMAND -->" in a page causes a failure, or repeats a section. Meanwhile a witness
+# writes through each host at the level fsync; at each heading it checks its history, and that "status" agreed with what it saw.
+# A machine is a set of namespaces (network, processes, mounts, name) on a bridge; its disk is this machine's with a layer of its own on top.
 # The kernel takes all of it back at the end, however that comes.
-# usage: tools/Checkpoint.Trials/three-machines.sh [--until WORDS] [--replace N] [--keep]     (some 5 minutes; root; etcd-server and etcd-client installed)
+# usage: tools/Checkpoint.Trials/three-machines.sh [--until WORDS] [--replace N] [--keep]     (some 10 minutes; root; etcd-server and etcd-client installed)
 #   --until WORDS   stops at the page's heading that begins so; from "7." on there are hosts on all three
 #   --replace N     then ckpt-c is replaced N times more, and its host starts at once, or up to 5 s later: the others may still be removing the dead one
 #   --keep          then runs commands that are typed: ckpt-a checkpoint status
@@ -18,10 +20,10 @@ if [ $$ != 1 ]; then
   for tool in ip nsenter runuser etcd etcdctl openssl; do
     command -v "$tool" >/dev/null || { echo "$trial.sh: $tool is missing: apt-get install iproute2 util-linux etcd-server etcd-client openssl" >&2; exit 2; }
   done
+  prepare checkpoint Checkpoint.Trials
   exec unshare --mount --pid --fork --kill-child --mount-proc "$PWD/tools/Checkpoint.Trials/$trial.sh" "$@"
 fi
 
-page=docs/THREE-MACHINES.md
 stand_ins=$PWD/tools/Checkpoint.Trials/three-machines
 disks=$PWD/$run/disks
 rm -rf "$run"
@@ -31,10 +33,8 @@ mkdir "$disks/machines"
 trap 'exit 130' INT TERM
 
 declare -A init address
-# Its first process has all others of that machine under it.
-start_machine() { # name, options of unshare
-  local name=$1 disk=$disks/$1 child=""
-  shift
+make_disk() { # machine
+  local name=$1 disk=$disks/$1
   mkdir -p "$disk"/{top,work,all}
   mount -t overlay "$name" -o "lowerdir=/,upperdir=$disk/top,workdir=$disk/work" "$disk/all"
   # This machine may have the packages; that one begins without.
@@ -42,7 +42,15 @@ start_machine() { # name, options of unshare
   rm -rf "$disk/all"/var/lib/etcd/*
   sed -i '/^checkpoint:/d' "$disk/all"/etc/{passwd,group,shadow,gshadow}
   install -m 755 "$stand_ins"/* "$disk/all/usr/local/bin/"
-  printf '%s\n' "127.0.0.1 localhost" "10.77.0.11 ckpt-a.example" "10.77.0.12 ckpt-b.example" "10.77.0.13 ckpt-c.example" >"$disk/all/etc/hosts"
+  printf '%s\n' "127.0.0.1 localhost" "10.77.0.11 ckpt-a.example" "10.77.0.12 ckpt-b.example" "10.77.0.13 ckpt-c.example" \
+    "10.77.0.14 ckpt-d.example" >"$disk/all/etc/hosts"
+}
+
+# Its first process has all others of that machine under it.
+start_machine() { # name, options of unshare
+  local name=$1 disk=$disks/$1 child=""
+  shift
+  [ -d "$disk" ] || make_disk "$name"
   unshare "$@" --uts --ipc --mount --fork --kill-child bash -c '
     hostname "$1"
     mount --rbind /dev "$2/dev"
@@ -70,17 +78,43 @@ connect() { # machine, address
 
 # As after `poweroff`, with another machine in its place: the same name and address, and nothing on its disk.
 replace_machine() {
-  kill -KILL "${init[$1]}"
+  power_off "$1"
+  remove_disk "$1"
+  power_on "$1"
+}
+
+# The links go first, so that no other machine sees a connection close.
+power_off() { # machines
+  local name
+  for name in "$@"; do nsenter --target "$switch" --net ip link delete "$name"; done
+  for name in "$@"; do kill -KILL "${init[$name]}"; done
+  for name in "$@"; do until [ ! -e "/proc/${init[$name]}" ]; do sleep 0.05; done; done
+}
+
+remove_disk() {
   umount --lazy "$disks/$1/all"
   rm -rf "${disks:?}/$1"
-  until nsenter --target "$switch" --net ip link delete "$1" 2>/dev/null || ! nsenter --target "$switch" --net ip link show "$1" >/dev/null 2>&1; do sleep 0.1; done
+}
+
+# All machines stop, and those that are not named start again. Their disks keep even what was not synced.
+power_cut() {
+  local name
+  power_off ckpt-a ckpt-b ckpt-c
+  for name in ckpt-a ckpt-b ckpt-c; do
+    [[ $* != *$name* ]] || continue
+    power_on "$name"
+    inside "$name" 'systemctl restart --no-block etcd; systemctl start --no-block checkpointd'
+  done
+}
+
+power_on() {
   start_machine "$1" --net --pid
   connect "$1" "${address[$1]}"
 }
 
 inside() { # machine, command
   nsenter --target "${init[$1]}" --mount --uts --ipc --net --pid --root --wd="/proc/${init[$1]}/root${home[$1]:-/}" \
-    env HOME="$HOME" LC_ALL=C bash -c "$2" </dev/null
+    env HOME="$HOME" LC_ALL=C timeout --foreground 600 bash -c "$2" </dev/null
 }
 
 # Numbers with their units are all alike, and so are blanks.
@@ -105,6 +139,11 @@ faults=0
 run_step() { # machine, command; $run/shown is what the page shows
   local code since=$SECONDS
   printf '%s> %s\n' "$1" "$2" | tee -a "$run/transcript"
+  if [[ -n ${CHECKPOINT_TRIAL_PROGRAMS-} && $2 == dotnet\ publish* ]]; then
+    local program=checkpoint
+    [[ $2 != *Checkpoint.Host* ]] || program=checkpointd
+    set -- "$1" "mkdir -p ${2##* } && cp -r '$(dirname "$(realpath "$programs/$program")")/.' ${2##* }"
+  fi
   [ "$2" != "poweroff --force --force" ] || { replace_machine "$1"; return; }
   while :; do
     code=0
@@ -121,7 +160,30 @@ run_step() { # machine, command; $run/shown is what the page shows
   cat "$run/printed" >>"$run/transcript"
 }
 
-run_page() {
+start_witness() {
+  coproc witness { "$programs/Checkpoint.Trials" witness "$programs/checkpoint" "$disks"/machines/ckpt-{a,b,c}/run/checkpoint/checkpoint.sock; }
+  tell_witness start
+}
+
+tell_witness() { # a command of Procedures/Witness.cs
+  local answer
+  echo "$1" >&"${witness[1]}"
+  read -r answer <&"${witness[0]}"
+  echo "witness, $1: $answer"
+  [[ $answer == ok:* ]] || faults=$((faults + 1))
+}
+
+run_section() { # heading in RECOVERY.md, a script of sed that adapts the section
+  run_page <(sed -n "/^## $1/,/^## /{/^## /!p}" docs/RECOVERY.md | sed "$2")
+}
+
+bring_back() { # machines
+  local name
+  for name in "$@"; do run_section "Return to three" "s/ckpt-b/$name/g"; done
+  run_step ckpt-a "checkpoint status --expect 3"
+}
+
+run_page() { # file
   local line command="" machine="" block="" one words
   finish_step() {
     [ -n "$command" ] || return 0
@@ -137,7 +199,10 @@ run_page() {
       block=${line#'```'}
     elif [[ $line == '## '* ]]; then
       [ -z "$until" ] || [[ $line != "## $until"* ]] || return 0
+      [ -z "${witness_PID-}" ] || tell_witness check
       echo "$line"
+    elif [[ $line =~ ^'<!-- trial: '(.*)' -->'$ ]]; then
+      eval "${BASH_REMATCH[1]}"
     elif [ "$block" != console ]; then
       continue
     elif [[ $line =~ ^([a-z-]+)[\$#]\ (.*) ]]; then
@@ -150,7 +215,7 @@ run_page() {
     else
       printf '%s\n' "$line" >>"$run/shown"
     fi
-  done 4<"$page"
+  done 4<"$1"
 }
 
 unshare --net sleep infinity &
@@ -161,18 +226,21 @@ nsenter --target "$switch" --net bash -c 'ip link add bridge type bridge; ip lin
 
 declare -A home=([admin]=$PWD)
 last=11
-for name in ckpt-a ckpt-b ckpt-c; do
+for name in ckpt-a ckpt-b ckpt-c ckpt-d; do
   start_machine "$name" --net --pid
   connect "$name" "10.77.0.$((last++))"
 done
 start_machine admin # It has this machine's network, to build, and its processes' disks, to copy to them.
-run_page
+inside admin 'echo "checkpoint.store.fsync = [history]" >>hocon/node-production.conf'
+run_page docs/THREE-MACHINES.md
 # The standby began with the number after the last that was written; that one need not have been said.
 if [ -z "$until" ]; then
   said=$(inside ckpt-a "sed '/lost leadership/,\$d' /var/log/count | tail -n 1") said=${said#* }
   next=$(inside ckpt-b "grep -m 1 '^ckpt-b ' /var/log/count") next=${next#* } # Before it stands that it waits for its turn.
   echo "ckpt-a counted to $said, ckpt-b went on with $next"
   ((next == said + 1 || next == said + 2)) || faults=$((faults + 1))
+  run_page docs/RECOVERY.md
+  tell_witness check
 fi
 if ((replace > 0)); then
   cp -r "$disks/ckpt-c/all/usr/lib/checkpoint" "$disks/machines/program" # To copy it each time would take longer than what is to be seen.

@@ -22,6 +22,7 @@ public sealed partial class HostMachine
                     Alarms = Alarms,
                     Store = StoreFigures,
                     Hosts = Hosts,
+                    HasArrivedPeer = _keeper.Current?.Hosts.Any(host => _heartbeats.Known(host)?.HasEverArrived == true) == true,
                     JournalLosses = _repair.Losses,
                 });
                 break;
@@ -31,7 +32,7 @@ public sealed partial class HostMachine
                 _context.Reply(caller, Done.Ok(untrack.Number));
                 break;
             case DeclareDead dead:
-                OnDeclaredDead(dead with { Hosts = GiveUpStores(dead.Hosts) }, caller);
+                OnDeclaredDead(dead, caller);
                 break;
             case SaveAll save when _saver is not null:
                 _saver.SaveAll(save, caller);
@@ -53,12 +54,19 @@ public sealed partial class HostMachine
     /// <summary>The third way to know that hosts are dead, beside this machine's kernel and a host's own successor.</summary>
     private void OnDeclaredDead(DeclareDead command, object caller)
     {
-        if (command.Hosts.FirstOrDefault(host => !_keeper.Mattering.Contains(host) && !_keeper.Rivals.Contains(host)) is { } stranger)
+        // A missing store's host is declared dead with it only while it is in the newest view.
+        var stores = MissingStores.Where(store => command.Hosts.Contains(store.NameForOperators)).ToList();
+        var hosts = command.Hosts.Except(stores.Select(store => store.NameForOperators));
+        command = command with { Hosts = [.. hosts, .. _keeper.Current is null ? stores.Select(store => store.Host) : []] };
+        if (IsOutsider)
+            _context.Reply(caller, Refusal(command, AisStatus.BadOperation, OutsiderAdvice));
+        else if (command.Hosts.FirstOrDefault(host => !_keeper.Mattering.Contains(host) && !_keeper.Rivals.Contains(host)) is { } stranger)
             _context.Reply(caller, Refusal(command, AisStatus.NotExist, $"{stranger} is not in the view"));
         else if (command.Hosts.FirstOrDefault(_heartbeats.IsHeard) is { } alive)
             _context.Reply(caller, Refusal(command, AisStatus.BadOperation, $"{alive} has just sent a heartbeat"));
         else
         {
+            stores.ForEach(GiveUp);
             foreach (var host in command.Hosts)
                 _keeper.OnKnownDead(host, "reported by an operator");
             ProposeNow();

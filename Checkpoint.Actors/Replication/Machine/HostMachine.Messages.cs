@@ -50,6 +50,7 @@ public sealed partial class HostMachine
         peer.HearsUs = beat.Heard.Contains(_context.Self);
         peer.IsOutOfMemory = beat.IsOutOfMemory;
         peer.HasArrived = beat.IsFull;
+        peer.HasEverArrived |= beat.IsFull;
         peer.LacksShard = beat.LacksShard;
         (peer.Store, peer.IsStoreFailing) = (beat.Store, beat.IsStoreFailing);
         peer.MeasureClock(beat.SentAt, _context.Now, _context.Options.LeaseMarginPercent);

@@ -7,6 +7,9 @@ namespace Checkpoint.Actors.Replication;
 /// <content>The additional work of a host that has a store.</content>
 public sealed partial class HostMachine
 {
+    private const string OutsiderAdvice = "this host has never been in this cluster. Start the cluster's hosts; "
+        + "if they are not yours or are all lost, give this host another checkpoint.journal, such as its own etcd.prefix";
+
     private readonly LoadedStore _loaded;
     private readonly Barriers _barriers;
 
@@ -15,7 +18,11 @@ public sealed partial class HostMachine
 
     /// <summary>The stores that a restore waits for. Internal, because the simulation checks it.</summary>
     internal ImmutableArray<RequiredStore> MissingStores =>
-        _saver is null ? [] : _keeper.Current is null ? AwaitedStores() : _recovery.Missing;
+        _saver is null ? [] : _keeper.Current is null ? AwaitedStores().RemoveAll(IsOwn) : _recovery.Missing;
+
+    /// <summary>It has no content to go on with, so all that it could do by force is to evict hosts that it cannot reach.</summary>
+    private bool IsOutsider => _keeper is { Current: null, Latest: { } view } && _loaded.Metadata is { WrittenInView: 0 }
+        && !view.Hosts.Any(host => host.Address == _context.Self.Address);
 
     private SessionProtocol.StoreFigures? StoreFigures => _saver is { } saver
         ? new(
@@ -32,12 +39,27 @@ public sealed partial class HostMachine
             return null;
         var nodes = string.Join(' ', missing.Select(required => required.Node).Distinct());
         var places = string.Join(", ", missing.Select(required => $"{required.Node} (last at {required.Host.Address})").Distinct());
+        var running = _keeper.Current?.RequiredStores.FirstOrDefault(store =>
+            _keeper.Current.Contains(store.Host) && missing.Any(required => required.Node == store.Node));
+        var first = running is null ? "start each with its store, and check the network and its log"
+            : missing.Contains(running) ? $"restart {running.Node}, so that it reads its store again"
+            : $"{running.Node} runs with another store: check that its disk is mounted, and whether its log reports a damaged or older store";
         return new(
             Alarm.StoreMissing,
             $"the restore waits for the store of {places}, which may have the newest content",
-            $"start each with its store. If a store is lost for good: checkpoint force {nodes} --yes",
-            [.. missing.Select(required => required.Host with { Address = required.Node })]);
+            IsOutsider ? OutsiderAdvice : $"{first}. Only if a store is lost for good: checkpoint force {nodes} --yes",
+            [.. missing.Select(required => required.NameForOperators)]);
     }
+
+    private Alarm? AddressChanged() => _keeper.Current is null && AwaitedStores().FirstOrDefault(IsOwn) is { Host: var last }
+        ? new(
+            Alarm.AddressChanged,
+            $"this host's store was last used at {last.Address}, by a host that is not known to have stopped",
+            $"if this machine is a copy, stop this host. If only the address has changed, this loses nothing: checkpoint force {last.Address} --yes",
+            [last])
+        : null;
+
+    private bool IsOwn(RequiredStore store) => store.StoreId == _loaded.Metadata?.Id;
 
     private Alarm? StoreFailing() => StoreFigures is { IsFailing: true } figures
         ? new(
@@ -60,28 +82,10 @@ public sealed partial class HostMachine
         bool IsSilent(HostId host) => !_heartbeats.IsDead(host) && !_heartbeats.SaidSince(host, recently);
     }
 
-    /// <summary>
-    /// Handles the hosts that <c>checkpoint force</c> names. A missing store is named by its node and the uid of its last host.
-    /// </summary>
-    /// <returns>The hosts that are to count as dead.</returns>
-    private List<HostId> GiveUpStores(IReadOnlyList<HostId> named)
+    private void GiveUp(RequiredStore missing)
     {
-        List<HostId> dead = [];
-        foreach (var host in named)
-        {
-            if (MissingStores.FirstOrDefault(required => required.Node == host.Address && required.Host.Uid == host.Uid) is not { } missing)
-            {
-                dead.Add(host);
-                continue;
-            }
-
-            _keeper.RequiredStores.GiveUp(missing);
-            _context.Log(MachineOutput.LogLevel.Warning, $"An operator has given up the store of {missing.Node}.");
-            if (_keeper.Current is null)
-                dead.Add(missing.Host);
-        }
-
-        return dead;
+        _keeper.RequiredStores.GiveUp(missing);
+        _context.Log(MachineOutput.LogLevel.Warning, $"An operator has given up the store of {missing.Node}.");
     }
 
     private void ConnectStore(Saver saver)

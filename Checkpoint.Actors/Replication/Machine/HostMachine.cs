@@ -78,7 +78,7 @@ public sealed partial class HostMachine
         _fills = new Fills(_context, _keeper, _heartbeats, _replicas, _idleTransfers);
         _loaded = new LoadedStore(store);
         _recovery = new ViewStart(_context, _keeper, _heartbeats, _replicas, _fills, _loaded) { Started = OnStarted };
-        _barriers = new Barriers(_context, _keeper, _recovery);
+        _barriers = new Barriers(_context, _keeper, _recovery, _replicas);
         _saver = store is null ? null : new Saver(_context, _keeper, _replicas, _recovery, _loaded, _barriers);
         _quota = new Quota(_context, _keeper, _heartbeats, _replicas, _updates);
         _requests = new Requests(_context);
@@ -101,7 +101,8 @@ public sealed partial class HostMachine
     /// <summary>The number of the view that this host has adopted, and whether it serves there.</summary>
     internal (long View, bool IsServing) Serves => (_keeper.Number, _recovery.IsStarted && _keeper.HasLease && !_recovery.IsRecovering);
 
-    private IReadOnlyList<Alarm> Alarms => [.. new[] { _keeper.Yielding, _repair.Alarm, _journalAlarm, StoreMissing(), StoreFailing() }.OfType<Alarm>()];
+    private IReadOnlyList<Alarm> Alarms =>
+        [.. new[] { _keeper.Yielding, _repair.Alarm, _journalAlarm, FailoverBlocked(), AddressChanged(), StoreMissing(), StoreFailing() }.OfType<Alarm>()];
 
     internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0, Func<Replicas, IEnumerable<Replica>>? listed = null) =>
         StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options, listed?.Invoke(_replicas) ?? _replicas.All) with
@@ -109,6 +110,7 @@ public sealed partial class HostMachine
             Alarms = Alarms,
             Store = StoreFigures,
             Hosts = Hosts,
+            MissingStores = MissingStores,
         };
 
     /// <param name="now">Monotonic nanoseconds of this host; never less than at the step before.</param>
@@ -316,6 +318,16 @@ public sealed partial class HostMachine
         _upgrade.Tick();
         _executor.Tick();
     }
+
+    /// <summary>This host may still hold its lease and answer reads, but every commit needs the host that is gone.</summary>
+    private Alarm? FailoverBlocked() => (_journal.IsAway || _journal.HasFailedAppend || _journalAlarm is { BlocksViews: true })
+        && _keeper.Current?.Hosts.FirstOrDefault(host => !_heartbeats.IsHeard(host)) is { } gone
+            ? new(
+                Alarm.FailoverBlocked,
+                $"writes wait, because the journal cannot record a view without {gone.Address}",
+                "repair the journal first, and stop no host meanwhile",
+                [])
+            : null;
 
     private void ProposeNow() => _proposer.Tick(_recovery.IsFullForAll, _recovery.IsStarted, _recovery.IsAllStarted());
 

@@ -30,6 +30,9 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     /// </summary>
     public TimeSpan Silence => _isClosed ? TimeSpan.Zero : clock.GetElapsedTime(Volatile.Read(ref _steppedAt));
 
+    /// <summary>The memory of this host's content, as of a recent step.</summary>
+    public long BytesUsed => machine.Replicas.BytesUsed;
+
     /// <summary>For those who judge: nothing guards it.</summary>
     internal HostMachine Machine => machine;
 

@@ -29,6 +29,10 @@ internal sealed class Saver(
     private (WriteBatch Batch, List<Capture> Captures, long Since)? _inFlight;
     private long _nextAt = long.MinValue;
     private bool _triedDeletions;
+    private bool _needsRewrite;
+
+    /// <summary>The next batch is committed even if it is empty, to learn whether the store is intact and how large it is.</summary>
+    private bool _mustCommit;
 
     /// <summary>The number of the last view that this host started.</summary>
     private long _view;
@@ -122,6 +126,7 @@ internal sealed class Saver(
     public void SaveAll(ReplicaAgentProtocol.SaveAll command, object caller)
     {
         _stops.Add((command, caller));
+        _mustCommit = _view > 0;
         _nextAt = long.MinValue;
     }
 
@@ -134,7 +139,7 @@ internal sealed class Saver(
             SubmitAll();
         else if (Failure is null && (_waiting.Count > 0 || _deleted.Count > 0))
             Submit(CaptureEach([.. _waiting.Keys]), loaded.Metadata!);
-        if (_stops.Count > 0 && _inFlight is null && _dirty.Count == 0)
+        if (_stops.Count > 0 && _inFlight is null && _dirty.Count == 0 && !_needsRewrite)
             AnswerStops(AisStatus.Ok);
     }
 
@@ -143,6 +148,8 @@ internal sealed class Saver(
         var (batch, captures, _) = _inFlight!.Value;
         _inFlight = null;
         captures.RemoveAll(capture => capture.Replica.Saving != capture.Saving); // Its table has been lost since.
+        _needsRewrite = outcome.NeedsRewrite || (_needsRewrite && outcome.Failure is not null);
+        _mustCommit |= outcome.IsShrinking && _stops.Count == 0;
         if (outcome.Failure is { } failure)
         {
             OnFailed(batch, captures, failure);
@@ -163,7 +170,7 @@ internal sealed class Saver(
         }
     }
 
-    /// <summary>The host has stopped.</summary>
+    /// <summary>Drops the changes that wait for the next batch.</summary>
     public void Release()
     {
         foreach (var staged in _staged.Values)
@@ -189,6 +196,12 @@ internal sealed class Saver(
         if (keeper.Current is null)
             return;
 
+        if (_needsRewrite)
+        {
+            SubmitRewrite();
+            return;
+        }
+
         // On a full disk the deletions alone may fit, and make room.
         _triedDeletions = Failure is not null && _deleted.Count > 0 && !_triedDeletions;
         if (_triedDeletions)
@@ -199,6 +212,26 @@ internal sealed class Saver(
 
         var captures = CaptureEach([.. _dirty.Keys.Union(_staged.Keys)]);
         Submit(captures, MetadataAfter());
+    }
+
+    /// <summary>The new store keeps the id of the damaged one, so it must have everything from its first commit on.</summary>
+    private void SubmitRewrite()
+    {
+        Replica[] saved = [.. replicas.All.Where(replica => replica is { IsSaved: true, IsSetAside: false })];
+        if (!recovery.IsWhole || saved.Any(replica => replica.IsPublishing || replica.Table!.Sequence < loaded.SequenceOf(replica.Id)))
+        {
+            AnswerStops(AisStatus.NoResources);
+            return;
+        }
+
+        Release();
+        foreach (var replica in saved)
+        {
+            replica.Saving = new() { DeferredUpTo = replica.Saving?.DeferredUpTo ?? 0 };
+            _dirty.TryAdd(replica, context.Now);
+        }
+
+        Submit(CaptureEach(saved), loaded.Metadata! with { CompleteInView = 0 });
     }
 
     /// <summary>The header for a batch that has captured every replica that it could.</summary>
@@ -218,9 +251,14 @@ internal sealed class Saver(
     {
         if (metadata.WrittenInView < _view)
             metadata = metadata with { WrittenInView = _view };
-        if (captures.Count == 0 && _deleted.Count == 0 && metadata == loaded.Metadata && Failure is null)
+        if (captures.Count == 0 && _deleted.Count == 0 && metadata == loaded.Metadata && Failure is null && !_mustCommit)
             return;
-        var batch = new WriteBatch(metadata, keeper.Current!.Cluster, [.. captures.Select(capture => capture.Delta)], [.. _deleted]);
+        var batch = new WriteBatch(metadata, keeper.Current!.Cluster, [.. captures.Select(capture => capture.Delta)], [.. _deleted])
+        {
+            Protocol = keeper.Current.Protocol,
+            IsRewrite = _needsRewrite,
+        };
+        _mustCommit = false;
         _deleted.Clear();
         _inFlight = (batch, captures, captures.Count == 0 ? context.Now : captures.Min(capture => capture.Since));
         context.Out(new MachineOutput.Map(new SectionMapProtocol.Save(batch)));
@@ -277,7 +315,10 @@ internal sealed class Saver(
                 Dispose(staged); // It is a delta on top of the failed batch.
         }
 
-        AnswerStops(AisStatus.NoResources);
+        if (_needsRewrite && !batch.IsRewrite)
+            Flush();
+        else if (_needsRewrite || _dirty.Count > 0)
+            AnswerStops(AisStatus.NoResources);
     }
 
     private void NotifyWaiting(Replica replica, long sequence)

@@ -25,6 +25,9 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
 
     public int Total => _all.Count;
 
+    /// <summary>How many have the level fsync.</summary>
+    public int FsyncCount { get; private set; }
+
     /// <summary>Those that have something under way which time may move on.</summary>
     public HashSet<Replica> Busy { get; } = [];
 
@@ -101,6 +104,7 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         _all.Add(replica.Id, replica);
         _byName[replica.Name] = replica;
         _idleLacking++;
+        FsyncCount += state.Level == SaveLevel.Fsync ? 1 : 0;
         return replica;
     }
 
@@ -286,6 +290,7 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         if (_all.Remove(replica.Id))
         {
             RemoveName(replica);
+            FsyncCount -= replica.State.Level == SaveLevel.Fsync ? 1 : 0;
             Digest.Remove(replica);
             Enlist(replica);
             Delist(replica);

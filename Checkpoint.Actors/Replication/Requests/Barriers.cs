@@ -8,7 +8,7 @@ namespace Checkpoint.Actors.Replication;
 /// of the view, and asks again in each new view. A host that is still catching up may defer its write, but at least one store must have the
 /// update. A call that still waits at its deadline gets TIMEOUT.
 /// </summary>
-internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewStart recovery)
+internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewStart recovery, Replicas replicas)
 {
     private readonly Dictionary<Replica, Barrier> _barriers = [];
 
@@ -82,8 +82,10 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
 
     /// <summary>
     /// The journal records whether a checkpoint with the level fsync exists, so it must be as durable as that checkpoint.
+    /// The configuration counts too, because a creation reaches the journal before there is a replica.
     /// </summary>
-    private bool WaitsForDisk(Replica replica) => replica.State.Level == SaveLevel.Fsync || (replica.IsJournal && context.Options.Levels.AnyFsync);
+    private bool WaitsForDisk(Replica replica) =>
+        replica.State.Level == SaveLevel.Fsync || (replica.IsJournal && (replicas.FsyncCount > 0 || context.Options.Levels.AnyFsync));
 
     private static bool TimeOut(Waiter waiter)
     {

@@ -42,7 +42,8 @@ internal sealed class JournalRepair(MachineContext context, ViewKeeper keeper, H
 
     private string Addresses => string.Join(' ', keeper.Rivals.Select(host => host.Address).Distinct());
 
-    private string Advice => $"stop the hosts at {Addresses}, then run: checkpoint force {Addresses} --yes";
+    private string Advice =>
+        $"export what the hosts at {Addresses} have, since it will be lost; stop them, then run: checkpoint force {Addresses} --yes";
 
     /// <param name="rows">What the journal keeps, oldest first.</param>
     public void OnRows(IReadOnlyList<View> rows)

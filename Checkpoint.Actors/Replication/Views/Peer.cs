@@ -57,6 +57,9 @@ internal sealed class Peer(HostId host)
     /// <summary>Its last heartbeat said that its start is over, and that it is full for every checkpoint.</summary>
     public bool HasArrived { get; set; }
 
+    /// <summary>Any of its heartbeats said so; those during a view change do not.</summary>
+    public bool HasEverArrived { get; set; }
+
     /// <summary>Its last heartbeat said that it cannot run entities yet.</summary>
     public bool LacksShard { get; set; }
 

@@ -11,6 +11,8 @@ internal sealed class ViewJournalGate(MachineContext context, ViewKeeper keeper)
 {
     private bool _isReadWanted = true;
     private bool _isBusy;
+    private long _proposed;
+    private long _failed;
     private long _busySince = long.MinValue;
     private long _notBefore = long.MinValue;
     private long _settledAt = long.MinValue;
@@ -20,6 +22,9 @@ internal sealed class ViewJournalGate(MachineContext context, ViewKeeper keeper)
 
     /// <summary>The last attempt failed, or had no answer.</summary>
     public bool IsAway { get; private set; }
+
+    /// <summary>The next view could not be written, even if reads have worked since.</summary>
+    public bool HasFailedAppend => _failed > keeper.Number;
 
     /// <summary>The newest view that this host knew when it last asked: the journal's answer must have it.</summary>
     public long KnownAtRead { get; private set; }
@@ -40,6 +45,7 @@ internal sealed class ViewJournalGate(MachineContext context, ViewKeeper keeper)
     public void Append(View row, long after)
     {
         (_isBusy, _busySince, KnownAtRead) = (true, context.Now, keeper.Latest?.Number ?? 0);
+        _proposed = row.Number;
         context.Log(MachineOutput.LogLevel.Info, $"proposing {row}");
         context.Out(new MachineOutput.AppendView(row, after));
     }
@@ -57,6 +63,7 @@ internal sealed class ViewJournalGate(MachineContext context, ViewKeeper keeper)
     public void OnAway()
     {
         (_isBusy, IsAway) = (false, true);
+        _failed = _proposed;
         _isReadWanted = true;
         _notBefore = context.Now + context.Options.JournalRetry;
     }

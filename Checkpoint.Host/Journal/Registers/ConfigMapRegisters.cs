@@ -19,6 +19,10 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
 {
     private const int KeyMax = 253;
 
+    /// <summary>The API server waits 10 s by default for an admission webhook that does not answer.</summary>
+    public static readonly TimeSpan PatchTimeout = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan SlowPatch = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromSeconds(10);
 
@@ -30,19 +34,28 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
 
     public async Task<Register> ReadAsync(string key) => RegisterOf((await SendAsync(null).ConfigureAwait(false))!, KeyOf(key));
 
+    /// <summary>A dry run passes authorization and admission like a real write.</summary>
     public async Task<Alarm?> CheckAsync()
     {
+        var kind = Alarm.JournalWithoutQuorum;
         try
         {
             await SendAsync(null).ConfigureAwait(false);
-            return null;
+            (kind, var began) = (Alarm.JournalUnwritable, clock.GetTimestamp());
+            await SendAsync(new() { ["binaryData"] = new JsonObject { ["health"] = "" } }, isDryRun: true).ConfigureAwait(false);
+            return clock.GetElapsedTime(began) is var took && took < SlowPatch ? null : new(
+                Alarm.JournalDegraded,
+                $"a write to the ConfigMap {options.ConfigMap} takes {took.TotalSeconds:0} s, and so would a failover",
+                "exempt it from any slow admission webhook, and check the load of the API server",
+                []);
         }
         catch (RegisterException e)
         {
             return new(
-                Alarm.JournalWithoutQuorum,
+                kind,
                 $"{e.Message.TrimEnd('.')}. No failover is possible",
-                $"the ConfigMap {options.ConfigMap} must exist, and the pod's service account needs the rights get and patch on it: apply kubernetes.yaml",
+                $"the ConfigMap {options.ConfigMap} must exist, the pod's service account needs the rights get and patch on it as in "
+                + "kubernetes.yaml, and no admission webhook may block it",
                 []);
         }
     }
@@ -82,14 +95,14 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
 
     /// <param name="patch">Null for a read.</param>
     /// <returns>The ConfigMap; null if the patch is in conflict with a later version.</returns>
-    private async Task<JsonNode?> SendAsync(JsonObject? patch)
+    private async Task<JsonNode?> SendAsync(JsonObject? patch, bool isDryRun = false)
     {
         if (_throttled is var (since, wait) && clock.GetElapsedTime(since) < wait)
             throw new RegisterException($"the API server has asked this host to wait for {wait.TotalSeconds:0} s", isUnwritten: true);
-        using var late = new CancellationTokenSource(RequestTimeout, clock);
+        using var late = new CancellationTokenSource(patch is null ? RequestTimeout : PatchTimeout, clock);
         try
         {
-            using var request = new HttpRequestMessage(patch is null ? HttpMethod.Get : HttpMethod.Patch, _uri);
+            using var request = new HttpRequestMessage(patch is null ? HttpMethod.Get : HttpMethod.Patch, isDryRun ? new(_uri, "?dryRun=All") : _uri);
             request.Headers.Authorization = new("Bearer", AsciiText.Of(await File.ReadAllBytesAsync(options.TokenFile, late.Token).ConfigureAwait(false)).Trim());
             request.Headers.UserAgent.Add(new("checkpointd", null));
             request.Content = patch is null ? null : new StringContent(patch.ToJsonString(), new System.Net.Http.Headers.MediaTypeHeaderValue("application/merge-patch+json"));

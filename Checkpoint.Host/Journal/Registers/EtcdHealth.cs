@@ -5,18 +5,26 @@ namespace Checkpoint.Host.Journal;
 /// <summary>Turns the status of etcd's members into an alarm for the operator. Pure.</summary>
 public static class EtcdHealth
 {
+    /// <param name="writeFailure">Why a write that changes nothing has failed.</param>
     /// <returns>Null if nothing is wrong.</returns>
-    public static Alarm? Evaluate(IReadOnlyList<Member> members)
+    public static Alarm? Evaluate(IReadOnlyList<Member> members, string? writeFailure = null)
     {
         var missing = string.Join(", ", members.Where(member => member.Fault is not null).Select(member => $"{member.Endpoint} ({member.Fault!.TrimEnd('.')})"));
         if (members.All(member => member.Fault is not null))
             return new(
                 Alarm.JournalWithoutQuorum,
                 $"etcd has no quorum, or cannot be reached: {missing}. No failover is possible",
-                "start a majority of its members, and check checkpoint.journal.etcd and the certificates. If most members are lost for good, restart one with --force-new-cluster",
+                "start a majority of its members, and check the network, checkpoint.journal.etcd and the certificates. "
+                + "RECOVERY.md has the steps for machines that are lost for good",
                 []);
         if (members.Select(member => member.Cluster).Where(cluster => cluster != 0).Distinct().Count() > 1)
             return Degraded("the endpoints belong to different etcd clusters, so hosts may decide different views", "list the members of one cluster in checkpoint.journal.etcd.endpoints");
+        if (writeFailure is not null)
+            return new(
+                Alarm.JournalUnwritable,
+                $"{writeFailure}. No failover is possible",
+                "if it is out of space, run etcdctl compact, defrag and alarm disarm; if permission is denied, grant readwrite on the prefix",
+                []);
         if (members.SelectMany(member => member.Errors).FirstOrDefault() is { } error)
             return Degraded($"etcd reports {error.Trim()}", "if it is out of space, no failover is possible: run etcdctl compact, defrag and alarm disarm");
         return missing.Length == 0 ? null : Degraded($"a member of etcd is missing: {missing}", "start or replace it before another one fails");

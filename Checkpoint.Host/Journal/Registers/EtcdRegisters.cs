@@ -26,6 +26,9 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
     /// <summary>The endpoint that answered last.</summary>
     private volatile int _preferred;
 
+    /// <summary>It is never written.</summary>
+    private ByteString HealthKey => ByteString.CopyFromUtf8($"{options.Prefix}health");
+
     public async Task<Register> ReadAsync(string key)
     {
         var range = new RangeRequest { Key = ByteString.CopyFromUtf8(options.Prefix + key) }; // Linearizable unless it says otherwise.
@@ -33,7 +36,11 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
     }
 
     /// <summary>This also keeps a connection to every endpoint, so that a failover needs no handshake.</summary>
-    public async Task<Alarm?> CheckAsync() => EtcdHealth.Evaluate(await Task.WhenAll(_channels.Select(StatusAsync)).ConfigureAwait(false));
+    public async Task<Alarm?> CheckAsync()
+    {
+        var write = WriteFailureAsync();
+        return EtcdHealth.Evaluate(await Task.WhenAll(_channels.Select(StatusAsync)).ConfigureAwait(false), await write.ConfigureAwait(false));
+    }
 
     public void Dispose() => Array.ForEach(_channels, channel => channel.Dispose());
 
@@ -125,13 +132,48 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
         }
     }
 
+    /// <summary>etcd checks the rights and the quota for a put even if its condition is false, as here.</summary>
+    private async Task<string?> WriteFailureAsync()
+    {
+        var dryRun = new TxnRequest
+        {
+            Compare = { new Compare { Key = HealthKey, Target = Compare.Types.CompareTarget.Version, Version = -1 } },
+            Success = { new RequestOp { RequestPut = new() { Key = HealthKey } } },
+        };
+        try
+        {
+            await AskAsync((kv, cancel) => kv.TxnAsync(dryRun, cancellationToken: cancel), isRead: true).ConfigureAwait(false);
+            return null;
+        }
+        catch (RegisterException e)
+        {
+            return e.Message;
+        }
+    }
+
+    /// <summary>Many versions tell their status only to the role root. A linearizable read also shows that the member has a leader.</summary>
+    private async Task<EtcdHealth.Member> AskMemberAsync(GrpcChannel channel, CancellationToken late)
+    {
+        try
+        {
+            var status = await new Maintenance.MaintenanceClient(channel).StatusAsync(new(), cancellationToken: late).ConfigureAwait(false);
+            return status.Leader == 0
+                ? new(channel.Target, "it has no leader", status.Header.ClusterId, [])
+                : new(channel.Target, null, status.Header.ClusterId, status.Errors);
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.PermissionDenied or StatusCode.Unknown)
+        {
+            var read = await new KV.KVClient(channel).RangeAsync(new() { Key = HealthKey }, cancellationToken: late).ConfigureAwait(false);
+            return new(channel.Target, null, read.Header.ClusterId, []);
+        }
+    }
+
     private async Task<EtcdHealth.Member> StatusAsync(GrpcChannel channel)
     {
         using var late = new CancellationTokenSource(RequestTimeout, clock);
         try
         {
-            var status = await new Maintenance.MaintenanceClient(channel).StatusAsync(new(), cancellationToken: late.Token).ConfigureAwait(false);
-            return new(channel.Target, status.Leader == 0 ? "it has no leader" : null, status.Header.ClusterId, status.Leader == 0 ? [] : status.Errors);
+            return await AskMemberAsync(channel, late.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {

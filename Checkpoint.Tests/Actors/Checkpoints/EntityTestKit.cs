@@ -57,7 +57,7 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
     /// <summary>Returns when it listens: a dead letter that comes before its start is answered by nobody.</summary>
     internal static IActorRef StartLostCommands(TestKitBase kit, ActorPath shard, IActorRef? admission = null)
     {
-        var lostCommands = kit.Sys.ActorOf(LostCommands.Props(shard, admission ?? ActorRefs.Nobody));
+        var lostCommands = kit.Sys.ActorOf(LostCommands.Props(shard, admission ?? ActorRefs.Nobody, new()));
         var asker = kit.CreateTestProbe();
         asker.Send(lostCommands, new Identify(null));
         asker.ExpectMsg<ActorIdentity>(Patience);

@@ -68,7 +68,7 @@ public sealed class ServiceManagerTests
     {
         var options = HostOptions.Read(new OptionsReader(CheckpointReference.Defaults(), []));
 
-        Assert.Equal($"{ExitCode.BadConfiguration}", ValueOf("RestartPreventExitStatus"));
+        Assert.Equal($"{ExitCode.BadConfiguration} {ExitCode.Unsaved}", ValueOf("RestartPreventExitStatus"));
         Assert.True(TimeSpan.FromSeconds(int.Parse(ValueOf("TimeoutStopSec"))) > options.ShutdownTimeout);
     }
 

@@ -29,12 +29,12 @@ public sealed class EtcdClusterSpecs : IAsyncLifetime
         _etcd.Members.Kill(leader);
         hosts[0].Kill();
         await cluster.SaveAsync(1, "after");
-        await ShowsAsync(cluster, 1, "alarm a member of etcd is missing: 127.0.0.1:");
+        await cluster.ShowsAsync(1, "alarm a member of etcd is missing: 127.0.0.1:");
         Assert.Contains("a member of etcd is missing", await DoctorAsync(cluster, 1), StringComparison.Ordinal);
 
         _etcd.Members.Kill((leader + 1) % 3);
-        await ShowsAsync(cluster, 1, "alarm etcd has no quorum");
-        await ShowsAsync(cluster, 1, "journal etcd, unavailable: failovers and joins wait; all calls continue");
+        await cluster.ShowsAsync(1, "alarm etcd has no quorum");
+        await cluster.ShowsAsync(1, "journal etcd, unavailable: failovers and joins wait; all calls continue");
         Assert.Contains("etcd has no quorum", await DoctorAsync(cluster, 1), StringComparison.Ordinal);
         await cluster.SaveAsync(2, "without");
         Assert.Equal(CliExit.Ok, (await cluster.CommandAsync(1, "unlink", "safCkpt=gone")).ExitCode);
@@ -92,9 +92,6 @@ public sealed class EtcdClusterSpecs : IAsyncLifetime
         Assert.Contains("NOT_EXIST", (await cluster.CommandAsync(0, "get", "safCkpt=gone", "name")).Error, StringComparison.Ordinal);
         Assert.True(await cluster.FencingAsync(0) > fencing);
     }
-
-    private static Task ShowsAsync(HostCluster cluster, int host, string text) =>
-        Eventually.TrueAsync(text, async () => (await cluster.CommandAsync(host, "status")).Out.Contains(text, StringComparison.Ordinal));
 
     private static async Task<string> DoctorAsync(HostCluster cluster, int host)
     {

@@ -42,6 +42,11 @@ public sealed class FakeApiServer : IDisposable
     /// <summary>The answer to every request while it is set.</summary>
     public (int Status, string Body)? Refusal { get; set; }
 
+    public bool MayPatch { get; set; } = true;
+
+    /// <summary>How long a silent admission webhook holds each patch.</summary>
+    public TimeSpan PatchDelay { get; set; }
+
     public int Requests => _requests;
 
     /// <summary>Sets a key of the ConfigMap, before a host uses it.</summary>
@@ -75,6 +80,8 @@ public sealed class FakeApiServer : IDisposable
             if (body.Length > 0)
                 await reader.ReadBlockAsync(body);
             Interlocked.Increment(ref _requests);
+            if (request.StartsWith("PATCH ", StringComparison.Ordinal))
+                await Task.Delay(PatchDelay, TimeProvider.System);
             var (status, text) = Refusal ?? Answer(request.Split(' '), headers, new string(body));
             await tls.WriteAsync(Encoding.ASCII.GetBytes(FormattableString.Invariant($"HTTP/1.1 {status} -\r\nRetry-After: 2\r\nContent-Length: {text.Length}\r\n\r\n{text}")));
         }
@@ -84,11 +91,14 @@ public sealed class FakeApiServer : IDisposable
     {
         if (headers["Authorization"] != $"Bearer {_token}")
             return (401, """{"message": "Unauthorized"}""");
-        if (request[1] != Resource || (request[0] == "PATCH" && headers["Content-Type"] != "application/merge-patch+json"))
+        if (request[0] == "PATCH" && !MayPatch)
+            return (403, """{"message": "cannot patch resource"}""");
+        var isDryRun = request[1] == $"{Resource}?dryRun=All";
+        if ((request[1] != Resource && !isDryRun) || (request[0] == "PATCH" && headers["Content-Type"] != "application/merge-patch+json"))
             return (404, "{}");
         lock (_data)
         {
-            if (request[0] == "PATCH" && JsonNode.Parse(body) is { } patch)
+            if (request[0] == "PATCH" && !isDryRun && JsonNode.Parse(body) is { } patch)
             {
                 if ((string?)patch["metadata"]!["resourceVersion"] != _version.ToString(CultureInfo.InvariantCulture))
                     return (409, "{}");

@@ -80,7 +80,9 @@ public sealed class EtcdJournalSpecs(TestEtcd etcd) : RegisterJournalSpecs([.. e
         using var stranger = new EtcdRegisters(own with { Tls = own.Tls! with { Certificate = other.Issue("host"), Key = "" } }, TimeProvider.System);
         using var doubter = new EtcdRegisters(own with { Tls = own.Tls with { Authority = other.PemFile } }, TimeProvider.System);
 
-        Assert.Equal(Alarm.JournalWithoutQuorum, (await stranger.CheckAsync())!.Kind);
+        var alarm = (await stranger.CheckAsync())!;
+        Assert.Equal(Alarm.JournalWithoutQuorum, alarm.Kind);
+        Assert.DoesNotContain("force", alarm.Advice, StringComparison.Ordinal);
         Assert.Contains("certificate", (await Assert.ThrowsAsync<RegisterException>(() => doubter.ReadAsync("key"))).Message, StringComparison.Ordinal);
         directory.Delete(recursive: true);
     }
@@ -126,6 +128,18 @@ public sealed class KubernetesJournalSpecs : RegisterJournalSpecs
         _server.Refusal = (status, body);
 
         Assert.Contains(told, (await Registers.Views.CheckAsync())!.What, StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "The health check needs the right to patch, and changes nothing")]
+    public async Task Without_patch()
+    {
+        var register = await Registers.Views.ReadAsync("key");
+        Assert.Null(await Registers.Views.CheckAsync());
+        Assert.NotNull(await register.TryReplaceAsync([1], false));
+
+        _server.MayPatch = false;
+
+        Assert.True((await Registers.Views.CheckAsync())?.BlocksViews);
     }
 
     [Fact(DisplayName = "After a 429 no request is sent for as long as the API server asks")]

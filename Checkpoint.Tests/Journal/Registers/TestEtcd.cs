@@ -10,6 +10,9 @@ public sealed class TestEtcd : IAsyncLifetime
 
     public EtcdMembers Members { get; private set; } = null!;
 
+    /// <summary>More options of each member.</summary>
+    public IReadOnlyList<string> Options { get; init; } = [];
+
     public IReadOnlyList<string> Settings =>
     [
         .. Members.Settings, $"checkpoint.journal.etcd.certificate={FileOf("127.0.0.1.pem")}", $"checkpoint.journal.etcd.key={FileOf("127.0.0.1.key")}",
@@ -20,7 +23,7 @@ public sealed class TestEtcd : IAsyncLifetime
     {
         Assert.Equal(0, (await CliRun.OfAsync("certs", "init", FileOf(""), "--host", "127.0.0.1")).ExitCode);
         EtcdMembers.Place[] places = [.. HostCluster.FreePorts(9).Chunk(3).Select(ports => new EtcdMembers.Place("127.0.0.1", ports, FileOf("127.0.0.1.pem"), FileOf("127.0.0.1.key")))];
-        Members = new(_directory, places, FileOf("authority.pem")) { OnStarted = StartedProcesses.Add, Options = ["--heartbeat-interval=100", "--election-timeout=1000"] };
+        Members = new(_directory, places, FileOf("authority.pem")) { OnStarted = StartedProcesses.Add, Options = ["--heartbeat-interval=100", "--election-timeout=1000", .. Options] };
         await Members.StartAsync(default);
     }
 

@@ -53,4 +53,26 @@ internal static class HostCalls
         await using var client = await cluster.ConnectAsync(host);
         return await client.RunAsActiveAsync("job", (fencing, _) => Task.FromResult(fencing)).WaitAsync(HostUnderTest.Patience);
     }
+
+    /// <summary>Starts the host, and waits until it is ready.</summary>
+    public static async Task<HostUnderTest> RunAsync(this HostCluster cluster, int host, params string[] settings)
+    {
+        var started = cluster.Start(host, settings);
+        await started.ReadyAsync();
+        return started;
+    }
+
+    /// <returns>Its exit code after SIGTERM.</returns>
+    public static Task<int> StopAsync(this HostUnderTest host)
+    {
+        host.Term();
+        return host.ExitCodeAsync();
+    }
+
+    public static Task<string> LogsAsync(this HostUnderTest host, string text) =>
+        host.LineAsync($"line with '{text}'", line => line.Contains(text, StringComparison.Ordinal));
+
+    /// <summary>Repeats <c>checkpoint status</c> until it prints the text.</summary>
+    public static Task ShowsAsync(this HostCluster cluster, int host, string text) =>
+        Eventually.TrueAsync(text, async () => (await cluster.CommandAsync(host, "status")).Out.Contains(text, StringComparison.Ordinal));
 }

@@ -36,6 +36,8 @@ public sealed class SmallDisk : IDisposable
         }
     }
 
+    public void MakeReadOnly() => Run("mount", "-o", "remount,ro", Path);
+
     public void Free() => File.Delete(Filler);
 
     public void Dispose() => Run("umount", "-l", Path);

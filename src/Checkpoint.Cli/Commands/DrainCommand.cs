@@ -16,7 +16,7 @@ public static class DrainCommand
     public static Command Build(CommandTree tree)
     {
         var node = new Argument<string>("NODE") { Description = "The node's name, as 'checkpoint status' shows it" };
-        var yes = new Option<bool>("--yes") { Description = "Even if it has the last replica of a checkpoint, which is then lost" };
+        var yes = new Option<bool>("--yes") { Description = "Even if it has the last replica of a checkpoint, which is then lost, or the journal cannot record its leave" };
         var command = new Command("drain", "Move a node's primaries to other nodes, and wait until it has left the cluster (--timeout is at least 1m)") { node, yes };
         tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetRequiredValue(node), parsed.GetValue(yes), cancel));
         return command;
@@ -61,15 +61,17 @@ public static class DrainCommand
         }
         catch (CheckpointException unsafeNow) when (unsafeNow.Status == AisStatus.BadOperation)
         {
+            var isJournal = unsafeNow.Reason.StartsWith(Alarm.NoViewText, StringComparison.Ordinal);
             if (!isSure)
             {
                 throw new CliFailure(
                     ExitCode.Usage,
                     $"nothing was done. {unsafeNow.Reason}",
-                    "wait until another host is ready and has a replica; or save the content with 'checkpoint export FILE', and add --yes to destroy it");
+                    isJournal ? "repair the journal first. With --yes the node leaves anyway, even with a last replica, and all writes wait"
+                    : "wait until another host is ready and has a replica; or save the content with 'checkpoint export FILE', and add --yes to destroy it");
             }
 
-            notes.WriteLine($"checkpoint: note: this destroys content. {unsafeNow.Reason}");
+            notes.WriteLine($"checkpoint: note: {(isJournal ? "this stops all writes" : "this destroys content")}. {unsafeNow.Reason}");
             await link.CallAsync(client => client.Calls.CallAsync(new SessionProtocol.Drain(node, IsForced: true), cancel), cancel);
         }
     }

@@ -81,7 +81,7 @@ public static class ExportCommand
         private async Task WriteStoreAsync(string directory, string program, Stream output, CancellationToken cancel)
         {
             using var writer = new ExportWriter(output);
-            await new StoreExporter(writer, patterns, _report).RunAsync(program, directory, cancel);
+            await new StoreExporter(writer, patterns, _report, invocation.Terminal.Error).RunAsync(program, directory, cancel);
             foreach (var checkpoint in _report.Checkpoints.Where(checkpoint => checkpoint.Corrupted > 0))
                 LeaveOut(AisStatus.NotExist, $"{checkpoint.Name} has {checkpoint.Corrupted} corrupted sections");
             _report.Notes.AddRange(patterns.RequireIn(_report.Existing).Select(pattern => $"no checkpoint matches {pattern}"));

@@ -35,12 +35,15 @@ public static class ForceCommand
         var risk = stores.Count > 0
             ? $"What only the store of {string.Join(" or ", stores)} has is lost for good, even if that store returns. Its host must not be running with it"
             : $"If {string.Join(" or ", names)} still runs and is only unreachable, both sides will accept writes, and those of one side will be lost";
+        var advice = stores.Count > 0
+            ? "first try to bring that store back, as 'checkpoint status' says; if it is lost for good, add --yes"
+            : "switch them off, or make sure that their processes are gone; then add --yes";
         if (!isSure)
-            throw new CliFailure(ExitCode.Usage, $"nothing was done. {risk}", "switch them off, or make sure that their processes are gone; then add --yes");
+            throw new CliFailure(ExitCode.Usage, $"nothing was done. {risk}", advice);
 
         invocation.Terminal.Error.WriteLine($"checkpoint: note: {risk}");
         await link.CallAsync(client => client.Calls.CallAsync(new SessionProtocol.DeclareDead([.. known.Where(host => names.Contains(host.Name)).Select(host => host.Host)]), cancel), cancel);
-        status = await link.CallAsync(client => ServingAsync(client, cancel), cancel);
+        status = await UntilServingAsync(link, cancel);
         var took = invocation.Terminal.Clock.GetElapsedTime(startedAt);
         if (invocation.Json)
             JsonOutput.Document(invocation.Terminal, json => WriteJson(json, status, took));
@@ -48,15 +51,28 @@ public static class ForceCommand
             invocation.Terminal.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{status.NodeName} serves again in view {status.ViewNumber}, after {took.TotalSeconds:0.0} s"));
     }
 
+    /// <summary>The host has accepted the command by now, so no failure may look like a refusal.</summary>
+    private static async Task<SessionProtocol.NodeStatus> UntilServingAsync(Connection.HostLink link, CancellationToken cancel)
+    {
+        try
+        {
+            return await link.CallAsync(client => ServingAsync(client, cancel), cancel);
+        }
+        catch (Exception failure) when (failure is CheckpointException or CliFailure)
+        {
+            throw new CliFailure(
+                ExitCode.NotServing,
+                $"force was applied, but {link.HostName} does not serve yet: {(failure as CheckpointException)?.Reason ?? failure.Message}",
+                "keep it running; 'checkpoint status' shows what it waits for");
+        }
+    }
+
     private static async ValueTask<SessionProtocol.NodeStatus> ServingAsync(CheckpointClient client, CancellationToken cancel)
     {
         var status = await client.Calls.CallAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
-        if (status is { Serving: false, JournalAway: true })
-            throw new CheckpointException(
-                AisStatus.TryAgain,
-                $"the nodes are declared dead, but {status.NodeName} cannot record a new view while the journal is unavailable. It resumes by itself when the journal is back"
-                + (status.Journal == "etcd" ? ". If most members of etcd are lost for good, restart one with --force-new-cluster" : ""));
-        return status.Serving ? status : throw new CheckpointException(AisStatus.TryAgain, $"{status.NodeName} does not serve yet: too few of its view's hosts are left or known dead, or a store is still missing");
+        return status.Serving ? status : throw new CheckpointException(
+            AisStatus.TryAgain,
+            status.JournalAway ? "it resumes by itself when the journal is back" : "it is restoring, or waits for another host or store");
     }
 
     private static void WriteJson(Utf8JsonWriter json, SessionProtocol.NodeStatus status, TimeSpan took)

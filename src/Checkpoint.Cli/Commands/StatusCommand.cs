@@ -77,7 +77,7 @@ public static class StatusCommand
                 "stop no host that is ready, and ask again. If nothing changes, run 'checkpoint status' on the host that is not");
         if (expected > 0 && (status.JournalAway || alarms.Any(alarm => alarm.BlocksViews)))
             throw new CliFailure(
-                ExitCode.HostsMissing, "the journal cannot record a view, so no failover could finish", "stop no host until it works again");
+                ExitCode.HostsMissing, $"{Alarm.NoViewText}, so no failover could finish", "stop no host until it works again");
         return true;
     }
 
@@ -103,7 +103,7 @@ public static class StatusCommand
             : new CliFailure(
                 ExitCode.NotServing,
                 $"{status.NodeName} does not serve: of the {hosts.Count} hosts of its view {string.Join(" and ", silent)} do not answer",
-                $"start {(wanted == silent.Count ? "what does not run" : $"{wanted} of them")} again, and do not stop {status.NodeName}: it may be the last that has the content. If they are gone for good: checkpoint force {string.Join(' ', silent)}");
+                $"start {(wanted == silent.Count ? "what does not run" : $"{wanted} of them")} again, and do not stop {status.NodeName}: it may be the last that has the content. If they run, repair the network. Only if they are switched off for good: checkpoint force {string.Join(' ', silent)}");
     }
 
     private static CliFailure HostsMissing(HostCount hosts, int expected, IReadOnlyList<SessionProtocol.MissingRow> missing)

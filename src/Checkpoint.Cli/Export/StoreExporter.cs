@@ -8,7 +8,7 @@ namespace Checkpoint.Cli.Export;
 /// Writes the store of a stopped host into an export file. <c>checkpointd</c> reads and checks the store, and streams its content through a
 /// pipe.
 /// </summary>
-internal sealed class StoreExporter(ExportWriter file, NamePatterns patterns, ExportReport report)
+internal sealed class StoreExporter(ExportWriter file, NamePatterns patterns, ExportReport report, TextWriter warnings)
 {
     private bool _isWanted;
 
@@ -22,7 +22,12 @@ internal sealed class StoreExporter(ExportWriter file, NamePatterns patterns, Ex
             var isWhole = await CopyAsync(new BufferedStream(host.StandardOutput.BaseStream, 256 * 1024), cancel);
             await host.WaitForExitAsync(cancel);
             if (host.ExitCode != 0 || !isWhole)
-                throw new CliFailure(ExitCode.LocalFile, (await errors).Trim() is { Length: > 0 } said ? said : $"{program} ended with {host.ExitCode}", "stop the host first, and run this as its user");
+                throw new CliFailure(
+                    ExitCode.LocalFile,
+                    (await errors).Trim() is { Length: > 0 } said ? said : $"{program} ended with {host.ExitCode}",
+                    "name the store of a stopped host, or a copy of one, that you may read");
+            if ((await errors).Trim() is { Length: > 0 } warning)
+                warnings.WriteLine($"checkpoint: warning: {warning}");
         }
         finally
         {

@@ -30,13 +30,15 @@ public sealed class StatusView(
 
     public HostsView Hosts { get; init; } = new(status, null, 0);
 
+    private string WhatGoesOn => !status.Serving ? "" : $": {(status.Journal is "etcd" or "kubernetes" ? OnlyViewsWait : WhatWaits)}";
+
     private LinksView Links => new(links, host => status.Nodes.FirstOrDefault(node => node.Host == host)?.NodeName ?? host.Address);
 
     public void WriteText(TextWriter to, Style style)
     {
         var serving = status.Serving ? style.Good("serving") : style.Bad("not serving");
         to.WriteLine($"view {status.ViewNumber}, {serving}, {HostCount.Of(status, missing)}; answered by {style.Bold(status.NodeName)}");
-        to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("unavailable")}: {(status.Journal is "etcd" or "kubernetes" ? OnlyViewsWait : WhatWaits)}" : "")}");
+        to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("unavailable")}{WhatGoesOn}" : "")}");
         if (Store?.Figures is { } store)
             to.WriteLine(FormattableString.Invariant($"store {Store.Directory}: {store.Checkpoints} checkpoints, {SizeText.Of(store.Bytes)}, {store.Lag / 1e9:0.0} s behind"));
         Hosts.WriteText(to, style);

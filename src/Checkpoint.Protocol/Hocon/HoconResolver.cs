@@ -18,6 +18,9 @@ internal sealed class HoconResolver(Block root, Func<string[], HoconNode?> defau
     private readonly StringBuilder _output = new();
     private long _size;
 
+    /// <summary>The value that the caller will lay over that of the text; null if there is none.</summary>
+    public Func<string[], HoconNode?> Overrides { get; init; } = _ => null;
+
     /// <summary>The value of a path, for the resolver of another text; null when there is none.</summary>
     public HoconNode? Find(string[] path)
     {
@@ -85,6 +88,8 @@ internal sealed class HoconResolver(Block root, Func<string[], HoconNode?> defau
             _referenced.Add(substitution.Path[0]);
         var value = Find([.. substitution.Scope, .. substitution.Path]) ?? Find(substitution.Path) ?? defaults(substitution.Path)
             ?? (environment(name) is { } text ? new Scalar(text) : null);
+        if (Overrides(substitution.Path) is { } stronger)
+            value = Merge(value, stronger);
         return value is not null || substitution.IsOptional
             ? value
             : throw new HoconException(

@@ -25,6 +25,9 @@ public sealed class HoconText
     /// <summary>Whether the caller knows a top-level key. Unknown keys are omitted if substitutions use them.</summary>
     public Func<string, bool> IsOwn { get; init; } = _ => true;
 
+    /// <summary>Settings that the caller will lay over the result, so that substitutions must see them.</summary>
+    public string Overrides { get; init; } = "";
+
     /// <summary>The text as a HOCON string.</summary>
     public static string Quoted(string text) =>
         $"\"{string.Concat(text.Select(sign => sign is '"' or '\\' ? $"\\{sign}" : char.IsControl(sign) ? $"\\u{(int)sign:x4}" : $"{sign}"))}\"";
@@ -76,7 +79,12 @@ public sealed class HoconText
     {
         var defaults = new Lazy<HoconResolver>(() => new HoconResolver(
             (Block)Defaults.Aggregate<string, HoconNode>(Block.Empty, (below, name) => Merge(below, ParseBuiltIn(name, []))), _ => null, _ => null));
-        return Naming(source, () => new HoconResolver(root, path => defaults.Value.Find(path), Environment.GetEnvironmentVariable).Write(IsOwn));
+        var overrides = new Lazy<HoconResolver>(() => new HoconResolver(Parse(Overrides, source, [], []), _ => null, _ => null));
+        var resolver = new HoconResolver(root, path => defaults.Value.Find(path), Environment.GetEnvironmentVariable)
+        {
+            Overrides = path => overrides.Value.Find(path),
+        };
+        return Naming(source, () => resolver.Write(IsOwn));
     }
 
     /// <param name="files">The chain of includes, ending with the text's own file.</param>

@@ -18,6 +18,18 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>No member of etcd that this host reaches has a leader. The host serves; views cannot change.</summary>
     public const string JournalWithoutQuorum = "journal-without-quorum";
 
+    /// <summary>The journal can be read, but refuses writes. The host serves; views cannot change.</summary>
+    public const string JournalUnwritable = "journal-unwritable";
+
+    /// <summary>A host of the view is gone, and the journal cannot record that. Writes wait.</summary>
+    public const string FailoverBlocked = "failover-blocked";
+
+    /// <summary>The host's store was last used at another address, by a process that may still run. The host does not serve.</summary>
+    public const string AddressChanged = "address-changed";
+
+    /// <summary>Why a planned step is refused while an alarm <see cref="BlocksViews"/>.</summary>
+    public const string NoViewText = "the journal cannot record a view";
+
     /// <summary>A seed serves another cluster. The host does not serve.</summary>
     public const string SecondCluster = "second-cluster";
 
@@ -28,8 +40,8 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     public const string StoreFailing = "store-failing";
 
     /// <summary>Whether it keeps the hosts from recording a view, so that they could not go on without one of them.</summary>
-    public bool BlocksViews => Kind is JournalBehind or JournalDiverged or JournalWithoutQuorum;
+    public bool BlocksViews => Kind is JournalBehind or JournalDiverged or JournalWithoutQuorum or JournalUnwritable or FailoverBlocked;
 
     /// <summary>Whether it is a reason why the host does not serve.</summary>
-    public bool StopsService => Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or StoreFailing);
+    public bool StopsService => Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or JournalUnwritable or StoreFailing);
 }

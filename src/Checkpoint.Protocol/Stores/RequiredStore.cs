@@ -9,7 +9,11 @@ namespace Checkpoint.Protocol;
 /// <param name="WrittenInView">
 /// The last reported <see cref="StoreMetadata.WrittenInView"/>. A store that returns with an earlier one was rolled back.
 /// </param>
-public sealed record RequiredStore(Guid StoreId, string Node, HostId Host, long LastView, long WrittenInView);
+public sealed record RequiredStore(Guid StoreId, string Node, HostId Host, long LastView, long WrittenInView)
+{
+    /// <summary>How alarms and <c>checkpoint force</c> name it: by its node, and the uid of its last host.</summary>
+    public HostId NameForOperators => Host with { Address = Node };
+}
 
 /// <summary>The identity and progress of a store, as kept in its header. All numbers are view numbers; 0 means none.</summary>
 /// <param name="Node">The name of its node.</param>

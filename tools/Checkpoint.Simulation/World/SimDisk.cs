@@ -11,6 +11,9 @@ public sealed class SimDisk : IStoreRows
 
     public bool IsFull { get; set; }
 
+    /// <summary>Commits fail until the rows are replaced.</summary>
+    public bool IsDamaged { get; set; }
+
     public long Bytes => 0;
 
     public void Read(Action<long, ReadOnlySpan<byte>> take)
@@ -21,12 +24,26 @@ public sealed class SimDisk : IStoreRows
 
     public void Commit(long number, Action write)
     {
+        if (IsDamaged)
+            throw new StoreDamagedException("the rows were removed");
         _open.Clear();
         write();
         if (IsFull)
             throw new IOException("the disk is full");
         _open.ForEach(change => change());
     }
+
+    public void Replace(long number, Action write)
+    {
+        IsDamaged = false;
+        Commit(number, () =>
+        {
+            Delete(long.MinValue, long.MaxValue);
+            write();
+        });
+    }
+
+    public bool Shrink() => false;
 
     public void Put(long key, ReadOnlySpan<byte> value)
     {

@@ -41,7 +41,7 @@ public static class PartitionNetwork
 
     /// <summary>What a host sends waits for its turn, up to two seconds, and is lost beyond that.</summary>
     public static Task SlowAsync(int host, int kilobits, CancellationToken cancel) =>
-        InsideAsync(host, ["tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", string.Create(CultureInfo.InvariantCulture, $"{kilobits}kbit"), "burst", "5k", "latency", "2s"], cancel);
+        InsideAsync(host, $"tc qdisc add dev eth0 root tbf rate {kilobits}kbit burst {Math.Max(5, kilobits / 1000)}k latency 2s".Split(' '), cancel);
 
     public static Task HurryAsync(int host, CancellationToken cancel) => InsideAsync(host, ["tc", "qdisc", "del", "dev", "eth0", "root"], cancel);
 

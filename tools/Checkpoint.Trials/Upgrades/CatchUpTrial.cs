@@ -58,7 +58,7 @@ public sealed class CatchUpTrial(int mebibytes, int megabits, string tool, Trial
         var (since, progress) = (Stopwatch.StartNew(), "nothing");
         for (var turn = 0; !joining.IsReady; turn++)
         {
-            var run = await ProgramRun.OfAsync(hosts[turn % 2], [tool, "status", "--expect", "2"], cancel);
+            var run = await ProgramRun.OfAsync(hosts[turn % 2].Socket, [tool, "status", "--expect", "2"], cancel);
             if (run.ExitCode == 0)
                 return ($"exit code 0 at {hosts[turn % 2].Name}", progress);
             progress = run.Text.Split('\n').FirstOrDefault(line => line.Contains("catching up", StringComparison.Ordinal)) ?? progress;

@@ -103,7 +103,7 @@ public sealed class UpgradeTrial : IAsyncDisposable
 
     private static async Task ExpectAsync(TrialHost host, string[] command, int exitCode, string text, CancellationToken cancel)
     {
-        var run = await ProgramRun.OfAsync(host, command, cancel);
+        var run = await ProgramRun.OfAsync(host.Socket, command, cancel);
         if (run.ExitCode != exitCode || !run.Text.Contains(text, StringComparison.Ordinal))
             throw new TrialException($"{string.Join(' ', command)} at {host.Name}: expected {exitCode} and '{text}', got {run}");
     }
@@ -126,7 +126,7 @@ public sealed class UpgradeTrial : IAsyncDisposable
     {
         await StartAsync(host, release, cancel);
         string[] signal = [Tool, "status", "--expect", "3", "--host", host.Address, .. Credentials];
-        for (var since = Stopwatch.StartNew(); await ProgramRun.OfAsync(host, signal, cancel) is { ExitCode: not 0 } run;)
+        for (var since = Stopwatch.StartNew(); await ProgramRun.OfAsync(host.Socket, signal, cancel) is { ExitCode: not 0 } run;)
             if (since.Elapsed > Patience)
                 throw new TrialException($"no signal to go on within {Patience}: {run.Text}");
         foreach (var line in _hosts.SelectMany(any => File.ReadLines(any.LogFile)))

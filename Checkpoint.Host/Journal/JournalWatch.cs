@@ -5,18 +5,18 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Journal;
 
-/// <summary>Checks the servers that decide the views, so that an operator learns of a problem before a failover needs them.</summary>
+/// <summary>Checks the journal, so that an operator learns of a problem before a failover needs it.</summary>
 internal static class JournalWatch
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     /// <summary>Ends with the actor system.</summary>
-    public static async Task RunAsync(ActorSystem system, IActorRef agent, TimeProvider clock)
+    public static async Task RunAsync(ActorSystem system, Func<Task<Alarm?>> check, IActorRef agent, TimeProvider clock)
     {
-        var (registers, log) = (SystemRegisters.Of(system).Views, Akka.Event.Logging.GetLogger(system, typeof(JournalWatch)));
+        var log = Akka.Event.Logging.GetLogger(system, typeof(JournalWatch));
         for (Alarm? last = null; ; await Task.WhenAny(Task.Delay(Interval, clock), system.WhenTerminated))
         {
-            var alarm = await registers.CheckAsync();
+            var alarm = await CheckAsync(check);
             if (system.WhenTerminated.IsCompleted || CoordinatedShutdown.Get(system).ShutdownReason is not null)
                 return;
             if (alarm?.What != last?.What)
@@ -24,8 +24,20 @@ internal static class JournalWatch
             if (alarm is not null && alarm.Kind != last?.Kind)
                 log.Warning("{0}: {1}", alarm.What, alarm.Advice);
             else if (alarm is null && last is not null)
-                log.Info("the journal's servers are healthy again");
+                log.Info("the journal is healthy again");
             last = alarm;
+        }
+    }
+
+    private static async Task<Alarm?> CheckAsync(Func<Task<Alarm?>> check)
+    {
+        try
+        {
+            return await check();
+        }
+        catch (Exception e) // The cause may pass, so the watch goes on.
+        {
+            return new(Alarm.JournalDegraded, $"the journal cannot be checked: {e.Message}", "run 'checkpoint doctor'", []);
         }
     }
 }

@@ -1,0 +1,138 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Checkpoint.Actors.Store;
+using Microsoft.Win32.SafeHandles;
+
+namespace Checkpoint.Host.Store;
+
+/// <summary>
+/// The file of a store, which can be replaced while its host runs. SQLite trusts its cache, and does not notice that another program has
+/// removed or overwritten its files. So each write first compares their sizes and times with those after the last write.
+/// </summary>
+public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, IDisposable
+{
+    /// <summary>The directory for the last damaged store. The one before it has the suffix <c>.1</c>.</summary>
+    public const string DamagedName = "damaged";
+
+    public const UnixFileMode PrivateDirectory = StoreFile.Private | UnixFileMode.UserExecute;
+
+    private const string DraftName = "new";
+
+    private static readonly string[] Names = [StoreFile.LogName, StoreFile.Name, StoreFile.LastCommitName];
+
+    private StoreFile _file = file;
+    private string? _stamp;
+    private bool _isDamaged;
+
+    /// <summary>Off after a replacement, so that a file system with unstable times does not cause one after the other.</summary>
+    private bool _comparesTimes = true;
+
+    public long Bytes => _file.Bytes;
+
+    /// <returns>Where the files are now.</returns>
+    public static string MoveAside(string directory)
+    {
+        var (aside, older) = (Path.Combine(directory, DamagedName), Path.Combine(directory, $"{DamagedName}.1"));
+        if (Directory.Exists(aside))
+        {
+            DeleteIfThere(older);
+            Directory.Move(aside, older);
+        }
+
+        Directory.CreateDirectory(aside, PrivateDirectory);
+        Move(directory, aside);
+        return aside;
+    }
+
+    public void Read(Action<long, ReadOnlySpan<byte>> take) => _file.Read(take);
+
+    public void Put(long key, ReadOnlySpan<byte> value) => _file.Put(key, value);
+
+    public void Delete(long first, long last) => _file.Delete(first, last);
+
+    public void Commit(long number, Action write) => Guard(() => _file.Commit(number, write));
+
+    public bool Shrink()
+    {
+        var hasShrunk = false;
+        Guard(() => hasShrunk = _file.Shrink());
+        return hasShrunk;
+    }
+
+    /// <summary>The old files stay where they are until the new ones are complete.</summary>
+    public void Replace(long number, Action write)
+    {
+        var draft = Path.Combine(directory, DraftName);
+        _file.Dispose();
+        Directory.CreateDirectory(directory, PrivateDirectory);
+        DeleteIfThere(draft);
+        Directory.CreateDirectory(draft, PrivateDirectory);
+        try
+        {
+            using (_file = new StoreFile(draft))
+                _file.Commit(number, write);
+            MoveAside(directory);
+            Move(draft, directory);
+            Sync(directory);
+        }
+        finally
+        {
+            DeleteIfThere(draft);
+        }
+
+        (_file, _isDamaged, _comparesTimes) = (new StoreFile(directory), false, false);
+        _stamp = Stamp();
+    }
+
+    public void Dispose() => _file.Dispose();
+
+    private static void DeleteIfThere(string path)
+    {
+        if (Directory.Exists(path))
+            Directory.Delete(path, recursive: true);
+    }
+
+    private static void Move(string from, string to)
+    {
+        foreach (var name in Names.Where(name => File.Exists(Path.Combine(from, name))))
+            File.Move(Path.Combine(from, name), Path.Combine(to, name));
+    }
+
+    /// <summary>.NET refuses to open a directory.</summary>
+    private static void Sync(string path)
+    {
+        using var handle = new SafeFileHandle(open(Encoding.UTF8.GetBytes($"{path}\0"), 0), ownsHandle: true);
+        if (handle.IsInvalid)
+            throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
+        RandomAccess.FlushToDisk(handle);
+    }
+
+    [DllImport("libc", SetLastError = true)]
+    private static extern int open(byte[] path, int flags);
+
+    private void Guard(Action write)
+    {
+        try
+        {
+            if (_isDamaged || (_stamp is not null && _stamp != Stamp()))
+                throw new StoreDamagedException($"the files in {directory} were removed, changed or damaged");
+            write();
+        }
+        catch (StoreDamagedException) when (!_isDamaged)
+        {
+            _isDamaged = true;
+            _file.KeepLogOnClose(true);
+            throw;
+        }
+        finally
+        {
+            _stamp = Stamp();
+        }
+    }
+
+    private string Stamp() => $"{StampOf(StoreFile.Name)} {StampOf(StoreFile.LogName)}";
+
+    private (long Bytes, long Time) StampOf(string name) => new FileInfo(Path.Combine(directory, name)) is { Exists: true } found
+        ? (found.Length, _comparesTimes ? found.LastWriteTimeUtc.Ticks : 0)
+        : (-1, 0);
+}
