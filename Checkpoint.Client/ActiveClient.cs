@@ -8,7 +8,7 @@ public static class ActiveClient
 {
     /// <summary>
     /// Waits until this program is the active one of <paramref name="name"/>, then does <paramref name="work"/>. Of all programs of the cluster that ask for a
-    /// name, one at a time is. This one is it until the work ends, the program dies, the connection breaks, or its host is not sure of the cluster any more
+    /// name, one at a time is. This one is it until the work ends, the program dies or is frozen, the connection for its leaderships breaks, or its host is not sure of the cluster any more
     /// (after its <c>checkpoint.replication.lease</c>, 0.5 s by default). Then the work's token is cancelled, and the work has to stop at once: another program may
     /// be active. When it has stopped, this one waits for its turn again. A dedicated thread renews the lease and cancels the token, so the work may
     /// block the thread pool.

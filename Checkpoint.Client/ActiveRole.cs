@@ -11,7 +11,7 @@ namespace Checkpoint.Client.Connection;
 ///     `------ lost: lease over, connection broken, section gone ------ active
 /// </code>
 /// </summary>
-internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, Func<long, CancellationToken, Task<T>> work)
+internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, Func<long, CancellationToken, Task<T>> work)
 {
     /// <summary>Between two attempts while the service is busy with a failover.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -23,16 +23,19 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
     /// <summary>This session may own the section, or may come to own it by a create that is on its way.</summary>
     private bool _mayOwn;
 
+    private CheckpointClient _session = null!;
+
     /// <summary>Told each time that another program turns out to be the leader.</summary>
     public Action? StandsBy { get; init; }
 
-    private CallDoor Calls => client.Calls;
+    private CallDoor Calls => _session.Calls;
 
     public async Task<T> RunAsync(CancellationToken cancel)
     {
-        using var turn = await client.Turns.WaitAsync(section, cancel).ConfigureAwait(false);
+        using var turn = await owner.Turns.WaitAsync(section, cancel).ConfigureAwait(false);
         while (true)
         {
+            _session = await owner.Leaders.ClientAsync(cancel).ConfigureAwait(false);
             if (await TryRunAsync(cancel).ConfigureAwait(false) is { } done)
                 return await done.ConfigureAwait(false);
             await Task.Delay(Pause, Calls.Clock, cancel).ConfigureAwait(false);
@@ -42,7 +45,8 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
     /// <summary>Deletes the leader's claim. It does not wait for that leader to stop, so the caller needs an exclusion of its own.</summary>
     public async Task EvictLeaderAsync(CancellationToken cancel)
     {
-        await using var leaders = await client.OpenAsync(ActiveNames.Checkpoint, cancel: cancel).ConfigureAwait(false);
+        var session = await owner.Leaders.ClientAsync(cancel).ConfigureAwait(false);
+        await using var leaders = await session.OpenAsync(ActiveNames.Checkpoint, cancel: cancel).ConfigureAwait(false);
         await leaders.TryDeleteSectionAsync(section, cancel: cancel).ConfigureAwait(false);
     }
 
@@ -51,7 +55,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
     {
         try
         {
-            await using var opened = await client.OpenOrCreateAsync(
+            await using var opened = await _session.OpenOrCreateAsync(
                 ActiveNames.Checkpoint, CheckpointAttributes.Of(ActiveNames.Attributes), cancel: cancel).ConfigureAwait(false);
             var checkpoint = (SessionCheckpoint)opened;
             try
@@ -70,7 +74,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
     }
 
     /// <summary>The checkpoint went with its last replica; the next open makes it anew. Of a client that was disposed of nothing comes any more.</summary>
-    private bool IsGone(CheckpointException e) => e.Status is AisStatus.BadHandle or AisStatus.NotExist && client.Status != ConnectionStatus.Closed;
+    private bool IsGone(CheckpointException e) => e.Status is AisStatus.BadHandle or AisStatus.NotExist && _session.Status != ConnectionStatus.Closed;
 
     private async Task<Task<T>> ContendAsync(SessionCheckpoint checkpoint, CancellationToken cancel)
     {
@@ -86,7 +90,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
             }
             else if (claim.Ownership == Ownership.Own)
             {
-                var lease = new LeaderLease(Calls, new SessionProtocol.FindOwner(checkpoint.Id, section), claim, connectionChanged);
+                var lease = new LeaderLease(Calls, new(checkpoint.Id, section), claim, [connectionChanged, owner.Leaders.Closed]);
                 if (await WorkAsync(lease, claim.Fencing, cancel).ConfigureAwait(false) is { } done)
                     return done;
                 await GiveUpAsync(checkpoint).ConfigureAwait(false);
@@ -96,6 +100,8 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
 
     private async Task<(Claim Claim, Task<string> ConnectionChanged)> ClaimAsync(SessionCheckpoint checkpoint, CancellationToken cancel)
     {
+        if (owner.Leaders.Closed.IsCompleted)
+            throw new CheckpointException(AisStatus.BadHandle, "the client was disposed of");
         var create = ContentOp.CreateSection.Ephemeral(section, Self);
         var mightOwn = _mayOwn;
         _mayOwn = true; // Also when nobody waits for the answer any more.
@@ -114,6 +120,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         Task<T>? working = null;
         bool isLost;
+        owner.Leaders.BeginWork();
         try
         {
             isLost = await Task.Factory.StartNew(Lead, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).ConfigureAwait(false);
@@ -122,6 +129,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
         {
             // Also when a callback of the token has thrown: the section is not given up while the work runs.
             await (working ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            owner.Leaders.EndWork();
         }
 
         return isLost && !cancel.IsCancellationRequested && working is not { IsFaulted: true } ? null : working;
@@ -133,7 +141,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
             try
             {
                 if ((lease.Confirm() ?? lease.KeepUntil(working = Task.Run(() => work(fencing, ended.Token), ended.Token))) is { } why)
-                    client.TurnLost?.Invoke(section, why);
+                    owner.TurnLost?.Invoke(section, why);
                 else
                     isKept = true;
                 return !isKept;
@@ -170,7 +178,7 @@ internal sealed class ActiveRole<T>(CheckpointClient client, SectionId section, 
     private async Task GiveUpAsync(SessionCheckpoint checkpoint)
     {
         var began = Calls.Clock.GetTimestamp();
-        while (_mayOwn && client.Status == ConnectionStatus.Connected && Calls.Clock.GetElapsedTime(began) < Calls.Timeout)
+        while (_mayOwn && _session.Status == ConnectionStatus.Connected && Calls.Clock.GetElapsedTime(began) < Calls.Timeout)
         {
             var call = Calls.Make(new SessionProtocol.Change(checkpoint.Id, new ContentOp.DeleteEphemeral(default, [section])), GiveUpTimeout);
             var answer = await Calls.RunAsync(call, CancellationToken.None).ConfigureAwait(false);

@@ -19,13 +19,21 @@ public sealed class CheckpointClient : ICheckpointClient
 
     /// <param name="join">Joins with the one session that the client has; null to look for hosts as the options say.</param>
     /// <param name="told">Hears of <see cref="ConnectionChanged"/> from the first change on.</param>
-    private CheckpointClient(CheckpointClientOptions options, Action<ClientConnection>? join, EventHandler<ConnectionChangedEventArgs>? told = null)
+    private CheckpointClient(
+        CheckpointClientOptions options,
+        Action<ClientConnection>? join,
+        EventHandler<ConnectionChangedEventArgs>? told = null,
+        SessionUse use = SessionUse.Everything)
     {
         Options = options;
+        Leaders = new(this, _settled.Task, use == SessionUse.Content ? ConnectForLeaders : null);
         ConnectionChanged = told;
         var setup = new ConnectionSetup(
             new SessionProtocol.Hello(SessionProtocol.Version, options.ClientName, AisVersion.B22, Profile.Strict, KnowsOtherHosts: true),
-            new ConnectionTimes(AisTime.FromTimeSpan(options.JoinTimeout), AisTime.FromTimeSpan(options.SilenceMax)),
+            new ConnectionTimes(AisTime.FromTimeSpan(options.JoinTimeout), AisTime.FromTimeSpan(options.SilenceMax))
+            {
+                EndsWhenSilent = use == SessionUse.Leaderships,
+            },
             options.WaitingCallsMax,
             options.AnswerBytesMax,
             options.Clock,
@@ -61,6 +69,8 @@ public sealed class CheckpointClient : ICheckpointClient
     internal ConnectionChangedEventArgs Present => _present;
 
     internal CallDoor Calls { get; }
+
+    internal LeaderSession Leaders { get; }
 
     /// <summary>Told of each name whose active program this one is no more before its work has ended, and why.</summary>
     internal Action<SectionId, string>? TurnLost { get; init; }
@@ -154,8 +164,9 @@ public sealed class CheckpointClient : ICheckpointClient
             Calls.Connection.Close("the client was disposed of");
             if (_handlerThread != Thread.CurrentThread) // The end is announced only after a running handler has returned.
                 await _closed.Task.ConfigureAwait(false);
-            if (_cluster is not null)
-                await _cluster.EndAsync().ConfigureAwait(false);
+            var ending = EndAsync();
+            if (Leaders.IsIdle) // Otherwise a leader's work still runs, and may be the caller.
+                await ending.ConfigureAwait(false);
         }
     }
 
@@ -163,11 +174,14 @@ public sealed class CheckpointClient : ICheckpointClient
     /// <param name="told">Hears of every change of the connection.</param>
     /// <param name="turnLost">See <see cref="TurnLost"/>.</param>
     internal static CheckpointClient Create(
-        CheckpointClientOptions options, EventHandler<ConnectionChangedEventArgs>? told = null, Action<SectionId, string>? turnLost = null)
+        CheckpointClientOptions options,
+        EventHandler<ConnectionChangedEventArgs>? told = null,
+        Action<SectionId, string>? turnLost = null,
+        SessionUse use = SessionUse.Content)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
-        return new CheckpointClient(options, null, told) { TurnLost = turnLost };
+        return new CheckpointClient(options, null, told, use) { TurnLost = turnLost };
     }
 
     /// <summary>Opens or creates, with attributes that are not rounded to .NET's types.</summary>
@@ -212,12 +226,23 @@ public sealed class CheckpointClient : ICheckpointClient
     private static T NotNull<T>(T? argument, [CallerArgumentExpression(nameof(argument))] string name = "")
         where T : class => argument ?? throw new ArgumentNullException(name);
 
+    private CheckpointClient ConnectForLeaders() => new(_cluster?.OptionsForSecondSession() ?? Options, null, use: SessionUse.Leaderships);
+
+    private async Task EndAsync()
+    {
+        await Leaders.CloseAsync("the client was disposed of").ConfigureAwait(false);
+        if (_cluster is not null)
+            await _cluster.EndAsync().ConfigureAwait(false);
+    }
+
     private SessionCheckpoint Handle(CheckpointName name, SessionProtocol.Opened opened) =>
         new(this, opened.Handle, name, opened.Incarnation, opened.Attributes);
 
     private void OnConnectionChanged(ConnectionChangedEventArgs changed)
     {
         _present = changed;
+        if (changed.Status == ConnectionStatus.Closed)
+            _ = Leaders.CloseAsync(changed.Reason);
         if (changed.Status is ConnectionStatus.Connected or ConnectionStatus.Closed)
             _settled.TrySetResult();
         _handlerThread = Thread.CurrentThread;

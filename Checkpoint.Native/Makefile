@@ -58,6 +58,8 @@ MEMBERSHIP = $(call objects_of,$(wildcard src/membership/*.c)) $(call front,clm)
 
 $(OUT)/libSaCkpt.so.1.0.2: $(call front,opensaf names) src/abi/opensaf.map
 $(addprefix $(OUT)/,$(OPENAIS_CKPT)): $(call front,openais) src/abi/openais.map
+$(OUT)/libSaCkpt.so.3.0.0 $(OUT)/libSaCkpt.so.2.0.0: $(call front,openais_later)
+$(OUT)/openais-0.70/libSaCkpt.so.1.0.0: $(call front,openais_070)
 $(OUT)/libckpt.so.0.0.0: $(call front,linuxha) $(LINUX_HA) src/abi/plain.map
 $(OUT)/libSaClm.so.0.0.0: $(call front,clm_opensaf names) $(MEMBERSHIP) src/abi/plain.map
 $(addprefix $(OUT)/,$(OPENAIS_CLM)): $(call front,clm_openais) $(MEMBERSHIP) src/abi/clm_openais.map

@@ -38,11 +38,13 @@ public sealed class Session : ReceiveActor
     private long _nextTraced;
     private bool _isTicking;
     private bool _hasStayed;
+    private bool _endsWhenSilent;
 
     public Session(SessionSetup setup)
     {
         _setup = setup;
         _link = setup.Link;
+        _endsWhenSilent = setup.IsRemote;
         var self = Self;
         _room = new SessionRoom(setup.Node.Transit, setup.Node.Memory, setup.Settings.Limits, reason => self.Tell(new SessionRegistry.NotMoving(reason)));
         _requests = new RequestRoom(_room.Requests);
@@ -105,6 +107,7 @@ public sealed class Session : ReceiveActor
     private void Hear(SessionProtocol.IMessage message)
     {
         _lastHeard = _setup.Node.Clock.GetTimestamp();
+        _endsWhenSilent |= SessionProtocol.Heartbeat.EndWhenSilent.Equals(message);
         if (message is SessionProtocol.Heartbeat beat && _link is RemoteClientLink remote)
             remote.Confirmed(beat);
         Take(message);
@@ -218,7 +221,7 @@ public sealed class Session : ReceiveActor
         if (_link?.HasBeenHeard() == true)
             _lastHeard = _setup.Node.Clock.GetTimestamp();
         var silence = _setup.Node.Clock.GetTimestamp() - _lastHeard;
-        if (_setup.IsRemote && !_state.IsEnded && silence > AisTime.FromTimeSpan(_setup.Settings.Limits.SilenceMax))
+        if (_endsWhenSilent && !_state.IsEnded && silence > AisTime.FromTimeSpan(_setup.Settings.Limits.SilenceMax))
             End($"no message from the client for {AisTime.ToTimeSpan(silence).TotalSeconds:0.0} s");
         Step(now => _state.Tick(now, _effects));
     }
@@ -250,7 +253,7 @@ public sealed class Session : ReceiveActor
                 _setup.Node.Agent.Tell(ask.Command, Self);
                 break;
             case SessionEffect.ToEntity ask:
-                _setup.Node.Checkpoints.Tell(ask.Command with { Asker = _setup.Id }, Self);
+                _setup.Node.Checkpoints.Tell(ForProtocol(ask.Command) with { Asker = _setup.Id }, Self);
                 break;
             case SessionEffect.Present present:
                 _setup.Openers.Set(present.Name, present.Open);
@@ -286,6 +289,12 @@ public sealed class Session : ReceiveActor
         }
     }
 
+    /// <summary>An entity on a host of release 0.3 would find that the attributes of openais 0.70 differ from equal plain ones.</summary>
+    private CheckpointCommand ForProtocol(CheckpointCommand command) =>
+        command is CheckpointProtocol.Open { Create: { IsOpenAis070: true } wanted } open && _setup.Node.Machine?.Protocol <= HostProtocol.Implied
+            ? open with { Create = wanted.AsDeclared() }
+            : command;
+
     private void Answered(SessionProtocol.Answer answer, CallOrigin call, SessionNow now)
     {
         _setup.Node.Counters.Calls.Record(call.Kind, answer.Status, now.Monotonic - call.BeganAt);
@@ -301,7 +310,7 @@ public sealed class Session : ReceiveActor
             return;
         if (_state.NeedsTicks)
             Arm(TickInterval);
-        else if (_setup.IsRemote && !_state.IsEnded)
+        else if (_endsWhenSilent && !_state.IsEnded)
             Arm(_setup.Settings.Limits.HeartbeatInterval);
     }
 

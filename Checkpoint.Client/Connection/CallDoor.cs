@@ -10,6 +10,8 @@ internal sealed class CallDoor(ClientConnection connection, ConnectionSetup setu
     /// <summary>Deadline of each call that names none of its own. The command line changes it from call to call: all have one time together.</summary>
     public TimeSpan Timeout { get; set; } = timeout;
 
+    public StartGate? Gate { get; set; }
+
     public TimeProvider Clock => setup.Clock;
 
     public (AisStatus Refusal, string Why) Trouble => connection.Trouble;
@@ -24,7 +26,9 @@ internal sealed class CallDoor(ClientConnection connection, ConnectionSetup setu
 
     /// <param name="expected">See <see cref="Call.Expected"/>.</param>
     public ValueTask<SessionProtocol.Answer> TryCallAsync(SessionProtocol.Command command, CancellationToken cancel, AisStatus expected = AisStatus.Ok) =>
-        RunAsync(Make(command, expected: expected), cancel);
+        Gate is { Start.IsCompleted: false }
+            ? CallAfterAsync(Gate.Start, command, expected, cancel)
+            : RunAsync(Make(command, expected: expected), cancel);
 
     /// <param name="timeout">Instead of <see cref="Timeout"/>; infinite is a century.</param>
     /// <param name="generation">The only session that it may be sent in; 0 for any.</param>
@@ -57,6 +61,13 @@ internal sealed class CallDoor(ClientConnection connection, ConnectionSetup setu
 
     public static SessionProtocol.Answer OkOrThrow(SessionProtocol.Answer answer) =>
         answer.Status == AisStatus.Ok ? answer : throw new CheckpointException(answer.Status, answer.Reason, answer.ErroneousIndex);
+
+    private async ValueTask<SessionProtocol.Answer> CallAfterAsync(
+        Task start, SessionProtocol.Command command, AisStatus expected, CancellationToken cancel)
+    {
+        await BlockingCalls.Wait(Task.WhenAny(start).WaitAsync(cancel)).ConfigureAwait(false);
+        return await RunAsync(Make(command, expected: expected), cancel).ConfigureAwait(false);
+    }
 
     private async ValueTask<SessionProtocol.Answer> SendAsync(Call call, CancellationToken cancel)
     {

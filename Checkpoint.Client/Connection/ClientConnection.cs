@@ -58,12 +58,15 @@ internal sealed class ClientConnection
     }
 
     /// <summary>Where the calls have gone that end now, if they have gone anywhere.</summary>
-    public bool HasSession
+    public bool HasSession => Host is not null;
+
+    /// <inheritdoc cref="ConnectionState.Host"/>
+    public HostId? Host
     {
         get
         {
             lock (_gate)
-                return _state.Host is not null;
+                return _state.Host;
         }
     }
 

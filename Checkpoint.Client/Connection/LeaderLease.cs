@@ -7,8 +7,8 @@ namespace Checkpoint.Client.Connection;
 /// because the leader's work may have exhausted the thread pool.
 /// </summary>
 /// <param name="claim">The answer that made this program the leader.</param>
-/// <param name="connectionChanged">Completes, with the reason, when the session that owns the section has ended.</param>
-internal sealed class LeaderLease(CallDoor calls, SessionProtocol.FindOwner question, Claim claim, Task<string> connectionChanged)
+/// <param name="ends">One completes, with the reason, when the client or the session that owns the section has ended.</param>
+internal sealed class LeaderLease(CallDoor calls, SessionProtocol.FindOwner question, Claim claim, Task<string>[] ends)
 {
     /// <summary>A tenth of the lease: several answers may be late before it is over.</summary>
     private static readonly TimeSpan RenewInterval = TimeSpan.FromMilliseconds(50);
@@ -50,7 +50,7 @@ internal sealed class LeaderLease(CallDoor calls, SessionProtocol.FindOwner ques
                 return why;
             if (_asked is null && calls.Clock.GetElapsedTime(_askedAt) >= RenewInterval)
                 _asked = Ask();
-            Task[] events = _asked is null ? [work, connectionChanged] : [work, connectionChanged, _asked];
+            Task[] events = _asked is null ? [work, .. ends] : [work, .. ends, _asked];
             Task.WaitAny(events, (int)Math.Clamp(Left.TotalMilliseconds, 1, WaitMax.TotalMilliseconds));
         }
 
@@ -79,8 +79,8 @@ internal sealed class LeaderLease(CallDoor calls, SessionProtocol.FindOwner ques
 
     private string? WhyLost()
     {
-        if (connectionChanged.IsCompleted)
-            return $"the connection changed: {connectionChanged.Result}";
+        if (Array.Find(ends, end => end.IsCompleted) is { } ended)
+            return $"the connection changed: {ended.Result}";
         if (_isTaken)
             return "its claim was deleted or replaced";
         if (Left > TimeSpan.Zero)

@@ -101,7 +101,9 @@ public static partial class CheckpointClientHosting
     private static CheckpointClient Create(IServiceProvider services, string name)
     {
         var log = LogOf(services, name);
-        return CheckpointClient.Create(services.GetRequiredService<IOptionsMonitor<CheckpointClientOptions>>().Get(name), log.OnConnectionChanged, log.OnTurnLost);
+        var client = CheckpointClient.Create(services.GetRequiredService<IOptionsMonitor<CheckpointClientOptions>>().Get(name), log.OnConnectionChanged, log.OnTurnLost);
+        client.Calls.Gate = services.GetService<Connection.StartGate>();
+        return client;
     }
 
     private static ConnectionLog LogOf(IServiceProvider services, string name) =>

@@ -20,6 +20,8 @@ internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyA
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly ILogger _logger = services.GetRequiredService<ILogger<TJob>>();
+    private readonly TimeProvider _clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
+    private readonly CancellationTokenSource _overdue = new();
     private ICheckpointClient _client = null!;
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -35,6 +37,12 @@ internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyA
     /// <summary>Before any service stops, so that the job still has the client, in whatever order they were registered.</summary>
     public Task StoppingAsync(CancellationToken cancellationToken) => StopAsync(cancellationToken);
 
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken).ConfigureAwait(false);
+        _ = _overdue.CancelAsync(); // The job has ended or its time is over. Its callbacks must not hold up the application.
+    }
+
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -43,18 +51,24 @@ internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyA
         {
             try
             {
-                await _client.RunAsActiveAsync(name, LeadAsync, stoppingToken).ConfigureAwait(false);
+                await ContendAsync(stoppingToken).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+            {
+                return;
             }
             catch (CheckpointException outage) when (outage.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable or AisStatus.BadHandle)
             {
                 Interrupted(name, outage.Message);
             }
-            catch (Exception failure) when (failure is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
+            catch (Exception failure)
             {
                 Failed(failure, name);
             }
 
-            await Task.Delay(Pause, services.GetService<TimeProvider>() ?? TimeProvider.System, stoppingToken).ConfigureAwait(false);
+            await Task.Delay(Pause, _clock, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stoppingToken.IsCancellationRequested)
+                return;
         }
         while (_client.Status != ConnectionStatus.Closed);
         ClientClosed(name);
@@ -63,22 +77,31 @@ internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyA
     private static bool IsWanted(object argument) => typeof(TJob).GetConstructors().SelectMany(constructor => constructor.GetParameters())
         .Any(parameter => parameter.ParameterType.IsInstanceOfType(argument) && !parameter.IsDefined(typeof(FromKeyedServicesAttribute), inherit: false));
 
-    private async Task LeadAsync(long fencing, CancellationToken lost)
+    /// <summary>The application's stop cancels the election only while no job runs, so that a job's token means a lost leadership.</summary>
+    private async Task ContendAsync(CancellationToken stopping)
     {
-        await using var checkpoint = await _client.OpenOrCreateAsync(name, attributes, cancel: lost).ConfigureAwait(false);
-        await using var scope = services.CreateAsyncScope();
-        object[] offered = [checkpoint, new LeaderTerm(fencing)];
-        using var job = ActivatorUtilities.CreateInstance<TJob>(scope.ServiceProvider, [.. offered.Where(IsWanted)]);
-        Started(name, fencing);
-        await job.StartAsync(lost).ConfigureAwait(false);
+        using var election = new CancellationTokenSource();
+        var standingBy = stopping.Register(election.Cancel);
         try
         {
-            await (job.ExecuteTask ?? Task.CompletedTask).ConfigureAwait(false);
-            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lost).ConfigureAwait(false);
+            await _client.RunAsActiveAsync(name, LeadAsync, election.Token).ConfigureAwait(false);
         }
         finally
         {
-            await job.StopAsync(CancellationToken.None).ConfigureAwait(false);
+            await standingBy.DisposeAsync().ConfigureAwait(false);
+        }
+
+        async Task LeadAsync(long fencing, CancellationToken lost)
+        {
+            await using var checkpoint = await _client.OpenOrCreateAsync(name, attributes, cancel: lost).ConfigureAwait(false);
+            await using var scope = services.CreateAsyncScope();
+            object[] offered = [checkpoint, new LeaderTerm(fencing)];
+            using var job = ActivatorUtilities.CreateInstance<TJob>(scope.ServiceProvider, [.. offered.Where(IsWanted)]);
+            lost.ThrowIfCancellationRequested();
+            Started(name, fencing);
+            await standingBy.DisposeAsync().ConfigureAwait(false);
+            await new JobTerm(job, name, _logger, _clock).RunAsync(lost, stopping, _overdue.Token).ConfigureAwait(false);
+            standingBy = stopping.Register(election.Cancel);
         }
     }
 

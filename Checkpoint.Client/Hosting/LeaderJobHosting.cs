@@ -9,8 +9,8 @@ namespace Checkpoint.Client;
 public static class LeaderJobHosting
 {
     /// <summary>
-    /// Runs <typeparamref name="TJob"/> on the leader of <paramref name="name"/> only. Each term gets a new job in a new scope, whose
-    /// stopping token is cancelled when the leadership ends. Its constructor may take the <see cref="ICheckpoint"/> of that name, and the
+    /// Runs <typeparamref name="TJob"/> on the leader of <paramref name="name"/> only. Each term gets a new job in a new scope, which is
+    /// stopped, by its token and by <c>StopAsync</c>, when the leadership ends. Its constructor may take the <see cref="ICheckpoint"/> of that name, and the
     /// <see cref="LeaderTerm"/>. A job that throws is logged and started again, here or elsewhere; it never ends the application. A job
     /// that returns keeps the leadership.
     /// </summary>

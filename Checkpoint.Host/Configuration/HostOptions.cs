@@ -48,6 +48,9 @@ public sealed record HostOptions
     /// <value>An absolute path, also on a host without a store.</value>
     public required string StoreDirectory { get; init; }
 
+    /// <summary>If this host's address has changed, every host that is not a seed has stopped.</summary>
+    public required bool HostsMoveTogether { get; init; }
+
     public required LogOptions Log { get; init; }
 
     /// <value>An absolute path of at most 107 bytes.</value>
@@ -86,6 +89,7 @@ public sealed record HostOptions
             DrainTimeout = reader.Duration("drain-timeout", TimeSpan.FromSeconds(0.1), TimeSpan.FromMinutes(5)),
             Journal = JournalOptions.Read(reader),
             StoreDirectory = PathRules.Folder(reader, "store.directory", reader.Required("store.directory"), beside),
+            HostsMoveTogether = reader.Switch("store.hosts-move-together"),
             Log = LogOptions.Read(reader, beside),
             SocketPath = socketPath,
             Gateway = GatewayOptions.Read(reader, socketPath),

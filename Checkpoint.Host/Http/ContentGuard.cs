@@ -10,7 +10,7 @@ namespace Checkpoint.Host.Http;
 /// <summary>
 /// Who may see names and bytes of users. The endpoint is plain HTTP, so they never leave the machine by it, and the secret is never sent. A request proves it:
 /// <code>
-///   proof = HMAC-SHA256(secret, "P " | Host header | " " | uid of this run of the host)
+///   proof = HMAC-SHA256(secret or its page key, "P " | Host header | " " | uid of this run of the host)
 /// </code>
 /// A page proves it for one run at each address. So who takes the port of a dead host gets nothing that another host, or the next run, would accept. Who takes
 /// the port of a tunnel that has ended gets a proof for the host behind it, and can use it on that host's machine only.
@@ -33,6 +33,8 @@ public sealed class ContentGuard(string secretFile)
         var proof = new byte[HMACSHA256.HashSizeInBytes];
         var isWhole = Convert.FromHexString(request.Parameter("proof"), proof, out _, out var length) == OperationStatus.Done && length == proof.Length;
         var text = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"P {request.Host} {uid}"));
-        return SecretFile.ReadOrMake(secretFile).IsProof(proof, text) && isWhole ? null : new HttpAnswer(401, $"names and bytes need the secret in {secretFile}\n");
+        var secret = SecretFile.ReadOrMake(secretFile);
+        var isProof = secret.IsProof(proof, text) || new SharedSecret(secret.PageKey()).IsProof(proof, text);
+        return isProof && isWhole ? null : new HttpAnswer(401, $"names and bytes need the secret in {secretFile}\n");
     }
 }

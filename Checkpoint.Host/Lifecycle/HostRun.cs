@@ -76,7 +76,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var shown = ShowSections();
         var endpoint = await GatewayEndpoint.OpenAsync(system, _options.Gateway);
         var options = configuration.Node with { Shown = shown?.Sections, Endpoint = endpoint.Address, Store = store };
-        options = options with { Machine = options.Machine with { Predecessor = _store.Predecessor } };
+        options = options with { Machine = options.Machine with { Predecessors = _store.Predecessors } };
         if (configuration.Seeds.TrueForAll(self.Address.Equals))
             options = options with { Machine = options.Machine with { FoundPatience = 0 } }; // It expects no other host to form the cluster.
         var node = await StartNodeAsync(options);

@@ -2,6 +2,7 @@ using Akka.Event;
 using Checkpoint.Actors.Memory;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Store;
+using Checkpoint.Actors.Views;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Store;
 using Checkpoint.Protocol;
@@ -19,8 +20,8 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
     private readonly string _path = configuration.Options.StoreDirectory;
     private StoreDirectory? _opened;
 
-    /// <summary>The host of the newest view that is known to have stopped, even if its address cannot be asked.</summary>
-    public HostId? Predecessor { get; private set; }
+    /// <summary>The hosts of the newest view that are known to have stopped, even if their addresses cannot be asked.</summary>
+    public IReadOnlyList<HostId> Predecessors { get; private set; } = [];
 
     /// <param name="newest">The journal's newest view.</param>
     /// <returns>Null if the configuration asks for none.</returns>
@@ -90,7 +91,9 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
         if (metadata != found)
             _opened = _opened.With(metadata);
         if (Path.Combine(_path, StoppedName) is var marker && File.Exists(marker) && File.ReadAllText(marker) == required?.Host.ToString())
-            Predecessor = required.Host;
+            Predecessors = [required.Host];
+        if (configuration.Options.HostsMoveTogether && newest?.Hosts.Any(host => host.Address == self.Address) == false)
+            Predecessors = [.. newest.Hosts.Where(host => !configuration.Seeds.Any(seed => HostIds.Of(seed) == host.Address))];
 
         var checkpoints = _opened.Contents!.Checkpoints;
         log.Info(

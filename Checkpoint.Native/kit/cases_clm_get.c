@@ -5,8 +5,12 @@ KIT_CASE(CNG_01, "CNG-01", KIT_CLM | KIT_S, "the local node is a member") {
     KIT_EXPECT_EQ_I64(clm_self(clm_initialize()).member, 1);
 }
 
-KIT_CASE(CNG_03, "CNG-03", KIT_CLM | KIT_S, "an unknown id answers INVALID_PARAM, and NOT_EXIST in B.4") {
-    KIT_EXPECT(CLM.ClusterNodeGet(clm_initialize(), CLM_UNKNOWN_NODE, SA_TIME_MAX, &(struct clm_node){0}), SA_AIS_ERR_INVALID_PARAM);
+static int unknown_node_error(void) {
+    return kit_is_so3() ? SA_AIS_ERR_INVALID_PARAM : SA_AIS_ERR_NOT_EXIST;
+}
+
+KIT_CASE(CNG_03, "CNG-03", KIT_CLM | KIT_S, "an unknown id answers NOT_EXIST, and INVALID_PARAM in the openais family") {
+    KIT_EXPECT(CLM.ClusterNodeGet(clm_initialize(), CLM_UNKNOWN_NODE, SA_TIME_MAX, &(struct clm_node){0}), unknown_node_error());
     if (!kit_is_so3())
         KIT_EXPECT(CLM.ClusterNodeGet_4(clm_initialize_4(), CLM_UNKNOWN_NODE, SA_TIME_MAX, &(struct clm_node_4){0}), SA_AIS_ERR_NOT_EXIST);
 }
@@ -56,9 +60,9 @@ KIT_CASE(CNG_12, "CNG-12", KIT_CLM | KIT_S, "NodeGetAsync without its callback a
 
 KIT_CASE(CNG_13, "CNG-13", KIT_CLM | KIT_S, "an unknown id is reported once") {
     uint64_t handle = clm_initialize();
-    bool is_pending = KIT_EXPECT_ANY(CLM.ClusterNodeGetAsync(handle, 1, CLM_UNKNOWN_NODE), SA_AIS_OK, SA_AIS_ERR_INVALID_PARAM) == SA_AIS_OK;
+    bool is_pending = KIT_EXPECT_ANY(CLM.ClusterNodeGetAsync(handle, 1, CLM_UNKNOWN_NODE), SA_AIS_OK, unknown_node_error()) == SA_AIS_OK;
     clm_dispatch_until(handle, is_pending);
-    KIT_EXPECT_EQ_I64(clm_seen.error, is_pending ? SA_AIS_ERR_INVALID_PARAM : 0);
+    KIT_EXPECT_EQ_I64(clm_seen.error, is_pending ? unknown_node_error() : 0);
     KIT_TRUE(!kit_poll_fd(clm_fd(handle), 100), "no further callback");
 }
 

@@ -1,11 +1,32 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Checkpoint.Client;
 using Checkpoint.Testing;
+using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.AkkaApplications;
 
 public sealed class SnapshotStoreTests
 {
+    [Fact(DisplayName = "Saves that are in flight when their host dies are repeated, so Akka's circuit breaker stays closed")]
+    public async Task Host_dies()
+    {
+        await using var cluster = HostCluster.Of(1);
+        cluster.Settings.Add("checkpoint.store.level=fsync");
+        var host = await cluster.RunAsync(0);
+        await using var node = await AkkaNode.StartAsync(
+            await CheckpointClient.ConnectAsync($"SocketPath={cluster.SocketPath(0)};CallTimeout=00:00:01"));
+        var store = Persistence.Instance.Apply(node.System).SnapshotStoreFor(null);
+
+        host.Pause();
+        var saves = Task.WhenAll(Enumerable.Range(0, 5).Select(id => store.Ask(new SaveSnapshot(new($"{id}", 1, default), "s"), AkkaNode.Patience)));
+        await Assert.ThrowsAsync<CheckpointException>(async () => await node.Client.ListAsync());
+        host.Kill();
+        await cluster.RunAsync(0);
+
+        Assert.All(await saves, answer => Assert.IsType<SaveSnapshotSuccess>(answer));
+    }
+
     [Fact(DisplayName = "Snapshots are chosen and deleted by Akka's criteria, a half-done save is skipped, and the last deletion leaves nothing")]
     public async Task Criteria()
     {

@@ -44,7 +44,7 @@ public sealed class CompletionTests
 
         var run = await CliRun.OfAsync("--help", "--socket", host.Path);
 
-        Assert.Contains("  show <NAME>", run.Out);
+        Assert.Contains("\n  show ", run.Out);
         Assert.Empty(host.Received);
     }
 

@@ -15,6 +15,7 @@ public sealed class HostStartTests : IDisposable
     [InlineData("run/systemd/system", "bash", "/srv/checkout", "start it: './run.sh --keep' starts three in this checkout; or name ")]
     [InlineData("run/systemd/system", "checkpointd", "", "checkpointd runs as process 12: its log says what it waits for, ")]
     [InlineData("home", "bash", "", "start it: 'checkpoint serve'; or name ")]
+    [InlineData("home", "checkpointd", "", "start it: 'checkpoint serve'; or name ")]
     public void Advice(string directory, string process, string checkout, string advice)
     {
         _root.CreateSubdirectory(directory);

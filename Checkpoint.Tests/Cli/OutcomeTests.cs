@@ -232,7 +232,7 @@ public sealed class OutcomeTests
         var run = await CliRun.OfAsync("list", "--socket", host.Path);
 
         Assert.Equal(ExitCode.Unreachable, run.ExitCode);
-        Assert.Contains("ended the connection: this host shuts down;", run.Error);
+        Assert.Contains("ended the connection: this host shuts down\n", run.Error);
     }
 
     [Fact(DisplayName = "A host of another release that answers with something else is no crash")]

@@ -1,4 +1,7 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text.Json;
 using Checkpoint.Cli;
 using Checkpoint.Client;
@@ -56,6 +59,54 @@ public sealed class ServeSpecs : IDisposable
         await Eventually.TrueAsync("the end of its hosts", () => Task.FromResult(Directory.GetFiles(data, "*.pid", SearchOption.AllDirectories) is []));
     }
 
+    [Fact(DisplayName = "serve moves away from busy ports even after a kill, warns of restored content, and links to a page that shows it")]
+    public async Task Busy_ports()
+    {
+        string connection;
+        await using (var first = Serve("--hosts", "2"))
+        {
+            connection = await ConnectionStringAsync(first);
+            await CommandAsync("put", "orders", "7", "hello");
+            Signals.Send(first.Pid, Signal.Term);
+            await first.EndAsync();
+        }
+
+        Array.ForEach(Directory.GetFiles(_home.Folder, "stopped", SearchOption.AllDirectories), File.Delete); // As after a kill.
+        var address = IPEndPoint.Parse(connection.Split(',')[0]);
+        using var taken = new TcpListener(address);
+        taken.Start();
+        await using var second = Serve();
+        using var line = JsonDocument.Parse((await second.Out.ReadLineAsync().WaitAsync(HostUnderTest.Patience))!);
+        Assert.Equal("hello", (await CommandAsync("get", "orders", "7")).Out);
+        Assert.Contains("orders", await ContentOfAsync(new(line.RootElement.GetProperty("contentPage").GetString()!)), StringComparison.Ordinal);
+        Signals.Send(second.Pid, Signal.Term);
+        Assert.Matches($"(?s)port {address.Port} is in use.*checkpoint retention orders forever", (await second.EndAsync()).Error);
+
+        var refused = await CommandAsync("serve", "--port", $"{address.Port}", "--host-program", HostProgram);
+        Assert.Equal((ExitCode.LocalFile, true), (refused.ExitCode, refused.Error.Contains($"port {address.Port} is in use", StringComparison.Ordinal)));
+    }
+
+    [Fact(DisplayName = "A failed start of three hosts shows no stack trace, and does not forbid one host")]
+    public async Task Failed_start()
+    {
+        _home.Write("failing", """
+            #!/bin/sh
+            mkdir -p "${2%.conf}"
+            echo 'now ERROR node Akka.Remote -: bind failed | System.Exception: no    at Akka.Remote.Bind()'
+            printf 'Unhandled exception\n   at Akka.Start()\n' >&2
+            exit 4
+            """);
+        File.SetUnixFileMode(_home.PathOf("failing"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        var failed = await CommandAsync("serve", "--hosts", "3", "--host-program", _home.PathOf("failing"));
+
+        await using var serve = Serve("--hosts", "1");
+        Assert.DoesNotContain(',', await ConnectionStringAsync(serve));
+        Assert.DoesNotContain("at Akka", failed.Error, StringComparison.Ordinal);
+        Signals.Send(serve.Pid, Signal.Term);
+        await serve.EndAsync();
+    }
+
     [Fact(DisplayName = "serve leaves a directory with other files alone")]
     public async Task Other_files()
     {
@@ -94,6 +145,17 @@ public sealed class ServeSpecs : IDisposable
     {
         using var line = JsonDocument.Parse(await serve.Out.ReadLineAsync().WaitAsync(HostUnderTest.Patience) ?? throw new InvalidOperationException((await serve.EndAsync()).Error));
         return line.RootElement.GetProperty("connectionString").GetString()!;
+    }
+
+    /// <summary>Asks as the page's script does.</summary>
+    private async Task<string> ContentOfAsync(Uri link)
+    {
+        using var status = JsonDocument.Parse((await CommandAsync("status", "--json")).Out);
+        var first = status.RootElement.GetProperty("nodes").EnumerateArray().Single(node => node.GetProperty("node").GetString() == "node1");
+        var text = System.Text.Encoding.ASCII.GetBytes($"P {link.Authority} {first.GetProperty("host").GetString()!.Split('#')[1]}");
+        var proof = HMACSHA256.HashData(Convert.FromHexString(link.Fragment["#key=".Length..]), text);
+        using var http = new HttpClient(new HttpClientHandler { UseProxy = false });
+        return await http.GetStringAsync(new Uri(link, $"content/checkpoints?proof={Convert.ToHexString(proof)}"));
     }
 
     private CliProcess Serve(params string[] more) => CliProcess.StartIn($"HOME={_home.Folder} exec \"$@\"", ["serve", "--json", "--host-program", HostProgram, .. more]);

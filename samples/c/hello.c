@@ -34,7 +34,7 @@ int main(void)
         &(SaCkptCheckpointCreationAttributesT){
             .creationFlags = SA_CKPT_WR_ALL_REPLICAS,
             .checkpointSize = sizeof(uint32_t),
-            .retentionDuration = SA_TIME_ONE_HOUR, /* It stays so long when no program has it open. */
+            .retentionDuration = SA_TIME_END, /* It is kept until it is unlinked. */
             .maxSections = 1,
             .maxSectionSize = sizeof(uint32_t),
         },

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
 using Checkpoint.Client.Connection;
@@ -11,13 +12,17 @@ namespace Checkpoint.Client;
 /// <summary>
 /// Akka's snapshot store in one checkpoint. A snapshot is the section <c>SEQUENCE/ID</c>, in Akka's own envelope. It is listed in a
 /// <see cref="SnapshotIndex"/> before it is written, and until after it is deleted. So a crash leaves at most an entry without a section,
-/// which a load skips.
+/// which a load skips. Every operation is idempotent, and is repeated after a failover until Akka's circuit breaker cancels it.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "An actor disposes of its fields in PostStop.")]
 internal sealed class CheckpointSnapshotStore : SnapshotStore
 {
     /// <summary>The limit per actor, since each save rewrites that actor's index.</summary>
     private const int SnapshotsMax = 10_000;
+
+    private const int LargeBytes = 1 << 20;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private static readonly CheckpointAttributes Attributes = new()
     {
@@ -29,6 +34,10 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
 
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     private readonly NamedTurns _turns = new();
+
+    /// <summary>Large snapshots are sent one at a time, so that a recovery or another call waits behind at most one.</summary>
+    private readonly SemaphoreSlim _large = new(1);
+
     private readonly OwnCheckpoint _checkpoint;
 
     public CheckpointSnapshotStore(Config config) =>
@@ -36,22 +45,42 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
 
     protected override async Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
-        var index = new SnapshotIndex(_checkpoint, persistenceId);
-        using var turn = await _turns.WaitAsync(index.Id, cancellationToken).ConfigureAwait(false);
-        var entries = await index.ReadAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var entry in entries.Where(entry => Matches(criteria, entry)).Reverse())
-            if (await _checkpoint.TryReadAsync(SectionOf(entry), cancel: cancellationToken).ConfigureAwait(false) is { } bytes)
-                return new(entry, _system.Serialization.FindSerializerForType(typeof(Envelope)).FromBinary<Envelope>(bytes.ToArray()).Data);
-        return null;
+        SelectedSnapshot? found = null;
+        await RepeatAsync(persistenceId, FindAsync, cancellationToken).ConfigureAwait(false);
+        return found;
+
+        async Task FindAsync(SnapshotIndex index)
+        {
+            var entries = await index.ReadAsync(cancellationToken).ConfigureAwait(false);
+            foreach (var entry in entries.Where(entry => Matches(criteria, entry)).Reverse().TakeWhile(_ => found is null))
+                if (await _checkpoint.TryReadAsync(SectionOf(entry), cancel: cancellationToken).ConfigureAwait(false) is { } bytes)
+                    found = new(entry, _system.Serialization.FindSerializerForType(typeof(Envelope)).FromBinary<Envelope>(bytes.ToArray()).Data);
+        }
     }
 
     protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
         var bytes = _system.Serialization.Serialize(new Envelope(snapshot));
-        var index = new SnapshotIndex(_checkpoint, metadata.PersistenceId);
-        using var turn = await _turns.WaitAsync(index.Id, cancellationToken).ConfigureAwait(false);
-        await index.ChangeAsync(Add, cancellationToken).ConfigureAwait(false);
-        await _checkpoint.SetAsync(SectionOf(metadata), bytes, cancel: cancellationToken).ConfigureAwait(false);
+        await RepeatAsync(metadata.PersistenceId, bytes.Length < LargeBytes ? WriteAsync : WriteAloneAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task WriteAsync(SnapshotIndex index)
+        {
+            await index.ChangeAsync(Add, cancellationToken).ConfigureAwait(false);
+            await _checkpoint.SetAsync(SectionOf(metadata), bytes, cancel: cancellationToken).ConfigureAwait(false);
+        }
+
+        async Task WriteAloneAsync(SnapshotIndex index)
+        {
+            await _large.WaitAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await WriteAsync(index).ConfigureAwait(false);
+            }
+            finally
+            {
+                _large.Release();
+            }
+        }
 
         void Add(List<SnapshotMetadata> entries)
         {
@@ -66,14 +95,17 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) => DeleteAsync(
         metadata.PersistenceId, new(metadata.SequenceNr, metadata.Timestamp == default ? DateTime.MaxValue : metadata.Timestamp, metadata.SequenceNr), cancellationToken);
 
-    protected override async Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
+    protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
-        var index = new SnapshotIndex(_checkpoint, persistenceId);
-        using var turn = await _turns.WaitAsync(index.Id, cancellationToken).ConfigureAwait(false);
-        var chosen = (await index.ReadAsync(cancellationToken).ConfigureAwait(false)).Where(entry => Matches(criteria, entry)).ToHashSet();
-        foreach (var entry in chosen)
-            await _checkpoint.TryDeleteSectionAsync(SectionOf(entry), cancel: cancellationToken).ConfigureAwait(false);
-        await index.ChangeAsync(entries => entries.RemoveAll(chosen.Contains), cancellationToken).ConfigureAwait(false);
+        return RepeatAsync(persistenceId, RemoveAsync, cancellationToken);
+
+        async Task RemoveAsync(SnapshotIndex index)
+        {
+            var chosen = (await index.ReadAsync(cancellationToken).ConfigureAwait(false)).Where(entry => Matches(criteria, entry)).ToHashSet();
+            foreach (var entry in chosen)
+                await _checkpoint.TryDeleteSectionAsync(SectionOf(entry), cancel: cancellationToken).ConfigureAwait(false);
+            await index.ChangeAsync(entries => entries.RemoveAll(chosen.Contains), cancellationToken).ConfigureAwait(false);
+        }
     }
 
     protected override void PostStop() => _ = _checkpoint.DisposeAsync().AsTask();
@@ -83,4 +115,24 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
     private static bool Matches(SnapshotSelectionCriteria criteria, SnapshotMetadata entry) =>
         entry.SequenceNr >= criteria.MinSequenceNr && entry.SequenceNr <= criteria.MaxSequenceNr
         && entry.Timestamp >= criteria.MinTimestamp.GetValueOrDefault() && entry.Timestamp <= criteria.MaxTimeStamp;
+
+    /// <summary>The operations of one actor run in their order.</summary>
+    private async Task RepeatAsync(string persistenceId, Func<SnapshotIndex, Task> operation, CancellationToken cancel)
+    {
+        var index = new SnapshotIndex(_checkpoint, persistenceId);
+        using var turn = await _turns.WaitAsync(index.Id, cancel).ConfigureAwait(false);
+        while (true)
+        {
+            try
+            {
+                await operation(index).ConfigureAwait(false);
+                return;
+            }
+            catch (CheckpointException outage) when (outage.Status is AisStatus.Timeout or AisStatus.TryAgain or AisStatus.Unavailable)
+            {
+                _system.Log.Info("Repeating a snapshot operation of {0}: {1}", persistenceId, outage.Reason);
+                await Task.Delay(RetryPause, TimeProvider.System, cancel).ConfigureAwait(false);
+            }
+        }
+    }
 }

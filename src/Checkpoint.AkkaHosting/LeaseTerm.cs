@@ -9,7 +9,7 @@ namespace Checkpoint.Client;
 /// <summary>
 /// One attempt to hold a lease. A leadership makes it exclusive, but passes to another program as soon as a connection breaks. Akka needs
 /// more time: a singleton has to stop, and the other side of a partition asks seconds later. So the owner also keeps a reservation, a
-/// section that expires <c>heartbeat-timeout</c> after its last renewal. A paused owner keeps its connection and so the leadership; the
+/// section that expires <c>heartbeat-timeout</c> after its last renewal. A paused owner may keep its session and so the leadership; the
 /// next owner of the reservation evicts it.
 /// <code>
 ///   asking --leader, and not reserved by another--> held --released, or leadership lost--> over
@@ -110,7 +110,7 @@ internal sealed class LeaseTerm
     /// <returns>False when another owner has the reservation.</returns>
     private async Task<bool> TryEvictAsync()
     {
-        await using var reservations = await _client.OpenOrCreateAsync(Reservations, cancel: _stop.Token).ConfigureAwait(false);
+        await using var reservations = await OpenReservationsAsync(_stop.Token).ConfigureAwait(false);
         if (!await TryReserveAsync(reservations, _stop.Token).ConfigureAwait(false))
             return false;
         await new ActiveRole<bool>(_client, _name, HoldAsync).EvictLeaderAsync(_stop.Token).ConfigureAwait(false);
@@ -119,7 +119,7 @@ internal sealed class LeaseTerm
 
     private async Task<bool> HoldAsync(long fencing, CancellationToken ended)
     {
-        await using var reservations = await _client.OpenOrCreateAsync(Reservations, cancel: ended).ConfigureAwait(false);
+        await using var reservations = await OpenReservationsAsync(ended).ConfigureAwait(false);
         if (!await TryReserveAsync(reservations, ended).ConfigureAwait(false))
             return false;
 
@@ -143,6 +143,13 @@ internal sealed class LeaseTerm
         }
     }
 
+    /// <summary>In the session for leaderships, where no renewal waits behind a snapshot.</summary>
+    private async Task<ICheckpoint> OpenReservationsAsync(CancellationToken cancel)
+    {
+        var session = await _client.Leaders.ClientAsync(cancel).ConfigureAwait(false);
+        return await session.OpenOrCreateAsync(Reservations, cancel: cancel).ConfigureAwait(false);
+    }
+
     /// <summary>Conditional, so that an owner who wakes from a pause cannot overwrite its successor.</summary>
     private async Task<bool> TryReserveAsync(ICheckpoint reservations, CancellationToken cancel)
     {
@@ -156,7 +163,7 @@ internal sealed class LeaseTerm
     private async Task<bool> UnreserveAsync(Task before)
     {
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await using var reservations = await _client.OpenOrCreateAsync(Reservations).ConfigureAwait(false);
+        await using var reservations = await OpenReservationsAsync(CancellationToken.None).ConfigureAwait(false);
         return await reservations.TryReadSectionAsync(_name).ConfigureAwait(false) is not { } found
             || !found.Data.Span.SequenceEqual(_owner)
             || await reservations.TryDeleteSectionAsync(_name, found.Position).ConfigureAwait(false);

@@ -42,6 +42,7 @@ public static class CheckpointCacheHosting
         ArgumentException.ThrowIfNullOrEmpty(name);
         builder.Services.AddSingleton(services => new CheckpointXmlRepository(Share(services, name, CheckpointXmlRepository.Attributes), LogOf(services)));
         builder.Services.AddOptions<KeyManagementOptions>().Configure<CheckpointXmlRepository>((options, repository) => options.XmlRepository = repository);
+        KeyRingPreload.MoveToBackground(builder.Services);
         if (builder.Services.LastOrDefault(service => service.ServiceType == typeof(IKeyRingProvider))?.ImplementationType is { } cached)
         {
             builder.Services.AddSingleton<IKeyRingProvider>(services =>

@@ -74,20 +74,31 @@ public sealed class CheckpointHost : IAsyncDisposable
     /// <exception cref="PlatformNotSupportedException">This is not Linux.</exception>
     public static async Task<CheckpointHost> StartAsync(CheckpointHostOptions? options = null, ILoggerFactory? log = null, CancellationToken cancel = default)
     {
+        var host = Begin(options, log);
+        await host.UntilReadyAsync(cancel).ConfigureAwait(false);
+        return host;
+    }
+
+    internal static CheckpointHost Begin(CheckpointHostOptions? options, ILoggerFactory? log)
+    {
         if (!OperatingSystem.IsLinux())
             throw new PlatformNotSupportedException("a host of the Checkpoint Service needs Linux; a client does not");
         options ??= new CheckpointHostOptions();
         if (options.Port == 0)
             options = options.WithPort(HostText.FreePort(options.Hostname));
-        var host = new CheckpointHost(options, log ?? NullLoggerFactory.Instance);
+        return new CheckpointHost(options, log ?? NullLoggerFactory.Instance);
+    }
+
+    /// <summary>Ends the host if it does not become ready.</summary>
+    internal async Task UntilReadyAsync(CancellationToken cancel)
+    {
         try
         {
-            await host._ready.Task.WaitAsync(cancel).ConfigureAwait(false);
-            return host;
+            await _ready.Task.WaitAsync(cancel).ConfigureAwait(false);
         }
         catch
         {
-            await host.DisposeAsync().ConfigureAwait(false);
+            await DisposeAsync().ConfigureAwait(false);
             throw;
         }
     }

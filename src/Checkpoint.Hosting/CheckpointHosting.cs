@@ -1,3 +1,4 @@
+using Checkpoint.Client.Connection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -16,6 +17,7 @@ public static class CheckpointHosting
     /// <summary>
     /// A host of the service inside this application. Its options come from the section <c>CheckpointHost</c> and then from <paramref name="configure"/>. The
     /// application's start waits until the host is ready, and fails when it does not become so; as the application stops, the host leaves.
+    /// Other services, such as the web server, start meanwhile, and calls of the application's clients wait.
     /// </summary>
     /// <remarks>Before <c>AddCheckpointClient</c> where the application has both: services start in their order.</remarks>
     public static IHostApplicationBuilder AddCheckpointHost(this IHostApplicationBuilder builder, Action<CheckpointHostOptions>? configure = null)
@@ -23,7 +25,7 @@ public static class CheckpointHosting
         builder.Services.AddOptions<CheckpointHostOptions>()
             .Configure<IConfiguration>((options, configuration) => CheckpointHostSection.Bind(configuration.GetSection(SectionName), options))
             .Configure(configure ?? (_ => { }));
-        builder.Services.AddSingleton<CheckpointHostService>();
+        builder.Services.AddSingleton<StartGate>().AddSingleton<CheckpointHostService>();
         builder.Services.AddHostedService(services => services.GetRequiredService<CheckpointHostService>());
         return builder;
     }
@@ -51,11 +53,26 @@ internal sealed class CheckpointHostLiveness(CheckpointHostService service) : IH
 }
 
 /// <summary>Starts the host with the application and ends it with it.</summary>
-internal sealed class CheckpointHostService(IOptions<CheckpointHostOptions> options, ILoggerFactory loggers) : IHostedService, IHealthCheck, IAsyncDisposable
+internal sealed class CheckpointHostService(IOptions<CheckpointHostOptions> options, ILoggerFactory loggers, StartGate gate)
+    : IHostedLifecycleService, IHealthCheck, IAsyncDisposable
 {
     private CheckpointHost? _host;
 
-    public async Task StartAsync(CancellationToken cancel) => _host = await CheckpointHost.StartAsync(options.Value, loggers, cancel).ConfigureAwait(false);
+    public Task StartingAsync(CancellationToken cancel) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancel)
+    {
+        _host = CheckpointHost.Begin(options.Value, loggers);
+        gate.Start = _host.UntilReadyAsync(cancel);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Only now, when the web server answers probes: the wait for other hosts' stores has no limit.</summary>
+    public Task StartedAsync(CancellationToken cancel) => gate.Start;
+
+    public Task StoppingAsync(CancellationToken cancel) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancel) => Task.CompletedTask;
 
     public async Task StopAsync(CancellationToken cancel)
     {

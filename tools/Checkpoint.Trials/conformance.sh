@@ -44,7 +44,10 @@ try_libraries() {
   fi
   for library in $only; do
     report=$run/${library//\//-}
-    kit "$built/$library" "$cases" --slower "$slower" --junit "$report.xml" --html "$report.html" >"$report.txt" || failed=1
+    (
+      [[ $library != openais-0.70/* ]] || export CHECKPOINT_PROFILE=openais # The kit has the rules of the later versions.
+      kit "$built/$library" "$cases" --slower "$slower" --junit "$report.xml" --html "$report.html" >"$report.txt"
+    ) || failed=1
     awk '$2 == "fail" || $2 == "error"' "$report.txt"
     echo "$library: $(tail -1 "$report.txt")"
   done

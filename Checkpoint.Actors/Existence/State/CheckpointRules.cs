@@ -126,19 +126,23 @@ public static class CheckpointRules
         if (wanted.Fault() is { } fault)
             return new Refuse(AisStatus.InvalidParam, fault);
 
+        var declared = wanted.AsDeclared();
         if (state.Linked is { } linked)
         {
             // Against what it was created with: a later RetentionDurationSet does not count (ais-ckpt OPN-18, OPN-40).
-            var compared = open.CompareRetention ? wanted : wanted with { RetentionDuration = linked.Attributes.RetentionDuration };
-            compared = compared with { IsLinuxHa = linked.Attributes.IsLinuxHa };
-            if (wanted.IsLinuxHa) // A.01.01 has no such flag.
-                compared = compared with { Flags = compared.Flags | (linked.Attributes.Flags & CreationFlags.Collocated) };
-            return compared == linked.Attributes
+            var existing = linked.Attributes.AsDeclared();
+            var compared = open.CompareRetention ? declared : declared with { RetentionDuration = existing.RetentionDuration };
+            compared = compared with { IsLinuxHa = existing.IsLinuxHa };
+            if (declared.IsLinuxHa) // A.01.01 has no such flag.
+                compared = compared with { Flags = compared.Flags | (existing.Flags & CreationFlags.Collocated) };
+            if (wanted.IsOpenAis070) // Its programs need not set it.
+                compared = compared with { MaxSectionIdSize = existing.MaxSectionIdSize };
+            return compared == existing
                 ? state.DecideJoin(linked, open.Opener)
-                : new Refuse(AisStatus.Exist, $"{open.Name} was created with {linked.Attributes.Differences(compared)}");
+                : new Refuse(AisStatus.Exist, $"{open.Name} was created with {existing.Differences(compared)}");
         }
 
-        if (wanted.IsLinuxHa && state.Lives.Count > 0)
+        if (declared.IsLinuxHa && state.Lives.Count > 0)
             return new Refuse(AisStatus.InvalidParam, $"{open.Name} is unlinked and still open");
         if (state.Lives.Count >= IncarnationsMax)
             return new Refuse(AisStatus.NoResources, $"{open.Name} has {state.Lives.Count} incarnations that are open; the limit is {IncarnationsMax}");

@@ -180,8 +180,8 @@ public sealed record MachineOptions
     /// <summary>This host stays out of the others' views until <see cref="MachineInput.ShardStarted"/>.</summary>
     public bool AwaitsShard { get; init; }
 
-    /// <summary>An earlier run that is known to have stopped.</summary>
-    public HostId? Predecessor { get; init; }
+    /// <summary>Earlier runs that are known to have stopped.</summary>
+    public IReadOnlyList<HostId> Predecessors { get; init; } = [];
 
     /// <summary>The protocol of a cluster that this host founds.</summary>
     public int FirstProtocol { get; init; } = HostProtocol.Version;

@@ -9,7 +9,9 @@ public sealed partial class HostMachine
     private bool _hasHeldAll;
     private bool _hasFlushed;
 
-    internal SessionProtocol.NodeHosts Hosts => new(_keeper.Latest?.Protocol ?? 0, [.. (_keeper.Current?.Hosts ?? []).Select(ReportOf)]);
+    internal int Protocol => _keeper.Latest?.Protocol ?? 0;
+
+    internal SessionProtocol.NodeHosts Hosts => new(Protocol, [.. (_keeper.Current?.Hosts ?? []).Select(ReportOf)]);
 
     /// <summary>What this host's heartbeats say in <see cref="HostMessage.Beat.IsFull"/>.</summary>
     private bool IsFull => _keeper.HasArrived && _recovery.IsStarted && _recovery.IsFullForAll;

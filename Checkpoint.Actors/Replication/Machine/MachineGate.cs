@@ -24,6 +24,9 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
 
     public TakeoverLog Takeovers => machine.Takeovers;
 
+    /// <summary>The cluster's host protocol, as of a recent step; 0 before the first view.</summary>
+    public int Protocol => machine.Protocol;
+
     /// <summary>
     /// Time since the agent's last step; zero once it has stopped. A working agent steps at least once per heartbeat, even while it waits or is overloaded.
     /// Takes no lock, since a hung agent may hold it.

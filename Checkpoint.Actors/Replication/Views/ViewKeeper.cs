@@ -278,8 +278,8 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         {
             if (host.Address == context.Self.Address && host.Uid != context.Self.Uid)
                 OnKnownDead(host, "this process runs at its address");
-            if (host == context.Options.Predecessor)
-                OnKnownDead(host, "it stopped with this host's store");
+            if (context.Options.Predecessors.Contains(host))
+                OnKnownDead(host, "it stopped before this host started");
             foreach (var member in Up)
                 if (member.Address == host.Address && member.Uid != host.Uid && !_former.Contains(member) && !heartbeats.IsDead(member))
                     OnKnownDead(host, $"{member} runs at its address");

@@ -34,6 +34,13 @@ internal sealed class ClusterWay
             _ = JoinAsync(_finder ??= Task.Run(Begin), join);
     }
 
+    /// <summary>They share this actor system, and add the present host, because the contact points may be gone by now.</summary>
+    public CheckpointClientOptions OptionsForSecondSession() => _options with
+    {
+        ActorSystem = _system,
+        ContactPoints = _connection.Host is { } host ? [.. _options.ContactPoints.Union([host.Address])] : _options.ContactPoints,
+    };
+
     public async Task EndAsync()
     {
         if (_finder is { } begun)

@@ -15,14 +15,20 @@ internal sealed record ClientProof(string SecretFile, string Certificate, string
     private const string KeyEnding = ".key";
     private const string Authority = "authority.pem";
 
+    /// <summary>From a connection string; <see cref="Certificate"/> wins over it.</summary>
+    public TlsOptions? GivenTls { get; init; }
+
     /// <summary>Null: plain.</summary>
-    public TlsOptions? Tls => Certificate.Length == 0 ? null : new TlsOptions
+    public TlsOptions? Tls => Certificate.Length == 0 ? GivenTls : new TlsOptions
     {
         Certificate = Certificate,
         ServerName = ServerName,
         Key = IfThere(Path.ChangeExtension(Certificate, KeyEnding)),
         Authority = IfThere(Path.Combine(Path.GetDirectoryName(Certificate) ?? "", Authority)),
     };
+
+    /// <summary>The key that opens the content on the live page, in hexadecimal.</summary>
+    public static string PageKeyOf(string secretFile) => Convert.ToHexStringLower(Transport.Secrets.SecretFile.Read(secretFile).PageKey());
 
     /// <summary>For a client that joins the hosts' cluster.</summary>
     public CheckpointClientOptions AddTo(CheckpointClientOptions options) => options with { SecretFile = SecretFile, Tls = Tls };

@@ -125,6 +125,8 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
         _lastHeard = now;
         _nextBeat = now;
         Generation++;
+        if (times.EndsWhenSilent)
+            effects.Add(new ConnectionEffect.Send(SessionProtocol.Heartbeat.EndWhenSilent));
         effects.Add(new ConnectionEffect.StatusChanged(ConnectionStatus.Connected, welcome.HostName, $"session {welcome.Session} on {welcome.Host}, {way}"));
         Flush(now, effects);
         return true;
@@ -236,7 +238,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
         if (now >= _nextBeat)
         {
             effects.Add(new ConnectionEffect.Send(new SessionProtocol.Heartbeat(++_lastBeat, false)));
-            _nextBeat = now + Math.Min(_welcome!.HeartbeatInterval, SilenceMax / 3);
+            _nextBeat = now + Math.Min(Math.Min(_welcome!.HeartbeatInterval, times.HeartbeatIntervalMax), SilenceMax / 3);
         }
 
         while (_phase == Phase.Connected && _pending.Count < OutstandingMax && _toGiveBackAgain.TryDequeue(out var release))

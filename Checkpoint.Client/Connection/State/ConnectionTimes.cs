@@ -10,6 +10,12 @@ internal sealed record ConnectionTimes(long JoinTimeout, long SilenceMax)
     /// <summary>For a host's TCP endpoint to answer; then the client goes on through Akka.</summary>
     public long EndpointTimeout => JoinTimeout / 2;
 
+    /// <summary>The client sends <see cref="SessionProtocol.Heartbeat.EndWhenSilent"/>.</summary>
+    public bool EndsWhenSilent { get; init; }
+
+    /// <summary>A host asks a local client for no heartbeats, so one that must not fall silent sets its own pace.</summary>
+    public long HeartbeatIntervalMax => EndsWhenSilent ? 250 * AisTime.NanosecondsPerMillisecond : long.MaxValue;
+
     /// <summary>The first attempt to join; each further one may take twice as long.</summary>
     public const long FirstJoinTimeout = 500 * AisTime.NanosecondsPerMillisecond;
 

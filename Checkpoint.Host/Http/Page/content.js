@@ -150,12 +150,22 @@ function showHex({ size, offset, step, data }) {
   }
 }
 
-$("lock").onsubmit = async event => {
-  event.preventDefault();
-  key = await crypto.subtle.importKey("raw", fromHex($("secret").value.trim()), { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
+async function unlock(digits) {
+  key = await crypto.subtle.importKey("raw", fromHex(digits), { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
   $("secret").value = "";
   browse();
+}
+
+$("lock").onsubmit = event => {
+  event.preventDefault();
+  return unlock($("secret").value.trim());
 };
+
+// The link that `checkpoint serve` prints.
+if (/^#key=[0-9a-f]{64}$/.test(location.hash)) {
+  unlock(location.hash.slice("#key=".length));
+  history.replaceState(null, "", location.pathname);
+}
 
 function browseSoon() {
   clearTimeout(nextRound);

@@ -5,9 +5,6 @@
 
 #include "abi/front.h"
 
-const struct flavour flavour = {
-    .major = 1, .minor = 1, .profile = PROFILE_OPENAIS, .extended_names = false, .read_sets_data_size = true};
-
 static SaAisErrorT status_get(SaCkptCheckpointHandleT handle, SaCkptCheckpointDescriptorT *out)
 {
     struct status status;

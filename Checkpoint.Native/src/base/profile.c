@@ -17,6 +17,11 @@ enum profile profile_of_environment(void)
     return flavour.profile;
 }
 
+bool creates_as_openais_070(void)
+{
+    return flavour.is_openais_070 && getenv("CHECKPOINT_PROFILE") == NULL;
+}
+
 bool version_is_supported(enum profile profile, const SaVersionT *requested)
 {
     SaUint8T lowest = profile == PROFILE_OPENSAF ? 1 : 0;

@@ -25,6 +25,7 @@ struct flavour {
     bool has_own_rules;
     /* It creates checkpoints as A.01.01 does: with a default section beside the named ones, and of any declared size. */
     bool is_linux_ha;
+    bool is_openais_070;
 };
 
 extern const struct flavour flavour;
@@ -63,6 +64,9 @@ struct rules {
 
 /* The profile of the environment, or the flavour's. The host may name another one in its welcome; this one holds where no host is known. */
 enum profile profile_of_environment(void);
+
+/* Checkpoints get a default section beside the named ones, and take ids of any size. A profile in the environment turns this off. */
+bool creates_as_openais_070(void);
 
 /* By the version that was requested. */
 void rules_init(struct rules *rules, enum profile profile, const SaVersionT *requested);

@@ -119,6 +119,10 @@ void ckpt_write_attributes(const struct attributes *from, SaCkptCheckpointCreati
     to->maxSections = from->max_sections;
     to->maxSectionSize = from->max_section_size;
     to->maxSectionIdSize = from->max_section_id_size;
+    if (from->max_section_id_size >> 32 == CREATED_BY_OPENAIS_070 >> 32) {
+        to->maxSections -= to->maxSections < UINT32_MAX;
+        to->maxSectionIdSize &= UINT32_MAX;
+    }
 }
 
 int64_t ckpt_data_limit(const struct client *client, uint64_t bytes)

@@ -69,6 +69,11 @@ static bool build(
             from->creationFlags, from->checkpointSize, from->retentionDuration, from->maxSections, from->maxSectionSize, from->maxSectionIdSize};
         if (flavour.is_linux_ha)
             attributes.creation_flags |= CREATED_BY_LINUX_HA;
+        if (creates_as_openais_070() && attributes.max_sections > 1) {
+            attributes.creation_flags |= CREATED_BY_LINUX_HA;
+            attributes.max_sections += attributes.max_sections < UINT32_MAX;
+            attributes.max_section_id_size = CREATED_BY_OPENAIS_070 | (uint32_t)attributes.max_section_id_size;
+        }
         message_put_attributes(&request->fixed, &attributes);
     }
     request_finish(request);

@@ -10,11 +10,12 @@ struct table {
     struct ha_entry *entries;
     size_t count;
     size_t room;
-    int last;
 };
 
 static pthread_mutex_t tables_lock = PTHREAD_MUTEX_INITIALIZER;
 static struct table tables[HA_KINDS];
+/* All kinds share one sequence, so that a handle of one kind is never valid as another. */
+static int last_number;
 
 static void lock(void)
 {
@@ -41,6 +42,14 @@ static struct ha_entry *lookup(const struct table *table, const int *number)
     return number == NULL || *number <= 0 || table->count == 0 ? NULL : bsearch(number, table->entries, table->count, sizeof *table->entries, compare);
 }
 
+static bool is_taken(int number)
+{
+    for (const struct table *table = tables; table < tables + HA_KINDS; table++)
+        if (lookup(table, &number) != NULL)
+            return true;
+    return false;
+}
+
 static bool make_room(struct table *table)
 {
     if (table->count < table->room)
@@ -60,9 +69,9 @@ bool ha_add(enum ha_kind kind, struct ha_entry *entry)
     bool has_room = make_room(table);
     if (has_room) {
         do
-            table->last = table->last % INT_MAX + 1;
-        while (lookup(table, &table->last) != NULL);
-        entry->number = table->last;
+            last_number = last_number % INT_MAX + 1;
+        while (is_taken(last_number));
+        entry->number = last_number;
         size_t place = table->count++;
         for (; place > 0 && table->entries[place - 1].number > entry->number; place--)
             table->entries[place] = table->entries[place - 1];

@@ -139,7 +139,7 @@ static SaAisErrorT find(const struct tracker *tracker, SaClmNodeIdT id, SaClmClu
         return is_b4 ? SA_AIS_ERR_UNAVAILABLE : SA_AIS_ERR_TRY_AGAIN;
     const SaClmClusterNodeT_4 *found = id == SA_CLM_LOCAL_NODE_ID ? &tracker->self : view_find(tracker->view, id);
     if (found == NULL)
-        return is_b4 ? SA_AIS_ERR_NOT_EXIST : SA_AIS_ERR_INVALID_PARAM;
+        return clm_is_openais ? SA_AIS_ERR_INVALID_PARAM : SA_AIS_ERR_NOT_EXIST;
     *node = *found;
     return SA_AIS_OK;
 }

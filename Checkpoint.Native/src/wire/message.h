@@ -79,6 +79,8 @@ enum {
 
 /* In the creation flags on the wire; programs never see it. */
 #define CREATED_BY_LINUX_HA UINT32_C(0x80000000)
+/* The upper half of the id size in a checkpoint of openais 0.70; see docs/WIRE.md. */
+#define CREATED_BY_OPENAIS_070 UINT64_C(0x7000000000)
 
 struct attributes {
     uint32_t creation_flags;

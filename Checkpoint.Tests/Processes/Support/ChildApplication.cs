@@ -38,6 +38,8 @@ internal sealed class ChildApplication : IDisposable
         _process.BeginErrorReadLine();
     }
 
+    public int Pid => _process.Id;
+
     public IReadOnlyList<string> Lines => _lines.Lines;
 
     /// <returns>The command's result.</returns>

@@ -24,6 +24,7 @@ internal sealed class ChildProgram(IServiceProvider services)
 
     private readonly ICheckpointClient _client = services.GetRequiredService<ICheckpointClient>();
     private ICheckpoint? _checkpoint;
+    private AkkaApplications.AkkaNode? _snapshots;
 
     private static void Main(string[] arguments)
     {
@@ -33,8 +34,16 @@ internal sealed class ChildProgram(IServiceProvider services)
             builder.AddCheckpointHost();
         builder.AddCheckpointClient();
         builder.Services.AddCheckpointCache(options => (options.Name, options.MaxEntries) = ($"safCkpt=cache-{Environment.ProcessId}", 16));
+        if (builder.Configuration["Job"] is not null)
+            builder.Services.AddLeaderJob<Leaders.ReportingJob>("job");
         var application = builder.Build();
         application.Start();
+        if (builder.Configuration["Job"] is not null)
+        {
+            Console.WriteLine("application started");
+            application.WaitForShutdown();
+            return;
+        }
 
         // Apart from the application, whose start would load the key ring: the first call of the repository has to open its checkpoint.
         var keys = new ServiceCollection().AddLogging().AddSingleton(application.Services.GetRequiredService<ICheckpointClient>())
@@ -69,6 +78,9 @@ internal sealed class ChildProgram(IServiceProvider services)
     private string Run(string command) => command switch
     {
         "lead" => Lead(),
+        "host" => _client.HostName,
+        "snapshots" => (_snapshots = AkkaApplications.SnapshotLoad.StartAsync(_client).GetAwaiter().GetResult()).System.Name,
+        "recover" => AkkaApplications.SnapshotLoad.RecoverAsync(_snapshots!.System).GetAwaiter().GetResult(),
         "starve" => Starve(),
         "cache" => UseCache(),
         "read" => Read(),

@@ -81,8 +81,8 @@ internal sealed class Supervisor(RunPlan plan, Socket channel, Socket beacon, Te
             ClientName = $"checkpoint-run {plan.Run}",
             SilenceMax = TimeSpan.FromMinutes(1), // There is no other host to go to, and a leadership ends with its lease.
         };
-        // Accept any host that listens at the socket, now or later.
-        await using var client = CheckpointClient.Create(options, turnLost: (_, why) => _whyLost = why);
+        // Accept any host that listens at the socket, now or later. A frozen supervisor keeps its claim, because its program may run on.
+        await using var client = CheckpointClient.Create(options, turnLost: (_, why) => _whyLost = why, use: Client.Connection.SessionUse.Everything);
         var watching = WatchOthersAsync(client);
         await using var late = terminal.Clock.CreateTimer(_ => GiveUpTrying(), null, plan.TryFor ?? Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         try

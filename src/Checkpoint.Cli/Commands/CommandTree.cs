@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Checkpoint.Cli.Arguments;
 using Checkpoint.Cli.Commands;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Native;
@@ -16,6 +17,21 @@ public sealed class CommandTree
         + "4 outcome unknown (TIMEOUT); 5 a problem with a local file; 6 and 7, from status: the host is not serving, hosts are missing or not ready; 70 internal error; "
         + "75, of run --try: another is the leader; 77 no permission; 130 interrupted.";
 
+    private static readonly (string Title, Func<CommandTree, Command>[] Builds)[] Groups =
+    [
+        ("Run hosts", [ServeCommand.Build, DemoCommand.Build]),
+        ("Inspect the cluster", [StatusCommand.Build, TopCommand.Build, ListCommand.Build, ShowCommand.Build, VerifyCommand.Build]),
+        ("Read and change content",
+            [GetCommand.Build, DumpCommand.Build, PutCommand.Build, DeleteCommand.Build, UnlinkCommand.Build, RetentionCommand.Build]),
+        ("Back up, restore and watch", [ExportCommand.Build, ImportCommand.Build, WatchCommand.Build]),
+        ("Manage hosts", [DrainCommand.Build, ForceCommand.Build, UpgradeCommand.Build, FaultCommand.Build]),
+        ("Run a leader", [RunCommand.Build]),
+        ("Set up", [ConfigCommand.Build, DoctorCommand.Build, CertsCommand.Build, CompletionCommand.Build, ManualCommand.Build]),
+        ("Measure and test", [BenchCommand.Build, ConformanceCommand.Build, FaultsCommand.Build]),
+    ];
+
+    private static readonly string[] Reading = ["status", "top", "list", "show", "verify", "get", "dump", "export", "watch", "doctor"];
+
     private readonly Terminal _terminal;
     private readonly HostOptions _host;
     private readonly Option<bool> _json = new("--json") { Description = "Print JSON (docs/CLI.md lists the fields)", Recursive = true };
@@ -31,19 +47,12 @@ public sealed class CommandTree
         _host.AddTo(Root);
         Root.Options.Add(_json);
         Root.Options.Add(_timeout);
-        foreach (var build in (Func<CommandTree, Command>[])
-            [
-                ServeCommand.Build, DemoCommand.Build,
-                StatusCommand.Build, TopCommand.Build, ListCommand.Build, ShowCommand.Build, VerifyCommand.Build, GetCommand.Build, DumpCommand.Build, PutCommand.Build,
-                DeleteCommand.Build, UnlinkCommand.Build, RetentionCommand.Build, ExportCommand.Build, ImportCommand.Build,
-                WatchCommand.Build, DrainCommand.Build, ForceCommand.Build, UpgradeCommand.Build, FaultCommand.Build, RunCommand.Build,
-                ConfigCommand.Build, DoctorCommand.Build, CertsCommand.Build, CompletionCommand.Build, ManualCommand.Build, BenchCommand.Build, ConformanceCommand.Build, FaultsCommand.Build,
-            ])
-        {
-            Root.Subcommands.Add(build(this));
-        }
+        var groups = Groups.SelectMany(group => group.Builds, (group, build) => (group.Title, Command: build(this)))
+            .ToLookup(entry => entry.Title, entry => entry.Command);
+        foreach (var command in groups.SelectMany(group => group))
+            Root.Subcommands.Add(command);
 
-        HelpWithExamples.AddTo(Root, _host);
+        HelpWithExamples.AddTo(Root, _host, groups);
         var names = new KnownNames(terminal, _host, _timeout);
         foreach (var command in Root.Subcommands)
             names.AddTo(command);
@@ -71,8 +80,9 @@ public sealed class CommandTree
         var sizes = parsed.CommandResult.Children.OfType<OptionResult>().Where(given => given.Option.HelpName == "SIZE").SelectMany(given => given.Tokens);
         foreach (var ambiguity in parsed.GetValue(_json) ? [] : sizes.Select(size => SizeText.Ambiguity(size.Value)).OfType<string>())
             _terminal.Error.WriteLine($"checkpoint: warning: {ambiguity}");
-        foreach (var unused in parsed.GetValue(_json) ? [] : _host.Unused(parsed))
-            _terminal.Error.WriteLine($"checkpoint: warning: {unused} has no effect without --host");
+        var unused = UnusedOptions.Of(parsed).Concat(_host.Unused(parsed).Select(option => $"{option} has no effect without --host"));
+        if (!parsed.GetValue(_json))
+            FailureReport.Warn(_terminal, unused, json: false);
         var exitCode = await parsed.InvokeAsync(
             new InvocationConfiguration
             {
@@ -82,6 +92,8 @@ public sealed class CommandTree
                 ProcessTerminationTimeout = null, // Signals are Program's business.
             },
             cancel);
+        if (parsed.GetValue(_json) && exitCode == ExitCode.Ok) // After a failure, scripts expect one JSON document there.
+            FailureReport.Warn(_terminal, unused, json: true);
         try
         {
             _terminal.Out.Flush(); // What --help printed.
@@ -117,11 +129,11 @@ public sealed class CommandTree
         }
         catch (CliFailure failure)
         {
-            return Fail(failure, json);
+            return Fail(Worded(failure), json);
         }
         catch (CheckpointException refused)
         {
-            return Fail(CliFailure.Refused(refused.Status, refused.Reason), json);
+            return Fail(Worded(CliFailure.Refused(refused.Status, refused.Reason)), json);
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
@@ -132,6 +144,8 @@ public sealed class CommandTree
             // The commands turn the faults of files and sockets they open into failures of their own: what is left is the output.
             return Fail(OutputFailure(fault), json);
         }
+
+        CliFailure Worded(CliFailure failure) => Reading.Contains(parsed.CommandResult.Command.Name) ? failure.OfRead() : failure;
     }
 
     private static CliFailure OutputFailure(IOException fault) => new(ExitCode.LocalFile, $"the output cannot be written: {fault.Message}");
@@ -162,6 +176,8 @@ public sealed class CommandTree
     private string Suggestion(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
+        if (command == Root && parsed.UnmatchedTokens is [var first, ..] && OtherNames.AdviceFor(first) is { } advice)
+            return $"{advice} ";
         var commands = command.Subcommands.Where(other => !other.Hidden).Select(other => other.Name);
         var options = command.Options.Concat(Root.Options).Where(option => !option.Hidden).Select(option => option.Name).Distinct();
         var meant = parsed.UnmatchedTokens.SelectMany(token => NearestNames.Of(token, token.StartsWith('-') ? options : commands)).ToList();

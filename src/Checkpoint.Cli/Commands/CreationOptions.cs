@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Checkpoint.Cli.Arguments;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 
@@ -30,9 +31,11 @@ public sealed class CreationOptions
 
     public CreationOptions() => _kind.AcceptOnlyFromAmong(KindText.Words);
 
+    private Option[] All => [_kind, _collocated, _retention, _maxSections, _maxSectionSize, _maxSectionIdSize, _size];
+
     public void AddTo(Command command)
     {
-        foreach (Option option in (Option[])[_kind, _collocated, _retention, _maxSections, _maxSectionSize, _maxSectionIdSize, _size])
+        foreach (var option in All)
             command.Options.Add(option);
     }
 
@@ -52,5 +55,27 @@ public sealed class CreationOptions
         return attributes.Fault() is { } fault
             ? throw new CliFailure(ExitCode.Usage, fault, "'checkpoint put --help' shows the options of a creation")
             : attributes;
+    }
+
+    public bool AreGiven(ParseResult parsed) => All.Any(option => UnusedOptions.IsGiven(parsed, option));
+
+    /// <summary>A warning for each given option that asks for something else than the checkpoint has.</summary>
+    public IEnumerable<string> Unused(ParseResult parsed, CreationAttributes wanted, SessionProtocol.CheckpointDetail existing)
+    {
+        var (has, name) = (existing.Attributes.AsDeclared(), EscapedText.Quoted(existing.Name.ToString()));
+        (Option Option, bool IsMet)[] wishes =
+        [
+            (_retention, wanted.RetentionDuration == existing.RetentionDuration),
+            (_kind, (wanted.Flags | CreationFlags.Collocated) == (has.Flags | CreationFlags.Collocated)),
+            (_collocated, wanted.Flags.IsCollocated() == has.Flags.IsCollocated()),
+            (_maxSections, wanted.MaxSections == has.MaxSections),
+            (_maxSectionSize, wanted.MaxSectionSize == has.MaxSectionSize),
+            (_maxSectionIdSize, wanted.MaxSectionIdSize == has.MaxSectionIdSize),
+            (_size, wanted.CheckpointSize == has.CheckpointSize),
+        ];
+        foreach (var (option, _) in wishes.Where(wish => !wish.IsMet && UnusedOptions.IsGiven(parsed, wish.Option)))
+            yield return $"{option.Name} has no effect, because the checkpoint exists. " + (option == _retention
+                ? $"To change it: checkpoint retention {name} {EscapedText.Quoted(parsed.GetResult(option)!.Tokens[0].Value)}"
+                : $"Use another name, or first delete it with all its content: checkpoint unlink {name}");
     }
 }

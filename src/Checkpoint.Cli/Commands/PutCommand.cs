@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Checkpoint.Cli.Arguments;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
 using Checkpoint.Cli.Views;
@@ -27,8 +28,13 @@ public static class PutCommand
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
             var data = await PutData.ReadAsync(invocation, parsed.GetValue(file), TextOf(parsed.GetValue(value), parsed.GetValue(text)), cancel);
+            var attributes = creation.Of(parsed, data.Length);
             var put = new Put(
-                invocation, parsed.GetRequiredValue(name), parsed.GetRequiredValue(section)[0], data, expires.Of(parsed), creation.Of(parsed, data.Length));
+                invocation, parsed.GetRequiredValue(name), parsed.GetRequiredValue(section)[0], data, expires.Of(parsed), attributes)
+            {
+                HasExpires = UnusedOptions.IsGiven(parsed, expires),
+                Unused = creation.AreGiven(parsed) ? existing => creation.Unused(parsed, attributes, existing) : null,
+            };
             await put.RunAsync(cancel);
         });
         return command;
@@ -49,16 +55,40 @@ public static class PutCommand
         private bool _checkpointCreated;
         private bool _sectionCreated;
 
+        public bool HasExpires { get; init; }
+
+        /// <summary>The warnings for a checkpoint that exists; null if no option of a creation was given.</summary>
+        public Func<SessionProtocol.CheckpointDetail, IEnumerable<string>>? Unused { get; init; }
+
         public async Task RunAsync(CancellationToken cancel)
         {
             await using var link = await invocation.ConnectAsync(cancel);
             var opened = await OpenAsync(link, cancel);
             await WriteAsync(link, opened, cancel);
             await link.CloseAsync(opened, cancel);
+            FailureReport.Warn(invocation.Terminal, await WarningsAsync(link, cancel), invocation.Json);
             if (invocation.Json)
                 JsonOutput.Document(invocation.Terminal, WriteJson);
             else
                 invocation.Terminal.Out.WriteLine(Sentence());
+        }
+
+        /// <summary>The write has succeeded, so a failure here must not fail the command.</summary>
+        private async Task<List<string>> WarningsAsync(HostLink link, CancellationToken cancel)
+        {
+            List<string> warnings = [];
+            if (!_checkpointCreated && Unused is not null)
+            {
+                var existing = await link.AskNewerAsync<SessionProtocol.CheckpointDetail>(new SessionProtocol.ShowCheckpoint(name), cancel);
+                warnings.AddRange(existing is null ? ["the options for a new checkpoint have no effect, because it exists"] : Unused(existing));
+            }
+
+            if (!_sectionCreated && HasExpires)
+                warnings.Add(section.IsDefault
+                    ? "--expires has no effect, because the default section never expires"
+                    : "--expires has no effect, because the section exists. For a new lifetime, run this before the put: "
+                        + $"checkpoint delete {EscapedText.Quoted(name.ToString())} {EscapedText.Quoted(section.ToString())}");
+            return warnings;
         }
 
         private async Task<ICheckpoint> OpenAsync(HostLink link, CancellationToken cancel)

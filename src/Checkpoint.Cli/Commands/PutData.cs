@@ -16,7 +16,7 @@ public static class PutData
     public static async Task<ReadOnlyMemory<byte>> ReadAsync(Invocation invocation, string? file, string? text, CancellationToken cancel)
     {
         if ((file is null) == (text is null))
-            throw new CliFailure(ExitCode.Usage, "put needs exactly one of TEXT, --text and --file", "for example: checkpoint put NAME SECTION hello");
+            throw new CliFailure(ExitCode.Usage, "put needs exactly one of TEXT, --text and --file", "for example: checkpoint put NAME SECTION hello; to read a pipe, add --file -");
         if (text is not null)
             return Encoding.UTF8.GetBytes(text);
         var source = file == "-" ? "standard input" : file!;

@@ -14,8 +14,10 @@ public static class ServeCommand
     {
         var hosts = Values.Count("--hosts", $"How many hosts, at most {ServeDirectory.HostsMax}", 0, "as many as before, or 1");
         var data = new Option<string?>("--data") { Description = "Where content, secret and logs are kept [default: ~/.checkpoint/data]", HelpName = "DIR" };
+        var port = Values.Count("--port", "The first host's port; the live page's is 7 higher", 0, $"the same as before, or {ServePorts.Default}");
+        port.HelpName = "PORT";
         var program = HostProgram.Option();
-        var command = new Command("serve", "Run hosts on this machine, with content on disk, until Ctrl-C") { hosts, data, program };
+        var command = new Command("serve", "Run hosts on this machine, with content on disk, until Ctrl-C") { hosts, data, port, program };
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
             (tree.EndsInItsOwnTime, tree.IsInterruptedByHangup) = (true, true);
@@ -23,8 +25,20 @@ public static class ServeCommand
             var host = Path.GetFullPath(parsed.GetValue(program) ?? HostProgram.Find(terminal, prefersOwn: true));
             using var link = new DefaultLink(terminal.Variable("HOME"));
             using var directory = ServeDirectory.Open(
-                parsed.GetValue(data) ?? link.DataDirectory ?? throw new CliFailure(ExitCode.Usage, link.WhyNotOwned!, "name a directory with --data DIR"), hosts.Of(parsed));
-            await new ServedHosts(directory, link, host, terminal).RunAsync(() => Announce(invocation, directory, link), cancel);
+                parsed.GetValue(data) ?? link.DataDirectory ?? throw new CliFailure(ExitCode.Usage, link.WhyNotOwned!, "name a directory with --data DIR"),
+                hosts.Of(parsed),
+                port.Of(parsed),
+                warning => FailureReport.Warn(terminal, [warning], json: false));
+            var startedAt = AisTime.Now(terminal.Clock);
+            await new ServedHosts(directory, link, host, terminal).RunAsync(OnReadyAsync, cancel);
+
+            async Task OnReadyAsync()
+            {
+                directory.MarkStarted();
+                Announce(invocation, directory, link);
+                if (directory.HasStores)
+                    FailureReport.Warn(terminal, await RestoredContent.WarningsAsync(directory.ClientOptions, startedAt, cancel), json: false);
+            }
         });
         return command;
     }
@@ -41,6 +55,7 @@ public static class ServeCommand
                 json.WriteNumber("hosts", directory.Hosts);
                 json.WriteString("data", directory.Path);
                 json.WriteString("livePage", directory.LivePage);
+                json.WriteString("contentPage", directory.ContentPage);
                 json.WriteString("connectionString", directory.ConnectionString);
                 json.WriteString("socket", socket);
                 json.WriteBoolean("isDefault", whyNotFound is null);
@@ -51,7 +66,7 @@ public static class ServeCommand
         {
             terminal.Out.WriteLine($"""
                 ready: {directory.Hosts} {(directory.Hosts == 1 ? "host" : "hosts")}, with data and logs in {directory.Path}
-                  live page           {directory.LivePage}
+                  live page           {directory.ContentPage}
                   connection string   {directory.ConnectionString}
                   socket              {SocketCandidates.Variable}={socket}
                 {(whyNotFound is null ? "Your programs and commands on this machine need no option" : $"Programs need the connection string or the socket, because {whyNotFound}")}. Press Ctrl-C to stop.

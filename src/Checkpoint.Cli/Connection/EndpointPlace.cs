@@ -20,6 +20,23 @@ internal sealed record EndpointPlace(string Host, int Port, string Source, Clien
         return new EndpointPlace(host, port, source, proof);
     }
 
+    /// <param name="text">One host, or a connection string. Credentials in <paramref name="proof"/> win over those of the string.</param>
+    /// <exception cref="CliFailure">It is neither.</exception>
+    public static EndpointPlace[] AllOf(string text, string source, ClientProof proof)
+    {
+        if (text.IndexOfAny([',', ';', '=']) < 0)
+            return [Of(text, source, proof)];
+        List<string> faults = [];
+        var options = Client.ConnectionString.Read(text, source, new(), faults);
+        if (faults.Count > 0 || options.ContactPoints.Count == 0)
+            throw new CliFailure(
+                ExitCode.Usage,
+                Passwords.Hidden(faults.FirstOrDefault() ?? $"{source} names no host"),
+                "give HOST:PORT, or a connection string as 'checkpoint serve' prints it; use --socket for a socket");
+        proof = proof with { SecretFile = proof.SecretFile.Length > 0 ? proof.SecretFile : options.SecretFile, GivenTls = options.Tls };
+        return [.. options.ContactPoints.Select(contact => Of(contact, source, proof))];
+    }
+
     public override async Task<GatewayGreeting> GreetAsync(SessionProtocol.Hello hello, TimeSpan patience, TimeProvider clock, CancellationToken cancel)
     {
         try

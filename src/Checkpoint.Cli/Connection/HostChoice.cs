@@ -7,32 +7,33 @@ public sealed class HostChoice
 {
     private readonly string? _socket;
     private readonly string? _host;
+    private readonly ClientProof _proof;
     private readonly Func<string, string?> _environment;
 
     /// <param name="socket">Of the line, as <paramref name="host"/> is; null: not named.</param>
     /// <param name="proof">For hosts that are reached over TCP.</param>
     internal HostChoice(string? socket, string? host, ClientProof proof, Func<string, string?> environment) =>
-        (_socket, _host, Proof, _environment) = (socket, host, proof, environment);
+        (_socket, _host, _proof, _environment) = (socket, host, proof, environment);
 
-    internal ClientProof Proof { get; }
+    internal ClientProof Proof => Endpoints() is [var first, ..] ? first.Proof : _proof;
 
     /// <summary>The first that answers is used.</summary>
     /// <exception cref="CliFailure">What is named is no address.</exception>
-    public IReadOnlyList<HostPlace> Places() => Endpoint() is { } endpoint ? [endpoint] : SocketCandidates.Of(_socket, _environment);
+    public IReadOnlyList<HostPlace> Places() => Endpoints() is [_, ..] endpoints ? endpoints : SocketCandidates.Of(_socket, _environment);
 
     /// <summary>For what can only use a Unix socket.</summary>
     /// <exception cref="CliFailure">A host elsewhere is named.</exception>
-    public IReadOnlyList<SocketCandidate> Sockets() => Endpoint() is not { } endpoint
+    public IReadOnlyList<SocketCandidate> Sockets() => Endpoints() is not [var endpoint, ..]
         ? SocketCandidates.Of(_socket, _environment)
         : throw new CliFailure(
             ExitCode.Usage, $"this needs a host of this machine, and {endpoint.Source} names {endpoint.Name}", $"call it there, without --host and {HostOptions.HostVariable}");
 
-    private EndpointPlace? Endpoint()
+    private EndpointPlace[] Endpoints()
     {
         if (_host is not null && _socket is not null)
             throw new CliFailure(ExitCode.Usage, "--host and --socket exclude each other");
         if (_host is not null)
-            return EndpointPlace.Of(_host, "--host", Proof);
-        return _socket is null && _environment(HostOptions.HostVariable) is { Length: > 0 } named ? EndpointPlace.Of(named, HostOptions.HostVariable, Proof) : null;
+            return EndpointPlace.AllOf(_host, "--host", _proof);
+        return _socket is null && _environment(HostOptions.HostVariable) is { Length: > 0 } named ? EndpointPlace.AllOf(named, HostOptions.HostVariable, _proof) : [];
     }
 }

@@ -14,7 +14,7 @@ internal sealed class HostOptions(Func<string, string?> environment)
     private static readonly string[] WithoutHost = ["serve", "demo", "config", "certs", "completion", "manual"];
 
     private readonly Option<string?> _socket = Text("--socket", "PATH", "The host's Unix socket. Else: $CHECKPOINT_SOCKET, a host kept by run.sh --keep, /run/checkpoint/checkpoint.sock, or that of 'checkpoint serve'");
-    private readonly Option<string?> _host = Text("--host", "HOST[:PORT]", $"A host elsewhere: its remoting port, or that of its checkpoint.gateway.endpoint ({EndpointPlace.StandardPort}). Else: ${HostVariable}");
+    private readonly Option<string?> _host = Text("--host", "HOST[:PORT]", $"A host elsewhere: its remoting port, or that of its checkpoint.gateway.endpoint ({EndpointPlace.StandardPort}); or a connection string. Else: ${HostVariable}");
     private readonly Option<string?> _secret = Text("--secret-file", "FILE", $"For --host: the file of the hosts' checkpoint.secret-file. Else: ${SecretVariable}");
     private readonly Option<string?> _certificate = Text("--certificate", "FILE", $"For --host: a certificate of the hosts' authority, as 'certs init' makes them. Else: ${CertificateVariable}");
     private readonly Option<string?> _serverName = Text("--server-name", "NAME", $"For --host through a forwarded port: the name in the host's certificate. Else: ${ServerNameVariable}");

@@ -9,7 +9,7 @@ public sealed class HostStart(Func<string, string?> environment, string root = "
 {
     public string Advice()
     {
-        if (ProcessCalled("checkpointd") is { } process)
+        if (Client.DefaultSocket.IsHostInstalled(root) && ProcessCalled("checkpointd") is { } process)
             return $"checkpointd runs as process {process}: its log says what it waits for, or it has another socket, to be named with --socket PATH or CHECKPOINT_SOCKET";
         return $"start it: {How()}; or name a running host's socket with --socket PATH or CHECKPOINT_SOCKET";
     }
@@ -34,11 +34,13 @@ public sealed class HostStart(Func<string, string?> environment, string root = "
     {
         try
         {
-            return File.ReadAllText(Path.Combine(process, "comm")).TrimEnd('\n');
+            var (name, line) = (File.ReadAllText(Path.Combine(process, "comm")).TrimEnd('\n'), Path.Combine(process, "cmdline"));
+            var isOfServe = name == "checkpointd" && File.Exists(line) && File.ReadAllText(line).Contains("--stop-at-eof", StringComparison.Ordinal);
+            return isOfServe ? null : name;
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return null; // It has just ended.
+            return null; // It has just ended, or is hidden from this user.
         }
     }
 }

@@ -16,4 +16,13 @@ public sealed class CliFailure(int exitCode, string message, string? next = null
     /// <summary>The service said no, or that it does not know.</summary>
     public static CliFailure Refused(AisStatus status, string? reason, string? next = null) =>
         new(Cli.ExitCode.Of(status), string.IsNullOrEmpty(reason) ? "the service gave no reason" : reason, next ?? StatusText.Advice(status), status);
+
+    /// <summary>The same for a command that only reads, which leaves no doubt about what was done.</summary>
+    public CliFailure OfRead() => new(
+        ExitCode,
+        string.Join("; ", Message.Split("; ").Where(part => !part.EndsWith("may have been done", StringComparison.Ordinal))),
+        Next == StatusText.Advice(AisStatus.Timeout)
+            ? "nothing was changed: repeat it, or give more time with --timeout. 'checkpoint status' shows what the host waits for"
+            : Next,
+        Status);
 }

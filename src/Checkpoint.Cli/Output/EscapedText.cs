@@ -33,6 +33,11 @@ public static class EscapedText
         return [.. bytes];
     }
 
+    /// <summary>As one word of a shell, for advice that may be pasted there.</summary>
+    public static string Quoted(string text) => text.Length > 0 && text.All(letter => char.IsAsciiLetterOrDigit(letter) || "=_.,:/-".Contains(letter))
+        ? text
+        : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
     private static bool IsEscape(string text, int at) =>
         at + 3 < text.Length && text[at] == '\\' && text[at + 1] == 'x' && char.IsAsciiHexDigit(text[at + 2]) && char.IsAsciiHexDigit(text[at + 3]);
 }

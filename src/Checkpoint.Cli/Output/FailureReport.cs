@@ -20,6 +20,12 @@ public static class FailureReport
             terminal.Error.WriteLine($"  next: {failure.Next}");
     }
 
+    public static void Warn(Terminal terminal, IEnumerable<string> warnings, bool json)
+    {
+        foreach (var warning in warnings)
+            terminal.Error.WriteLine(json ? $"{{\"warning\":\"{JsonEncodedText.Encode(warning)}\"}}" : $"checkpoint: warning: {warning}");
+    }
+
     private static void WriteJson(Utf8JsonWriter json, CliFailure failure)
     {
         json.WriteStartObject();

@@ -1,8 +1,8 @@
 using System.Data.Common;
 using System.Globalization;
-using System.Net.NetworkInformation;
-using System.Security.Cryptography;
 using System.Text;
+using Checkpoint.Client;
+using Checkpoint.Client.Connection;
 using static System.IO.Path;
 
 namespace Checkpoint.Cli.Serving;
@@ -11,12 +11,12 @@ namespace Checkpoint.Cli.Serving;
 /// The data directory of <c>serve</c>: the journal, the secret, and for each host a directory and a configuration file.
 /// The file <c>port</c> has the first of its ports, so that addresses stay the same over restarts.
 /// </summary>
-internal sealed class ServeDirectory(string path, int hosts, int firstPort, FileStream taken) : IDisposable
+internal sealed class ServeDirectory(string path, int hosts, ServePorts ports, FileStream taken) : IDisposable
 {
     public const int HostsMax = 7;
 
-    /// <summary>Below the ports that Linux gives to outgoing connections.</summary>
-    private const int PortMin = 20_000, PortMax = 30_000;
+    /// <summary>Exists while a start with more hosts has not succeeded, and has their number before it.</summary>
+    private const string GrowingName = "growing";
 
     private const int SocketMaxBytes = 107;
 
@@ -24,7 +24,17 @@ internal sealed class ServeDirectory(string path, int hosts, int firstPort, File
 
     public int Hosts => hosts;
 
-    public string LivePage => $"http://127.0.0.1:{PagePortOf(0)}/";
+    public string LivePage => $"http://127.0.0.1:{ports.OfPage(0)}/";
+
+    /// <summary>With a key that opens only the page. A browser does not send a fragment.</summary>
+    public string ContentPage => $"{LivePage}#key={ClientProof.PageKeyOf(Combine(path, "secret"))}";
+
+    /// <summary>Hosts have run here before.</summary>
+    public bool HasStores { get; } = StoresIn(path) > 0;
+
+    public CheckpointClientOptions ClientOptions => Encoding.UTF8.GetByteCount(SocketOf(0)) <= SocketMaxBytes
+        ? new() { Transport = ClientTransport.Socket, SocketPath = SocketOf(0) }
+        : CheckpointClientOptions.Parse(ConnectionString);
 
     public string ConnectionString
     {
@@ -36,30 +46,44 @@ internal sealed class ServeDirectory(string path, int hosts, int firstPort, File
         }
     }
 
-    private IEnumerable<string> Addresses => Enumerable.Range(0, hosts).Select(host => $"127.0.0.1:{firstPort + host}");
+    private IEnumerable<string> Addresses => Enumerable.Range(0, hosts).Select(host => $"127.0.0.1:{ports.OfHost(host)}");
 
     public static string NameOf(int host) => $"node{host + 1}";
 
     /// <param name="hosts">0: as many as before.</param>
+    /// <param name="port">0: the same as before, or the default.</param>
     /// <exception cref="CliFailure">It cannot be used.</exception>
-    public static ServeDirectory Open(string path, int hosts)
+    public static ServeDirectory Open(string path, int hosts, int port, Action<string> say)
     {
         if (hosts > HostsMax)
             throw new CliFailure(ExitCode.Usage, $"--hosts {hosts}: at most {HostsMax}");
+        if (port > ServePorts.Max)
+            throw new CliFailure(ExitCode.Usage, $"--port {port}: at most {ServePorts.Max}");
         FileStream? taken = null;
         try
         {
             path = TrimEndingDirectorySeparator(GetFullPath(path));
             if (Directory.Exists(path) && !File.Exists(Combine(path, PrivateDirectory.LockName)) && Directory.EnumerateFileSystemEntries(path).Any(entry => GetFileName(entry) != "lost+found"))
                 throw new CliFailure(ExitCode.LocalFile, $"{path} has other files, and serve would make it private", "name a new or empty directory with --data");
-            var before = Enumerable.Range(1, HostsMax).LastOrDefault(count => Directory.Exists(Combine(path, NameOf(count - 1))), 1);
+            var (stores, growing) = (Math.Max(1, StoresIn(path)), Combine(path, GrowingName));
+            var before = File.Exists(growing) && int.TryParse(File.ReadAllText(growing), CultureInfo.InvariantCulture, out var had) ? had : stores;
             if (hosts > 0 && hosts < before)
                 throw new CliFailure(ExitCode.Usage, $"{path} has the stores of {before} hosts, and any of them may have the newest content", "leave out --hosts, or name another directory with --data");
             taken = PrivateDirectory.TryTake(path) ?? throw new CliFailure(ExitCode.LocalFile, $"another 'checkpoint serve' is using {path}", "stop it, or name another directory with --data");
-            var directory = new ServeDirectory(path, Math.Max(hosts, before), FirstPort(Combine(path, "port")), taken);
+            if (hosts > 0 && hosts < stores)
+                say($"starting {stores} hosts, because an unfinished start left their stores, and the restore may need them");
+            hosts = Math.Max(hosts, stores);
+            var directory = new ServeDirectory(path, hosts, ServePorts.Take(Combine(path, "port"), port, hosts, say), taken);
+            if (hosts > before)
+                File.WriteAllText(growing, $"{before}\n");
             for (var host = 0; host < directory.Hosts; host++)
                 File.WriteAllText(directory.ConfigurationOf(host), directory.TextOf(host));
             return directory;
+        }
+        catch (CliFailure)
+        {
+            taken?.Dispose();
+            throw;
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -74,24 +98,18 @@ internal sealed class ServeDirectory(string path, int hosts, int firstPort, File
 
     public string LogOf(int host) => Combine(path, $"{NameOf(host)}.log");
 
-    public void Dispose() => taken.Dispose();
+    /// <summary>From now on any of the hosts may have the newest content.</summary>
+    public void MarkStarted() => File.Delete(Combine(path, GrowingName));
 
-    private static int FirstPort(string file)
+    public void Dispose()
     {
-        if (File.Exists(file) && File.ReadAllText(file) is { Length: > 0 } text)
-            return int.TryParse(text, CultureInfo.InvariantCulture, out var kept) && kept is > 0 and <= ushort.MaxValue - (2 * HostsMax)
-                ? kept
-                : throw new IOException($"{file} must have a port number; delete it to get new ports");
-
-        var used = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(listener => listener.Port).ToHashSet();
-        var port = RandomNumberGenerator.GetInt32(PortMin, PortMax);
-        while (used.Overlaps(Enumerable.Range(port, 2 * HostsMax)))
-            port++;
-        File.WriteAllText(file, $"{port}\n");
-        return port;
+        ports.Dispose();
+        taken.Dispose();
     }
 
-    private int PagePortOf(int host) => firstPort + HostsMax + host;
+    /// <summary>A host that failed before it made its store does not count.</summary>
+    private static int StoresIn(string path) =>
+        Enumerable.Range(1, HostsMax).LastOrDefault(count => Directory.Exists(Combine(path, NameOf(count - 1), "store")));
 
     /// <summary>Hosts run in this directory, so a socket whose path is too long for the kernel can be named from there.</summary>
     private string TextOf(int host) => $$"""
@@ -105,13 +123,14 @@ internal sealed class ServeDirectory(string path, int hosts, int firstPort, File
           log.file = {{HoconText.Quoted(LogOf(host))}}
           log.format = plain
           store.level = background
-          http.endpoint = {{PagePortOf(host)}}
+          store.hosts-move-together = on
+          http.endpoint = {{ports.OfPage(host)}}
 
           # For a machine that also compiles. A killed host is still noticed at once.
           replication { detection = 10s, lease = 3s }
         }
         akka {
-          remote.checkpoint-tcp { hostname = "127.0.0.1", port = {{firstPort + host}} }
+          remote.checkpoint-tcp { hostname = "127.0.0.1", port = {{ports.OfHost(host)}} }
           cluster.seed-nodes = [{{string.Join(", ", Addresses.Select(address => $"\"akka.tcp://checkpoint@{address}\""))}}]
         }
 

@@ -19,12 +19,12 @@ internal sealed class ServedHosts(ServeDirectory directory, DefaultLink link, st
 
     private readonly Lock _gate = new();
     private readonly List<int> _ready = [];
-    private Action? _announce;
+    private Func<Task>? _announce;
 
     /// <summary>Ends when all hosts have.</summary>
     /// <param name="announce">Called when all are ready for the first time.</param>
     /// <exception cref="CliFailure">A host cannot start, or did not stop cleanly.</exception>
-    public async Task RunAsync(Action announce, CancellationToken cancel)
+    public async Task RunAsync(Func<Task> announce, CancellationToken cancel)
     {
         _announce = announce;
         link.PointTo(directory.SocketOf(0)); // Already now, for 'status' and 'force' while a restore waits.
@@ -74,14 +74,27 @@ internal sealed class ServedHosts(ServeDirectory directory, DefaultLink link, st
         while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
         {
             if (line.StartsWith("ready ", StringComparison.Ordinal))
-                OnReady(host);
-            else if (line.Split(' ', 3, StringSplitOptions.RemoveEmptyEntries) is [_, "ERROR", var error])
-                Say($"{ServeDirectory.NameOf(host)}: {error}");
+                await (OnReady(host)?.Invoke() ?? Task.CompletedTask);
+            else if (_announce is null && line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries) is [_, "ERROR", var name, _, _, var error])
+                Say($"{name}: {WithoutTrace(error.Split(" | ")[0])} (see {directory.LogOf(host)})"); // A failed start ends with its reason.
         }
 
         await process.WaitForExitAsync(CancellationToken.None);
-        return (process.ExitCode, (await complaint).Trim().ReplaceLineEndings(" "));
+        var (whole, reason) = (await complaint, WithoutTrace(await complaint));
+        try
+        {
+            if (reason != whole)
+                await File.AppendAllTextAsync(directory.LogOf(host), whole, CancellationToken.None);
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            reason = whole; // The terminal is the only place left for it.
+        }
+
+        return (process.ExitCode, reason.Trim().ReplaceLineEndings(" "));
     }
+
+    private static string WithoutTrace(string text) => text.Split("   at ")[0];
 
     private Process Start(int host)
     {
@@ -97,21 +110,16 @@ internal sealed class ServedHosts(ServeDirectory directory, DefaultLink link, st
         }
     }
 
-    private void OnReady(int host)
+    /// <returns>The announcement, if it is due.</returns>
+    private Func<Task>? OnReady(int host)
     {
         lock (_gate)
         {
             _ready.Add(host);
             link.PointTo(directory.SocketOf(_ready[0]));
             if (_announce is null)
-            {
                 Say($"{ServeDirectory.NameOf(host)} is ready again");
-            }
-            else if (_ready.Count == directory.Hosts)
-            {
-                _announce();
-                _announce = null;
-            }
+            return _ready.Count == directory.Hosts ? Interlocked.Exchange(ref _announce, null) : null;
         }
     }
 

@@ -23,6 +23,20 @@ public sealed record CreationAttributes(
     /// <summary>Whether the checkpoint has a section without an id, which exists from its creation.</summary>
     public bool HasDefaultSection => MaxSections == 1 || IsLinuxHa;
 
+    /// <summary>
+    /// Created through the library for openais 0.70. That has a default section beside the named ones and takes ids of any size, so the
+    /// library sets <see cref="IsLinuxHa"/>, adds one to the sections, and puts 0x70 into the upper half of the id size.
+    /// </summary>
+    public bool IsOpenAis070 => IsLinuxHa && MaxSectionIdSize >> 32 == 0x70;
+
+    /// <summary>The attributes as the creating program gave them.</summary>
+    public CreationAttributes AsDeclared() => !IsOpenAis070 ? this : this with
+    {
+        IsLinuxHa = false,
+        MaxSections = MaxSections == uint.MaxValue ? MaxSections : MaxSections - 1,
+        MaxSectionIdSize = MaxSectionIdSize & uint.MaxValue,
+    };
+
     /// <summary>The reason why an Open with these attributes is INVALID_PARAM, or null (ais-ckpt 1.5).</summary>
     public string? Fault()
     {

@@ -45,7 +45,14 @@ public static class SessionProtocol
     public sealed record Farewell(AisStatus Status, string Reason) : IMessage;
 
     /// <summary>Either direction; answered by <see cref="Heartbeat"/> with the same number when <paramref name="IsAnswer"/> is false.</summary>
-    public sealed record Heartbeat(ulong Number, bool IsAnswer) : IMessage;
+    public sealed record Heartbeat(ulong Number, bool IsAnswer) : IMessage
+    {
+        /// <summary>
+        /// Asks the host to end even a local session when its client falls silent. It is a reserved number and not a new message, because
+        /// hosts before release 0.4 close the connection at a message that they do not know.
+        /// </summary>
+        public static readonly Heartbeat EndWhenSilent = new(long.MaxValue, false);
+    }
 
     /// <param name="Id">Chosen by the client, never used twice in a session.</param>
     /// <param name="Budget">Nanoseconds that the client still waits; <see cref="AisTime.End"/> is without limit, 0 the host's <c>sessions.default-timeout</c>. Checked where the request is executed.</param>

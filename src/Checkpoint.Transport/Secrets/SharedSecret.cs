@@ -24,6 +24,9 @@ public sealed class SharedSecret
         _key = key.ToArray();
     }
 
+    /// <summary>A key for the live page alone. A link that carries it does not let anyone join the cluster.</summary>
+    public byte[] PageKey() => Prove("K live page"u8);
+
     /// <summary>What only who knows the secret can say about that text.</summary>
     internal byte[] Prove(ReadOnlySpan<byte> text) => HMACSHA256.HashData(_key, text);
 

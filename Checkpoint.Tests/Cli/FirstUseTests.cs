@@ -1,0 +1,69 @@
+using Checkpoint.Cli;
+using Checkpoint.Tests.Processes;
+using Checkpoint.Tests.Tidy;
+
+namespace Checkpoint.Tests.Cli;
+
+public sealed class FirstUseTests
+{
+    [Theory(DisplayName = "A new user is told what a line does not do, and what would")]
+    [InlineData("set a b c", "did you mean put?")]
+    [InlineData("stop", "Ctrl-C")]
+    [InlineData("put a b", "--file -")]
+    [InlineData("--help", "Read and change content:")]
+    [InlineData("status --takeovers --expect 3", "--expect has no effect with --takeovers")]
+    [InlineData("export - --force", "--force has no effect without --replace")]
+    [InlineData("import none --backup b", "--backup has no effect without --replace")]
+    [InlineData("manual --timeout 1s", "--timeout has no effect")]
+    [InlineData("manual", "--socket has no effect")]
+    [InlineData("manual --json", "{\"warning\":\"--json has no effect")]
+    public async Task Told(string line, string text)
+    {
+        var run = await CliRun.OfAsync([.. line.Split(' '), "--socket", "/nonexistent"]);
+
+        Assert.Contains(text, run.Error + run.Out, StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "The README's first put asks to be kept")]
+    public void Readme() => Assert.Matches("checkpoint put .* --retention forever", Repository.Read("README.md"));
+
+    [Fact(DisplayName = "A get that times out does not say that it may have been done")]
+    public async Task Read_times_out()
+    {
+        await using var host = FakeGateway.Refusing(AisStatus.Timeout, "no answer; it may have been done");
+
+        var run = await CliRun.OfAsync("get", "a", "b", "--socket", host.Path, "--timeout", "2s");
+
+        Assert.Contains("nothing was changed", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("been done", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "put warns of options that differ from what exists, and not of those that a script repeats")]
+    public async Task Put_again()
+    {
+        await using var cluster = HostCluster.Of(1);
+        await cluster.RunAsync(0);
+        string[] put = ["put", "my orders", "7", "x"];
+        await cluster.CommandAsync(0, put);
+
+        var other = await cluster.CommandAsync(0, [.. put, "--retention", "forever", "--expires", "1h", "--max-sections", "9"]);
+        await cluster.CommandAsync(0, "retention", "my orders", "forever");
+        var same = await cluster.CommandAsync(0, [.. put, "--retention", "forever", "--kind", "all-replicas"]);
+
+        Assert.Equal((ExitCode.Ok, ""), (other.ExitCode, same.Error));
+        Assert.Matches("--retention has no effect.*checkpoint retention 'my orders' forever", other.Error);
+        Assert.Matches("--expires has no effect.*checkpoint delete 'my orders' 7", other.Error);
+        Assert.Contains("--max-sections has no effect", other.Error, StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "--host takes a connection string, and uses the first of its hosts that answers")]
+    public async Task Connection_string()
+    {
+        await using var cluster = HostCluster.Of(2);
+        await cluster.RunAsync(0);
+
+        var run = await CliRun.OfAsync("list", "--host", $"{cluster.AddressOf(1)},{cluster.AddressOf(0)};SecretFile={TestSecret.File}");
+
+        Assert.Equal((ExitCode.Ok, ""), (run.ExitCode, run.Error));
+    }
+}

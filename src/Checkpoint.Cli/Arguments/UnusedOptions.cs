@@ -1,0 +1,51 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+
+namespace Checkpoint.Cli.Arguments;
+
+/// <summary>Finds the options that have no effect, as far as the command line alone shows that.</summary>
+internal static class UnusedOptions
+{
+    private const string Host = "--socket --host --secret-file --certificate --server-name";
+
+    private static readonly Rule[] Rules =
+    [
+        new("serve", Host, Instead: "use --port or --data"),
+        new("demo check init completion manual faults", Host),
+        new("serve demo check init completion manual faults", "--timeout"),
+        new("completion manual faults", "--json"),
+        new("status", "--expect", With: "--takeovers", Instead: "run 'checkpoint status --expect N' by itself"),
+        new("export", "--force", Without: "--replace"),
+        new("export", "--host-program", Without: "--store"),
+        new("export", Host, With: "--store"),
+        new("import", "--backup", Without: "--replace"),
+        new("bench", "--rounds --row", Without: "--peers"),
+        new("bench", $"--quick --c --contact --hostname {Host}", With: "--peers"),
+        new("bench", "--contact --hostname", With: "--c"),
+        new("bench", "--socket --host", With: "--contact"),
+    ];
+
+    /// <returns>A warning for each.</returns>
+    public static IEnumerable<string> Of(ParseResult parsed)
+    {
+        var command = parsed.CommandResult.Command;
+        var common = parsed.RootCommandResult.Command.Options;
+        var given = common.Concat(command.Options.Where(own => common.All(option => option.Name != own.Name)))
+            .Where(option => IsGiven(parsed, option))
+            .Select(option => option.Name)
+            .ToHashSet();
+        return Rules
+            .Where(rule => rule.Commands.Split(' ').Contains(command.Name))
+            .Where(rule => (rule.With is null || given.Contains(rule.With)) && (rule.Without is null || !given.Contains(rule.Without)))
+            .SelectMany(rule => rule.Options.Split(' ').Where(given.Contains).Select(rule.WarningOf));
+    }
+
+    public static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is OptionResult { Implicit: false };
+
+    private sealed record Rule(string Commands, string Options, string? With = null, string? Without = null, string? Instead = null)
+    {
+        public string WarningOf(string option) =>
+            $"{option} has no effect {(Without is null ? $"with {With ?? "this command"}" : $"without {Without}")}"
+            + (Instead is null ? "" : $"; {Instead}");
+    }
+}
