@@ -20,6 +20,6 @@ function plant(name, file, old, new,    line, lines, n, i, at, where, found) {
   plant(name, tree "/" file, old, new)
   next
 }
-$2 ~ /^[SLDJ][0-9]+$/ { name = $1; next }
+$2 ~ /^[A-Z][0-9]+$/ { name = $1; next }
 { file = $0 }
 END { exit failed }
