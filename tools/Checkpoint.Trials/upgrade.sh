@@ -9,6 +9,7 @@
 #   --only-build  builds the previous release, and prints the path of its host
 # Prints a line for each step; exit code 0 when nothing was wrong. Everything it writes is in .run/upgrade.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
+unset CHECKPOINT_SECRET_FILE # The trial names its credentials, and its hosts with TLS have no secret.
 . tools/Checkpoint.Trials/lib/hosts.bash
 previous=11876bc4
 etcd=0 gap=500 only_build=0 options=()

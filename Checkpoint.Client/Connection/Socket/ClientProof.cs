@@ -16,7 +16,7 @@ internal sealed record ClientProof(string SecretFile, string Certificate, string
     private const string Authority = "authority.pem";
 
     /// <summary>From a connection string; <see cref="Certificate"/> wins over it.</summary>
-    public TlsOptions? GivenTls { get; init; }
+    private TlsOptions? GivenTls { get; init; }
 
     /// <summary>Null: plain.</summary>
     public TlsOptions? Tls => Certificate.Length == 0 ? GivenTls : new TlsOptions
@@ -29,6 +29,10 @@ internal sealed record ClientProof(string SecretFile, string Certificate, string
 
     /// <summary>The key that opens the content on the live page, in hexadecimal.</summary>
     public static string PageKeyOf(string secretFile) => Convert.ToHexStringLower(Transport.Secrets.SecretFile.Read(secretFile).PageKey());
+
+    /// <summary>Takes what it lacks from the options of a connection string.</summary>
+    public ClientProof WithFallback(CheckpointClientOptions options) =>
+        this with { SecretFile = SecretFile.Length > 0 ? SecretFile : options.SecretFile, GivenTls = options.Tls };
 
     /// <summary>For a client that joins the hosts' cluster.</summary>
     public CheckpointClientOptions AddTo(CheckpointClientOptions options) => options with { SecretFile = SecretFile, Tls = Tls };

@@ -33,7 +33,7 @@ internal sealed record EndpointPlace(string Host, int Port, string Source, Clien
                 ExitCode.Usage,
                 Passwords.Hidden(faults.FirstOrDefault() ?? $"{source} names no host"),
                 "give HOST:PORT, or a connection string as 'checkpoint serve' prints it; use --socket for a socket");
-        proof = proof with { SecretFile = proof.SecretFile.Length > 0 ? proof.SecretFile : options.SecretFile, GivenTls = options.Tls };
+        proof = proof.WithFallback(options);
         return [.. options.ContactPoints.Select(contact => Of(contact, source, proof))];
     }
 
