@@ -41,6 +41,14 @@ public static class KernelProbe
         return outcome.Task;
     }
 
+    /// <summary>For actors. PipeTo awaits, and an await falls back to the thread pool if the task ends while it registers.</summary>
+    /// <param name="tell">Is called once, on any thread.</param>
+    public static void Ask(HostId host, TimeSpan timeout, TimeProvider clock, Action<Outcome> tell) => AskAsync(host, timeout, clock).ContinueWith(
+        asked => tell(asked.IsFaulted ? Outcome.Unknown : asked.Result),
+        CancellationToken.None,
+        TaskContinuationOptions.ExecuteSynchronously,
+        TaskScheduler.Default);
+
     private static void Answer(TaskCompletionSource<Outcome> outcome, HostId host, CancellationToken late)
     {
         try

@@ -113,9 +113,9 @@ public sealed class ViewDowning(ActorSystem system, Cluster cluster) : IDowningP
         /// <summary>One whose process has ended is not on its way out.</summary>
         private void Probe(HostId host)
         {
+            var self = Self;
             if (_probing.Add(host))
-                KernelProbe.AskAsync(host, _probeTimeout, TimeProvider.System)
-                    .PipeTo(Self, success: outcome => new Probed(host, outcome == KernelProbe.Outcome.KnownDead));
+                KernelProbe.Ask(host, _probeTimeout, TimeProvider.System, outcome => self.Tell(new Probed(host, outcome == KernelProbe.Outcome.KnownDead)));
         }
 
         private void OnProbed(Probed probed)

@@ -108,8 +108,8 @@ public sealed partial class ReplicaAgent
     {
         if (!_probing.Add(host))
             return;
-        KernelProbe.AskAsync(host, _options.ProbeTimeout, _clock)
-            .PipeTo(Self, success: outcome => new Probed(host, outcome), failure: _ => new Probed(host, KernelProbe.Outcome.Unknown));
+        var self = Self;
+        KernelProbe.Ask(host, _options.ProbeTimeout, _clock, outcome => self.Tell(new Probed(host, outcome), ActorRefs.NoSender));
     }
 
     private static Akka.Event.LogLevel LevelOf(MachineOutput.LogLevel level) => level switch

@@ -80,5 +80,6 @@ public sealed class StarvedPoolSpecs
         Assert.Equal("node1", await application.RunAsync("cache"));
         other.Kill();
         Assert.Equal("node1", await application.RunAsync("cache"));
+        Assert.Equal("0 unanswered", await application.RunAsync("probe"));
     }
 }

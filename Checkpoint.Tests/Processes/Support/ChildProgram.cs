@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Xml.Linq;
+using Checkpoint.Actors.Replication;
 using Checkpoint.Caching;
 using Checkpoint.Client;
 using Checkpoint.Hosting;
@@ -75,6 +76,17 @@ internal sealed class ChildProgram(IServiceProvider services)
         return "starved";
     }
 
+    /// <summary>An address without a port is answered at once, so that the answer races with the question.</summary>
+    private static string Probe()
+    {
+        const int Count = 50_000;
+        using var left = new CountdownEvent(Count);
+        for (var number = 0; number < Count; number++)
+            KernelProbe.Ask(new("nowhere", 1), Timeout.InfiniteTimeSpan, TimeProvider.System, _ => left.Signal());
+        left.Wait(TimeSpan.FromSeconds(10));
+        return $"{left.CurrentCount} unanswered";
+    }
+
     private string Run(string command) => command switch
     {
         "lead" => Lead(),
@@ -82,6 +94,7 @@ internal sealed class ChildProgram(IServiceProvider services)
         "snapshots" => (_snapshots = AkkaApplications.SnapshotLoad.StartAsync(_client).GetAwaiter().GetResult()).System.Name,
         "recover" => AkkaApplications.SnapshotLoad.RecoverAsync(_snapshots!.System).GetAwaiter().GetResult(),
         "starve" => Starve(),
+        "probe" => Probe(),
         "cache" => UseCache(),
         "read" => Read(),
         "text" => System.Text.Encoding.UTF8.GetString(Opened().ReadAsync(Section).AsTask().GetAwaiter().GetResult().Span),
