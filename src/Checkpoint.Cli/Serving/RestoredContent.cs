@@ -8,6 +8,9 @@ internal static class RestoredContent
 {
     private const int NamedMax = 10;
 
+    /// <summary>Each takes a call that starts its entity.</summary>
+    private const int CheckedMax = 500;
+
     /// <returns>A warning for each checkpoint with content that is not kept forever.</returns>
     public static async Task<List<string>> WarningsAsync(CheckpointClientOptions hosts, long startedAt, CancellationToken cancel)
     {
@@ -15,8 +18,10 @@ internal static class RestoredContent
         try
         {
             await using var client = await CheckpointClient.ConnectAsync(hosts, cancel);
-            foreach (var row in (await client.ListRowsAsync(cancel)).Where(row => row is { Unlinked: false, Sections: > 0 }))
+            foreach (var (index, row) in (await client.ListRowsAsync(cancel)).Where(row => row is { Unlinked: false, Sections: > 0 }).Index())
             {
+                if (index == CheckedMax)
+                    return [.. warnings, $"the retention of only {CheckedMax} restored checkpoints was checked; 'checkpoint export FILE' saves them all"];
                 if (await client.TryShowAsync(row.Name, cancel) is not { RetentionDuration: not AisTime.End } found
                     || found.CreationTimestamp >= startedAt)
                     continue;
