@@ -198,7 +198,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
             + "To bring it back from a copy of the store, use 'checkpoint export --store COPY' and 'checkpoint import'";
         if (row is Deleted { Reason: DeletionReason.Unknown } && _machine.WasRestored)
             Log.Warning(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, DeletedAgain);
-        else if (row is Deleted { Reason: DeletionReason.Lost } absent && WasNeverCreated(before.Lives[absent.Incarnation]))
+        else if (row is Deleted { Reason: DeletionReason.Lost } absent && WasNeverCreated(before.Lives.GetValueOrDefault(absent.Incarnation)))
             Log.Info(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, $"{absent.Incarnation} was never created: its open failed");
         else if (row is Deleted { Reason: DeletionReason.Lost } lost && !ActiveNames.Checkpoint.Equals(_machine.Name))
             Log.Warning(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, $"{lost.Incarnation} was lost: no running host has a replica");
@@ -209,8 +209,8 @@ public sealed class CheckpointActor : UntypedPersistentActor
     }
 
     /// <summary>This host would have a replica of anything that was created while it was ready.</summary>
-    private bool WasNeverCreated(CheckpointLife life) =>
-        life.CreationTime > _node.Counters.ReadySince && life.ClosedAt is null && !life.Attributes.Flags.IsCollocated();
+    private bool WasNeverCreated(CheckpointLife? life) =>
+        life?.CreationTime > _node.Counters.ReadySince && life.ClosedAt is null && !life.Attributes.Flags.IsCollocated();
 
     /// <returns>Null for what no operator looks for: opens and closes come by the thousand.</returns>
     private static string? ForOperators(IEvent row) => row switch

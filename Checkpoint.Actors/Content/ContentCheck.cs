@@ -66,6 +66,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
     private ContentResult Check(ContentOp op) => op switch
     {
         ContentOp.CreateSection create => Create(create),
+        ContentOp.CreateSections batch => Create(batch),
         ContentOp.DeleteSection delete => NotDefault(delete.Id) ?? Present(delete.Id) ?? ContentResult.Ok,
         ContentOp.SetExpiration set => SetExpiration(set),
         ContentOp.Write write => Write(write),
@@ -74,6 +75,22 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         ContentOp.ExpireSections => ContentResult.Ok, // Asks again, section by section, when it is applied.
         _ => throw SectionOps.Unknown(op),
     };
+
+    private ContentResult Create(ContentOp.CreateSections batch)
+    {
+        HashSet<SectionId> ids = new(batch.Sections.Count, SectionIdBytes.Comparer);
+        for (; _checked < batch.Sections.Count; _checked++)
+        {
+            var create = batch.Sections[_checked];
+            var result = create.Id.IsDefault || !ids.Add(create.Id)
+                ? new(AisStatus.InvalidParam, $"section {create.Id}: each section of a batch needs an id of its own")
+                : Create(create);
+            if (result.Status != AisStatus.Ok)
+                return result with { ErroneousIndex = _checked };
+        }
+
+        return ContentResult.Ok;
+    }
 
     private ContentResult Create(ContentOp.CreateSection create)
     {
@@ -91,9 +108,9 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
             return new(AisStatus.InvalidParam, "max-section-id-size 0 leaves no room for a generated id");
         if (!create.Id.IsDefault && sections.Outline(create.Id) is not null)
             return new(AisStatus.Exist, $"section {create.Id} exists");
-        if ((uint)sections.Count >= attributes.MaxSections)
+        if ((uint)(sections.Count + _checked) >= attributes.MaxSections)
             return new(AisStatus.NoSpace, $"all {attributes.MaxSections} sections of max-sections are in use");
-        _growthBytes = SectionPages.FootprintOf(create.Id.Length, 0);
+        _growthBytes += SectionPages.FootprintOf(create.Id.Length, 0);
         return Grow(create.Id, 0, new(0, (ulong)create.Data.Length)) ?? ContentResult.Ok;
     }
 

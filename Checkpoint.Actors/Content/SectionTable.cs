@@ -138,6 +138,8 @@ public sealed class SectionTable
     /// <summary>What applying a change costs (<see cref="ContentWork"/>), including the pages that it removes.</summary>
     internal long WorkOf(ContentOp op)
     {
+        if (op is ContentOp.CreateSections batch)
+            return batch.Sections.Sum(WorkOf);
         var work = ContentWork.Of(op);
         if (op is ContentOp.Write write)
             return Attributes.MaxSectionIdSize < ContentWork.IdBytesPerElement ? work : work + write.Elements.Take(LookedAtMax).Sum(element => IdWorkOf(element.Id, element.Data.Length));

@@ -16,7 +16,12 @@ internal sealed class TableUpdate
     public TableUpdate(SectionTable table, ContentOp op, long sequence, long wallTime)
     {
         (_table, Sequence, _wallTime) = (table, sequence, wallTime);
-        _steps = (op is ContentOp.Write write ? Write(write) : Change(op)).GetEnumerator();
+        _steps = (op switch
+        {
+            ContentOp.Write write => Write(write),
+            ContentOp.CreateSections batch => batch.Sections.SelectMany(Change),
+            _ => Change(op),
+        }).GetEnumerator();
     }
 
     /// <summary>What trackers are told, when it is done.</summary>

@@ -64,7 +64,7 @@ public readonly record struct CallOrigin(CallKind Kind, long BeganAt)
         ContentOp.Set => CallKind.Set,
         ContentOp.Overwrite => CallKind.Overwrite,
         ContentOp.IfUnchanged conditional => KindOf(conditional.Change),
-        ContentOp.CreateSection => CallKind.SectionCreate,
+        ContentOp.CreateSection or ContentOp.CreateSections => CallKind.SectionCreate,
         ContentOp.DeleteSection => CallKind.SectionDelete,
         ContentOp.SetExpiration => CallKind.SetExpiration,
         _ => CallKind.Administration,

@@ -16,16 +16,18 @@ public sealed class OwnThreadExecutor(Config config, IDispatcherPrerequisites pr
         private readonly object _gate = new();
         private readonly Queue<IRunnable> _turns = new();
         private readonly Thread _thread;
+        private readonly Action<IRunnable> _enqueue;
         private bool _isShutDown;
 
         public Service(string id)
             : base(id)
         {
+            _enqueue = Enqueue;
             _thread = new Thread(RunAll) { IsBackground = true, Name = id };
             _thread.Start();
         }
 
-        public override void Execute(IRunnable run) => InputThread.Run(run, Enqueue);
+        public override void Execute(IRunnable run) => InputThread.Run(run, _enqueue);
 
         public override void Shutdown()
         {

@@ -1,4 +1,5 @@
 using Akka.Event;
+using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Transit;
 using Checkpoint.Protocol;
@@ -40,6 +41,8 @@ public static class ReplicaAgentProtocol
         ulong Number, IncarnationId Incarnation, SessionId Session, ulong Handle, ContentOp Op, long Deadline) : ICommand
     {
         public PastExpiration Past { get; init; }
+
+        int ICommand.Protocol => Op is ContentOp.CreateSections ? HostProtocol.Implied + 1 : HostProtocol.Oldest;
     }
 
     public sealed record ChangeAnswer(ulong Number, ContentResult Result) : IReply
@@ -65,6 +68,12 @@ public static class ReplicaAgentProtocol
 
         public string? Reason => (Result as QueryResult.Refused)?.Reason;
     }
+
+    /// <summary>The whole table of this host's replica, with all that is in its log. It is never sent to another host.</summary>
+    public sealed record TakeSnapshot : QueryBody;
+
+    /// <summary>The result of a <see cref="TakeSnapshot"/>. Its receiver disposes of the table.</summary>
+    public sealed record SnapshotTaken(IncarnationState State, TableSnapshot Table) : QueryResult;
 
     public sealed record Done(ulong Number, AisStatus Status, string? Reason = null) : IReply
     {

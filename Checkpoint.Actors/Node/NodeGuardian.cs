@@ -72,7 +72,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
         clocks.Use(self, clock);
         var machine = new MachineGate(
             new HostMachine(self, MachineOptionsOf(options) with { AwaitsShard = true }, seed, content, clocks.Hosts, options.Shown, options.Store?.Contents), clock);
-        var memory = MemoryWatch.OfProcess(() => content.Bytes);
+        var memory = MemoryWatch.OfProcess(() => content.Bytes, options.MemoryLimit);
         var held = MapExtension.Get(Context.System).Held;
         var members = Watched(MemberDirectory.Props(self, options.NodeName), MemberDirectory.Name);
         Context.System.EventStream.Subscribe(members, typeof(ViewAdopted)); // Here, before the agent runs, so that it misses no view.

@@ -44,6 +44,9 @@ public sealed record NodeOptions(string NodeName, AgentOptions Agent, Checkpoint
     /// <summary>What the map's buckets follow from; null: what the machine may hold. Equal on all hosts.</summary>
     public long? MapBytes { get; init; }
 
+    /// <summary>Bytes of resident memory that the process may have; null: it is not watched.</summary>
+    public long? MemoryLimit { get; init; }
+
     /// <summary>The host's store, opened and read; null if it has none.</summary>
     public NodeStore? Store { get; init; }
 

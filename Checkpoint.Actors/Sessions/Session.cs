@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Export;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 
@@ -34,6 +35,7 @@ public sealed class Session : ReceiveActor
     private readonly ITimer _timer;
     private readonly ITimer _stays;
     private IClientLink? _link;
+    private IActorRef? _snapshots;
     private long _lastHeard;
     private long _nextTraced;
     private bool _isTicking;
@@ -55,7 +57,7 @@ public sealed class Session : ReceiveActor
 
         Receive<SessionProtocol.IMessage>(OnClient);
         Receive<SessionRegistry.Said>(said => Hear(said.Message));
-        Receive<ReplicaAgentProtocol.IReply>(reply => Step(now => _state.Receive(reply, now, _effects)));
+        Receive<ReplicaAgentProtocol.IReply>(OnReply);
         Receive<CheckpointProtocol.IReply>(reply => Step(now => _state.Receive(reply, now, _effects)));
         Receive<ReplicaAgentProtocol.Update>(update => Step(_ => _state.Receive(update, _effects)));
         Receive<ReplicaAgentProtocol.Gone>(gone => Step(_ => _state.Receive(gone, _effects)));
@@ -67,6 +69,7 @@ public sealed class Session : ReceiveActor
         Receive<SessionRegistry.LeaveNow>(OnLeave);
         Receive<SessionRegistry.CloseThese>(orphans => Step(now => _state.Adopt(orphans.Opens, orphans.Owned, now, _effects)));
         Receive<Administration.Done>(done => Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects)));
+        Receive<SnapshotReader.Done>(done => Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects)));
         Receive<Tick>(_ => OnTick());
         Receive<Stays>(_ => OnStays());
     }
@@ -136,7 +139,9 @@ public sealed class Session : ReceiveActor
     {
         try
         {
-            Step(now => _state.Receive(message, now, _effects));
+            var now = new SessionNow(_lastHeard);
+            _state.Receive(message, now, _effects);
+            PerformAll(now);
             if (message is SessionProtocol.CallTraced traced)
                 Log(traced);
         }
@@ -230,6 +235,18 @@ public sealed class Session : ReceiveActor
     {
         var now = new SessionNow(_setup.Node.Clock.GetTimestamp());
         step(now);
+        PerformAll(now);
+    }
+
+    private void OnReply(ReplicaAgentProtocol.IReply reply)
+    {
+        var now = new SessionNow(_setup.Node.Clock.GetTimestamp());
+        _state.Receive(reply, now, _effects);
+        PerformAll(now);
+    }
+
+    private void PerformAll(SessionNow now)
+    {
         for (var i = 0; i < _effects.Count; i++)
             Perform(_effects[i], now);
         _effects.Clear();
@@ -268,12 +285,14 @@ public sealed class Session : ReceiveActor
                 _setup.Openers.Own(_setup.Id, owns.Incarnation);
                 break;
             case SessionEffect.Administer { Command: SessionProtocol.CompareReplicas compare } order:
-                var self = Self;
-                Context.ActorOf(Comparison.ReplicaComparison.Props(
-                    _setup.Node, compare.Incarnation, order.Deadline, (status, reason, body) => self.Tell(new Administration.Done(order.Number, status, reason, body))));
+                Compare(compare, order, Self);
                 break;
             case SessionEffect.Administer { Command: SessionProtocol.GetMembers members } order:
                 _setup.Node.Members.Tell(new MemberDirectory.Question(Self, order.Number, members.After));
+                break;
+            case SessionEffect.Administer { Command: SessionProtocol.ReadSnapshot read } order:
+                _snapshots ??= Context.ActorOf(SnapshotReader.Props(_setup.Node));
+                _snapshots.Tell(new SnapshotReader.Order(order.Number, read, order.Deadline));
                 break;
             case SessionEffect.Administer order:
                 Context.ActorOf(Administration.Props(_setup, order, Self));
@@ -288,6 +307,10 @@ public sealed class Session : ReceiveActor
                 throw new InvalidOperationException($"nobody performs {effect.GetType().Name}");
         }
     }
+
+    private void Compare(SessionProtocol.CompareReplicas compare, SessionEffect.Administer order, IActorRef self) =>
+        Context.ActorOf(Comparison.ReplicaComparison.Props(
+            _setup.Node, compare.Incarnation, order.Deadline, (status, reason, body) => self.Tell(new Administration.Done(order.Number, status, reason, body))));
 
     /// <summary>An entity on a host of release 0.3 would find that the attributes of openais 0.70 differ from equal plain ones.</summary>
     private CheckpointCommand ForProtocol(CheckpointCommand command) =>

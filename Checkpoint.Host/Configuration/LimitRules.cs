@@ -27,15 +27,24 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
     public const int ThreadsPerClient = 2;
 
     /// <summary>The runtime, Akka and the journal.</summary>
-    public const long OwnBytes = 192L << 20;
+    public const long OwnBytes = 128L << 20;
 
-    /// <summary>Tables, snapshots and messages on their way, for each byte of <c>memory-max</c>.</summary>
-    public const int MemoryFactor = 3;
+    /// <summary>The share of <c>memory-max</c>. The rest is for overwritten records, snapshots and the host itself.</summary>
+    private const int ContentPercent = 60;
+
+    /// <summary>Address space for each byte of <c>memory-max</c>: blocks have room to grow.</summary>
+    private const int AddressFactor = 3;
+
+    /// <summary>Under a snapshot, each overwritten byte can pin five old ones.</summary>
+    private const int BacklogFactor = 6;
+
+    /// <summary>With this much memory or less, nearly all of it is left to content.</summary>
+    private const long SmallBytes = 384L << 20;
 
     /// <summary>Requests and answers.</summary>
     private const int Ways = 2;
 
-    /// <summary>Of all memory, for what is on its way each way: where memory is short, a default takes no more than that.</summary>
+    /// <summary>Of the heap, for what is on its way each way: where memory is short, a default takes no more than that.</summary>
     private const int TransitDivisor = 6;
 
     private const string ClientsMax = "checkpoint.gateway.clients-max";
@@ -60,7 +69,13 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
             Options = options with { Gateway = options.Gateway with { ClientsMax = clients } },
             Node = node with
             {
-                Machine = node.Machine with { BytesMax = memory },
+                Machine = node.Machine with
+                {
+                    BytesMax = memory,
+                    LogBytesMax = Math.Min(node.Machine.LogBytesMax, TransitShare.Value),
+                    BacklogBytesMax = Math.Min(Rest(limits.MemoryBytes.Value, OwnBytes + memory), limits.HeapBytes.Value) / BacklogFactor,
+                },
+                MemoryLimit = limits.MemoryBytes.Value,
                 MapBytes = node.Machine.BytesMax, // The map's buckets are the same on all hosts, whatever each may hold.
                 Sessions = sessions,
                 Limits = _rows,
@@ -84,8 +99,8 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
         if (!isSet(NodeInFlight)) // What somebody wants on its way leaves less for content.
         {
             var lowest = Ways * (isSet(ClientInFlight) ? sessions.InFlightBytesMax : InFlightLowest);
-            var share = new Bound(MemoryName, Math.Max(limits.MemoryBytes.Value / TransitDivisor, lowest));
-            all = Take(NodeInFlight, all, share, lowest, "a sixth of it is for what is on its way, each way");
+            var share = TransitShare with { Value = Math.Max(TransitShare.Value, lowest) };
+            all = Take(NodeInFlight, all, share, lowest, "at most a sixth of it is for what is on its way, each way");
         }
 
         return sessions with
@@ -98,9 +113,11 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
 
     private long ApplyToMemory(long configured, long transit)
     {
-        var rest = Rest(limits.MemoryBytes.Value, OwnBytes + (Ways * transit));
-        return Take(MemoryMax, configured, new Bound(MemoryName, rest / MemoryFactor), MemoryMaxLowest,
-            $"{MemoryFactor} bytes for each, {OwnBytes} for the host, {Ways} times {transit} for what is on its way");
+        var others = OwnBytes + (Ways * transit);
+        var resident = Share(limits.MemoryBytes, all => Math.Min(Rest(all, others), all / 100 * ContentPercent));
+        var most = resident.Min(Share(limits.AddressBytes, all => Rest(all, others) / AddressFactor));
+        var share = most == resident ? $"at most {ContentPercent}% of it" : $"{AddressFactor} bytes for each";
+        return Take(MemoryMax, configured, most, MemoryMaxLowest, $"{share}, {OwnBytes} for the host, {Ways} times {transit} for what is on its way");
     }
 
     private Bound ByDescriptors => new(
@@ -108,7 +125,11 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
 
     private static string DescriptorsWhy => $"{DescriptorsPerClient} descriptors a client and {OwnDescriptors} for the host";
 
-    private string MemoryName => $"{limits.MemoryBytes.Name} = {limits.MemoryBytes.Value}";
+    /// <summary>For calls in flight each way, and for one checkpoint's uncommitted updates.</summary>
+    private Bound TransitShare => Share(limits.MemoryBytes, all => Math.Clamp((all - SmallBytes) / 4, all / 32, all / TransitDivisor))
+        .Min(Share(limits.HeapBytes.Min(limits.AddressBytes), all => all / TransitDivisor));
+
+    private static Bound Share(Bound limit, Func<long, long> of) => new($"{limit.Name} = {limit.Value}", of(limit.Value));
 
     /// <param name="most">What the process may have for it.</param>
     /// <param name="why">How that follows from the limit.</param>

@@ -13,8 +13,9 @@ public sealed class CgroupLimits(string mount, IReadOnlyList<string> groups)
     /// <summary>Threads count as processes here.</summary>
     public Bound Processes => Lowest("pids", "pids.max", "pids.max", "pids.max");
 
-    /// <value>Bytes.</value>
-    public Bound MemoryBytes => Lowest("memory", "memory.limit_in_bytes", "memory.max", "memory.max");
+    /// <value>Bytes. Above memory.high the kernel slows a process so much that other hosts would evict it.</value>
+    public Bound MemoryBytes =>
+        Lowest("memory", "memory.limit_in_bytes", "memory.max", "memory.max").Min(Lowest("memory", "memory.high", "memory.high", "memory.high"));
 
     private Bound Lowest(string controller, string fileOfVersion1, string fileOfVersion2, string name)
     {

@@ -64,7 +64,7 @@ public sealed class DoctorSpecs : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task Limits()
     {
-        var findings = await FindAsync("DOTNET_GCHeapHardLimit=30000000 prlimit --nofile=600:600", "checkpoint.replication.memory-max = 1 GiB");
+        var findings = await FindAsync("prlimit --data=805306368 --nofile=600:600", "checkpoint.replication.memory-max = 1 GiB");
 
         Assert.Contains(findings, finding => finding.StartsWith("checkpoint.replication.memory-max = 1073741824, must be at most", StringComparison.Ordinal));
         Assert.Contains(await FindAsync("prlimit --nofile=600:600"), finding =>

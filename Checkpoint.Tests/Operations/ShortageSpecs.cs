@@ -53,9 +53,9 @@ public sealed class ShortageSpecs
         var checkpoint = await client.OpenOrCreateAsync("large", new CheckpointAttributes { MaxSectionSize = 1 << 20 });
         for (var number = 0; number < 60; number++)
             await checkpoint.SetAsync($"{number}", new byte[1 << 20]);
-        cluster.Variables["DOTNET_GCHeapHardLimit"] = "0x19000000";
+        cluster.Launcher = ["prlimit", "--data=2147483648"];
 
-        var small = cluster.Start(1);
+        var small = cluster.Start(1, "checkpoint.sessions.in-flight-node-max=900MiB");
 
         Assert.Matches(@"the cluster holds \d+ MiB, and this host has room for \d+ MiB", await small.LogsAsync("ready"));
         Assert.Equal(HostExit.BadConfiguration, await small.ExitCodeAsync());

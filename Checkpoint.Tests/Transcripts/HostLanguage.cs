@@ -37,6 +37,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   journal in a server          before the hosts start            journal loses 2          its newest rows
 ///   stores fsync                 before the hosts start: each has a store, and saves every checkpoint at that level (or background)
 ///   disk a hangs                 no commit of its store ends       disk a works             disk a wiped: under its running host
+///   memory a short               nothing may grow there
 ///   protocol 4                   before the hosts start            start d old              it reports the previous release
 ///   upgrade at a                 protocols: that of each host      readiness at a           how it judges the hosts of its view
 ///   report starts                before the hosts start: each says when it holds everything, which ends its start
@@ -128,6 +129,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["disk", var name, "wiped"]:
                 _hosts.DiskOf(name).Wipe();
+                break;
+            case ["memory", var name, "short"]:
+                _hosts.Step(_hosts.Running(name), new MachineInput.Memory(IsExhausted: true));
                 break;
             case ["throw", var step, "at", var name]:
                 _hosts.Running(name).Throws = Enum.Parse<ContentStep>(step);

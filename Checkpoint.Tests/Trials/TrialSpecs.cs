@@ -65,7 +65,13 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     [Fact(DisplayName = "measure.sh times fsync writes beside an unlink")]
     public Task Unlink() => RunAsync("measure.sh unlink --mebibytes 40", $"{Positive} fsync writes, .* the space was back");
 
-    [NeedsFact("redis-server", Hiredis, DisplayName = "peers.sh compares a row with Redis")]
+    [NeedsFact(Root, DisplayName = "A host in 256 MiB is filled, overwritten, exported and joined within its limit")]
+    public Task Container() => RunAsync("measure.sh container --mebibytes 256 --bytes 65536", "both replicas are equal");
+
+    [NeedsFact("redis-server", DisplayName = "Exports under load are as of one update")]
+    public Task Backup() => RunAsync("measure.sh backup --checkpoints 2 --rounds 1", "each as of one update");
+
+    [NeedsFact("redis-server", "openssl", Hiredis, DisplayName = "peers.sh compares a row with Redis")]
     public Task Peers() => RunAsync("peers.sh --rounds 1 --row net-sync-1k-1 --json", $"\"operationsPerSecond\": ?{Positive}");
 
     [Fact(DisplayName = "limits.sh reaches a limit and fails over")]

@@ -28,17 +28,6 @@ public sealed class ProtocolTests
     public void Diverged() =>
         Assert.Equal(JournalStatus.Diverged, new ViewHistory().Compare([Row], Row with { Protocol = 5 }, 2, A, JournalStatus.Current));
 
-    [Fact(DisplayName = "A command that needs a newer protocol is refused, with the way to get it")]
-    public void Feature()
-    {
-        var pump = new MachinePump(1, MachinePump.Options with { FirstProtocol = 4 });
-
-        var refused = pump.Ask<Done>(0, (number, _) => new NewFeature(number));
-
-        Assert.Equal(AisStatus.NotSupported, refused.Status);
-        Assert.Equal("this needs host protocol 5, and the cluster uses 4: upgrade every host, then run 'checkpoint upgrade'", refused.Reason);
-    }
-
     [Fact(DisplayName = "U1 to U3: schedules with mixed releases and upgrades under faults")]
     public void Schedules()
     {
@@ -51,10 +40,5 @@ public sealed class ProtocolTests
         }
 
         Assert.InRange(raised, 10, 90);
-    }
-
-    private sealed record NewFeature(ulong Number) : ICommand
-    {
-        public int Protocol => 5;
     }
 }

@@ -161,11 +161,11 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
           # A host that shares its processors with others may stand still for 1.5 s, and is left out then.
-          # With less memory than 9.6 GiB checkpoint.replication.memory-max gives way.
+          # With less memory than 3.4 GiB checkpoint.replication.memory-max gives way.
           # A host plans with its limit, so keep the request equal to it.
           resources:
-            requests: { cpu: "1", memory: 10Gi }
-            limits: { memory: 10Gi }
+            requests: { cpu: "1", memory: 4Gi }
+            limits: { memory: 4Gi }
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Checkpoint.Trials;
+using Checkpoint.Trials.Backups;
 using Checkpoint.Trials.Faults;
 using Checkpoint.Trials.Handshakes;
 using Checkpoint.Trials.Limits;
@@ -17,6 +18,8 @@ const string Usage = """
     Checkpoint.Trials stores --each N [--kinds TEXT] --nodes N --programs DIR COMMON
     Checkpoint.Trials restore --sections N --minutes N --programs DIR COMMON
     Checkpoint.Trials unlink --mebibytes N --hosts N COMMON
+    Checkpoint.Trials backup --checkpoints N --rounds N --tool FILE --programs DIR COMMON
+    Checkpoint.Trials container --mebibytes N --bytes N --tool FILE COMMON
     Checkpoint.Trials restarts --rounds N --busy LOOPS --programs DIR COMMON
     Checkpoint.Trials upgrade --gap MS --previous DIR --tool FILE --programs DIR [--certificates DIR] COMMON
     Checkpoint.Trials catch-up --rounds N --mebibytes N --megabits N --tool FILE --postgresql DIR COMMON
@@ -81,6 +84,12 @@ try
         case "unlink":
             await UnlinkTrial.RunAsync(Number("--mebibytes"), Number("--hosts"), site, Console.Out, stop.Token);
             return 0;
+        case "backup":
+            await new BackupTrial(Number("--checkpoints"), One("--tool"), One("--programs"), site, Console.Out).RunAsync(Number("--rounds"), stop.Token);
+            return 0;
+        case "container":
+            await new ContainerTrial(Number("--mebibytes"), Number("--bytes"), One("--tool"), site, Console.Out).RunAsync(stop.Token);
+            return 0;
         case "restarts":
             var restarts = new RestartOptions(Number("--rounds"), Number("--seed"), One("--programs"), Number("--busy"), site);
             var restarted = await new RestartTrial(restarts, Console.Out).RunAsync(stop.Token);
@@ -133,6 +142,12 @@ try
             if (One("--row") == DiskTrial.Row)
             {
                 await new DiskTrial(Number("--rounds"), One("--programs"), site, Console.Error).RunAsync(Console.Out, stop.Token);
+                return 0;
+            }
+
+            if (One("--row") == ColdTrial.Row)
+            {
+                await new ColdTrial(Number("--rounds"), One("--programs"), site, Console.Error).RunAsync(Console.Out, stop.Token);
                 return 0;
             }
 

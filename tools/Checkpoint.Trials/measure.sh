@@ -16,6 +16,10 @@
 #       Create, write, close and unlink with etcd and with a SQLite journal, by turns of 1 s.
 #   unlink        [--mebibytes 1024] [--hosts 1]
 #       The median and the longest write at the level fsync while another checkpoint of that size is unlinked.
+#   backup        [--checkpoints 2000] [--rounds 3]     (redis-tools)
+#       Export and import of checkpoints with 100 sections of 200 bytes, by turns with Redis. Then exports during 10,000 writes per second.
+#   container     [--mebibytes 512] [--bytes 1024]     (root)
+#       How much a host holds under that memory limit, in sections of that size, and its peak while it is overwritten, exported and joined.
 # --warm      seconds before the measurement, in which the runtime compiles what runs often
 # --against   also another revision of this repository, by turns; prints this build's figures divided by the other's
 # Exit code 1 when a call fails. Figures are not judged. It writes to .run/measure and, for --against, to .build/revisions.
@@ -49,6 +53,16 @@ case $figure in
     prepare checkpointd Checkpoint.Trials
     run_trial unlink --mebibytes "$mebibytes" --hosts "$hosts"
     ;;
+  backup)
+    checkpoints=2000 rounds=3
+    read_options "checkpoints rounds" "" "$@"
+    need_positive checkpoints rounds
+    . tools/Checkpoint.Trials/lib/peers.bash
+    prepare checkpointd checkpoint Checkpoint.Trials
+    link_redis
+    run_trial backup --checkpoints "$checkpoints" --rounds "$rounds" --tool "$programs/checkpoint" --programs "$run/programs"
+    ;;
+  container) . tools/Checkpoint.Trials/measure/container.bash ;;
   etcd)
     rounds=10 warm=20
     read_options "rounds warm" "" "$@"
@@ -60,5 +74,5 @@ case $figure in
     run_trial journals --rounds "$rounds" --warm "$warm" --certificates "$certificates"
     ;;
   -h | --help) read_options "" "" --help ;;
-  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write, unlink and etcd" ;;
+  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write, unlink, backup, container and etcd" ;;
 esac

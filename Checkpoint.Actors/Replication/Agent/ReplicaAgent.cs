@@ -60,7 +60,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     private long _stirredAt;
     private long _served;
     private long _badFrames;
-    private bool _isOutOfMemory;
+    private (bool IsExhausted, bool IsCritical) _shortage;
 
     /// <param name="clock">Its timestamps are nanoseconds.</param>
     /// <param name="sockets">Belong to the agent.</param>
@@ -307,14 +307,14 @@ public sealed partial class ReplicaAgent : UntypedActor
 
     private void Step(MachineInput input)
     {
-        if ((_faults.Settings.NoMemory || _memory.IsExhausted) is var isExhausted && isExhausted != _isOutOfMemory)
+        if ((_faults.Settings.NoMemory || _memory.IsExhausted) is var isExhausted && (isExhausted, _memory.IsCritical) != _shortage)
         {
-            if (_memory.IsExhausted || !_faults.Settings.NoMemory)
+            if (isExhausted != _shortage.IsExhausted && (_memory.IsExhausted || !_faults.Settings.NoMemory))
                 _log.Warning(isExhausted
-                    ? "This host's heap is nearly as large as it may become: creates and growing writes get NO_MEMORY."
+                    ? "This host has nearly all the memory that it may have: creates and growing writes get NO_MEMORY."
                     : "This host has memory for sections that grow again.");
-            _isOutOfMemory = isExhausted; // Before the input: who was told that the fault is on, or off, finds it so.
-            Step(new MachineInput.Memory(isExhausted));
+            _shortage = (isExhausted, _memory.IsCritical); // Before the input: who was told that the fault is on, or off, finds it so.
+            Step(new MachineInput.Memory(isExhausted, _shortage.IsCritical));
         }
 
         _machine.Step(input, _outputs);

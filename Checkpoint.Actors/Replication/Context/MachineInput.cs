@@ -87,7 +87,8 @@ public abstract record MachineInput
     /// This host has no memory for sections that grow, or has it again. While it has none, no orderer of the view lets a section or a checkpoint
     /// be created or a section grow (NO_MEMORY); what needs no more than there is goes on, fills of newcomers too.
     /// </summary>
-    public sealed record Memory(bool IsExhausted) : MachineInput;
+    /// <param name="IsCritical">Overwrites have to wait too.</param>
+    public sealed record Memory(bool IsExhausted, bool IsCritical = false) : MachineInput;
 
     /// <summary>Answer to a <see cref="Map.SectionMapProtocol.Save"/>.</summary>
     public sealed record Stored(Map.SectionMapProtocol.SaveResult Outcome) : MachineInput;

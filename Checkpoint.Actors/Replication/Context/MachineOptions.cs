@@ -143,6 +143,9 @@ public sealed record MachineOptions
     /// <summary>Bytes of one incarnation that may be ordered and not yet stable. At least one update is always allowed.</summary>
     public long LogBytesMax { get; init; } = 160L * 1024 * 1024;
 
+    /// <summary>Bytes of one incarnation's updates that a host keeps during a state transfer. Further changes wait.</summary>
+    public long BacklogBytesMax { get; init; } = long.MaxValue;
+
     /// <summary>
     /// What is more work than this is cut into slices (<see cref="Content.ContentWork"/>: a byte copied, 4,096 for an element): a vector of more than 128
     /// elements, more than 512 KiB of data. Measured with twice this ("steps" of Checkpoint.Benchmarks, 2 shared cores): 256 elements p99 0.7 ms of the

@@ -265,7 +265,7 @@ public sealed class HostLinks(
             {
                 _frame.Clear();
                 var body = LinkCodec.EncodeHead(_frame, piece);
-                SenderFor(to, link, piece is LinkPiece.Parcel ? LinkKind.Bulk : LinkKind.Control, now)?.Send(_frame.Written.Span, body.Span, mayWait);
+                SenderFor(to, link, piece is LinkPiece.Parcel ? LinkKind.Bulk : LinkKind.Control, now)?.Send(_frame.Written.Span, body, mayWait);
             }
         }
         finally

@@ -7,7 +7,7 @@ namespace Checkpoint.Actors.Replication.Links;
 
 /// <summary>
 /// One connection on which another host sends to this one. Its small messages are read by the event loop, as the clients of this machine are, so that an
-/// update and what acknowledges others are one round's. Parcels, and what comes under TLS, have a thread of their own.
+/// update and what acknowledges others are one round's. Parcels have a thread of their own.
 /// </summary>
 /// <param name="tell">Is given a <see cref="LinkArrival"/> for each frame, in order.</param>
 /// <param name="over">Called at the end, with what the other host did wrong, if anything.</param>
@@ -22,8 +22,7 @@ internal sealed class IncomingConnection(LinkHello hello, LinkSocket socket, Act
     {
         var goesOn = GoesOn(reads: false);
         InputThread.Pause();
-        if (hello.Kind == LinkKind.Control && goesOn && socket.Descriptor is { } descriptor
-            && events.Add(descriptor, watched => GoesOn(reads: true, watched)) is not null)
+        if (hello.Kind == LinkKind.Control && goesOn && events.Add(socket.Descriptor, watched => GoesOn(reads: true, watched)) is not null)
             return;
         if (hello.Kind == LinkKind.Control)
             TimeSlice.Shorten();
@@ -47,7 +46,7 @@ internal sealed class IncomingConnection(LinkHello hello, LinkSocket socket, Act
         string? fault = null;
         try
         {
-            var isOpen = !reads || socket.Fill();
+            var isOpen = reads ? socket.Fill() : socket.BeginReading();
             while (socket.TryTakeFrame(out var frame))
                 tell(LinkArrival.Of(hello.From, frame, _incoming));
             if (isOpen)

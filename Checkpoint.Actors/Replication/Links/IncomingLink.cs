@@ -1,3 +1,4 @@
+using System.Buffers;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication.Links;
@@ -66,7 +67,7 @@ public sealed class IncomingLink
     {
         private const int ParcelsAtOnce = 2;
 
-        private readonly Queue<ReadOnlyMemory<byte>> _parcels = new();
+        private readonly Queue<ReadOnlySequence<byte>> _parcels = new();
         private byte[]? _whole;
         private int _joined;
 
@@ -85,10 +86,10 @@ public sealed class IncomingLink
             }
         }
 
-        public void Add(ReadOnlyMemory<byte> parcel)
+        public void Add(ReadOnlySequence<byte> parcel)
         {
             _parcels.Enqueue(parcel);
-            Length += parcel.Length;
+            Length += (int)parcel.Length;
             if (Length >= Total / 2)
                 Join(ParcelsAtOnce);
         }
@@ -98,8 +99,8 @@ public sealed class IncomingLink
             _whole ??= GC.AllocateUninitializedArray<byte>(Total);
             for (; parcels > 0 && _parcels.TryDequeue(out var parcel); parcels--)
             {
-                parcel.CopyTo(_whole.AsMemory(_joined));
-                _joined += parcel.Length;
+                parcel.CopyTo(_whole.AsSpan(_joined));
+                _joined += (int)parcel.Length;
             }
         }
     }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Checkpoint.Actors.Dispatch;
 using Checkpoint.Protocol;
 using Checkpoint.Transport.Links;
@@ -55,7 +56,7 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
 
     /// <summary>One frame, in two parts.</summary>
     /// <param name="mayWait">It leaves with the next frame, or the next <see cref="Flush"/>.</param>
-    public void Send(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, bool mayWait = false)
+    public void Send(ReadOnlySpan<byte> head, in ReadOnlySequence<byte> body, bool mayWait = false)
     {
         lock (_gate)
         {
@@ -65,7 +66,7 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
             {
                 if (_early.Count == EarlyMax)
                     _early.Dequeue();
-                _early.Enqueue([.. head, .. body]);
+                _early.Enqueue([.. head, .. body.ToArray()]);
                 return;
             }
 
@@ -161,7 +162,7 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
         }
     }
 
-    private void Add(LinkSocket socket, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
+    private void Add(LinkSocket socket, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> body)
     {
         try
         {

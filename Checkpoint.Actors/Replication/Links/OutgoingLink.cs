@@ -159,7 +159,7 @@ public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = O
         if (lane.Cut == 0)
             (lane.Stream, lane.Rest) = (++_stream, message);
         var length = (int)Math.Min(LinkCodec.ParcelMaxBytes, lane.Rest.Length);
-        pieces.Add(new LinkPiece.Parcel(++_number, lane.Stream, lane.Cut, (int)message.Length, Joined(lane.Rest.Slice(0, length))));
+        pieces.Add(new LinkPiece.Parcel(++_number, lane.Stream, lane.Cut, (int)message.Length, lane.Rest.Slice(0, length)));
         lane.Rest = lane.Rest.Slice(length);
         _travelling.Enqueue((_number, length, lane.Id));
         _travellingBytes += length;

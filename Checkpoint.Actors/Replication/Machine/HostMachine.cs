@@ -149,7 +149,7 @@ public sealed partial class HostMachine
                 _heartbeats.Hurry();
                 break;
             case MachineInput.Memory memory:
-                _quota.IsOutOfMemory = memory.IsExhausted;
+                (_quota.IsOutOfMemory, _quota.IsPaused) = (memory.IsExhausted, memory.IsCritical);
                 _heartbeats.Hurry(); // The orderers elsewhere are told with the next tick.
                 break;
             case MachineInput.Arrived:
@@ -294,6 +294,8 @@ public sealed partial class HostMachine
             return;
         _recovery.Tick();
         _leases.Tick(_recovery.IsStarted);
+        if (_quota.IsOutOfMemory && _recovery is { IsStarted: true, IsRecovering: false })
+            _loaded.Release(); // The newer copies that are arriving need the room.
         TellWhenFilled();
         foreach (var replica in _replicas.Busy.ToArray())
         {

@@ -26,6 +26,9 @@ internal sealed class FillSource(long id, TableSnapshot snapshot, bool isSetAsid
     /// <summary>The newcomer has made its table.</summary>
     public bool IsComplete { get; set; }
 
+    /// <summary>Of the updates since the snapshot, which the newcomer keeps until it has its table.</summary>
+    public long BacklogBytes { get; set; }
+
     public long ResendAt { get; set; }
 
     /// <summary>What was stable when the newcomer began its present lap, and when that was.</summary>

@@ -19,6 +19,7 @@ internal sealed class Orderer
     private readonly View _view;
     private readonly Gathering _gathering;
     private (long From, LogEntry[] Entries) _batch = (0, []);
+    private HostMessage.Append? _append;
     private long _markDueAt = long.MaxValue;
     private long _fetchAt = long.MinValue;
     private long _expirySequence;
@@ -66,6 +67,9 @@ internal sealed class Orderer
     {
         get
         {
+            foreach (var peer in Peers)
+                if (peer.Fill is { IsComplete: false } fill && fill.BacklogBytes >= _context.Options.BacklogBytesMax)
+                    return false;
             var pending = _replica.Log.End - _replica.Mark;
             return pending == 0
                 || (pending < _context.Options.LogEntriesMax && _replica.Log.Bytes < _context.Options.LogBytesMax);
@@ -106,6 +110,8 @@ internal sealed class Orderer
         var entry = new LogEntry(_replica.Log.End + 1, _view.Number, _context.Wall, body);
         _replicas.Append(_replica, entry);
         _replicas.Count(entry);
+        foreach (var peer in Peers)
+            peer.Fill?.BacklogBytes += entry.Bytes;
         IsClosing = body is LogBody.HandOver or LogBody.Deleted;
         if (body is LogBody.Full full)
             Fills.Count(full.Host);
@@ -145,7 +151,7 @@ internal sealed class Orderer
 
     public void OnAck(HostId from, HostMessage.Ack ack)
     {
-        var peer = Peers.Find(candidate => candidate.Host == from);
+        var peer = PeerOf(from);
         if (peer is null || ack.Tenure != _replica.Tenure)
             return;
         var end = Math.Min(ack.LogEnd, _replica.Log.End);
@@ -283,6 +289,14 @@ internal sealed class Orderer
     /// <summary>Makes the host say how far it is, and whether it has the content.</summary>
     public void SendMark(OrdererPeer peer) => Send(peer, []);
 
+    private OrdererPeer? PeerOf(HostId host)
+    {
+        foreach (var peer in Peers)
+            if (peer.Host == host)
+                return peer;
+        return null;
+    }
+
     private void Send(OrdererPeer peer, LogEntry[] entries)
     {
         var bytes = 0L;
@@ -291,7 +305,9 @@ internal sealed class Orderer
         if (entries.Length > 0 || peer.Acked == peer.Sent) // A mark does not put off what is to be sent again.
             peer.ResendAt = _context.Now + Math.Max(_context.Options.Resend, peer.Backoff) + (bytes * _context.Options.ResendPerByte);
         peer.MarkSent = _replica.Mark;
-        _context.Send(peer.Host, new HostMessage.Append(_view.Number, _replica.Id, _replica.Tenure, _replica.Mark, entries));
+        if (_append is null || _append.Entries != entries || _append.Mark != _replica.Mark)
+            _append = new HostMessage.Append(_view.Number, _replica.Id, _replica.Tenure, _replica.Mark, entries);
+        _context.Send(peer.Host, _append); // The links encode one object once.
     }
 
     /// <summary>Hosts that are equally far get the same array.</summary>

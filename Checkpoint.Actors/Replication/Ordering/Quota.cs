@@ -17,6 +17,9 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
     /// <summary>This host can hold no section that grows.</summary>
     public bool IsOutOfMemory { get; set; }
 
+    /// <summary>This host takes no data at all for now, and gives no credit.</summary>
+    public bool IsPaused { get; set; }
+
     /// <summary>Of this host.</summary>
     public Func<bool> IsStoreFailing { get; set; } = () => false;
 
@@ -26,7 +29,10 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
     private long Reserve => Math.Min(context.Options.LogBytesMax, context.Options.BytesMax / ReserveDivisor);
 
     /// <summary>The share of what is free here that one orderer's host may use.</summary>
-    public long CreditOf(HostId host) => Math.Max(0, context.Options.BytesMax - replicas.BytesUsed) / (keeper.Current?.Hosts.Length ?? 1);
+    public long CreditOf(HostId host) => IsPaused ? 0 : Math.Max(0, context.Options.BytesMax - replicas.BytesUsed) / (keeper.Current?.Hosts.Length ?? 1);
+
+    /// <summary>An overwrite of this size will have room again, however full the hosts are.</summary>
+    public bool FitsReserve(long bytes) => bytes <= Reserve / keeper.Current!.Hosts.Length;
 
     public long ReceivedFrom(HostId host) => updates.ReceivedFrom(host);
 
@@ -34,6 +40,8 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
     /// <param name="grows">It makes a section, or one longer: the reserve is not for it.</param>
     public string? Refuse(long bytes, bool grows)
     {
+        if (IsPaused)
+            return $"{context.Self} is at its memory limit";
         var reserve = grows ? Reserve : 0;
         var most = context.Options.BytesMax - reserve;
         if (Saturating.Add(replicas.BytesUsed, bytes) > most && Saturating.Add(replicas.RecountIfStale(), bytes) > most)

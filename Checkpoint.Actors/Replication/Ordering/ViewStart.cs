@@ -89,6 +89,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
 
     public void OnLogs(HostId from, HostMessage.Logs logs)
     {
+        keeper.EvictedLeases.OnReport(from, logs.LeasesLeft);
         if (logs.Form != _question.Form)
             return;
         if (keeper.Current is { } view && view.Hosts[0] == context.Self && view.Contains(from) && _logs.TryAdd(from, logs))
@@ -260,6 +261,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             Digest = isDigest ? replicas.Digest.Value : 0,
             Idle = idle,
             IsWhole = _wasWhole,
+            LeasesLeft = keeper.EvictedLeases.Remaining,
             Inventory = question.WantsInventory ? loaded.Inventory(replicas) : null,
         };
     }
@@ -283,6 +285,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             CarryOut(view, item);
 
         IsStarted = true;
+        keeper.EvictedLeases.OnStarted(view);
         WasFullForAll = replicas.IsFullForAll();
         items.RemoveAll(item => item.State.Incarnation == JournalCheckpoint.Id);
         var ordered = items.Count(item => item.Orderer == context.Self);

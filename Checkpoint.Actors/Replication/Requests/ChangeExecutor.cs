@@ -147,8 +147,9 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
             return new(AisStatus.NoMemory, exhausted);
         if (grows && quota.WithoutDisk(replica.State.Level) is { } failing)
             return new(AisStatus.NoResources, failing);
-        return (grows || concrete.DataBytes > 0) && quota.Refuse(Quota.DemandOf(concrete, growth), grows) is { } reason
-            ? new(AisStatus.NoResources, reason)
+        var demand = Quota.DemandOf(concrete, growth);
+        return (grows || concrete.DataBytes > 0) && quota.Refuse(demand, grows) is { } reason
+            ? new(growth == 0 && quota.FitsReserve(demand) ? AisStatus.TryAgain : AisStatus.NoResources, reason)
             : null;
     }
 

@@ -150,6 +150,8 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         }
         else if (replica is { IsSynchronous: true, IsFull: true, IsSetAside: false } && query.Body is not QueryBody.Synchronize)
             ServeStable(query, replica);
+        else if (query.Body is ReplicaAgentProtocol.TakeSnapshot)
+            ServeSnapshot(query, replica);
         else if (replica.Orderer is { } orderer)
             ServeHead(query, replica, orderer);
         else if (query.IsRemote)
@@ -179,6 +181,14 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             return false;
         query.Answer(new QueryResult.OwnerFound(owner));
         return true;
+    }
+
+    private void ServeSnapshot(QueryRequest query, Replica replica)
+    {
+        if (replica is { IsFull: true, IsSetAside: false })
+            ServeStable(query, replica);
+        else
+            query.Answer(new ContentResult(AisStatus.BadOperation, $"this host's replica of {replica.Name} is incomplete or quarantined"));
     }
 
     private void ServeStable(QueryRequest query, Replica replica)

@@ -48,6 +48,10 @@ internal static class TableReader
                 return lister.Work > replica.StepWorkMax ? (null, lister) : Whole(lister);
             case QueryBody.DescribeSections describe:
                 return (new QueryResult.SectionsDescribed([.. describe.Ids.Select(id => table.Describe(id, pending))]), null);
+            case ReplicaAgentProtocol.TakeSnapshot:
+                return replica.IsJournal
+                    ? (new QueryResult.Refused(AisStatus.NotExist, "the journal is no checkpoint"), null)
+                    : (new ReplicaAgentProtocol.SnapshotTaken(replica.State, table.Snapshot()), null);
             case QueryBody.FindOwner find:
                 return (FindOwner(find.Id, pending is null ? table.Outline(find.Id) : pending.Outline(find.Id)), null);
             default:

@@ -41,6 +41,8 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     /// <summary>The rows that led to <see cref="Latest"/>.</summary>
     public ViewHistory History { get; } = new();
 
+    public EvictedLeases EvictedLeases { get; } = new(context, heartbeats);
+
     public RequiredStoreTracker RequiredStores { get; } = new(context.Self, heartbeats);
 
     /// <summary>The hosts of a row that the journal has in place of <see cref="Latest"/>. They get no heartbeats, but their death matters.</summary>
@@ -203,7 +205,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             return false;
         if (_majorityAt == long.MinValue)
             _majorityAt = context.Now;
-        if (!isAnyLeft || context.Now >= _majorityAt + context.Options.LeaseWithMargin)
+        if (!isAnyLeft || EvictedLeases.AreOver(view) || context.Now >= _majorityAt + context.Options.LeaseWithMargin)
             MayServeSince = context.Now;
         return MayServeSince is not null;
     }
@@ -250,6 +252,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         _majorityAt = long.MinValue;
         MayServeSince = null;
         heartbeats.OnAdopted();
+        EvictedLeases.OnAdopted(row);
         context.Log(MachineOutput.LogLevel.Info, $"adopted {row}");
         context.Out(new MachineOutput.Adopted(row));
         foreach (var host in row.Hosts.Union(row.Previous))

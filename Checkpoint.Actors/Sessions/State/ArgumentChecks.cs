@@ -63,6 +63,8 @@ public static class ArgumentChecks
     {
         ContentOp.CreateSection { ExpirationTime: < 0 } create when !rules.PastExpirationIsForEver =>
             Refusal.Invalid($"expiration time {create.ExpirationTime} ns is negative"),
+        ContentOp.CreateSections { Sections.Count: 0 or > ContentOp.CreateSections.CountMax } batch =>
+            Refusal.Invalid($"a batch of {batch.Sections.Count} sections, must be 1 to {ContentOp.CreateSections.CountMax}"),
         ContentOp.DeleteSection { Id.IsDefault: true } when rules.DefaultIdBeforeHandle =>
             Refusal.Invalid("the default section cannot be deleted"),
         ContentOp.SetExpiration { Id.IsDefault: true } when rules.DefaultIdBeforeHandle =>

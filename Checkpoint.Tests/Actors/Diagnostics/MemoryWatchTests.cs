@@ -41,4 +41,18 @@ public sealed class MemoryWatchTests
             return watch.IsNearlyOver;
         }
     }
+
+    [Fact(DisplayName = "As resident memory nears its limit, growth stops, then snapshots end, then writes wait")]
+    public void Resident()
+    {
+        var percent = 0;
+        var watch = new MemoryWatch(() => (0, 1_000), () => { }) { ResidentPercent = () => percent };
+
+        Assert.Equal([0, 1, 2, 3, 2, 1, 0], new[] { 69, 70, 80, 85, 84, 67, 66 }.Select(next =>
+        {
+            percent = next;
+            watch.Tick(0);
+            return new[] { watch.IsExhausted, watch.IsShort, watch.IsCritical }.Count(isOn => isOn);
+        }).ToList());
+    }
 }

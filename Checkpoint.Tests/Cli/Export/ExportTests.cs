@@ -72,7 +72,7 @@ public sealed class ExportTests : IDisposable
         Assert.EndsWith("...\r\e[K", error.ToString(), StringComparison.Ordinal);
     }
 
-    /// <summary>A host with one synchronous checkpoint, which tells <paramref name="update"/> before it answers that order to track.</summary>
+    /// <summary>A host of release 0.3 with one synchronous checkpoint, which tells <paramref name="update"/> before it answers that order to track.</summary>
     private static FakeGateway Host(int question, SessionProtocol.IMessage update, bool makesEphemeral = false)
     {
         var tracked = 0;
@@ -82,6 +82,8 @@ public sealed class ExportTests : IDisposable
         {
             switch (request.Command)
             {
+                case SessionProtocol.GetNodeHosts:
+                    return null;
                 case SessionProtocol.Open:
                     var attributes = Samples.Attributes with { Flags = CreationFlags.WriteAllReplicas };
                     return [Ok(request, new SessionProtocol.Opened(7, Samples.Incarnation, attributes))];

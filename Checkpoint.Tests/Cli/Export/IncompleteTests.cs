@@ -112,8 +112,9 @@ public sealed class IncompleteTests : IDisposable
         });
     }
 
-    private static SessionProtocol.Answer Usual(SessionProtocol.Request request) =>
-        Ok(request, request.Command is SessionProtocol.GetStatus ? new SessionProtocol.Status(new(Samples.Attributes, 2, 5)) : Samples.Answer(request.Command));
+    private static SessionProtocol.Answer Usual(SessionProtocol.Request request) => request.Command is SessionProtocol.ReadSnapshot
+        ? new(request.Id, AisStatus.BadOperation, "the replica is incomplete")
+        : Ok(request, request.Command is SessionProtocol.GetStatus ? new SessionProtocol.Status(new(Samples.Attributes, 2, 5)) : Samples.Answer(request.Command));
 
     private static SessionProtocol.Answer Ok(SessionProtocol.Request request, SessionProtocol.Result? body) => new(request.Id, AisStatus.Ok, Body: body);
 }

@@ -78,8 +78,9 @@ public sealed class TestHost(string name, CheckpointNode node, NodeKit kit, Faul
         var transport = (RemoteTransport)provider.GetType().GetProperty("Transport", BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)!
             .GetValue(provider)!;
         ThrottleMode mode = cut ? Blackhole.Instance : Unthrottled.Instance;
-        var done = await transport.ManagementCommand(new SetThrottle(other.Address, ThrottleTransportAdapter.Direction.Both, mode));
-        Assert.True(done, $"the failure injector of {Name} did not take {mode}");
+        var done = transport.ManagementCommand(new SetThrottle(other.Address, ThrottleTransportAdapter.Direction.Both, mode));
+        await Task.WhenAny(done, System.WhenTerminated); // An evicted host may be stopping, and then never answers.
+        Assert.True(System.WhenTerminated.IsCompleted || await done, $"the failure injector of {Name} did not take {mode}");
     }
 
     public override string ToString() => $"{Name} ({HostIds.Of(Address)})";

@@ -32,9 +32,8 @@ public sealed class LimitRulesTests
     {
         var few = Load(Plenty with { Descriptors = new("RLIMIT_NOFILE", 1024), MemoryBytes = new("memory", 1024 * MiB) });
         Assert.Equal((320, 320), (few.Options.Gateway.ClientsMax, few.Node.Sessions.SessionsMax));
-        const long sixth = 1024 * MiB / 6;
-        Assert.Equal((sixth, sixth / 2), (few.Node.Sessions.NodeInFlightBytesMax, few.Node.Sessions.InFlightBytesMax));
-        Assert.Equal(((832 * MiB) - (2 * sixth)) / 3, few.Node.Machine.BytesMax);
+        Assert.Equal((160 * MiB, 80 * MiB), (few.Node.Sessions.NodeInFlightBytesMax, few.Node.Sessions.InFlightBytesMax));
+        Assert.Equal(576 * MiB, few.Node.Machine.BytesMax);
         Assert.Equal(2048 * MiB, few.Node.MapBytes);
 
         Assert.Equal(36, Load(Plenty with { Threads = new("pids.max", 200) }).Options.Gateway.ClientsMax);
@@ -43,9 +42,9 @@ public sealed class LimitRulesTests
     [Theory(DisplayName = "What is set and cannot be had is a fault that names key, value and limit; the most that can be had is no fault")]
     [InlineData("checkpoint.gateway.clients-max = 321", "checkpoint.gateway.clients-max = 321, must be at most 320: RLIMIT_NOFILE = 1024")]
     [InlineData("checkpoint.sessions.sessions-max = 400", "checkpoint.sessions.sessions-max = 400, must be at most 320: RLIMIT_NOFILE = 1024")]
-    [InlineData("checkpoint.replication.memory-max = 1GiB", "checkpoint.replication.memory-max = 1073741824, must be at most 171500430: memory = 1073741824")]
+    [InlineData("checkpoint.replication.memory-max = 1GiB", "checkpoint.replication.memory-max = 1073741824, must be at most 603979776: memory = 1073741824")]
     [InlineData("checkpoint.gateway.clients-max = 320", null)]
-    [InlineData("checkpoint.replication.memory-max = 163MiB", null)]
+    [InlineData("checkpoint.replication.memory-max = 576MiB", null)]
     public void Set(string setting, string? fault)
     {
         var few = Plenty with { Descriptors = new("RLIMIT_NOFILE", 1024), MemoryBytes = new("memory", 1024 * MiB) };
@@ -61,7 +60,7 @@ public sealed class LimitRulesTests
         var memory = Plenty with { MemoryBytes = new("memory", 1024 * MiB) };
         var configuration = Load(memory, "checkpoint.sessions.in-flight-max = 100MiB");
         Assert.Equal((200 * MiB, 100 * MiB), (configuration.Node.Sessions.NodeInFlightBytesMax, configuration.Node.Sessions.InFlightBytesMax));
-        Assert.Equal((1024 - 192 - 400) * MiB / 3, configuration.Node.Machine.BytesMax);
+        Assert.Equal((1024 - 128 - 400) * MiB, configuration.Node.Machine.BytesMax);
     }
 
     [Fact(DisplayName = "A process that may have less than a host needs is told so for each limit")]
@@ -71,6 +70,17 @@ public sealed class LimitRulesTests
             new ProcessLimits(new("RLIMIT_NOFILE", 256), new("pids.max", 100), new("memory", 128 * MiB)))).Faults;
         Assert.Contains(faults, fault => fault.StartsWith("checkpoint.gateway.clients-max must be at least 1, and ", StringComparison.Ordinal));
         Assert.Contains(faults, fault => fault.StartsWith("checkpoint.replication.memory-max must be at least 16777216, and memory = ", StringComparison.Ordinal));
+    }
+
+    [Theory(DisplayName = "The container bounds the content; the heap's limit bounds only what is in flight")]
+    [InlineData(256, 192, 112, 8)]
+    [InlineData(512, 384, 307, 32)]
+    [InlineData(1024, 768, 614, 128)]
+    [InlineData(8192, 192, 2048, 32)]
+    public void Containers(long container, long heap, long content, long inFlight)
+    {
+        var node = Load(Plenty with { MemoryBytes = new("memory", container * MiB), HeapBytes = new("heap", heap * MiB) }).Node;
+        Assert.Equal((content, inFlight, inFlight), (node.Machine.BytesMax / MiB, node.Sessions.NodeInFlightBytesMax / MiB, node.Machine.LogBytesMax / MiB));
     }
 
     private static HostConfiguration Load(ProcessLimits limits, string more = "") =>

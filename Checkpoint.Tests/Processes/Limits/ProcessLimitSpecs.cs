@@ -19,15 +19,14 @@ public sealed class ProcessLimitSpecs(ITestOutputHelper output)
     public async Task Set_too_high()
     {
         await using var cluster = HostCluster.Of(1);
-        cluster.Launcher = ["prlimit", "--nofile=600:600"];
-        cluster.Variables["DOTNET_GCHeapHardLimit"] = "30000000";
+        cluster.Launcher = ["prlimit", "--nofile=600:600", "--data=805306368"];
         var host = cluster.Start(0, "checkpoint.gateway.clients-max=512", "checkpoint.replication.memory-max=1GiB");
 
         Assert.Equal(ExitCode.BadConfiguration, await host.ExitCodeAsync());
         Assert.Equal("checkpointd: 2 error(s) in the configuration:", host.Log[0]);
         Assert.StartsWith("  checkpoint.gateway.clients-max = 512, must be at most 108: RLIMIT_NOFILE = 600 (", host.Log[1], StringComparison.Ordinal);
         Assert.StartsWith("  checkpoint.replication.memory-max = 1073741824, must be at most ", host.Log[2], StringComparison.Ordinal);
-        Assert.Contains("DOTNET_GCHeapHardLimit = 805306368", host.Log[2], StringComparison.Ordinal);
+        Assert.Contains("RLIMIT_DATA = 805306368", host.Log[2], StringComparison.Ordinal);
         Assert.Equal(3, host.Log.Count);
     }
 
@@ -85,16 +84,16 @@ public sealed class ProcessLimitSpecs(ITestOutputHelper output)
         await LeaveAsync(host);
     }
 
-    [Theory(DisplayName = "Content grows until a heap limit of 448 MiB: the default memory-max is lowered, growth ends in NO_RESOURCES or NO_MEMORY, everything else goes on")]
+    [Theory(DisplayName = "Content grows beyond a heap limit of 256 MiB, until memory-max: growth ends in NO_RESOURCES or NO_MEMORY, everything else goes on")]
     [InlineData(256 << 10)]
     [InlineData(16 << 20)]
     public async Task Heap_limit(int step)
     {
         await using var cluster = HostCluster.Of(1);
-        cluster.Variables["DOTNET_GCHeapHardLimit"] = (448 << 20).ToString("x", CultureInfo.InvariantCulture);
-        var host = (await cluster.StartAllAsync())[0];
-        Assert.Contains(host.Log, line => line.Contains("checkpoint.replication.memory-max is lowered", StringComparison.Ordinal));
+        cluster.Variables["DOTNET_GCHeapHardLimit"] = (256 << 20).ToString("x", CultureInfo.InvariantCulture);
+        var host = await cluster.RunAsync(0, "checkpoint.replication.memory-max=320MiB");
         await GrowAsync(cluster, step);
+        Assert.DoesNotContain(host.Log, line => line.Contains("NO_MEMORY", StringComparison.Ordinal));
         await LeaveAsync(host);
     }
 

@@ -24,6 +24,7 @@ internal static class ContentSamples
         ("corrupt", new ContentOp.Corrupt(A)),
         ("create-ephemeral", new ContentOp.CreateSection(A, AisTime.End, new byte[] { 1, 2, 3 }) { Owner = Owner }),
         ("set", new ContentOp.Set(A, new byte[] { 4, 5 }, ContentOp.Set.Kept)),
+        ("v5-create-sections", new ContentOp.CreateSections([new(new("a"), 5, new byte[] { 1 })])),
         ("if-unchanged", new ContentOp.IfUnchanged(12, new ContentOp.DeleteSection(A))),
         ("delete-ephemeral", new ContentOp.DeleteEphemeral(Owner.Session, [A, Binary])),
     ];

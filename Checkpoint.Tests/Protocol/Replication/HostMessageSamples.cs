@@ -37,6 +37,8 @@ internal static class HostMessageSamples
         ("beat-store", new Beat(7, 100, true, false, true, [], [], 0, false, 0) { Store = Store, IsStoreFailing = true }),
         ("row-keepers", new Row(7, new View(7, [A], [7], [], [], A) { Cluster = Two.Value, RequiredStores = [RequiredStore] })),
         ("recover-offer", new Recover(7, IdleForm.Summaries) { WantsInventory = true }),
+        ("v5-logs", new Logs(7, [], []) { LeasesLeft = 550 }),
+        ("v5-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.CreateSections([new(new("a"), 5, new byte[] { 1 })]))),
         ("logs-offer", new Logs(7, [], []) { IsWhole = true, Inventory = new(Store, [new(State with { Level = SaveLevel.Fsync, RestoredAt = 1_800 }, 12, 5)]) }),
         ("start-recovering", new Start(7, [], []) { Missing = [RequiredStore] }),
         ("recover", new Recover(7, IdleForm.NarrowedDigest) { Named = [Two] }),

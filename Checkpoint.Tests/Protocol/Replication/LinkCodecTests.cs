@@ -1,3 +1,4 @@
+using System.Buffers;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Protocol.Replication;

@@ -93,6 +93,8 @@ internal static class SessionSamples
         new GetMembers(7),
         new GetNodeHosts(),
         new Upgrade(IsForced: true),
+        new ReadSnapshot(Incarnation, 2, Synchronizes: true),
+        new Change(3, new ContentOp.CreateSections([new(Section, 5, Bytes)])),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -123,5 +125,6 @@ internal static class SessionSamples
         new NodeStore("/s", new(4, 5, 6, true, 7), SaveLevel.Fsync),
         new Members(7, 2, [new(2, "n", "127.0.0.1", 5, 6)]),
         new NodeHosts(4, [new(Host, new("0.4.0", 4, 5), HostReadiness.CatchingUp) { CheckpointsLeft = 2, BytesCopied = 3 }]),
+        new SnapshotChunk(Bytes, IsLast: true),
     ];
 }

@@ -104,7 +104,7 @@ public static class ExportCommand
             using var writer = new ExportWriter(output) { Progress = progress };
             foreach (var row in rows)
             {
-                if (await TryWriteAsync(new CheckpointExporter(await link.ForAsync(row.Name, cancel), writer, row.Name), cancel))
+                if (await TryWriteAsync(new SnapshotExporter(link, writer, row), cancel))
                     continue;
                 present.Remove(row.Name);
                 _report.Notes.Add($"{row.Name} was deleted during the export: it is skipped");
@@ -124,7 +124,7 @@ public static class ExportCommand
         }
 
         /// <returns>False when the checkpoint does not exist any more.</returns>
-        private async Task<bool> TryWriteAsync(CheckpointExporter exporter, CancellationToken cancel)
+        private async Task<bool> TryWriteAsync(SnapshotExporter exporter, CancellationToken cancel)
         {
             try
             {

@@ -37,7 +37,10 @@ public static class ImportCommand
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
         var replaced = await ReplacedAsync(link, input.Plan, replaces, cancel);
         var notes = replaced.Count > 0 ? await KeepAsync(link, replaced, kept, invocation.Terminal, cancel) : [];
-        var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal);
+        var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal)
+        {
+            SendsBatches = await link.ProtocolAsync(cancel) > HostProtocol.Implied,
+        };
         try
         {
             await importer.RunAsync(input.File, input.Plan, cancel);
@@ -70,8 +73,8 @@ public static class ImportCommand
             using var progress = new SectionProgress(terminal, replaced.Count);
             using var file = new AtomicFile(kept, AtomicFile.OwnerOnly, cancel);
             using var writer = new ExportWriter(file.Stream) { Progress = progress };
-            foreach (var name in replaced)
-                await KeepAsync(new CheckpointExporter(await link.ForAsync(name, cancel), writer, name), notes, cancel);
+            foreach (var row in (await link.ListCurrentAsync(cancel)).Where(row => replaced.Contains(row.Name)))
+                await KeepAsync(new SnapshotExporter(link, writer, row), notes, cancel);
             writer.Finish();
             file.Commit(replaces: false);
             return notes;
@@ -83,7 +86,7 @@ public static class ImportCommand
     }
 
     /// <summary>Content that is lost already is no reason to refuse a restore.</summary>
-    private static async Task KeepAsync(CheckpointExporter exporter, List<string> notes, CancellationToken cancel)
+    private static async Task KeepAsync(SnapshotExporter exporter, List<string> notes, CancellationToken cancel)
     {
         try
         {

@@ -26,6 +26,7 @@ public sealed class HostLink : IAsyncDisposable
     private readonly TimeBudget _budget;
     private readonly HostStart _start;
     private HostLink? _forLongNames;
+    private Task<int?>? _protocol;
 
     private HostLink(GatewayGreeting greeting, HostPlace place, HostStart start, TimeBudget budget, TimeProvider clock)
     {
@@ -154,6 +155,19 @@ public sealed class HostLink : IAsyncDisposable
         catch (CliFailure closed) when (closed.ExitCode == ExitCode.Unreachable)
         {
             return null;
+        }
+    }
+
+    /// <summary>The cluster's host protocol; null if this host is older than release 0.4.</summary>
+    public Task<int?> ProtocolAsync(CancellationToken cancel)
+    {
+        return _protocol ??= AskAsync();
+
+        // On a second connection, since an older host ends it.
+        async Task<int?> AskAsync()
+        {
+            await using var second = await ConnectAsync([_place], _start, _budget, _clock, cancel);
+            return (await second.AskNewerAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel))?.Protocol;
         }
     }
 

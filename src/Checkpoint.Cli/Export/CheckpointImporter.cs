@@ -12,13 +12,19 @@ namespace Checkpoint.Cli.Export;
 /// <param name="retentionMin">Nanoseconds. A shorter retention is raised to it; the creation attributes stay.</param>
 public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointName> replaced, string? kept, long retentionMin, Terminal terminal)
 {
-    /// <summary>Creates on their way at a time; their bytes are those of a read.</summary>
-    private const int SectionsMax = 256;
+    /// <summary>Single creates in flight.</summary>
+    private const int CallsMax = 256;
+
+    /// <summary>Of the data and ids in flight, unless one section is larger. The smallest hosts take that much.</summary>
+    private const int BytesMax = 512 * 1024;
 
     private readonly List<(HostLink Link, ICheckpoint Checkpoint)> _made = [];
     private readonly List<CheckpointName> _deleted = [];
-    private readonly List<ExportRecord.Section> _batch = [];
+    private readonly List<ContentOp> _batch = [];
     private long _batchBytes;
+
+    /// <summary>The hosts create many sections in one update.</summary>
+    public bool SendsBatches { get; init; }
 
     /// <summary>So far.</summary>
     public int Sections { get; private set; }
@@ -109,16 +115,23 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
 
     private async Task AddAsync(ExportRecord.Section section, CancellationToken cancel)
     {
-        if (_batch.Count == SectionsMax || (_batch.Count > 0 && _batchBytes + section.Data.Length > ReadBatches.BytesMax))
+        var bytes = section.Id.Length + section.Data.Length;
+        if (_batch.Count == (SendsBatches ? ContentOp.CreateSections.CountMax : CallsMax) || _batchBytes + bytes > BytesMax)
             await WriteAsync(cancel);
-        _batch.Add(section);
-        _batchBytes += section.Data.Length;
+        _batch.Add(Op(section));
+        _batchBytes += bytes;
+        Bytes += section.Data.Length;
     }
 
     private async Task WriteAsync(CancellationToken cancel)
     {
         Sections += _batch.Count;
-        Bytes += _batchBytes;
+        if (SendsBatches && _batch.OfType<ContentOp.CreateSection>().ToList() is { Count: > 1 } creates)
+        {
+            _batch.RemoveAll(op => op is ContentOp.CreateSection);
+            _batch.Add(new ContentOp.CreateSections(creates));
+        }
+
         if (_batch.Count > 0)
             await _made[^1].Link.CallAsync(client => TryWriteAsync(client, cancel), cancel);
         _batchBytes = 0;
@@ -128,7 +141,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     private async ValueTask TryWriteAsync(CheckpointClient client, CancellationToken cancel)
     {
         var handle = ((SessionCheckpoint)_made[^1].Checkpoint).Id;
-        var answers = await Task.WhenAll(_batch.Select(section => client.Calls.TryCallAsync(new SessionProtocol.Change(handle, Op(section)), cancel).AsTask()));
+        var answers = await Task.WhenAll(_batch.Select(op => client.Calls.TryCallAsync(new SessionProtocol.Change(handle, op), cancel).AsTask()));
         var refused = answers.Where(answer => answer.Status != AisStatus.Ok).OrderBy(answer => answer.Status == AisStatus.TryAgain).FirstOrDefault();
         for (var index = _batch.Count - 1; index >= 0; index--)
             if (answers[index].Status == AisStatus.Ok)

@@ -6,14 +6,17 @@ namespace Checkpoint.Cli.Export;
 /// <summary>Writes an export. One without its <see cref="Finish"/> is refused by every reader.</summary>
 public sealed class ExportWriter : IDisposable
 {
-    private readonly BufferedStream _stream;
+    private const int BufferBytes = 256 * 1024;
+
+    private readonly Stream _stream;
+    private readonly WireWriter _buffer = new(BufferBytes);
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly WireWriter _body = new();
 
     /// <param name="output">Stays open.</param>
     public ExportWriter(Stream output)
     {
-        _stream = new BufferedStream(output, 256 * 1024);
+        _stream = output;
         _body.U16(ExportFormat.Version);
         Put(ExportFormat.Magic);
         PutBody();
@@ -51,6 +54,7 @@ public sealed class ExportWriter : IDisposable
     public void Finish()
     {
         PutHead(ExportFormat.End, SHA256.HashSizeInBytes);
+        Flush();
         _stream.Write(_hash.GetHashAndReset());
         _stream.Flush();
     }
@@ -78,7 +82,24 @@ public sealed class ExportWriter : IDisposable
         _body.Clear();
     }
 
+    /// <summary>Buffers before the hash too: each call of it crosses into native code.</summary>
     private void Put(ReadOnlySpan<byte> bytes)
+    {
+        if (_buffer.Length + bytes.Length > BufferBytes)
+            Flush();
+        if (bytes.Length > BufferBytes)
+            Write(bytes);
+        else
+            _buffer.Raw(bytes);
+    }
+
+    private void Flush()
+    {
+        Write(_buffer.Written.Span);
+        _buffer.Clear();
+    }
+
+    private void Write(ReadOnlySpan<byte> bytes)
     {
         _hash.AppendData(bytes);
         _stream.Write(bytes);

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Diagnostics;
 
@@ -10,8 +9,6 @@ namespace Checkpoint.Cli.Export;
 /// </summary>
 internal sealed class StoreExporter(ExportWriter file, NamePatterns patterns, ExportReport report, TextWriter warnings)
 {
-    private bool _isWanted;
-
     /// <exception cref="CliFailure">The store cannot be read.</exception>
     public async Task RunAsync(string program, string directory, CancellationToken cancel)
     {
@@ -19,7 +16,7 @@ internal sealed class StoreExporter(ExportWriter file, NamePatterns patterns, Ex
         try
         {
             var errors = host.StandardError.ReadToEndAsync(cancel);
-            var isWhole = await CopyAsync(new BufferedStream(host.StandardOutput.BaseStream, 256 * 1024), cancel);
+            var isWhole = await CopyAsync(host.StandardOutput.BaseStream, cancel);
             await host.WaitForExitAsync(cancel);
             if (host.ExitCode != 0 || !isWhole)
                 throw new CliFailure(
@@ -50,49 +47,15 @@ internal sealed class StoreExporter(ExportWriter file, NamePatterns patterns, Ex
     /// <returns>False if the stream ends within a record.</returns>
     private async Task<bool> CopyAsync(Stream dump, CancellationToken cancel)
     {
-        var head = new byte[sizeof(uint)];
-        while (await dump.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, cancel) is > 0 and var read)
+        var copy = new DumpCopy(file, name =>
         {
-            if (read < head.Length || BinaryPrimitives.ReadUInt32LittleEndian(head) is not (> 0 and <= ExportFormat.RecordMaxBytes and var length))
-                throw new CliFailure(ExitCode.LocalFile, "checkpointd sent no valid dump of the store", "is it of this release?");
-            var record = new byte[length];
-            if (await dump.ReadAtLeastAsync(record, record.Length, throwOnEndOfStream: false, cancel) < length)
-                return false;
-            Take(new WireReader(record));
-        }
-
-        return true;
-    }
-
-    private void Take(WireReader record)
-    {
-        var kind = (StoreDumpRecord)record.U8();
-        if (kind == StoreDumpRecord.Checkpoint)
-        {
-            var name = record.Name();
             report.Existing.Add(name);
-            _isWanted = patterns.Match(name);
-            if (!_isWanted)
-                return;
-            file.Checkpoint(name, record.Attributes(), record.I64());
-            report.Checkpoints.Add(new(name, 0, 0, 0, 0, IsOneMoment: true, record.I64()));
-        }
-        else if (_isWanted)
-        {
-            var checkpoint = report.Checkpoints[^1];
-            report.Checkpoints[^1] = kind switch
-            {
-                StoreDumpRecord.Corrupted => checkpoint with { Corrupted = checkpoint.Corrupted + 1 },
-                StoreDumpRecord.Ephemeral => checkpoint with { Ephemeral = checkpoint.Ephemeral + 1 },
-                _ => checkpoint with { Sections = checkpoint.Sections + 1, Bytes = checkpoint.Bytes + WriteSection(record) },
-            };
-        }
-    }
-
-    private int WriteSection(WireReader record)
-    {
-        var (id, expirationTime, data) = (record.Section(), record.I64(), record.Raw(record.Remaining));
-        file.Section(id, expirationTime, data.Span);
-        return data.Length;
+            return patterns.Match(name);
+        });
+        var chunk = new byte[256 * 1024];
+        while (await dump.ReadAsync(chunk, cancel) is > 0 and var read)
+            copy.Add(chunk.AsMemory(0, read));
+        report.Checkpoints.AddRange(copy.Checkpoints);
+        return copy.IsBetweenRecords;
     }
 }

@@ -23,6 +23,16 @@ public abstract record ContentOp
         public static CreateSection Ephemeral(SectionId id, ReadOnlyMemory<byte> data) => new(id, AisTime.End, data) { Owner = SectionOwner.Asker };
     }
 
+    /// <summary>Creates ordinary sections with different ids, all or none. It needs host protocol 5.</summary>
+    public sealed record CreateSections(IReadOnlyList<CreateSection> Sections) : ContentOp
+    {
+        /// <summary>The primary checks them in one step.</summary>
+        public const int CountMax = 1024;
+
+        /// <inheritdoc/>
+        public override long DataBytes { get; } = Sections.Sum(section => section.DataBytes);
+    }
+
     /// <summary>saCkptSectionDelete.</summary>
     public sealed record DeleteSection(SectionId Id) : ContentOp
     {

@@ -17,6 +17,7 @@ public static class ContentOpCodec
     private const byte DeleteEphemeral = 9;
     private const byte Set = 10;
     private const byte IfUnchanged = 11;
+    private const byte CreateSections = 12;
 
     /// <summary>An id's length, an offset, a data length.</summary>
     private const int WriteElementSizeMinBytes = 2 + 8 + 4;
@@ -29,6 +30,7 @@ public static class ContentOpCodec
         ContentOp.Write write => ((long)WriteElementSizeMinBytes * write.Elements.Count) + write.IdBytes + write.DataBytes,
         ContentOp.Overwrite overwrite => (long)overwrite.Id.Length + overwrite.Data.Length,
         ContentOp.CreateSection create => (long)create.Id.Length + create.Data.Length,
+        ContentOp.CreateSections batch => batch.Sections.Sum(create => WriteElementSizeMinBytes + SizeHint(create)),
         ContentOp.DeleteSection delete => delete.Id.Length,
         ContentOp.SetExpiration set => set.Id.Length,
         ContentOp.Corrupt corrupt => corrupt.Id.Length,
@@ -58,11 +60,13 @@ public static class ContentOpCodec
         {
             case ContentOp.CreateSection create:
                 writer.U8(create.Owner is null ? CreateSection : CreateEphemeral);
-                writer.Section(create.Id);
-                writer.I64(create.ExpirationTime);
-                writer.Data(create.Data);
+                WriteCreate(writer, create);
                 if (create.Owner is not null)
                     writer.Owner(create.Owner);
+                break;
+            case ContentOp.CreateSections batch:
+                writer.U8(CreateSections);
+                writer.List(batch.Sections, WriteCreate);
                 break;
             case ContentOp.DeleteSection delete:
                 writer.U8(DeleteSection);
@@ -123,9 +127,10 @@ public static class ContentOpCodec
 
     private static ContentOp ReadPlain(byte kind, ref WireReader reader) => kind switch
     {
-        CreateSection => new ContentOp.CreateSection(reader.Section(), reader.I64(), reader.Bytes()),
+        CreateSection => ReadCreate(ref reader),
+        CreateSections => new ContentOp.CreateSections(reader.List(WriteElementSizeMinBytes, ReadCreate)),
         DeleteSection => new ContentOp.DeleteSection(reader.Section()),
-        CreateEphemeral => new ContentOp.CreateSection(reader.Section(), reader.I64(), reader.Bytes()) { Owner = reader.Owner() },
+        CreateEphemeral => ReadCreate(ref reader) with { Owner = reader.Owner() },
         ExpireSections => ReadExpire(ref reader),
         DeleteEphemeral => new ContentOp.DeleteEphemeral(reader.Session(), ReadIds(ref reader)),
         SetExpiration => new ContentOp.SetExpiration(reader.Section(), reader.I64()),
@@ -135,6 +140,15 @@ public static class ContentOpCodec
         Set => ReadSet(ref reader),
         var other => throw new WireFormatException($"content change of kind {other}"),
     };
+
+    private static void WriteCreate(WireWriter writer, ContentOp.CreateSection create)
+    {
+        writer.Section(create.Id);
+        writer.I64(create.ExpirationTime);
+        writer.Data(create.Data);
+    }
+
+    private static ContentOp.CreateSection ReadCreate(ref WireReader reader) => new(reader.Section(), reader.I64(), reader.Bytes());
 
     private static void WriteElement(WireWriter writer, WriteElement element)
     {

@@ -78,6 +78,9 @@ public abstract record HostMessage(long View)
 
         /// <summary>Null unless it was asked for, and the sender can restore all that its store has.</summary>
         public StoreInventory? Inventory { get; init; }
+
+        /// <summary>Nanoseconds until no evicted host has a lease that the sender renewed; null if unknown, and in protocol 4.</summary>
+        public long? LeasesLeft { get; init; }
     }
 
     /// <summary>The incarnations of the view. What is not listed is dropped. Repeated until the receiver's beat says that it has it.</summary>

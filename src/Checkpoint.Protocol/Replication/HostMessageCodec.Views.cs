@@ -65,7 +65,7 @@ public static partial class HostMessageCodec
         Kind.BeatAck => new BeatAck(view, from.I64(), from.I64()),
         Kind.Row => new Row(view, ViewCodec.Read(ref from)),
         Kind.Recover => new Recover(view, ReadForm(ref from)) { Named = from.List(16, static (ref from) => from.Incarnation()), WantsInventory = from.Bool() },
-        Kind.Logs => new Logs(
+        Kind.Logs or Kind.LogsWithLeases => new Logs(
             view, from.List(64, static (ref from) => ReadSummary(ref from)), from.List(16, static (ref from) => from.Incarnation()))
         {
             Form = ReadForm(ref from),
@@ -73,6 +73,7 @@ public static partial class HostMessageCodec
             Idle = from.List(IdleLog.WireBytes, static (ref from) => new IdleLog(from.Incarnation(), from.I64())),
             IsWhole = from.Bool(),
             Inventory = from.Bool() ? ReadInventory(ref from) : null,
+            LeasesLeft = kind == Kind.LogsWithLeases ? from.I64() : null,
         },
         Kind.Start => new Start(
             view, from.List(64, static (ref from) => ReadStartItem(ref from)), from.List(16, static (ref from) => from.Incarnation()))
@@ -99,6 +100,8 @@ public static partial class HostMessageCodec
         to.Bool(logs.Inventory is not null);
         if (logs.Inventory is not null)
             WriteInventory(to, logs.Inventory);
+        if (logs.LeasesLeft is { } left)
+            to.I64(left);
     }
 
     private static void Write(WireWriter to, IdleLog log)

@@ -66,6 +66,7 @@ public static partial class HostMessageCodec
     private static int ItemsOf(ContentOp op) => op switch
     {
         ContentOp.Write write => write.Elements.Count,
+        ContentOp.CreateSections batch => batch.Sections.Count,
         ContentOp.ExpireSections expire => expire.Ids.Count,
         ContentOp.DeleteEphemeral owned => owned.Ids.Count,
         _ => 0,
@@ -125,7 +126,8 @@ public static partial class HostMessageCodec
         BeatAck => Kind.BeatAck,
         Row => Kind.Row,
         Recover => Kind.Recover,
-        Logs => Kind.Logs,
+        Logs { LeasesLeft: null } => Kind.Logs,
+        Logs => Kind.LogsWithLeases,
         Start => Kind.Start,
         Append => Kind.Append,
         Ack => Kind.Ack,
@@ -163,6 +165,7 @@ public static partial class HostMessageCodec
         Logs = 5,
         Start = 6,
         BeatAck = 7,
+        LogsWithLeases = 8,
         Append = 10,
         Ack = 11,
         Fetch = 12,

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Checkpoint.Protocol;
 
 /// <summary>
@@ -32,17 +34,17 @@ public static class LinkCodec
     private const byte KindParcel = 2;
     private const byte KindArrived = 3;
 
-    public static void Encode(WireWriter to, LinkPiece piece) => to.Raw(EncodeHead(to, piece).Span);
+    public static void Encode(WireWriter to, LinkPiece piece) => to.Raw(EncodeHead(to, piece).ToArray());
 
     /// <summary>All but the bytes that the piece carries.</summary>
     /// <returns>Those; they follow what was written.</returns>
-    public static ReadOnlyMemory<byte> EncodeHead(WireWriter to, LinkPiece piece)
+    public static ReadOnlySequence<byte> EncodeHead(WireWriter to, LinkPiece piece)
     {
         switch (piece)
         {
             case LinkPiece.Whole whole:
                 to.U8(KindWhole);
-                return whole.Message;
+                return new(whole.Message);
             case LinkPiece.Parcel parcel:
                 to.U8(KindParcel);
                 to.U64(parcel.Number);

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Checkpoint.Protocol;
 
 /// <summary>What one frame between two hosts carries: a whole message, a parcel of a big one, or the word that parcels arrived.</summary>
@@ -11,7 +13,13 @@ public abstract record LinkPiece
     /// <param name="Stream">Which message; a sender never uses a number twice in its life.</param>
     /// <param name="Offset">Bytes of the message before this parcel. Parcels of one message travel in order.</param>
     /// <param name="Total">Bytes of the whole message.</param>
-    public sealed record Parcel(ulong Number, ulong Stream, int Offset, int Total, ReadOnlyMemory<byte> Bytes) : LinkPiece;
+    public sealed record Parcel(ulong Number, ulong Stream, int Offset, int Total, ReadOnlySequence<byte> Bytes) : LinkPiece
+    {
+        public Parcel(ulong number, ulong stream, int offset, int total, ReadOnlyMemory<byte> bytes)
+            : this(number, stream, offset, total, new ReadOnlySequence<byte>(bytes))
+        {
+        }
+    }
 
     /// <summary>Every parcel up to <paramref name="Number"/> has arrived or never will: the sender's window opens again.</summary>
     public sealed record Arrived(ulong Number) : LinkPiece;

@@ -31,8 +31,10 @@ public abstract record LogBody
     /// <param name="Number">The session's number of the request.</param>
     public sealed record Content(ContentOp Op, SessionId Writer, ulong Handle, ulong Number) : LogBody
     {
-        public override long DataBytes { get; } =
-            Op.DataBytes + (Op is ContentOp.CreateSection create ? create.Id.Length + LogEntry.SectionOverheadBytes : 0);
+        public override long DataBytes { get; } = Op is ContentOp.CreateSections batch ? batch.Sections.Sum(BytesOf) : BytesOf(Op);
+
+        private static long BytesOf(ContentOp op) =>
+            op.DataBytes + (op is ContentOp.CreateSection create ? create.Id.Length + LogEntry.SectionOverheadBytes : 0);
     }
 
     /// <summary>Update 1.</summary>

@@ -75,6 +75,11 @@ internal static class AdministrationCodec
                 to.U8(46);
                 HostReportCodec.Write(to, hosts);
                 break;
+            case SnapshotChunk chunk:
+                to.U8(47);
+                to.Data(chunk.Bytes);
+                to.Bool(chunk.IsLast);
+                break;
             case NodeLoss loss:
                 to.U8(41);
                 to.Bool(loss.Last is not null);
@@ -103,6 +108,7 @@ internal static class AdministrationCodec
         Activity activity => (8L * activity.Bounds.Count) + activity.Calls.Sum(row => 16L + (4L * row.Call.Length) + (8L * row.Counts.Count)) + (24L * activity.Updates.Count),
         Members members => MemberCodec.SizeOf(members),
         NodeHosts hosts => HostReportCodec.SizeOf(hosts),
+        SnapshotChunk chunk => 8L + chunk.Bytes.Length,
         NodeAlarms alarms => AlarmCodec.SizeOf(alarms),
         ReplicasCompared compared => 16L + compared.Replicas.Sum(replica => 96L + (4L * replica.NodeName.Length)),
         NodeStore store => 40L + (4L * store.Directory.Length),

@@ -106,6 +106,7 @@ internal static class CommandCodec
             48 => new GetMembers(from.I64()),
             49 => new GetNodeHosts(),
             50 => new Upgrade(from.Bool()),
+            51 => new ReadSnapshot(from.Incarnation(), from.I32(), from.Bool()),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -192,6 +193,12 @@ internal static class CommandCodec
             case Upgrade upgrade:
                 to.U8(50);
                 to.Bool(upgrade.IsForced);
+                break;
+            case ReadSnapshot read:
+                to.U8(51);
+                to.Incarnation(read.Incarnation);
+                to.I32(read.Chunk);
+                to.Bool(read.Synchronizes);
                 break;
             case GetNodeAlarms:
                 to.U8(45);

@@ -94,6 +94,7 @@ internal static class ResultCodec
             44 => StoreCodec.Read(ref from),
             45 => MemberCodec.Read(ref from),
             46 => HostReportCodec.Read(ref from),
+            47 => new SnapshotChunk(from.Bytes(), from.Bool()),
             _ => throw new WireFormatException($"result {tag} is unknown"),
         };
     }

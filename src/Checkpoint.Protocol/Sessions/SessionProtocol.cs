@@ -174,6 +174,16 @@ public static class SessionProtocol
     public sealed record GetNodeHosts : Command;
 
     /// <summary>
+    /// Ok with a <see cref="SnapshotChunk"/>. Chunk 0 takes a snapshot, in place of the session's last one; the others follow in order.
+    /// BAD_OPERATION: this host has no sound replica. NO_MEMORY: it has given the snapshot up.
+    /// </summary>
+    /// <param name="Synchronizes">First waits for the writes that the active replica has acknowledged.</param>
+    public sealed record ReadSnapshot(IncarnationId Incarnation, int Chunk, bool Synchronizes) : Command;
+
+    /// <summary>The next bytes of a sequence of <see cref="StoreDumpRecord"/>s. A record may span chunks.</summary>
+    public sealed record SnapshotChunk(ReadOnlyMemory<byte> Bytes, bool IsLast) : Report;
+
+    /// <summary>
     /// Raises the cluster's protocol to the newest of the answering host. Ok once a view of that protocol has started there.
     /// BAD_OPERATION if a host does not speak it, or is missing: then nothing is done.
     /// </summary>

@@ -1,6 +1,6 @@
 namespace Checkpoint.Protocol;
 
-/// <summary>The record kinds that <c>checkpointd --dump-store</c> writes for the command line.</summary>
+/// <summary>How a host passes content to an export. Each record is a u32 length, one of these kinds, and its fields.</summary>
 public enum StoreDumpRecord : byte
 {
     /// <summary>Name, attributes, retention and creation time. Its sections follow.</summary>

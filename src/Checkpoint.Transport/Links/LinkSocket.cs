@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
@@ -31,8 +32,8 @@ public sealed class LinkSocket : IDisposable
         _cutter = new FrameCutter(frameMaxBytes, _arrived.Enqueue);
     }
 
-    /// <summary>Has something to read when the connection has. None under TLS, which keeps bytes that the kernel knows nothing of.</summary>
-    public SafeHandle? Descriptor => _stream == _raw ? _socket.SafeHandle : null;
+    /// <summary>After <see cref="BeginReading"/>, <see cref="Fill"/> has work exactly when this is readable, and does not wait then.</summary>
+    public SafeHandle Descriptor => _socket.SafeHandle;
 
     /// <inheritdoc cref="ThreadSocket.Ends"/>
     public static bool Ends(Exception e) => ThreadSocket.Ends(e);
@@ -58,11 +59,19 @@ public sealed class LinkSocket : IDisposable
     /// <exception cref="Exception">Of <see cref="Ends"/>: the connection is over.</exception>
     public bool Fill()
     {
+        var isOpen = _raw.Input?.Fill() ?? Read();
+        return isOpen || _cutter.IsBetweenFrames ? isOpen : throw new FrameException("the connection ended within a frame");
+    }
+
+    /// <summary>The handshake is over. Takes in what TLS has read ahead, and never waits.</summary>
+    /// <inheritdoc cref="Fill"/>
+    public bool BeginReading() => _stream == _raw || (_raw.Input = new(_socket, _stream, _cutter)).Decrypt();
+
+    private bool Read()
+    {
         var count = _stream.Read(_cutter.Free.Span);
         if (count > 0)
             _cutter.Added(count);
-        else if (!_cutter.IsBetweenFrames)
-            throw new FrameException("the connection ended within a frame");
         return count > 0;
     }
 
@@ -75,15 +84,16 @@ public sealed class LinkSocket : IDisposable
 
     /// <summary>The frame, in two parts, leaves with the next <see cref="Flush"/>, or when enough has gathered.</summary>
     /// <exception cref="Exception">Of <see cref="Ends"/>: the connection is over.</exception>
-    public void AddFrame(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
+    public void AddFrame(ReadOnlySpan<byte> head, in ReadOnlySequence<byte> body)
     {
         lock (_writing)
         {
             Span<byte> length = stackalloc byte[FrameCutter.HeaderBytes];
-            BinaryPrimitives.WriteInt32LittleEndian(length, head.Length + body.Length);
+            BinaryPrimitives.WriteInt32LittleEndian(length, head.Length + (int)body.Length);
             Gather(length);
             Gather(head);
-            Gather(body);
+            foreach (var part in body)
+                Gather(part.Span);
         }
     }
 

@@ -25,6 +25,9 @@ internal sealed class ThreadStream(Socket socket) : Stream
     /// <summary>Asynchronous calls do not block. Set for a connection on the thread pool, and cleared if the gateway takes it over.</summary>
     public bool Awaits { get; set; }
 
+    /// <summary>Where asynchronous reads come from once it is set.</summary>
+    public TlsInput? Input { get; set; }
+
     /// <summary>What prompt writes have left.</summary>
     public int WaitingBytes => _rest.Length;
 
@@ -81,7 +84,7 @@ internal sealed class ThreadStream(Socket socket) : Stream
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        Awaits ? socket.ReceiveAsync(buffer, cancellationToken) : new(Read(buffer.Span));
+        Input?.ReadAsync(buffer) ?? (Awaits ? socket.ReceiveAsync(buffer, cancellationToken) : new(Read(buffer.Span)));
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();

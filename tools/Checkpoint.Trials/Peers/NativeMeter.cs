@@ -6,6 +6,8 @@ namespace Checkpoint.Trials.Peers;
 /// <summary>Measures with C clients: one process a measurement.</summary>
 public sealed class NativeMeter(string program, TrialHost host, Func<PeerService, RedisServers> serversOf) : IPeerMeter
 {
+    public TimeSpan Duration { get; init; } = PeerOptions.Duration;
+
     public async Task<PeerSample> MeasureAsync(PeerRow row, PeerService service, string name, CancellationToken cancel)
     {
         using var process = Process.Start(new ProcessStartInfo(program, ArgumentsOf(row, service, name)) { RedirectStandardOutput = true })!;
@@ -44,7 +46,7 @@ public sealed class NativeMeter(string program, TrialHost host, Func<PeerService
         },
         Number(row.Bytes),
         Number(row.Clients),
-        Number((int)PeerOptions.Duration.TotalMilliseconds),
+        Number((int)Duration.TotalMilliseconds),
         .. row.SharesHandle ? ["threads"] : Array.Empty<string>(),
     ];
 

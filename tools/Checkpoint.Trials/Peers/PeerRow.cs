@@ -15,6 +15,7 @@ public sealed record PeerRow(string Name, PeerClient Client, PeerOperation Opera
         new("c-sync-16k-1", PeerClient.C, PeerOperation.SyncWrite, 16 * 1024, 1),
         new("c-sync-256k-1", PeerClient.C, PeerOperation.SyncWrite, 256 * 1024, 1),
         new("c-sync-256k-8", PeerClient.C, PeerOperation.SyncWrite, 256 * 1024, 8),
+        new("c-sync-256k-8-threads", PeerClient.C, PeerOperation.SyncWrite, 256 * 1024, 8) { SharesHandle = true },
         new("c-async-1k-1", PeerClient.C, PeerOperation.AsyncWrite, 1024, 1),
         new("c-read-1k-1", PeerClient.C, PeerOperation.Read, 1024, 1),
         new("c-read-1k-8", PeerClient.C, PeerOperation.Read, 1024, 8),
@@ -28,10 +29,15 @@ public sealed record PeerRow(string Name, PeerClient Client, PeerOperation Opera
         new("c-create-200b-8-threads", PeerClient.C, PeerOperation.Create, 200, 8) { SharesHandle = true },
         new("c-sync-200b-8-threads", PeerClient.C, PeerOperation.SyncWrite, 200, 8) { SharesHandle = true },
         new("memory-200b", PeerClient.DotNet, PeerOperation.Memory, 200, 64),
+        .. Writes("tls", PeerSetup.Tls, kibibytes: 1),
+        .. Writes("tls", PeerSetup.Tls, kibibytes: 256),
+        .. Writes("nopoll", PeerSetup.NoPolling, kibibytes: 1),
     ];
 
     /// <summary>The clients are threads with one library handle. Otherwise each has a connection of its own, as a process would.</summary>
     public bool SharesHandle { get; init; }
+
+    public PeerSetup Setup { get; init; }
 
     /// <summary>The name, and for reads whether they hit the shared-memory cache.</summary>
     public string Label => Operation switch
@@ -49,8 +55,8 @@ public sealed record PeerRow(string Name, PeerClient Client, PeerOperation Opera
     {
         (_, PeerOperation.Create) => [PeerService.Checkpoint],
         (_, PeerOperation.Memory) => [PeerService.Checkpoint, PeerService.Redis],
-        (PeerClient.C, _) => [PeerService.Checkpoint, PeerService.Redis, PeerService.RedisSocket],
-        (_, PeerOperation.SyncWrite) when Clients > 1 => [PeerService.Checkpoint, PeerService.Redis, PeerService.RedisPool],
+        (PeerClient.C, _) when Setup == PeerSetup.Default => [PeerService.Checkpoint, PeerService.Redis, PeerService.RedisSocket],
+        (PeerClient.DotNet, PeerOperation.SyncWrite) when Clients > 1 => [PeerService.Checkpoint, PeerService.Redis, PeerService.RedisPool],
         _ => [PeerService.Checkpoint, PeerService.Redis],
     };
 
@@ -61,4 +67,11 @@ public sealed record PeerRow(string Name, PeerClient Client, PeerOperation Opera
         var rows = All.Where(row => row.Name.StartsWith(prefix, StringComparison.Ordinal)).ToList();
         return rows.Count > 0 ? rows : throw new FormatException($"no row begins with {prefix}; there are {string.Join(", ", All.Select(row => row.Name))}");
     }
+
+    /// <summary>One client, and eight threads on one handle.</summary>
+    public static PeerRow[] Writes(string prefix, PeerSetup setup, int kibibytes) =>
+    [
+        new($"{prefix}-sync-{kibibytes}k-1", PeerClient.C, PeerOperation.SyncWrite, kibibytes * 1024, 1) { Setup = setup },
+        new($"{prefix}-sync-{kibibytes}k-8-threads", PeerClient.C, PeerOperation.SyncWrite, kibibytes * 1024, 8) { Setup = setup, SharesHandle = true },
+    ];
 }

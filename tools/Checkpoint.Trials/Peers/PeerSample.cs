@@ -41,7 +41,7 @@ public sealed record PeerSample(double P50Microseconds, double P99Microseconds, 
     private static long Number(string word) => long.Parse(word, NumberStyles.None, CultureInfo.InvariantCulture);
 
     /// <summary>Of an even number the mean of the two in the middle.</summary>
-    private static double Median(IEnumerable<double> values)
+    public static double Median(IEnumerable<double> values)
     {
         var sorted = values.Order().ToList();
         return (sorted[(sorted.Count - 1) / 2] + sorted[sorted.Count / 2]) / 2;

@@ -12,26 +12,23 @@ public sealed class PeerTrial(PeerOptions options, TextWriter progress)
     /// <exception cref="TrialException">A server did not start, or a measurement failed.</exception>
     public async Task<PeerReport> RunAsync(CancellationToken cancel)
     {
-        Directory.CreateDirectory(options.Site.Directory);
-        var hosts = TrialHost.Of(options.Site);
-        try
+        var report = new PeerReport([.. options.Rows.Where(row => row.Operation != PeerOperation.Memory)]);
+        foreach (var rows in options.Rows.GroupBy(row => row.Setup))
         {
-            foreach (var host in hosts)
-                host.Start();
-            await using var redis = await RedisServers.StartAsync(options.RedisServer, Path.Combine(options.Site.Directory, "redis"), cancel);
+            var tls = rows.Key == PeerSetup.Tls ? new TrialCertificates(Path.GetFullPath(Path.Combine(options.Site.Directory, "certificates"))) : null;
+            var site = tls?.On(options.Site with { Settings = [tls.SettingOf("node")] }, "127.0.0.1")
+                ?? options.Site with { Settings = rows.Key == PeerSetup.NoPolling ? ["checkpoint.agent.busy-poll=0"] : [] };
+            await using var cluster = await TrialCluster.StartAsync(site, $"{rows.Key}", cancel);
+            await using var redis = await RedisServers.StartAsync(options.RedisServer, Path.Combine(site.Directory, "redis"), cancel, tls: tls);
             await using var valkey = options.ValkeyServer is { } program
-                ? await RedisServers.StartAsync(program, Path.Combine(options.Site.Directory, "valkey"), cancel)
+                ? await RedisServers.StartAsync(program, Path.Combine(site.Directory, "valkey"), cancel, tls: tls)
                 : null;
-            await Task.WhenAll(hosts.Select(host => host.ReadyAsync(cancel)));
-            if (await OneView.FaultAsync(hosts, options.Site.StartPatience, cancel) is { } fault)
+            if (await OneView.FaultAsync(cluster.Hosts, site.StartPatience, cancel) is { } fault)
                 throw new TrialException(fault);
-            return await MeasureAsync(hosts, service => service == PeerService.Valkey ? valkey! : redis, cancel);
+            await MeasureAsync([.. rows], report, cluster.Hosts, service => service == PeerService.Valkey ? valkey! : redis, cancel);
         }
-        finally
-        {
-            foreach (var host in hosts)
-                await host.DisposeAsync();
-        }
+
+        return report;
     }
 
     /// <summary>Not Valkey where many WAITs stand on one connection: it takes more than a minute to answer them.</summary>
@@ -40,15 +37,15 @@ public sealed class PeerTrial(PeerOptions options, TextWriter progress)
             ? row.Services.Append(PeerService.Valkey)
             : row.Services;
 
-    private async Task<PeerReport> MeasureAsync(IReadOnlyList<TrialHost> hosts, Func<PeerService, RedisServers> serversOf, CancellationToken cancel)
+    private async Task MeasureAsync(
+        List<PeerRow> rows, PeerReport report, IReadOnlyList<TrialHost> hosts, Func<PeerService, RedisServers> serversOf, CancellationToken cancel)
     {
         Dictionary<PeerClient, IPeerMeter> meters = new()
         {
             [PeerClient.C] = new NativeMeter(options.Measure, hosts[0], serversOf), [PeerClient.DotNet] = new ManagedMeter(hosts[0], serversOf),
         };
-        var timed = options.Rows.Where(row => row.Operation != PeerOperation.Memory).ToList();
-        var report = new PeerReport(timed);
-        foreach (var row in options.Rows.Except(timed)) // First: no server has freed anything yet that it could reuse.
+        var timed = rows.Where(row => row.Operation != PeerOperation.Memory).ToList();
+        foreach (var row in rows.Except(timed)) // First: no server has freed anything yet that it could reuse.
             foreach (var service in ServicesOf(row))
                 report.AddMemory(row, service, await (service == PeerService.Checkpoint
                     ? MemoryMeter.OfHostsAsync(row, hosts, cancel)
@@ -72,8 +69,6 @@ public sealed class PeerTrial(PeerOptions options, TextWriter progress)
 
                 progress.WriteLine($"round {round}/{options.Rounds}{(round <= 0 ? " (does not count)" : "")}  {row.Name,-24}{string.Join("   ", told)}");
             }
-
-        return report;
 
         TimeSpan CpuOf(PeerService service) => service == PeerService.Checkpoint ? TimeSpan.FromTicks(hosts.Sum(host => host.Usage.Cpu.Ticks)) : serversOf(service).Cpu;
     }

@@ -39,16 +39,21 @@ public sealed class RedisServers : IAsyncDisposable
     /// <param name="directory">Short, since it is the head of a socket's path; made and deleted.</param>
     /// <exception cref="TrialException">They do not replicate in time.</exception>
     /// <param name="syncs">Each server syncs its append-only file before it answers.</param>
-    public static async Task<RedisServers> StartAsync(string program, string directory, CancellationToken cancel, bool syncs = false)
+    public static async Task<RedisServers> StartAsync(string program, string directory, CancellationToken cancel, bool syncs = false, TrialCertificates? tls = null)
     {
-        var ports = LoopbackPorts.Free(1 + Replicas);
+        var ports = LoopbackPorts.Free(2 + Replicas);
         var servers = new RedisServers(directory, ports[0]);
         string[] disk = syncs ? ["--appendonly", "yes", "--appendfsync", "always"] : [];
+        string[] secure = tls is null
+            ? []
+            : ["--tls-replication", "yes", "--tls-cert-file", tls.FileOf("node"), "--tls-key-file", tls.FileOf("node"), "--tls-ca-cert-file", tls.FileOf("authority")];
+        var source = Text(ports[tls is null ? 0 : ^1]);
+        string[] listens = tls is null ? [] : ["--tls-port", source];
         try
         {
-            servers.Start(program, "primary", ports[0], ["--unixsocket", "redis.sock", "--repl-diskless-sync-delay", "0", .. disk]);
+            servers.Start(program, "primary", ports[0], ["--unixsocket", "redis.sock", "--repl-diskless-sync-delay", "0", .. disk, .. secure, .. listens]);
             for (var i = 1; i <= Replicas; i++)
-                servers.Start(program, string.Create(CultureInfo.InvariantCulture, $"replica{i}"), ports[i], ["--replicaof", "127.0.0.1", Text(ports[0]), .. disk]);
+                servers.Start(program, string.Create(CultureInfo.InvariantCulture, $"replica{i}"), ports[i], ["--replicaof", "127.0.0.1", source, .. disk, .. secure]);
             await servers.ReplicatingAsync(cancel);
             return servers;
         }

@@ -44,12 +44,12 @@ public sealed class HostMachineTests
         var (decided, started) = (Figures().Decided, Figures().Started);
         Assert.Equal((1, 1), (decided.Counts.Sum(), started.Counts.Sum()));
         Assert.InRange(decided.Sum, MachinePump.Options.Detection, MachinePump.Options.Detection + (2 * MachinePump.Options.Heartbeat));
-        Assert.InRange(started.Sum, MachinePump.Options.Lease, 2 * MachinePump.Options.Lease);
+        Assert.InRange(decided.Sum + started.Sum, MachinePump.Options.Lease, MachinePump.Options.Lease + MachinePump.Options.Heartbeat);
 
         var takeover = Assert.Single(pump.Machines[1].Takeovers.Read());
         Assert.Equal((pump.Hosts[0], decided.Sum, decided.Sum + started.Sum), (takeover.Without, takeover.Decided, takeover.Served));
         Assert.InRange(takeover.Found, MachinePump.Options.Detection, takeover.Decided);
-        Assert.InRange(takeover.Leased!.Value, takeover.Decided + MachinePump.Options.Lease, takeover.Served);
+        Assert.InRange(takeover.Leased!.Value, MachinePump.Options.Lease, takeover.Served);
         Assert.Contains(
             $"{Ms(takeover.Served)} ms after the last message from {pump.Hosts[0]} (found {Ms(takeover.Found)}, decided {Ms(takeover.Decided)}, leased {Ms(takeover.Leased.Value)})",
             Assert.Single(lines, line => line.Host == 1 && line.Text.Contains("is started", StringComparison.Ordinal)).Text,
@@ -288,6 +288,41 @@ public sealed class HostMachineTests
         Assert.All(growing, op => Assert.Equal(AisStatus.Ok, pump.Change(1, checkpoint, op).Status));
     }
 
+    [Theory(DisplayName = "While the primary or a backup is at its memory limit, overwrites get TRY_AGAIN and deletions go on")]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void At_the_memory_limit(int host)
+    {
+        var pump = new MachinePump(2);
+        var checkpoint = pump.Create(0, Synchronous);
+        pump.Change(0, checkpoint, new ContentOp.CreateSection(Section, AisTime.End, new byte[8]));
+        pump.Change(0, checkpoint, new ContentOp.CreateSection(new("t"), AisTime.End, new byte[8]));
+        pump.Step(host, new MachineInput.Memory(IsExhausted: true, IsCritical: true));
+        pump.Pass(TimeSpan.FromMilliseconds(10));
+
+        Assert.Equal(AisStatus.TryAgain, pump.Change(0, checkpoint, new ContentOp.Overwrite(Section, new byte[8])).Status);
+        Assert.Equal(AisStatus.Ok, pump.Change(0, checkpoint, new ContentOp.DeleteSection(new("t"))).Status);
+        pump.Step(host, new MachineInput.Memory(IsExhausted: true));
+        pump.Pass(TimeSpan.FromMilliseconds(10));
+        Assert.Equal(AisStatus.Ok, pump.Change(0, checkpoint, new ContentOp.Overwrite(Section, new byte[8])).Status);
+    }
+
+    [Fact(DisplayName = "Writes wait while a host that catches up keeps too many of them, and go on when it has its table")]
+    public void Backlog_limit()
+    {
+        var pump = new MachinePump(2, MachinePump.Options with { BacklogBytesMax = 8 }, members: 1);
+        var checkpoint = pump.Create(0, Synchronous);
+        pump.Change(0, checkpoint, new ContentOp.CreateSection(Section, AisTime.End, new byte[8]));
+        pump.Loses = (_, message) => message is HostMessage.FillPiece;
+        pump.Join(pump.Hosts);
+
+        Assert.Equal([AisStatus.Ok, AisStatus.TryAgain], [Overwrite(), Overwrite()]);
+        pump.Loses = (_, _) => false;
+        Assert.Equal(AisStatus.Ok, Overwrite());
+
+        AisStatus Overwrite() => pump.Change(0, checkpoint, new ContentOp.Overwrite(Section, new byte[8])).Status;
+    }
+
     [Fact(DisplayName = "A drained host orders nothing more, and its sessions' writes go on through the other hosts")]
     public void Drain()
     {
@@ -368,7 +403,8 @@ public sealed class HostMachineTests
 
         pump.Pass(TimeSpan.FromMilliseconds(50));
         Assert.Equal(pump.Hosts[..2], pump.Newest!.Hosts.Order());
-        pump.Pass(AisTime.ToTimeSpan(MachinePump.Options.Lease));
+        while (pump.Machines[2].HasLeaseAt(pump.Now))
+            pump.Pass(TimeSpan.FromMilliseconds(5));
         Assert.False(pump.Machines[0].Serves.IsServing);
         pump.Pass(TimeSpan.FromMilliseconds(100));
         Assert.True(pump.Machines[0].Serves.IsServing);

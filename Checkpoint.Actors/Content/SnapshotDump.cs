@@ -1,0 +1,95 @@
+using Checkpoint.Actors.Memory;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Content;
+
+/// <summary>Writes a snapshot as <see cref="StoreDumpRecord"/>s, a chunk at a time. It owns the snapshot. Not thread-safe.</summary>
+public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : IDisposable
+{
+    /// <summary>A chunk ends with the page that reaches this size.</summary>
+    private const int ChunkBytes = 128 * 1024;
+
+    private int _part;
+    private int _offset;
+    private int _page;
+
+    /// <summary>The number of chunks made so far.</summary>
+    public int Chunks { get; private set; }
+
+    public bool IsDone => _part == table.Parts.Count;
+
+    public ReadOnlyMemory<byte> Next()
+    {
+        var bytes = table.Parts is [var only] ? Math.Min(only.LiveBytes, ChunkBytes) : ChunkBytes + ContentLimits.PageSizeBytes;
+        var to = new WireWriter(bytes + 256);
+        if (Chunks++ == 0)
+            WriteCheckpoint(to);
+        for (; !IsDone; _part++, _offset = 0)
+        {
+            for (var walk = table.Parts[_part].From(_offset); walk.MoveNext(); _page = 0)
+            {
+                _offset = walk.Offset;
+                if (walk.Current.Page == PageRecord.Header && !TryWriteSection(walk.Current, to))
+                    return to.Written;
+            }
+        }
+
+        return to.Written;
+    }
+
+    public void Dispose() => table.Dispose();
+
+    private void WriteCheckpoint(WireWriter to)
+    {
+        to.U32(0);
+        to.U8((byte)StoreDumpRecord.Checkpoint);
+        to.Name(state.Name);
+        to.Attributes(state.Attributes);
+        to.I64(state.RetentionDuration);
+        to.I64(state.CreationTime);
+        to.PatchU32(0, (uint)(to.Length - sizeof(uint)));
+    }
+
+    /// <returns>False if the chunk is full before the section's end.</returns>
+    private bool TryWriteSection(PageRecord header, WireWriter to)
+    {
+        if (to.Length >= ChunkBytes)
+            return false;
+        var section = SectionHeader.Read(header.Value);
+        if (section.IsCorrupted || section.Owner is not null)
+        {
+            to.U32(sizeof(byte));
+            to.U8((byte)(section.IsCorrupted ? StoreDumpRecord.Corrupted : StoreDumpRecord.Ephemeral));
+            return true;
+        }
+
+        if (_page == 0)
+        {
+            to.U32((uint)(sizeof(byte) + sizeof(ushort) + header.Id.Length + sizeof(long) + section.Size));
+            to.U8((byte)StoreDumpRecord.Section);
+            to.U16((ushort)header.Id.Length);
+            to.Raw(header.Id);
+            to.I64(section.ExpirationTime);
+            to.Raw(header.Value[^SectionHeader.BytesBehind(section.Size)..]);
+        }
+
+        for (; _page < SectionPages.CountOf(section.Size); _page++)
+        {
+            if (_page > 0 && to.Length >= ChunkBytes)
+                return false;
+            var length = Math.Min(ContentLimits.PageSizeBytes, (int)section.Size - (_page * ContentLimits.PageSizeBytes));
+            SectionPages.Copy(Find(new RecordKey(header.Id).Of(_page)), 0, to.Space(length));
+        }
+
+        return true;
+    }
+
+    /// <summary>A part's index belongs to the live table, so this scans the part. Empty for a page that was never written.</summary>
+    private ReadOnlySpan<byte> Find(scoped RecordKey key)
+    {
+        foreach (var record in table.Parts[RecordHashTable.NumberOf(key.Hash, table.Parts.Count)].From(0))
+            if (record.Is(key))
+                return record.Value;
+        return default;
+    }
+}

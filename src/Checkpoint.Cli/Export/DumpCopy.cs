@@ -1,0 +1,72 @@
+using System.Buffers.Binary;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Cli.Export;
+
+/// <summary>Copies <see cref="StoreDumpRecord"/>s into an export file, however their bytes are cut into chunks.</summary>
+/// <param name="isWanted">Is asked once for each checkpoint.</param>
+internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isWanted)
+{
+    private readonly WireWriter _partial = new();
+    private bool _isWanted;
+
+    public List<ExportedCheckpoint> Checkpoints { get; } = [];
+
+    public bool IsBetweenRecords => _partial.Length == 0;
+
+    /// <exception cref="CliFailure">These are no records.</exception>
+    public void Add(ReadOnlyMemory<byte> chunk)
+    {
+        while (!chunk.IsEmpty)
+        {
+            var missing = Math.Min(chunk.Length, RecordBytes() - _partial.Length);
+            _partial.Raw(chunk.Span[..missing]);
+            chunk = chunk[missing..];
+            if (_partial.Length < RecordBytes())
+                continue;
+            Take(new WireReader(_partial.Written[sizeof(uint)..]));
+            _partial.Clear();
+        }
+    }
+
+    /// <summary>As far as is known: at first only the length is needed.</summary>
+    private int RecordBytes()
+    {
+        if (!BinaryPrimitives.TryReadInt32LittleEndian(_partial.Written.Span, out var length))
+            return sizeof(uint);
+        return length is > 0 and <= ExportFormat.RecordMaxBytes
+            ? sizeof(uint) + length
+            : throw new CliFailure(ExitCode.LocalFile, "checkpointd sent no valid dump", "is it of this release?");
+    }
+
+    private void Take(WireReader record)
+    {
+        var kind = (StoreDumpRecord)record.U8();
+        if (kind == StoreDumpRecord.Checkpoint)
+        {
+            var name = record.Name();
+            _isWanted = isWanted(name);
+            if (!_isWanted)
+                return;
+            file.Checkpoint(name, record.Attributes(), record.I64());
+            Checkpoints.Add(new(name, 0, 0, 0, 0, IsOneMoment: true, record.I64()));
+        }
+        else if (_isWanted)
+        {
+            var checkpoint = Checkpoints[^1];
+            Checkpoints[^1] = kind switch
+            {
+                StoreDumpRecord.Corrupted => checkpoint with { Corrupted = checkpoint.Corrupted + 1 },
+                StoreDumpRecord.Ephemeral => checkpoint with { Ephemeral = checkpoint.Ephemeral + 1 },
+                _ => checkpoint with { Sections = checkpoint.Sections + 1, Bytes = checkpoint.Bytes + WriteSection(record) },
+            };
+        }
+    }
+
+    private int WriteSection(WireReader record)
+    {
+        var (id, expirationTime, data) = (record.Section(), record.I64(), record.Raw(record.Remaining));
+        file.Section(id, expirationTime, data.Span);
+        return data.Length;
+    }
+}
