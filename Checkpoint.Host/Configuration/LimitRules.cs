@@ -29,6 +29,9 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
     /// <summary>The runtime, Akka and the journal.</summary>
     public const long OwnBytes = 128L << 20;
 
+    /// <summary>Never for content: a burst of overwrites takes this much before the smallest host can stop it.</summary>
+    private const long OthersBytesMin = 192L << 20;
+
     /// <summary>The share of <c>memory-max</c>. The rest is for overwritten records, snapshots and the host itself.</summary>
     private const int ContentPercent = 60;
 
@@ -113,11 +116,11 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
 
     private long ApplyToMemory(long configured, long transit)
     {
-        var others = OwnBytes + (Ways * transit);
+        var others = Math.Max(OwnBytes + (Ways * transit), OthersBytesMin);
         var resident = Share(limits.MemoryBytes, all => Math.Min(Rest(all, others), all / 100 * ContentPercent));
         var most = resident.Min(Share(limits.AddressBytes, all => Rest(all, others) / AddressFactor));
         var share = most == resident ? $"at most {ContentPercent}% of it" : $"{AddressFactor} bytes for each";
-        return Take(MemoryMax, configured, most, MemoryMaxLowest, $"{share}, {OwnBytes} for the host, {Ways} times {transit} for what is on its way");
+        return Take(MemoryMax, configured, most, MemoryMaxLowest, $"{share}, and {others} for the host and what is on its way");
     }
 
     private Bound ByDescriptors => new(

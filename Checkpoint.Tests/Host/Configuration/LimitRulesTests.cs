@@ -73,7 +73,7 @@ public sealed class LimitRulesTests
     }
 
     [Theory(DisplayName = "The container bounds the content; the heap's limit bounds only what is in flight")]
-    [InlineData(256, 192, 112, 8)]
+    [InlineData(256, 192, 64, 8)]
     [InlineData(512, 384, 307, 32)]
     [InlineData(1024, 768, 614, 128)]
     [InlineData(8192, 192, 2048, 32)]

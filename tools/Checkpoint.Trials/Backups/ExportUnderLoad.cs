@@ -26,6 +26,10 @@ public sealed class ExportUnderLoad(CheckpointClient client, Func<string[], Task
         var writers = Task.WhenAll(Enumerable.Range(0, Kinds.Length).Select(kind => WriteAsync(kind, cancel)));
         await Task.Delay(WarmUp, TimeProvider.System, cancel);
         Array.Clear(_slowest);
+        for (var control = 0; control < Exports; control++)
+            await tool(["list"]);
+        output.WriteLine($"without an export, beside another command, the slowest write took {_slowest.Max():0} ms");
+        Array.Clear(_slowest);
         var (since, before) = (Stopwatch.StartNew(), _acknowledged.Sum());
         List<long[]> floors = [];
         for (var export = 0; export < Exports; export++)
