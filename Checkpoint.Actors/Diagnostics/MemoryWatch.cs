@@ -18,7 +18,6 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
     private const int ExhaustedPercent = 85;
     private const int NearlyOverPercent = 90;
     private const int ResidentWatchedPercent = 25;
-    private const int ResidentRoomPercent = 67;
     private const int ResidentFullPercent = 70;
     private const int ResidentShortPercent = 80;
     private const int ResidentCriticalPercent = 85;
@@ -26,6 +25,7 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
     private readonly HeapTrimmer _freed = new(static () => ThreadPool.UnsafeQueueUserWorkItem(static _ => NativeHeap.GiveBack(), null));
     private long _lookAt = long.MinValue;
     private long _giveBackAt = long.MinValue;
+    private long _fullUntil = long.MinValue;
     private long _collectAt = long.MinValue;
     private volatile bool _isExhausted;
     private volatile bool _isNearlyOver;
@@ -73,7 +73,9 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
         Pauses.Sample();
         if (now >= _lookAt || _resident >= ResidentWatchedPercent)
             _resident = ResidentPercent();
-        _isResidentFull = _resident >= (_isResidentFull ? ResidentRoomPercent : ResidentFullPercent);
+        if (_resident >= ResidentFullPercent)
+            _fullUntil = now + CollectInterval; // Under load it swings with every snapshot.
+        _isResidentFull = now < _fullUntil;
         if (IsCritical && now >= _giveBackAt)
         {
             _giveBackAt = now + GiveBackInterval;

@@ -48,10 +48,10 @@ public sealed class MemoryWatchTests
         var percent = 0;
         var watch = new MemoryWatch(() => (0, 1_000), () => { }) { ResidentPercent = () => percent };
 
-        Assert.Equal([0, 1, 2, 3, 2, 1, 0], new[] { 69, 70, 80, 85, 84, 67, 66 }.Select(next =>
+        Assert.Equal([0, 1, 2, 3, 2, 1, 0], new[] { 69, 70, 80, 85, 84, 69, 69 }.Select((next, step) =>
         {
             percent = next;
-            watch.Tick(0);
+            watch.Tick(step * 3_000_000_000L);
             return new[] { watch.IsExhausted, watch.IsShort, watch.IsCritical }.Count(isOn => isOn);
         }).ToList());
     }

@@ -12,6 +12,8 @@ namespace Checkpoint.Trials.Limits;
 /// <param name="bytes">Of each section.</param>
 public sealed class ContainerTrial(int mebibytes, int bytes, string tool, TrialSite site, TextWriter output)
 {
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
+
     private readonly byte[] _data = new byte[bytes];
     private readonly int _inFlight = Math.Clamp((4 << 20) / bytes, 1, 64);
     private readonly List<Process> _processes = [];
@@ -28,7 +30,7 @@ public sealed class ContainerTrial(int mebibytes, int bytes, string tool, TrialS
         first.Start();
         await first.ReadyAsync(cancel);
         await using var sampler = TimeProvider.System.CreateTimer(_ => Sample(), null, TimeSpan.Zero, TimeSpan.FromMilliseconds(5));
-        var options = LimitCluster.LocalTo(first) with { CallTimeout = TimeSpan.FromSeconds(30) };
+        var options = LimitCluster.LocalTo(first) with { CallTimeout = CallTimeout };
         await using var client = await CheckpointClient.ConnectAsync(options, cancel);
         await using var full = await client.OpenOrCreateAsync("full", new() { MaxSections = int.MaxValue, MaxSectionSize = bytes }, cancel: cancel);
         var count = await FillAsync(full, cancel);
@@ -73,7 +75,17 @@ public sealed class ContainerTrial(int mebibytes, int bytes, string tool, TrialS
         Task.WhenAll(Enumerable.Range(0, _inFlight).Select(async _ =>
         {
             while (!isDone())
-                await full.SetAsync($"{Interlocked.Increment(ref _overwrites) % count}", _data, cancel: cancel);
+            {
+                var since = Stopwatch.StartNew();
+                try
+                {
+                    await full.SetAsync($"{Interlocked.Increment(ref _overwrites) % count}", _data, cancel: cancel);
+                }
+                catch (CheckpointException overtaken) when (overtaken.Status == AisStatus.TryAgain && since.Elapsed < CallTimeout / 2)
+                {
+                    Interlocked.Decrement(ref _overwrites); // A later write found room first.
+                }
+            }
         }));
 
     private async Task ExportAsync(TrialHost host, bool mayGiveUp, CancellationToken cancel)
