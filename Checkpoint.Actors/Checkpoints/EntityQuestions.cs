@@ -60,7 +60,8 @@ internal sealed class EntityQuestions<TAsker>(SessionId ownId)
                 Deadline = Math.Min(command.Deadline, now + DeadlineMax),
             },
             command,
-            asker);
+            asker,
+            now);
         _open.Add(_lastNumber, question);
         if (command is CheckpointProtocol.Open opening)
             _opens[OpenerKey.Of(opening.Opener)] = _lastNumber;
@@ -135,7 +136,7 @@ internal sealed class EntityQuestions<TAsker>(SessionId ownId)
             question.Refused = reply;
             // A copy that is still on its way may yet be done: only its answer, or silence, tells.
             var pause = Math.Min(Sessions.Backoff.After(question.Refusals++), Interval);
-            if (question.CopiesOut > 0 || now + pause < question.Command.Deadline)
+            if (question.CopiesOut > 0 || now + pause < Sessions.Backoff.LastRetry(question.AskedAt, question.Command.Deadline))
             {
                 // Also while an earlier copy is out: it may have been lost with its host, and the next home is ready in some milliseconds.
                 Plan(question, Math.Min(question.SendAt, now + pause));
@@ -171,7 +172,7 @@ internal sealed class EntityQuestions<TAsker>(SessionId ownId)
             _numbers.Remove(question.Command.Asker);
     }
 
-    private sealed class Question(CheckpointCommand command, CheckpointCommand asked, TAsker asker)
+    private sealed class Question(CheckpointCommand command, CheckpointCommand asked, TAsker asker, long askedAt)
     {
         public CheckpointCommand Command => command;
 
@@ -179,6 +180,8 @@ internal sealed class EntityQuestions<TAsker>(SessionId ownId)
         public CheckpointCommand Asked => asked;
 
         public TAsker Asker => asker;
+
+        public long AskedAt => askedAt;
 
         public long SendAt { get; set; }
 

@@ -96,7 +96,7 @@ public sealed class StoreSpecs
             hosts = [cluster.Start(1), cluster.Start(0)];
             await hosts[1].LineAsync("the wait for the store", line => line.Contains("the restore waits for the store of node2 (", StringComparison.Ordinal) && !line.Contains("node1 (", StringComparison.Ordinal));
             Assert.Contains("checkpoint force node2 --yes", await cluster.StatusAsync(0, CliExit.NotServing), StringComparison.Ordinal);
-            Assert.Matches("TRY_AGAIN: .*store of node2", (await cluster.CommandAsync(0, "get", "safCkpt=kept", "name", "--timeout", "3s")).Error);
+            Assert.Matches("TRY_AGAIN: .*store of node2", (await cluster.CommandAsync(0, "get", "safCkpt=kept", "name", "--timeout", "5s")).Error);
             Assert.Contains("lost for good", (await cluster.CommandAsync(0, "force", "node2")).Error, StringComparison.Ordinal);
             Assert.Equal(CliExit.Ok, (await cluster.CommandAsync(0, "force", "node2", "--yes", "--timeout", "60s")).ExitCode);
             await Task.WhenAll(hosts.Select(host => host.ReadyAsync()));

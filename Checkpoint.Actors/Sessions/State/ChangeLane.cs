@@ -1,3 +1,5 @@
+using Checkpoint.Protocol;
+
 namespace Checkpoint.Actors.Sessions;
 
 /// <summary>
@@ -82,4 +84,9 @@ internal static class Backoff
 
     /// <returns>Nanoseconds: 5 ms doubling to 250 ms.</returns>
     public static long After(int attempts) => Math.Min(First << Math.Min(attempts, 10), Most);
+
+    /// <summary>
+    /// No retry begins after this time. Its refusal would reach the client too late, which would turn TRY_AGAIN and its reason into TIMEOUT.
+    /// </summary>
+    public static long LastRetry(long beganAt, long deadline) => deadline - Math.Min(Saturating.Subtract(deadline, beganAt) / 10, Most);
 }

@@ -118,7 +118,7 @@ public sealed partial class SessionState
         }
 
         pending.RetryAt = now.After(Backoff.After(pending.Attempts++));
-        if (pending.RetryAt >= pending.Deadline)
+        if (pending.RetryAt >= Backoff.LastRetry(pending.Call.BeganAt, pending.Deadline))
             Finish(pending, AisStatus.TryAgain, reason, effects);
     }
 

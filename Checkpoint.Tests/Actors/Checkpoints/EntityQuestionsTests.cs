@@ -36,6 +36,16 @@ public sealed class EntityQuestionsTests
         Assert.Equal(("", new Done(7)), _questions.Answered(new Done(first.Number), Second + 1));
     }
 
+    [Fact(DisplayName = "A refusal shortly before the deadline is passed on, since that of a retry could come too late")]
+    public void Last_refusal()
+    {
+        var first = Ask(Unlink(7, deadline: Second));
+
+        var answer = _questions.Answered(new Refused(first.Number, AisStatus.TryAgain, "busy"), Second * 95 / 100);
+
+        Assert.Equal(("", new Refused(7, AisStatus.TryAgain, "busy")), answer);
+    }
+
     [Fact(DisplayName = "A new view asks everything again at once, and then in its time")]
     public void New_view()
     {
@@ -82,7 +92,7 @@ public sealed class EntityQuestionsTests
     public void Refused_at_the_end()
     {
         var first = Ask(Unlink(7, deadline: Second));
-        Assert.Null(_questions.Answered(new Refused(first.Number, AisStatus.TryAgain, "later"), Second - (10 * AisTime.NanosecondsPerMillisecond)));
+        Assert.Null(_questions.Answered(new Refused(first.Number, AisStatus.TryAgain, "later"), Second - (200 * AisTime.NanosecondsPerMillisecond)));
         Assert.InRange(_questions.NextDue!.Value, 0, Second - 1);
         Assert.Null(Take(Second + 1));
         Assert.Equal([new Refused(7, AisStatus.TryAgain, "later")], _unanswered);

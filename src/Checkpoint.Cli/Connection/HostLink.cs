@@ -16,7 +16,7 @@ public sealed class HostLink : IAsyncDisposable
     private static readonly TimeSpan TimerMax = TimeSpan.FromDays(1);
 
     /// <summary>A shorter attempt would turn TRY_AGAIN, which says that nothing was done, into TIMEOUT.</summary>
-    private static readonly TimeSpan AttemptMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan AttemptMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(500);
 
@@ -92,7 +92,7 @@ public sealed class HostLink : IAsyncDisposable
         ? this
         : _forLongNames ??= await ConnectAsync([_place], _start, _budget, _clock, cancel, Profile.OpenSaf);
 
-    /// <exception cref="CheckpointException">The service refuses, or does not know the outcome. Never TRY_AGAIN before the deadline.</exception>
+    /// <exception cref="CheckpointException">The service refuses, or does not know the outcome. TRY_AGAIN comes only near the deadline.</exception>
     /// <exception cref="CliFailure">The connection ended, or the host is of another release.</exception>
     public async Task<T> CallAsync<T>(Func<CheckpointClient, ValueTask<T>> call, CancellationToken cancel)
     {
