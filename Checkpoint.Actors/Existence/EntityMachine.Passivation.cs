@@ -37,9 +37,12 @@ internal sealed partial class EntityMachine
         && !State.IsAbsent && State.OpenerCount <= (_options.IsResident ? 0 : EntityNote.OpenersMax)
         && !_lostAt.Keys.Any(host => State.Lives.Values.Any(life => life.HasOpenerOn(host)));
 
+    /// <summary>Waiting this long for the end of a retention costs less than a second start.</summary>
+    private long RetentionMin => Saturating.Multiply(AisTime.FromTimeSpan(_options.PassivateAfter), 6);
+
     /// <summary>An entity is not passivated shortly before a retention ends, since it would have to start again at once.</summary>
     private long PassivationTime =>
-        IsAtRest && After(_options.PassivateAfter, _usedAt) is var at && State.NextRetentionEnd > After(_options.PassivateAfter, at)
+        IsAtRest && After(_options.PassivateAfter, _usedAt) is var at && State.NextRetentionEnd > Saturating.Add(at, RetentionMin)
             ? Math.Max(at, _heldBackUntil)
             : AisTime.End;
 

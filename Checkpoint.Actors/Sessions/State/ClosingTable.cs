@@ -10,7 +10,7 @@ namespace Checkpoint.Actors.Sessions;
 internal sealed class ClosingTable
 {
     /// <summary>Closes on their way at a time, so that the death of a client with ten thousand handles drowns nobody.</summary>
-    private const int InFlightMax = 16;
+    private const int InFlightMax = 64;
 
     private static readonly long Patience = 5 * AisTime.NanosecondsPerSecond;
 
