@@ -18,8 +18,8 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
     private const int ExhaustedPercent = 85;
     private const int NearlyOverPercent = 90;
     private const int ResidentWatchedPercent = 25;
-    private const int ResidentFullPercent = 70;
-    private const int ResidentShortPercent = 80;
+    private const int ResidentFullPercent = 79;
+    private const int ResidentShortPercent = 83;
     private const int ResidentCriticalPercent = 85;
 
     private readonly HeapTrimmer _freed = new(static () => ThreadPool.UnsafeQueueUserWorkItem(static _ => NativeHeap.GiveBack(), null));

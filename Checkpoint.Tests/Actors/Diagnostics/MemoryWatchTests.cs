@@ -48,7 +48,7 @@ public sealed class MemoryWatchTests
         var percent = 0;
         var watch = new MemoryWatch(() => (0, 1_000), () => { }) { ResidentPercent = () => percent };
 
-        Assert.Equal([0, 1, 2, 3, 2, 1, 0], new[] { 69, 70, 80, 85, 84, 69, 69 }.Select((next, step) =>
+        Assert.Equal([0, 1, 2, 3, 2, 1, 0], new[] { 78, 79, 83, 85, 84, 78, 78 }.Select((next, step) =>
         {
             percent = next;
             watch.Tick(step * 3_000_000_000L);
