@@ -5,8 +5,10 @@ using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Doctor;
 using Checkpoint.Host.Lifecycle;
+using Checkpoint.Host.Limits;
 using Checkpoint.Host.Logging;
 using Checkpoint.Host.Metrics;
+using Checkpoint.Host.Relay;
 using Checkpoint.Host.Store;
 using Checkpoint.Protocol;
 
@@ -29,7 +31,7 @@ var set = new Option<string[]>("--set") { Description = "key=value: override a s
 var check = new Option<bool>("--check") { Description = "Only check the configuration; exit code 0 or 2" };
 var doctor = new Option<bool>("--doctor") { Description = "Only diagnose this machine, for 'checkpoint doctor'" };
 var supervised = new Option<bool>("--stop-at-eof") { Description = "Stop when standard input ends, so that the host does not outlive the program that started it" };
-var command = new RootCommand("checkpointd: one host of the Checkpoint service. Exit codes: 0 stopped cleanly, 2 bad configuration, 3 evicted, 4 could not start, 5 failed, 6 stopped without saving everything.")
+var command = new RootCommand("checkpointd: one host or relay of the Checkpoint service. Exit codes: 0 stopped cleanly, 2 bad configuration, 3 evicted, 4 could not start, 5 failed, 6 stopped without saving everything.")
 {
     config,
     set,
@@ -42,13 +44,15 @@ command.SetAction(async (parsed, _) =>
     try
     {
         var (file, settings) = (parsed.GetRequiredValue(config).FullName, parsed.GetRequiredValue(set));
+        var parts = HostFile.Read(file, settings);
+        var relay = parts.IsRelay ? RelayOptions.Read(parts, parsed.GetValue(check) ? null : ProcessLimits.Measure()) : null;
         if (parsed.GetValue(check))
         {
             // What the process may have is not asked: the host's own will have more, or less, than an operator's.
-            var read = HostConfiguration.Load(file, settings, process: null);
-            if (StartFiles.Faults(read) is [_, ..] faults)
+            var read = relay is null ? HostConfiguration.Load(parts, process: null) : null;
+            if (read is not null && StartFiles.Faults(read) is [_, ..] faults)
                 throw new ConfigurationFaultsException(faults);
-            foreach (var warning in read.Warnings)
+            foreach (var warning in read?.Warnings ?? relay!.Warnings)
                 StandardLines.Output.Write($"warning: {warning}", urgent: true);
             StandardLines.Output.Flush(StandardLines.Patience);
             return ExitCode.Left;
@@ -56,7 +60,10 @@ command.SetAction(async (parsed, _) =>
 
         if (parsed.GetValue(doctor))
         {
-            foreach (var finding in await new Diagnosis(process => HostConfiguration.Load(file, settings, process), TimeProvider.System).RunAsync())
+            var findings = relay is null
+                ? await new Diagnosis(process => HostConfiguration.Load(parts, process), TimeProvider.System).RunAsync()
+                : RelayFindings.Of(relay);
+            foreach (var finding in findings)
                 StandardLines.Output.Write($"  {finding.What.ReplaceLineEndings(" ")}\t{finding.Next}", urgent: true);
             StandardLines.Output.Flush(StandardLines.Patience);
             return ExitCode.Left;
@@ -64,8 +71,10 @@ command.SetAction(async (parsed, _) =>
 
         if (parsed.GetValue(supervised))
             HostSignals.LeaveAtEndOfInput(orders);
+        if (relay is not null)
+            return await RelayLife.RunAsync(relay, orders);
         HostConfiguration Load() => HostConfiguration.Load(file, settings);
-        var configuration = Load();
+        var configuration = HostConfiguration.Load(parts, ProcessLimits.Measure());
         StandardLines.Use(configuration.Options.Log.Format);
         var owner = new HostOwner(
             orders,

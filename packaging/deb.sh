@@ -121,7 +121,7 @@ put packaging/checkpointd.service usr/lib/systemd/system/checkpointd.service
 put packaging/node.conf etc/checkpoint/node.conf
 put packaging/pacemaker/host usr/lib/ocf/resource.d/checkpoint/host 755
 put hocon/checkpoint.reference.conf usr/share/doc/checkpointd/checkpoint.reference.conf
-for file in hocon/node-production.conf packaging/container/laptop.conf packaging/etcd.env packaging/prometheus-alerts.yml packaging/grafana-dashboard.json; do
+for file in hocon/node-production.conf packaging/relay.conf packaging/container/laptop.conf packaging/etcd.env packaging/prometheus-alerts.yml packaging/grafana-dashboard.json; do
   put "$file" "usr/share/doc/checkpointd/examples/${file##*/}"
 done
 for file in CHANGELOG.md docs/*.md; do

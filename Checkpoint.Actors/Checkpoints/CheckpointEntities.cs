@@ -28,7 +28,6 @@ public static class CheckpointEntities
         if (node.Agent.IsNobody())
             throw new ArgumentException("the agent must be there before the entities", nameof(node));
 
-        node = node with { ReattachHold = new(options.ReattachGrace) };
         var own = Akka.Cluster.Cluster.Get(system).SelfAddress;
         var resident = options with { IsResident = true };
         IActorRef? admission = null, caller = null;

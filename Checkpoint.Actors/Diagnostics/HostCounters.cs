@@ -37,6 +37,9 @@ public sealed class HostCounters
         set => Volatile.Write(ref _clients, value);
     }
 
+    /// <summary>The relays that are connected to this host.</summary>
+    public IReadOnlyList<SessionProtocol.RelayRow> Relays { get; set; } = [];
+
     /// <summary>Entities that run here.</summary>
     public int Entities
     {

@@ -131,6 +131,8 @@ internal sealed partial class EntityMachine
         State = State.Join(created.Incarnation, open.Opener);
 
         var state = IncarnationState.Of(created.Incarnation, open.Name, attributes, open.Opener.Host, created.CreationTime);
+        if (attributes.Flags.IsCollocated())
+            state = state with { Replicas = [open.Opener.ReplicaHost] };
         yield return Ask(open.Deadline, created.Incarnation, new ControlBody.Create(state));
         var (status, reason) = Outcome();
         if (status == AisStatus.Ok)
@@ -147,7 +149,7 @@ internal sealed partial class EntityMachine
     {
         if (join.AddReplica)
         {
-            yield return Ask(open.Deadline, join.Life.Id, new ControlBody.AddReplica(open.Opener.Host));
+            yield return Ask(open.Deadline, join.Life.Id, new ControlBody.AddReplica(open.Opener.ReplicaHost));
             var (status, reason) = Outcome();
             if (status != AisStatus.Ok)
             {

@@ -54,8 +54,14 @@ public static class CheckpointProtocol
         /// </summary>
         public const OpenFlags SmallRetentionIsZero = (OpenFlags)0x80;
 
+        /// <summary>R6, in protocol 5: a flag of ours for the opens of a remote session.</summary>
+        public const OpenFlags Remote = (OpenFlags)0x40;
+
         /// <summary>OpenSAF keeps retention times in ticks of 10 ms; its programs rely on "gone at Close" below one.</summary>
         public const long RetentionTick = 10 * AisTime.NanosecondsPerMillisecond;
+
+        /// <summary>Where this open puts a replica of a collocated checkpoint.</summary>
+        internal HostId ReplicaHost => Flags.HasFlag(Remote) ? HostId.Remote : Host;
     }
 
     public sealed record Opened(ulong Number, IncarnationId Incarnation, CreationAttributes Attributes)

@@ -6,12 +6,14 @@ using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Comparison;
 using Checkpoint.Actors.Diagnostics;
+using Checkpoint.Actors.Fencing;
 using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Memory;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Sessions;
 using Checkpoint.Actors.Transit;
 using Checkpoint.Actors.Views;
+using Checkpoint.Protocol;
 using Checkpoint.Transport.Links;
 
 namespace Checkpoint.Actors.Node;
@@ -83,6 +85,9 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
         {
             Agent = agent,
             Members = members,
+            Fences = Watched(FenceActor.Props(self, machine), FenceActor.Name),
+            KeptHandles = Watched(KeptHandles.Props(self, machine), KeptHandles.Name),
+            ReattachHold = new(options.Entities.ReattachGrace),
             Machine = machine,
             ProvesUnwritten = options.ProvesUnwritten,
             Memory = memory,
@@ -94,6 +99,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
         var settings = new SessionSettings(options.Sessions, options.Journal, options.Faults) 
         {
             NodeLimits = options.Limits, SocketPath = options.SocketPath, Endpoint = options.Endpoint, StoreDirectory = options.Store?.Directory ?? "",
+            Times = new(options.Machine.Detection, options.Machine.LeaseWithMargin, AisTime.FromTimeSpan(options.Entities.ReattachGrace)),
         };
         services = services with { Sessions = Watched(SessionRegistry.Props(services, settings), SessionRegistry.Name) };
         ClusterClientReceptionist.Get(Context.System).RegisterService(Watched(Door.Props(services.Sessions), Door.Name));

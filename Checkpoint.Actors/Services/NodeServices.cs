@@ -44,6 +44,12 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
     /// <summary>Tells sessions the members of each view.</summary>
     public IActorRef Members { get; init; } = ActorRefs.Nobody;
 
+    /// <summary>Ends abandoned sessions on all hosts. Null where there is no cluster.</summary>
+    public IActorRef? Fences { get; init; }
+
+    /// <summary>Null where there is no cluster.</summary>
+    public IActorRef? KeptHandles { get; init; }
+
     internal RefusedUnlinks RefusedUnlinks { get; } = new();
 
     internal ReattachHold ReattachHold { get; init; } = new(TimeSpan.Zero);

@@ -99,6 +99,9 @@ public sealed class Administration : ReceiveActor
             case SessionProtocol.GetNodeHosts:
                 Finish(AisStatus.Ok, body: _status!.Hosts);
                 break;
+            case SessionProtocol.GetNodeRelays:
+                Finish(AisStatus.Ok, body: new SessionProtocol.NodeRelays(_setup.Relay?.Name, _setup.Node.Counters.Relays));
+                break;
             case SessionProtocol.Upgrade upgrade:
                 Upgrade(upgrade.IsForced);
                 break;

@@ -16,6 +16,9 @@ public interface IClientLink
     /// <summary>The client is on another machine, and may outlive its connection: <see cref="SessionRegistry.ClientLost"/> need not come, its silence ends it then.</summary>
     bool IsRemote => false;
 
+    /// <summary>The IP address of a client over TCP; empty for others.</summary>
+    string Address => "";
+
     /// <summary>
     /// Asked of a remote client's link: whether anything has come since this was last asked. Also true while the link does not read: then the silence is not the client's.
     /// </summary>

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Export;
+using Checkpoint.Actors.Fencing;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 
@@ -41,16 +42,23 @@ public sealed class Session : ReceiveActor
     private bool _isTicking;
     private bool _hasStayed;
     private bool _endsWhenSilent;
+    private bool _isFenced;
+    private View? _viewTold;
 
     public Session(SessionSetup setup)
     {
         _setup = setup;
         _link = setup.Link;
-        _endsWhenSilent = setup.IsRemote;
+        _endsWhenSilent = setup is { IsRemote: true, Relay: null };
         var self = Self;
         _room = new SessionRoom(setup.Node.Transit, setup.Node.Memory, setup.Settings.Limits, reason => self.Tell(new SessionRegistry.NotMoving(reason)));
         _requests = new RequestRoom(_room.Requests);
-        _state = new SessionState(setup.Id, setup.Node.Self, setup.Rules, setup.Settings.Limits, _room);
+        _state = new SessionState(setup.Id, setup.Node.Self, setup.Rules, setup.Settings.Limits, _room)
+        {
+            Times = setup.Settings.Times,
+            CanMove = setup.Relay is not null || setup is { IsRemote: true, KnowsOtherHosts: true },
+            HasRemoteReplicas = () => setup.IsRemote && setup.Node.Machine?.Protocol > HostProtocol.Implied,
+        };
         _assembler = new ParcelAssembler(setup.Settings.Limits.InFlightBytesMax, room: _requests);
         _timer = setup.Node.Clock.CreateTimer(_ => self.Tell(Tick.Instance), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _stays = setup.Node.Clock.CreateTimer(_ => self.Tell(Stays.Instance), null, StaysAfter, Timeout.InfiniteTimeSpan);
@@ -63,7 +71,10 @@ public sealed class Session : ReceiveActor
         Receive<ReplicaAgentProtocol.Gone>(gone => Step(_ => _state.Receive(gone, _effects)));
         Receive<Parcel>(OnPiece);
         Receive<SessionRegistry.RequestRefused>(refused => Step(now => _state.Refuse(refused.RequestId, NoMemory(refused.Reason), now, _effects)));
-        Receive<SessionRegistry.ClientLost>(lost => End(lost.Reason));
+        Receive<SessionRegistry.ClientLost>(lost => End(lost.Reason, isClientGone: setup.Relay is null));
+        Receive<FenceActor.Abandoned>(_ => End("its client has moved to another session", isClientGone: false));
+        Receive<KeptHandles.Replaced>(replaced => Step(now => _state.Replace(replaced.Handle, now, _effects)));
+        Receive<FenceActor.Done>(done => _link?.Send(new SessionProtocol.Heartbeat(done.Key, IsAnswer: true)));
         Receive<SessionRegistry.NotMoving>(OnNotMoving);
         Receive<ReplicaAgentProtocol.LeftOut>(OnLeftOut);
         Receive<SessionRegistry.LeaveNow>(OnLeave);
@@ -82,15 +93,18 @@ public sealed class Session : ReceiveActor
     {
         _lastHeard = _setup.Node.Clock.GetTimestamp();
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.LeftOut));
+        _setup.Node.Fences?.Tell(new FenceActor.Add(_setup.Relay is { } relay ? [_setup.Id.FenceKey, relay.Run] : [_setup.Id.FenceKey]), Self);
         _link?.Opened(Self, _room);
         if (_setup.Welcome is { } welcome)
             _link?.Send(welcome);
+        TellView();
         Rearm();
         _log.Debug("Session {0} of {1}.", _setup.Id, _setup.Client);
     }
 
     protected override void PostStop()
     {
+        LeaveFences();
         _timer.Dispose();
         _stays.Dispose();
         _link?.Direct?.Close();
@@ -109,11 +123,16 @@ public sealed class Session : ReceiveActor
 
     private void Hear(SessionProtocol.IMessage message)
     {
+        if (SessionProtocol.Heartbeat.OfRelay.Equals(message))
+            return; // It says nothing of the client.
         _lastHeard = _setup.Node.Clock.GetTimestamp();
         _endsWhenSilent |= SessionProtocol.Heartbeat.EndWhenSilent.Equals(message);
         if (message is SessionProtocol.Heartbeat beat && _link is RemoteClientLink remote)
             remote.Confirmed(beat);
-        Take(message);
+        if (message is SessionProtocol.Heartbeat { IsFence: true, IsAnswer: false } fence && _setup.Node.Fences is { } fences)
+            fences.Tell(new FenceActor.Begin(fence.Number), Self);
+        else
+            Take(message);
     }
 
     private void OnPiece(Parcel piece)
@@ -201,13 +220,28 @@ public sealed class Session : ReceiveActor
         Step(now => _state.Leave(_setup.KnowsOtherHosts, leave.IsForGood, now, _effects));
     }
 
-    private void End(string reason)
+    /// <summary>A remote client that is cut off may continue at another host.</summary>
+    private void End(string reason) => End(reason, isClientGone: !_setup.IsRemote);
+
+    private void End(string reason, bool isClientGone)
     {
         _link?.Direct?.Close();
         if (_state.IsEnded)
             return;
-        _log.Log(_hasStayed ? LogLevel.InfoLevel : LogLevel.DebugLevel, $"Session {_setup.Id} ends: {reason}. It had {_state.HandleCount} handles.");
-        Step(now => _state.End(now, _effects));
+        if (isClientGone)
+        {
+            var handles = _state.HandleCount;
+            Step(now => _state.End(now, _effects));
+            Disconnect(reason, handles);
+        }
+        else
+            Step(now => _state.Lose(reason, now, _effects));
+    }
+
+    private void Disconnect(string reason, int handles)
+    {
+        _log.Log(_hasStayed ? LogLevel.InfoLevel : LogLevel.DebugLevel, $"Session {_setup.Id} ends: {reason}. It had {handles} handles.");
+        _link?.Direct?.Close();
         _link?.Close();
         _room.Close();
     }
@@ -223,12 +257,36 @@ public sealed class Session : ReceiveActor
     private void OnTick()
     {
         _isTicking = false;
-        if (_link?.HasBeenHeard() == true)
+        var isHeard = _link?.HasBeenHeard() == true;
+        if (isHeard && _setup.Relay is null)
             _lastHeard = _setup.Node.Clock.GetTimestamp();
         var silence = _setup.Node.Clock.GetTimestamp() - _lastHeard;
         if (_endsWhenSilent && !_state.IsEnded && silence > AisTime.FromTimeSpan(_setup.Settings.Limits.SilenceMax))
             End($"no message from the client for {AisTime.ToTimeSpan(silence).TotalSeconds:0.0} s");
-        Step(now => _state.Tick(now, _effects));
+        Step(now =>
+        {
+            _state.Watch(isHeard, _setup.Node.Machine?.HasLease != false, _setup.Node.ReattachHold.Until, now, _effects);
+            _state.Tick(now, _effects);
+        });
+        TellView();
+    }
+
+    private void TellView()
+    {
+        if (_setup.Relay is not { IsControl: true } || _setup.Node.Machine?.ServingView is not { } view || ReferenceEquals(view, _viewTold))
+            return;
+        _viewTold = view;
+        _link?.Send(new SessionProtocol.ViewHosts(view.Cluster, [.. view.Hosts.Select(host => host.Address)]));
+    }
+
+    private void Keep(IEnumerable<SessionRegistryProtocol.OpenPresent> handles) => _setup.Node.KeptHandles?.Tell(
+        new KeptHandles.Keep([.. handles.Select(open => (KeptHandles.KeyOf(_setup.Client, open.Incarnation, open.Opener.Flags), open.Opener.Handle))]), Self);
+
+    private void LeaveFences()
+    {
+        if (!_isFenced)
+            _setup.Node.Fences?.Tell(new FenceActor.Remove(), Self);
+        _isFenced = true;
     }
 
     private void Step(Action<SessionNow> step)
@@ -250,6 +308,8 @@ public sealed class Session : ReceiveActor
         for (var i = 0; i < _effects.Count; i++)
             Perform(_effects[i], now);
         _effects.Clear();
+        if (_state.IsFenced)
+            LeaveFences();
         Rearm();
 
         // Reads stop at half of it; who asks on without taking the answers is no client to keep.
@@ -297,6 +357,14 @@ public sealed class Session : ReceiveActor
             case SessionEffect.Administer order:
                 Context.ActorOf(Administration.Props(_setup, order, Self));
                 break;
+            case SessionEffect.Disconnect lost:
+                if (_setup.Relay is not null && lost.Handles.Count > 0)
+                    Keep(lost.Handles);
+                Disconnect(lost.Reason, lost.Handles.Count);
+                break;
+            case SessionEffect.Reattached again:
+                _setup.Node.KeptHandles?.Tell(new KeptHandles.Reattached(KeptHandles.KeyOf(_setup.Client, again.Incarnation, again.Flags)));
+                break;
             case SessionEffect.Finished finished:
                 _setup.Openers.TakeOwned(_setup.Id);
                 if (finished.KeepsOpens)
@@ -333,7 +401,9 @@ public sealed class Session : ReceiveActor
             return;
         if (_state.NeedsTicks)
             Arm(TickInterval);
-        else if (_endsWhenSilent && !_state.IsEnded)
+        else if (_setup.Relay is not null)
+            Arm(AisTime.ToTimeSpan(_setup.Settings.Times.RelayHeartbeat));
+        else if (_endsWhenSilent || _state.IsEnded)
             Arm(_setup.Settings.Limits.HeartbeatInterval);
     }
 

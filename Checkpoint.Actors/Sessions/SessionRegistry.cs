@@ -29,6 +29,7 @@ public sealed class SessionRegistry : ReceiveActor
     private readonly RollCallTerms _terms;
     private readonly Dictionary<HostId, string> _nodeNames;
     private readonly MissingHosts _missing = new();
+    private readonly RelayTable _relays = new();
 
     /// <summary>Members that were there before this host: they know who is missing.</summary>
     private readonly HashSet<HostId> _older = [];
@@ -122,23 +123,42 @@ public sealed class SessionRegistry : ReceiveActor
         if (_sessions.Count >= _settings.Limits.SessionsMax)
             return new(AisStatus.NoResources, $"{_sessions.Count} clients, at most {_settings.Limits.SessionsMax} a host");
 
-        var id = new SessionId(Guid.NewGuid());
+        if (hello.Relay is not null && RefuseRelay(link) is { } refusal)
+            return refusal;
+        var id = SessionId.New(isRelayed: hello.Relay is not null);
         welcome = _settings.Limits.Welcome(id, _node.NodeName, _node.Self, hello.Profile, isLocal: link is { IsRemote: false });
+        if (hello.Relay is { } relay)
+        {
+            welcome = welcome with { HeartbeatInterval = _settings.Times.RelayHeartbeat, SilenceMax = _settings.Times.Detection };
+            hello = hello with { ClientName = relay.IsControl ? $"relay {relay.Name}" : $"{hello.ClientName} at {relay.Name}" };
+            _relays.Add(id, relay, link!.Address);
+        }
+
         var setup = new SessionSetup(_node, _settings, _openers, id, rules, link, link is null ? null : welcome, Self)
         {
             Client = $"{hello.ClientName} {(link is null ? "over the network" : link.IsRemote ? "over TCP" : "on the local socket")}",
             KnowsOtherHosts = link is null || hello.KnowsOtherHosts,
+            Relay = hello.Relay,
         };
         session = Context.Watch(Context.ActorOf(Session.Props(setup), id.ToString()));
         _sessions.Add(session, new SessionProtocol.SessionRow(id, hello.ClientName, 0));
-        _node.Counters.Clients = _sessions.Count;
+        Count();
         return null;
     }
+
+    private SessionProtocol.Farewell? RefuseRelay(IClientLink? link) =>
+        link is not { IsRemote: true } ? new(AisStatus.InvalidParam, "a relay must connect over TCP")
+        : _node.Machine is not { HasLease: true } machine ? new(AisStatus.TryAgain, "it does not serve")
+        : machine.Protocol <= HostProtocol.Implied ? new(AisStatus.NotSupported,
+            $"relays need host protocol {HostProtocol.Implied + 1}, and the cluster uses {machine.Protocol}: upgrade every host, then run 'checkpoint upgrade' on one")
+        : null;
+
+    private void Count() => (_node.Counters.Clients, _node.Counters.Relays) = (_sessions.Count - _relays.ControlCount, _relays.Rows);
 
     /// <summary>A program of this node has no other host: when its node is no member any more it is told so (ais-ckpt 2.11). Others go elsewhere.</summary>
     private SessionProtocol.Farewell Closed(SessionProtocol.Hello hello, IClientLink? link)
     {
-        var isForGood = _leavesForGood && link is not null && !hello.KnowsOtherHosts;
+        var isForGood = _leavesForGood && link is not null && hello is { KnowsOtherHosts: false, Relay: null };
         var status = isForGood ? ProfileRules.For(hello.Profile, hello.RequestedVersion)?.Unavailable : null;
         return new(status ?? AisStatus.TryAgain, _closedBecause!);
     }
@@ -152,7 +172,9 @@ public sealed class SessionRegistry : ReceiveActor
                 CloseFor(row, new CloseThese(left, owned));
         }
 
-        _node.Counters.Clients = _sessions.Count;
+        if (row is not null)
+            _relays.Remove(row.Session);
+        Count();
         if (_sessions.Count == 0)
             _leaver?.Tell(new Left());
     }
@@ -298,7 +320,7 @@ public sealed class SessionRegistry : ReceiveActor
     }
 
     private List<SessionProtocol.SessionRow> Rows() =>
-        _sessions.Values.Select(row => row with { Handles = _openers.CountOf(row.Session) }).ToList();
+        _sessions.Values.Where(row => !_relays.IsControl(row.Session)).Select(row => row with { Handles = _openers.CountOf(row.Session) }).ToList();
 
     /// <summary>A client of the gateway has said hello. The answer goes to its link: Welcome, or Farewell and the end.</summary>
     public sealed record StartLocal(SessionProtocol.Hello Hello, IClientLink Link) : INoSerializationVerificationNeeded;

@@ -17,6 +17,8 @@ public sealed record SessionSettings(SessionOptions Limits, string Journal, Faul
     /// <summary>The host's TCP endpoint, <c>host:port</c>; empty: it has none.</summary>
     public string Endpoint { get; init; } = "";
 
+    public RemoteTimes Times { get; init; }
+
     /// <summary>Empty on a host without a store.</summary>
     public string StoreDirectory { get; init; } = "";
 }
@@ -39,6 +41,8 @@ public sealed record SessionSetup(
 
     /// <summary>The client goes elsewhere when this host leaves.</summary>
     public bool KnowsOtherHosts { get; init; }
+
+    public SessionProtocol.RelayHello? Relay { get; init; }
 
     /// <summary>It comes over a network, where its end may go unseen: silence ends it, too.</summary>
     public bool IsRemote => Link is null || Link.IsRemote;

@@ -51,3 +51,20 @@ public sealed class HoconFiles(List<string> faults)
         }
     }
 }
+
+/// <summary>What <c>--config</c> and <c>--set</c> say, parsed but not yet checked.</summary>
+/// <param name="Faults">What could not be parsed.</param>
+public sealed record HostFile(Config Overrides, Config Content, IReadOnlyList<string> Faults)
+{
+    public Config Merged => Overrides.WithFallback(Content);
+
+    public bool IsRelay => Faults.Count == 0 && Merged.GetValue($"{OptionsReader.Block}.relay.hosts") is { } hosts
+        && (!ConfigKeys.IsList(hosts) || hosts.GetArray().Count > 0);
+
+    public static HostFile Read(string file, IEnumerable<string> settings)
+    {
+        List<string> faults = [];
+        var files = new HoconFiles(faults);
+        return new(Settings.Parse(settings, faults, files), files.Load(file), faults);
+    }
+}

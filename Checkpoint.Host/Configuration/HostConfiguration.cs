@@ -42,16 +42,12 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
 
     /// <inheritdoc cref="Load(string, IEnumerable{string})"/>
     /// <param name="process">As in <see cref="From"/>.</param>
-    public static HostConfiguration Load(string file, IEnumerable<string> settings, ProcessLimits? process)
-    {
-        List<string> faults = [];
-        var files = new HoconFiles(faults);
-        Config[] sources = [Settings.Parse(settings, faults, files), files.Load(file)];
-        if (faults.Count > 0)
-            throw new ConfigurationFaultsException(faults); // What was not understood would show up as missing below.
+    public static HostConfiguration Load(string file, IEnumerable<string> settings, ProcessLimits? process) => Load(HostFile.Read(file, settings), process);
 
-        return Of(sources, process);
-    }
+    /// <inheritdoc cref="From"/>
+    public static HostConfiguration Load(HostFile file, ProcessLimits? process) => file.Faults.Count == 0
+        ? Of([file.Overrides, file.Content], process)
+        : throw new ConfigurationFaultsException(file.Faults); // What was not understood would show up as missing.
 
     /// <param name="process">What the process may have; null: it is not asked.</param>
     /// <exception cref="ConfigurationFaultsException">Names every fault.</exception>

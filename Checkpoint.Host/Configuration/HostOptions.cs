@@ -5,6 +5,7 @@ using Checkpoint.Actors.Replication;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Http;
 using Checkpoint.Host.Metrics;
+using Checkpoint.Protocol;
 using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Host.Configuration;
@@ -14,8 +15,6 @@ public sealed record HostOptions
 {
     /// <summary>A path of a Unix socket is that long at most, its final zero not counted (sun_path of Linux).</summary>
     private const int SocketPathBytesMax = 107;
-
-    private const int NodeNameCharsMax = 64;
 
     /// <value>1 to 64 characters of A-Z a-z 0-9 . _ -</value>
     public required string NodeName { get; init; }
@@ -101,19 +100,27 @@ public sealed record HostOptions
         };
 
         options.CheckRelations(reader);
+        if (reader.Texts("relay.hosts", int.MaxValue).Count > 0)
+            reader.Fault("relay.hosts", "must be empty in a host: only checkpointd can start as a relay");
+        if (reader.Text("relay.server-name").Length > 0)
+            reader.Fault("relay.server-name", "must be empty without checkpoint.relay.hosts");
         return options;
+    }
+
+    /// <summary>What a relay has too.</summary>
+    internal static void CheckNames(OptionsReader reader, string nodeName, string socketPath)
+    {
+        if (!HostNames.IsNodeName(nodeName))
+            reader.Fault("node-name", $"= {nodeName}, must be 1 to 64 characters of A-Z a-z 0-9 . _ -");
+        if (Encoding.UTF8.GetByteCount(socketPath) is var bytes and > SocketPathBytesMax)
+            reader.Fault("gateway.socket", $"= {socketPath}, {bytes} bytes, must be at most {SocketPathBytesMax} bytes as a whole path");
     }
 
     private void CheckRelations(OptionsReader reader)
     {
-        if (NodeName.Length > NodeNameCharsMax || NodeName.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('.' or '_' or '-')))
-            reader.Fault("node-name", $"= {NodeName}, must be 1 to {NodeNameCharsMax} characters of A-Z a-z 0-9 . _ -");
-
+        CheckNames(reader, NodeName, SocketPath);
         reader.Relate(DrainTimeout <= ShutdownTimeout, "drain-timeout", "at most", "shutdown-timeout", "it is a part of it");
         reader.Relate(Replication.Heartbeat >= Tick, "replication.heartbeat", "at least", "agent.tick", "time passes for the replication in these steps");
-
-        if (Encoding.UTF8.GetByteCount(SocketPath) is var bytes and > SocketPathBytesMax)
-            reader.Fault("gateway.socket", $"= {SocketPath}, {bytes} bytes, must be at most {SocketPathBytesMax} bytes as a whole path");
 
         CheckFiles(reader);
     }

@@ -86,6 +86,14 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
         };
     }
 
+    /// <summary>A relay's client also takes a descriptor for its connection to the host.</summary>
+    public int ApplyToRelayClients(int configured) => (int)Take(
+        ClientsMax,
+        ApplyToClients(configured),
+        Share(limits.Descriptors, all => Rest(all, OwnDescriptors) / (DescriptorsPerClient + 1)),
+        1,
+        $"{DescriptorsPerClient + 1} descriptors a client and {OwnDescriptors} for the relay");
+
     private int ApplyToClients(int configured)
     {
         var byDescriptors = ByDescriptors;

@@ -206,7 +206,7 @@ internal sealed partial class GatewayClient
     public bool HasBeenHeard()
     {
         var bytes = _reader?.BytesRead ?? 0;
-        var isHeard = bytes != _bytesHeard || Volatile.Read(ref _isHeldUp);
+        var isHeard = bytes != _bytesHeard || Volatile.Read(ref _isHeldUp) || _connection.HasInput;
         _bytesHeard = bytes;
         return isHeard;
     }

@@ -88,6 +88,8 @@ internal sealed partial class GatewayClient : IClientLink, IOutlet
 
     public bool IsRemote => _peer.Address is not null;
 
+    public string Address => $"{(_peer.Address is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : _peer.Address)}";
+
     /// <summary>Nothing waits for the writing thread, so frames gather.</summary>
     private bool CanSend => !_hasEnded && !_isClosing && _queue.Count == 0 && !_isWriting;
 

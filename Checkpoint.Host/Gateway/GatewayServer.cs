@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
-using Akka.Event;
 using Checkpoint.Actors.Dispatch;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Sessions;
@@ -13,27 +12,11 @@ using Checkpoint.Transport.Links;
 namespace Checkpoint.Host.Gateway;
 
 /// <summary>
-/// The Unix socket for the programs of this machine, and the TCP endpoint or the remoting port for those of others. At the socket one thread accepts and hears Hellos, at the
-/// endpoint each connection has its own; a client that has said Hello gets a Session (<see cref="GatewayClient"/>).
-/// <code>
-///   accepted --peer may not--> closed
-///      `--> stranger --Hello--> client            (at most clients-max, else Farewell)
-///               `-- rubbish, handshake-timeout, pushed out by newer strangers --> closed
-/// </code>
+/// The Unix socket for the programs of this machine, and the TCP endpoint or the remoting port for those of others.
+/// A client that has said Hello gets a Session (<see cref="GatewayClient"/>), or a Farewell above <c>clients-max</c>.
 /// </summary>
 public sealed class GatewayServer : IDisposable
 {
-    private const string NoDescriptor = "this host has no descriptor left for another client";
-
-    private const string Forbidden = "neither of the host's user nor of its group";
-
-    private const UnixFileMode DirectoryMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
-        | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
-
-    private const UnixFileMode SocketMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
-
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
-
     private readonly GatewayOptions _options;
     private readonly SessionOptions _limits;
     private readonly IActorRef _sessions;
@@ -41,13 +24,10 @@ public sealed class GatewayServer : IDisposable
     private readonly ShownMemory? _shown;
     private readonly TimeProvider _clock;
     private readonly PeerLog _peers;
-    private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-    private readonly LinkedList<Stranger> _strangers = new();
     private readonly Lock _gate = new();
     private readonly HashSet<GatewayClient> _clients = [];
-    private readonly Thread _thread;
-    private readonly ManualResetEventSlim _stopping = new();
-    private readonly SpareDescriptor _spare = new();
+    private volatile bool _isStopping;
+    private LocalListener? _local;
     private ThreadSockets? _endpoint;
     private ThreadSockets? _remoting;
     private CallTimes? _calls;
@@ -58,7 +38,6 @@ public sealed class GatewayServer : IDisposable
         (_options, _limits, _sessions, _machine, _shown, _clock) = (options, limits, sessions, machine, shown, clock);
         Events = EventLoop.Of(system);
         _peers = new PeerLog(system.Log, clock);
-        _thread = new Thread(Run, 256 * 1024) { IsBackground = true, Name = "gateway" };
     }
 
     /// <summary>Listens. Clients get their Session from <paramref name="sessions"/>, the SessionRegistry.</summary>
@@ -80,17 +59,8 @@ public sealed class GatewayServer : IDisposable
         ThreadSockets? endpoint = null,
         CallTimes? calls = null)
     {
-        if (OperatingSystem.IsWindows())
-            throw new PlatformNotSupportedException("the local socket needs the modes and credentials of Unix");
-        var directory = Path.GetDirectoryName(options.SocketPath)!;
-        if (!Directory.Exists(directory))
-            Directory.CreateDirectory(directory, DirectoryMode);
-        ClearPlace(options.SocketPath);
         var server = new GatewayServer(options, limits, sessions, machine, shown, clock, system) { _calls = calls };
-        server._listener.Bind(new UnixDomainSocketEndPoint(options.SocketPath));
-        File.SetUnixFileMode(options.SocketPath, SocketMode);
-        server._listener.Listen(512);
-        server._thread.Start();
+        server._local = new LocalListener(options, server.Greet, server._peers, clock);
         server._endpoint = endpoint;
         if (options.Endpoint is not (null or "off"))
             server._remoting = SocketTransport.Of(system)?.ShareRemotingPort("client");
@@ -114,20 +84,17 @@ public sealed class GatewayServer : IDisposable
     /// <summary>No new clients; those that are there are cut off.</summary>
     public void Dispose()
     {
-        if (_stopping.IsSet)
+        if (_isStopping)
             return;
-        _stopping.Set();
+        _isStopping = true;
         _endpoint?.Dispose();
         _remoting?.Dispose();
-        _thread.Join();
-        _listener.Dispose();
-        File.Delete(_options.SocketPath);
+        _local?.Dispose();
         List<GatewayClient> clients;
         lock (_gate)
             clients = [.. _clients];
         foreach (var client in clients)
             client.End("the host ends");
-        _spare.Dispose();
     }
 
     /// <inheritdoc cref="ProcessWatch.Watch"/>
@@ -139,115 +106,6 @@ public sealed class GatewayServer : IDisposable
             _clients.Remove(client);
         if (fault is not null)
             _peers.CutOff(peer, fault);
-    }
-
-    private void Run()
-    {
-        List<Socket> ready = [];
-        while (!_stopping.IsSet)
-        {
-            ready.Clear();
-            ready.Add(_listener);
-            foreach (var stranger in _strangers)
-                ready.Add(stranger.Socket);
-            try
-            {
-                Socket.Select(ready, null, null, LookInterval);
-                if (ready.Contains(_listener))
-                    Accept();
-            }
-            catch (SocketException e)
-            {
-                // Out of file descriptors, or a connection that was gone before it was accepted.
-                _peers.CutOff(default, $"it could not be accepted: {e.Message}");
-                if (!_spare.Refuse(_listener, NoDescriptor))
-                    _stopping.Wait(LookInterval);
-            }
-
-            HearStrangers(ready);
-        }
-
-        foreach (var stranger in _strangers)
-            stranger.Socket.Dispose();
-    }
-
-    private void Accept()
-    {
-        var socket = _listener.Accept();
-        try
-        {
-            var peer = PeerIdentity.Of(socket);
-            var mayConnect = peer.MayConnect(socket);
-            if (!mayConnect)
-            {
-                _peers.CutOff(peer, Forbidden);
-                TurnAway(socket);
-            }
-
-            _strangers.AddLast(new Stranger(ThreadSocket.Of(socket), peer, _clock.GetTimestamp()) { IsTurnedAway = !mayConnect });
-        }
-        catch (Exception e) when (e is SocketException or IOException)
-        {
-            socket.Dispose(); // Gone already.
-        }
-    }
-
-    /// <summary>
-    /// Says why, so that it does not try for ever. A new connection's buffer takes these few bytes at once. The connection stays until its Hello has
-    /// been read: a peer whose Hello finds it closed hears no more of what was said.
-    /// </summary>
-    private static void TurnAway(Socket socket)
-    {
-        using var stream = new NetworkStream(socket, ownsSocket: false);
-        stream.Write(GatewayFrame.Preamble(SessionProtocol.Version));
-        new FrameWriter(stream).Write(new SessionProtocol.Farewell(AisStatus.Access, Forbidden));
-    }
-
-    private void HearStrangers(List<Socket> ready)
-    {
-        var heard = ready.ToHashSet();
-        for (var node = _strangers.First; node is not null;)
-        {
-            var (stranger, next) = (node.Value, node.Next);
-            if (heard.Contains(stranger.Socket) ? !Hear(stranger) : IsTooLate(stranger))
-                _strangers.Remove(node);
-            node = next;
-        }
-    }
-
-    /// <returns>False when it is a stranger no longer.</returns>
-    private bool Hear(Stranger stranger)
-    {
-        try
-        {
-            if (stranger.Receive() is not { } hello)
-                return !IsTooLate(stranger);
-            if (stranger.IsTurnedAway)
-                stranger.Socket.Dispose();
-            else
-                Greet(stranger, hello);
-            return false;
-        }
-        catch (Exception e) when (e is WireFormatException or SocketException)
-        {
-            CutOff(stranger, e.Message);
-            return false;
-        }
-    }
-
-    private bool IsTooLate(Stranger stranger)
-    {
-        var isPushedOut = _strangers.Count > GatewayOptions.StrangersMax && _strangers.First!.Value == stranger;
-        if (!isPushedOut && _clock.GetElapsedTime(stranger.Since) < _options.HandshakeTimeout)
-            return false;
-        CutOff(stranger, isPushedOut ? $"more than {GatewayOptions.StrangersMax} connections without a Hello" : $"no Hello within {_options.HandshakeTimeout}");
-        return true;
-    }
-
-    private void CutOff(Stranger stranger, string why)
-    {
-        _peers.CutOff(stranger.Peer, why);
-        stranger.Socket.Dispose();
     }
 
     /// <summary>On the connection's own thread, in the time that a handshake may take.</summary>
@@ -277,10 +135,10 @@ public sealed class GatewayServer : IDisposable
         else
             _shown.SendWith(stranger.Socket, preamble);
         var client = new GatewayClient(this, stranger, _limits, _machine, _calls, _clock) { KnowsOtherHosts = hello.KnowsOtherHosts };
-        var refusal = SpareDescriptor.HasRoom() ? null : NoDescriptor;
+        var refusal = SpareDescriptor.HasRoom() ? null : LocalListener.NoDescriptor;
         lock (_gate)
         {
-            if (_stopping.IsSet)
+            if (_isStopping)
             {
                 stranger.Connection.Dispose();
                 return;
@@ -300,26 +158,5 @@ public sealed class GatewayServer : IDisposable
 
         client.Send(new SessionProtocol.Farewell(AisStatus.NoResources, refusal));
         client.Close();
-    }
-
-    /// <summary>A run that was killed left its socket, at which nobody listens. Whatever else is there is somebody's.</summary>
-    private static void ClearPlace(string path)
-    {
-        if (!File.Exists(path))
-            return;
-        if (!FileKind.IsSocket(path))
-            throw new IOException("it exists and is not a socket");
-        try
-        {
-            using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            probe.Connect(new UnixDomainSocketEndPoint(path));
-        }
-        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused)
-        {
-            File.Delete(path);
-            return;
-        }
-
-        throw new IOException("another process listens there");
     }
 }

@@ -29,6 +29,7 @@ public static class ClusterPage
                 Linked = agent.Links.Any(link => link.Row.Host.Address == address && !agent.Unheard.Contains(link.Row.Host)
                     && link.Row.Control == (SessionProtocol.LinkEnds.In | SessionProtocol.LinkEnds.Out)),
             }),
+            node.Counters.Relays,
             Takeovers = (node.Machine?.Takeovers.Read() ?? []).Select(row => new
             {
                 row.View,

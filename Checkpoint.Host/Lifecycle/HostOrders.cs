@@ -9,7 +9,7 @@ namespace Checkpoint.Host.Lifecycle;
 public sealed class HostOrders
 {
     private readonly Lock _gate = new();
-    private (CoordinatedShutdown Shutdown, Action Reload)? _system;
+    private (Action<string> Leave, Action Reload)? _system;
     private string? _leave;
     private bool _reload;
 
@@ -24,11 +24,14 @@ public sealed class HostOrders
     }
 
     /// <summary>From now on this system is meant.</summary>
-    public void Lead(CoordinatedShutdown shutdown, Action reload)
+    public void Lead(CoordinatedShutdown shutdown, Action reload) => Lead(why => _ = shutdown.Run(new HostEnds(why, ExitCode.Left)), reload);
+
+    /// <summary>For a relay, which has no actor system.</summary>
+    public void Lead(Action<string> leave, Action reload)
     {
         lock (_gate)
         {
-            _system = (shutdown, reload);
+            _system = (leave, reload);
             if (_reload)
                 reload();
             _reload = false;
@@ -43,7 +46,7 @@ public sealed class HostOrders
         lock (_gate)
         {
             _leave ??= why;
-            _ = _system?.Shutdown.Run(new HostEnds(_leave, ExitCode.Left));
+            _system?.Leave(_leave);
         }
     }
 

@@ -8,7 +8,7 @@ namespace Checkpoint.Host.Lifecycle;
 /// Tells the service manager that started this host how far it is: systemd's protocol (sd_notify), datagrams to the socket that it names in the environment.
 /// </summary>
 /// <param name="address">A path, or @ and a name that is no file.</param>
-public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState state, TimeProvider clock, Action<string> warn) : IDisposable
+public sealed class ServiceManager(string address, TimeSpan? watchdog, IServiceState state, TimeProvider clock, Action<string> warn) : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
@@ -24,7 +24,7 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
     /// <returns>Null when nobody wants to be told.</returns>
     /// <param name="variable">The environment.</param>
     /// <param name="warn">Told once when the manager cannot be reached.</param>
-    public static ServiceManager? Of(Func<string, string?> variable, HostState state, TimeProvider clock, Action<string> warn)
+    public static ServiceManager? Of(Func<string, string?> variable, IServiceState state, TimeProvider clock, Action<string> warn)
     {
         if (variable("NOTIFY_SOCKET") is not ['/' or '@', _, ..] address)
             return null;
@@ -75,8 +75,7 @@ public sealed class ServiceManager(string address, TimeSpan? watchdog, HostState
     {
         if (_isStopping)
             return;
-        var hasNoLimit = state.AwaitsStores || state.Node?.Serving.IsCompleted == true;
-        Send(hasNoLimit ? $"EXTEND_TIMEOUT_USEC={(long)(9 * ExtendInterval).TotalMicroseconds}\n{Status()}" : Status());
+        Send(state.WaitsForOthers ? $"EXTEND_TIMEOUT_USEC={(long)(9 * ExtendInterval).TotalMicroseconds}\n{Status()}" : Status());
     }
 
     /// <summary>

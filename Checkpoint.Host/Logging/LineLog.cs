@@ -20,12 +20,15 @@ public sealed class LineLog : IHostLog
     /// <summary>As the host's options say; the file's directory is made.</summary>
     /// <exception cref="IOException">The file cannot be opened.</exception>
     /// <exception cref="UnauthorizedAccessException">The same.</exception>
-    public static LineLog Open(HostOptions options, LineQueue output, TimeProvider clock)
+    public static LineLog Open(HostOptions options, LineQueue output, TimeProvider clock) => Open(options.NodeName, options.Log, output, clock);
+
+    /// <inheritdoc cref="Open(HostOptions, LineQueue, TimeProvider)"/>
+    public static LineLog Open(string nodeName, LogOptions options, LineQueue output, TimeProvider clock)
     {
-        var file = options.Log.File.Length == 0 ? null : options.Log.File;
+        var file = options.File.Length == 0 ? null : options.File;
         if (file is not null)
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-        return new LineLog(options.NodeName, output, file, options.Log.FileSizeMaxBytes, clock);
+        return new LineLog(nodeName, output, file, options.FileSizeMaxBytes, clock);
     }
 
     /// <param name="output">Not disposed of.</param>

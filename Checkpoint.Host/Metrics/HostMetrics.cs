@@ -59,6 +59,7 @@ public static class HostMetrics
         OfCounters("checkpoint_gc_pause_longest_seconds", Gauge, "s", "The longest of them since the host started.", counters => [new Sample(counters.Pauses.Longest / Nanoseconds, "")]),
         OfCounters("checkpoint_entities", Gauge, "", "Entities that run on this host: those that are not passivated.", counters => [new Sample(counters.Entities, "")]),
         OfCounters("checkpoint_clients", Gauge, "", "Programs that have a session at this host.", counters => [new Sample(counters.Clients, "")]),
+        OfCounters("checkpoint_relays", Gauge, "", "Relays that are connected to this host.", counters => [new Sample(counters.Relays.Count, "")]),
         OfCounters("checkpoint_call_seconds", Histogram, "s", "Calls of clients by kind and AIS code, from when the host has them to their answer.", OfCalls),
         OfAgents("checkpoint_replication_round_seconds", Histogram, "s",
             "Commit latency: from when this host, as the primary, logs an update until every host has it.", agent => OfSpread(agent.Rounds)),

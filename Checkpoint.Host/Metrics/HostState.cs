@@ -9,7 +9,7 @@ using Checkpoint.Transport;
 namespace Checkpoint.Host.Lifecycle;
 
 /// <summary>How far a host is in its life, and what its agent says now: for those who watch it. Any thread may ask.</summary>
-public sealed class HostState(TimeProvider clock)
+public sealed class HostState(TimeProvider clock) : IServiceState
 {
     private static readonly TimeSpan AgentPatience = TimeSpan.FromSeconds(1);
 
@@ -35,6 +35,8 @@ public sealed class HostState(TimeProvider clock)
 
     /// <summary>The start reads its store or waits for others, which has no time limit.</summary>
     public bool AwaitsStores { get; set; }
+
+    public bool WaitsForOthers => AwaitsStores || _node?.Serving.IsCompleted == true;
 
     /// <summary>An actor system begins its start.</summary>
     public void Begins() => (_node, _isOpen, _leaving) = (null, false, null);

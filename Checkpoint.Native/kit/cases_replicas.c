@@ -1,4 +1,6 @@
 /* Checkpoints on three nodes: stalls, switches of the active replica, and the death of its node. The roles are in roles_replicas.c. */
+#include <stdlib.h>
+
 #include "nodes.h"
 
 enum { SWITCHED = KIT_ASYNC | KIT_COLLOC };
@@ -42,6 +44,8 @@ static void expect_wait_for(int paused, const char *role) {
 }
 
 static void write_behind_pause(void) {
+    if (getenv("CKPT_KIT_REMOTE") != NULL)
+        kit_not_applicable("CKPT_KIT_REMOTE: a program without a replica of its own has no write that is ahead of a paused replica");
     open_everywhere(SWITCHED);
     kit_node(NODE_PAUSE, 3);
     kit_on(2, "append 1 1");

@@ -12,7 +12,7 @@ node_signal() { ! node_lives "$1" || kill "-$2" "$(<"$nodes/node$1.pid")"; }
 node_end() { node_signal "$1" "$2" && flock --shared --wait 90 "$nodes/node$1.lock" true; }
 node_drop() { echo "drop = $2" >"$nodes/.run/node$1/faults.conf" && node_signal "$1" HUP; }
 
-node_start() {
+node_begin() {
   local until=$((SECONDS + 90))
   if ! node_lives "$1"; then
     rm -f "$nodes/.run/node$1"/{ready,faults.conf}
@@ -31,6 +31,7 @@ node_start() {
   done
 }
 
+node_start() { node_begin "$1"; }
 node_stop() { node_end "$1" TERM; }
 node_kill() { node_end "$1" KILL; }
 node_pause() { node_signal "$1" STOP; }

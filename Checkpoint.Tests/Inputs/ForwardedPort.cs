@@ -9,6 +9,8 @@ internal sealed class ForwardedPort : IDisposable
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _stop = new();
     private readonly MemoryStream _seen = new();
+    private (int UpTo, Task Until) _stall = (0, Task.CompletedTask);
+    private int _accepted;
 
     public ForwardedPort(string to)
     {
@@ -27,6 +29,9 @@ internal sealed class ForwardedPort : IDisposable
         }
     }
 
+    /// <summary>The connections that exist now pass nothing on until the task completes. New ones are not affected.</summary>
+    public void Stall(Task until) => _stall = (_accepted, until);
+
     public void Dispose()
     {
         _stop.Cancel();
@@ -42,23 +47,35 @@ internal sealed class ForwardedPort : IDisposable
 
     private async Task PassAsync(TcpClient near, IPEndPoint to, CancellationToken stop)
     {
+        var number = ++_accepted;
         using (near)
         using (var far = new TcpClient { NoDelay = true })
         {
             near.NoDelay = true;
             await far.ConnectAsync(to, stop);
-            await Task.WhenAny(CopyAsync(near.GetStream(), far.GetStream(), stop), CopyAsync(far.GetStream(), near.GetStream(), stop));
+            await Task.WhenAny(CopyAsync(near.GetStream(), far.GetStream(), number, stop), CopyAsync(far.GetStream(), near.GetStream(), number, stop));
         }
     }
 
-    private async Task CopyAsync(Stream from, Stream to, CancellationToken stop)
+    private async Task CopyAsync(Stream from, Stream to, int number, CancellationToken stop)
     {
         var buffer = new byte[64 * 1024];
+        var written = Task.CompletedTask;
         while (await from.ReadAsync(buffer, stop) is > 0 and var count)
         {
             lock (_seen)
                 _seen.Write(buffer, 0, count);
-            await to.WriteAsync(buffer.AsMemory(0, count), stop);
+            written = WriteAsync(written, buffer[..count]);
+        }
+
+        await written;
+
+        async Task WriteAsync(Task previous, byte[] bytes)
+        {
+            await previous;
+            if (number <= _stall.UpTo)
+                await _stall.Until.WaitAsync(stop);
+            await to.WriteAsync(bytes, stop);
         }
     }
 }

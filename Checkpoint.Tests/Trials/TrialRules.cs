@@ -13,6 +13,7 @@ public sealed partial class TrialRules
         ["failover.sh --fault partition"] = "needs root, and is too slow for the suite",
         ["kubernetes.sh"] = "needs Kubernetes",
         ["measure.sh etcd"] = "needs root, and is too slow for the suite",
+        ["measure.sh relay"] = "is too slow for the suite, and shares its parts with relays.sh",
         ["mutants.sh"] = "compiles a copy of the sources; ./test.sh --mutants runs it",
         ["pacemaker.sh"] = "boots machines with systemd",
         ["packages.sh"] = "boots a machine with systemd",

@@ -117,6 +117,9 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     [NeedsFact(History, "etcd", "openssl", DisplayName = "upgrade.sh does the same with etcd and TLS")]
     public Task Upgrade_with_etcd() => RunAsync("upgrade.sh --etcd --gap 10000", "refused with exit code 4(?s:.*)nothing lost");
 
+    [Fact(DisplayName = "relays.sh loses nothing when relays and hosts are killed and paused")]
+    public Task Relays() => RunAsync("relays.sh --relays 2 --minutes 0 --gap 10000", $"{Positive} writes, none lost.* 0 beside another");
+
     [NeedsFact(Root, "ip", PostgreSql, DisplayName = "catch-up.sh loses nothing, though catching up outlasts the startup timeout")]
     public Task Catch_up() => RunAsync(
         "catch-up.sh --rounds 1 --mebibytes 100 --megabits 40",

@@ -23,7 +23,7 @@ public sealed class PreviousReleaseTests
 
         for (var seed = 1UL; seed <= 200; seed++)
         {
-            var profile = SimProfile.Of(kinds[(int)(seed / 4) % kinds.Length], seed) with { FirstProtocol = 4, Upgrades = false };
+            var profile = SimProfile.Of(kinds[(int)(seed / 4) % kinds.Length], seed) with { FirstProtocol = 4, Upgrades = false, RemoteClients = 0 };
             ISchedule schedule = profile.Disks ? new DiskSchedule(seed, profile) : new SimSchedule(seed, profile);
             schedule.World.Sent = message =>
             {

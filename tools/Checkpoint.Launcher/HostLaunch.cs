@@ -34,7 +34,10 @@ public sealed record HostLaunch
     /// <summary>Environment variables in addition to those of this process.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
-    public string Name => $"node{Index + 1}";
+    /// <summary>Starts a relay to <see cref="Members"/> instead of a host. <see cref="Index"/> is then its number among the relays.</summary>
+    public bool IsRelay { get; init; }
+
+    public string Name => $"{(IsRelay ? "relay" : "node")}{Index + 1}";
 
     /// <value>host:port</value>
     public string Address => AddressOf(Members[Index]);
@@ -55,9 +58,14 @@ public sealed record HostLaunch
         $"checkpoint.node-name={Name}",
         $"checkpoint.data-directory={DataDirectory}",
         $"checkpoint.secret-file={SecretFile}",
+        .. Network,
+        .. Settings,
+    ];
+
+    private string[] Network => IsRelay ? [$"checkpoint.relay.hosts=[{string.Join(',', Members.Select(member => $"\"{AddressOf(member)}\""))}]"] :
+    [
         string.Create(CultureInfo.InvariantCulture, $"akka.remote.checkpoint-tcp.port={Members[Index].Port}"),
         $"akka.cluster.seed-nodes=[{string.Join(',', Members.Select(member => $"\"{Scheme}://checkpoint@{AddressOf(member)}\""))}]",
-        .. Settings,
     ];
 
     private string Scheme => UsesTls ? "akka.ssl.tcp" : "akka.tcp";

@@ -32,19 +32,20 @@ public sealed class SimSchedule : ISchedule
         World.Started = host =>
         {
             World.Checker.OnStarted(host);
-            var client = new SimClient(World, host) { IsActive = World.IsFaulty && World.Profile.Programs == 0 };
+            var client = new SimClient(World, host) { IsActive = World.IsFaulty && World.Profile is { Programs: 0, RemoteClients: 0 } };
             _clients.Add(client);
             World.At(World.Random.Between(50, 400) * Millisecond, client.Run);
             World.Owners.OnStarted(host);
             World.Counters.OnStarted(host);
             World.Names.OnStarted(host);
+            World.Remotes.OnStarted(host);
         };
     }
 
     public SimWorld World { get; }
 
     /// <summary>What hosts and entities have answered to programs.</summary>
-    public int Calls => World.Checker.Answers - World.Checker.ReadsShown - World.Checker.ReadsAtGate + World.Names.Judge.Answers;
+    public int Calls => World.Checker.Answers - World.Checker.ReadsShown - World.Checker.ReadsAtGate + World.Names.Judge.Answers + World.Remotes.Writes;
 
     /// <summary>Faults that happened.</summary>
     public int Faults { get; private set; }
@@ -86,6 +87,7 @@ public sealed class SimSchedule : ISchedule
         Rest();
         World.Owners.CheckAtRest(Serving());
         World.Names.CheckAtRest(Serving());
+        World.Remotes.CheckAtRest(Serving());
         World.Checker.CheckAtRest(Serving());
     }
 

@@ -8,6 +8,7 @@ using Checkpoint.Trials.Limits;
 using Checkpoint.Trials.Millions;
 using Checkpoint.Trials.Partitions;
 using Checkpoint.Trials.Peers;
+using Checkpoint.Trials.Relays;
 using Checkpoint.Trials.Restarts;
 using Checkpoint.Trials.Stores;
 using Checkpoint.Trials.Takeovers;
@@ -20,6 +21,8 @@ const string Usage = """
     Checkpoint.Trials unlink --mebibytes N --hosts N COMMON
     Checkpoint.Trials backup --checkpoints N --rounds N --tool FILE --programs DIR COMMON
     Checkpoint.Trials container --mebibytes N --bytes N --tool FILE COMMON
+    Checkpoint.Trials relays --relays N --minutes N --gap MS --programs DIR COMMON
+    Checkpoint.Trials relay-figures --relays N --rounds N --seconds N --programs DIR COMMON
     Checkpoint.Trials restarts --rounds N --busy LOOPS --programs DIR COMMON
     Checkpoint.Trials upgrade --gap MS --previous DIR --tool FILE --programs DIR [--certificates DIR] COMMON
     Checkpoint.Trials catch-up --rounds N --mebibytes N --megabits N --tool FILE --postgresql DIR COMMON
@@ -89,6 +92,15 @@ try
             return 0;
         case "container":
             await new ContainerTrial(Number("--mebibytes"), Number("--bytes"), One("--tool"), site, Console.Out).RunAsync(stop.Token);
+            return 0;
+        case "relays":
+            var delay = await new RelayTrial(Path.Combine(One("--programs"), "ring"), Number("--seed"), Console.Out)
+                .RunAsync(site, Number("--relays"), TimeSpan.FromMinutes(Number("--minutes")), stop.Token);
+            Console.WriteLine($"the slowest write beside a relay's fault took {delay.TotalMilliseconds:0} ms, and {Number("--gap")} are allowed");
+            return delay.TotalMilliseconds <= Number("--gap") ? 0 : 1;
+        case "relay-figures":
+            await new RelayFigures(Path.Combine(One("--programs"), "ring"), TimeSpan.FromSeconds(Number("--seconds")), Console.Out)
+                .RunAsync(site, Number("--relays"), Number("--rounds"), stop.Token);
             return 0;
         case "restarts":
             var restarts = new RestartOptions(Number("--rounds"), Number("--seed"), One("--programs"), Number("--busy"), site);

@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
 # The whole conformance kit for each of our C libraries, on three hosts. The reports are in .run/conformance.
-# usage: tools/Checkpoint.Trials/conformance.sh [--only "LIBRARY..."] [--cases "ID..."] [--asan | --valgrind] | --planted | --kills N
+# usage: tools/Checkpoint.Trials/conformance.sh [--only "LIBRARY..."] [--cases "ID..."] [--relays] [--asan | --valgrind] | --planted | --kills N
+#   --relays    the programs use relays; the membership libraries are left out
 #   --planted   instead: does the kit catch each fault of Checkpoint.Native/kit/selftest/faults.txt?
 #   --kills N   instead: the time from kill -9 of a host to the callback of a tracking program on another
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 . tools/Checkpoint.Trials/lib/hosts.bash
 
 only="libSaCkpt.so.1 libSaCkpt.so.3 libSaCkpt.so.2 openais-0.70/libSaCkpt.so.1 libckpt.so.0 libSaClm.so.0 libSaClm.so.3 libSaClm.so.2 libSaClm.so.1"
-cases="" asan="" valgrind="" planted="" kills=0 texts="only cases" failed=0
-read_options kills "asan valgrind planted" "$@"
+cases="" asan="" valgrind="" relays="" planted="" kills=0 texts="only cases" failed=0
+read_options kills "asan valgrind planted relays" "$@"
 prepare checkpointd checkpoint
 "$native/build.sh" ${asan:+asan}
 built=$native/build${asan:+/asan}
@@ -17,6 +18,16 @@ copy_hocon . "$run"
 export CKPT_NODES_DIRECTORY=$run CKPT_NODES_HOST=$programs/checkpointd
 export CKPT_KIT_FAULT=$run/fault CKPT_KIT_RESTART=$run/restart
 file=$native/kit/checkpoint-nodes.sh
+if [ -n "$relays" ]; then
+  [ -z "$valgrind" ] || usage_error "--relays does not go with --valgrind"
+  only=${only%% libSaClm*} file=$PWD/tools/Checkpoint.Trials/lib/relay-nodes.bash
+  export CKPT_KIT_REMOTE=1
+  addresses=$(grep -oh '127.0.0.1:[0-9]*"' "$run"/hocon/node[123].conf | sort -u | sed 's/^/"/' | paste -sd ,)
+  for number in 4 5 6; do
+    printf 'checkpoint { node-name = relay%s, data-directory = ".run/node%s", secret-file = ".run/secret", relay.hosts = [%s] }\n' \
+      $((number - 3)) "$number" "$addresses" >"$run/hocon/node$number.conf"
+  done
+fi
 # shellcheck source=Checkpoint.Native/kit/checkpoint-nodes.sh
 . "$file"
 printf '#!/usr/bin/env bash\nexec %q fault "$@"\n' "$programs/checkpoint" >"$run/fault"

@@ -20,6 +20,8 @@
 #       Export and import of checkpoints with 100 sections of 200 bytes, by turns with Redis. Then exports during 10,000 writes per second.
 #   container     [--mebibytes 512] [--bytes 1024]     (root)
 #       How much a host holds under that memory limit, in sections of that size, and its peak while it is overwritten, exported and joined.
+#   relay         [--relays 24] [--rounds 3] [--seconds 4]
+#       A write through a relay beside a local one, the hosts' CPU time with one relay and with all, and what an idle relay uses.
 # --warm      seconds before the measurement, in which the runtime compiles what runs often
 # --against   also another revision of this repository, by turns; prints this build's figures divided by the other's
 # Exit code 1 when a call fails. Figures are not judged. It writes to .run/measure and, for --against, to .build/revisions.
@@ -63,6 +65,14 @@ case $figure in
     run_trial backup --checkpoints "$checkpoints" --rounds "$rounds" --tool "$programs/checkpoint" --programs "$run/programs"
     ;;
   container) . tools/Checkpoint.Trials/measure/container.bash ;;
+  relay)
+    relays=24 rounds=3 seconds=4
+    read_options "relays rounds seconds" "" "$@"
+    need_positive relays rounds seconds
+    prepare checkpointd Checkpoint.Trials
+    build_c Relays/ring.c
+    run_trial relay-figures --relays "$relays" --rounds "$rounds" --seconds "$seconds" --programs "$run/programs"
+    ;;
   etcd)
     rounds=10 warm=20
     read_options "rounds warm" "" "$@"
@@ -74,5 +84,5 @@ case $figure in
     run_trial journals --rounds "$rounds" --warm "$warm" --certificates "$certificates"
     ;;
   -h | --help) read_options "" "" --help ;;
-  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write, unlink, backup, container and etcd" ;;
+  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write, unlink, backup, container, relay and etcd" ;;
 esac

@@ -153,7 +153,7 @@ public static class CheckpointRules
         state.OpenersFull(opener) ?? new Join(
             life,
             StopRetention: life.ClosedAt is not null,
-            AddReplica: life.Attributes.Flags.IsCollocated() && !life.HasOpenerOn(opener.Host));
+            AddReplica: life.Attributes.Flags.IsCollocated() && life.Openers.Values.All(other => other.ReplicaHost != opener.ReplicaHost));
 
     private static CheckpointDecision? OpenersFull(this CheckpointState state, CheckpointProtocol.Opener opener) =>
         state.OpenerCount >= OpenersMax && !state.Lives.Values.Any(life => life.Openers.ContainsKey(OpenerKey.Of(opener)))

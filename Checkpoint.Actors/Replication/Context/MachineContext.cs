@@ -31,6 +31,9 @@ internal sealed class MachineContext(HostId self, MachineOptions options, ulong 
     /// <summary>The number of the view that this host has adopted.</summary>
     public long View { get; set; }
 
+    /// <summary>When it adopted that view, by its monotonic clock.</summary>
+    public long AdoptedAt { get; set; }
+
     /// <summary>Until when this host has its lease, by its monotonic clock.</summary>
     public Func<long> LeaseUntil { get; set; } = () => long.MinValue;
 

@@ -101,6 +101,11 @@ public sealed partial class HostMachine
     /// <summary>The number of the view that this host has adopted, and whether it serves there.</summary>
     internal (long View, bool IsServing) Serves => (_keeper.Number, _recovery.IsStarted && _keeper.HasLease && !_recovery.IsRecovering);
 
+    /// <summary>The adopted view once it has started, which proves that all its hosts have adopted it.</summary>
+    internal View? StartedView => _recovery.IsStarted ? _keeper.Current : null;
+
+    internal long LeaseUntil => _keeper.LeaseUntil;
+
     private IReadOnlyList<Alarm> Alarms =>
         [.. new[] { _keeper.Yielding, _repair.Alarm, _journalAlarm, FailoverBlocked(), AddressChanged(), StoreMissing(), StoreFailing() }.OfType<Alarm>()];
 

@@ -21,6 +21,8 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     private bool _isWhole = true;
     private long _steppedAt = clock.GetTimestamp();
     private volatile bool _isClosed;
+    private volatile View? _started;
+    private long _leaseUntil = long.MinValue;
 
     public TakeoverLog Takeovers => machine.Takeovers;
 
@@ -32,6 +34,12 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     /// Takes no lock, since a hung agent may hold it.
     /// </summary>
     public TimeSpan Silence => _isClosed ? TimeSpan.Zero : clock.GetElapsedTime(Volatile.Read(ref _steppedAt));
+
+    /// <summary>As of the last step. Takes no lock.</summary>
+    public bool HasLease => Now < Volatile.Read(ref _leaseUntil);
+
+    /// <summary>Null unless the view has started and this host has its lease. Takes no lock.</summary>
+    public View? ServingView => HasLease ? _started : null;
 
     /// <summary>The memory of this host's content, as of a recent step.</summary>
     public long BytesUsed => machine.Replicas.BytesUsed;
@@ -56,6 +64,8 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
             var now = clock.GetTimestamp();
             Volatile.Write(ref _steppedAt, now);
             machine.Step(input, now, AisTime.Now(clock), outputs);
+            _started = machine.StartedView;
+            Volatile.Write(ref _leaseUntil, machine.LeaseUntil);
             _isWhole = true;
         }
     }

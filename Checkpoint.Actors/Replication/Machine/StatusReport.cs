@@ -56,12 +56,12 @@ internal static class StatusReport
     }
 
     private static HostId[] Sorted(Replica replica) =>
-        [.. replica.FullHosts.Except(replica.StillBehind()).Where(host => !replica.IsCollocated || replica.State.Replicas.Contains(host)).Order()];
+        [.. replica.FullHosts.Except(replica.StillBehind()).Where(host => !replica.IsCollocated || replica.State.HasRemoteReplica || replica.State.Replicas.Contains(host)).Order()];
 
     private static ReplicaAgentProtocol.IncarnationStatus Of(Replica replica, Dictionary<IReadOnlyList<HostId>, HostId[]> sorted)
     {
         var state = replica.State;
-        HostId? active = replica.IsSynchronous ? null : replica.IsCollocated ? state.Active : replica.OrdererHost;
+        HostId? active = replica.IsSynchronous ? null : replica.IsCollocated && !state.IsRemoteActive ? state.Active : replica.OrdererHost;
         return new ReplicaAgentProtocol.IncarnationStatus(
             replica.Id,
             state.Name,

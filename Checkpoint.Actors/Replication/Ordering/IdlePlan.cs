@@ -54,7 +54,7 @@ internal sealed class IdlePlan
     /// <returns>Null for a collocated checkpoint whose last AIS replica is gone.</returns>
     public static IdleItem? ItemOf(View view, IncarnationState state, long end, ulong full)
     {
-        if (state.Attributes.Flags.IsCollocated() && state.Level == SaveLevel.Memory && !IsAnyAmong(view, state.Replicas, full))
+        if (state.EndsWithItsHosts() && !IsAnyAmong(view, state.Replicas, full))
             return null;
         var orderer = IsAmong(view, state.NamedOrderer, full) ? view.IndexOf(state.NamedOrderer) : Chosen(view, state.Name, full);
         return new IdleItem(state.Incarnation, end, full, (byte)orderer, state.Active == view.Hosts[orderer]);
@@ -64,8 +64,8 @@ internal sealed class IdlePlan
     public static IncarnationState StateIn(View view, IdleItem item, IncarnationState state)
     {
         var orderer = view.Hosts[item.Orderer];
-        var active = item.IsActive ? orderer : null;
-        var replicas = state.Replicas.Count == 0 || state.Replicas.All(view.Contains) ? state.Replicas : [.. state.Replicas.Where(view.Contains)];
+        var active = item.IsActive ? orderer : state.LastingActive();
+        var replicas = state.ReplicasIn(view);
         return state.NamedOrderer == orderer && state.Active == active && ReferenceEquals(replicas, state.Replicas)
             ? state
             : state with { NamedOrderer = orderer, Active = active, Replicas = replicas };

@@ -116,7 +116,7 @@ internal sealed class Orderer
         if (body is LogBody.Full full)
             Fills.Count(full.Host);
         _replicas.Busy.Add(_replica);
-        if (_replica.IsSynchronous || body is not LogBody.Content || !_gathering.TryAdd(entry))
+        if (_replica.AcknowledgesAtCommit || body is not LogBody.Content || !_gathering.TryAdd(entry))
             SendGathered();
         return entry;
     }
@@ -229,6 +229,10 @@ internal sealed class Orderer
         if (!CanOrder || !HasRoom || _replica.Pending is not { IsOpaque: false } pending || _replica.Job is { HoldsOrder: true })
             return false;
         var orphans = pending.EphemeralOf(host => !_view.Contains(host));
+
+        // R5: the view has not waited for the lease of a host that is known to be dead, and a stalled relay hides that death from its client.
+        if (_context.Now < _context.AdoptedAt + _context.Options.LeaseWithMargin && orphans.Any(id => pending.Outline(id)?.Owner?.Session.IsRelayed == true))
+            return false;
         if (orphans.Count > 0)
             Order(new LogBody.Content(new ContentOp.DeleteEphemeral(default, orphans), default, 0, 0));
         MayHaveOrphans = orphans.Count == ContentLimits.EphemeralAtOnceMax;

@@ -60,17 +60,15 @@ internal static class StartPlan
             return null;
 
         var state = winner.Log.State;
-        if (state.Attributes.Flags.IsCollocated())
-        {
-            // Copies on hosts that never opened it do not count, or data would outlive its last replica. A saved one is meant to.
-            if (state.Level == SaveLevel.Memory && !state.Replicas.Any(holders.Contains))
-                return null;
-            state = state with { Replicas = [.. state.Replicas.Where(view.Contains)] };
-        }
+
+        // Copies on hosts that never opened it do not count, or data would outlive its last replica.
+        if (state.EndsWithItsHosts() && !state.Replicas.Any(holders.Contains))
+            return null;
+        state = state with { Replicas = state.ReplicasIn(view) };
 
         var orderer = full.Exists(copy => copy.Host == state.NamedOrderer) ? state.NamedOrderer : Chosen(state.Name, full);
         if (state.Active is not null && state.Active != orderer)
-            state = state with { Active = null };
+            state = state with { Active = state.LastingActive() };
         return new StartItem(
             state with { NamedOrderer = orderer },
             orderer,

@@ -184,6 +184,9 @@ internal sealed class Replica(IncarnationState state)
 
     public bool IsSynchronous => State.Attributes.Flags.IsSynchronous();
 
+    /// <summary>R6: a remote program has no replica of its own that could keep a write which only the primary has.</summary>
+    public bool AcknowledgesAtCommit => IsSynchronous || State.IsRemoteActive;
+
     public bool IsCollocated => State.Attributes.Flags.IsCollocated();
 
     /// <summary>A collocated asynchronous checkpoint that no application has set active, or whose active replica is lost (ais-ckpt 2.5).</summary>
@@ -318,6 +321,9 @@ internal sealed class Replica(IncarnationState state)
                 if (!State.Replicas.Contains(added.Host))
                     State = State with { Replicas = [.. State.Replicas, added.Host] };
                 break;
+            case LogBody.RemoteActive:
+                State = State with { Active = HostId.Remote, Replicas = [.. State.Replicas.Union([HostId.Remote])] };
+                break;
             case LogBody.Full full:
                 if (!FullHosts.Contains(full.Host))
                     FullHosts = [.. FullHosts, full.Host];
@@ -337,6 +343,19 @@ internal static class IncarnationStateRules
     public static IncarnationState After(this IncarnationState state, LogBody.HandOver over)
     {
         var hasActive = state.Attributes.Flags.IsCollocated() && !state.Attributes.Flags.IsSynchronous();
-        return state with { NamedOrderer = over.To, Active = over.MakesActive && hasActive ? over.To : null };
+        return state with { NamedOrderer = over.To, Active = over.MakesActive && hasActive ? over.To : state.LastingActive() };
     }
+
+    /// <summary>The active replica that is left when the primary moves.</summary>
+    public static HostId? LastingActive(this IncarnationState state) => state.IsRemoteActive ? HostId.Remote : null;
+
+    /// <summary>Whether the checkpoint is lost with the last host that opened it. A saved one is meant to outlive that host.</summary>
+    public static bool EndsWithItsHosts(this IncarnationState state) =>
+        state.Attributes.Flags.IsCollocated() && state.Level == SaveLevel.Memory && !state.HasRemoteReplica;
+
+    /// <summary>The same list if the view has all of them.</summary>
+    public static IReadOnlyList<HostId> ReplicasIn(this IncarnationState state, View view) =>
+        state.Replicas.Count == 0 || state.Replicas.All(view.Keeps) ? state.Replicas : [.. state.Replicas.Where(view.Keeps)];
+
+    private static bool Keeps(this View view, HostId replica) => replica == HostId.Remote || view.Contains(replica);
 }

@@ -73,7 +73,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         var (result, sequence) = Enter(replica, change.Command, change.Peer ?? context.Self, verdict);
         change.OrderedAs = sequence;
         var toldAfter = sequence > 0 ? sequence : replica.Log.End;
-        if (replica.IsSynchronous && toldAfter > replica.Mark)
+        if (replica.AcknowledgesAtCommit && toldAfter > replica.Mark)
             replica.Waiters.Enqueue(new(toldAfter, change, result, context.Now));
         else
             change.Answer(result);

@@ -225,7 +225,7 @@ internal sealed class Changes(
     {
         if (change is not { IsWatched: true, Outgoing.Replica: { IsSetAside: false } replica } || replica.Outgoing.IsPassedOver(change))
             change.Answer(new(AisStatus.Timeout, $"{change.Peer} has not reported its outcome"));
-        else if (change.Seen is { } entry ? replica.IsSynchronous && replica.Mark < entry.Sequence : replica.Log.End < Math.Max(replica.StartEnd, replica.Tenure))
+        else if (change.Seen is { } entry ? replica.AcknowledgesAtCommit && replica.Mark < entry.Sequence : replica.Log.End < Math.Max(replica.StartEnd, replica.Tenure))
             return false;
         else if (change.Seen is { } done)
             Acknowledge(replica, change, done);
@@ -238,7 +238,7 @@ internal sealed class Changes(
     {
         var result = ResultOf(change, (LogBody.Content)done.Body);
         requests.Put(change, RequestStage.Taken);
-        if (replica.IsSynchronous)
+        if (replica.AcknowledgesAtCommit)
             replicas.Acknowledge(replica, new(done.Sequence, change, result, context.Now));
         else
             change.Answer(result);

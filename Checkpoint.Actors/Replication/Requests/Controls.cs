@@ -90,6 +90,8 @@ internal sealed class Controls(
                 return !replica.IsCollocated || replica.State.Replicas.Contains(add.Host)
                     ? Attach(control, replica)
                     : Order(control, replica, orderer, new LogBody.ReplicaAdded(add.Host));
+            case ControlBody.SetActive set when set.To == HostId.Remote:
+                return replica.State.IsRemoteActive ? Attach(control, replica) : Order(control, replica, orderer, new LogBody.RemoteActive());
             case ControlBody.SetActive set:
                 return SetActive(control, replica, orderer, set.To);
             case ControlBody.SetNote set:

@@ -17,7 +17,6 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     private readonly HashSet<HostId> _former = [];
     private readonly Dictionary<HostId, long> _arrivals = [];
     private ImmutableHashSet<HostId> _strangers = [];
-    private long _adoptedAt;
     private long _majorityAt = long.MinValue;
     private bool _hasSaidForeign;
 
@@ -83,7 +82,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     public bool HasLeaseAt(long now) => now < LeaseUntil;
 
     /// <summary>For how long this host has had no lease of its view; null: it has one, or has left the view.</summary>
-    public long? WithoutLease => HasLease || IsLeftOut || IsRetired || IsSuspended || Current is null ? null : context.Now - Math.Max(LeaseUntil, _adoptedAt);
+    public long? WithoutLease => HasLease || IsLeftOut || IsRetired || IsSuspended || Current is null ? null : context.Now - Math.Max(LeaseUntil, context.AdoptedAt);
 
     /// <summary>As far as is known now; <see cref="long.MinValue"/> without a lease.</summary>
     public long LeaseUntil => Current is { } view && !IsLeftOut && !IsRetired && !IsSuspended ? heartbeats.LeaseUntil(view) : long.MinValue;
@@ -227,7 +226,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     /// Nothing was heard of it because there was no reason to: the present view brought it and this host together less than the detection
     /// time ago, and on a busy machine the first connection takes a while. Its silence says nothing yet.
     /// </summary>
-    public bool IsArriving(HostId host) => _strangers.Contains(host) && context.Now < _adoptedAt + context.Options.Detection;
+    public bool IsArriving(HostId host) => _strangers.Contains(host) && context.Now < context.AdoptedAt + context.Options.Detection;
 
     /// <summary>
     /// A view brought it in not long ago, and its start is not over: its silence is no reason to leave it out
@@ -245,7 +244,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             if (row.Since[index] == row.Number)
                 _arrivals[row.Hosts[index]] = context.Now;
         _strangers = [.. row.Hosts.Where(host => Current?.Contains(host) != true)];
-        _adoptedAt = context.Now;
+        context.AdoptedAt = context.Now;
         if (row.Protocol > Current?.Protocol)
             context.Log(MachineOutput.LogLevel.Info, $"The cluster now uses host protocol {row.Protocol}.");
         Current = row;

@@ -26,6 +26,12 @@ public abstract record SessionEffect
     /// <summary>The roll call names it no longer.</summary>
     public sealed record Absent(CheckpointName Name, CheckpointProtocol.Opener Opener) : SessionEffect;
 
+    /// <summary>R5: the connection is closed now, although the session keeps its handles and sections for a while.</summary>
+    public sealed record Disconnect(string Reason, IReadOnlyList<SessionRegistryProtocol.OpenPresent> Handles) : SessionEffect;
+
+    /// <summary>A client behind a relay has this handle again, so its lost session need not keep it.</summary>
+    public sealed record Reattached(IncarnationId Incarnation, OpenFlags Flags) : SessionEffect;
+
     /// <summary>Nothing is left to be done; the session ends.</summary>
     /// <param name="KeepsOpens">Its opens live on elsewhere: they are not to be closed from here.</param>
     public sealed record Finished(bool KeepsOpens = false) : SessionEffect;

@@ -12,7 +12,7 @@ public sealed partial class SessionState
     /// <summary>A reply of the host's agent.</summary>
     public void Receive(ReplicaAgentProtocol.IReply reply, SessionNow now, List<SessionEffect> effects)
     {
-        if (_owned.Answered(reply, now))
+        if (_owned.Answered(reply, now) || _inFlight.Remove(reply.Number))
         {
             _owned.Proceed(id, NextNumber, now, effects);
             FinishIfDone(effects);
@@ -43,7 +43,7 @@ public sealed partial class SessionState
     /// <summary>A reply of an entity.</summary>
     public void Receive(CheckpointProtocol.IReply reply, SessionNow now, List<SessionEffect> effects)
     {
-        if (_closings.Answered(reply, now))
+        if (_closings.Answered(reply, now) || _inFlight.Remove(reply.Number))
         {
             _closings.Proceed(NextNumber, now, effects);
             FinishIfDone(effects);
@@ -162,6 +162,8 @@ public sealed partial class SessionState
         _handles.Add(opener.Handle, new OpenHandle(opener.Handle, pending.Name!, opener, opened.Incarnation, opened.Attributes));
         effects.Add(new SessionEffect.Present(pending.Name!, new SessionRegistryProtocol.OpenPresent(opened.Incarnation, opener)));
         pending.Opener = null;
+        if (pending.Command is Attach && id.IsRelayed)
+            effects.Add(new SessionEffect.Reattached(opened.Incarnation, opener.Flags));
         Finish(pending, AisStatus.Ok, null, effects, body: new Opened(opener.Handle, opened.Incarnation, opened.Attributes));
     }
 
@@ -251,7 +253,7 @@ public sealed partial class SessionState
         if (_held.Leave(pending) is { } next)
             next.RetryAt = 0;
         Release(pending, status, effects);
-        var told = status == AisStatus.Unavailable ? rules.Unavailable : status;
+        var told = status != AisStatus.Unavailable ? status : id.IsRelayed ? AisStatus.TryAgain : rules.Unavailable;
         effects.Add(new SessionEffect.ToClient(new Answer(pending.RequestId, told, reason, index, body), pending.Call));
         if (_isLeaving && !_farewellIsSaid && _pending.Count == 0 && !IsEnded)
             SayFarewell(effects);

@@ -19,6 +19,12 @@ public sealed partial class SessionState
             return;
         }
 
+        if (command is GetMembers && id.IsRelayed)
+        {
+            Refuse(request.Id, new Refusal(AisStatus.NotSupported, "this machine has a relay, and only hosts are members"), call, effects);
+            return;
+        }
+
         if (ArgumentChecks.Check(command, request.Budget, rules) is { } wrong)
         {
             Refuse(request.Id, wrong, call, effects);
@@ -113,7 +119,7 @@ public sealed partial class SessionState
     private void AddOpener(PendingRequest pending, OpenFlags flags, List<SessionEffect> effects)
     {
         var known = rules.SmallRetentionIsZero ? flags | CheckpointProtocol.Opener.SmallRetentionIsZero : flags;
-        pending.Opener = new CheckpointProtocol.Opener(host, id, ++_lastHandle, known);
+        pending.Opener = new CheckpointProtocol.Opener(host, id, ++_lastHandle, HasRemoteReplicas() ? known | CheckpointProtocol.Opener.Remote : known);
         effects.Add(new SessionEffect.Present(pending.Name!, new SessionRegistryProtocol.OpenPresent(default, pending.Opener)));
     }
 
@@ -183,7 +189,7 @@ public sealed partial class SessionState
             Close => Entity(new CheckpointProtocol.Close(handle!.Name, number, pending.Deadline, handle.Incarnation, handle.Opener)),
             Unlink => Entity(new CheckpointProtocol.Unlink(pending.Name!, number, pending.Deadline)),
             SetRetention set => Entity(new CheckpointProtocol.SetRetention(handle!.Name, number, pending.Deadline, handle.Incarnation, set.Duration)),
-            SetActiveReplica => Entity(new CheckpointProtocol.SetActive(handle!.Name, number, pending.Deadline, handle.Incarnation, host)),
+            SetActiveReplica => Entity(new CheckpointProtocol.SetActive(handle!.Name, number, pending.Deadline, handle.Incarnation, HasRemoteReplicas() ? HostId.Remote : host)),
             _ => new SessionEffect.Administer(number, pending.Command, pending.Deadline),
         };
     }

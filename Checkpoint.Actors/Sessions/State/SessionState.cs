@@ -57,7 +57,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     public bool IsEnded { get; private set; }
 
     /// <summary>A <see cref="Tick"/> is wanted soon.</summary>
-    public bool NeedsTicks => _pending.Count > 0 || !_closings.IsEmpty || !_owned.IsDeleted || (_isLeaving && !IsEnded);
+    public bool NeedsTicks => _pending.Count > 0 || !_closings.IsEmpty || !_owned.IsDeleted || (IsEnded ? _owned.Count > 0 : _isLeaving);
 
     /// <summary>Takes a client's message. What a client must not send is a <see cref="WireFormatException"/>: it is cut off.</summary>
     public void Receive(IMessage message, SessionNow now, List<SessionEffect> effects)
@@ -67,6 +67,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
         switch (message)
         {
             case Request request:
+                _requestAt = now.Monotonic;
                 Begin(request, now, effects);
                 break;
             case Heartbeat { IsAnswer: false } beat:
@@ -105,6 +106,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
             foreach (var change in lane.Resume(now.Monotonic))
                 Ask(change, now, effects);
         AttachMore(now, effects);
+        TickRemote(now, effects);
         _closings.Proceed(NextNumber, now, effects);
         _owned.Proceed(id, NextNumber, now, effects);
         if (_isLeaving && !IsEnded && _pending.Count == 0 && now.Monotonic >= _leaveBy)
@@ -118,17 +120,19 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     {
         if (IsEnded)
             return;
-        IsEnded = true;
-        _owned.End();
-        _owned.Proceed(id, NextNumber, now, effects); // First of all: others wait for it.
-        foreach (var opening in _pending.Where(pending => pending.Opener is not null))
-            TakeBack(opening, effects);
-        foreach (var handle in _handles.Values)
-        {
-            effects.Add(new SessionEffect.Absent(handle.Name, handle.Opener));
-            _closings.Add(handle.Name, handle.Incarnation, handle.Opener);
-        }
+        if (id.IsRelayed)
+            AwaitUpdates(); // A library may close its socket and connect again.
+        End(now.Monotonic, now.Monotonic, now, effects);
+    }
 
+    private void End(long deleteAt, long closeAt, SessionNow now, List<SessionEffect> effects)
+    {
+        (IsEnded, _deleteAt, _closeAt) = (true, deleteAt, closeAt);
+        foreach (var opening in _pending.Where(pending => pending.Opener is not null))
+            _kept[opening.Opener!.Handle] = (opening.Name!, default, opening.Opener);
+        foreach (var handle in _handles.Values)
+            _kept[handle.Id] = (handle.Name, handle.Incarnation, handle.Opener);
+        Release(now, effects);
         foreach (var incarnation in _handles.Values.Where(handle => handle.IsTracking).Select(handle => handle.Incarnation).Distinct())
             effects.Add(new SessionEffect.ToAgent(new ReplicaAgentProtocol.Untrack(NextNumber(), incarnation)));
         Clear();
@@ -143,7 +147,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     public void LeftOut(string reason, List<SessionEffect> effects)
     {
         if (!IsEnded)
-            effects.Add(new SessionEffect.ToClient(new Farewell(AisStatus.Unavailable, reason))); // TRY_AGAIN, to a program of B.1 too, says that all is answered.
+            Dismiss(reason, effects);
         Abandon(effects);
     }
 
@@ -155,13 +159,15 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     /// <param name="isForGood">An operator took the node out of the cluster: who cannot go elsewhere is told UNAVAILABLE, and does not wait for its return.</param>
     public void Leave(bool canGoElsewhere, bool isForGood, SessionNow now, List<SessionEffect> effects)
     {
+        if (_kept.Count > 0)
+            Abandon(effects);
         if (_isLeaving || IsEnded)
             return;
         foreach (var waiting in _pending.Where(pending => pending.Command is GetMembers).ToList())
             Finish(waiting, AisStatus.TryAgain, "the host leaves", effects); // It waits for the next view, which waits for this leave.
         _isLeaving = true;
         _farewellIsSaid = canGoElsewhere;
-        _leavesForGood = isForGood && !canGoElsewhere;
+        _leavesForGood = isForGood && !canGoElsewhere && !id.IsRelayed;
         _leaveBy = now.Monotonic + LeavePatience;
         if (canGoElsewhere)
             effects.Add(new SessionEffect.ToClient(new Farewell(AisStatus.TryAgain, "the host leaves")));
@@ -216,7 +222,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
 
     private void FinishIfDone(List<SessionEffect> effects)
     {
-        if (IsEnded && _closings.IsEmpty && _owned.IsDeleted)
+        if (IsFenced && _kept.Count == 0 && _closings.IsEmpty && _owned is { Count: 0, IsDeleted: true })
             effects.Add(new SessionEffect.Finished());
     }
 

@@ -37,6 +37,13 @@ internal sealed record ClientProof(string SecretFile, string Certificate, string
     /// <summary>For a client that joins the hosts' cluster.</summary>
     public CheckpointClientOptions AddTo(CheckpointClientOptions options) => options with { SecretFile = SecretFile, Tls = Tls };
 
+    /// <summary>As keys of the <c>checkpoint</c> block. An empty value is the default.</summary>
+    public (string Key, string Value)[] RelaySettings() => Tls is not { } tls ? [("secret-file", SecretFile), ("relay.server-name", ServerName)] :
+    [
+        ("secret-file", SecretFile), ("relay.server-name", tls.ServerName), ("tls.enabled", "on"), ("tls.certificate", tls.Certificate), ("tls.key", tls.Key),
+        ("tls.password", tls.Password), ("tls.authority", tls.Authority), ("tls.check-host-name", tls.ChecksHostName ? "" : "off"),
+    ];
+
     /// <exception cref="ArgumentException">A file cannot be used; the message says which and why.</exception>
     public ClientSockets Sockets()
     {

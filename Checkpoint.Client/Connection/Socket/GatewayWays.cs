@@ -62,7 +62,7 @@ internal sealed class GatewayWays(ClientConnection connection, ConnectionSetup s
 
     private static bool IsMeant(Admitted told, SocketLink? link, string why, List<string> faults)
     {
-        if (link?.Welcome.Host == told.Welcome.Host)
+        if (link?.Welcome.Host == told.Welcome.Host && !link.Welcome.Session.IsRelayed)
             return true;
         link?.Leave("another host was meant");
         faults.Add(link is null ? why : $"{link.Welcome.HostName} answers {link.Way}");

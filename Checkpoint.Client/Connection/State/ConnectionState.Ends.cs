@@ -67,6 +67,7 @@ internal sealed partial class ConnectionState
     private string WhyNotSent(Call call) =>
         _phase != Phase.Connected ? $"not connected, {_whyNotConnected}"
         : _handles.Find(call.Handle)?.Phase == HandlePhase.Detached ? "its checkpoint is being attached again"
+        : _fence is not null ? "the hosts have not yet confirmed the end of its previous session"
         : $"{_pending.Count} requests are on their way, at most {OutstandingMax}";
 
     /// <summary>Remembers how far a handle's changes went, so that none of them is put behind one that was made after it. Reads have no order.</summary>

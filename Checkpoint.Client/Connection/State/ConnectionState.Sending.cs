@@ -46,9 +46,15 @@ internal sealed partial class ConnectionState
         if (_handles.Unsettled.Count > 0)
             SettleHandles(now, effects);
 
-        while (_pending.Count < OutstandingMax && _ready.TryDequeue(out var call))
-            if (!call.IsAnswered)
+        while (_pending.Count < OutstandingMax && _ready.TryPeek(out var call) && (_fence is null || !SessionProtocol.IsUpdate(call.Command)))
+            if (!_ready.Dequeue().IsAnswered)
                 SendCall(call, now, effects);
+    }
+
+    private void SendFence(List<ConnectionEffect> effects)
+    {
+        if (_fence is not null)
+            effects.Add(new ConnectionEffect.Send(_fence));
     }
 
     /// <summary>Handles for which a call waits go first. The others go a few at a time, so that they leave room for calls however many they are.</summary>

@@ -44,6 +44,9 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
     private HostId? _lostHost;
     private bool _isToldToGo;
 
+    /// <summary>R3: names a lost session with unanswered updates. No update is sent until this is answered.</summary>
+    private SessionProtocol.Heartbeat? _fence;
+
     /// <summary>Why there is no connection, for whoever waits for one; and the status of the last refusal, Ok when there was none.</summary>
     public (AisStatus Refusal, string Why) Trouble => (_refusal, _whyNotConnected);
 
@@ -125,6 +128,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
         _lastHeard = now;
         _nextBeat = now;
         Generation++;
+        SendFence(effects);
         if (times.EndsWhenSilent)
             effects.Add(new ConnectionEffect.Send(SessionProtocol.Heartbeat.EndWhenSilent));
         effects.Add(new ConnectionEffect.StatusChanged(ConnectionStatus.Connected, welcome.HostName, $"session {welcome.Session} on {welcome.Host}, {way}"));
@@ -192,6 +196,10 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
             case SessionProtocol.Heartbeat { IsAnswer: false } beat:
                 effects.Add(new ConnectionEffect.Send(beat with { IsAnswer = true }));
                 break;
+            case SessionProtocol.Heartbeat beat when beat.Number == _fence?.Number:
+                _fence = null;
+                Flush(now, effects);
+                break;
             case SessionProtocol.Farewell { Status: AisStatus.TryAgain } farewell:
                 _isToldToGo = true;
                 Leave($"{HostName} ended the session: {farewell.Reason}", now, effects);
@@ -209,6 +217,8 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
             return;
 
         var wasToldToGo = _isToldToGo;
+        if (_pending.Values.Any(request => SessionProtocol.IsUpdate(request.Command)))
+            _fence = new(_welcome!.Session.FenceKey, IsAnswer: false);
         EndSession($"the connection to {HostName} was lost ({reason})", effects);
         effects.Add(new ConnectionEffect.Leave(reason, SaysFarewell: wasToldToGo));
         effects.Add(new ConnectionEffect.StatusChanged(ConnectionStatus.Joining, "", reason));
@@ -238,6 +248,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
         if (now >= _nextBeat)
         {
             effects.Add(new ConnectionEffect.Send(new SessionProtocol.Heartbeat(++_lastBeat, false)));
+            SendFence(effects);
             _nextBeat = now + Math.Min(Math.Min(_welcome!.HeartbeatInterval, times.HeartbeatIntervalMax), SilenceMax / 3);
         }
 

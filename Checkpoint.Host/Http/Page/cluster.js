@@ -87,6 +87,7 @@ function showCluster() {
     return { place: `${at + 1}`, name: host.name, state: notes.join("; "), address, release };
   });
   put($("protocol"), protocolText(cluster));
+  put($("relays"), cluster.relays?.length ? `Relays: ${cluster.relays.map(relay => `${relay.name} (${relay.address})`).join(", ")}.` : "");
   drawCluster(hosts);
   showTimeLine(cluster.takeovers.slice(-TAKEOVERS_MAX).reverse());
 }

@@ -178,9 +178,12 @@ SaAisErrorT tracker_start(struct client *client, const struct clm_program *progr
     if (!ask(tracker))
         return SA_AIS_ERR_NO_MEMORY;
     int64_t deadline = deadline_after(client->default_limit);
-    while (tracker->view == NULL)
+    while (tracker->view == NULL) {
+        if (client->is_relayed) /* An unconfigured node (CIN-10). */
+            return program->is_b4 || client->rules.profile == PROFILE_OPENSAF ? SA_AIS_ERR_UNAVAILABLE : SA_AIS_ERR_TRY_AGAIN;
         if (!deadline_wait(&client->changed, &client->lock, deadline))
             return SA_AIS_ERR_TRY_AGAIN;
+    }
     return SA_AIS_OK;
 }
 

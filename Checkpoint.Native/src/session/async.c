@@ -263,6 +263,10 @@ static bool attached(struct client *client, struct async *async, struct answer *
 
 static bool heard_members(struct client *client, struct async *async, struct answer *answer)
 {
+    if (answer->status == SA_AIS_ERR_NOT_SUPPORTED) {
+        client->is_relayed = true;
+        pthread_cond_broadcast(&client->changed);
+    }
     if (answer->status != SA_AIS_OK) {
         try_again(client, async, deadline_now());
         return true;

@@ -126,6 +126,8 @@ struct client {
     bool loss_is_told;
     struct reason reason;
     bool was_welcomed;
+    /* A host has refused to name the members, because this machine has a relay. */
+    bool is_relayed;
     /* The thread has to clear up after a lost connection. */
     bool was_lost;
     /* The last session ended with the farewell of a host that had answered all that it took: what has no answer was not done. */

@@ -151,6 +151,8 @@ public sealed class ConnectionStateTests
         var attach = Assert.Single(_script.TakeRequests());
         Assert.IsType<SessionProtocol.Attach>(attach.Command);
         _script.AnswerOpened(attach, remote: 900);
+        Assert.Empty(_script.TakeRequests()); // R3
+        _script.Hear(new SessionProtocol.Heartbeat(default(SessionId).FenceKey, IsAnswer: true));
         Assert.Equal([2, 3, 4], _script.TakeRequests().Select(ConnectionScript.OffsetOf));
     }
 

@@ -64,7 +64,8 @@ public sealed class TestCluster : IAsyncDisposable
     public static Task<TestCluster> StartAsync(int count, string settings = "", MachineOptions? machine = null, bool hasFaults = false) =>
         StartAsync(count, new TestCluster(settings, machine) { HasFaults = hasFaults });
 
-    internal static Task<TestCluster> StartAsync(int count, TestGateways? gateways) => StartAsync(count, new TestCluster { Gateways = gateways });
+    internal static Task<TestCluster> StartAsync(int count, TestGateways? gateways, MachineOptions? machine = null) =>
+        StartAsync(count, new TestCluster(machine: machine) { Gateways = gateways });
 
     private static async Task<TestCluster> StartAsync(int count, TestCluster cluster)
     {

@@ -63,6 +63,12 @@ public sealed class HostCluster : IAsyncDisposable
     public HostUnderTest StartRedirected(int index, string redirections, params string[] settings) =>
         Start(LaunchOf(index, settings), redirections);
 
+    /// <summary>Starts the relay (again), which is given the first host.</summary>
+    public HostUnderTest StartRelay(params string[] settings) =>
+        Start(LaunchOf(0) with { IsRelay = true, Members = [_members[0]], ConfigFile = "/dev/null", Settings = settings }, "");
+
+    public string RelaySocket => (LaunchOf(0) with { IsRelay = true }).Socket;
+
     /// <summary>With a file of the spec's own, which includes the committed one.</summary>
     public HostUnderTest StartFrom(int index, string file) => Start(LaunchOf(index) with { ConfigFile = file }, "");
 

@@ -77,6 +77,7 @@ internal static class HostMessageSamples
             ("noted", new LogBody.Noted(4, Note)),
             ("compare", new LogBody.Compare(B, 21)),
             ("deleted", new LogBody.Deleted()),
+            ("v5-remote-active", new LogBody.RemoteActive()),
         }.Select(body => ($"append-{body.Name}", (HostMessage)new Append(7, One, 3, 12, [new LogEntry(13, 7, 1_701, body.Body)])));
 
     private static IEnumerable<(string, HostMessage)> Ops() =>

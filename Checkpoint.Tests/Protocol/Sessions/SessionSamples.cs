@@ -18,6 +18,8 @@ internal static class SessionSamples
     [
         ("hello", new Hello(1, "demo[7]", AisVersion.B22, Profile.Strict)),
         ("hello-knows-others", new Hello(1, "demo[7]", AisVersion.B22, Profile.Strict, KnowsOtherHosts: true)),
+        ("hello-relayed", new Hello(1, "demo[7]", AisVersion.B22, Profile.Strict) { Relay = new("r1", 5, IsControl: false) }),
+        ("view-hosts", new ViewHosts(Guid.Empty, ["a:1"])),
         ("welcome", new Welcome(1, Session, "node1", Host, 1_000_000_000, AisTime.End, 256, Profile.OpenSaf)),
         ("farewell", new Farewell(AisStatus.NoResources, "clients-max 512 reached")),
         ("heartbeat", new Heartbeat(9, false)),
@@ -95,6 +97,7 @@ internal static class SessionSamples
         new Upgrade(IsForced: true),
         new ReadSnapshot(Incarnation, 2, Synchronizes: true),
         new Change(3, new ContentOp.CreateSections([new(Section, 5, Bytes)])),
+        new GetNodeRelays(),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -126,5 +129,6 @@ internal static class SessionSamples
         new Members(7, 2, [new(2, "n", "127.0.0.1", 5, 6)]),
         new NodeHosts(4, [new(Host, new("0.4.0", 4, 5), HostReadiness.CatchingUp) { CheckpointsLeft = 2, BytesCopied = 3 }]),
         new SnapshotChunk(Bytes, IsLast: true),
+        new NodeRelays("r1", [new("r1", "::1", 2)]),
     ];
 }

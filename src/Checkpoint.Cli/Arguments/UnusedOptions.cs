@@ -12,7 +12,8 @@ internal static class UnusedOptions
     [
         new("serve", Host, Instead: "use --port or --data"),
         new("demo check init completion manual faults", Host),
-        new("serve demo check init completion manual faults", "--timeout"),
+        new("relay", "--socket --host", Instead: "use HOSTS and --listen"),
+        new("serve relay demo check init completion manual faults", "--timeout"),
         new("completion manual faults", "--json"),
         new("status", "--expect", With: "--takeovers", Instead: "run 'checkpoint status --expect N' by itself"),
         new("export", "--force", Without: "--replace"),

@@ -48,6 +48,7 @@ public static class StatusCommand
         var told = loss is null ? null : await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
         var store = told is null ? null : await link.AskNewerAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(), cancel);
         var reports = store is null ? null : await link.AskNewerAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel);
+        var relays = reports is null ? null : await link.AskNewerAsync<SessionProtocol.NodeRelays>(new SessionProtocol.GetNodeRelays(), cancel);
         if (reports is null && store is not null && expected > 0 && status.Serving)
             reports = await new LegacyReadiness(invocation, status, hasStores: store.Figures is not null).JudgeAsync(cancel);
         var alarms = told?.Rows ?? [];
@@ -56,6 +57,7 @@ public static class StatusCommand
             LastLoss = loss?.Last,
             Alarms = alarms,
             Store = store,
+            Relays = new RelaysView(relays),
             Hosts = new HostsView(status, reports, missing?.Count ?? 0),
         };
         if (mayWait && view.Hosts.Ready < expected && view.Hosts.Ready + view.Hosts.Settling >= expected)

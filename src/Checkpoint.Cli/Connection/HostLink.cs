@@ -25,6 +25,7 @@ public sealed class HostLink : IAsyncDisposable
     private readonly TimeProvider _clock;
     private readonly TimeBudget _budget;
     private readonly HostStart _start;
+    private readonly SessionProtocol.Welcome _welcome;
     private HostLink? _forLongNames;
     private Task<int?>? _protocol;
 
@@ -32,6 +33,7 @@ public sealed class HostLink : IAsyncDisposable
     {
         (HostName, _place, _start, _budget, _clock) = (greeting.Welcome.HostName, place, start, budget, clock);
         _client = CheckpointClient.Of(greeting, clock);
+        _welcome = greeting.Welcome;
     }
 
     /// <summary>The <c>node-name</c> of the host that serves this link.</summary>
@@ -231,12 +233,27 @@ public sealed class HostLink : IAsyncDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
         try
         {
-            while (await _place.IsOpenAsync(either.Token))
+            while (await (_welcome.Session.IsRelayed ? IsMemberAsync(either.Token) : _place.IsOpenAsync(either.Token)))
                 await Task.Delay(FirstPause, _clock, either.Token);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
             throw lost;
+        }
+    }
+
+    /// <summary>A relay's socket outlives this link's host, so another host has to say that it has left. Unknown counts as true.</summary>
+    private async Task<bool> IsMemberAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await using var other = await ConnectAsync([_place], _start, _budget.ForEach(), _clock, cancel);
+            var status = await other.TryAskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
+            return status?.Nodes.Any(node => node.Host == _welcome.Host) != false;
+        }
+        catch (CliFailure)
+        {
+            return true;
         }
     }
 

@@ -32,15 +32,15 @@ internal sealed class HostOptions(Func<string, string?> environment)
     {
         var isUsed = !WithoutHost.Contains(Outermost(command).Name);
         foreach (var option in All)
-            option.Hidden = !isUsed;
+            option.Hidden = !isUsed || (command.Name == "relay" && (option == _socket || option == _host));
     }
 
     private static Command Outermost(Command command) =>
         command.Parents.OfType<Command>().FirstOrDefault() is { } parent and not RootCommand ? Outermost(parent) : command;
 
-    /// <summary>The credentials on the line that nothing uses. <c>bench</c> uses them for its contact points.</summary>
+    /// <summary>The credentials on the line that nothing uses. <c>bench</c> and <c>relay</c> use them for the hosts that they are given.</summary>
     public IEnumerable<string> Unused(ParseResult parsed) =>
-        parsed.GetValue(_host) is not null || parsed.CommandResult.Command.Name == "bench" || (parsed.GetValue(_socket) is null && environment(HostVariable) is { Length: > 0 })
+        parsed.GetValue(_host) is not null || parsed.CommandResult.Command.Name is "bench" or "relay" || (parsed.GetValue(_socket) is null && environment(HostVariable) is { Length: > 0 })
             ? []
             : new[] { _secret, _certificate, _serverName }.Where(option => parsed.GetValue(option) is not null).Select(option => option.Name);
 

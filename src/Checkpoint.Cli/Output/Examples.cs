@@ -8,6 +8,7 @@ public static class Examples
     private static readonly Dictionary<string, string[]> All = new()
     {
         ["serve"] = ["checkpoint serve", "checkpoint serve --hosts 3 --data ./cluster"],
+        ["relay"] = ["checkpoint relay ckpt-a.example,ckpt-b.example --certificate tls/blade-7.pem"],
         ["demo"] = ["checkpoint demo", "checkpoint demo book.txt --kills 3"],
         ["status"] = ["checkpoint status", "checkpoint status --expect 3", "checkpoint status --host ckpt-a.example --certificate tls/admin.pem"],
         ["top"] = ["checkpoint top", "checkpoint top --json --interval 10s"],

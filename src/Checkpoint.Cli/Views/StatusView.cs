@@ -30,6 +30,8 @@ public sealed class StatusView(
 
     public HostsView Hosts { get; init; } = new(status, null, 0);
 
+    public RelaysView Relays { get; init; } = new(null);
+
     private string WhatGoesOn => !status.Serving ? "" : $": {(status.Journal is "etcd" or "kubernetes" ? OnlyViewsWait : WhatWaits)}";
 
     private LinksView Links => new(links, host => status.Nodes.FirstOrDefault(node => node.Host == host)?.NodeName ?? host.Address);
@@ -37,7 +39,7 @@ public sealed class StatusView(
     public void WriteText(TextWriter to, Style style)
     {
         var serving = status.Serving ? style.Good("serving") : style.Bad("not serving");
-        to.WriteLine($"view {status.ViewNumber}, {serving}, {HostCount.Of(status, missing)}; answered by {style.Bold(status.NodeName)}");
+        to.WriteLine($"view {status.ViewNumber}, {serving}, {HostCount.Of(status, missing)}; answered by {style.Bold(status.NodeName)}{Relays.Through}");
         to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("unavailable")}{WhatGoesOn}" : "")}");
         if (Store?.Figures is { } store)
             to.WriteLine(FormattableString.Invariant($"store {Store.Directory}: {store.Checkpoints} checkpoints, {SizeText.Of(store.Bytes)}, {store.Lag / 1e9:0.0} s behind"));
@@ -58,6 +60,7 @@ public sealed class StatusView(
         to.WriteLine();
         WriteNodes(to, style);
         Links.WriteText(to, style);
+        Relays.WriteText(to, style);
         if (status.Sessions.Count == 0)
             return;
 
@@ -107,6 +110,7 @@ public sealed class StatusView(
         WriteMissing(json);
         LossView.WriteJson(json, LastLoss);
         Links.WriteJson(json);
+        Relays.WriteJson(json);
         json.WriteStartArray("sessions");
         foreach (var session in status.Sessions)
         {

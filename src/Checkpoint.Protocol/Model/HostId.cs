@@ -3,6 +3,9 @@ namespace Checkpoint.Protocol;
 /// <summary>One run of one host process: its cluster address ("host:port") and the uid of this run. A restart is another host.</summary>
 public sealed record HostId(string Address, long Uid) : IComparable<HostId>
 {
+    /// <summary>R6: stands for all remote programs among the replicas of a collocated checkpoint. No view change removes it.</summary>
+    public static readonly HostId Remote = new("remote", 0);
+
     /// <inheritdoc/>
     public int CompareTo(HostId? other)
     {

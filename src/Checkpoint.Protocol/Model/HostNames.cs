@@ -9,6 +9,9 @@ public static class HostNames
     private const int NameCharsMax = 253;
     private const int LabelCharsMax = 63;
 
+    /// <summary>1 to 64 characters of A-Z a-z 0-9 . _ -</summary>
+    public static bool IsNodeName(string text) => text.Length is > 0 and <= 64 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
+
     /// <summary>A DNS name (labels of A-Z a-z 0-9 _ -, none beginning or ending with a hyphen), an IPv4 address of four numbers, or an IPv6 address.</summary>
     public static bool IsHostName(string text)
     {

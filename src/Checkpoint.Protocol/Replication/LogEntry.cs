@@ -48,6 +48,9 @@ public abstract record LogBody
     /// <summary>Collocated: the host is an AIS replica from now on.</summary>
     public sealed record ReplicaAdded(HostId Host) : LogBody;
 
+    /// <summary>R6, in protocol 5: <see cref="HostId.Remote"/> is the active replica from now on. The primary stays where it is.</summary>
+    public sealed record RemoteActive : LogBody;
+
     /// <summary>The newcomer holds everything before this; it counts from now on.</summary>
     public sealed record Full(HostId Host) : LogBody;
 
@@ -85,6 +88,11 @@ public sealed record IncarnationState(
     IReadOnlyList<HostId> Replicas)
 {
     public SaveLevel Level { get; init; }
+
+    /// <summary>R6: a remote program has opened it, so it lives as long as any host has it.</summary>
+    public bool HasRemoteReplica => Replicas.Contains(HostId.Remote);
+
+    public bool IsRemoteActive => Active == HostId.Remote;
 
     /// <summary>When it was last restored from a store, in nanoseconds since 1970 UTC; 0 if never.</summary>
     public long RestoredAt { get; init; }

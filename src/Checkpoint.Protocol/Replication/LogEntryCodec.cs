@@ -16,6 +16,7 @@ internal static class LogEntryCodec
     private const byte DeletedTag = 8;
     private const byte NotedTag = 9;
     private const byte CompareTag = 10;
+    private const byte RemoteActiveTag = 11;
 
     public static void Write(WireWriter to, LogEntry entry)
     {
@@ -55,6 +56,9 @@ internal static class LogEntryCodec
                 to.Host(over.To);
                 to.Bool(over.MakesActive);
                 break;
+            case LogBody.RemoteActive:
+                to.U8(RemoteActiveTag);
+                break;
             case LogBody.Deleted:
                 to.U8(DeletedTag);
                 break;
@@ -87,6 +91,7 @@ internal static class LogEntryCodec
             ReplicaAddedTag => new LogBody.ReplicaAdded(from.Host()),
             FullTag => new LogBody.Full(from.Host()),
             HandOverTag => new LogBody.HandOver(from.Host(), from.Bool()),
+            RemoteActiveTag => new LogBody.RemoteActive(),
             DeletedTag => new LogBody.Deleted(),
             NotedTag => new LogBody.Noted(from.I64(), EntityNote.Read(ref from)),
             CompareTag => new LogBody.Compare(from.Host(), from.U64()),

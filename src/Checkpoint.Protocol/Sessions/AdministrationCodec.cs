@@ -80,6 +80,10 @@ internal static class AdministrationCodec
                 to.Data(chunk.Bytes);
                 to.Bool(chunk.IsLast);
                 break;
+            case NodeRelays relays:
+                to.U8(48);
+                RelayCodec.Write(to, relays);
+                break;
             case NodeLoss loss:
                 to.U8(41);
                 to.Bool(loss.Last is not null);
@@ -109,6 +113,7 @@ internal static class AdministrationCodec
         Members members => MemberCodec.SizeOf(members),
         NodeHosts hosts => HostReportCodec.SizeOf(hosts),
         SnapshotChunk chunk => 8L + chunk.Bytes.Length,
+        NodeRelays relays => RelayCodec.SizeOf(relays),
         NodeAlarms alarms => AlarmCodec.SizeOf(alarms),
         ReplicasCompared compared => 16L + compared.Replicas.Sum(replica => 96L + (4L * replica.NodeName.Length)),
         NodeStore store => 40L + (4L * store.Directory.Length),

@@ -107,6 +107,7 @@ internal static class CommandCodec
             49 => new GetNodeHosts(),
             50 => new Upgrade(from.Bool()),
             51 => new ReadSnapshot(from.Incarnation(), from.I32(), from.Bool()),
+            52 => new GetNodeRelays(),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -189,6 +190,9 @@ internal static class CommandCodec
                 break;
             case GetNodeHosts:
                 to.U8(49);
+                break;
+            case GetNodeRelays:
+                to.U8(52);
                 break;
             case Upgrade upgrade:
                 to.U8(50);

@@ -95,6 +95,7 @@ internal static class ResultCodec
             45 => MemberCodec.Read(ref from),
             46 => HostReportCodec.Read(ref from),
             47 => new SnapshotChunk(from.Bytes(), from.Bool()),
+            48 => RelayCodec.ReadRelays(ref from),
             _ => throw new WireFormatException($"result {tag} is unknown"),
         };
     }

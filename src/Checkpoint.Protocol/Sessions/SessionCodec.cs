@@ -19,6 +19,10 @@ public static class SessionCodec
     private const byte GapTag = 8;
     private const byte ChangeCreditTag = 9;
     private const byte CallTracedTag = 10;
+    private const byte ViewHostsTag = 11;
+
+    private const byte KnowsOtherHostsFlag = 1;
+    private const byte RelayFlag = 2;
 
     /// <summary>Bytes of <see cref="SessionProtocol.Hello.ClientName"/>: it stands in logs and in <c>status</c>.</summary>
     public const int ClientNameMaxBytes = 128;
@@ -37,6 +41,7 @@ public static class SessionCodec
         SessionProtocol.Hello => "h",
         SessionProtocol.Welcome => "w",
         SessionProtocol.Farewell => "f",
+        SessionProtocol.ViewHosts => "v",
         _ => throw new ArgumentException($"{message.GetType().Name} has no manifest", nameof(message)),
     };
 
@@ -135,6 +140,7 @@ public static class SessionCodec
             GapTag => new SessionProtocol.Gap(from.U64(), from.I64()),
             ChangeCreditTag => new SessionProtocol.ChangeCredit(from.U64(), from.I32()),
             CallTracedTag => new SessionProtocol.CallTraced(from.Text(), ReadStatus(ref from), from.I64(), from.Text()),
+            ViewHostsTag => RelayCodec.ReadView(ref from),
             _ => throw new WireFormatException($"message type {tag} is unknown"),
         };
         from.End();
@@ -166,6 +172,7 @@ public static class SessionCodec
             SessionProtocol.Farewell farewell => 4L * farewell.Reason.Length,
             SessionProtocol.Welcome welcome => 4L * (welcome.HostName.Length + welcome.Host.Address.Length),
             SessionProtocol.Hello hello => 4L * hello.ClientName.Length,
+            SessionProtocol.ViewHosts view => view.Addresses.Sum(address => 4L + (4L * address.Length)),
             _ => 0,
         };
         return (int)Math.Min(128 + size, Array.MaxLength);
@@ -193,8 +200,14 @@ public static class SessionCodec
                 to.U8(hello.RequestedVersion.Major);
                 to.U8(hello.RequestedVersion.Minor);
                 to.U8((byte)hello.Profile);
-                if (hello.KnowsOtherHosts)
-                    to.Bool(true);
+                if (hello.KnowsOtherHosts || hello.Relay is not null)
+                    to.U8((byte)((hello.KnowsOtherHosts ? KnowsOtherHostsFlag : 0) | (hello.Relay is null ? 0 : RelayFlag)));
+                if (hello.Relay is not null)
+                    RelayCodec.Write(to, hello.Relay);
+                break;
+            case SessionProtocol.ViewHosts view:
+                to.U8(ViewHostsTag);
+                RelayCodec.Write(to, view);
                 break;
             case SessionProtocol.Welcome welcome:
                 to.U8(WelcomeTag);
@@ -225,10 +238,13 @@ public static class SessionCodec
             throw new WireFormatException($"a client name of {name.Length} bytes, at most {ClientNameMaxBytes}");
         var requested = new AisVersion(from.U8(), from.U8(), from.U8());
         var profile = ReadProfile(ref from);
-        var knowsOthers = from.Remaining > 0;
-        if (knowsOthers && !from.Bool())
-            throw new WireFormatException("a hello that ends in what it could leave out");
-        return new SessionProtocol.Hello(version, System.Text.Encoding.UTF8.GetString(name.Span), requested, profile, knowsOthers);
+        var hello = new SessionProtocol.Hello(version, System.Text.Encoding.UTF8.GetString(name.Span), requested, profile);
+        if (from.Remaining == 0)
+            return hello;
+        var flags = from.U8();
+        if (flags is 0 or > (KnowsOtherHostsFlag | RelayFlag))
+            throw new WireFormatException($"a hello with the flags {flags}");
+        return hello with { KnowsOtherHosts = (flags & KnowsOtherHostsFlag) != 0, Relay = (flags & RelayFlag) == 0 ? null : RelayCodec.ReadHello(ref from) };
     }
 
     private static Profile ReadProfile(ref WireReader from)

@@ -22,7 +22,20 @@ public static class SessionProtocol
     /// Of the local socket: the client goes elsewhere when this host leaves, so it is told at once and answers the farewell. Others have this host only.
     /// </param>
     public sealed record Hello(
-        ushort ProtocolVersion, string ClientName, AisVersion RequestedVersion, Profile Profile, bool KnowsOtherHosts = false) : IMessage;
+        ushort ProtocolVersion, string ClientName, AisVersion RequestedVersion, Profile Profile, bool KnowsOtherHosts = false) : IMessage
+    {
+        /// <summary>Set by a relay. A host before release 0.4 closes the connection.</summary>
+        public RelayHello? Relay { get; init; }
+    }
+
+    /// <param name="Name">The relay's <c>node-name</c>.</param>
+    /// <param name="Run">The fence key of all sessions of this relay process.</param>
+    /// <param name="IsControl">The relay's own session, which has no client.</param>
+    public sealed record RelayHello(string Name, ulong Run, bool IsControl);
+
+    /// <summary>Sent to a relay's control session at its start and after each view change.</summary>
+    /// <param name="Addresses">The remoting addresses of the view's hosts.</param>
+    public sealed record ViewHosts(Guid Cluster, IReadOnlyList<string> Addresses) : IMessage;
 
     /// <param name="HostName">The <c>node-name</c> of the host that serves this session.</param>
     /// <param name="HeartbeatInterval">Nanoseconds between heartbeats that the session expects.</param>
@@ -52,6 +65,15 @@ public static class SessionProtocol
         /// hosts before release 0.4 close the connection at a message that they do not know.
         /// </summary>
         public static readonly Heartbeat EndWhenSilent = new(long.MaxValue, false);
+
+        /// <summary>Relay and host send this to each other in every session. Nobody answers it.</summary>
+        public static readonly Heartbeat OfRelay = new(long.MaxValue - 1, true);
+
+        /// <summary>
+        /// R3: the number is the key of abandoned sessions. The answer comes when every host has ended them, and none of their updates can
+        /// still be ordered. Before host protocol 5 it comes at once.
+        /// </summary>
+        public bool IsFence => Number > long.MaxValue;
     }
 
     /// <param name="Id">Chosen by the client, never used twice in a session.</param>
@@ -87,6 +109,9 @@ public static class SessionProtocol
 
     // ---- commands: their contracts are those of ais-ckpt section 1 ----
     public abstract record Command;
+
+    /// <summary>Whether the command could undo a later one if it took effect late.</summary>
+    public static bool IsUpdate(Command command) => command is Change or Unlink or SetRetention or SetActiveReplica;
 
     /// <summary>Ok with <see cref="Opened"/>; NOT_EXIST, EXIST, INVALID_PARAM, BAD_FLAGS.</summary>
     /// <param name="Attributes">Exactly when Create is set.</param>
@@ -172,6 +197,9 @@ public static class SessionProtocol
 
     /// <summary>Ok with <see cref="NodeHosts"/>. Likewise.</summary>
     public sealed record GetNodeHosts : Command;
+
+    /// <summary>Ok with <see cref="NodeRelays"/>. Likewise.</summary>
+    public sealed record GetNodeRelays : Command;
 
     /// <summary>
     /// Ok with a <see cref="SnapshotChunk"/>. Chunk 0 takes a snapshot, in place of the session's last one; the others follow in order.
@@ -343,6 +371,13 @@ public static class SessionProtocol
         public int PossibleProtocol(int missingHosts) =>
             missingHosts > 0 || Rows.Count == 0 ? Protocol : Rows.Min(row => row.Release?.NewestProtocol ?? Protocol);
     }
+
+    /// <summary>The relays that are connected to the answering host.</summary>
+    /// <param name="Through">The relay that carries the asking session, if any.</param>
+    public sealed record NodeRelays(string? Through, IReadOnlyList<RelayRow> Rows) : Report;
+
+    /// <param name="Clients">Its sessions on the answering host.</param>
+    public sealed record RelayRow(string Name, string Address, int Clients);
 
     /// <summary>The hosts of a view that has served, by rising id.</summary>
     /// <param name="Self">The id of the host that answers.</param>

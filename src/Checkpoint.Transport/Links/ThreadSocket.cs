@@ -25,6 +25,22 @@ public sealed class ThreadSocket : IDisposable
     /// <summary>What was read from <see cref="Stream"/> before the connection was handed over.</summary>
     public ReadOnlyMemory<byte> Heard { get; internal set; }
 
+    /// <summary>Bytes wait in the kernel to be read.</summary>
+    public bool HasInput
+    {
+        get
+        {
+            try
+            {
+                return Socket.Available > 0;
+            }
+            catch (Exception e) when (Ends(e))
+            {
+                return false;
+            }
+        }
+    }
+
     internal ThreadStream Raw { get; }
 
     /// <summary>Whatever a socket, TLS or garbage throws ends this connection and nothing else.</summary>

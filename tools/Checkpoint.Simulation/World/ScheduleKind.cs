@@ -26,4 +26,7 @@ public enum ScheduleKind
 
     /// <summary>Hosts restart with the previous release or with this one, while an operator tries to raise the protocol.</summary>
     Upgrades,
+
+    /// <summary>Programs on other machines write and lead, while their connections stall, break and move to other hosts.</summary>
+    Remotes,
 }

@@ -72,6 +72,9 @@ public sealed record SimProfile
     /// <summary>Client processes at a time that create, open, close and unlink checkpoints by name, through the entities; nobody else is there then.</summary>
     public int Programs { get; init; }
 
+    /// <summary>Programs on other machines (<see cref="SimRemotes"/>); nobody else is there then.</summary>
+    public int RemoteClients { get; init; }
+
     /// <summary>How long hosts that came in are not left out for their silence. No host says here that its start is over.</summary>
     public long ArrivalPatience { get; init; }
 
@@ -113,6 +116,7 @@ public sealed record SimProfile
             ScheduleKind.Disks => drawn with { Hosts = 1 + (int)(seed % 4), Disks = true, Slices = seed % 3 == 1, FaultTime = 3 * Second },
             ScheduleKind.Journals => Of(ScheduleKind.Disks, seed) with { HoldsJournal = true },
             ScheduleKind.Upgrades => drawn with { FirstProtocol = Protocol.HostProtocol.Oldest, Upgrades = true, Crashes = 2 },
+            ScheduleKind.Remotes => drawn with { RemoteClients = seed % 20 == 0 ? 100 : 6, FaultTime = 3 * Second },
             _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "no such kind"),
         };
     }

@@ -179,7 +179,7 @@ internal sealed class SimProgram
         {
             (_program, Node) = (program, node);
             _tick = () => node.Do(Tick);
-            _id = new SessionId(node.World.Random.Guid());
+            _id = node.World.Random.Session(isRelayed: false);
             var budgets = new TransitBudgets(SessionOptions.Defaults.NodeInFlightBytesMax, TimeProvider.System);
             _session = new SessionState(_id, node.Host.Id, Rules, SessionOptions.Defaults, new SessionRoom(budgets, Memory, SessionOptions.Defaults, _ => { }));
         }

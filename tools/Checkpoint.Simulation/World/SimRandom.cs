@@ -23,6 +23,13 @@ public sealed class SimRandom(ulong seed)
 
     public T Pick<T>(IReadOnlyList<T> items) => items[Below(items.Count)];
 
+    public Protocol.SessionId Session(bool isRelayed)
+    {
+        var bytes = Guid().ToByteArray();
+        bytes[7] = isRelayed ? (byte)0x70 : (byte)0x40; // The UUID's version.
+        return new(new Guid(bytes));
+    }
+
     public Guid Guid()
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -15,7 +15,7 @@ public sealed class SimSession(SimWorld world, SimHost host)
     private readonly Dictionary<ulong, (SimCheckpoint Checkpoint, SectionId Section)> _asked = [];
     private ulong _number;
 
-    public SessionId Id { get; } = new(world.Random.Guid());
+    public SessionId Id { get; } = world.Random.Session(isRelayed: false);
 
     public SimHost Host => host;
 

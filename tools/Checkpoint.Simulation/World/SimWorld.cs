@@ -54,6 +54,7 @@ public sealed partial class SimWorld
     {
         (Seed, Profile, Random) = (seed, profile, new SimRandom(seed));
         (Checker, Owners, Counters, Names) = (new SimChecker(this), new SimOwners(this), new SimCounters(this), new SimNames(this));
+        Remotes = new SimRemotes(this);
         _map = new SimMap(Checker);
         _upgrades = new SimUpgrades(this);
         Stores = profile.Disks ? new SimStores(this) : null;
@@ -76,6 +77,8 @@ public sealed partial class SimWorld
     public SimCounters Counters { get; }
 
     public SimNames Names { get; }
+
+    public SimRemotes Remotes { get; }
 
     /// <summary>Null where hosts have none.</summary>
     public SimStores? Stores { get; }
@@ -324,6 +327,9 @@ public sealed partial class SimWorld
                 break;
             case MachineOutput.Reply { Caller: SimUpgrades } reply:
                 _upgrades.OnReply(reply.Message);
+                break;
+            case MachineOutput.Reply { Caller: SimRemoteSession session } reply:
+                session.OnReply(reply.Message);
                 break;
             case MachineOutput.Log log:
                 Trace?.Add($"{Time / 1000,10} {host.Id} LOG {log.Text}");

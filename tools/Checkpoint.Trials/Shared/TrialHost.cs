@@ -28,6 +28,10 @@ public sealed class TrialHost : IAsyncDisposable
         };
     }
 
+    private TrialHost(TrialHost host, HostLaunch launch) => (_site, _place, Command, _launch) = (host._site, host._place, host.Command, launch);
+
+    public int Pid => _run!.Pid;
+
     public string Name => _launch.Name;
 
     /// <summary>What its next start runs; the site's at first.</summary>
@@ -72,6 +76,15 @@ public sealed class TrialHost : IAsyncDisposable
 
     public static IReadOnlyList<TrialHost> Of(TrialSite site, IReadOnlyList<TrialPlace> places) =>
         [.. places.Select((_, index) => new TrialHost(site, places, index))];
+
+    /// <summary>A relay for this host's cluster, with its credentials.</summary>
+    public TrialHost Relay(int index) => new(this, _launch with
+    {
+        IsRelay = true,
+        Index = index,
+        ConfigFile = "/dev/null",
+        Settings = [.. _launch.Settings.Where(setting => setting.StartsWith("checkpoint.tls.", StringComparison.Ordinal))],
+    });
 
     public void Start()
     {

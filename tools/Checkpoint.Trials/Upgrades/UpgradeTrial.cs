@@ -72,8 +72,14 @@ public sealed class UpgradeTrial : IAsyncDisposable
         await RestartAsync("downgrade", one, Old, cancel);
         foreach (var host in _hosts)
             await RestartAsync("upgrade", host, New, cancel);
+        await using var relay = two.Relay(0);
+        relay.Start();
+        await ExpectLogAsync(relay, "relays need host protocol 5", cancel);
         await _load.StepAsync("raise", null, isPlanned: true, () => ExpectAsync(two, [Tool, "upgrade"], 0, "from 4 to 5", cancel), cancel);
         await UseOldProgramsAsync(two, cancel);
+        await relay.ReadyAsync(cancel);
+        await UseOldProgramsAsync(relay, cancel);
+        relay.Kill();
         await _load.StepAsync($"old binary on {three.Name}", three, isPlanned: true, () => TryOldBinaryAsync(three, cancel), cancel);
         await _load.EndAsync();
         await ExpectAsync(one, [Tool, "verify"], 0, " 0 with replicas that differ", cancel);
@@ -93,6 +99,16 @@ public sealed class UpgradeTrial : IAsyncDisposable
         host.Command = release;
         host.Start();
         return host.ReadyAsync(cancel);
+    }
+
+    private static async Task ExpectLogAsync(TrialHost process, string text, CancellationToken cancel)
+    {
+        for (var left = 600; !File.Exists(process.LogFile) || !File.ReadAllText(process.LogFile).Contains(text, StringComparison.Ordinal); left--)
+        {
+            if (left == 0)
+                throw new TrialException($"{process.LogFile} does not say: {text}");
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancel);
+        }
     }
 
     private static async Task StopAsync(TrialHost host, CancellationToken cancel)

@@ -1,0 +1,115 @@
+using System.Net.Sockets;
+using Checkpoint.Protocol;
+using Checkpoint.Transport;
+using Checkpoint.Transport.Connections;
+using Checkpoint.Transport.Links;
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Host.Relay;
+
+/// <summary>A relay's session at a host. R1: a read fails when the host is silent for its detection time.</summary>
+internal sealed class HostConnection : IDisposable
+{
+    public static readonly byte[] HeartbeatFrame = FrameOf(Heartbeat.OfRelay);
+
+    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(2);
+
+    private readonly ThreadSocket _socket;
+    private readonly Lock _writing = new();
+
+    private HostConnection(ThreadSocket socket, Hello hello)
+    {
+        (_socket, Frames) = (socket, new FrameBuffer(socket.Stream));
+        var preamble = GatewayFrame.Preamble(SessionProtocol.Version);
+        Write([.. preamble, .. FrameOf(hello)]);
+        socket.Stream.ReadExactly(preamble);
+        GatewayFrame.ReadPreamble(preamble);
+        Welcome = MessageOf(Frames.Read(framesMax: 1)) switch
+        {
+            Welcome welcome => welcome,
+            Farewell refusal => throw new GatewayRefusedException(refusal.Status, refusal.Reason),
+            var other => throw new WireFormatException($"{other.GetType().Name} instead of a welcome"),
+        };
+        socket.EndLimit();
+        socket.Socket.ReceiveTimeout = (int)AisTime.ToTimeSpan(Welcome.SilenceMax).TotalMilliseconds;
+    }
+
+    public Welcome Welcome { get; }
+
+    public FrameBuffer Frames { get; }
+
+    public TimeSpan HeartbeatInterval => AisTime.ToTimeSpan(Welcome.HeartbeatInterval);
+
+    public static byte[] FrameOf(IMessage message) => new FrameEncoder().Encode(message).ToArray();
+
+    public static IMessage MessageOf(ReadOnlyMemory<byte> frame) => SessionCodec.Read(frame[GatewayFrame.HeaderBytes..]);
+
+    /// <summary>Whether the exception concerns only one connection.</summary>
+    public static bool Ends(Exception e) => ThreadSocket.Ends(e) || e is WireFormatException or GatewayRefusedException;
+
+    public static string CauseOf(Exception e) => e.GetBaseException() is SocketException { SocketErrorCode: SocketError.TimedOut }
+        ? "it is silent"
+        : e.Message.ReplaceLineEndings(" ");
+
+    /// <exception cref="Exception">One for which <see cref="Ends"/> is true.</exception>
+    public static HostConnection Open(Security security, string address, Hello hello)
+    {
+        var (host, port) = HostNames.ParseEndpoint(address) ?? throw new WireFormatException($"{address} is not host:port");
+        var socket = ThreadSocket.Connect(security, host, port, ConnectLimit, TimeProvider.System);
+        try
+        {
+            return new(socket, hello);
+        }
+        catch
+        {
+            socket.Dispose();
+            socket.Stream.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Opens the relay's own session. A host that closes the connection gives no reason, so a plain hello finds it.</summary>
+    /// <inheritdoc cref="Open"/>
+    public static HostConnection OpenControl(Security security, string address, RelayHello relay)
+    {
+        var plain = new Hello(SessionProtocol.Version, $"relay {relay.Name}", AisVersion.B22, Profile.Strict);
+        try
+        {
+            return Open(security, address, plain with { Relay = relay with { IsControl = true } });
+        }
+        catch (Exception e) when (IsClosedByPeer(e))
+        {
+            try
+            {
+                Open(security, address, plain).Dispose();
+            }
+            catch (Exception again) when (IsClosedByPeer(again))
+            {
+                throw new IOException("it closes the connection: it is starting, has no gateway.endpoint, or needs another secret or certificate");
+            }
+
+            throw new IOException("it takes clients but no relay, like releases before 0.4: upgrade every host, then run 'checkpoint upgrade'");
+        }
+    }
+
+    /// <summary>Any thread may write whole frames.</summary>
+    public void Write(ReadOnlySpan<byte> frames)
+    {
+        lock (_writing)
+            _socket.Stream.Write(frames);
+    }
+
+    /// <summary>Wakes the threads that use it. Nothing more is sent.</summary>
+    public void Abort() => _socket.Dispose();
+
+    /// <summary>Only for the thread that reads.</summary>
+    public void Dispose()
+    {
+        Abort();
+        lock (_writing)
+            _socket.Stream.Dispose();
+    }
+
+    private static bool IsClosedByPeer(Exception e) =>
+        e.GetBaseException() is EndOfStreamException or SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown };
+}

@@ -1,0 +1,175 @@
+using Akka.Event;
+using Checkpoint.Transport;
+using Checkpoint.Transport.Connections;
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Host.Relay;
+
+/// <summary>
+/// Keeps a control session at each host, on a thread of its own. These sessions show which hosts serve, report new hosts, and carry the
+/// fences of <see cref="OldSessions"/>. The threads end with the process.
+/// </summary>
+internal sealed class KnownHosts(Security security, RelayHello relay, OldSessions old, ILoggingAdapter log, TimeProvider clock)
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+
+    private readonly Lock _gate = new();
+    private readonly Random _random = new(relay.Run.GetHashCode());
+    private readonly List<Entry> _entries = [];
+    private IReadOnlyList<string> _view = [];
+
+    /// <summary>A control session was opened, or a fence confirmed.</summary>
+    public Action Changed { get; set; } = () => { };
+
+    /// <summary>Why no client can be served; null if one can.</summary>
+    public string? Trouble
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return Connected.DistinctBy(entry => entry.Cluster).Select(entry => entry.Address).ToList() switch
+                {
+                    [] => $"no host serves ({string.Join("; ", _entries.Select(entry => $"{entry.Address}: {entry.Trouble}"))})",
+                    [_] => null,
+                    var several => $"{string.Join(" and ", several)} are hosts of different clusters",
+                };
+            }
+        }
+    }
+
+    /// <summary>The hosts that serve, in this relay's random order of preference. Those with an overdue heartbeat come last.</summary>
+    public IReadOnlyList<string> Addresses
+    {
+        get
+        {
+            lock (_gate)
+                return [.. Connected.OrderBy(IsLate).DistinctBy(entry => entry.OwnAddress).Select(entry => entry.Address)];
+        }
+    }
+
+    private IEnumerable<Entry> Connected => _entries.Where(entry => entry.Connection is not null);
+
+    public void Start(IEnumerable<string> addresses)
+    {
+        lock (_gate)
+            foreach (var address in addresses)
+                Add(new(address, isGiven: true));
+    }
+
+    /// <summary>Sends a fence now. Each control session repeats it with its heartbeats.</summary>
+    public void Fence(ulong key)
+    {
+        HostConnection? connection;
+        lock (_gate)
+            connection = Connected.MaxBy(entry => entry.HeardAt)?.Connection;
+        try
+        {
+            connection?.Write(FenceFrame(key));
+        }
+        catch (Exception e) when (HostConnection.Ends(e))
+        {
+            connection!.Abort(); // Its thread reports it.
+        }
+    }
+
+    private static byte[] FenceFrame(ulong key) => HostConnection.FrameOf(new Heartbeat(key, IsAnswer: false));
+
+    private bool IsLate(Entry entry) => clock.GetElapsedTime(entry.HeardAt) > 2 * entry.Connection!.HeartbeatInterval;
+
+    private void Add(Entry entry)
+    {
+        _entries.Insert(_random.Next(_entries.Count + 1), entry);
+        new Thread(() => Keep(entry)) { IsBackground = true, Name = "relay control" }.Start();
+    }
+
+    private void Keep(Entry entry)
+    {
+        while (true)
+        {
+            try
+            {
+                using var connection = HostConnection.OpenControl(security, entry.Address, relay);
+                Listen(entry, connection);
+            }
+            catch (Exception e) when (HostConnection.Ends(e))
+            {
+                lock (_gate)
+                {
+                    if (!IsWanted(entry) && _entries.Remove(entry))
+                        return;
+                    var trouble = HostConnection.CauseOf(e);
+                    if (entry.Connection is not null || trouble != entry.Trouble)
+                        log.Warning("the host at {0} cannot be used: {1}", entry.Address, trouble);
+                    (entry.Connection, entry.Trouble) = (null, trouble);
+                }
+            }
+
+            Task.Delay(RetryPause, clock).Wait();
+        }
+    }
+
+    /// <summary>A learned address is dropped when it has left the view, or a given one leads to the same host.</summary>
+    private bool IsWanted(Entry entry) => entry.IsGiven || (_view.Contains(entry.Address) && !IsReachedAsGiven(entry.Address));
+
+    private bool IsReachedAsGiven(string address) => Connected.Any(other => other.IsGiven && other.OwnAddress == address);
+
+    /// <summary>Ends only by an exception.</summary>
+    private void Listen(Entry entry, HostConnection connection)
+    {
+        while (true)
+        {
+            var frame = connection.Frames.Read(framesMax: 1);
+            entry.HeardAt = clock.GetTimestamp();
+            switch (frame.Span.SequenceEqual(HostConnection.HeartbeatFrame) ? Heartbeat.OfRelay : HostConnection.MessageOf(frame))
+            {
+                case Heartbeat { IsFence: true } fence:
+                    old.Confirm(fence.Number);
+                    Changed();
+                    continue;
+                case ViewHosts view:
+                    Learn(entry, connection, view);
+                    Changed();
+                    break;
+                case Farewell farewell:
+                    throw new IOException(farewell.Reason);
+            }
+
+            connection.Write(HostConnection.HeartbeatFrame);
+            foreach (var key in old.Keys)
+                connection.Write(FenceFrame(key));
+        }
+    }
+
+    private void Learn(Entry entry, HostConnection connection, ViewHosts view)
+    {
+        lock (_gate)
+        {
+            if (entry.Connection is null)
+                log.Info("connected to {0} at {1}", connection.Welcome.HostName, entry.Address);
+            (entry.Connection, entry.Cluster, _view) = (connection, view.Cluster, view.Addresses);
+            foreach (var address in _view.Where(address => !IsReachedAsGiven(address) && _entries.All(known => known.Address != address)))
+                Add(new(address, isGiven: false));
+            foreach (var second in Connected.Where(other => !other.IsGiven && IsReachedAsGiven(other.Address)))
+                second.Connection!.Abort();
+        }
+    }
+
+    private sealed class Entry(string address, bool isGiven)
+    {
+        public string Address => address;
+
+        public bool IsGiven => isGiven;
+
+        public HostConnection? Connection { get; set; }
+
+        /// <summary>The address by which the view knows the host.</summary>
+        public string? OwnAddress => Connection?.Welcome.Host.Address;
+
+        public Guid Cluster { get; set; }
+
+        public long HeardAt { get; set; }
+
+        public string Trouble { get; set; } = "no answer yet";
+    }
+}

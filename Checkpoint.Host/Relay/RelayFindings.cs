@@ -1,0 +1,29 @@
+using Checkpoint.Host.Doctor;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Host.Relay;
+
+/// <summary>What <c>checkpoint doctor</c> finds in a relay's file.</summary>
+internal static class RelayFindings
+{
+    public static IReadOnlyList<Finding> Of(RelayOptions options)
+    {
+        List<Finding> findings = [.. options.Warnings.Select(warning => new Finding(warning, "docs/RELAYS.md lists the keys of a relay"))];
+        var security = options.Security(why => findings.Add(new(why, "renew the certificate's files")));
+        foreach (var address in options.Hosts)
+        {
+            try
+            {
+                HostConnection.OpenControl(security, address, new(options.Name, SessionId.New(false).FenceKey, IsControl: true)).Dispose();
+            }
+            catch (Exception e) when (HostConnection.Ends(e))
+            {
+                findings.Add(new(
+                    $"the host at {address} cannot be used: {HostConnection.CauseOf(e)}",
+                    "run 'checkpoint status' on that host; if it serves, check the address, the firewall and this relay's credentials"));
+            }
+        }
+
+        return findings;
+    }
+}

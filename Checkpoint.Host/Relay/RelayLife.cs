@@ -1,0 +1,87 @@
+using System.Net.Sockets;
+using Akka.Event;
+using Checkpoint.Host.Http;
+using Checkpoint.Host.Lifecycle;
+using Checkpoint.Host.Logging;
+
+namespace Checkpoint.Host.Relay;
+
+/// <summary>A relay's process, from its start until it is told to stop. It has no actor system.</summary>
+internal static class RelayLife
+{
+    /// <exception cref="StartFailedException">A file, the socket or the HTTP port cannot be used.</exception>
+    public static async Task<int> RunAsync(RelayOptions options, HostOrders orders)
+    {
+        var clock = TimeProvider.System;
+        StandardLines.Use(options.Log.Format);
+        using var directory = await DataDirectory.TakeAsync(options.DataDirectory, clock);
+        using var lines = Open($"log.file {options.Log.File}", () => LineLog.Open(options.Name, options.Log, StandardLines.Output, clock));
+        var log = new Adapter(lines);
+        foreach (var warning in options.Warnings)
+            Warn(warning);
+        var security = options.Security(Warn);
+        using var relay = Open($"gateway.socket {options.Gateway.SocketPath}", () => new RelayServer(options, security, log, clock));
+        using var http = options.Http.Endpoint is { } endpoint
+            ? Open($"http.endpoint {endpoint}", () => new HttpEndpoint(endpoint, new RelayPages(relay, security.Tls).Answer, clock))
+            : null;
+        if (http is not null)
+            log.Info("metrics and probes are at http://{0}", http.Address);
+        using var manager = ServiceManager.Of(Environment.GetEnvironmentVariable, relay, clock, Warn);
+        using var readiness = new Readiness(directory, () => relay.WhyNotReady() is null, log, clock);
+
+        var ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var stop = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        orders.Lead(why => stop.TrySetResult(why), () =>
+        {
+            lines.Reopen();
+            log.Info("SIGHUP: the log was reopened. Each new connection reads the certificates; other changes need a restart");
+        });
+        relay.Hosts.Changed = () =>
+        {
+            if (!ready.Task.IsCompleted && relay.WhyNotReady() is null)
+                ready.TrySetResult();
+        };
+        relay.Hosts.Start(options.Hosts);
+        if (await Task.WhenAny(ready.Task, stop.Task) == ready.Task)
+        {
+            var line = $"ready relay={options.Name} pid={Environment.ProcessId} socket={options.Gateway.SocketPath}";
+            readiness.Announce(line);
+            StandardLines.Output.Write(LineFormat.Ready(line, options.Name, clock.GetUtcNow(), StandardLines.Output.Format), urgent: true);
+            manager?.Ready();
+        }
+
+        var reason = await stop.Task;
+        log.Info("stopping: {0}", reason);
+        manager?.Stopping(reason);
+        return ExitCode.Left;
+
+        void Warn(string text) => log.Warning("{0}", text);
+    }
+
+    private static T Open<T>(string setting, Func<T> open)
+    {
+        try
+        {
+            return open();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException)
+        {
+            throw new StartFailedException($"checkpoint.{setting} cannot be opened: {e.Message}", e);
+        }
+    }
+
+    /// <summary>For the parts that a relay shares with a host.</summary>
+    private sealed class Adapter(LineLog lines) : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
+    {
+        public override bool IsDebugEnabled => false;
+
+        public override bool IsInfoEnabled => true;
+
+        public override bool IsWarningEnabled => true;
+
+        public override bool IsErrorEnabled => true;
+
+        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => lines.Write(new LogLine(
+            lines.Clock.GetUtcNow().UtcDateTime, logLevel, lines.NodeName, typeof(RelayLife).Namespace!, "relay", LogLine.Cut($"{message}")));
+    }
+}

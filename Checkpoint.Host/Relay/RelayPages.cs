@@ -1,0 +1,33 @@
+using Checkpoint.Host.Http;
+using Checkpoint.Host.Metrics;
+using Checkpoint.Transport.Tls;
+
+namespace Checkpoint.Host.Relay;
+
+/// <summary>A relay's probes and metrics.</summary>
+internal sealed class RelayPages(RelayServer relay, TlsSource? tls)
+{
+    private readonly Metric[] _metrics =
+    [
+        Of("checkpoint_relay_ready", MetricKind.Gauge, "1 while this relay can serve a new client.", () => relay.WhyNotReady() is null ? 1 : 0),
+        Of("checkpoint_relay_hosts", MetricKind.Gauge, "Hosts that serve this relay.", () => relay.Hosts.Addresses.Count),
+        Of("checkpoint_relay_clients", MetricKind.Gauge, "Clients of this relay's socket.", () => relay.Clients),
+        Of("checkpoint_relay_sessions_total", MetricKind.Counter, "Sessions begun, including reconnections.", () => relay.SessionsStarted),
+        Of("checkpoint_relay_refusals_total", MetricKind.Counter, "Connections that got no session.", () => relay.ClientsRefused),
+        HostMetrics.All.Single(metric => metric.Name == "checkpoint_certificate_expiry_timestamp_seconds") with
+        {
+            Of = _ => [new Sample(tls?.Current.Expires.ToUnixTimeSeconds() ?? 0, "")],
+        },
+    ];
+
+    public HttpAnswer Answer(HttpRequest request) => request.Path switch
+    {
+        "/metrics" => new(200, PrometheusText.Of(_metrics, new(null, null)), PrometheusText.ContentType),
+        "/healthz" => new(200, "ok\n"),
+        "/readyz" => relay.WhyNotReady() is { } reason ? new(503, $"{reason}\n") : new(200, "ready\n"),
+        _ => new(404, "a relay has /metrics, /healthz and /readyz; the live page is on the hosts\n"),
+    };
+
+    private static Metric Of(string name, MetricKind kind, string help, Func<double> value) =>
+        new(name, kind, "", help, _ => [new Sample(value(), "")]);
+}

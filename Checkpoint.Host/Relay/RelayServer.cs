@@ -1,0 +1,198 @@
+using System.Globalization;
+using Akka.Event;
+using Checkpoint.Actors.Dispatch;
+using Checkpoint.Host.Gateway;
+using Checkpoint.Host.Lifecycle;
+using Checkpoint.Host.Metrics;
+using Checkpoint.Protocol;
+using Checkpoint.Transport;
+using Checkpoint.Transport.Connections;
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Host.Relay;
+
+/// <summary>Gives each client of the local socket a session at a host.</summary>
+internal sealed class RelayServer : IServiceState, IDisposable
+{
+    private const string Unconfirmed = "the hosts have not yet confirmed the end of earlier sessions";
+    private const int StackBytes = 256 * 1024;
+
+    /// <summary>Longer than a failover, and shorter than the C library waits for a welcome.</summary>
+    private static readonly TimeSpan FenceLimit = TimeSpan.FromSeconds(3);
+
+    private readonly RelayOptions _options;
+    private readonly Security _security;
+    private readonly TimeProvider _clock;
+    private readonly RelayHello _relay;
+    private readonly OldSessions _old;
+    private readonly PeerLog _peers;
+    private readonly LocalListener _listener;
+    private readonly EventLoop _processes = new(TimeSpan.Zero);
+    private readonly HashSet<RelayedSession> _sessions = [];
+    private readonly Lock _recording = new();
+    private bool _isRecorded;
+    private int _clients;
+    private long _started;
+    private long _refused;
+
+    /// <exception cref="IOException">The socket or the data directory cannot be used.</exception>
+    public RelayServer(RelayOptions options, Security security, ILoggingAdapter log, TimeProvider clock)
+    {
+        (_options, _security, _clock, _old, _peers) = (options, security, clock, new(clock), new(log, clock));
+        _relay = new(options.Name, SessionId.New(isRelayed: false).FenceKey, IsControl: false);
+        if (File.Exists(RunFile) && ulong.TryParse(File.ReadAllText(RunFile), CultureInfo.InvariantCulture, out var run) && run > long.MaxValue)
+            _old.Add(run, OldSessions.AnyProcess);
+        Hosts = new(security, _relay, _old, log, clock);
+        _listener = new(options.Gateway, Greet, _peers, clock);
+    }
+
+    public KnownHosts Hosts { get; }
+
+    public int Clients => Volatile.Read(ref _clients);
+
+    public long SessionsStarted => Volatile.Read(ref _started);
+
+    public long ClientsRefused => Volatile.Read(ref _refused);
+
+    public bool WaitsForOthers => true;
+
+    /// <summary>Names the last run that had clients. It need not survive a power cut, because those clients do not.</summary>
+    private string RunFile => Path.Combine(_options.DataDirectory, "relay-run");
+
+    /// <summary>A restart repairs nothing that a relay can wait for.</summary>
+    public string? WhyNotLive() => null;
+
+    public string? WhyNotReady() => Hosts.Trouble ?? (_old.Wait(OldSessions.AnyProcess, TimeSpan.Zero) ? RecordRun() : Unconfirmed);
+
+    public string Summary() => $"relaying {Clients} clients; {Hosts.Addresses.Count} hosts serve";
+
+    /// <summary>The sessions end with the process, without a farewell.</summary>
+    public void Dispose()
+    {
+        _listener.Dispose();
+        _processes.Dispose();
+    }
+
+    private static bool TryStart(ThreadStart work)
+    {
+        try
+        {
+            new Thread(work, StackBytes) { IsBackground = true, Name = "relay client" }.Start();
+            return true;
+        }
+        catch (Exception e) when (e is OutOfMemoryException or ThreadStartException)
+        {
+            return false;
+        }
+    }
+
+    /// <returns>Why it has failed, or null.</returns>
+    private string? RecordRun()
+    {
+        lock (_recording)
+        {
+            try
+            {
+                if (!_isRecorded)
+                    File.WriteAllText(RunFile, _relay.Run.ToString(CultureInfo.InvariantCulture));
+                _isRecorded = true;
+                return null;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return $"{RunFile} cannot be written: {e.Message}";
+            }
+        }
+    }
+
+    private void Greet(Stranger client, Hello hello)
+    {
+        var most = _options.Gateway.ClientsMax;
+        var refusal = Interlocked.Increment(ref _clients) > most ? $"{most} clients, at most checkpoint.gateway.clients-max {most}"
+            : !SpareDescriptor.HasRoom() ? "no descriptor is left for another client"
+            : !TryStart(() => End(client, Serve(client, hello))) ? "no thread is left for another client"
+            : null;
+        if (refusal is not null)
+            End(client, new(AisStatus.NoResources, refusal));
+    }
+
+    private void End(Stranger client, Farewell? refusal)
+    {
+        Interlocked.Decrement(ref _clients);
+        if (refusal is not null)
+        {
+            Interlocked.Increment(ref _refused);
+            if (refusal.Status != AisStatus.TryAgain)
+                _peers.CutOff(client.Peer, refusal.Reason);
+            var frame = HostConnection.FrameOf(refusal with { Reason = $"relay {_options.Name}: {refusal.Reason}" });
+            client.Connection.WritePromptly([.. GatewayFrame.Preamble(SessionProtocol.Version), .. frame]);
+        }
+
+        client.Connection.Dispose();
+    }
+
+    /// <returns>Null after a session has ended; otherwise why there was none.</returns>
+    private Farewell? Serve(Stranger client, Hello hello)
+    {
+        if ((Hosts.Trouble ?? (EndOldSessions(client.Peer.Pid) ? RecordRun() : Unconfirmed)) is { } trouble)
+            return new(AisStatus.TryAgain, trouble);
+        hello = hello with { Relay = _relay, Profile = _options.Gateway.ProfileFor(hello.Profile) };
+        var refusal = new Farewell(AisStatus.TryAgain, "no host serves");
+        foreach (var address in Hosts.Addresses)
+        {
+            HostConnection host;
+            try
+            {
+                host = HostConnection.Open(_security, address, hello);
+            }
+            catch (Exception e) when (HostConnection.Ends(e))
+            {
+                refusal = new((e as GatewayRefusedException)?.Status ?? AisStatus.TryAgain, $"{address}: {HostConnection.CauseOf(e)}");
+                continue;
+            }
+
+            using (host)
+            using (ProcessWatch.Watch(_processes, client.Peer.Pid, client.Connection.Dispose))
+                return Carry(new(client, host, hello.KnowsOtherHosts, _clock));
+        }
+
+        return refusal;
+    }
+
+    private Farewell? Carry(RelayedSession session)
+    {
+        if (!TryStart(session.CopyToHost))
+            return new(AisStatus.NoResources, "no thread is left for another client");
+        Interlocked.Increment(ref _started);
+        lock (_sessions)
+            _sessions.Add(session);
+        session.CopyToClient();
+        _old.Add(session.Key, session.Process);
+        lock (_sessions)
+        {
+            _sessions.Remove(session);
+            Monitor.PulseAll(_sessions);
+        }
+
+        session.Abort();
+        Hosts.Fence(session.Key);
+        return null;
+    }
+
+    /// <summary>R3. A session that its client has closed ends by itself, so that its farewell comes before the fence.</summary>
+    private bool EndOldSessions(int process)
+    {
+        var began = _clock.GetTimestamp();
+        lock (_sessions)
+        {
+            foreach (var abandoned in _sessions.Where(session => session.Process == process && session.MayBeAbandoned && !session.IsClosed))
+                abandoned.Abort();
+            var ending = _sessions.Where(session => session.Process == process && session.IsClosed).ToList();
+            while (_sessions.Overlaps(ending))
+                if (FenceLimit - _clock.GetElapsedTime(began) is not { Ticks: > 0 } left || !Monitor.Wait(_sessions, left))
+                    return false;
+        }
+
+        return _old.Wait(process, FenceLimit - _clock.GetElapsedTime(began)) && _old.Keys.Length < _options.Gateway.ClientsMax;
+    }
+}

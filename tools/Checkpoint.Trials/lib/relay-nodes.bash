@@ -1,0 +1,12 @@
+# shellcheck shell=bash disable=SC2154 # checkpoint-nodes.sh sets nodes.
+# The nodes of `conformance.sh --relays`. Node N is host N and relay N, whose number here is N + 3. Programs use the relay, which may
+# choose any host.
+# shellcheck source=Checkpoint.Native/kit/checkpoint-nodes.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../../../Checkpoint.Native/kit/checkpoint-nodes.sh"
+
+node_start() { node_begin "$1" && node_begin $(($1 + 3)); }
+node_stop() { node_end $(($1 + 3)) TERM && node_end "$1" TERM; }
+node_kill() { node_end $(($1 + 3)) KILL && node_end "$1" KILL; }
+node_pause() { node_signal $(($1 + 3)) STOP && node_signal "$1" STOP; }
+node_resume() { node_signal "$1" CONT && node_signal $(($1 + 3)) CONT; }
+node_run() { CHECKPOINT_SOCKET=$nodes/.run/node$(($1 + 3))/checkpoint.sock "${@:2}"; }
