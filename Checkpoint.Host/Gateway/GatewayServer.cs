@@ -146,6 +146,8 @@ public sealed class GatewayServer : IDisposable
 
             if (_clients.Count >= _options.ClientsMax)
                 refusal = $"{_clients.Count} clients, at most checkpoint.gateway.clients-max {_options.ClientsMax}";
+            else if (hello.Relay is not null && _clients.Count >= _options.ClientsMax - (_options.ClientsMax / 8))
+                refusal = $"{_clients.Count} clients, and the last eighth of checkpoint.gateway.clients-max {_options.ClientsMax} is not for relays";
             if (refusal is null)
                 _clients.Add(client);
         }

@@ -15,7 +15,7 @@ namespace Checkpoint.Host.Relay;
 internal sealed record RelayOptions
 {
     private const int HostsMax = 64;
-    private const int StandardPort = 4712;
+    private const int StandardPort = 4711;
 
     public required string Name { get; init; }
 
@@ -80,7 +80,7 @@ internal sealed record RelayOptions
     {
         var endpoint = HostNames.ParseEndpoint(text) is null ? $"{text}:{StandardPort}" : text;
         if (HostNames.ParseEndpoint(endpoint) is null)
-            reader.Fault("relay.hosts", $"has {text}, which is neither a host nor host:port");
+            reader.Fault("relay.hosts", $"has {Passwords.Hidden(text)}, which is neither a host nor host:port");
         return endpoint;
     }
 

@@ -134,7 +134,7 @@ internal sealed class RelayServer : IServiceState, IDisposable
     /// <returns>Null after a session has ended; otherwise why there was none.</returns>
     private Farewell? Serve(Stranger client, Hello hello)
     {
-        if ((Hosts.Trouble ?? (EndOldSessions(client.Peer.Pid) ? RecordRun() : Unconfirmed)) is { } trouble)
+        if ((Hosts.Trouble ?? (EndOldSessions(client.Peer.Pid, hello) ? RecordRun() : Unconfirmed)) is { } trouble)
             return new(AisStatus.TryAgain, trouble);
         hello = hello with { Relay = _relay, Profile = _options.Gateway.ProfileFor(hello.Profile) };
         var refusal = new Farewell(AisStatus.TryAgain, "no host serves");
@@ -153,7 +153,7 @@ internal sealed class RelayServer : IServiceState, IDisposable
 
             using (host)
             using (ProcessWatch.Watch(_processes, client.Peer.Pid, client.Connection.Dispose))
-                return Carry(new(client, host, hello.KnowsOtherHosts, _clock));
+                return Carry(new(client, host, hello, _clock));
         }
 
         return refusal;
@@ -180,14 +180,15 @@ internal sealed class RelayServer : IServiceState, IDisposable
     }
 
     /// <summary>R3. A session that its client has closed ends by itself, so that its farewell comes before the fence.</summary>
-    private bool EndOldSessions(int process)
+    private bool EndOldSessions(int process, Hello hello)
     {
         var began = _clock.GetTimestamp();
         lock (_sessions)
         {
-            foreach (var abandoned in _sessions.Where(session => session.Process == process && session.MayBeAbandoned && !session.IsClosed))
+            var own = _sessions.Where(session => session.Process == process).ToList();
+            foreach (var abandoned in own.Where(session => session.MayBeReplacedBy(hello) && !session.IsClosed))
                 abandoned.Abort();
-            var ending = _sessions.Where(session => session.Process == process && session.IsClosed).ToList();
+            var ending = own.FindAll(session => session.IsClosed);
             while (_sessions.Overlaps(ending))
                 if (FenceLimit - _clock.GetElapsedTime(began) is not { Ticks: > 0 } left || !Monitor.Wait(_sessions, left))
                     return false;

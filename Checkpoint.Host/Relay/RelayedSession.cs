@@ -9,8 +9,7 @@ namespace Checkpoint.Host.Relay;
 /// Copies frames between one client and its session at a host, with a thread for each direction. R4: it never repeats a frame. When the
 /// host is lost it closes the client's socket, and the client reconnects as after a restart of its own host.
 /// </summary>
-/// <param name="givesUp">The client leaves a silent connection open when it makes a new one, as the .NET library does.</param>
-internal sealed class RelayedSession(Stranger client, HostConnection host, bool givesUp, TimeProvider clock)
+internal sealed class RelayedSession(Stranger client, HostConnection host, Hello hello, TimeProvider clock)
 {
     private static readonly byte[] FarewellFrame = HostConnection.FrameOf(new Farewell(AisStatus.Ok, "the client has ended"));
 
@@ -21,6 +20,7 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, bool 
     private static readonly TimeSpan StallMemory = TimeSpan.FromSeconds(5);
 
     private long _heardAt = clock.GetTimestamp();
+    private long _unansweredSince;
     private long _stalledAt;
     private long _clientEndedAt;
 
@@ -31,9 +31,13 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, bool 
     /// <summary>The client has closed its socket, though frames may be left in it.</summary>
     public bool IsClosed => !TrySend([]);
 
-    /// <summary>Nothing has reached the client for so long that a new connection of its process may replace this one.</summary>
-    public bool MayBeAbandoned =>
-        givesUp && (clock.GetElapsedTime(_heardAt) > StallMin || (_stalledAt != 0 && clock.GetElapsedTime(_stalledAt) < StallMemory));
+    private bool IsStalled =>
+        clock.GetElapsedTime(_heardAt) > StallMin || (_unansweredSince is not 0 and var since && clock.GetElapsedTime(since) > StallMin);
+
+    /// <summary>The .NET library leaves a silent connection open when it makes a new one, and that of release 0.3 does not say so.</summary>
+    /// <param name="next">The hello of a new connection of the same process.</param>
+    public bool MayBeReplacedBy(Hello next) => hello.KnowsOtherHosts && next.ClientName == hello.ClientName
+        && (IsStalled || (_stalledAt != 0 && clock.GetElapsedTime(_stalledAt) < StallMemory));
 
     /// <summary>Blocks until the host's side has ended.</summary>
     public void CopyToClient()
@@ -47,11 +51,13 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, bool 
             {
                 var frames = host.Frames.Read().Span;
                 var now = clock.GetTimestamp();
-                if (clock.GetElapsedTime(_heardAt, now) > StallMin)
+                if (IsStalled)
                     _stalledAt = now;
                 Volatile.Write(ref _heardAt, now);
-                if (!frames.SequenceEqual(HostConnection.HeartbeatFrame)) // Among other frames it does no harm.
-                    TrySend(frames);
+                if (frames.SequenceEqual(HostConnection.HeartbeatFrame)) // Among other frames it does no harm.
+                    continue;
+                Volatile.Write(ref _unansweredSince, 0);
+                TrySend(frames);
             }
         }
         catch (Exception e) when (HostConnection.Ends(e))
@@ -94,6 +100,7 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, bool 
             if (!frames.IsEmpty || !client.Socket.Poll(host.HeartbeatInterval, SelectMode.SelectRead))
                 return frames;
             buffer.Fill();
+            Interlocked.CompareExchange(ref _unansweredSince, clock.GetTimestamp(), 0);
             return buffer.Take();
         }
         catch (Exception e) when (HostConnection.Ends(e))

@@ -18,6 +18,7 @@ public sealed partial class SessionState
     private long _beatAt = long.MinValue;
     private long _deleteAt = AisTime.End;
     private long _closeAt = AisTime.End;
+    private bool _keepsOpens;
 
     public RemoteTimes Times { get; init; }
 
@@ -42,7 +43,10 @@ public sealed partial class SessionState
         }
 
         _heardAt = isHeard ? now.Monotonic : _heardAt ?? now.Monotonic;
-        _leaseSeenAt = hasLease ? now.Monotonic : _leaseSeenAt ?? now.Monotonic;
+
+        // A client that has come during the outage stays, or each of its moves would leave a session behind. Relays are not admitted then.
+        if (hasLease || (id.IsRelayed && _leaseSeenAt is null))
+            _leaseSeenAt = now.Monotonic;
         if (CanMove && now.Monotonic - _leaseSeenAt > 2 * Times.Detection)
             Lose("this host has no lease", now, effects);
         else if (id.IsRelayed && now.Monotonic - _heardAt >= Times.Detection - Times.RelayHeartbeat)
@@ -75,6 +79,15 @@ public sealed partial class SessionState
     {
         if (!id.IsRelayed)
             effects.Add(new SessionEffect.ToClient(new Farewell(AisStatus.Unavailable, reason))); // TRY_AGAIN would mean "all answered".
+    }
+
+    /// <summary>The host leaves, and closes nothing. R3: it still confirms fences, so the session lasts until its updates are answered.</summary>
+    private void Depart(List<SessionEffect> effects)
+    {
+        AwaitUpdates();
+        (IsEnded, _keepsOpens, _closeAt) = (true, true, AisTime.End);
+        Clear();
+        FinishIfDone(effects);
     }
 
     private void AwaitUpdates()

@@ -80,7 +80,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
                     effects.Add(new SessionEffect.ToClient(gap));
                 break;
             case Farewell when _isLeaving:
-                Abandon(effects); // It goes elsewhere, as it was told to, and takes its opens with it.
+                Depart(effects); // It goes elsewhere, as it was told to, and takes its opens with it.
                 break;
             case Farewell:
                 End(now, effects);
@@ -160,7 +160,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     public void Leave(bool canGoElsewhere, bool isForGood, SessionNow now, List<SessionEffect> effects)
     {
         if (_kept.Count > 0)
-            Abandon(effects);
+            Depart(effects);
         if (_isLeaving || IsEnded)
             return;
         foreach (var waiting in _pending.Where(pending => pending.Command is GetMembers).ToList())
@@ -222,8 +222,8 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
 
     private void FinishIfDone(List<SessionEffect> effects)
     {
-        if (IsFenced && _kept.Count == 0 && _closings.IsEmpty && _owned is { Count: 0, IsDeleted: true })
-            effects.Add(new SessionEffect.Finished());
+        if (IsFenced && (_keepsOpens || (_kept.Count == 0 && _closings.IsEmpty && _owned is { Count: 0, IsDeleted: true })))
+            effects.Add(new SessionEffect.Finished(_keepsOpens));
     }
 
     private void TakeBack(PendingRequest opening, List<SessionEffect> effects)

@@ -20,6 +20,7 @@ internal sealed class SocketLink : ISessionLink
     private readonly TimeProvider _clock;
     private readonly FrameOutbox _outbox;
     private ITimer? _end;
+    private bool _resets;
 
     public SocketLink(GatewayGreeting greeting, ClientConnection connection, TimeProvider clock, string way = "by its local socket")
     {
@@ -86,7 +87,11 @@ internal sealed class SocketLink : ISessionLink
         EndAfter(LeavePatience);
     }
 
-    public void Abandon() => EndAfter(AbandonPatience);
+    public void Abandon()
+    {
+        _resets = _greeting.Socket.AddressFamily != AddressFamily.Unix; // R2: an orderly close would say that the program has ended.
+        EndAfter(AbandonPatience);
+    }
 
     private void EndAfter(TimeSpan patience) => _end = _clock.CreateTimer(_ => End(), null, patience, Timeout.InfiniteTimeSpan);
 
@@ -116,7 +121,9 @@ internal sealed class SocketLink : ISessionLink
         _end?.Dispose();
         try
         {
-            _greeting.Socket.Shutdown(SocketShutdown.Both); // Wakes the thread that reads.
+            if (_resets)
+                _greeting.Socket.LingerState = new(enable: true, seconds: 0);
+            _greeting.Socket.Shutdown(_resets ? SocketShutdown.Receive : SocketShutdown.Both); // Wakes the thread that reads.
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {

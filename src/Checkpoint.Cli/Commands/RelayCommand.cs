@@ -25,11 +25,10 @@ public static class RelayCommand
         tree.SetAction(command, Task<int> (invocation, parsed, _) =>
         {
             var terminal = invocation.Terminal;
-            var places = EndpointPlace.AllOf(parsed.GetRequiredValue(hosts), "HOSTS", invocation.Host.Proof);
             var socket = parsed.GetValue(listen) ?? DefaultPath(terminal.Variable);
             if (socket.Length == 0)
                 throw new CliFailure(ExitCode.Usage, "--listen needs the path of a socket");
-            var settings = SettingsOf(places, Path.GetFullPath(socket), invocation.Json).Concat(parsed.GetValue(set) ?? []);
+            var settings = SettingsOf(parsed.GetRequiredValue(hosts), Path.GetFullPath(socket), invocation).Concat(parsed.GetValue(set) ?? []);
             var start = DotNetProgram.Command(parsed.GetValue(program) ?? HostProgram.Find(terminal, prefersOwn: true));
             terminal.Flush();
             Execute([.. start, "--config", "/dev/null", .. settings.SelectMany(setting => new[] { "--set", setting })]);
@@ -44,16 +43,18 @@ public static class RelayCommand
             ? DefaultSocket.OfServe(home)
             : DefaultSocket.OfSystem;
 
-    private static IEnumerable<string> SettingsOf(EndpointPlace[] places, string socket, bool isJson)
+    private static IEnumerable<string> SettingsOf(string hosts, string socket, Invocation invocation)
     {
+        var places = hosts.AsSpan().ContainsAny(';', '=') ? EndpointPlace.AllOf(hosts, "HOSTS", invocation.Host.Proof) : null;
+        var addresses = places?.Select(place => place.Name) ?? hosts.Split(',', StringSplitOptions.TrimEntries);
         (string Key, string Value)[] values =
         [
-            ("gateway.socket", socket), ("data-directory", $"{socket}.relay"), ("log.format", isJson ? "json" : ""),
-            .. places[0].Proof.RelaySettings(),
+            ("gateway.socket", socket), ("data-directory", $"{socket}.relay"), ("log.format", invocation.Json ? "json" : ""),
+            .. (places?[0].Proof ?? invocation.Host.Proof).RelaySettings(),
         ];
         return values.Where(value => value.Value.Length > 0)
             .Select(value => $"checkpoint.{value.Key}={HoconText.Quoted(value.Value)}")
-            .Append($"checkpoint.relay.hosts=[{string.Join(',', places.Select(place => HoconText.Quoted(place.Name)))}]");
+            .Append($"checkpoint.relay.hosts=[{string.Join(',', addresses.Select(HoconText.Quoted))}]");
     }
 
     /// <summary>Returns only if it fails.</summary>

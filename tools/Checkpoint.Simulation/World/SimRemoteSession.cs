@@ -23,7 +23,7 @@ internal sealed class SimRemoteSession
     private long _arrivalAt;
     private long? _endedAt;
     private int _silentTicks;
-    private int _ticksWithoutLease;
+    private int? _ticksWithoutLease;
     private bool _isClosed;
     private bool _isFinished;
 
@@ -91,7 +91,7 @@ internal sealed class SimRemoteSession
             Step((_, effects) => _state.LeftOut("evicted", effects));
         Step((now, effects) => _state.Watch(isHeard: _silentTicks++ == 0, _host.Gate.HasLease, long.MinValue, now, effects));
         Step(_state.Tick);
-        var overdue = Math.Max(_client.IsRelayed ? _silentTicks : 0, _ticksWithoutLease / 2) * TickInterval;
+        var overdue = Math.Max(_client.IsRelayed ? _silentTicks : 0, _ticksWithoutLease / 2 ?? 0) * TickInterval;
         if (!_state.IsEnded && overdue > Times.Detection + (2 * TickInterval))
             _world.Checker.Fail("R1", $"a session lasts after {_silentTicks} ticks of silence and {_ticksWithoutLease} without a lease");
         _world.At(TickInterval, () => _world.Do(_host, Tick));
