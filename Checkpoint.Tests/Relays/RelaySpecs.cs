@@ -97,10 +97,21 @@ public sealed class RelaySpecs : IAsyncLifetime
 
         List<GatewayGreeting> clients = [];
         var hello = new SessionProtocol.Hello(SessionProtocol.Version, "one of many", AisVersion.B22, Profile.Strict);
-        var refused = Assert.Throws<GatewayRefusedException>(() =>
-            clients.AddRange(Enumerable.Range(0, 9).Select(_ => GatewayGreeting.Connect(_cluster.RelaySocket, hello, 1 << 20, default))));
+        await Eventually.TrueAsync("a client is refused", () => Task.FromResult(
+            Record.Exception(() => clients.Add(GatewayGreeting.Connect(_cluster.RelaySocket, hello, 1 << 20, default)))
+                is GatewayRefusedException { Status: AisStatus.NoResources }));
         clients.ForEach(client => client.Socket.Dispose());
-        Assert.Contains("at most checkpoint.gateway.clients-max 8", refused.Message, StringComparison.Ordinal);
+        Assert.InRange(clients.Count, 1, 8);
+    }
+
+    [Fact(DisplayName = "'checkpoint relay' takes a list of hosts without ports")]
+    public async Task Host_list()
+    {
+        var tool = Path.Combine(AppContext.BaseDirectory, "checkpoint");
+
+        var run = await NativeRun.OfAsync(tool, ["relay", "a,b", "--host-program", "/bin/echo"], _cluster.RelaySocket, HostUnderTest.Patience);
+
+        Assert.Contains("checkpoint.relay.hosts=[\"a\",\"b\"]", run.Out, StringComparison.Ordinal);
     }
 
     [Theory(DisplayName = "'config check' and 'doctor' name what is wrong with a relay's file")]

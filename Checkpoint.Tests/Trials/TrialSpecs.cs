@@ -118,7 +118,10 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     public Task Upgrade_with_etcd() => RunAsync("upgrade.sh --etcd --gap 10000", "refused with exit code 4(?s:.*)nothing lost");
 
     [Fact(DisplayName = "relays.sh loses nothing when relays and hosts are killed and paused")]
-    public Task Relays() => RunAsync("relays.sh --relays 2 --minutes 0 --gap 10000", $"{Positive} writes, none lost.* 0 beside another");
+    public Task Relays() => RunAsync(
+        "relays.sh --relays 2 --minutes 0 --gap 10000",
+        $"{Positive} writes, none lost.* 0 beside another",
+        "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
 
     [NeedsFact(Root, "ip", PostgreSql, DisplayName = "catch-up.sh loses nothing, though catching up outlasts the startup timeout")]
     public Task Catch_up() => RunAsync(
