@@ -298,15 +298,14 @@ public sealed class SessionRegistry : ReceiveActor
             OnDrain(new NodeProtocol.DrainNode(0));
     }
 
-    /// <summary>The leave itself begins the coordinated shutdown, whose first phase hands the orderers over.</summary>
+    /// <summary>The shutdown comes first: actors that stop because the host has left the cluster would otherwise count as failed.</summary>
     private void OnDrain(NodeProtocol.DrainNode drain)
     {
         _log.Info("This host leaves: asked to drain.");
         _leavesForGood = true;
         Sender.Tell(new NodeProtocol.Draining(drain.Number));
         ForgetEverywhere(_node.Self);
-        var cluster = Cluster.Get(Context.System);
-        cluster.Leave(cluster.SelfAddress);
+        _ = CoordinatedShutdown.Get(Context.System).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
 
     private void OnLeave(LeaveNow leave)
