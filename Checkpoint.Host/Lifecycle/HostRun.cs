@@ -63,7 +63,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var seeds = new SeedWatch(
             system, configuration.Seeds.Where(seed => !seed.Equals(self.Address)), journal, HostHellos.Own(system, configuration), _older.RefusalAsync, clock)
         {
-            ContentBytes = () => state.Node?.Services.Machine?.BytesUsed ?? 0,
+            ContentBytes = () => state.Node?.Services.Machine?.ContentBytes ?? 0,
         };
         _ = WatchAsync(seeds);
         var prepared = PrepareAsync(seeds, journal, address, waiting.Token);

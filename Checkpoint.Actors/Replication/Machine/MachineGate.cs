@@ -42,7 +42,7 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     public View? ServingView => HasLease ? _started : null;
 
     /// <summary>The memory of this host's content, as of a recent step.</summary>
-    public long BytesUsed => machine.Replicas.BytesUsed;
+    public long ContentBytes => machine.Replicas.ContentBytes;
 
     /// <summary>For those who judge: nothing guards it.</summary>
     internal HostMachine Machine => machine;

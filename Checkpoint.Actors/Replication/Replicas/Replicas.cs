@@ -36,6 +36,9 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
     /// <summary>Bytes of data and logs, exact at each heartbeat and an upper bound in between.</summary>
     public long BytesUsed { get; private set; }
 
+    /// <summary>Bytes of data without the logs, as of the last heartbeat: what a joining host has to hold.</summary>
+    public long ContentBytes { get; private set; }
+
     /// <summary>Told of every entry of a log as it is applied: for those who judge.</summary>
     public Action<Replica, LogEntry>? Applied { get; set; }
 
@@ -191,8 +194,14 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
     {
         _isStale = false;
         BytesUsed = _idleBytes;
+        var content = _idleBytes;
         foreach (var replica in _active)
+        {
             BytesUsed += replica.FootprintBytes;
+            content += replica.Table?.FootprintBytes ?? 0;
+        }
+
+        ContentBytes = content;
     }
 
     public bool IsFullForAll()
