@@ -13,7 +13,8 @@ public sealed class OutsideProject : IDisposable
 {
     public const string Version = "0.1.0-test";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    /// <summary>Packing compiles every project, beside other tests.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("ckpt-outside-");
     private Task? _packed;
