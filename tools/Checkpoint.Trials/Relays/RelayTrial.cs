@@ -7,6 +7,7 @@ namespace Checkpoint.Trials.Relays;
 public sealed class RelayTrial(string ring, int seed, TextWriter output)
 {
     private const int Candidates = 4;
+    private const int WarmUpParts = 5;
 
     private readonly Random _random = new(seed);
     private readonly List<RingWriter> _writers = [];
@@ -29,6 +30,7 @@ public sealed class RelayTrial(string ring, int seed, TextWriter output)
         try
         {
             _writers.AddRange(relays.All.Select(relay => new RingWriter(ring, relay)));
+            await WarmUpAsync(time / 10, cancel);
             var (watch, faults) = (Stopwatch.StartNew(), 0);
 
             // Hosts are left alone at first, so that a delay can be put down to the relay.
@@ -54,15 +56,31 @@ public sealed class RelayTrial(string ring, int seed, TextWriter output)
 
     private int NextRelay() => _random.Next(2) == 0 ? _leader.Relay : _random.Next(_writers.Count);
 
+    /// <summary>New processes delay writes while they compile, also without a fault.</summary>
+    private async Task WarmUpAsync(TimeSpan time, CancellationToken cancel)
+    {
+        await ProgressAsync(cancel);
+        _writers.ForEach(writer => writer.TakeSlowest());
+        for (var part = 0; part < WarmUpParts; part++)
+        {
+            await Task.Delay(time / WarmUpParts, TimeProvider.System, cancel);
+            output.WriteLine($"warm-up without a fault, slowest write: {_writers.Max(writer => writer.TakeSlowest()).TotalMilliseconds:0} ms");
+        }
+    }
+
     private async Task DisturbRelayAsync(IReadOnlyList<TrialHost> relays, bool isKill, CancellationToken cancel)
     {
         await ProgressAsync(cancel);
         _writers.ForEach(writer => writer.TakeSlowest());
         var victim = NextRelay();
-        await DisturbAsync(relays[victim], isKill, cancel);
+        var others = _writers.Where((_, index) => index != victim).ToList();
+        await InterruptAsync(relays[victim], isKill, cancel);
+        var away = others.Max(writer => writer.TakeSlowest());
+        await ResumeAsync(relays[victim], isKill, cancel);
         await ProgressAsync(cancel);
-        _delays.Add(_writers.Where((_, index) => index != victim).Max(writer => writer.TakeSlowest()));
-        output.WriteLine($"  slowest write at another relay: {_delays[^1].TotalMilliseconds:0} ms");
+        var back = others.Max(writer => writer.TakeSlowest());
+        _delays.AddRange(away, back);
+        output.WriteLine($"  slowest write at another relay: {away.TotalMilliseconds:0} ms, and {back.TotalMilliseconds:0} ms during its return");
     }
 
     private async Task DisturbBothAsync(IReadOnlyList<TrialHost> hosts, IReadOnlyList<TrialHost> relays, bool isKill, CancellationToken cancel)
@@ -76,6 +94,12 @@ public sealed class RelayTrial(string ring, int seed, TextWriter output)
 
     private async Task DisturbAsync(TrialHost process, bool isKill, CancellationToken cancel)
     {
+        await InterruptAsync(process, isKill, cancel);
+        await ResumeAsync(process, isKill, cancel);
+    }
+
+    private async Task InterruptAsync(TrialHost process, bool isKill, CancellationToken cancel)
+    {
         var time = TimeSpan.FromMilliseconds(_random.Next(200, 3000));
         output.WriteLine($"{(isKill ? "kill" : "pause")} {process.Name} for {time.TotalSeconds:0.0} s");
         if (isKill)
@@ -83,6 +107,10 @@ public sealed class RelayTrial(string ring, int seed, TextWriter output)
         else
             process.Stop();
         await Task.Delay(time, TimeProvider.System, cancel);
+    }
+
+    private static async Task ResumeAsync(TrialHost process, bool isKill, CancellationToken cancel)
+    {
         if (isKill)
             await RelayGroup.StartAsync([process], cancel);
         else
