@@ -18,6 +18,7 @@ internal sealed class FenceActor : UntypedActor, IWithTimers
     private readonly HostId _self;
     private readonly MachineGate _machine;
     private readonly SessionFences<IActorRef> _fences;
+    private bool _isPassQueued;
 
     public FenceActor(HostId self, MachineGate machine)
     {
@@ -39,6 +40,9 @@ internal sealed class FenceActor : UntypedActor, IWithTimers
     {
         switch (message)
         {
+            case Pass:
+                Proceed();
+                return;
             case Add add:
                 _fences.Add(Sender, add.Keys);
                 break;
@@ -56,6 +60,14 @@ internal sealed class FenceActor : UntypedActor, IWithTimers
                 break;
         }
 
+        if (!_isPassQueued)
+            Self.Tell(new Pass());
+        _isPassQueued = true;
+    }
+
+    private void Proceed()
+    {
+        _isPassQueued = false;
         _fences.Proceed(_machine.ServingView, _machine.Now);
         if (!_fences.IsIdle)
             Timers.StartSingleTimer(nameof(Tick), new Tick(), TickInterval);
@@ -80,4 +92,7 @@ internal sealed class FenceActor : UntypedActor, IWithTimers
     internal sealed record Abandoned : Message;
 
     private sealed record Tick : Message;
+
+    /// <summary>A pass visits every fence, so all messages in the mailbox share one.</summary>
+    private sealed record Pass : Message;
 }

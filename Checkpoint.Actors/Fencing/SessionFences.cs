@@ -14,6 +14,9 @@ internal sealed class SessionFences<TSession>(HostId self)
     /// <summary>Further requests are ignored; their senders repeat them.</summary>
     private const int KeysMax = 4096;
 
+    /// <summary>A lost host leaves hundreds of fences. They are repeated less often, or the repeats would crowd out the answers.</summary>
+    private const int ResendsPerInterval = 32;
+
     private readonly Dictionary<TSession, ulong[]> _keys = [];
     private readonly Dictionary<ulong, HashSet<TSession>> _sessions = [];
     private readonly Dictionary<ulong, Fence> _fences = [];
@@ -71,7 +74,7 @@ internal sealed class SessionFences<TSession>(HostId self)
 
     public void OnConfirmed(HostId from, ulong key) => _fences.GetValueOrDefault(key)?.Confirmed.Add(from);
 
-    /// <summary>Call it after each input, and regularly unless <see cref="IsIdle"/>.</summary>
+    /// <summary>Call it after each batch of inputs, and regularly unless <see cref="IsIdle"/>.</summary>
     /// <param name="view">Null while this host does not serve. It confirms nothing then: eviction ends sessions without waiting.</param>
     public void Proceed(View? view, long now)
     {
@@ -91,7 +94,7 @@ internal sealed class SessionFences<TSession>(HostId self)
             }
             else if (now >= fence.AskAt)
             {
-                fence.AskAt = now + ResendInterval;
+                fence.AskAt = now + (ResendInterval * (1 + (_fences.Count / ResendsPerInterval)));
                 missing.ForEach(host => Ask(host, key));
             }
         }

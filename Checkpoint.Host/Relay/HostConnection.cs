@@ -47,9 +47,16 @@ internal sealed class HostConnection : IDisposable
     /// <summary>Whether the exception concerns only one connection.</summary>
     public static bool Ends(Exception e) => ThreadSocket.Ends(e) || e is WireFormatException or GatewayRefusedException;
 
-    public static string CauseOf(Exception e) => e.GetBaseException() is SocketException { SocketErrorCode: SocketError.TimedOut }
-        ? "it is silent"
-        : e.Message.ReplaceLineEndings(" ");
+    public static string CauseOf(Exception e) => e.GetBaseException() switch
+    {
+        SocketException { SocketErrorCode: SocketError.TimedOut } => "it is silent",
+        SocketException cause => cause.Message, // TLS wraps it in "see inner exception".
+        _ => e.Message.ReplaceLineEndings(" "),
+    };
+
+    /// <summary>Why a host that has a control session gave a client none.</summary>
+    public static string RefusalOf(Exception e) =>
+        IsClosedByPeer(e) ? "it closes new connections: it is stopping, is overloaded, or no longer accepts the relay's certificate" : CauseOf(e);
 
     /// <exception cref="Exception">One for which <see cref="Ends"/> is true.</exception>
     public static HostConnection Open(Security security, string address, Hello hello)
@@ -73,23 +80,16 @@ internal sealed class HostConnection : IDisposable
     public static HostConnection OpenControl(Security security, string address, RelayHello relay)
     {
         var plain = new Hello(SessionProtocol.Version, $"relay {relay.Name}", AisVersion.B22, Profile.Strict);
-        try
-        {
-            return Open(security, address, plain with { Relay = relay with { IsControl = true } });
-        }
-        catch (Exception e) when (IsClosedByPeer(e))
-        {
-            try
-            {
-                Open(security, address, plain).Dispose();
-            }
-            catch (Exception again) when (IsClosedByPeer(again))
-            {
-                throw new IOException("it closes the connection: it is starting, has no gateway.endpoint, or needs another secret or certificate");
-            }
+        var control = plain with { Relay = relay with { IsControl = true } };
+        if (OpenUnlessClosed(security, address, control) is { } connection)
+            return connection;
+        var probe = OpenUnlessClosed(security, address, plain)
+            ?? throw new IOException("it closes the connection: it is starting, has no gateway.endpoint, or needs another secret or certificate");
+        probe.Dispose();
 
-            throw new IOException("it takes clients but no relay, like releases before 0.4: upgrade every host, then run 'checkpoint upgrade'");
-        }
+        // The host may have finished its start between the two hellos.
+        return OpenUnlessClosed(security, address, control)
+            ?? throw new IOException("it takes clients but no relay, like releases before 0.4: upgrade every host, then run 'checkpoint upgrade'");
     }
 
     /// <summary>Any thread may write whole frames.</summary>
@@ -108,6 +108,18 @@ internal sealed class HostConnection : IDisposable
         Abort();
         lock (_writing)
             _socket.Stream.Dispose();
+    }
+
+    private static HostConnection? OpenUnlessClosed(Security security, string address, Hello hello)
+    {
+        try
+        {
+            return Open(security, address, hello);
+        }
+        catch (Exception e) when (IsClosedByPeer(e))
+        {
+            return null;
+        }
     }
 
     private static bool IsClosedByPeer(Exception e) =>

@@ -11,6 +11,8 @@ namespace Checkpoint.Host.Relay;
 /// </summary>
 internal sealed class KnownHosts(Security security, RelayHello relay, OldSessions old, ILoggingAdapter log, TimeProvider clock)
 {
+    private const int FencesPerHeartbeat = 64;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _gate = new();
@@ -136,7 +138,7 @@ internal sealed class KnownHosts(Security security, RelayHello relay, OldSession
             }
 
             connection.Write(HostConnection.HeartbeatFrame);
-            foreach (var key in old.Keys)
+            foreach (var key in old.Keys.Take(FencesPerHeartbeat))
                 connection.Write(FenceFrame(key));
         }
     }

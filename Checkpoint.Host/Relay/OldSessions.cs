@@ -29,7 +29,7 @@ internal sealed class OldSessions(TimeProvider clock)
     public void Confirm(ulong key)
     {
         lock (_owners)
-            if (_owners.Remove(key))
+            if (_owners.Remove(key, out var process) && !_owners.ContainsValue(process))
                 Monitor.PulseAll(_owners);
     }
 

@@ -17,6 +17,9 @@ internal sealed class RelayServer : IServiceState, IDisposable
     private const string Unconfirmed = "the hosts have not yet confirmed the end of earlier sessions";
     private const int StackBytes = 256 * 1024;
 
+    /// <summary>All clients of a lost host return at once. Hundreds of TLS handshakes side by side would all time out, again and again.</summary>
+    private static readonly SemaphoreSlim Handshakes = new(4);
+
     /// <summary>Longer than a failover, and shorter than the C library waits for a welcome.</summary>
     private static readonly TimeSpan FenceLimit = TimeSpan.FromSeconds(3);
 
@@ -134,29 +137,41 @@ internal sealed class RelayServer : IServiceState, IDisposable
     /// <returns>Null after a session has ended; otherwise why there was none.</returns>
     private Farewell? Serve(Stranger client, Hello hello)
     {
+        var began = _clock.GetTimestamp();
         if ((Hosts.Trouble ?? (EndOldSessions(client.Peer.Pid, hello) ? RecordRun() : Unconfirmed)) is { } trouble)
             return new(AisStatus.TryAgain, trouble);
         hello = hello with { Relay = _relay, Profile = _options.Gateway.ProfileFor(hello.Profile) };
-        var refusal = new Farewell(AisStatus.TryAgain, "no host serves");
+        if (!Handshakes.Wait(TimeSpan.FromTicks(Math.Max(0, (FenceLimit - _clock.GetElapsedTime(began)).Ticks))))
+            return new(AisStatus.TryAgain, "too many clients are connecting");
+        using var host = Connect(hello, out var refusal);
+        Handshakes.Release();
+        if (host is null)
+        {
+            _peers.CutOff(client.Peer, refusal.Reason); // The control sessions are up, so nothing else reports this.
+            return refusal;
+        }
+
+        using (ProcessWatch.Watch(_processes, client.Peer.Pid, client.Connection.Dispose))
+            return Carry(new(client, host, hello, _clock));
+    }
+
+    /// <param name="refusal">That of the last host that was tried.</param>
+    private HostConnection? Connect(Hello hello, out Farewell refusal)
+    {
+        refusal = new(AisStatus.TryAgain, "no host serves");
         foreach (var address in Hosts.Addresses)
         {
-            HostConnection host;
             try
             {
-                host = HostConnection.Open(_security, address, hello);
+                return HostConnection.Open(_security, address, hello);
             }
             catch (Exception e) when (HostConnection.Ends(e))
             {
-                refusal = new((e as GatewayRefusedException)?.Status ?? AisStatus.TryAgain, $"{address}: {HostConnection.CauseOf(e)}");
-                continue;
+                refusal = new((e as GatewayRefusedException)?.Status ?? AisStatus.TryAgain, $"{address}: {HostConnection.RefusalOf(e)}");
             }
-
-            using (host)
-            using (ProcessWatch.Watch(_processes, client.Peer.Pid, client.Connection.Dispose))
-                return Carry(new(client, host, hello, _clock));
         }
 
-        return refusal;
+        return null;
     }
 
     private Farewell? Carry(RelayedSession session)

@@ -20,6 +20,9 @@ internal sealed class ForwardedPort : IDisposable
 
     public string Address => $"localhost:{((IPEndPoint)_listener.LocalEndpoint).Port}";
 
+    /// <summary>How many of the first connections are closed instead of passed on.</summary>
+    public int Refusals { get; init; }
+
     public byte[] Seen
     {
         get
@@ -51,6 +54,8 @@ internal sealed class ForwardedPort : IDisposable
         using (near)
         using (var far = new TcpClient { NoDelay = true })
         {
+            if (number <= Refusals)
+                return;
             near.NoDelay = true;
             await far.ConnectAsync(to, stop);
             await Task.WhenAny(CopyAsync(near.GetStream(), far.GetStream(), number, stop), CopyAsync(far.GetStream(), near.GetStream(), number, stop));

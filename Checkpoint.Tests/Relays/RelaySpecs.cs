@@ -79,6 +79,54 @@ public sealed class RelaySpecs : IAsyncLifetime
         Assert.Equal("second", (await CommandAsync("get", "safCkpt=ordered", "name")).Out);
     }
 
+    [Fact(DisplayName = "A host that closes one connection while it starts is not reported as an old release")]
+    public async Task Starting_host()
+    {
+        await _cluster.RunAsync(0);
+        using var port = new ForwardedPort(_cluster.AddressOf(0)) { Refusals = 1 };
+
+        var relay = _cluster.StartRelay($"checkpoint.relay.hosts=[\"{port.Address}\"]");
+
+        Assert.Contains("connected to node1", await relay.LogsAsync($" at {port.Address}"), StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "A relay uses a renewed certificate at once, and says so if the hosts refuse it")]
+    public async Task Renewal()
+    {
+        using var authority = new TestAuthority(_cluster.Directory, "authority");
+        using var stranger = new TestAuthority(_cluster.Directory, "stranger");
+        _cluster.UseTls(authority.PemFile);
+        await _cluster.Start(0, $"checkpoint.tls.certificate={authority.Issue("host")}").ReadyAsync();
+        var relay = _cluster.StartRelay(
+            "checkpoint.tls.enabled=on", $"checkpoint.tls.authority={authority.PemFile}", $"checkpoint.tls.certificate={authority.Issue("relay")}");
+        await relay.ReadyAsync();
+
+        stranger.Issue("relay");
+        Assert.Contains("the relay's certificate", (await CommandAsync("status")).Error, StringComparison.Ordinal);
+        await relay.LogsAsync("the relay's certificate");
+
+        authority.Issue("relay");
+        Assert.Contains("through relay relay1", (await CommandAsync("status")).Out, StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "A relay begins only a few handshakes at a time, and tells clients that wait too long to try again")]
+    public async Task Crowd()
+    {
+        var host = _cluster.Start(0);
+        await _cluster.StartRelay().ReadyAsync();
+        var hello = new SessionProtocol.Hello(SessionProtocol.Version, "one of many", AisVersion.B22, Profile.Strict);
+        host.Pause();
+
+        var refusals = await Task.WhenAll(Enumerable.Range(0, 24).Select(_ => Task.Factory.StartNew(
+            () => Assert.Throws<GatewayRefusedException>(() => GatewayGreeting.Connect(_cluster.RelaySocket, hello, 1 << 20, default)),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default)));
+
+        Assert.All(refusals, refusal => Assert.Equal(AisStatus.TryAgain, refusal.Status));
+        Assert.Contains(refusals, refusal => refusal.Message.Contains("too many clients are connecting", StringComparison.Ordinal));
+    }
+
     [Fact(DisplayName = "'checkpoint relay' serves C programs, closes a dead client's handles at once, and limits its clients")]
     public async Task Command()
     {
