@@ -49,6 +49,11 @@ spec:
           imagePullPolicy: IfNotPresent
           restartPolicy: Always
           args: [--config=/etc/checkpoint/relay/relay.conf]
+          # Holds the application back until the socket serves.
+          startupProbe:
+            httpGet: {path: /readyz, port: 4713}
+            periodSeconds: 1
+            failureThreshold: 600
           livenessProbe:
             httpGet: {path: /healthz, port: 4713}
             timeoutSeconds: 5
