@@ -30,7 +30,7 @@ public sealed class BackupTrial(int checkpoints, string tool, string programs, T
             await MeasureAsync(client, redis, cancel);
         Compare("export", "the start of the command", "SAVE");
         Compare("import", "creating the checkpoints", "--pipe");
-        await new ExportUnderLoad(client, arguments => TimeAsync("", [tool, .. arguments], cancel), site.Directory).RunAsync(output, cancel);
+        await new ExportUnderLoad(client, arguments => TimeAsync("", [tool, .. arguments], cancel), site.Directory).RunAsync(rounds, output, cancel);
     }
 
     /// <summary>Random text, so that Redis cannot compress it away.</summary>

@@ -11,7 +11,6 @@ namespace Checkpoint.Trials.Backups;
 public sealed class ExportUnderLoad(CheckpointClient client, Func<string[], Task> tool, string directory)
 {
     private const int Pairs = 5_000;
-    private const int Exports = 5;
     private const int WritesPerSecondEach = 5_000;
     private const int InFlightMax = 200;
     private static readonly CreationFlags[] Kinds = [CreationFlags.WriteAllReplicas, CreationFlags.WriteActiveReplica];
@@ -21,18 +20,18 @@ public sealed class ExportUnderLoad(CheckpointClient client, Func<string[], Task
     private readonly double[] _slowest = new double[Kinds.Length];
     private volatile bool _isOver;
 
-    public async Task RunAsync(TextWriter output, CancellationToken cancel)
+    public async Task RunAsync(int rounds, TextWriter output, CancellationToken cancel)
     {
         var writers = Task.WhenAll(Enumerable.Range(0, Kinds.Length).Select(kind => WriteAsync(kind, cancel)));
         await Task.Delay(WarmUp, TimeProvider.System, cancel);
         Array.Clear(_slowest);
-        for (var control = 0; control < Exports; control++)
+        for (var control = 0; control < rounds; control++)
             await tool(["list"]);
         output.WriteLine($"without an export, beside another command, the slowest write took {_slowest.Max():0} ms");
         Array.Clear(_slowest);
         var (since, before) = (Stopwatch.StartNew(), _acknowledged.Sum());
         List<long[]> floors = [];
-        for (var export = 0; export < Exports; export++)
+        for (var export = 0; export < rounds; export++)
         {
             await tool(["export", "--replace", "/dev/null"]);
             floors.Add([.. _acknowledged]);
@@ -42,15 +41,15 @@ public sealed class ExportUnderLoad(CheckpointClient client, Func<string[], Task
         var rate = (_acknowledged.Sum() - before) / since.Elapsed.TotalSeconds;
         _isOver = true;
         await writers;
-        for (var export = 0; export < Exports; export++)
+        for (var export = 0; export < rounds; export++)
         {
             await tool(["import", "--replace", $"{directory}/ring{export}"]);
             for (var kind = 0; kind < Kinds.Length; kind++)
                 await CheckAsync(kind, floors[export][kind], cancel);
         }
 
-        output.WriteLine($"{2 * Exports} exports during {rate:0} writes per second: the slowest write took {_slowest.Max():0} ms, "
-            + $"and the {Exports} that were imported are each as of one update");
+        output.WriteLine($"{2 * rounds} exports during {rate:0} writes per second: the slowest write took {_slowest.Max():0} ms, "
+            + $"and the {rounds} that were imported are each as of one update");
     }
 
     private async Task WriteAsync(int kind, CancellationToken cancel)
