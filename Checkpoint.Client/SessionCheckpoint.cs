@@ -55,6 +55,12 @@ internal sealed class SessionCheckpoint : ICheckpoint
         return TryChangeAsync(If(ifPosition, SetOf(id, data, expiration)), AisStatus.FailedOperation, cancel);
     }
 
+    public async ValueTask CommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
+        await ChangeAsync(OpOf(transaction), cancel).ConfigureAwait(false);
+
+    public ValueTask<bool> TryCommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
+        TryChangeAsync(OpOf(transaction), AisStatus.FailedOperation, cancel);
+
     public ValueTask<SectionId> CreateSectionAsync(
         SectionId id, ReadOnlyMemory<byte> data = default, DateTimeOffset? expiration = null, CancellationToken cancel = default) =>
         CreateAsync(new ContentOp.CreateSection(id, ModelConversions.NanosecondsOf(expiration), data), cancel);
@@ -266,6 +272,23 @@ internal sealed class SessionCheckpoint : ICheckpoint
         var buffers = CallDoor.Expect<SessionProtocol.Data>(answer).Buffers;
         var head = SectionHead.Read(buffers[0].Span);
         return new(buffers[1], new(Incarnation, head.Sequence), ModelConversions.DateOf(head.ExpirationTime), AisTime.ToUtc(head.LastUpdate));
+    }
+
+    private ContentOp.Transaction OpOf(CheckpointTransaction transaction)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        var conditions = transaction.Conditions.ConvertAll(condition => new SectionCondition(condition.Id, condition.Position switch
+        {
+            null => SectionCondition.Absent,
+            { Sequence: >= 0 } known when known.Incarnation == Incarnation => known.Sequence,
+            _ => long.MinValue,
+        }));
+        return new(conditions, transaction.Changes.ConvertAll<ContentOp>(change => change switch
+        {
+            { Data: { } data } => SetOf(change.Id, data, change.Expiration),
+            { Expiration.IsKept: true } => new ContentOp.DeleteSection(change.Id),
+            _ => new ContentOp.SetExpiration(change.Id, ModelConversions.NanosecondsOf(change.Expiration.Time)),
+        }));
     }
 
     private static ContentOp.Set SetOf(SectionId id, ReadOnlyMemory<byte> data, SectionExpiration expiration) =>

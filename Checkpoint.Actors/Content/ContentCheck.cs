@@ -23,6 +23,9 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
 
     private int _checked;
 
+    /// <summary>Sections that a transaction has created so far, less all that it deletes.</summary>
+    private int _added;
+
     /// <summary>So many more elements of a vector.</summary>
     /// <returns>What came of it, or null when there are more.</returns>
     public ContentVerdict? Step(ContentOp.Write write, long elements)
@@ -39,12 +42,41 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         return result.Status == AisStatus.Ok ? new(result, op, _growthBytes) : ContentVerdict.Refused(result);
     }
 
+    /// <summary>Deleting an absent section does nothing. A transaction that changes nothing is Ok, and is not ordered.</summary>
+    public ContentVerdict Run(ContentOp.Transaction transaction)
+    {
+        for (var index = 0; index < transaction.Conditions.Count; index++)
+            if (Condition(transaction.Conditions[index], attributes, sections) is { } failed)
+                return ContentVerdict.Refused(failed with { ErroneousIndex = index });
+
+        HashSet<SectionId> ids = new(transaction.Changes.Count, SectionIdBytes.Comparer);
+        List<ContentOp> changes = new(transaction.Changes.Count);
+        _added = -transaction.Changes.OfType<ContentOp.DeleteSection>().Distinct().Count(delete => sections.Outline(delete.Id) is not null);
+        for (var index = 0; index < transaction.Changes.Count; index++)
+        {
+            var change = transaction.Changes[index] is ContentOp.Set set ? Resolve(set, sections) : transaction.Changes[index];
+            var id = SectionOps.IdsOf(change).First();
+            var result = !ids.Add(id) || change is ContentOp.CreateSection { Id.IsDefault: true }
+                ? new(AisStatus.InvalidParam, $"section {id}: each change of a transaction needs a section of its own")
+                : Check(change);
+            if (result.Status == AisStatus.Ok)
+                changes.Add(change);
+            else if (result.Status != AisStatus.NotExist || change is not ContentOp.DeleteSection)
+                return ContentVerdict.Refused(result with { ErroneousIndex = index });
+            _added += change is ContentOp.CreateSection ? 1 : 0;
+        }
+
+        return new(ContentResult.Ok, changes.Count > 0 ? new ContentOp.Transaction([], changes) : null, _growthBytes);
+    }
+
     /// <summary>Why a change may not be ordered because of its condition, or null. A section that is gone has changed.</summary>
-    public static ContentResult? Condition(ContentOp.IfUnchanged conditional, CreationAttributes attributes, PendingSections sections)
+    public static ContentResult? Condition(SectionCondition conditional, CreationAttributes attributes, PendingSections sections)
     {
         if (!attributes.Flags.IsSynchronous())
             return new(AisStatus.BadOperation, "a conditional change needs a checkpoint with WR_ALL_REPLICAS: elsewhere a failover can lose the update that the position names");
-        var id = SectionOps.IdsOf(conditional.Change).First();
+        var id = conditional.Id;
+        if (conditional.Sequence == SectionCondition.Absent)
+            return sections.Outline(id) is null ? null : new(AisStatus.FailedOperation, $"section {id} exists: nothing was done");
         if (sections.Outline(id) is not { } outline)
             return new(AisStatus.FailedOperation, $"section {id} does not exist any more: nothing was done. Read again, and create it if it is still wanted");
         return outline.Sequence == conditional.Sequence
@@ -59,14 +91,13 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
     {
         var isKept = set.ExpirationTime == ContentOp.Set.Kept;
         if (!set.Id.IsDefault && sections.Outline(set.Id) is null)
-            return new ContentOp.CreateSection(set.Id, isKept ? AisTime.End : set.ExpirationTime, set.Data);
-        return isKept ? new ContentOp.Overwrite(set.Id, set.Data) : set;
+            return new ContentOp.CreateSection(set.Id, isKept ? AisTime.End : set.ExpirationTime, set.Data) { Tag = set.Tag };
+        return isKept ? new ContentOp.Overwrite(set.Id, set.Data) { Tag = set.Tag } : set;
     }
 
     private ContentResult Check(ContentOp op) => op switch
     {
         ContentOp.CreateSection create => Create(create),
-        ContentOp.CreateSections batch => Create(batch),
         ContentOp.DeleteSection delete => NotDefault(delete.Id) ?? Present(delete.Id) ?? ContentResult.Ok,
         ContentOp.SetExpiration set => SetExpiration(set),
         ContentOp.Write write => Write(write),
@@ -75,22 +106,6 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         ContentOp.ExpireSections => ContentResult.Ok, // Asks again, section by section, when it is applied.
         _ => throw SectionOps.Unknown(op),
     };
-
-    private ContentResult Create(ContentOp.CreateSections batch)
-    {
-        HashSet<SectionId> ids = new(batch.Sections.Count, SectionIdBytes.Comparer);
-        for (; _checked < batch.Sections.Count; _checked++)
-        {
-            var create = batch.Sections[_checked];
-            var result = create.Id.IsDefault || !ids.Add(create.Id)
-                ? new(AisStatus.InvalidParam, $"section {create.Id}: each section of a batch needs an id of its own")
-                : Create(create);
-            if (result.Status != AisStatus.Ok)
-                return result with { ErroneousIndex = _checked };
-        }
-
-        return ContentResult.Ok;
-    }
 
     private ContentResult Create(ContentOp.CreateSection create)
     {
@@ -108,7 +123,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
             return new(AisStatus.InvalidParam, "max-section-id-size 0 leaves no room for a generated id");
         if (!create.Id.IsDefault && sections.Outline(create.Id) is not null)
             return new(AisStatus.Exist, $"section {create.Id} exists");
-        if ((uint)(sections.Count + _checked) >= attributes.MaxSections)
+        if ((uint)(sections.Count + _added) >= attributes.MaxSections)
             return new(AisStatus.NoSpace, $"all {attributes.MaxSections} sections of max-sections are in use");
         _growthBytes += SectionPages.FootprintOf(create.Id.Length, 0);
         return Grow(create.Id, 0, new(0, (ulong)create.Data.Length)) ?? ContentResult.Ok;

@@ -144,9 +144,9 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
         if (change.Op is ContentOp.Write write)
             foreach (var element in write.Elements)
                 Touch(element, write, change);
-        else if (change.Op is ContentOp.CreateSections batch)
-            foreach (var create in batch.Sections)
-                Touch(create.Id, change with { Op = create });
+        else if (change.Op is ContentOp.Transaction transaction)
+            foreach (var part in transaction.Changes)
+                TakeIn(change with { Op = part });
         else
             foreach (var id in SectionOps.IdsOf(change.Op))
                 Touch(id, change);

@@ -24,6 +24,9 @@ internal sealed class SectionReader(
     private int _looked;
     private SectionOutline _last;
 
+    /// <summary>Set for a lookup, which accepts absent sections. It gets the facts of each element, and goes before the data.</summary>
+    public WireWriter? Facts { get; init; }
+
     public bool NeedsTable => _refused is null && _looked < elements.Count;
 
     /// <summary>Bytes of all that was found so far.</summary>
@@ -33,7 +36,7 @@ internal sealed class SectionReader(
 
     public QueryResult Result => _refused is { } refused
         ? new QueryResult.Refused(refused.Status, refused.Reason, refused.ErroneousIndex)
-        : new QueryResult.Read(withHead ? [HeadOf(_last), .. _data] : _data);
+        : new QueryResult.Read(withHead ? [HeadOf(_last), .. _data] : Facts is null ? _data : [Facts.Written, .. _data]);
 
     /// <summary>Elements, for about so much work (<see cref="ContentWork"/>).</summary>
     /// <returns>The work that is left.</returns>
@@ -75,7 +78,7 @@ internal sealed class SectionReader(
         if (!element.IsWhole && range.Length > table.Attributes.MaxSectionSize)
             Refuse(AisStatus.InvalidParam, $"{range.Length} bytes are above max-section-size {table.Attributes.MaxSectionSize}", index);
         else if ((overlay is not null ? overlay.Outline : stable.Exists ? stable.Outline : null) is not { } section)
-            Refuse(AisStatus.NotExist, $"section {element.Id} does not exist", index);
+            OnAbsent(index);
         else if (section.IsCorrupted)
             Refuse(AisStatus.NotExist, ContentCheck.CorruptedReason(element.Id), index);
         else if (range.Offset > (ulong)section.Size)
@@ -87,11 +90,25 @@ internal sealed class SectionReader(
         else
         {
             _last = section;
+            if (Facts is not null)
+                section.Facts.Write(Facts);
             var length = section.LengthIn(range);
             return Take(stable, (long)range.Offset, length, overlay?.Writes ?? []) + (ContentWork.OfId(element.Id) * (1 + SectionPages.CountOf(length)));
         }
 
         return 0;
+    }
+
+    private void OnAbsent(int index)
+    {
+        if (Facts is null)
+        {
+            Refuse(AisStatus.NotExist, $"section {elements[index].Id} does not exist", index);
+            return;
+        }
+
+        SectionFacts.Absent.Write(Facts);
+        _looked++;
     }
 
     private long Take(Section stable, long offset, int length, WriteElement[] writes)

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
@@ -84,9 +85,13 @@ public sealed class SectionTable
     /// <param name="random">64 random bits, for a generated id.</param>
     public ContentVerdict Check(ContentOp op, PendingSections pending, Func<ulong> random)
     {
+        if (op is ContentOp.Transaction transaction)
+            return BeginCheck(pending).Run(transaction);
         if (op is ContentOp.IfUnchanged conditional)
         {
-            if (ContentCheck.Condition(conditional, Attributes, pending) is { } refused)
+            // Here a negative sequence is a position of another incarnation, which no section has.
+            var condition = new SectionCondition(SectionOps.IdsOf(op).First(), conditional.Sequence < 0 ? long.MinValue : conditional.Sequence);
+            if (ContentCheck.Condition(condition, Attributes, pending) is { } refused)
                 return ContentVerdict.Refused(refused);
             op = conditional.Change;
         }
@@ -138,8 +143,8 @@ public sealed class SectionTable
     /// <summary>What applying a change costs (<see cref="ContentWork"/>), including the pages that it removes.</summary>
     internal long WorkOf(ContentOp op)
     {
-        if (op is ContentOp.CreateSections batch)
-            return batch.Sections.Sum(WorkOf);
+        if (op is ContentOp.Transaction transaction)
+            return transaction.Changes.Sum(WorkOf);
         var work = ContentWork.Of(op);
         if (op is ContentOp.Write write)
             return Attributes.MaxSectionIdSize < ContentWork.IdBytesPerElement ? work : work + write.Elements.Take(LookedAtMax).Sum(element => IdWorkOf(element.Id, element.Data.Length));
@@ -190,6 +195,18 @@ public sealed class SectionTable
     internal static SectionTable Empty(CreationAttributes attributes, long sequence, ContentMemory memory) =>
         new(attributes, memory) { Records = { Sequence = sequence }, _filledAt = sequence };
 
+    /// <summary>Raises the highest fencing number that the table has had. It is a record, so it reaches every replica and store.</summary>
+    /// <returns>The larger of <paramref name="atLeast"/> and the old number plus <paramref name="step"/>.</returns>
+    internal long RaiseFencing(long atLeast, int step)
+    {
+        var key = new RecordKey([]).Of(PageRecord.Fencing);
+        var highest = Math.Max(atLeast, BinaryPrimitives.TryReadInt64LittleEndian(Records.Find(key).Value, out var old) ? old + step : 1);
+        Span<byte> bytes = stackalloc byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, highest);
+        Records.Write(key, bytes.Length, bytes, 0, default);
+        return highest;
+    }
+
     internal void RememberDeletion(SectionChange deletion) => (_deletions ??= new()).Add(Sequence, deletion);
 
     /// <summary>Writes or removes a section's header page.</summary>
@@ -199,7 +216,7 @@ public sealed class SectionTable
         var key = new RecordKey(id.Bytes.Span);
         if (after is { } section)
         {
-            var header = SectionHeader.Encode(section, stackalloc byte[SectionHeader.LengthBytes]);
+            var header = SectionHeader.Encode(section, stackalloc byte[SectionHeader.LengthBytes + SectionTag.SizeBytes]);
             var behind = SectionHeader.BytesBehind(section.Size);
             var (at, data) = behind > 0 && written is not null ? ((int)written.Offset, written.Data) : default;
             Records.Write(key, header.Length + behind, header, header.Length + at, data.Span);

@@ -65,8 +65,11 @@ public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : 
 
         if (_page == 0)
         {
-            to.U32((uint)(sizeof(byte) + sizeof(ushort) + header.Id.Length + sizeof(long) + section.Size));
-            to.U8((byte)StoreDumpRecord.Section);
+            var tagBytes = section.Tag.IsNone ? 0 : SectionTag.SizeBytes;
+            to.U32((uint)(sizeof(byte) + tagBytes + sizeof(ushort) + header.Id.Length + sizeof(long) + section.Size));
+            to.U8((byte)(tagBytes > 0 ? StoreDumpRecord.TaggedSection : StoreDumpRecord.Section));
+            if (tagBytes > 0)
+                section.Tag.Write(to);
             to.U16((ushort)header.Id.Length);
             to.Raw(header.Id);
             to.I64(section.ExpirationTime);

@@ -19,7 +19,7 @@ internal sealed class TableUpdate
         _steps = (op switch
         {
             ContentOp.Write write => Write(write),
-            ContentOp.CreateSections batch => batch.Sections.SelectMany(Change),
+            ContentOp.Transaction transaction => transaction.Changes.SelectMany(Change),
             _ => Change(op),
         }).GetEnumerator();
     }
@@ -80,6 +80,8 @@ internal sealed class TableUpdate
             if (before.HasValue == op is ContentOp.CreateSection)
                 throw before is null ? SectionOps.Absent(id, Sequence) : SectionOps.Present(id, Sequence);
             var after = SectionOutline.After(before, op, Sequence, _wallTime);
+            if (after is { Tag: var tag } && tag.Fencing != (before?.Tag.Fencing ?? 0))
+                after = after.Value with { Tag = tag with { Fencing = FencingOf(tag) } };
             var pages = SectionPages.CountOf(after?.Size ?? 0);
             for (var page = SectionPages.CountOf(before?.Size ?? 0) - 1; page >= pages; page--)
             {
@@ -107,6 +109,15 @@ internal sealed class TableUpdate
             done += length;
             yield return length + ContentWork.OfId(element.Id);
         }
+    }
+
+    /// <summary>A new number is at least the time in microseconds, so it also lies above those that a backup has missed.</summary>
+    private long FencingOf(SectionTag asked)
+    {
+        if (asked.Fencing < 0)
+            return _table.RaiseFencing(_wallTime / 1000, step: 1);
+        _table.RaiseFencing(asked.Fencing, step: 0);
+        return asked.Fencing;
     }
 
     private void Tell(ContentOp op, SectionId id, SectionOutline? after)

@@ -27,6 +27,7 @@ public enum CallKind
     IterationFinalize,
     Track,
     FindOwner,
+    Transaction,
 
     /// <summary>What the command line asks.</summary>
     Administration,
@@ -51,7 +52,7 @@ public readonly record struct CallOrigin(CallKind Kind, long BeganAt)
         SessionProtocol.GetStatus => CallKind.Status,
         SessionProtocol.Synchronize => CallKind.Synchronize,
         SessionProtocol.IterationInitialize => CallKind.IterationInitialize,
-        SessionProtocol.IterationNext => CallKind.IterationNext,
+        SessionProtocol.IterationNext or SessionProtocol.Scan => CallKind.IterationNext,
         SessionProtocol.IterationFinalize => CallKind.IterationFinalize,
         SessionProtocol.Track => CallKind.Track,
         SessionProtocol.FindOwner => CallKind.FindOwner,
@@ -64,7 +65,8 @@ public readonly record struct CallOrigin(CallKind Kind, long BeganAt)
         ContentOp.Set => CallKind.Set,
         ContentOp.Overwrite => CallKind.Overwrite,
         ContentOp.IfUnchanged conditional => KindOf(conditional.Change),
-        ContentOp.CreateSection or ContentOp.CreateSections => CallKind.SectionCreate,
+        ContentOp.CreateSection => CallKind.SectionCreate,
+        ContentOp.Transaction => CallKind.Transaction,
         ContentOp.DeleteSection => CallKind.SectionDelete,
         ContentOp.SetExpiration => CallKind.SetExpiration,
         _ => CallKind.Administration,

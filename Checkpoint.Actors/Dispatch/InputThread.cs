@@ -89,6 +89,10 @@ public sealed class InputThread
         }
     }
 
+    /// <summary>For a thread of the pool, which is an input thread for this one message.</summary>
+    public static void Deliver(Akka.Actor.IActorRef actor, object message) =>
+        RunAsOne(new ActionRunnable(() => actor.Tell(message, Akka.Actor.ActorRefs.NoSender)));
+
     /// <summary>The turns that wait for the calling thread run elsewhere.</summary>
     internal static void GiveAway()
     {

@@ -42,7 +42,7 @@ public static class ReplicaAgentProtocol
     {
         public PastExpiration Past { get; init; }
 
-        int ICommand.Protocol => Op is ContentOp.CreateSections ? HostProtocol.Implied + 1 : HostProtocol.Oldest;
+        int ICommand.Protocol => Op is ContentOp.Transaction ? HostProtocol.Implied + 1 : HostProtocol.Oldest;
     }
 
     public sealed record ChangeAnswer(ulong Number, ContentResult Result) : IReply
@@ -60,7 +60,10 @@ public static class ReplicaAgentProtocol
     /// Where the bytes of a read or a list are reserved before they are made; it goes back with the answer, and holds what an Ok answer has. Where it
     /// refuses them the answer is NO_MEMORY, to a list NO_RESOURCES. Null: not counted.
     /// </param>
-    public sealed record Query(ulong Number, IncarnationId Incarnation, QueryBody Body, long Deadline, Reservation? Room = null) : ICommand;
+    public sealed record Query(ulong Number, IncarnationId Incarnation, QueryBody Body, long Deadline, Reservation? Room = null) : ICommand
+    {
+        int ICommand.Protocol => Body is QueryBody.Lookup or QueryBody.Scan ? HostProtocol.Implied + 1 : HostProtocol.Oldest;
+    }
 
     public sealed record QueryAnswer(ulong Number, QueryResult Result, Reservation? Room = null) : IReply
     {

@@ -28,7 +28,7 @@ public static class ContentWork
     public static int ElementsOf(ContentOp op) => op switch
     {
         ContentOp.Write write => write.Elements.Count,
-        ContentOp.CreateSections batch => batch.Sections.Count,
+        ContentOp.Transaction transaction => transaction.Changes.Count,
         ContentOp.ExpireSections expire => expire.Ids.Count,
         ContentOp.DeleteEphemeral owned => owned.Ids.Count,
         _ => 1,

@@ -9,12 +9,15 @@ namespace Checkpoint.Actors.Content;
 /// </summary>
 internal static class SectionHeader
 {
-    /// <summary>Without an owner.</summary>
+    /// <summary>Without a tag and an owner.</summary>
     public const int LengthBytes = 33;
 
     private const byte OwnedBit = 0x10;
 
-    /// <param name="buffer">Of <see cref="LengthBytes"/>; used unless there is an owner.</param>
+    /// <summary>In protocol 5: a <see cref="SectionTag"/> follows the state.</summary>
+    private const byte TaggedBit = 0x20;
+
+    /// <param name="buffer">Has room for a tag; used unless there is an owner.</param>
     public static ReadOnlySpan<byte> Encode(SectionOutline section, Span<byte> buffer)
     {
         BinaryPrimitives.WriteInt64LittleEndian(buffer, section.Size);
@@ -22,6 +25,14 @@ internal static class SectionHeader
         BinaryPrimitives.WriteInt64LittleEndian(buffer[16..], section.LastUpdate);
         BinaryPrimitives.WriteInt64LittleEndian(buffer[24..], section.Sequence);
         buffer[32] = (byte)(section.IsCorrupted ? SectionState.Corrupted : SectionState.Valid);
+        if (!section.Tag.IsNone)
+        {
+            buffer[32] |= TaggedBit;
+            buffer[LengthBytes] = section.Tag.Type;
+            BinaryPrimitives.WriteInt64LittleEndian(buffer[(LengthBytes + 1)..], section.Tag.Fencing);
+        }
+
+        buffer = buffer[..OwnerOffset(buffer)];
         if (section.Owner is not { } owner)
             return buffer;
         buffer[32] |= OwnedBit;
@@ -42,7 +53,10 @@ internal static class SectionHeader
             StateOf(page) == SectionState.Corrupted,
             BinaryPrimitives.ReadInt64LittleEndian(page[16..]),
             BinaryPrimitives.ReadInt64LittleEndian(page[24..]),
-            (page[32] & OwnedBit) == 0 ? null : OwnerOf(page[LengthBytes..^BytesBehind(size)]));
+            (page[32] & OwnedBit) == 0 ? null : OwnerOf(page[OwnerOffset(page)..^BytesBehind(size)]))
+        {
+            Tag = (page[32] & TaggedBit) == 0 ? default : new(page[LengthBytes], BinaryPrimitives.ReadInt64LittleEndian(page[(LengthBytes + 1)..])),
+        };
     }
 
     /// <summary>Reads a header page that another host has sent.</summary>
@@ -56,7 +70,7 @@ internal static class SectionHeader
             throw new WireFormatException($"a section of {size} bytes");
         if (StateOf(page) is not (SectionState.Valid or SectionState.Corrupted))
             throw new WireFormatException($"a section in state {page[32]}");
-        var owner = page.Length - LengthBytes - BytesBehind(size);
+        var owner = page.Length - OwnerOffset(page) - BytesBehind(size);
         if (owner < 0 || (owner > 0) != ((page[32] & OwnedBit) != 0))
             throw new WireFormatException($"a header page of {page.Length} bytes for a section of {size}");
         return Read(page);
@@ -65,7 +79,9 @@ internal static class SectionHeader
     /// <summary>How many of a section's bytes lie behind its header: all or none.</summary>
     public static int BytesBehind(long size) => SectionPages.CountOf(size) == 0 ? (int)size : 0;
 
-    private static SectionState StateOf(ReadOnlySpan<byte> page) => (SectionState)(page[32] & ~OwnedBit);
+    private static SectionState StateOf(ReadOnlySpan<byte> page) => (SectionState)(page[32] & ~(OwnedBit | TaggedBit));
+
+    private static int OwnerOffset(ReadOnlySpan<byte> page) => LengthBytes + ((page[32] & TaggedBit) == 0 ? 0 : SectionTag.SizeBytes);
 
     private static SectionOwner OwnerOf(ReadOnlySpan<byte> bytes)
     {

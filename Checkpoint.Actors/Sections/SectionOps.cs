@@ -9,7 +9,7 @@ internal static class SectionOps
     public static IEnumerable<SectionId> IdsOf(ContentOp op) => op switch
     {
         ContentOp.CreateSection create => [create.Id],
-        ContentOp.CreateSections batch => batch.Sections.Select(create => create.Id),
+        ContentOp.Transaction transaction => transaction.Changes.SelectMany(IdsOf),
         ContentOp.DeleteSection delete => [delete.Id],
         ContentOp.SetExpiration set => [set.Id],
         ContentOp.Overwrite overwrite => [overwrite.Id],

@@ -29,6 +29,12 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
         SectionId id, ReadOnlyMemory<byte> data, SectionPosition ifPosition, SectionExpiration expiration = default, CancellationToken cancel = default) =>
         DoAsync(own => own.TrySetAsync(id, data, ifPosition, expiration, cancel), cancel);
 
+    public ValueTask CommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
+        DoAsync(own => own.CommitAsync(transaction, cancel), cancel);
+
+    public ValueTask<bool> TryCommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
+        DoAsync(own => own.TryCommitAsync(transaction, cancel), cancel);
+
     public ValueTask<SectionId> CreateSectionAsync(
         SectionId id, ReadOnlyMemory<byte> data = default, DateTimeOffset? expiration = null, CancellationToken cancel = default) =>
         DoAsync(own => own.CreateSectionAsync(id, data, expiration, cancel), cancel);

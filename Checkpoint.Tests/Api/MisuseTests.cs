@@ -25,6 +25,7 @@ public sealed class MisuseTests : IAsyncLifetime
         ["WriteAsync, an element"] = (_, checkpoint) => checkpoint.WriteAsync([null!]).AsTask(),
         ["ReadAsync"] = (_, checkpoint) => checkpoint.ReadAsync((IReadOnlyList<ReadElement>)null!).AsTask(),
         ["ReadAsync, an element"] = (_, checkpoint) => checkpoint.ReadAsync([null!]).AsTask(),
+        ["CommitAsync"] = (_, checkpoint) => checkpoint.CommitAsync(null!).AsTask(),
         ["UpdateAsync"] = (_, checkpoint) => checkpoint.UpdateAsync("a", null!).AsTask(),
         ["SectionId"] = (_, checkpoint) => checkpoint.ReadAsync(new SectionId((byte[])null!)).AsTask(),
         ["AddCheckpoint"] = (_, _) => Task.FromResult(new ServiceCollection().AddCheckpoint(null!)),
@@ -52,6 +53,21 @@ public sealed class MisuseTests : IAsyncLifetime
         await Assert.ThrowsAsync<ArgumentNullException>(() => CallsWithNull[call](_client, _checkpoint).WaitAsync(Patience));
 
         Assert.Equal([7], (await _checkpoint.ReadAsync("a")).ToArray());
+    }
+
+    [Fact(DisplayName = "An application's own ICheckpoint from before transactions refuses them by name")]
+    public async Task Default_methods()
+    {
+        var commit = DefaultOf<ValueTask>(nameof(ICheckpoint.CommitAsync));
+        var tryCommit = DefaultOf<ValueTask<bool>>(nameof(ICheckpoint.TryCommitAsync));
+
+        Assert.Contains("no transactions", (await Assert.ThrowsAsync<NotSupportedException>(async () => await commit(new(), default))).Message);
+        await Assert.ThrowsAsync<NotSupportedException>(async () => await tryCommit(new(), default));
+
+        // A delegate that is made of the address does not dispatch to the override.
+        Func<CheckpointTransaction, CancellationToken, T> DefaultOf<T>(string name) =>
+            (Func<CheckpointTransaction, CancellationToken, T>)Activator.CreateInstance(
+                typeof(Func<CheckpointTransaction, CancellationToken, T>), _checkpoint, typeof(ICheckpoint).GetMethod(name)!.MethodHandle.GetFunctionPointer())!;
     }
 
     [Fact(DisplayName = "An option that is null is refused by its name, or is the empty text where that has a meaning")]

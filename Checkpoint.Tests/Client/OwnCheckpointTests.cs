@@ -85,6 +85,8 @@ public sealed class OwnCheckpointTests : IAsyncLifetime
         var baskets = services.GetRequiredService<ICheckpoint>();
         Assert.Equal("alice", await baskets.CreateEphemeralSectionAsync("alice"));
         Assert.False(await baskets.TryCreateEphemeralSectionAsync("alice"));
+        Assert.False(await baskets.TryCommitAsync(new CheckpointTransaction().IfAbsent("alice")));
+        await baskets.CommitAsync(new CheckpointTransaction().IfAbsent("bob"));
         await using var otherClient = await _service.ConnectAsync();
         await using var other = await otherClient.OpenAsync(baskets.Name);
         SectionPosition before;

@@ -29,6 +29,35 @@ public abstract class ServiceContract
         Assert.Equal($"{what}\n{expected}", $"{what}\n{actual}");
     }
 
+    [Fact(DisplayName = "A transaction sets, deletes and expires sections in one update, and only while all its conditions hold")]
+    public async Task Transaction()
+    {
+        var (a, b) = await ConnectAsync();
+        await using var handle = await a.OpenOrCreateAsync(Name("transaction"));
+        await using var other = await b.OpenAsync(handle.Name);
+        await handle.CommitAsync(new CheckpointTransaction().Set("from", new byte[] { 1 }).Set("kept", default));
+        var (read, later) = (await other.ReadSectionAsync("from"), NowOf().AddHours(1));
+        var move = new CheckpointTransaction().IfUnchanged("from", read.Position).IfAbsent("to")
+            .Delete("from").Delete("absent").Set("to", read.Data).SetExpiration("kept", later);
+
+        Assert.Equal((true, false), (await other.TryCommitAsync(move), await handle.TryCommitAsync(move)));
+
+        var (to, kept) = (await handle.ReadSectionAsync("to"), await handle.ReadSectionAsync("kept"));
+        Assert.Equal((1, to.Position, later, null), (to.Data.Span[0], kept.Position, kept.Expiration, await handle.TryReadSectionAsync("from")));
+        Assert.Equal((AisStatus.FailedOperation, 1), await RefusalAsync(one => one.IfAbsent("from").IfAbsent("to")));
+        Assert.Equal((AisStatus.FailedOperation, 0), await RefusalAsync(one => one.IfUnchanged("from", new(default, 1))));
+        Assert.Equal((AisStatus.NotExist, 1), await RefusalAsync(one => one.SetExpiration("from", null)));
+        Assert.Equal((AisStatus.InvalidParam, 1), await RefusalAsync(one => one.Set("to", default)));
+        Assert.Equal((AisStatus.InvalidParam, 1), await RefusalAsync(one => one.Set("large", new byte[2 << 20])));
+        Assert.True(await handle.TryCommitAsync(new CheckpointTransaction().IfUnchanged("to", to.Position)));
+
+        async Task<(AisStatus, int)> RefusalAsync(Func<CheckpointTransaction, CheckpointTransaction> add)
+        {
+            var refusal = await Assert.ThrowsAsync<CheckpointException>(async () => await other.CommitAsync(add(new CheckpointTransaction().Delete("to"))));
+            return (refusal.Status, refusal.ErroneousIndex);
+        }
+    }
+
     [Fact(DisplayName = "A section ends at its time, and who follows the checkpoint is told")]
     public async Task Expiration()
     {

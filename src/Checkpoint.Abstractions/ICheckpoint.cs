@@ -45,6 +45,20 @@ public interface ICheckpoint : IAsyncDisposable
     ValueTask<bool> TrySetAsync(
         SectionId id, ReadOnlyMemory<byte> data, SectionPosition ifPosition, SectionExpiration expiration = default, CancellationToken cancel = default);
 
+    /// <summary>Makes all changes of the transaction in one update, or none. No reader sees a part of them, also after a failover.</summary>
+    /// <exception cref="CheckpointException">
+    /// FAILED_OPERATION if a condition does not hold, or what a single change would throw; <see cref="CheckpointException.ErroneousIndex"/>
+    /// is that of the condition or of the change. BAD_OPERATION for a condition in an asynchronous checkpoint. NOT_SUPPORTED until
+    /// <c>checkpoint upgrade</c> has raised the cluster to host protocol 5.
+    /// </exception>
+    ValueTask CommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} has no transactions");
+
+    /// <returns>False if a condition does not hold; nothing was done.</returns>
+    /// <inheritdoc cref="CommitAsync"/>
+    ValueTask<bool> TryCommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} has no transactions");
+
     /// <summary>Creates a section.</summary>
     /// <param name="id">The empty id asks the service to choose one.</param>
     /// <param name="data">Initial content; nobody may write to it until the call has ended.</param>

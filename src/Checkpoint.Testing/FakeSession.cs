@@ -36,7 +36,7 @@ internal sealed class FakeSession : ISessionLink, IAsker
 
     public string Way => "in this process";
 
-    private SessionId Id { get; } = new(Guid.NewGuid());
+    private SessionId Id { get; } = SessionId.New(isRelayed: false);
 
     public void Join() => _connection.Joined(1, Limits.Welcome(Id, "in-memory", FakeHost.Self, Profile.Strict, isLocal: true), this);
 

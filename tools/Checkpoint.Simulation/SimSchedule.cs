@@ -26,6 +26,7 @@ public sealed class SimSchedule : ISchedule
                     client.OnOutput(output);
                 World!.Owners.OnOutput(host, output);
                 World.Counters.OnOutput(host, output);
+                SimTransactions.OnOutput(output);
                 World.Names.OnOutput(host, output);
             },
         };
@@ -37,6 +38,7 @@ public sealed class SimSchedule : ISchedule
             World.At(World.Random.Between(50, 400) * Millisecond, client.Run);
             World.Owners.OnStarted(host);
             World.Counters.OnStarted(host);
+            World.Transactions.OnStarted(host);
             World.Names.OnStarted(host);
             World.Remotes.OnStarted(host);
         };

@@ -189,6 +189,10 @@ public sealed partial class HostMachine
         }
     }
 
+    /// <summary>As <see cref="TryRead"/>, for <see cref="Queries.TryLookup"/>.</summary>
+    internal FoundSection? TryLookup(IncarnationId incarnation, SectionId id, long bytes, out long state) =>
+        _queries.TryLookup(incarnation, id, bytes, out state);
+
     /// <summary>Nobody steps it any more.</summary>
     internal void Close()
     {

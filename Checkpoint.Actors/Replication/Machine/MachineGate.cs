@@ -113,4 +113,21 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
             _gate.Exit();
         }
     }
+
+    /// <inheritdoc cref="Queries.TryLookup"/>
+    /// <returns>Null if the agent has to be asked.</returns>
+    public FoundSection? TryLookup(IncarnationId incarnation, SectionId id, long bytes, out long state)
+    {
+        state = 0;
+        if (!_gate.TryEnter(ReadPatienceMilliseconds))
+            return null;
+        try
+        {
+            return _isWhole && machine.TryLookup(incarnation, id, bytes, out state) is { } found && machine.HasLeaseAt(Now) ? found : null;
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
 }

@@ -12,6 +12,7 @@ namespace Checkpoint.Actors.Replication;
 internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Quota quota)
 {
     private readonly FencingNumbers _fencing = new(context, keeper);
+    private readonly RetryPriority _priority = new();
 
     /// <summary>Changes that came before this host knew that it orders.</summary>
     private const int AheadMax = 4_096;
@@ -97,7 +98,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
             op = create with { Owner = _fencing.Owner(replica, change.Session, host) };
         }
 
-        var (result, concrete) = Judge(replica, op, verdict);
+        var (result, concrete) = op is ContentOp.Transaction transaction ? Judge(replica, change.Session, transaction) : Judge(replica, op, verdict);
         if (concrete is null)
             return (result, 0);
         var orderer = replica.Orderer!;
@@ -116,6 +117,17 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         {
             return ContentVerdict.Refused(new(AisStatus.Library, replicas.CallFailed(replica, "The check of a long vector", e)));
         }
+    }
+
+    private (ContentResult Result, ContentOp? Concrete) Judge(Replica replica, SessionId session, ContentOp.Transaction transaction)
+    {
+        if (transaction.NeedsLink && replica.State.Unlinked)
+            return (new(AisStatus.BadOperation, $"{replica.Name} is unlinked"), null);
+        if (_priority.MustYield(replica.Id, session, transaction))
+            return (new(AisStatus.TryAgain, "nothing was applied: another session is retrying a transaction on these sections"), null);
+        var judged = Judge(replica, transaction, null);
+        _priority.OnChecked(replica.Id, session, transaction, judged.Result.Status, context.Now);
+        return judged;
     }
 
     /// <summary>A check that throws refuses the change: it enters no log, and nothing has changed.</summary>
@@ -253,6 +265,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
     public void Tick()
     {
         const long Margin = 5 * AisTime.NanosecondsPerSecond;
+        _priority.Tick(context.Now);
         foreach (var replica in _waited.ToArray())
             Pump(replica); // What it waited for may have been given up.
         _waited.RemoveWhere(replica => replica.Incoming.Count == 0);

@@ -15,6 +15,9 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
     /// <summary>Bytes that one part of an iteration shows.</summary>
     private const long ShownWorkMax = 256 * 1024;
 
+    /// <summary>Bytes that <see cref="TryLookup"/> copies while the agent may be waiting.</summary>
+    private const long LookupBytesMax = 64 * 1024;
+
     private readonly HashSet<Replica> _waiting = [];
 
     private QueryJobs Jobs => field ??= new QueryJobs(context, keeper, replicas, requests, Serve, Wait);
@@ -46,6 +49,28 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         }
 
         return elements.Length > 0;
+    }
+
+    /// <summary>As <see cref="TryRead"/>, for a lookup of the first bytes of one section in a synchronous checkpoint.</summary>
+    /// <param name="state">The table's sequence: lookups that get the same one have seen one state.</param>
+    public FoundSection? TryLookup(IncarnationId incarnation, SectionId id, long bytes, out long state)
+    {
+        state = 0;
+        if (!recovery.IsStarted
+            || replicas.Find(incarnation) is not { IsFull: true, IsSynchronous: true, IsDeleted: false, Table: { } table } replica
+            || replica.IsSetAside || replica.State.Unlinked)
+            return null;
+        if (replica.Pending!.Touches(id))
+            return null;
+        state = table.Sequence;
+        if (table.Find(id.Bytes.Span) is not { Exists: true } section)
+            return new(SectionFacts.Absent, default);
+        var length = Math.Min(section.Outline.Size, bytes);
+        if (section.Outline.IsCorrupted || length > LookupBytesMax)
+            return null;
+        var data = new byte[length];
+        section.CopyTo(0, data);
+        return new(section.Outline.Facts, data);
     }
 
     public void OnQuery(HostId from, HostMessage.Query query) => requests.Submit(new QueryRequest(

@@ -21,7 +21,7 @@ internal static class TableReader
 
     /// <summary>Must a read of the head wait until what is pending is applied? It is too much to be made for a read.</summary>
     public static bool NeedsMark(QueryBody body, PendingSections pending) =>
-        body is QueryBody.Read read ? pending.NeedsMark(read.Elements) : pending.IsOpaque;
+        body is QueryBody.Lookup or QueryBody.Scan || (body is QueryBody.Read read ? pending.NeedsMark(read.Elements) : pending.IsOpaque);
 
     /// <param name="pending">Null: the stable state. Else the head.</param>
     /// <param name="room">Where the bytes of the answer are reserved; null: nowhere.</param>
@@ -32,6 +32,15 @@ internal static class TableReader
         room?.Release(); // Of an attempt that came to nothing.
         switch (body)
         {
+            case QueryBody.Lookup or QueryBody.Scan when replica.State.Unlinked:
+                return (new QueryResult.Refused(AisStatus.BadOperation, $"{replica.Name} is unlinked"), null);
+            case QueryBody.Lookup lookup when room?.TryReserve((long)lookup.Elements.Count * SectionFacts.SizeBytes) == false:
+                return (new QueryResult.Refused(AisStatus.NoMemory, room.Refused), null);
+            case QueryBody.Scan scan:
+                var page = SectionScan.Step(table, scan.Cursor);
+                if (room?.TryReserve(page.Length) == false)
+                    return (new QueryResult.Refused(AisStatus.NoMemory, room.Refused), null);
+                return (new QueryResult.Read([page]), null);
             case QueryBody.Read read:
                 return Begin(read, table, pending, replica.StepWorkMax, room);
             case QueryBody.Describe:
@@ -61,7 +70,10 @@ internal static class TableReader
 
     private static (QueryResult? Result, IQuerySteps? Steps) Begin(QueryBody.Read read, SectionTable table, PendingSections? pending, long workMax, Reservation? room)
     {
-        var reader = new SectionReader(table, read.Elements, pending, room, withHead: read is QueryBody.ReadSection);
+        var reader = new SectionReader(table, read.Elements, pending, room, withHead: read is QueryBody.ReadSection)
+        {
+            Facts = read is QueryBody.Lookup ? new() : null,
+        };
         if (ContentWork.Of(read.Elements.Count, 0) > workMax)
             return (null, reader);
         reader.LookUp(LookUpSteps * Math.Min(workMax, long.MaxValue / LookUpSteps));

@@ -63,8 +63,7 @@ public static class ArgumentChecks
     {
         ContentOp.CreateSection { ExpirationTime: < 0 } create when !rules.PastExpirationIsForEver =>
             Refusal.Invalid($"expiration time {create.ExpirationTime} ns is negative"),
-        ContentOp.CreateSections { Sections.Count: 0 or > ContentOp.CreateSections.CountMax } batch =>
-            Refusal.Invalid($"a batch of {batch.Sections.Count} sections, must be 1 to {ContentOp.CreateSections.CountMax}"),
+        ContentOp.Transaction transaction => CheckTransaction(transaction, rules),
         ContentOp.DeleteSection { Id.IsDefault: true } when rules.DefaultIdBeforeHandle =>
             Refusal.Invalid("the default section cannot be deleted"),
         ContentOp.SetExpiration { Id.IsDefault: true } when rules.DefaultIdBeforeHandle =>
@@ -79,6 +78,32 @@ public static class ArgumentChecks
         ContentOp.ExpireSections or ContentOp.Corrupt => Refusal.Invalid($"{op.GetType().Name} is not a client's to ask for"),
         _ => null,
     };
+
+    private static Refusal? CheckTransaction(ContentOp.Transaction transaction, ProfileRules rules)
+    {
+        if (Math.Max(transaction.Conditions.Count, transaction.Changes.Count) is > ContentOp.Transaction.CountMax and var count)
+            return Refusal.Invalid($"a transaction of {count} conditions or changes, at most {ContentOp.Transaction.CountMax} of each");
+        for (var index = 0; index < transaction.Changes.Count; index++)
+        {
+            var change = transaction.Changes[index];
+            var refusal = change switch
+            {
+                ContentOp.CreateSection { Owner: null } create => CheckTag(create.Tag),
+                ContentOp.Set set => CheckTag(set.Tag),
+                ContentOp.DeleteSection or ContentOp.SetExpiration => null,
+                _ => Refusal.Invalid($"a transaction cannot contain this {change.GetType().Name}"),
+            };
+            if ((refusal ?? CheckChange(change, rules)) is { } first)
+                return first with { ErroneousIndex = index };
+        }
+
+        return null;
+    }
+
+    private static Refusal? CheckTag(SectionTag tag) =>
+        tag.Fencing is < SectionTag.New or > SectionTag.FencingMax || tag is { IsNone: true, Type: > 0 }
+            ? Refusal.Invalid($"fencing number {tag.Fencing}, must be 1 to {SectionTag.FencingMax}")
+            : null;
 
     private static Refusal? CheckZeroBuffers(Read read)
     {

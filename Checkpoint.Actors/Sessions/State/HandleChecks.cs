@@ -23,7 +23,7 @@ public static class HandleChecks
         var needed = command switch
         {
             Change or SetActiveReplica or Synchronize => OpenFlags.Write,
-            Read or Track or FindOwner => OpenFlags.Read,
+            Read or Scan or Track or FindOwner => OpenFlags.Read,
             GetStatus or IterationInitialize when rules.ModeChecksB2 => OpenFlags.Read,
             SetRetention when rules.ModeChecksB2 => OpenFlags.Write,
             _ => OpenFlags.None,
@@ -37,6 +37,9 @@ public static class HandleChecks
         Change { Op: ContentOp.Set set } when (set.Id.IsDefault ? !attributes.HasDefaultSection : attributes.MaxSections == 1) => Refusal.Invalid(set.Id.IsDefault
             ? "the section has no id; only a checkpoint with max-sections 1 has a section without one"
             : $"section {set.Id}: max-sections is 1, there is only the default section"),
+        Change { Op: ContentOp.Transaction transaction } change => transaction.Changes
+            .Select((op, index) => CheckArguments(change with { Op = op }, attributes, rules) is { } bad ? bad with { ErroneousIndex = index } : null)
+            .FirstOrDefault(refusal => refusal is not null),
         Change { Op: ContentOp.Write write } => CheckWrite(write, attributes, rules),
         Change { Op: ContentOp.Overwrite overwrite } => TooLarge(overwrite.Data.Length, attributes),
         Change { Op: ContentOp.CreateSection create } => CheckCreate(create, attributes, rules),

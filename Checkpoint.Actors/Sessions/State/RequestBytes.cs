@@ -15,7 +15,7 @@ public static class RequestBytes
     public static long Of(Command command) => command switch
     {
         Change { Op: ContentOp.Write { Elements.Count: > 1 } write } => write.DataBytes + OfElements(write.Elements),
-        Change { Op: ContentOp.CreateSections batch } => batch.DataBytes + batch.Sections.Sum(create => PerElement + create.Id.Length),
+        Change { Op: ContentOp.Transaction all } => ContentOpCodec.SizeHint(all) + (PerElement * (all.Conditions.Count + all.Changes.Count)),
         Change change => change.Op.DataBytes,
         Read { Elements.Count: > 1 } read => OfElements(read.Elements),
         _ => 0,

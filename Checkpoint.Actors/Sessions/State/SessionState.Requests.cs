@@ -147,11 +147,11 @@ public sealed partial class SessionState
             return;
         }
 
-        if (pending.Command is Read or IterationNext && !_held.MayAsk(pending))
+        if (pending.Command is Read or Scan or IterationNext && !_held.MayAsk(pending))
             return;
         pending.Room = pending.Command switch
         {
-            Read or IterationNext => new Reservation(room.Answers),
+            Read or Scan or IterationNext => new Reservation(room.Answers),
             IterationInitialize => new Reservation(room.Iterations),
             _ => null,
         };
@@ -173,6 +173,8 @@ public sealed partial class SessionState
         {
             Change change => Agent(new ReplicaAgentProtocol.Change(number, handle!.Incarnation, id, handle.Id, Own(change.Op), pending.Deadline) { Past = rules.PastExpiration }),
             ReadSection read => Query(pending, new QueryBody.ReadSection(read.Section, read.Size)),
+            Lookup lookup => Query(pending, new QueryBody.Lookup(lookup.Elements)),
+            Scan scan => Query(pending, new QueryBody.Scan(scan.Cursor)),
             Read read => Query(pending, new QueryBody.Read(read.Elements)),
             GetStatus => Query(pending, new QueryBody.Describe()),
             FindOwner find => Query(pending, new QueryBody.FindOwner(find.Section)),
@@ -210,6 +212,7 @@ public sealed partial class SessionState
         {
             Change change => change.Handle,
             Read read => read.Handle,
+            Scan scan => scan.Handle,
             Close close => close.Handle,
             SetRetention set => set.Handle,
             SetActiveReplica active => active.Handle,

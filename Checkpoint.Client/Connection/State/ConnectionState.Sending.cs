@@ -71,6 +71,12 @@ internal sealed partial class ConnectionState
     private void SendCall(Call call, long now, List<ConnectionEffect> effects)
     {
         var command = call.Command;
+        if (command is SessionProtocol.Change { Op: ContentOp.Transaction } && _welcome!.Session.IsOfOldHost)
+        {
+            End(call, Refusal(AisStatus.NotSupported, "transactions need host protocol 5: upgrade every host, then run 'checkpoint upgrade'"));
+            return;
+        }
+
         var remote = 0UL;
         if (call.Handle != 0)
         {

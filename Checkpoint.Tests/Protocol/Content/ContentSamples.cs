@@ -24,7 +24,9 @@ internal static class ContentSamples
         ("corrupt", new ContentOp.Corrupt(A)),
         ("create-ephemeral", new ContentOp.CreateSection(A, AisTime.End, new byte[] { 1, 2, 3 }) { Owner = Owner }),
         ("set", new ContentOp.Set(A, new byte[] { 4, 5 }, ContentOp.Set.Kept)),
-        ("v5-create-sections", new ContentOp.CreateSections([new(new("a"), 5, new byte[] { 1 })])),
+        ("v5-transaction", new ContentOp.Transaction(
+            [new(new("a"), SectionCondition.Absent)],
+            [new ContentOp.Set(new("a"), new byte[] { 1 }, 5) { Tag = new(1, SectionTag.New) }, new ContentOp.DeleteSection(new("b"))])),
         ("if-unchanged", new ContentOp.IfUnchanged(12, new ContentOp.DeleteSection(A))),
         ("delete-ephemeral", new ContentOp.DeleteEphemeral(Owner.Session, [A, Binary])),
     ];

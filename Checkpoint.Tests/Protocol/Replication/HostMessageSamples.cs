@@ -38,7 +38,7 @@ internal static class HostMessageSamples
         ("row-keepers", new Row(7, new View(7, [A], [7], [], [], A) { Cluster = Two.Value, RequiredStores = [RequiredStore] })),
         ("recover-offer", new Recover(7, IdleForm.Summaries) { WantsInventory = true }),
         ("v5-logs", new Logs(7, [], []) { LeasesLeft = 550 }),
-        ("v5-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.CreateSections([new(new("a"), 5, new byte[] { 1 })]))),
+        ("v5-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.Transaction([new(new("a"), 5)], []) { NeedsLink = true })),
         ("logs-offer", new Logs(7, [], []) { IsWhole = true, Inventory = new(Store, [new(State with { Level = SaveLevel.Fsync, RestoredAt = 1_800 }, 12, 5)]) }),
         ("start-recovering", new Start(7, [], []) { Missing = [RequiredStore] }),
         ("recover", new Recover(7, IdleForm.NarrowedDigest) { Named = [Two] }),
@@ -119,6 +119,8 @@ internal static class HostMessageSamples
             ("synchronize", new QueryBody.Synchronize()),
             ("find-owner", new QueryBody.FindOwner(new SectionId("a"))),
             ("read-section", new QueryBody.ReadSection(new SectionId("a"), 28)),
+            ("v5-lookup", new QueryBody.Lookup([new(new("a"), 0, 28)])),
+            ("v5-scan", new QueryBody.Scan(7)),
         }.Select(query => ($"query-{query.Name}", (HostMessage)new Query(7, One, 21, 9_000, query.Body)));
 
     private static IEnumerable<(string, HostMessage)> Answers() =>

@@ -96,8 +96,10 @@ internal static class SessionSamples
         new GetNodeHosts(),
         new Upgrade(IsForced: true),
         new ReadSnapshot(Incarnation, 2, Synchronizes: true),
-        new Change(3, new ContentOp.CreateSections([new(Section, 5, Bytes)])),
+        new Change(3, new ContentOp.Transaction([new(Section, 4)], [new ContentOp.CreateSection(Section, 5, Bytes) { Tag = new(1, 9) }])),
         new GetNodeRelays(),
+        new Lookup(3, [new(Section, 0, 4)]),
+        new Scan(3, 7),
     ];
 
     private static IEnumerable<Result> Results() =>

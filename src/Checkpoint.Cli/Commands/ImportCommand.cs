@@ -36,10 +36,16 @@ public static class ImportCommand
     {
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
         var replaced = await ReplacedAsync(link, input.Plan, replaces, cancel);
+        var hasTransactions = await link.ProtocolAsync(cancel) > HostProtocol.Implied;
+        if (!hasTransactions && input.Plan.FirstOrDefault(planned => planned.HasTags) is { } tagged)
+            throw CliFailure.Refused(
+                AisStatus.NotSupported,
+                $"{tagged.Checkpoint.Name} has Redis keys, whose types and fencing numbers this cluster cannot store; nothing was imported",
+                "upgrade every host, then run 'checkpoint upgrade'");
         var notes = replaced.Count > 0 ? await KeepAsync(link, replaced, kept, invocation.Terminal, cancel) : [];
         var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal)
         {
-            SendsBatches = await link.ProtocolAsync(cancel) > HostProtocol.Implied,
+            SendsBatches = hasTransactions,
         };
         try
         {

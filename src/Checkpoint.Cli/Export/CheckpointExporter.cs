@@ -42,6 +42,8 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file, Checkpo
         try
         {
             var hasSections = await link.CallAsync(client => HasSectionsAsync(client, opened, cancel), cancel);
+            if (opened.Attributes.Flags.IsSynchronous() && await link.ProtocolAsync(cancel) > HostProtocol.Implied)
+                await RefuseTagsAsync((SessionCheckpoint)opened, cancel);
             file.Checkpoint(name, detail.Attributes, detail.RetentionDuration);
             var (corrupted, isOneMoment) = hasSections ? await WriteSectionsAsync(opened, cancel) : (0, true);
             return new ExportedCheckpoint(name, _sizes.Count, _sizes.Values.Sum(), corrupted, _ephemeral.Count, isOneMoment, detail.CreationTimestamp);
@@ -54,6 +56,20 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file, Checkpo
         {
             await link.CloseAsync(opened, cancel);
         }
+    }
+
+    /// <summary>Only a snapshot has the types and fencing numbers of sections.</summary>
+    private async Task RefuseTagsAsync(SessionCheckpoint opened, CancellationToken cancel)
+    {
+        var page = new ScanPage(0, []);
+        do
+        {
+            page = ScanPage.Read((await link.AskAsync<SessionProtocol.Data>(new SessionProtocol.Scan(opened.Id, page.Next), cancel)).Buffers[0]);
+            if (page.Sections.Any(section => !section.Facts.Tag.IsNone))
+                throw CliFailure.Refused(
+                    AisStatus.TryAgain, $"{name} has Redis keys, and {link.HostName} has no full replica of it", "export through a host that is ready");
+        }
+        while (page.Next != 0);
     }
 
     /// <summary>The description has the exact attributes; those of a handle are rounded to what .NET types hold.</summary>

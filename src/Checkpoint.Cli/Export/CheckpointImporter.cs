@@ -15,6 +15,9 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     /// <summary>Single creates in flight.</summary>
     private const int CallsMax = 256;
 
+    /// <summary>Creates in one transaction.</summary>
+    private const int BatchMax = 1024;
+
     /// <summary>Of the data and ids in flight, unless one section is larger. The smallest hosts take that much.</summary>
     private const int BytesMax = 512 * 1024;
 
@@ -116,7 +119,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     private async Task AddAsync(ExportRecord.Section section, CancellationToken cancel)
     {
         var bytes = section.Id.Length + section.Data.Length;
-        if (_batch.Count == (SendsBatches ? ContentOp.CreateSections.CountMax : CallsMax) || _batchBytes + bytes > BytesMax)
+        if (_batch.Count == (SendsBatches ? BatchMax : CallsMax) || _batchBytes + bytes > BytesMax)
             await WriteAsync(cancel);
         _batch.Add(Op(section));
         _batchBytes += bytes;
@@ -126,10 +129,10 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     private async Task WriteAsync(CancellationToken cancel)
     {
         Sections += _batch.Count;
-        if (SendsBatches && _batch.OfType<ContentOp.CreateSection>().ToList() is { Count: > 1 } creates)
+        if (SendsBatches && _batch.OfType<ContentOp.CreateSection>().ToList() is { Count: > 0 } creates)
         {
             _batch.RemoveAll(op => op is ContentOp.CreateSection);
-            _batch.Add(new ContentOp.CreateSections(creates));
+            _batch.Add(new ContentOp.Transaction([], creates));
         }
 
         if (_batch.Count > 0)
@@ -152,7 +155,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
 
     private static ContentOp Op(ExportRecord.Section section) => section.Id.IsDefault
         ? new ContentOp.Overwrite(section.Id, section.Data)
-        : new ContentOp.CreateSection(section.Id, section.ExpirationTime, section.Data);
+        : new ContentOp.CreateSection(section.Id, section.ExpirationTime, section.Data) { Tag = section.Tag };
 
     /// <summary>A part of a checkpoint would be taken for all of it.</summary>
     private async Task UndoAsync()

@@ -58,15 +58,16 @@ internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isW
             {
                 StoreDumpRecord.Corrupted => checkpoint with { Corrupted = checkpoint.Corrupted + 1 },
                 StoreDumpRecord.Ephemeral => checkpoint with { Ephemeral = checkpoint.Ephemeral + 1 },
-                _ => checkpoint with { Sections = checkpoint.Sections + 1, Bytes = checkpoint.Bytes + WriteSection(record) },
+                _ => checkpoint with { Sections = checkpoint.Sections + 1, Bytes = checkpoint.Bytes + WriteSection(kind, record) },
             };
         }
     }
 
-    private int WriteSection(WireReader record)
+    private int WriteSection(StoreDumpRecord kind, WireReader record)
     {
+        var tag = kind == StoreDumpRecord.TaggedSection ? SectionTag.Read(ref record) : default;
         var (id, expirationTime, data) = (record.Section(), record.I64(), record.Raw(record.Remaining));
-        file.Section(id, expirationTime, data.Span);
+        file.Section(id, expirationTime, data.Span, tag);
         return data.Length;
     }
 }

@@ -9,6 +9,9 @@ internal static class ExportFormat
     public const byte Changed = 3;
     public const byte End = 4;
 
+    /// <summary>Only a cluster with host protocol 5 has such sections.</summary>
+    public const byte TaggedSection = 5;
+
     /// <summary>Kind and length of a record.</summary>
     public const int HeadBytes = sizeof(byte) + sizeof(uint);
 

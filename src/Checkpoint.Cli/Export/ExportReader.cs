@@ -73,8 +73,9 @@ public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
             case ExportFormat.Checkpoint:
                 record = new ExportRecord.Checkpoint(reader.Name(), reader.Attributes(), reader.I64());
                 break;
-            case ExportFormat.Section:
-                record = new ExportRecord.Section(reader.Section(), reader.I64(), reader.Raw(reader.Remaining));
+            case ExportFormat.Section or ExportFormat.TaggedSection:
+                var tag = kind == ExportFormat.TaggedSection ? SectionTag.Read(ref reader) : default;
+                record = new ExportRecord.Section(reader.Section(), reader.I64(), reader.Raw(reader.Remaining), tag);
                 break;
             case ExportFormat.Changed:
                 var ids = new SectionId[reader.Count(sizeof(ushort))];

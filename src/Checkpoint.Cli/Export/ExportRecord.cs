@@ -9,7 +9,7 @@ public abstract record ExportRecord
     public sealed record Checkpoint(CheckpointName Name, CreationAttributes Attributes, long Retention) : ExportRecord;
 
     /// <param name="ExpirationTime">Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> is never.</param>
-    public sealed record Section(SectionId Id, long ExpirationTime, ReadOnlyMemory<byte> Data) : ExportRecord;
+    public sealed record Section(SectionId Id, long ExpirationTime, ReadOnlyMemory<byte> Data, SectionTag Tag = default) : ExportRecord;
 
     /// <summary>What the checkpoint's sections of these ids were so far counts no more: those of them that still existed follow.</summary>
     public sealed record Changed(IReadOnlyList<SectionId> Ids) : ExportRecord;

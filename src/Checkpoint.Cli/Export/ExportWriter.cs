@@ -34,11 +34,13 @@ public sealed class ExportWriter : IDisposable
         Progress?.BeginCheckpoint();
     }
 
-    public void Section(SectionId id, long expirationTime, ReadOnlySpan<byte> data)
+    public void Section(SectionId id, long expirationTime, ReadOnlySpan<byte> data, SectionTag tag = default)
     {
+        if (!tag.IsNone)
+            tag.Write(_body);
         _body.Section(id);
         _body.I64(expirationTime);
-        Record(ExportFormat.Section, data);
+        Record(tag.IsNone ? ExportFormat.Section : ExportFormat.TaggedSection, data);
         Progress?.AddSection(data.Length);
     }
 

@@ -2,7 +2,11 @@ namespace Checkpoint.Cli.Export;
 
 /// <summary>One checkpoint of an export file.</summary>
 /// <param name="Changed">Its sections that come twice in the file, or were deleted while it was made: the first time does not count.</param>
-public sealed record PlannedCheckpoint(ExportRecord.Checkpoint Checkpoint, HashSet<SectionId> Changed);
+public sealed record PlannedCheckpoint(ExportRecord.Checkpoint Checkpoint, HashSet<SectionId> Changed)
+{
+    /// <summary>A section has a type and a fencing number, which need host protocol 5.</summary>
+    public bool HasTags { get; set; }
+}
 
 /// <summary>What an export file has, known after it was read once to its end: so nothing is changed for the sake of a damaged one.</summary>
 public static class ImportPlan
@@ -21,6 +25,8 @@ public static class ImportPlan
                 throw new WireFormatException("is damaged: sections without a checkpoint");
             else if (record is ExportRecord.Changed changed)
                 plan[^1].Changed.UnionWith(changed.Ids);
+            else if (record is ExportRecord.Section { Tag.IsNone: false })
+                plan[^1].HasTags = true;
         }
 
         return plan;

@@ -16,6 +16,9 @@ public abstract record ContentOp
         /// <summary>Whose end deletes it; null for an ordinary section. Asked for as <see cref="SectionOwner.Asker"/>: the orderer says who that is.</summary>
         public SectionOwner? Owner { get; init; }
 
+        /// <summary>Only within a <see cref="Transaction"/>.</summary>
+        public SectionTag Tag { get; init; }
+
         /// <inheritdoc/>
         public override long DataBytes => Data.Length;
 
@@ -23,14 +26,24 @@ public abstract record ContentOp
         public static CreateSection Ephemeral(SectionId id, ReadOnlyMemory<byte> data) => new(id, AisTime.End, data) { Owner = SectionOwner.Asker };
     }
 
-    /// <summary>Creates ordinary sections with different ids, all or none. It needs host protocol 5.</summary>
-    public sealed record CreateSections(IReadOnlyList<CreateSection> Sections) : ContentOp
+    /// <summary>
+    /// Changes of different sections in one update, if all conditions hold. Otherwise it ends in FAILED_OPERATION with the index of a
+    /// condition. The primary orders only the changes. It needs host protocol 5.
+    /// </summary>
+    /// <param name="Changes">Each creates, sets or deletes an ordinary section, or sets its expiration time.</param>
+    public sealed record Transaction(IReadOnlyList<SectionCondition> Conditions, IReadOnlyList<ContentOp> Changes) : ContentOp
     {
-        /// <summary>The primary checks them in one step.</summary>
-        public const int CountMax = 1024;
+        /// <summary>Of the conditions, and of the changes. The primary checks them in one step.</summary>
+        public const int CountMax = 10_240;
+
+        /// <summary>It ends in BAD_OPERATION if the checkpoint is unlinked.</summary>
+        public bool NeedsLink { get; init; }
+
+        /// <summary>If a condition fails, the primary briefly holds other sessions' transactions back, so that a retry succeeds.</summary>
+        public bool AsksPriority { get; init; }
 
         /// <inheritdoc/>
-        public override long DataBytes { get; } = Sections.Sum(section => section.DataBytes);
+        public override long DataBytes { get; } = Changes.Sum(change => change.DataBytes);
     }
 
     /// <summary>saCkptSectionDelete.</summary>
@@ -78,6 +91,9 @@ public abstract record ContentOp
     /// <summary>saCkptSectionOverwrite: content and size are replaced; heals a corrupted section.</summary>
     public record Overwrite(SectionId Id, ReadOnlyMemory<byte> Data) : ContentOp
     {
+        /// <summary>Only within a <see cref="Transaction"/>.</summary>
+        public SectionTag Tag { get; init; }
+
         /// <inheritdoc/>
         public override long DataBytes => Data.Length;
     }

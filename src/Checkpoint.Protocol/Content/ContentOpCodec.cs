@@ -17,12 +17,14 @@ public static class ContentOpCodec
     private const byte DeleteEphemeral = 9;
     private const byte Set = 10;
     private const byte IfUnchanged = 11;
-    private const byte CreateSections = 12;
+    private const byte Transaction = 12;
 
     /// <summary>An id's length, an offset, a data length.</summary>
     private const int WriteElementSizeMinBytes = 2 + 8 + 4;
 
     private const int IdSizeMinBytes = 2;
+
+    private const int ConditionSizeMinBytes = IdSizeMinBytes + 8;
 
     /// <summary>About how many bytes <see cref="Write"/> writes: data and ids are counted exactly.</summary>
     public static long SizeHint(ContentOp op) => op switch
@@ -30,7 +32,8 @@ public static class ContentOpCodec
         ContentOp.Write write => ((long)WriteElementSizeMinBytes * write.Elements.Count) + write.IdBytes + write.DataBytes,
         ContentOp.Overwrite overwrite => (long)overwrite.Id.Length + overwrite.Data.Length,
         ContentOp.CreateSection create => (long)create.Id.Length + create.Data.Length,
-        ContentOp.CreateSections batch => batch.Sections.Sum(create => WriteElementSizeMinBytes + SizeHint(create)),
+        ContentOp.Transaction all => all.Conditions.Sum(condition => (long)ConditionSizeMinBytes + condition.Id.Length)
+            + all.Changes.Sum(change => 1 + WriteElementSizeMinBytes + SectionTag.SizeBytes + SizeHint(change)),
         ContentOp.DeleteSection delete => delete.Id.Length,
         ContentOp.SetExpiration set => set.Id.Length,
         ContentOp.Corrupt corrupt => corrupt.Id.Length,
@@ -64,9 +67,9 @@ public static class ContentOpCodec
                 if (create.Owner is not null)
                     writer.Owner(create.Owner);
                 break;
-            case ContentOp.CreateSections batch:
-                writer.U8(CreateSections);
-                writer.List(batch.Sections, WriteCreate);
+            case ContentOp.Transaction transaction:
+                writer.U8(Transaction);
+                WriteTransaction(writer, transaction);
                 break;
             case ContentOp.DeleteSection delete:
                 writer.U8(DeleteSection);
@@ -122,13 +125,13 @@ public static class ContentOpCodec
     public static ContentOp Read(ref WireReader reader) => reader.U8() switch
     {
         IfUnchanged => new ContentOp.IfUnchanged(reader.I64(), ReadPlain(reader.U8(), ref reader)),
+        Transaction => ReadTransaction(ref reader),
         var kind => ReadPlain(kind, ref reader),
     };
 
     private static ContentOp ReadPlain(byte kind, ref WireReader reader) => kind switch
     {
         CreateSection => ReadCreate(ref reader),
-        CreateSections => new ContentOp.CreateSections(reader.List(WriteElementSizeMinBytes, ReadCreate)),
         DeleteSection => new ContentOp.DeleteSection(reader.Section()),
         CreateEphemeral => ReadCreate(ref reader) with { Owner = reader.Owner() },
         ExpireSections => ReadExpire(ref reader),
@@ -140,6 +143,34 @@ public static class ContentOpCodec
         Set => ReadSet(ref reader),
         var other => throw new WireFormatException($"content change of kind {other}"),
     };
+
+    private static void WriteTransaction(WireWriter writer, ContentOp.Transaction transaction)
+    {
+        writer.List(transaction.Conditions, static (writer, condition) =>
+        {
+            writer.Section(condition.Id);
+            writer.I64(condition.Sequence);
+        });
+        writer.List(transaction.Changes, static (writer, change) =>
+        {
+            Write(writer, change);
+            ((change as ContentOp.CreateSection)?.Tag ?? (change as ContentOp.Overwrite)?.Tag)?.Write(writer);
+        });
+        writer.Bool(transaction.NeedsLink);
+        writer.Bool(transaction.AsksPriority);
+    }
+
+    private static ContentOp.Transaction ReadTransaction(ref WireReader reader)
+    {
+        var conditions = reader.List(ConditionSizeMinBytes, static (ref reader) => new SectionCondition(reader.Section(), reader.I64()));
+        var changes = reader.List(1 + IdSizeMinBytes, static (ref reader) => ReadPlain(reader.U8(), ref reader) switch
+        {
+            ContentOp.CreateSection create => create with { Tag = SectionTag.Read(ref reader) },
+            ContentOp.Overwrite overwrite => overwrite with { Tag = SectionTag.Read(ref reader) },
+            var other => other,
+        });
+        return new(conditions, changes) { NeedsLink = reader.Bool(), AsksPriority = reader.Bool() };
+    }
 
     private static void WriteCreate(WireWriter writer, ContentOp.CreateSection create)
     {

@@ -6,11 +6,19 @@ public readonly record struct SessionId(Guid Value) : IComparable<SessionId>
     /// <summary>A session through a relay has a UUID of version 7, so every host can tell from an ephemeral section's owner.</summary>
     public bool IsRelayed => Value.Version == 7;
 
+    /// <summary>Hosts before release 0.4 give UUIDs of version 4. They end a session at a request that they do not know.</summary>
+    public bool IsOfOldHost => Value.Version == 4;
+
     /// <summary>The number of the heartbeat that ends this session: see <see cref="SessionProtocol.Heartbeat.IsFence"/>.</summary>
     public ulong FenceKey => System.Buffers.Binary.BinaryPrimitives.ReadUInt64LittleEndian(Value.ToByteArray().AsSpan(8)) | (1UL << 63);
 
     /// <summary>A random one.</summary>
-    public static SessionId New(bool isRelayed) => new(isRelayed ? Guid.CreateVersion7() : Guid.NewGuid());
+    public static SessionId New(bool isRelayed)
+    {
+        var bytes = Guid.NewGuid().ToByteArray(bigEndian: true);
+        bytes[6] = (byte)((isRelayed ? 0x70 : 0x80) | (bytes[6] & 0x0f));
+        return new(new Guid(bytes, bigEndian: true));
+    }
 
     /// <inheritdoc/>
     public int CompareTo(SessionId other) => Value.CompareTo(other.Value);

@@ -285,6 +285,12 @@ public abstract record QueryBody
     /// <param name="Size">Bytes at most, or <see cref="ReadElement.Whole"/>.</param>
     public sealed record ReadSection(SectionId Id, long Size) : Read([new ReadElement(Id, 0, Size)]);
 
+    /// <summary>In protocol 5: see <see cref="SessionProtocol.Lookup"/>.</summary>
+    public sealed record Lookup(IReadOnlyList<ReadElement> Elements) : Read(Elements);
+
+    /// <summary>In protocol 5: see <see cref="SessionProtocol.Scan"/>.</summary>
+    public sealed record Scan(uint Cursor) : QueryBody;
+
     public sealed record Describe : QueryBody;
 
     /// <summary>The ids that match, as of one sequence.</summary>

@@ -11,6 +11,8 @@ internal static class QueryCodec
     private const byte SynchronizeTag = 5;
     private const byte OwnerTag = 6;
     private const byte ReadSectionTag = 7;
+    private const byte LookupTag = 8;
+    private const byte ScanTag = 9;
 
     public static void Write(WireWriter to, QueryBody body)
     {
@@ -21,8 +23,12 @@ internal static class QueryCodec
                 to.Section(read.Id);
                 to.I64(read.Size);
                 break;
+            case QueryBody.Scan scan:
+                to.U8(ScanTag);
+                to.U32(scan.Cursor);
+                break;
             case QueryBody.Read read:
-                to.U8(ReadTag);
+                to.U8(read is QueryBody.Lookup ? LookupTag : ReadTag);
                 to.List(read.Elements, static (to, element) =>
                 {
                     to.Section(element.Id);
@@ -59,7 +65,9 @@ internal static class QueryCodec
         var tag = from.U8();
         return tag switch
         {
-            ReadTag => new QueryBody.Read(from.List(18, static (ref from) => new ReadElement(from.Section(), from.I64(), from.I64()))),
+            ReadTag => new QueryBody.Read(ReadElements(ref from)),
+            LookupTag => new QueryBody.Lookup(ReadElements(ref from)),
+            ScanTag => new QueryBody.Scan(from.U32()),
             DescribeTag => new QueryBody.Describe(),
             ListTag => new QueryBody.List(ReadChosen(ref from), from.I64()),
             DescribeSectionsTag => new QueryBody.DescribeSections(from.List(2, static (ref from) => from.Section())),
@@ -125,6 +133,9 @@ internal static class QueryCodec
             _ => throw new WireFormatException($"{tag} is no result of a query"),
         };
     }
+
+    private static IReadOnlyList<ReadElement> ReadElements(ref WireReader from) =>
+        from.List(18, static (ref from) => new ReadElement(from.Section(), from.I64(), from.I64()));
 
     private static void WriteOptional(WireWriter to, SectionDescriptor? descriptor)
     {

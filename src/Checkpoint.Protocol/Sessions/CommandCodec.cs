@@ -9,6 +9,7 @@ namespace Checkpoint.Protocol;
 internal static class CommandCodec
 {
     private const byte ChangeTag = 8;
+    private const byte LookupTag = 18;
     public const byte ReadTag = 9;
 
     public static void Write(WireWriter to, Command command)
@@ -25,8 +26,12 @@ internal static class CommandCodec
                 if (read.Size != ReadElement.Whole)
                     to.I64(read.Size);
                 break;
+            case Scan scan:
+                WriteHandle(to, 19, scan.Handle);
+                to.U32(scan.Cursor);
+                break;
             case Read read:
-                WriteHandle(to, ReadTag, read.Handle);
+                WriteHandle(to, read is Lookup ? LookupTag : ReadTag, read.Handle);
                 ReadCodec.WriteElements(to, read.Elements);
                 break;
             case Synchronize synchronize:
@@ -87,6 +92,8 @@ internal static class CommandCodec
             15 => new FindOwner(from.U64(), from.Section()),
             16 => new ReadSection(from.U64(), from.Section(), from.Remaining > 0 ? from.I64() : ReadElement.Whole),
             17 => new TrackFrom(from.U64(), from.Remaining > 0 ? from.I64() : null),
+            LookupTag => new Lookup(from.U64(), ReadCodec.ReadElements(ref from)),
+            19 => new Scan(from.U64(), from.U32()),
             32 => new GetNodeStatus(),
             33 => new ListCheckpoints(),
             34 => new ShowCheckpoint(from.Name()),

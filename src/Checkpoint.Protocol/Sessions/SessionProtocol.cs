@@ -141,6 +141,18 @@ public static class SessionProtocol
     /// <param name="Size">Bytes at most, or <see cref="ReadElement.Whole"/>.</param>
     public sealed record ReadSection(ulong Handle, SectionId Section, long Size) : Read(Handle, [new ReadElement(Section, 0, Size)]);
 
+    /// <summary>
+    /// Reads sections that may be absent, all of one state. Ok with <see cref="Data"/> for <see cref="FoundSection.AllOf"/>;
+    /// BAD_OPERATION if the checkpoint is unlinked. It needs host protocol 5.
+    /// </summary>
+    public sealed record Lookup(ulong Handle, IReadOnlyList<ReadElement> Elements) : Read(Handle, Elements);
+
+    /// <summary>
+    /// Lists some sections, beginning with cursor 0. The cursor is valid on every host. Ok with <see cref="Data"/> that is one
+    /// <see cref="ScanPage"/>; otherwise as <see cref="Lookup"/>.
+    /// </summary>
+    public sealed record Scan(ulong Handle, uint Cursor) : Command;
+
     public sealed record Synchronize(ulong Handle) : Command;
 
     /// <summary>Ok with <see cref="IterationOpened"/>.</summary>

@@ -14,4 +14,7 @@ public enum StoreDumpRecord : byte
 
     /// <summary>An ephemeral section; no fields.</summary>
     Ephemeral,
+
+    /// <summary>A <see cref="SectionTag"/>, then the fields of a <see cref="Section"/>.</summary>
+    TaggedSection,
 }

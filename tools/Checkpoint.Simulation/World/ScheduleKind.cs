@@ -29,4 +29,7 @@ public enum ScheduleKind
 
     /// <summary>Programs on other machines write and lead, while their connections stall, break and move to other hosts.</summary>
     Remotes,
+
+    /// <summary>Clients on all hosts commit conflicting transactions.</summary>
+    Transactions,
 }

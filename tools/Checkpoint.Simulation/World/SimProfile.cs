@@ -66,6 +66,9 @@ public sealed record SimProfile
     /// <summary>Client processes of each host that count in one section.</summary>
     public int Counters { get; init; }
 
+    /// <summary>Clients on each host that commit transactions.</summary>
+    public int Transactors { get; init; }
+
     /// <summary>They set the next number whatever has happened since they read the last one.</summary>
     public bool CountsWithoutCondition { get; init; }
 
@@ -117,6 +120,7 @@ public sealed record SimProfile
             ScheduleKind.Journals => Of(ScheduleKind.Disks, seed) with { HoldsJournal = true },
             ScheduleKind.Upgrades => drawn with { FirstProtocol = Protocol.HostProtocol.Oldest, Upgrades = true, Crashes = 2 },
             ScheduleKind.Remotes => drawn with { RemoteClients = seed % 20 == 0 ? 100 : 6, FaultTime = 3 * Second },
+            ScheduleKind.Transactions => drawn with { Transactors = 2, Slices = seed % 2 == 0 },
             _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "no such kind"),
         };
     }

@@ -76,6 +76,8 @@ public sealed partial class SimWorld
 
     public SimCounters Counters { get; }
 
+    public SimTransactions Transactions => field ??= new(this);
+
     public SimNames Names { get; }
 
     public SimRemotes Remotes { get; }

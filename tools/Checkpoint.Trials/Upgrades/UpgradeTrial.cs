@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Checkpoint.Client;
 using Checkpoint.Launcher;
 
 namespace Checkpoint.Trials.Upgrades;
@@ -63,6 +64,8 @@ public sealed class UpgradeTrial : IAsyncDisposable
         await ExpectAsync(one, [Tool, "upgrade", "--force"], 1, "still runs release 0.3", cancel);
         await ExpectAsync(two, [Tool, "upgrade"], 1, "nothing was done", cancel);
         await UseOldProgramsAsync(one, cancel);
+        await ExpectNoTransactionsAsync(one, cancel);
+        await ExpectNoTransactionsAsync(two, cancel);
 
         // Sharding's coordinator runs on the oldest member, so these three steps move it to the new release and back.
         await KillAsync("kill the old primary", two, cancel);
@@ -109,6 +112,16 @@ public sealed class UpgradeTrial : IAsyncDisposable
                 throw new TrialException($"{process.LogFile} does not say: {text}");
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancel);
         }
+    }
+
+    private static async Task ExpectNoTransactionsAsync(TrialHost host, CancellationToken cancel)
+    {
+        await using var client = await CheckpointClient.ConnectAsync(new() { Transport = ClientTransport.Socket, SocketPath = host.Socket }, cancel);
+        await using var checkpoint = await client.OpenOrCreateAsync("transactions", cancel: cancel);
+        var commit = checkpoint.CommitAsync(new CheckpointTransaction().Delete("a"), cancel).AsTask();
+        await commit.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (commit.Exception?.InnerException is not CheckpointException { Status: AisStatus.NotSupported })
+            throw new TrialException($"{host.Name} has not refused a transaction at protocol 4: {commit.Exception?.Message}");
     }
 
     private static async Task StopAsync(TrialHost host, CancellationToken cancel)

@@ -14,13 +14,14 @@ public sealed class BatchTests
         var pump = new MachinePump(2);
         var checkpoint = pump.Create(0, Attributes);
         var batch = Batch(bytes, [.. Enumerable.Range(0, count).Select(number => $"{number}")]);
+        var creates = batch.Changes.Cast<ContentOp.CreateSection>().ToList();
 
         Assert.Equal(AisStatus.Ok, pump.Change(1, checkpoint, batch).Status);
 
         foreach (var host in Enumerable.Range(0, 2))
         {
-            var read = (QueryResult.Read)pump.Read(host, checkpoint, [.. batch.Sections.Select(one => new ReadElement(one.Id, 0, bytes))]).Result;
-            Assert.Equal(batch.Sections.Select(one => one.Data.ToArray()), read.Data.Select(data => data.ToArray()));
+            var read = (QueryResult.Read)pump.Read(host, checkpoint, [.. creates.Select(one => new ReadElement(one.Id, 0, bytes))]).Result;
+            Assert.Equal(creates.Select(one => one.Data.ToArray()), read.Data.Select(data => data.ToArray()));
             Assert.Equal(2, pump.Status(host, checkpoint).Position);
         }
     }
@@ -53,6 +54,6 @@ public sealed class BatchTests
         Assert.Contains("checkpoint upgrade", result.Reason, StringComparison.Ordinal);
     }
 
-    private static ContentOp.CreateSections Batch(int bytes, string[] ids) => new([.. ids.Select((id, index) =>
+    private static ContentOp.Transaction Batch(int bytes, string[] ids) => new([], [.. ids.Select((id, index) =>
         new ContentOp.CreateSection(new(System.Text.Encoding.ASCII.GetBytes(id)), AisTime.End, Enumerable.Repeat((byte)index, bytes).ToArray()))]);
 }
