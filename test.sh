@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds everything and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
 #   ./test.sh                 before each commit: the linters, and all tests but those of the category Long (at most 12 minutes on 2 cores)
-#   ./test.sh --long          the tests of the category Long (about 30 minutes more)
+#   ./test.sh --long          the tests of the category Long (about 40 minutes more)
 #   ./test.sh --quick         as ./test.sh, without the linters that are no part of the build
 #   ./test.sh --filter WORD   only tests whose full name contains WORD; of both suites, unless --quick or --long chooses one
 #   ./test.sh --mutants       does a test notice when a rule is broken? (tools/Checkpoint.Trials/mutants.sh)
@@ -86,6 +86,9 @@ install_missing() {
   [ -e /usr/bin/chromium-headless-shell ] || [ -e /usr/bin/chromium ] || install_packages "a browser, for one test" chromium-headless-shell
   [ "$suite" = long ] || return 0
   command -v redis-server >/dev/null || install_server redis-server
+  command -v npm >/dev/null || install_packages "Redis libraries for JavaScript" npm
+  { [ -e /usr/lib/python3/dist-packages/django_redis ] && compgen -G '/usr/lib/php/*/redis.so' >/dev/null && command -v php >/dev/null; } ||
+    install_packages "Redis libraries for Python and PHP" python3-redis python3-django python3-django-redis php-cli php-redis
   command -v prometheus >/dev/null || install_server prometheus
   { hash curl ip jq openssl sqlite3 2>/dev/null && [ -e /usr/include/hiredis ]; } || install_packages "the trials" curl iproute2 jq openssl sqlite3 libhiredis-dev
 }

@@ -60,7 +60,7 @@ put_program() { # folder path-in-the-package name
   cp -rL "$1/." "$tree/$2"
   rm -f "$tree/$2/libcoreclrtraceptprovider.so"
   rm -f "$tree/$2/liblmdb.so" # Akka brings it for a store that hosts do not use, and it needs a newer glibc than Debian 12 has.
-  [ ! -f "$tree/$2/libe_sqlite3.so" ] || strip --strip-unneeded "$tree/$2/libe_sqlite3.so"
+  [ ! -f "$tree/$2/libe_sqlite3.so" ] || strip --strip-unneeded "$tree/$2/libe_sqlite3.so" "$tree/$2/liblua54.so"
   find "$tree/$2" -type f -exec chmod 644 {} +
   chmod 755 "$tree/$2/$3"
   [ ! -f "$tree/$2/createdump" ] || chmod 755 "$tree/$2/createdump"

@@ -67,6 +67,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         AkkaRules.Check(own, JournalPlugins, faults);
         AkkaRules.CheckConfigLog(own, options.Journal.ConnectionString, faults);
         TlsRules.WarnIfUnused(own, warnings);
+        RedisRules.WarnIfUnused(own, warnings);
         NetworkRules.Check(own, options, faults);
         if (faults.Count == 0 && NetworkRules.Listening(own, options, faults, warnings) is { } listening)
             whole = listening.WithFallback(whole);

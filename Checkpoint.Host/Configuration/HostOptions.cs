@@ -6,6 +6,7 @@ using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Http;
 using Checkpoint.Host.Metrics;
 using Checkpoint.Protocol;
+using Checkpoint.Redis;
 using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Host.Configuration;
@@ -59,6 +60,9 @@ public sealed record HostOptions
 
     public required HttpOptions Http { get; init; }
 
+    /// <value>Null: it is off.</value>
+    public required RedisOptions? Redis { get; init; }
+
     public required OtlpOptions Otlp { get; init; }
 
     public required ReplicationOptions Replication { get; init; }
@@ -93,6 +97,8 @@ public sealed record HostOptions
             SocketPath = socketPath,
             Gateway = GatewayOptions.Read(reader, socketPath),
             Http = HttpOptions.Read(reader),
+            Redis = RedisRules.Read(
+                reader, HttpOptions.EndpointOf(reader, "redis.endpoint", 6379), key => PathRules.File(reader, key, reader.Text(key), here)),
             Otlp = OtlpOptions.Read(reader),
             Replication = ReplicationOptions.Read(reader),
             Tick = AgentOptions.Read(reader).Tick,
@@ -132,6 +138,7 @@ public sealed record HostOptions
         Take("gateway.socket", SocketPath, "");
         Take("log.file", Log.File, "", ".1");
         Take("secret-file", SecretFile, "");
+        Take("redis.users-file", Redis?.UsersFile ?? "", "");
         Take("store.directory", StoreDirectory, "/content.db", "/content.db-wal");
         Take("journal.file", Journal.File, "", "-wal", "-shm");
 

@@ -11,15 +11,18 @@ public sealed record HttpOptions(IPEndPoint? Endpoint)
     private const string Key = "http.endpoint";
 
     /// <summary>Reads everything; what is wrong is noted in the reader's faults.</summary>
-    public static HttpOptions Read(OptionsReader reader)
+    public static HttpOptions Read(OptionsReader reader) => new(EndpointOf(reader, Key, 4713));
+
+    /// <param name="example">A usual port, for the error.</param>
+    internal static IPEndPoint? EndpointOf(OptionsReader reader, string key, int example)
     {
-        var text = reader.Text(Key);
+        var text = reader.Text(key);
         if (text == "off")
-            return new HttpOptions(Endpoint: null);
+            return null;
         if (Parse(text) is { } endpoint)
-            return new HttpOptions(endpoint);
-        reader.Fault(Key, $"= {text}, must be off, a port within 0 and {ushort.MaxValue}, or an IP address and a port, as 0.0.0.0:4713 or [::]:4713");
-        return new HttpOptions(Endpoint: null);
+            return endpoint;
+        reader.Fault(key, $"= {text}, must be off, a port within 0 and {ushort.MaxValue}, or an IP address and a port, as 0.0.0.0:{example} or [::]:{example}");
+        return null;
     }
 
     /// <summary>A port alone is one of the loopback address.</summary>

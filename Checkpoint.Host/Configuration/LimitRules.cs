@@ -58,18 +58,23 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
     private const long MemoryMaxLowest = 16L << 20;
     private const long InFlightLowest = 1L << 20;
 
+    /// <summary>One with TLS takes about a tenth of this.</summary>
+    private const long MemoryPerRedisConnection = 512 << 10;
+
     private readonly List<SessionProtocol.LimitRow> _rows = [];
+    private int _redisDescriptors;
 
     /// <summary>The configuration as it can be carried out; nobody may use it while there are faults.</summary>
     public HostConfiguration Apply(HostConfiguration configuration)
     {
         var (options, node) = (configuration.Options, configuration.Node);
+        var redis = options.Redis is { } wanted ? wanted with { ConnectionsMax = ApplyToRedis(wanted.ConnectionsMax) } : null;
         var clients = ApplyToClients(options.Gateway.ClientsMax);
         var sessions = ApplyToTransit(node.Sessions);
         var memory = ApplyToMemory(node.Machine.BytesMax, sessions.NodeInFlightBytesMax);
         return configuration with
         {
-            Options = options with { Gateway = options.Gateway with { ClientsMax = clients } },
+            Options = options with { Gateway = options.Gateway with { ClientsMax = clients }, Redis = redis },
             Node = node with
             {
                 Machine = node.Machine with
@@ -93,6 +98,14 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
         Share(limits.Descriptors, all => Rest(all, OwnDescriptors) / (DescriptorsPerClient + 1)),
         1,
         $"{DescriptorsPerClient + 1} descriptors a client and {OwnDescriptors} for the relay");
+
+    private int ApplyToRedis(int configured)
+    {
+        var byDescriptors = Share(limits.Descriptors, all => Rest(all, OwnDescriptors) / 2);
+        var most = byDescriptors.Min(Share(limits.MemoryBytes, all => all / MemoryPerRedisConnection));
+        var why = most == byDescriptors ? $"half of what the host's own {OwnDescriptors} leave" : $"one for {MemoryPerRedisConnection} bytes";
+        return _redisDescriptors = Take("checkpoint.redis.connections-max", configured, most, 1, why);
+    }
 
     private int ApplyToClients(int configured)
     {
@@ -132,7 +145,7 @@ public sealed class LimitRules(ProcessLimits limits, Func<string, bool> isSet, L
     }
 
     private Bound ByDescriptors => new(
-        $"{limits.Descriptors.Name} = {limits.Descriptors.Value}", Rest(limits.Descriptors.Value, OwnDescriptors) / DescriptorsPerClient);
+        $"{limits.Descriptors.Name} = {limits.Descriptors.Value}", Rest(limits.Descriptors.Value, OwnDescriptors + _redisDescriptors) / DescriptorsPerClient);
 
     private static string DescriptorsWhy => $"{DescriptorsPerClient} descriptors a client and {OwnDescriptors} for the host";
 

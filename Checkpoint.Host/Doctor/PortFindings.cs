@@ -28,6 +28,7 @@ internal static class PortFindings
             ("checkpoint.link.port", new(address, configuration.Node.Agent.LinkPort)),
             ("checkpoint.gateway.endpoint", new(address, configuration.Options.Gateway.EndpointPort(IPAddress.IsLoopback(address)) ?? 0)),
             ("checkpoint.http.endpoint", configuration.Options.Http.Endpoint),
+            ("checkpoint.redis.endpoint", configuration.Options.Redis?.Endpoint),
         ];
         return [.. all.Where(port => port.At is { Port: > 0 }).Select(port => Look(port.Key, port.At!)).OfType<Finding>()];
     }

@@ -11,6 +11,7 @@ using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Journal;
 using Checkpoint.Host.Losses;
+using Checkpoint.Host.Redis;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Lifecycle;
@@ -39,6 +40,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     private readonly OlderHosts _older = new(system, configuration.Options.HasHandshake, clock);
     private CheckpointNode? _joined;
     private GatewayServer? _gateway;
+    private RedisEndpoint? _redis;
 
     /// <summary>A part, or a view, has ended it after it had joined: its shutdown is on its way with a reason of its own.</summary>
     public bool HasEnd => _joined?.Exit.IsCompleted == true;
@@ -65,6 +67,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         {
             ContentBytes = () => state.Node?.Services.Machine?.ContentBytes ?? 0,
         };
+        _redis = _options.Redis is { } redis ? new(system, redis) : null;
         _ = WatchAsync(seeds);
         var prepared = PrepareAsync(seeds, journal, address, waiting.Token);
         await Task.WhenAny(prepared, seeds.Refused);
@@ -96,6 +99,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         if (!isEarly)
             OpenGateway(node, shown, endpoint);
         await RestoredAsync(node, limit, waiting.Token);
+        state.Redis = _redis?.Open(node, configuration);
         await FilledAsync(node, limit, waiting.Token);
         ThrowIfRefused(seeds);
         seeds.Guard(node.Services.Agent);
@@ -109,6 +113,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     /// <summary>After the end of the actor system.</summary>
     public void Dispose()
     {
+        _redis?.Dispose();
         _gateway?.Dispose(); // An abandoned run has no phases.
         if (_joined is not null && system.WhenTerminated.IsCompleted)
             _store.MarkStopped(_joined.Services.Self);
@@ -145,7 +150,8 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     {
         foreach (var plugin in HostConfiguration.JournalPlugins)
             await WarmUpAsync(plugin, address, waiting);
-        await Within("read the journal's views", seeds.AnswerAsync(state.Http is { } http ? [Http.PageOrigins.Told(http)] : [], waiting), waiting);
+        HostLimit?[] endpoints = [state.Http is { } http ? Http.PageOrigins.Told(http) : null, _redis?.Told];
+        await Within("read the journal's views", seeds.AnswerAsync([.. endpoints.OfType<HostLimit>()], waiting), waiting);
         await Within("looked for hosts of an older release", RefuseOlderViewAsync(journal, waiting), waiting);
         await Within("finished its warm-up", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
         var losses = await LossDetector.BeginAsync(system, _options.Journal, seeds.MemberFound, clock, waiting);

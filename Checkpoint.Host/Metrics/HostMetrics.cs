@@ -89,6 +89,7 @@ public static class HostMetrics
             "Latency of writes of checkpoint metadata to the journal.", counters => OfSpread(counters.JournalWrites.Read())),
         new("checkpoint_certificate_expiry_timestamp_seconds", Gauge, "s", "When this host's certificate or its authority expires, in seconds since 1970 UTC; 0: it has no TLS.",
             reading => reading.Counters is null ? [] : [new Sample(reading.CertificateExpires?.ToUnixTimeSeconds() ?? 0, "")]),
+        .. RedisMetrics.All,
         new("checkpoint_build_info", Gauge, "", "Always 1; the label is this host's release.", _ => [new Sample(1, "", new KeyValuePair<string, object?>("version", NodeOptions.Release))]),
         new("process_resident_memory_bytes", Gauge, "By", "Memory of the process.", _ => [new Sample(Environment.WorkingSet, "")]),
         new("process_cpu_seconds_total", Counter, "s", "Processor time of the process.", _ => [new Sample(Environment.CpuUsage.TotalTime.TotalSeconds, "")]),

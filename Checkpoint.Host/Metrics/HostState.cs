@@ -4,6 +4,7 @@ using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Host.Metrics;
 using Checkpoint.Protocol;
+using Checkpoint.Redis;
 using Checkpoint.Transport;
 
 namespace Checkpoint.Host.Lifecycle;
@@ -32,6 +33,9 @@ public sealed class HostState(TimeProvider clock) : IServiceState
 
     /// <value>Where it answers HTTP, known before its first actor system; null: nowhere.</value>
     public System.Net.IPEndPoint? Http { get; set; }
+
+    /// <value>Null while it serves no Redis clients.</value>
+    public RedisServer? Redis { get; set; }
 
     /// <summary>The start reads its store or waits for others, which has no time limit.</summary>
     public bool AwaitsStores { get; set; }
@@ -70,6 +74,7 @@ public sealed class HostState(TimeProvider clock) : IServiceState
     public HostReading Read() => new(Figures(), _node?.Services.Counters)
     {
         AwaitsJournal = _awaitsJournal,
+        Redis = Redis,
         CertificateExpires = _node is { } node ? SocketTransport.Of(node.System)?.Tls?.Current.Expires : null,
     };
 

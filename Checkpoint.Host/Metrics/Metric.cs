@@ -1,5 +1,6 @@
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Redis;
 
 namespace Checkpoint.Host.Metrics;
 
@@ -31,4 +32,6 @@ public sealed record HostReading(ReplicaAgentProtocol.AgentFigures? Agent, HostC
 
     /// <summary>Null: the host has no TLS, or has not started.</summary>
     public DateTimeOffset? CertificateExpires { get; init; }
+
+    public RedisServer? Redis { get; init; }
 }

@@ -10,6 +10,7 @@ using Checkpoint.Tests.Inputs;
 using Checkpoint.Tests.Native;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Tidy;
+using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Cli;
 
@@ -140,6 +141,23 @@ public sealed class ServeSpecs : IDisposable
     [InlineData("two texts", "put", "a", "b", "--text", "two", "words")]
     [InlineData("--secret-file has no effect", "list", "--secret-file", "secret")]
     public async Task Not_silent(string message, params string[] arguments) => Assert.Contains(message, (await CommandAsync(arguments)).Error, StringComparison.Ordinal);
+
+    [Fact(DisplayName = "serve --redis prints an address with a password, which stays the same and finds its keys after a restart")]
+    [Trait("Category", "Long")]
+    public async Task Redis()
+    {
+        string? first = null;
+        for (var start = 1; start <= 2; start++)
+        {
+            await using var serve = Serve("--redis", "--data", _home.PathOf("data"));
+            var line = await serve.Out.ReadLineAsync().WaitAsync(HostUnderTest.Patience);
+            var address = new Uri(JsonDocument.Parse(line!).RootElement.GetProperty("redis").GetString()!);
+            using var client = await RespClient.ConnectAsync(address.Port, (first ??= address.UserInfo).Split(':'));
+            Assert.Equal((first, start), (address.UserInfo, (await client.CallAsync("INCR", "starts")).Number));
+            Signals.Send(serve.Pid, Signal.Term);
+            Assert.Equal(ExitCode.Ok, (await serve.EndAsync()).ExitCode);
+        }
+    }
 
     private static async Task<string> ConnectionStringAsync(CliProcess serve)
     {

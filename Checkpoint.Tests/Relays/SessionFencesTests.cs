@@ -13,7 +13,13 @@ public sealed class SessionFencesTests
         HostId self = new("a:1", 1), other = new("b:1", 2);
         var view = new View(1, [self, other], [1, 1], [], [], self) { Protocol = HostProtocol.Version };
         var asked = 0;
-        var fences = new SessionFences<string>(self) { End = _ => { }, Ask = (_, _) => asked++, Confirm = (_, _) => { }, Done = (_, _) => { } };
+        var fences = new SessionFences<string>(self)
+        {
+            End = _ => { },
+            Ask = (_, _) => asked++,
+            Confirm = (_, _) => { },
+            Done = (_, _) => { },
+        };
         fences.Add("relay", []);
         for (var key = 0; key < count; key++)
             fences.Begin("relay", (ulong)key);

@@ -41,6 +41,9 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
     [Fact(DisplayName = "handovers.sh finds no two workers after TERM, HUP, KILL and the loss of a host")]
     public Task Handovers() => RunAsync("handovers.sh --handovers 4", "4 handovers, never two workers");
 
+    [Fact(DisplayName = "redis.sh finds every write, no torn transaction and one holder of a lock after a kill and a pause")]
+    public Task Redis() => RunAsync("redis.sh --faults 2", $"{Positive} writes, none lost; {Positive} transactions, none torn; {Positive} locks");
+
     [Fact(DisplayName = "conformance.sh runs a case of the kit on three hosts")]
     public Task Conformance() => RunAsync("conformance.sh --only libSaClm.so.3 --cases CTR-01", "libSaClm.so.3: 1 passed, 0 failed");
 }

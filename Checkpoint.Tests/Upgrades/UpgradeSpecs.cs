@@ -1,6 +1,7 @@
 using Checkpoint.Actors.Views;
 using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Processes;
+using Checkpoint.Tests.Redis;
 using Checkpoint.Tests.Stores;
 using Microsoft.Data.Sqlite;
 using CliExit = Checkpoint.Cli.ExitCode;
@@ -14,13 +15,15 @@ public sealed class UpgradeSpecs
     [Fact(DisplayName = "An upgrade needs all hosts unless it is forced, keeps the content, and locks out a release that is too old")]
     public async Task Raise()
     {
-        await using var cluster = HostCluster.Of(2);
+        await using var redis = new RedisCluster(2);
+        var cluster = redis.Hosts;
         var port = HostCluster.FreePorts(1)[0];
         cluster.Settings.Add("checkpoint.store.level=background");
         StoreFixture.Unpack("content.db", StoreSpecs.StoreOf(cluster, 0));
         StoreFixture.Unpack("journal.db", cluster.Directory);
-        var first = cluster.Start(0, $"checkpoint.http.endpoint={port}");
-        await first.ReadyAsync();
+        var first = await redis.StartAsync(0, $"checkpoint.http.endpoint={port}");
+        using var client = await redis.ConnectAsync();
+        Assert.Matches("^-ERR .*'checkpoint upgrade'$", await client.SayAsync("SET a 1"));
         var second = cluster.Start(1);
         await second.ReadyAsync();
         await Eventually.TrueAsync("the signal", async () => (await cluster.CommandAsync(0, "status", "--expect", "2")).ExitCode == 0);
@@ -34,6 +37,7 @@ public sealed class UpgradeSpecs
         Assert.Equal("raised the cluster's protocol from 4 to 5\n", (await cluster.CommandAsync(0, "upgrade", "--force")).Out);
         Assert.StartsWith("the cluster already uses protocol 5", (await cluster.CommandAsync(0, "upgrade")).Out, StringComparison.Ordinal);
         await StoreFixture.AssertWholeAsync(cluster);
+        Assert.Equal("+OK", await client.SayAsync("SET a 1"));
 
         first.Term();
         await first.ExitCodeAsync();

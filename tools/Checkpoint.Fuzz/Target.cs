@@ -21,8 +21,9 @@ public abstract class Target
     {
         "client" => new ClientTarget(),
         "link" => new LinkTarget(),
+        "resp" => new RespTarget(),
         "host-message" => new HostMessageTarget(),
-        _ => throw new ArgumentException($"there is no target {name}: client, link, host-message", nameof(name)),
+        _ => throw new ArgumentException($"there is no target {name}: client, link, host-message, resp", nameof(name)),
     };
 
     /// <summary>The first corpus.</summary>

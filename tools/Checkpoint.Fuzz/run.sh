@@ -2,13 +2,13 @@
 # Fuzzes what a host decodes with AFL++ and SharpFuzz, starting from every golden message. Then reports how many lines of the decoder the corpus
 # reaches. Exits with 1 on a finding, or below 90 % of the lines. Installs AFL++ if it is missing.
 # usage: tools/Checkpoint.Fuzz/run.sh TARGET SECONDS [SEED]
-# TARGET is client (what a local client sends), link (what another host sends on a link) or host-message (each message between hosts by itself).
+# TARGET is client (what a local client sends), resp (what a Redis client sends), link (what another host sends on a link) or host-message (each message between hosts by itself).
 # Findings are saved in .run/fuzz/TARGET/found. The corpus grows from run to run in .run/fuzz/TARGET/corpus.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 
-if ! [[ ${1:-} =~ ^(client|link|host-message)$ && ${2:-} =~ ^[1-9][0-9]{0,5}$ && ${3:-0} =~ ^[0-9]{1,9}$ ]]; then
+if ! [[ ${1:-} =~ ^(client|link|host-message|resp)$ && ${2:-} =~ ^[1-9][0-9]{0,5}$ && ${3:-0} =~ ^[0-9]{1,9}$ ]]; then
   sed -n '2,6s/^# \{0,1\}//p' tools/Checkpoint.Fuzz/run.sh >&2
   exit 2
 fi
@@ -43,7 +43,7 @@ dotnet build tools/Checkpoint.Fuzz -c Debug --artifacts-path "$build" -v quiet -
 fuzz seed "$target" Checkpoint.Tests/Protocol "$run/corpus"
 fuzz replay "$target" "$run/corpus" # afl-fuzz would only skip an initial input that crashes.
 cp -r "$bin" "$run/bin"
-fuzz instrument "$run"/bin/Checkpoint.{Protocol,Transport,Actors}.dll
+fuzz instrument "$run"/bin/Checkpoint.{Protocol,Transport,Actors,Redis}.dll
 
 echo "fuzzing for $seconds s with seed $seed; the log is $run/afl.log"
 # dotnet itself is not instrumented, and SharpFuzz reports crashes through a pipe, so AFL's checks of the program and of core dumps do not apply.

@@ -8,6 +8,7 @@ using Checkpoint.Trials.Limits;
 using Checkpoint.Trials.Millions;
 using Checkpoint.Trials.Partitions;
 using Checkpoint.Trials.Peers;
+using Checkpoint.Trials.Redis;
 using Checkpoint.Trials.Relays;
 using Checkpoint.Trials.Restarts;
 using Checkpoint.Trials.Stores;
@@ -23,6 +24,7 @@ const string Usage = """
     Checkpoint.Trials container --mebibytes N --bytes N --tool FILE COMMON
     Checkpoint.Trials relays --relays N --minutes N --gap MS --programs DIR COMMON
     Checkpoint.Trials relay-figures --relays N --rounds N --seconds N --programs DIR COMMON
+    Checkpoint.Trials redis --faults N COMMON
     Checkpoint.Trials restarts --rounds N --busy LOOPS --programs DIR COMMON
     Checkpoint.Trials upgrade --gap MS --previous DIR --tool FILE --programs DIR [--certificates DIR] COMMON
     Checkpoint.Trials catch-up --rounds N --mebibytes N --megabits N --tool FILE --postgresql DIR COMMON
@@ -101,6 +103,14 @@ try
         case "relay-figures":
             await new RelayFigures(Path.Combine(One("--programs"), "ring"), TimeSpan.FromSeconds(Number("--seconds")), Console.Out)
                 .RunAsync(site, Number("--relays"), Number("--rounds"), stop.Token);
+            return 0;
+        case "redis":
+            await using (var cluster = new RedisHosts(site))
+                await new RedisFaultTrial(cluster, Number("--seed"), Console.Out).RunAsync(Number("--faults"), stop.Token);
+            return 0;
+        case "peers" when One("--row") == RedisBench.Row:
+            await using (var cluster = new RedisHosts(site))
+                await new RedisBench(cluster, One("--programs"), Console.Out, Console.Error).RunAsync(Number("--rounds"), site.Directory, stop.Token);
             return 0;
         case "restarts":
             var restarts = new RestartOptions(Number("--rounds"), Number("--seed"), One("--programs"), Number("--busy"), site);

@@ -20,7 +20,7 @@ language_of() {
     *.js | *.mjs | *.cjs) echo javascript ;;
     *.py) echo python ;;
     *.yml | *.yaml) echo yaml ;;
-    *.awk | *.css | *.fish | *.html | *.json | *.zsh) echo "${1##*.}" ;;
+    *.awk | *.css | *.fish | *.html | *.json | *.lua | *.php | *.zsh) echo "${1##*.}" ;;
     *)
       first_line=$(head -c 100 -- "$1" | tr -d '\0' | head -n 1)
       if [[ $first_line =~ ^#!.*[/\ ](ba|da)?sh($|\ ) ]]; then
@@ -46,12 +46,14 @@ inputs_of() {
 # install_linters LANGUAGE...
 install_linters() {
   local language tool tools=() missing=() as_root=()
-  # Each program comes in the Debian package of the same name.
+  # Each program comes in the Debian package of the same name, or in the one after its colon.
   for language in "$@"; do
     case $language in
       awk) tools+=(gawk) ;;
       c) tools+=(clang-tidy) ;;
       css | javascript) tools+=(npm) ;;
+      lua) tools+=(luacheck:lua-check) ;;
+      php) tools+=(php:php-cli) ;;
       fish | zsh) tools+=("$language") ;;
       html) tools+=(tidy) ;;
       json) tools+=(jq) ;;
@@ -61,7 +63,7 @@ install_linters() {
     esac
   done
   for tool in "${tools[@]}"; do
-    command -v "$tool" >/dev/null || missing+=("$tool")
+    command -v "${tool%:*}" >/dev/null || missing+=("${tool#*:}")
   done
   if [[ ${#missing[@]} -gt 0 ]]; then
     echo "installing ${missing[*]}"
@@ -142,6 +144,10 @@ lint_python() {
   done
   return "$status"
 }
+
+lint_lua() { luacheck --std lua54 --max-line-length 140 --formatter plain -- "$@"; }
+
+lint_php() { printf '%s\0' "$@" | xargs -0 -n 1 php -n -l; }
 
 lint_yaml() { yamllint --strict --format parsable --config-file "$config/yamllint.yaml" -- "$@"; }
 

@@ -66,6 +66,8 @@ plant css 'a { color: red; }' 'a { colr: red; }' property-no-unknown
 plant html '<!DOCTYPE html>\n<html><head><title>a</title></head><body><p>a</p></body></html>' \
   '<!DOCTYPE html>\n<html><head><title>a</title></head><body><div>a</body></html>' 'missing </div>'
 plant json '{ "a": 1 }' '{ "a": 1, }' 'parse error'
+plant lua 'print(1)' 'print(missing)' 'undefined variable'
+plant php '<?php echo 1;' '<?php echo (;' 'Parse error'
 plant zsh 'echo a' 'if true; then' 'parse error'
 plant fish 'echo a' 'if true' 'Missing end'
 [[ $checks -gt 0 ]] || { echo "self-test.sh: no language has the extension $*" >&2; exit 2; }

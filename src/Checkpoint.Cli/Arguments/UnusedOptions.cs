@@ -11,9 +11,9 @@ internal static class UnusedOptions
     private static readonly Rule[] Rules =
     [
         new("serve", Host, Instead: "use --port or --data"),
-        new("demo check init completion manual faults", Host),
+        new("demo config certs users completion manual faults", Host),
         new("relay", "--socket --host", Instead: "use HOSTS and --listen"),
-        new("serve relay demo check init completion manual faults", "--timeout"),
+        new("serve relay demo config certs users completion manual faults", "--timeout"),
         new("completion manual faults", "--json"),
         new("status", "--expect", With: "--takeovers", Instead: "run 'checkpoint status --expect N' by itself"),
         new("export", "--force", Without: "--replace"),
@@ -30,13 +30,14 @@ internal static class UnusedOptions
     public static IEnumerable<string> Of(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
+        var name = command.Parents.FirstOrDefault() is Command group and not RootCommand ? group.Name : command.Name;
         var common = parsed.RootCommandResult.Command.Options;
         var given = common.Concat(command.Options.Where(own => common.All(option => option.Name != own.Name)))
             .Where(option => IsGiven(parsed, option))
             .Select(option => option.Name)
             .ToHashSet();
         return Rules
-            .Where(rule => rule.Commands.Split(' ').Contains(command.Name))
+            .Where(rule => rule.Commands.Split(' ').Contains(name))
             .Where(rule => (rule.With is null || given.Contains(rule.With)) && (rule.Without is null || !given.Contains(rule.Without)))
             .SelectMany(rule => rule.Options.Split(' ').Where(given.Contains).Select(rule.WarningOf));
     }

@@ -16,8 +16,9 @@ public static class ServeCommand
         var data = new Option<string?>("--data") { Description = "Where content, secret and logs are kept [default: ~/.checkpoint/data]", HelpName = "DIR" };
         var port = Values.Count("--port", "The first host's port; the live page's is 7 higher", 0, $"the same as before, or {ServePorts.Default}");
         port.HelpName = "PORT";
+        var redis = new Option<bool>("--redis") { Description = "Also serve Redis clients, 14 above --port, and print their address" };
         var program = HostProgram.Option();
-        var command = new Command("serve", "Run hosts on this machine, with content on disk, until Ctrl-C") { hosts, data, port, program };
+        var command = new Command("serve", "Run hosts on this machine, with content on disk, until Ctrl-C") { hosts, data, port, redis, program };
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
             (tree.EndsInItsOwnTime, tree.IsInterruptedByHangup) = (true, true);
@@ -28,6 +29,7 @@ public static class ServeCommand
                 parsed.GetValue(data) ?? link.DataDirectory ?? throw new CliFailure(ExitCode.Usage, link.WhyNotOwned!, "name a directory with --data DIR"),
                 hosts.Of(parsed),
                 port.Of(parsed),
+                parsed.GetValue(redis),
                 warning => FailureReport.Warn(terminal, [warning], json: false));
             var startedAt = AisTime.Now(terminal.Clock);
             await new ServedHosts(directory, link, host, terminal).RunAsync(OnReadyAsync, cancel);
@@ -58,17 +60,20 @@ public static class ServeCommand
                 json.WriteString("contentPage", directory.ContentPage);
                 json.WriteString("connectionString", directory.ConnectionString);
                 json.WriteString("socket", socket);
+                if (directory.RedisAddress is { } redis)
+                    json.WriteString("redis", redis);
                 json.WriteBoolean("isDefault", whyNotFound is null);
                 json.WriteEndObject();
             });
         }
         else
         {
+            var redis = directory.RedisAddress is { } address ? $"\n  Redis clients       {address}" : "";
             terminal.Out.WriteLine($"""
                 ready: {directory.Hosts} {(directory.Hosts == 1 ? "host" : "hosts")}, with data and logs in {directory.Path}
                   live page           {directory.ContentPage}
                   connection string   {directory.ConnectionString}
-                  socket              {SocketCandidates.Variable}={socket}
+                  socket              {SocketCandidates.Variable}={socket}{redis}
                 {(whyNotFound is null ? "Your programs and commands on this machine need no option" : $"Programs need the connection string or the socket, because {whyNotFound}")}. Press Ctrl-C to stop.
                 """);
         }

@@ -20,7 +20,12 @@ internal sealed class ServeDirectory(string path, int hosts, ServePorts ports, F
 
     private const int SocketMaxBytes = 107;
 
+    private string? _redisLogin;
+
     public string Path => path;
+
+    /// <summary>Null without <c>--redis</c>.</summary>
+    public string? RedisAddress => _redisLogin is null ? null : $"redis://{_redisLogin}127.0.0.1:{ports.OfRedis(0)}";
 
     public int Hosts => hosts;
 
@@ -53,7 +58,7 @@ internal sealed class ServeDirectory(string path, int hosts, ServePorts ports, F
     /// <param name="hosts">0: as many as before.</param>
     /// <param name="port">0: the same as before, or the default.</param>
     /// <exception cref="CliFailure">It cannot be used.</exception>
-    public static ServeDirectory Open(string path, int hosts, int port, Action<string> say)
+    public static ServeDirectory Open(string path, int hosts, int port, bool redis, Action<string> say)
     {
         if (hosts > HostsMax)
             throw new CliFailure(ExitCode.Usage, $"--hosts {hosts}: at most {HostsMax}");
@@ -73,11 +78,12 @@ internal sealed class ServeDirectory(string path, int hosts, ServePorts ports, F
             if (hosts > 0 && hosts < stores)
                 say($"starting {stores} hosts, because an unfinished start left their stores, and the restore may need them");
             hosts = Math.Max(hosts, stores);
-            var directory = new ServeDirectory(path, hosts, ServePorts.Take(Combine(path, "port"), port, hosts, say), taken);
+            var directory = new ServeDirectory(path, hosts, ServePorts.Take(Combine(path, "port"), port, hosts, redis, say), taken);
+            directory._redisLogin = redis ? ServedRedis.LoginOf(path) : null;
             if (hosts > before)
                 File.WriteAllText(growing, $"{before}\n");
             for (var host = 0; host < directory.Hosts; host++)
-                File.WriteAllText(directory.ConfigurationOf(host), directory.TextOf(host));
+                File.WriteAllText(directory.ConfigurationOf(host), directory.TextOf(host) + directory.RedisTextOf(host));
             return directory;
         }
         catch (CliFailure)
@@ -110,6 +116,10 @@ internal sealed class ServeDirectory(string path, int hosts, ServePorts ports, F
     /// <summary>A host that failed before it made its store does not count.</summary>
     private static int StoresIn(string path) =>
         Enumerable.Range(1, HostsMax).LastOrDefault(count => Directory.Exists(Combine(path, NameOf(count - 1), "store")));
+
+    private string RedisTextOf(int host) => _redisLogin is null
+        ? ""
+        : $"checkpoint.redis {{ endpoint = {ports.OfRedis(host)}, users-file = {HoconText.Quoted(Combine(path, ServedRedis.UsersName))} }}\n";
 
     /// <summary>Hosts run in this directory, so a socket whose path is too long for the kernel can be named from there.</summary>
     private string TextOf(int host) => $$"""

@@ -43,6 +43,9 @@ public sealed class TlsCredentials
     /// <summary>Whether the own certificate has the name or address by which others reach this side.</summary>
     public bool IsFor(string host) => Matches(_context.TargetCertificate, host);
 
+    /// <summary>For a server whose clients show no certificate.</summary>
+    public SslServerAuthenticationOptions ForAnyClient() => new() { ServerCertificateContext = _context };
+
     /// <param name="host">The name or address by which the server is reached.</param>
     internal SslClientAuthenticationOptions ForClient(string host) => new()
     {

@@ -1,6 +1,6 @@
 /* One measurement of ./checkpoint bench --peers: so many clients of one service, each in a closed loop, for so long.
  *
- *     measure checkpoint|redis ADDRESS NAME sync-write|async-write|read|mix|create BYTES CLIENTS MILLISECONDS [threads]
+ *     measure checkpoint|redis ADDRESS NAME sync-write|async-write|read|mix|create|count BYTES CLIENTS MILLISECONDS [threads]
  *
  * Prints "ELAPSED RETRIES HISTOGRAM" (nanoseconds; HISTOGRAM is MAX VALUE:COUNT...), or "error CODE WHAT" and ends with 1. What each client
  * wrote last is read back and compared before anything is printed. */
@@ -66,6 +66,12 @@ static void create_one(void *context, uint64_t number, void *buffer) {
     peer->create(c->connection, c->created, c->data, bytes);
 }
 
+static void count_one(void *context, uint64_t number, void *buffer) {
+    struct client *c = context;
+    (void)number, (void)buffer;
+    redis_count(c->connection);
+}
+
 static void connect_client(struct client *c, unsigned number, char **argv, enum durability durability) {
     c->connection = peer->connect(argv[2], argv[3], durability, number, bytes, argv[8] != NULL);
     c->seed = number;
@@ -118,6 +124,8 @@ int main(int argc, char **argv) {
         .nanoseconds = WARM_UP,
         .operations_max = UINT64_MAX,
     };
+    if (strcmp(operation, "count") == 0)
+        loop.operation = count_one;
     struct outcome *outcome = loop_run(&loop);
     created_before = outcome->latencies.count;
     free(outcome);

@@ -28,4 +28,7 @@ struct peer {
 
 extern const struct peer checkpoint_peer, redis_peer;
 
+/* Increments one key that all connections of redis_peer share. */
+void redis_count(void *connection);
+
 #endif

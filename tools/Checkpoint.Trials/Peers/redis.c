@@ -1,4 +1,5 @@
-/* Redis, through hiredis. The address is a port on loopback, or the path of a Unix socket. */
+/* Redis, through hiredis. The address is a port on loopback, or the path of a Unix socket.
+ * PORT:PASSWORD is the Redis endpoint of one of our hosts, which needs no WAIT. */
 #include <hiredis/hiredis.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,7 +41,12 @@ static void *connect_one(const char *address, const char *name, enum durability 
     c->redis = address[0] == '/' || address[0] == '.' ? redisConnectUnix(address) : redisConnect("127.0.0.1", atoi(address));
     if (c->redis == NULL || c->redis->err != 0)
         service_give_up(0, c->redis == NULL ? "out of memory" : c->redis->errstr);
-    c->durability = durability;
+    const char *password = address[0] == '/' || address[0] == '.' ? NULL : strchr(address, ':');
+    if (password != NULL) {
+        redisAppendCommand(c->redis, "AUTH %s", password + 1);
+        freeReplyObject(answer(c, REDIS_REPLY_STATUS));
+    }
+    c->durability = password == NULL ? durability : ONE_REPLICA;
     c->name = name;
     turn_to(c, client);
     return c;
@@ -69,6 +75,12 @@ static void read_one(void *connection, void *buffer, size_t bytes) {
         service_give_up(0, "Redis returned another number of bytes than were set");
     memcpy(buffer, reply->str, bytes);
     freeReplyObject(reply);
+}
+
+void redis_count(void *connection) {
+    struct connection *c = connection;
+    redisAppendCommand(c->redis, "INCR %s-count", c->name);
+    freeReplyObject(answer(c, REDIS_REPLY_INTEGER));
 }
 
 static void disconnect(void *connection) {

@@ -1,0 +1,76 @@
+using System.Net;
+using Akka.Configuration;
+using Checkpoint.Actors.Configuration;
+using Checkpoint.Protocol;
+using Checkpoint.Redis;
+using Checkpoint.Transport.Tls;
+
+namespace Checkpoint.Host.Configuration;
+
+/// <summary>Reads <c>checkpoint.redis</c>.</summary>
+internal static class RedisRules
+{
+    private const string Users = "redis.users-file";
+
+    /// <param name="fileOf">The absolute path that a key names, or an empty one.</param>
+    /// <returns>Null without an endpoint.</returns>
+    public static RedisOptions? Read(OptionsReader reader, IPEndPoint? endpoint, Func<string, string> fileOf)
+    {
+        var tls = new TlsOptions { Certificate = fileOf("redis.certificate"), Key = fileOf("redis.key") };
+        var options = new RedisOptions
+        {
+            Endpoint = endpoint!,
+            UsersFile = fileOf(Users),
+            Tls = tls.Certificate.Length > 0 ? tls : null,
+            Timeout = reader.Duration("redis.timeout", TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(60)),
+            ConnectionsMax = reader.Number("redis.connections-max", 1, 1_000_000),
+            RequestMaxBytes = (int)reader.Bytes("redis.request-max", 16 << 10, 64 << 20),
+            UnreadMaxBytes = reader.Bytes("redis.unread-max", 64 << 10, 1 << 30),
+            ScriptMemoryMaxBytes = reader.Bytes("redis.script-memory-max", 1 << 20, 1 << 30),
+            ScriptInstructionsMax = reader.Number("redis.script-instructions-max", 10_000, 1_000_000_000),
+        };
+        if (endpoint is null)
+            return null;
+        CheckUsers(reader, options.UsersFile);
+        if (options.Tls is not null)
+            CheckCertificate(reader, tls);
+        else if (!IPAddress.IsLoopback(endpoint.Address))
+            reader.Fault("redis.certificate", $"must be set: {endpoint} is not a loopback address, and clients send their passwords");
+        else if (tls.Key.Length > 0)
+            reader.Fault("redis.certificate", "must be set with checkpoint.redis.key");
+        return options;
+    }
+
+    public static void WarnIfUnused(Config own, List<string> warnings)
+    {
+        if (own.HasPath("checkpoint.redis") && !own.HasPath("checkpoint.redis.endpoint"))
+            warnings.Add("the block checkpoint.redis has no effect without checkpoint.redis.endpoint");
+    }
+
+    private static void CheckUsers(OptionsReader reader, string path)
+    {
+        try
+        {
+            if (path.Length == 0)
+                reader.Fault(Users, "must be set with checkpoint.redis.endpoint; 'checkpoint users set' makes such a file");
+            else
+                UsersFile.Read(path);
+        }
+        catch (Exception unusable) when (UsersFile.IsUnusable(unusable))
+        {
+            reader.Fault(Users, $"cannot be used: {unusable.Message}");
+        }
+    }
+
+    private static void CheckCertificate(OptionsReader reader, TlsOptions tls)
+    {
+        try
+        {
+            TlsCredentials.Load(tls);
+        }
+        catch (TlsException unusable)
+        {
+            reader.Fault(unusable.Setting == "certificate" ? "redis.certificate" : "redis.key", $"cannot be used: {unusable.Message}");
+        }
+    }
+}

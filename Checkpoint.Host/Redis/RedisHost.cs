@@ -1,0 +1,67 @@
+using System.Net;
+using System.Text;
+using Akka.Event;
+using Checkpoint.Actors.Node;
+using Checkpoint.Host.Configuration;
+using Checkpoint.Protocol;
+using Checkpoint.Redis;
+using Checkpoint.Transport.Connections;
+using Checkpoint.Transport.Secrets;
+
+namespace Checkpoint.Host.Redis;
+
+/// <summary>This host as the Redis server sees it.</summary>
+internal sealed class RedisHost(CheckpointNode node, HostConfiguration configuration, DnsEndPoint self) : IRedisHost
+{
+    /// <summary>Of a hello's answer (docs/WIRE.md).</summary>
+    private const string Key = "redis endpoint";
+
+    private readonly PeerHellos _hellos = new();
+    private readonly OncePerMinute _warnings = new(node.Services.Clock);
+    private readonly ILoggingAdapter _log = Akka.Event.Logging.GetLogger(node.System, typeof(RedisServer));
+    private readonly SharedSecret? _secret = configuration.Options.SecretFile is { Length: > 0 } file ? SecretFile.Read(file) : null;
+
+    public TimeProvider Clock => node.Services.Clock;
+
+    public int Protocol => node.Services.Machine!.Protocol;
+
+    public long InFlightMaxBytes => configuration.Node.Sessions.InFlightBytesMax;
+
+    public static HostLimit Told(DnsEndPoint address) => new(Key, $"{address.Host} {address.Port}");
+
+    public IReadOnlyList<DnsEndPoint>? Endpoints()
+    {
+        if (node.Services.Machine!.ServingView is not { } view)
+            return null;
+        var hellos = _hellos.Learn(node, view.Hosts);
+        return
+        [
+            .. view.Hosts
+                .Select(host => host == node.Services.Self ? self : EndpointOf(hellos.FirstOrDefault(hello => hello.Sender == host)))
+                .OfType<DnsEndPoint>(),
+        ];
+    }
+
+    public bool IsSecret(ReadOnlySpan<byte> password)
+    {
+        var text = Encoding.Latin1.GetString(password).Trim();
+        return _secret is not null && text.Length == 2 * SharedSecret.Bytes && text.All(char.IsAsciiHexDigit)
+            && _secret.IsProof(new SharedSecret(Convert.FromHexString(text)).Prove([]), []);
+    }
+
+    public IHostSession StartSession() => new InProcessSession(node.Services, configuration.Node.Sessions.OutstandingMax);
+
+    public void Warn(string message)
+    {
+        if (_warnings.Take(message) is { } line)
+            _log.Warning("{0}", line);
+    }
+
+    /// <returns>Null if it has none, or one on the loopback of what may be another machine.</returns>
+    private static DnsEndPoint? EndpointOf(HostHello? hello) =>
+        hello?.Limits.FirstOrDefault(field => field.Key == Key)?.Value.Split(' ') is [{ Length: > 0 } host, var digits]
+        && ushort.TryParse(digits, out var port)
+        && (!NetworkRules.IsLoopback(host) || NetworkRules.IsLoopback(hello.Sender.Address[..hello.Sender.Address.LastIndexOf(':')]))
+            ? new(host, port)
+            : null;
+}

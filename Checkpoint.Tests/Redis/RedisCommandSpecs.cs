@@ -1,0 +1,141 @@
+using Checkpoint.Tests.Processes;
+using Checkpoint.Trials.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>What the comparison with a real Redis cannot show: several connections, other interfaces, and limits.</summary>
+[Collection(SharedRedisHost.Name)]
+public sealed class RedisCommandSpecs(SharedRedisHost host) : IAsyncLifetime
+{
+    private readonly RedisCluster _cluster = host.Cluster;
+    private RespClient _client = null!;
+
+    public async Task InitializeAsync() => Assert.Equal("+OK", await (_client = await _cluster.ConnectAsync()).SayAsync("FLUSHDB"));
+
+    public Task DisposeAsync()
+    {
+        _client.Dispose();
+        return Task.CompletedTask;
+    }
+
+    [Theory(DisplayName = "A pipeline is answered in order")]
+    [InlineData("GET a; SET a 1; GET a; INCR a; PING; MGET a b; DEL a; DBSIZE", "$(nil); +OK; $1; :2; +PONG; *[$2, $(nil)]; :1; :0")]
+    [InlineData("SET a 1; SELECT 1; GET a; SELECT 2; SELECT 0; GET a", "+OK; +OK; $(nil); -ERR DB index is out of range; +OK; $1")]
+    [InlineData("LPUSH l x\r\n+OK", "-ERR unknown command 'LPUSH', with args beginning with: 'l' 'x  +OK' ")]
+    [InlineData("SET a 1; MSET b 1  2; SET c 1; EXISTS a b c",
+        "+OK; -ERR a key must have 1 to 65535 bytes, and this one has 0; nothing was applied; +OK; :2")]
+    [InlineData("MULTI; SET a 1; SELECT 1; EXEC; GET a", "+OK; +QUEUED; -ERR Command not allowed inside a transaction; "
+        + "-EXECABORT Transaction discarded because of previous errors.; $(nil)")]
+    [InlineData("SUBSCRIBE c; PING; UNSUBSCRIBE; PING", "*[$subscribe, $c, :1]; *[$pong, $]; *[$unsubscribe, $c, :0]; +PONG")]
+    public async Task Pipelines(string commands, string replies) => Assert.Equal(replies, await _client.SayAsync(commands));
+
+    [Fact(DisplayName = "A string is the section's bytes, and a write by another interface aborts an EXEC that watches it")]
+    public async Task Shared_content()
+    {
+        await _client.SayAsync("SET k hello; WATCH k");
+        Assert.Equal("hello", await _cluster.RunAsync("get", "zero", "k"));
+
+        await _cluster.RunAsync("put", "zero", "k", "other");
+
+        Assert.Equal("+OK; +QUEUED; *(nil); $other", await _client.SayAsync("MULTI; SET k mine; EXEC; GET k"));
+    }
+
+    [Fact(DisplayName = "A lock's fencing number stays through an extension, and is higher for the holder after its expiry")]
+    public async Task Fencing()
+    {
+        await _client.SayAsync("SET lock a NX PX 90000");
+        var first = (await _client.CallAsync("CHECKPOINT.FENCE", "lock", "a")).Number;
+        Assert.Equal($"+OK; :{first}; :1", await _client.SayAsync("SET lock a PX 90000; CHECKPOINT.FENCE lock; PEXPIRE lock 5"));
+
+        using var late = new CancellationTokenSource(HostUnderTest.Patience);
+        while (await _client.SayAsync("SET lock b NX") != "+OK")
+            late.Token.ThrowIfCancellationRequested();
+
+        Assert.Equal("$(nil)", await _client.SayAsync("CHECKPOINT.FENCE lock a"));
+        Assert.InRange((await _client.CallAsync("CHECKPOINT.FENCE", "lock", "b")).Number, first + 1, 1L << 53);
+    }
+
+    [Fact(DisplayName = "After an unlink, commands go to a new checkpoint of that name")]
+    public async Task Unlinked()
+    {
+        await _client.SayAsync("SET old 1");
+
+        await _cluster.RunAsync("unlink", "zero");
+
+        Assert.Equal("+OK; $(nil)", await _client.SayAsync("SET new 2; GET old"));
+        Assert.Equal("2", await _cluster.RunAsync("get", "zero", "new"));
+    }
+
+    [Fact(DisplayName = "In a full checkpoint only the command that needs room gets OOM; an asynchronous checkpoint is refused")]
+    public async Task Foreign_checkpoints()
+    {
+        await _cluster.RunAsync("put", "small", "a", "1", "--max-sections", "2");
+        await _cluster.RunAsync("put", "loose", "a", "1", "--kind", "active-replica");
+        await _cluster.SetUserAsync("foreign", RedisCluster.Password, "write:small", "write:loose");
+        using var client = await _cluster.ConnectAsync(user: "foreign");
+
+        Assert.Matches(@"^\+OK; -OOM [^;]*; :2; \+OK$", await client.SayAsync("SET b 1; SET c 1; INCR a; RENAME b d"));
+        Assert.StartsWith("+OK; -ERR loose is asynchronous", await client.SayAsync("SELECT 1; GET a"));
+    }
+
+    [Fact(DisplayName = "A client may write a large pipeline before it reads, and is dropped when too much is unread")]
+    public async Task Unread_replies()
+    {
+        var value = new string('x', 1 << 20);
+        var replies = await _client.PipelineAsync([.. Enumerable.Repeat<string[]>(["SET", "big", value, "GET"], 20)]);
+        Assert.All(replies.Skip(1), reply => Assert.Equal(value, reply.Text));
+
+        await _client.SendAsync(string.Concat(Enumerable.Repeat("GET big\r\n", 100)));
+
+        Assert.Contains("closed", await _cluster.Hosts.Started[0].LineAsync("a warning", line => line.Contains("redis.unread-max")));
+    }
+
+    [Theory(DisplayName = "A malformed or too large request gets an error after the replies before it, and ends the connection")]
+    [InlineData("*65537\r\n", "invalid multibulk length: at most 65536 arguments")]
+    [InlineData("*1\r\n$3000000\r\n", "invalid bulk length: this connection's requests may have 2097152 bytes")]
+    [InlineData("*1\r\n$-1\r\n", "invalid bulk length")]
+    [InlineData("*1\r\n:1\r\n", "expected '$', got ':'")]
+    [InlineData("GET \"a\r\n", "unbalanced quotes in request")]
+    public async Task Protocol_errors(string request, string error)
+    {
+        await _client.SendAsync($"INCR n\r\n{request}");
+
+        Assert.Equal($":1; -ERR Protocol error: {error}", $"{await _client.ReadAsync()}; {await _client.ReadAsync()}");
+        await _client.ExpectEndAsync();
+    }
+
+    [Fact(DisplayName = "A command may use 10,240 keys; with more it changes nothing")]
+    public async Task Many_keys()
+    {
+        var keys = Enumerable.Range(0, 10_241).Select(number => $"k{number}").ToArray();
+
+        Assert.Equal("OK", (await _client.CallAsync(["MSET", .. keys[1..].SelectMany(key => new[] { key, "v" })])).Text);
+        Assert.Contains("may use 10240 keys", (await _client.CallAsync(["DEL", .. keys])).Text);
+        Assert.Equal(10_240, (await _client.CallAsync(["DEL", .. keys[1..]])).Number);
+    }
+
+    [Fact(DisplayName = "SCAN refuses a pattern that would backtrack for long")]
+    public async Task Costly_pattern() => Assert.Equal(
+        "+OK; -ERR the pattern needs too much backtracking",
+        await _client.SayAsync($"SET {new string('a', 60_000)} 1; SCAN 0 MATCH *{new string('a', 1000)}b"));
+
+    [Fact(DisplayName = "Connections beyond the limit are told so, and the others go on")]
+    public async Task Connections()
+    {
+        await AloneAsync();
+        var others = await Task.WhenAll(Enumerable.Range(0, 30).Select(_ => RespClient.ConnectAsync(_cluster.Ports[0])));
+        using var last = await RespClient.ConnectAsync(_cluster.Ports[0]);
+
+        Assert.Equal("ERR max number of clients reached", (await last.ReadAsync()).Text);
+
+        Array.ForEach(others, other => other.Dispose());
+        await AloneAsync();
+    }
+
+    private async Task AloneAsync()
+    {
+        using var late = new CancellationTokenSource(HostUnderTest.Patience);
+        while (!(await _client.SayAsync("INFO clients")).Contains("connected_clients:1\r"))
+            late.Token.ThrowIfCancellationRequested();
+    }
+}

@@ -1,0 +1,120 @@
+using System.Diagnostics;
+using Checkpoint.Tests.Native;
+using Checkpoint.Tests.Processes;
+using Checkpoint.Tests.Tidy;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.StackExchangeRedis;
+using StackExchange.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>
+/// Unchanged libraries. Each program in Libraries/ works, prints "ready", waits for a line, and checks that it can go on.
+/// </summary>
+[Trait("Category", "Long")]
+public sealed class RedisLibrarySpecs : IAsyncLifetime
+{
+    /// <summary>Debian's, which has Debian's packages.</summary>
+    private const string Python = "/usr/bin/python3";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+
+    private readonly RedisCluster _cluster = new(3);
+    private readonly List<Process> _programs = [];
+
+    private string Folder => Path.Combine(_cluster.Hosts.Directory, "libraries");
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        _programs.ForEach(StartedProcesses.End);
+        await _cluster.DisposeAsync();
+    }
+
+    [NeedsFact("redis-cli", "npm", "php", "/usr/lib/python3/dist-packages/django_redis",
+        DisplayName = "redis-cli, redis-py, Django, node-redis, ioredis, PHP's sessions and RedisCache go on after their host is killed")]
+    public async Task Libraries()
+    {
+        await InstallAsync();
+        var first = await _cluster.StartAsync(0);
+        await Task.WhenAll(_cluster.StartAsync(1), _cluster.StartAsync(2));
+        using var subscriber = await _cluster.ConnectAsync(2);
+        using var late = new CancellationTokenSource(Patience);
+        while (await subscriber.SayAsync("SENTINEL get-master-addr-by-name checkpoint") != $"*[$127.0.0.1, ${_cluster.Ports[0]}]")
+            late.Token.ThrowIfCancellationRequested();
+        await subscriber.SayAsync("SUBSCRIBE +switch-master");
+        Process[] moving =
+            [await StartAsync(Python, "lock.py"), await StartAsync("node", "sessions.mjs"), await StartAsync("node", "lock.mjs")];
+        Process[] staying =
+            [await StartAsync(Python, "web.py"), await StartAsync("php", "sessions.php"), await StartAsync("bash", "cli.sh")];
+        var hosts = string.Join(',', _cluster.Ports.Select(port => $"127.0.0.1:{port}"));
+        using var cache =
+            new RedisCache(new RedisCacheOptions { Configuration = $"{hosts},password={RedisCluster.Password},abortConnect=false" });
+        await RetryAsync(() => cache.SetStringAsync(
+            "cached", "before", new DistributedCacheEntryOptions().SetSlidingExpiration(TimeSpan.FromHours(1))));
+
+        first.Kill();
+
+        Assert.StartsWith($"checkpoint 127.0.0.1 {_cluster.Ports[0]} 127.0.0.1 ", (await subscriber.ReadAsync()).Items![2].Text);
+        await Task.WhenAll(moving.Select(FinishAsync));
+        await RetryAsync(async () => Assert.Equal("before", await cache.GetStringAsync("cached")));
+        await RetryAsync(() => cache.RemoveAsync("cached"));
+        await RetryAsync(async () => Assert.Null(await cache.GetAsync("cached")));
+        await _cluster.StartAsync(0); // These know one address.
+        await Task.WhenAll(staying.Select(FinishAsync));
+    }
+
+    /// <summary>StackExchange.Redis fails the calls that it has given to a dead host.</summary>
+    private static async Task RetryAsync(Func<Task> call, int attempts = 10)
+    {
+        try
+        {
+            await call();
+        }
+        catch (Exception lost) when (attempts > 1 && lost is RedisConnectionException or RedisTimeoutException)
+        {
+            await RetryAsync(call, attempts - 1);
+        }
+    }
+
+    private static async Task FinishAsync(Process program)
+    {
+        await program.StandardInput.WriteLineAsync();
+        await ExpectAsync(program, "done");
+    }
+
+    private static async Task ExpectAsync(Process program, string expected)
+    {
+        using var late = new CancellationTokenSource(Patience);
+        await using var end = late.Token.Register(program.Kill);
+        if (await program.StandardOutput.ReadLineAsync() is var line && line != expected)
+            Assert.Fail($"{program.StartInfo.ArgumentList[0]} is not {expected}: {line}{await program.StandardError.ReadToEndAsync()}");
+    }
+
+    private async Task InstallAsync()
+    {
+        Directory.CreateDirectory(Folder);
+        foreach (var file in Directory.GetFiles(Repository.PathOf("Checkpoint.Tests/Redis/Libraries")))
+            File.Copy(file, Path.Combine(Folder, Path.GetFileName(file)));
+        var run = await NativeRun.OfAsync(
+            "npm", ["install", "--prefix", Folder, "--ignore-scripts", "--no-audit", "--prefer-offline"], "", Patience);
+        Assert.True(run.ExitCode == 0, run.Error);
+    }
+
+    private async Task<Process> StartAsync(string interpreter, string file)
+    {
+        var ports = _cluster.Ports.Select(port => $"{port}");
+        var program = Process.Start(new ProcessStartInfo(interpreter, [file, RedisCluster.Password, .. ports])
+        {
+            WorkingDirectory = Folder,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        StartedProcesses.Add(program);
+        _programs.Add(program);
+        await ExpectAsync(program, "ready");
+        return program;
+    }
+}

@@ -1,0 +1,127 @@
+using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Processes;
+using Checkpoint.Trials.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+[Collection(SharedRedisHost.Name)]
+public sealed class RedisUserSpecs(SharedRedisHost host)
+{
+    private const string Password = RedisCluster.Password;
+
+    private readonly RedisCluster _cluster = host.Cluster;
+
+    [Fact(DisplayName = "Before a login nothing but a login works, and requests are small")]
+    public async Task Without_login()
+    {
+        using var client = await RespClient.ConnectAsync(_cluster.Ports[0]);
+
+        foreach (var command in "GET a; PING; HELLO 3; SELECT 0; EVAL return 0; SENTINEL masters; MULTI; INFO".Split("; "))
+            Assert.StartsWith("-NOAUTH ", await client.SayAsync(command));
+        Assert.StartsWith("-ERR Protocol error", await client.SayAsync($"AUTH {new string('x', 100_000)}"));
+    }
+
+    [Fact(DisplayName = "A user neither reads nor changes another's checkpoint or scripts, by command, transaction or script")]
+    public async Task Isolation()
+    {
+        await _cluster.SetUserAsync("shop", Password, "write:shop's own");
+        using RespClient owner = await _cluster.ConnectAsync(), other = await _cluster.ConnectAsync();
+        await owner.SayAsync("SELECT 1; SET private mine");
+        var hash = (await owner.CallAsync("SCRIPT", "LOAD", "return 'private'")).Text;
+
+        Assert.Equal(
+            "+OK; +OK; $(nil); *[$0, *[]]; +OK", await other.SayAsync($"SELECT 1; AUTH shop {Password}; GET private; SCAN 0; FLUSHDB"));
+        foreach (var commands in new[] { "SELECT 1", "SELECT -1", "SELECT one", "EVAL redis.call('select',1) 0", "MULTI; SELECT 1; EXEC" })
+            Assert.Contains("-ERR ", await other.SayAsync(commands));
+        Assert.Equal(":0", await other.SayAsync("EVAL return(redis.call('del','private')) 0"));
+        Assert.StartsWith("-NOSCRIPT", await other.SayAsync($"EVALSHA {hash} 0"));
+        Assert.Equal("$mine", await owner.SayAsync("GETDEL private"));
+    }
+
+    [Fact(DisplayName = "A reader reads, and changes nothing by command, transaction or script")]
+    public async Task Reader()
+    {
+        await _cluster.SetUserAsync("reader", Password, "read:zero", "read:absent");
+        using RespClient writer = await _cluster.ConnectAsync(), reader = await _cluster.ConnectAsync(user: "reader");
+        await writer.SayAsync("SET shared 1");
+
+        foreach (var commands in new[] { "GETEX shared PX 1", "FLUSHDB", "MULTI; DEL shared; EXEC", "EVAL redis.call('del','shared') 0" })
+            Assert.Contains("-NOPERM ", await reader.SayAsync(commands));
+
+        Assert.Equal("$1; $1", await reader.SayAsync("GET shared; EVAL return(redis.call('get','shared')) 0"));
+        Assert.StartsWith("+OK; -ERR absent does not exist", await reader.SayAsync("SELECT 1; GET a"));
+    }
+
+    [Fact(DisplayName = "A new password or a removal ends the user's connections, and a broken file changes nothing")]
+    public async Task Changes()
+    {
+        await _cluster.SetUserAsync("passing", Password, "read:zero");
+        using RespClient stays = await _cluster.ConnectAsync(), first = await _cluster.ConnectAsync(user: "passing");
+        await _cluster.SetUserAsync("passing", "another-password");
+        await first.ExpectEndAsync();
+        using var second = await RespClient.ConnectAsync(_cluster.Ports[0], "passing", "another-password");
+        Assert.Equal("passing removed\n", (await CliRun.OfAsync("users", "remove", _cluster.Users, "passing")).Out);
+        await second.ExpectEndAsync();
+
+        File.Copy(_cluster.Users, $"{_cluster.Users}.good");
+        await File.AppendAllTextAsync(_cluster.Users, "typo plain-password write:zero\n");
+        var warning = await _cluster.Hosts.Started[0].LineAsync("a warning", line => line.Contains("users stay as they were"));
+        Assert.Equal("+OK", await stays.SayAsync($"AUTH {Password}"));
+        File.Move($"{_cluster.Users}.good", _cluster.Users, overwrite: true);
+        Assert.DoesNotContain("plain-password", warning);
+    }
+
+    [Fact(DisplayName = "The cluster's secret is no password, even if the file says so")]
+    public async Task Secret()
+    {
+        var secret = (await File.ReadAllTextAsync(TestSecret.File)).Trim();
+        await _cluster.SetUserAsync("careless", secret, "read:zero");
+        using var client = await RespClient.ConnectAsync(_cluster.Ports[0]);
+
+        Assert.Matches("^-WRONGPASS .*; -WRONGPASS ", await client.SayAsync($"AUTH careless {secret}; AUTH {secret}"));
+    }
+
+    [Fact(DisplayName = "Five failed logins end a connection, and many lock that user out for the address")]
+    public async Task Guessing()
+    {
+        await _cluster.SetUserAsync("guessed", Password, "read:zero");
+        (await _cluster.ConnectAsync(user: "guessed")).Dispose();
+        var replies = "";
+        for (var connection = 0; connection < 10; connection++)
+        {
+            using var client = await RespClient.ConnectAsync(_cluster.Ports[0]);
+            replies += await client.SayAsync(string.Join("; ", Enumerable.Repeat("AUTH guessed wrong", 5)));
+            await client.ExpectEndAsync();
+        }
+
+        Assert.Contains("too many failed logins", replies);
+        (await _cluster.ConnectAsync()).Dispose();
+    }
+
+    [Theory(DisplayName = "users set refuses the service's own checkpoints and malformed input, and leaves the file alone")]
+    [InlineData("x read:safCkpt=checkpoint-active", "belongs to the service")]
+    [InlineData("x write:safCkpt=checkpoint-journal", "belongs to the service")]
+    [InlineData("x zero", "read:CHECKPOINT or write:CHECKPOINT")]
+    [InlineData("x", "1 to 64 checkpoints")]
+    [InlineData("#x read:zero", "a user's name")]
+    [InlineData("x read:zero --password-stdin", "12 to 64 bytes")]
+    public async Task Refused(string arguments, string error)
+    {
+        var before = await File.ReadAllTextAsync(_cluster.Users);
+
+        var run = await CliRun.OfAsync(["users", "set", _cluster.Users, .. arguments.Split(' ')]);
+
+        Assert.Contains(error, run.Error);
+        Assert.Equal((2, before), (run.ExitCode, await File.ReadAllTextAsync(_cluster.Users)));
+    }
+
+    [Fact(DisplayName = "A new user gets a random password, of which the file has only a hash")]
+    public async Task Made_password()
+    {
+        var password = (await CliRun.OfAsync("users", "set", _cluster.Users, "made", "read:one")).Out.Split()[^2];
+
+        (await RespClient.ConnectAsync(_cluster.Ports[0], "made", password)).Dispose();
+        Assert.DoesNotContain(password, await File.ReadAllTextAsync(_cluster.Users));
+        Assert.Contains("made  0=read:one\n", (await CliRun.OfAsync("users", "list", _cluster.Users)).Out);
+    }
+}

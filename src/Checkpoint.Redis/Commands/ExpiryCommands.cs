@@ -1,0 +1,64 @@
+namespace Checkpoint.Redis;
+
+/// <summary>Each unit is given in milliseconds.</summary>
+internal static class ExpiryCommands
+{
+    public static Reply Expire(Call call, long unit, bool isAbsolute)
+    {
+        var conditions = ConditionsOf(call);
+        var time = TimeOf(call, call[2], unit, isAbsolute, long.MinValue);
+        var key = call.Keys.Find(call[1]);
+        if (!key.Exists || !conditions.All(Holds))
+            return 0;
+        key.Expire(time, call.Keys.Now);
+        return 1;
+
+        bool Holds(string condition) => condition switch
+        {
+            "nx" => key.ExpirationTime == AisTime.End,
+            "xx" => key.ExpirationTime != AisTime.End,
+            "gt" => time > key.ExpirationTime,
+            _ => time < key.ExpirationTime,
+        };
+    }
+
+    public static Reply Persist(Call call)
+    {
+        if (call.Keys.Find(call[1]) is not { ExpirationTime: not AisTime.End } key)
+            return 0;
+        key.Expire(AisTime.End, call.Keys.Now);
+        return 1;
+    }
+
+    public static Reply TimeToLive(Call call, long unit) => call.Keys.Find(call[1]) switch
+    {
+        { Exists: false } => -2,
+        { ExpirationTime: AisTime.End } => -1,
+        var key => ((key.ExpirationTime / AisTime.NanosecondsPerMillisecond) - call.Keys.NowMilliseconds + (unit / 2)) / unit,
+    };
+
+    /// <returns>Nanoseconds since 1970 UTC, which end in the year 2262.</returns>
+    public static long TimeOf(Call call, byte[] argument, long unit, bool isAbsolute, long lowest)
+    {
+        var span = (Int128)argument.Integer() * unit;
+        var milliseconds = span + (isAbsolute ? 0 : call.Keys.NowMilliseconds);
+        if (span < lowest || milliseconds > long.MaxValue)
+            throw new ReplyException($"ERR invalid expire time in '{call[0].Keyword()}' command");
+
+        // A key lives to the end of its last millisecond, so a lock never ends before its holder's own timer.
+        var time = milliseconds <= call.Keys.NowMilliseconds ? 0 : ((milliseconds + 1) * AisTime.NanosecondsPerMillisecond) - 1;
+        return (long)Int128.Min(time, AisTime.End - 1);
+    }
+
+    private static HashSet<string> ConditionsOf(Call call)
+    {
+        if (call.Arguments.Skip(3).FirstOrDefault(option => option.Keyword() is not ("nx" or "xx" or "gt" or "lt")) is { } unknown)
+            throw new ReplyException($"ERR Unsupported option {unknown.Quoted()}");
+        HashSet<string> conditions = [.. call.Arguments.Skip(3).Select(Argument.Keyword)];
+        if (conditions.Contains("nx") && conditions.Count > 1)
+            throw new ReplyException("ERR NX and XX, GT or LT options at the same time are not compatible");
+        if (conditions.Contains("gt") && conditions.Contains("lt"))
+            throw new ReplyException("ERR GT and LT options at the same time are not compatible");
+        return conditions;
+    }
+}

@@ -1,0 +1,44 @@
+using System.Runtime.CompilerServices;
+
+namespace Checkpoint.Redis;
+
+internal static class ScriptCommands
+{
+    /// <param name="find">Makes the script of the command's first argument.</param>
+    public static Reply Run(Call call, Func<byte[], Script> find)
+    {
+        var keys = call[2].Integer() switch
+        {
+            < 0 => throw new ReplyException("ERR Number of keys can't be negative"),
+            var count when count > call.Count - 3 => throw new ReplyException("ERR Number of keys can't be greater than number of args"),
+            var count => (int)count,
+        };
+        var script = find(call[1]);
+
+        // Each run of one request draws the same random numbers, so it asks for the keys that were looked up for it.
+        var seed = RuntimeHelpers.GetHashCode(call.Arguments);
+        var input = new ScriptInput(call.Arguments[3..(3 + keys)], call.Arguments[(3 + keys)..], seed, call.Keys.Scripts ??= new());
+        return call.Caller.Scripts.Interpreters.Use(
+            lua => lua.Run(script, input, arguments => Execute(call with { Arguments = arguments })));
+    }
+
+    public static Reply Exists(Call call) =>
+        new Reply.List([.. call.Arguments.Skip(2).Select(hash => new Reply.Number(call.Caller.Scripts.Contains(hash) ? 1 : 0))]);
+
+    public static Reply Flush(Call call)
+    {
+        if (call.Count > 3 || (call.Count == 3 && call[2].Keyword() is not ("sync" or "async")))
+            throw new ReplyException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
+        call.Caller.Scripts.Clear();
+        return Reply.Ok;
+    }
+
+    private static Reply Execute(Call call) => KeyCommand.All.GetValueOrDefault(call[0].Keyword()) switch
+    {
+        null => new Reply.Error("ERR Unknown Redis command called from script"),
+        var command when !KeyCommand.Fits(command.Arity, call.Count) =>
+            new Reply.Error("ERR Wrong number of args calling Redis command from script"),
+        { Effect: Effect.Script } => new Reply.Error("ERR This Redis command is not allowed from script"),
+        var command => command.Run(call),
+    };
+}

@@ -1,0 +1,39 @@
+namespace Checkpoint.Redis;
+
+/// <summary>Keeps a connection's replies in the order of its commands. Not thread-safe.</summary>
+internal sealed class Pipeline(ReplySender sender, RedisCounters counters)
+{
+    /// <summary>Commands in progress. Later ones wait in the socket.</summary>
+    private const int DepthMax = 256;
+
+    private readonly Queue<Task<Reply>> _replies = new();
+
+    public bool IsEmpty => _replies.Count == 0;
+
+    public bool IsFull => _replies.Count >= DepthMax;
+
+    public void Add(Task<Reply> reply) => _replies.Enqueue(reply);
+
+    public void Add(Reply reply)
+    {
+        if (IsEmpty)
+            Write(reply);
+        else
+            Add(Task.FromResult(reply));
+    }
+
+    /// <summary>Waits until every command so far has taken effect.</summary>
+    public async ValueTask DrainAsync()
+    {
+        while (_replies.TryDequeue(out var reply))
+            Write(await reply);
+    }
+
+    private void Write(Reply reply)
+    {
+        counters.Add(RedisCount.Commands);
+        if (reply is Reply.Error)
+            counters.Add(RedisCount.Errors);
+        sender.Write(reply);
+    }
+}

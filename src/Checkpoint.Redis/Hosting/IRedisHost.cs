@@ -1,0 +1,37 @@
+using System.Net;
+
+namespace Checkpoint.Redis;
+
+/// <summary>What the Redis server needs of the host that it runs in. Thread-safe.</summary>
+public interface IRedisHost
+{
+    TimeProvider Clock { get; }
+
+    /// <summary>The cluster's host protocol; 0 before the first view.</summary>
+    int Protocol { get; }
+
+    /// <summary>Bytes that one session may have in flight. All connections together may buffer as many.</summary>
+    long InFlightMaxBytes { get; }
+
+    /// <summary>The Redis endpoints of the view's hosts, the oldest host first. Null while this host does not serve.</summary>
+    IReadOnlyList<DnsEndPoint>? Endpoints();
+
+    bool IsSecret(ReadOnlySpan<byte> password);
+
+    IHostSession StartSession();
+
+    void Warn(string message);
+}
+
+/// <summary>A session like that of any client. Once disposed of, it ends when its calls are answered. Thread-safe.</summary>
+public interface IHostSession : IDisposable
+{
+    /// <summary>It answers new calls with TRY_AGAIN.</summary>
+    bool IsEnded { get; }
+
+    Task<SessionProtocol.Answer> CallAsync(SessionProtocol.Command command, TimeSpan timeout);
+
+    /// <summary>Looks a section up on the calling thread, if the host can answer without waiting.</summary>
+    /// <param name="state">Lookups that get the same number have seen one state of the checkpoint.</param>
+    FoundSection? TryLookup(ulong handle, SectionId id, long bytes, out long state);
+}

@@ -1,0 +1,230 @@
+namespace Checkpoint.Redis;
+
+/// <summary>
+/// One checkpoint, shared by this host's connections that have the same right to it. Writes and scripts wait in one queue, and those that
+/// have gathered during a commit form the next transaction. So they keep their order, never conflict with each other, and share the cost
+/// of replication. Thread-safe.
+/// <code>
+///   run --all read, changes--> commit --ok--> reply        run --all read, no change--> reply
+///    ^  `--a read missed--> lookup --.   `--conflict--.
+///    `-------------------------------'----------------'
+/// </code>
+/// </summary>
+/// <param name="scripts">Limits the threads that run scripts.</param>
+internal sealed class Database(RedisGrant grant, IRedisHost host, TimeSpan timeout, SemaphoreSlim scripts, RedisCounters counters)
+{
+    /// <summary>A batch ends at this many commands or keys, so that hosts apply it in one step.</summary>
+    private const int BatchMax = 100;
+
+    private const int BatchMaxBytes = 64 * 1024;
+    private const int ConflictsBeforePriority = 2;
+
+    /// <summary>Priority does not help against plain writes of other interfaces, and the queue must go on.</summary>
+    private const int ConflictsMax = 100;
+
+    private static readonly TimeSpan BatchMaxTime = TimeSpan.FromMilliseconds(5);
+
+    private readonly Lock _gate = new();
+    private readonly Queue<Work> _queue = new();
+    private volatile Task<DatabaseHandle>? _handle;
+    private Task _check = Task.CompletedTask;
+    private bool _isRunning;
+
+    private DatabaseHandle? Current => _handle is { IsCompletedSuccessfully: true, Result: { IsStale: false } handle } ? handle : null;
+
+    /// <summary>Runs it after all that was enqueued before.</summary>
+    public Task<Reply> Enqueue(Work work)
+    {
+        lock (_gate)
+        {
+            _queue.Enqueue(work);
+            if (_isRunning)
+                return work.Task;
+            _isRunning = true;
+        }
+
+        // Behind the connections that are ready now, so that their commands join the batch.
+        ThreadPool.UnsafeQueueUserWorkItem(static database => _ = database.RunQueueAsync(), this, preferLocal: false);
+        return work.Task;
+    }
+
+    /// <summary>Runs it beside the queue. Usually it is done when this returns.</summary>
+    public async Task<Reply> ReadAsync(Work work)
+    {
+        await FinishSomeAsync([work]);
+        return work.Reply!;
+    }
+
+    /// <summary>For commands on the whole database.</summary>
+    public async Task<DatabaseHandle> HandleAsync()
+    {
+        await (await OpenAsync()).CheckAsync();
+        return await OpenAsync();
+    }
+
+    /// <summary>Closes the checkpoint if it was unlinked, which frees its memory. Called by one timer.</summary>
+    public void Check()
+    {
+        if (_check.IsCompleted && Current is { } handle)
+            _check = handle.CheckAsync();
+    }
+
+    /// <summary>The next command would open it again.</summary>
+    public void Close() => Current?.Dispose();
+
+    private ValueTask<DatabaseHandle> OpenAsync()
+    {
+        if (Current is { } handle)
+            return new(handle);
+        lock (_gate)
+        {
+            if (_handle is not { IsCompleted: false } && Current is null)
+                _handle = DatabaseHandle.OpenAsync(grant, host, timeout);
+            return new(_handle!);
+        }
+    }
+
+    private async Task RunQueueAsync()
+    {
+        List<Work> waiting = [];
+        while (true)
+        {
+            lock (_gate)
+            {
+                while (waiting.Count < BatchMax && _queue.TryDequeue(out var work))
+                    waiting.Add(work);
+                _isRunning = waiting.Count > 0;
+                if (!_isRunning)
+                    return;
+            }
+
+            // One thread sends all these replies, while this one goes on with the next batch.
+            var done = waiting[..await FinishSomeAsync(waiting)];
+            waiting.RemoveRange(0, done.Count);
+            ThreadPool.UnsafeQueueUserWorkItem(static done => done.ForEach(work => work.SetResult(work.Reply!)), done, preferLocal: false);
+        }
+    }
+
+    /// <returns>How many have their final reply: at least the first.</returns>
+    private async ValueTask<int> FinishSomeAsync(List<Work> waiting)
+    {
+        var batch = new Batch(waiting);
+        Reply? error = null;
+        try
+        {
+            for (var isDone = false; !isDone;)
+                isDone = await TryRunAsync(batch);
+        }
+        catch (Exception refused) when (refused is ReplyException or LimitException)
+        {
+            error = new Reply.Error(refused.Message);
+            counters.Add(RedisCount.UnknownOutcomes, refused is HostException { IsUnknown: true } ? batch.Count : 0);
+        }
+        catch (Exception bug) // The queue must go on, and its clients must hear of it.
+        {
+            host.Warn($"a Redis command on {grant.Checkpoint} failed: {bug}");
+            error = new Reply.Error($"ERR outcome unknown: {bug.GetType().Name}; the host's log has the details");
+        }
+
+        for (var index = 0; error is not null && index < batch.Count; index++)
+            waiting[index].Reply = error;
+        return batch.Count;
+    }
+
+    /// <returns>False if nothing was applied, and the batch is to be run again.</returns>
+    private async ValueTask<bool> TryRunAsync(Batch batch)
+    {
+        var handle = await OpenAsync();
+        try
+        {
+            var keys = await RunUntilReadAsync(batch, handle);
+
+            // A session that has priority gives it back with its next transaction, even an empty one.
+            if (!keys.HasChanges && batch.Conflicts <= ConflictsBeforePriority)
+                return true;
+            if (await handle.CommitAsync(keys.ToTransaction() with { AsksPriority = batch.Conflicts >= ConflictsBeforePriority }))
+                return true;
+            counters.Add(RedisCount.Conflicts);
+            if (++batch.Conflicts >= ConflictsMax)
+                throw new HostException(AisStatus.FailedOperation, "TRYAGAIN nothing was applied, because others keep changing the keys");
+        }
+        catch (HostException refused) when (refused.Status == AisStatus.TryAgain && handle.IsStale)
+        {
+            return false; // The next run opens the name again.
+        }
+        catch (LimitException) when (batch.Count > 1)
+        {
+            batch.Count--; // The last one begins the next batch, and has the limits to itself.
+        }
+        catch (HostException refused) when (batch.Count > 1 && refused is { IsUnknown: false, Status: not AisStatus.TryAgain })
+        {
+            batch.Count /= 2; // Only the command that has caused the refusal may get it.
+        }
+
+        return false;
+    }
+
+    private async ValueTask<Keyspace> RunUntilReadAsync(Batch batch, DatabaseHandle handle)
+    {
+        long? fetchedAt = null;
+        Dictionary<SectionId, FoundSection>? fetched = null;
+        while (true)
+        {
+            if (host.Clock.GetElapsedTime(batch.Works[0].BeganAt) > timeout)
+            {
+                batch.Count = 1;
+                throw new ReplyException($"TRYAGAIN nothing was applied within {timeout.TotalSeconds:0.#} s");
+            }
+
+            var hasScript = batch.Works.Exists(static work => work.HasScript);
+            if (hasScript)
+                await scripts.WaitAsync();
+            var keys = new Keyspace(handle, fetched, fetchedAt ?? AisTime.Now(host.Clock));
+            try
+            {
+                Run(batch, keys);
+            }
+            finally
+            {
+                if (hasScript)
+                    scripts.Release();
+            }
+
+            if (!keys.NeedsLookup)
+                return keys;
+            fetchedAt = AisTime.Now(host.Clock);
+            fetched = await handle.LookupAsync(keys.ToLookup());
+        }
+    }
+
+    /// <summary>Runs commands until the batch is full, and shortens it to those.</summary>
+    private void Run(Batch batch, Keyspace keys)
+    {
+        var (began, count) = (host.Clock.GetTimestamp(), 0);
+        try
+        {
+            do
+                batch.Works[count++].Run(keys);
+            while (count < batch.Count && keys is { Count: < BatchMax, Bytes: < BatchMaxBytes }
+                && host.Clock.GetElapsedTime(began) < BatchMaxTime);
+        }
+        catch (LimitException) when (keys.NeedsLookup)
+        {
+            // It has run on wrong values. The run after the lookup decides.
+        }
+        finally
+        {
+            batch.Count = count;
+        }
+    }
+
+    /// <summary>The first <see cref="Count"/> of the waiting commands.</summary>
+    private sealed class Batch(List<Work> works)
+    {
+        public List<Work> Works { get; } = works;
+
+        public int Count { get; set; } = works.Count;
+
+        public int Conflicts { get; set; }
+    }
+}

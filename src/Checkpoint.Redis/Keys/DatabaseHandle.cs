@@ -1,0 +1,100 @@
+namespace Checkpoint.Redis;
+
+/// <summary>A call that the host has refused, or whose outcome is unknown.</summary>
+internal sealed class HostException(AisStatus status, string error) : ReplyException(error)
+{
+    public AisStatus Status => status;
+
+    public bool IsUnknown { get; private init; }
+
+    public static HostException Of(SessionProtocol.Answer answer, bool isChange) => answer.Status switch
+    {
+        AisStatus.Timeout or AisStatus.Unavailable when isChange =>
+            new(answer.Status, $"ERR outcome unknown: {answer.Reason}") { IsUnknown = true },
+        AisStatus.Timeout or AisStatus.Unavailable or AisStatus.TryAgain => new(AisStatus.TryAgain, $"TRYAGAIN {answer.Reason}"),
+        AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace =>
+            new(answer.Status, $"OOM command not allowed when used memory > 'maxmemory'. ({answer.Reason})"),
+        _ => new(answer.Status, $"ERR {answer.Reason}"),
+    };
+}
+
+/// <summary>An open checkpoint with a session of its own. Its calls throw <see cref="HostException"/>. Thread-safe.</summary>
+internal sealed class DatabaseHandle(IHostSession session, SessionProtocol.Opened opened, long maxBytes, TimeSpan timeout) : IDisposable
+{
+    /// <summary>Synchronous, kept forever, and limited only by the hosts' memory.</summary>
+    private static readonly CreationAttributes Attributes =
+        new(CreationFlags.WriteAllReplicas, 0, AisTime.End, int.MaxValue, 64 << 20, SectionId.LengthMaxBytes);
+
+    /// <summary>The checkpoint was unlinked or lost, or the session has ended. The name has to be opened again.</summary>
+    public bool IsStale => session.IsEnded;
+
+    public IncarnationId Incarnation => opened.Incarnation;
+
+    /// <summary>Of one transaction.</summary>
+    public long MaxBytes => maxBytes;
+
+    public long ValueMaxBytes => long.CreateSaturating(opened.Attributes.MaxSectionSize);
+
+    /// <summary>For a writer, creates the checkpoint if it does not exist.</summary>
+    public static async Task<DatabaseHandle> OpenAsync(RedisGrant grant, IRedisHost host, TimeSpan timeout)
+    {
+        if (host.Protocol == HostProtocol.Implied)
+            throw new HostException(
+                AisStatus.NotSupported, "ERR the Redis protocol needs host protocol 5: upgrade every host, then run 'checkpoint upgrade'");
+        var (session, name) = (host.StartSession(), grant.Checkpoint);
+        var open = new SessionProtocol.Open(name, grant.MayWrite ? OpenFlags.Read | OpenFlags.Write : OpenFlags.Read, null);
+        var answer = await session.CallAsync(grant.MayWrite ? new(name, open.Flags | OpenFlags.Create, Attributes) : open, timeout);
+        if (answer.Status == AisStatus.Exist)
+            answer = await session.CallAsync(open, timeout);
+        if (answer.Status == AisStatus.NotExist && !grant.MayWrite)
+            answer = answer with { Reason = $"{name} does not exist, and only a user who may write it creates it" };
+        if (answer.Body is SessionProtocol.Opened { Attributes.Flags: CreationFlags.WriteAllReplicas } opened)
+            return new(session, opened, host.InFlightMaxBytes, timeout);
+        session.Dispose();
+        throw answer.Status == AisStatus.Ok
+            ? new HostException(AisStatus.BadFlags, $"ERR {name} is asynchronous or collocated, so a failover could lose its keys")
+            : HostException.Of(answer, isChange: false);
+    }
+
+    /// <inheritdoc cref="IHostSession.TryLookup"/>
+    public FoundSection? TryLookup(SectionId id, long bytes, out long state) => session.TryLookup(opened.Handle, id, bytes, out state);
+
+    public async Task<Dictionary<SectionId, FoundSection>> LookupAsync(ReadElement[] elements)
+    {
+        var data = (SessionProtocol.Data)(await CallAsync(new SessionProtocol.Lookup(opened.Handle, elements))).Body!;
+        return elements.Select(element => element.Id).Zip(FoundSection.AllOf(data.Buffers)).ToDictionary();
+    }
+
+    /// <returns>False if a condition has failed.</returns>
+    public async Task<bool> CommitAsync(ContentOp.Transaction transaction) =>
+        (await CallAsync(new SessionProtocol.Change(opened.Handle, transaction with { NeedsLink = true }))).Status == AisStatus.Ok;
+
+    public async Task<ScanPage> ScanAsync(uint cursor) =>
+        ScanPage.Read(((SessionProtocol.Data)(await CallAsync(new SessionProtocol.Scan(opened.Handle, cursor))).Body!).Buffers[0]);
+
+    public async Task<int> CountAsync() =>
+        ((SessionProtocol.Status)(await CallAsync(new SessionProtocol.GetStatus(opened.Handle))).Body!).Descriptor.SectionCount;
+
+    /// <summary>Brings <see cref="IsStale"/> up to date.</summary>
+    public async Task CheckAsync()
+    {
+        if (TryLookup(SectionId.Default, 0, out _) is null)
+            await TryCallAsync(new SessionProtocol.Lookup(opened.Handle, [new(SectionId.Default, 0, ReadElement.Whole)]));
+    }
+
+    public void Dispose() => session.Dispose();
+
+    private async Task<SessionProtocol.Answer> CallAsync(SessionProtocol.Command command) =>
+        await TryCallAsync(command) is var answer && answer.Status is AisStatus.Ok or AisStatus.FailedOperation
+            ? answer
+            : throw HostException.Of(answer, command is SessionProtocol.Change);
+
+    private async Task<SessionProtocol.Answer> TryCallAsync(SessionProtocol.Command command)
+    {
+        var answer = await session.CallAsync(command, timeout);
+        if (answer is not { Status: AisStatus.BadOperation or AisStatus.BadHandle or AisStatus.NotExist, ErroneousIndex: < 0 })
+            return answer;
+        session.Dispose();
+        return answer with { Status = AisStatus.TryAgain };
+    }
+}

@@ -1,0 +1,52 @@
+using System.Text;
+
+namespace Checkpoint.Redis;
+
+/// <summary>A reply, independent of the protocol's version. Each character of a text stands for one byte.</summary>
+internal abstract record Reply
+{
+    public static readonly Reply Ok = new Status("OK");
+    public static readonly Reply Nil = new Null(IsList: false);
+
+    public static implicit operator Reply(long number) => new Number(number);
+
+    public static implicit operator Reply(string text) => new Bulk(Encoding.Latin1.GetBytes(text));
+
+    public sealed record Status(string Text) : Reply;
+
+    /// <param name="Text">Begins with a code such as ERR.</param>
+    public sealed record Error(string Text) : Reply;
+
+    public sealed record Number(long Value) : Reply;
+
+    public sealed record Bulk(ReadOnlyMemory<byte> Bytes) : Reply;
+
+    /// <summary>Text for people; a bulk string in RESP2.</summary>
+    public sealed record Verbatim(string Text) : Reply;
+
+    /// <param name="IsList">RESP2 has a null array beside the null string.</param>
+    public sealed record Null(bool IsList) : Reply;
+
+    public record List(IReadOnlyList<Reply> Items) : Reply;
+
+    /// <param name="Items">Keys and values in turn.</param>
+    public sealed record Map(IReadOnlyList<Reply> Items) : List(Items);
+
+    public sealed record Push(IReadOnlyList<Reply> Items) : List(Items);
+
+    /// <summary>Several replies to one command.</summary>
+    public sealed record Several(IReadOnlyList<Reply> Replies) : Reply;
+}
+
+/// <summary>Ends a command with an error reply, before it has changed anything.</summary>
+internal class ReplyException(string error) : Exception(error)
+{
+    public static ReplyException Syntax => new("ERR syntax error");
+
+    public Reply Reply => new Reply.Error(Message);
+
+    public static ReplyException Arity(string command) => new($"ERR wrong number of arguments for '{command}' command");
+}
+
+/// <summary>A command, script or EXEC has exceeded a limit. All its changes are discarded, and a script cannot catch this.</summary>
+internal sealed class LimitException(string what) : Exception($"ERR {what}; nothing was applied");

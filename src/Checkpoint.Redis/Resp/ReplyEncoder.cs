@@ -1,0 +1,72 @@
+using System.Globalization;
+using System.Text;
+
+namespace Checkpoint.Redis;
+
+/// <summary>Writes replies in RESP2 or RESP3.</summary>
+internal sealed class ReplyEncoder(Action<ReadOnlySpan<byte>> write)
+{
+    public bool IsResp3 { get; set; }
+
+    public void Write(Reply reply)
+    {
+        switch (reply)
+        {
+            case Reply.Bulk bulk:
+                WriteBytes('$', bulk.Bytes.Span);
+                break;
+            case Reply.Status status:
+                WriteLine('+', status.Text);
+                break;
+            case Reply.Number number:
+                WriteHead(':', number.Value);
+                break;
+            case Reply.Null none:
+                write(IsResp3 ? "_\r\n"u8 : none.IsList ? "*-1\r\n"u8 : "$-1\r\n"u8);
+                break;
+            case Reply.Error error:
+                WriteLine('-', error.Text);
+                break;
+            case Reply.Verbatim text:
+                WriteBytes(IsResp3 ? '=' : '$', Encoding.Latin1.GetBytes(IsResp3 ? $"txt:{text.Text}" : text.Text));
+                break;
+            case Reply.Map map when IsResp3:
+                WriteHead('%', map.Items.Count / 2);
+                WriteAll(map.Items);
+                break;
+            case Reply.List list:
+                WriteHead(IsResp3 && list is Reply.Push ? '>' : '*', list.Items.Count);
+                WriteAll(list.Items);
+                break;
+            default:
+                WriteAll(((Reply.Several)reply).Replies);
+                break;
+        }
+    }
+
+    private void WriteAll(IReadOnlyList<Reply> replies)
+    {
+        foreach (var reply in replies)
+            Write(reply);
+    }
+
+    /// <summary>The text may quote a client, and must not end the line early.</summary>
+    private void WriteLine(char kind, string text) =>
+        write(Encoding.Latin1.GetBytes($"{kind}{text.Replace('\r', ' ').Replace('\n', ' ')}\r\n"));
+
+    private void WriteBytes(char kind, ReadOnlySpan<byte> bytes)
+    {
+        WriteHead(kind, bytes.Length);
+        write(bytes);
+        write("\r\n"u8);
+    }
+
+    private void WriteHead(char kind, long number)
+    {
+        Span<byte> line = stackalloc byte[24];
+        line[0] = (byte)kind;
+        number.TryFormat(line[1..], out var digits, provider: CultureInfo.InvariantCulture);
+        "\r\n"u8.CopyTo(line[(1 + digits)..]);
+        write(line[..(digits + 3)]);
+    }
+}

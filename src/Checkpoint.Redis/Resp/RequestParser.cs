@@ -1,0 +1,124 @@
+using System.Runtime.InteropServices;
+
+namespace Checkpoint.Redis;
+
+/// <summary>
+/// Cuts a client's bytes into requests, however they arrive. It allocates for bytes that have come, not for lengths that they announce.
+/// </summary>
+internal sealed class RequestParser
+{
+    public const int ArgumentsMax = 65_536;
+
+    /// <summary>What an argument costs besides its bytes.</summary>
+    public const int ArgumentOverhead = 32;
+
+    private const int LineMaxBytes = 64 * 1024;
+
+    private List<byte>? _line;
+    private List<byte[]> _arguments = [];
+    private int _count;
+    private byte[]? _argument;
+    private int _length;
+    private int _taken;
+    private long _bytes;
+
+    /// <summary>Of one request, with <see cref="ArgumentOverhead"/>.</summary>
+    public required int MaxBytes { get; set; }
+
+    /// <summary>The memory of an incomplete request.</summary>
+    public long Bytes => _bytes + (_argument?.Length ?? 0) + (_line?.Count ?? 0);
+
+    public static long BytesOf(byte[][] request) => request.Sum(argument => (long)argument.Length + ArgumentOverhead);
+
+    /// <summary>Consumes input up to the end of the next request.</summary>
+    /// <returns>At least one argument; null if all input was consumed.</returns>
+    /// <exception cref="WireFormatException">Nothing more can be read from this client.</exception>
+    public byte[][]? Next(ref ReadOnlyMemory<byte> input)
+    {
+        while (!input.IsEmpty)
+        {
+            if (_argument is not null)
+                input = input[TakeArgument(input.Span)..];
+            else if (TryTakeLine(ref input, out var line))
+                OnLine(line);
+            if (_count == 0 || _arguments.Count < _count)
+                continue;
+            var request = _arguments.ToArray();
+            (_arguments, _count, _bytes) = ([], 0, 0);
+            return request;
+        }
+
+        return null;
+    }
+
+    private bool TryTakeLine(ref ReadOnlyMemory<byte> input, out ReadOnlySpan<byte> line)
+    {
+        var end = input.Span.IndexOf((byte)'\n');
+        line = end < 0 ? input.Span : input.Span[..end];
+        input = end < 0 ? default : input[(end + 1)..];
+        if (line.Length + (_line?.Count ?? 0) > Math.Min(LineMaxBytes, MaxBytes))
+            throw new WireFormatException("too big inline request");
+        if (end < 0 || _line is not null)
+        {
+            (_line ??= []).AddRange(line);
+            if (end < 0)
+                return false;
+            line = CollectionsMarshal.AsSpan(_line);
+            _line = null;
+        }
+
+        line = line.TrimEnd((byte)'\r');
+        return true;
+    }
+
+    private void OnLine(ReadOnlySpan<byte> line)
+    {
+        if (_count > 0)
+            BeginArgument(line);
+        else if (line is [(byte)'*', .. var digits])
+            _count = digits.TryInteger() switch
+            {
+                null => throw new WireFormatException("invalid multibulk length"),
+                > ArgumentsMax => throw new WireFormatException($"invalid multibulk length: at most {ArgumentsMax} arguments"),
+                var count => (int)Math.Max(0, count.Value),
+            };
+        else
+            _count = (_arguments = InlineRequest.Split(line)).Count;
+    }
+
+    private void BeginArgument(ReadOnlySpan<byte> line)
+    {
+        if (line is not [(byte)'$', .. var digits])
+            throw new WireFormatException($"expected '$', got '{(line.IsEmpty ? ' ' : (char)line[0])}'");
+        if (digits.TryInteger() is not (>= 0 and var length))
+            throw new WireFormatException("invalid bulk length");
+        _bytes += ArgumentOverhead;
+        if (length > MaxBytes - _bytes)
+            throw new WireFormatException($"invalid bulk length: this connection's requests may have {MaxBytes} bytes");
+        (_argument, _length, _taken) = ([], (int)length, 0);
+    }
+
+    /// <returns>The number of bytes consumed.</returns>
+    private int TakeArgument(ReadOnlySpan<byte> input)
+    {
+        if (_taken < _length)
+        {
+            var count = Math.Min(input.Length, _length - _taken);
+            if (_taken + count > _argument!.Length)
+                Array.Resize(ref _argument, Math.Min(_length, 2 * (_taken + count)));
+            input[..count].CopyTo(_argument.AsSpan(_taken));
+            _taken += count;
+            return count;
+        }
+
+        if (input[0] != "\r\n"u8[_taken++ - _length])
+            throw new WireFormatException("expected CRLF after an argument");
+        if (_taken == _length + 2)
+        {
+            _arguments.Add(_argument!);
+            (_argument, _bytes) = (null, _bytes + _length);
+        }
+
+        return 1;
+    }
+}

@@ -1,0 +1,130 @@
+using System.Runtime.ExceptionServices;
+using KeraLua;
+
+namespace Checkpoint.Redis;
+
+/// <summary>
+/// One Lua state, which runs scripts in sandbox.lua. Neither a Lua error nor an exception may cross a callback, so a callback only records
+/// its failure, and the sandbox stops the script. Not thread-safe.
+/// </summary>
+internal sealed class Interpreter : IDisposable
+{
+    /// <summary>Above this, garbage is collected when a script ends.</summary>
+    private const long IdleMaxBytes = 1 << 20;
+
+    /// <summary>One instruction can copy megabytes, so their number alone does not bound the time.</summary>
+    private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(5);
+
+    private readonly LuaMemory _memory;
+    private readonly Lua _lua;
+    private readonly LuaValues _values;
+    private readonly int _instructionsMax;
+    private readonly TimeProvider _clock;
+
+    /// <summary>Lua has pointers to them.</summary>
+    private readonly List<LuaFunction> _callbacks = [];
+
+    private Func<byte[][], Reply>? _execute;
+    private ExceptionDispatchInfo? _failure;
+    private ScriptUsage _usage = new();
+
+    public Interpreter(long memoryMaxBytes, int instructionsMax, TimeProvider clock)
+    {
+        (_memory, _instructionsMax, _clock) = (new(memoryMaxBytes), instructionsMax, clock);
+        _lua = new Lua(_memory.Allocator, 0);
+        _values = new(_lua, _memory);
+        _lua.OpenLibs();
+        LoadResource("sandbox.lua");
+        LoadResource("library.lua");
+        PushCallback(() => Spend(_lua.ToNumber(1)));
+        PushCallback(() => _execute!(_values.Arguments()));
+        PushCallback(() => Script.HashOf(_values.Arguments()[0]));
+        Expect(_lua.PCall(4, 1, 0)); // The function that runs a script stays at the bottom of the stack.
+    }
+
+    public string? SyntaxErrorOf(byte[] text)
+    {
+        var error = _lua.LoadBuffer(text, "@user_script", "t") == LuaStatus.OK ? null : _lua.ToBuffer(-1, callMetamethod: false).Text();
+        _lua.Pop(1);
+        Tidy();
+        return error;
+    }
+
+    /// <param name="execute">Runs a command of the script.</param>
+    /// <exception cref="LimitException">The interpreter cannot be used again.</exception>
+    public Reply Run(Script script, ScriptInput input, Func<byte[][], Reply> execute)
+    {
+        (_execute, _usage) = (execute, input.Usage);
+        Spend(0);
+        _lua.PushCopy(1);
+        _lua.PushBuffer(script.Source);
+        _lua.PushString(script.Hash);
+        _values.Push(input.Keys.Select(key => new Reply.Bulk(key)));
+        _values.Push(input.Arguments.Select(argument => new Reply.Bulk(argument)));
+        _lua.PushInteger(input.Seed);
+        _memory.Refuses = true;
+        var status = _lua.PCall(5, 1, 0);
+        (_memory.Refuses, _execute) = (false, null);
+        _failure?.Throw();
+
+        // The sandbox turns all other errors into replies.
+        var reply = status == LuaStatus.OK ? _values.Pop(_usage) : throw _memory.Exceeded;
+        Tidy();
+        return reply;
+    }
+
+    public void Dispose()
+    {
+        _lua.Dispose();
+        GC.KeepAlive(_memory);
+    }
+
+    private void Tidy()
+    {
+        if (_memory.Bytes > IdleMaxBytes)
+            _lua.GarbageCollector(LuaGC.Collect, 0);
+    }
+
+    private Reply Spend(double instructions)
+    {
+        if ((_usage.Instructions += instructions) > _instructionsMax)
+            throw new LimitException($"the script needs more than checkpoint.redis.script-instructions-max = {_instructionsMax}");
+        if (_clock.GetElapsedTime(_usage.BeganAt ??= _clock.GetTimestamp()) > TimeMax)
+            throw new LimitException($"the script has run for {TimeMax.TotalSeconds} s");
+        return Reply.Nil;
+    }
+
+    /// <summary>In Lua the function returns nothing once any callback has failed.</summary>
+    private void PushCallback(Func<Reply> body)
+    {
+        _callbacks.Add(_ =>
+        {
+            _memory.Refuses = false;
+            try
+            {
+                if (_failure is null)
+                    _values.Push(body());
+            }
+            catch (Exception failure)
+            {
+                _failure = ExceptionDispatchInfo.Capture(failure);
+            }
+
+            _memory.Refuses = true;
+            return _failure is null ? 1 : 0;
+        });
+        _lua.PushCFunction(_callbacks[^1]);
+    }
+
+    private void LoadResource(string name)
+    {
+        using var reader = new BinaryReader(typeof(Interpreter).Assembly.GetManifestResourceStream(name)!);
+        Expect(_lua.LoadBuffer(reader.ReadBytes((int)reader.BaseStream.Length), $"@{name}", "t"));
+    }
+
+    private void Expect(LuaStatus status)
+    {
+        if (status != LuaStatus.OK)
+            throw new InvalidOperationException($"the Lua sandbox cannot be set up: {_lua.ToString(-1, callMetamethod: false)}");
+    }
+}

@@ -1,0 +1,112 @@
+-- Returns the function that runs a script. A script sees only copies of what is in `globals`, so nothing passes from one to the next.
+-- Each host_ function returns nothing once the script has exceeded a limit.
+local make_library, host_spend, host_call, host_sha1 = ...
+
+local HOOK_INTERVAL = 100
+
+-- From here on every instruction fails, so pcall does not save the script.
+local function stop()
+  debug.sethook(stop, '', 1)
+  error('stopped', 0)
+end
+
+local function checked(result)
+  if result == nil then stop() end
+  return result
+end
+
+local function spend(instructions)
+  checked(host_spend(instructions))
+end
+
+local globals, join = make_library(spend)
+
+local function try_call(...)
+  local arguments = table.pack(...)
+  if arguments.n == 0 then
+    return { err = 'ERR Please specify at least one argument for this redis lib call' }
+  end
+  for index = 1, arguments.n do
+    local argument = arguments[index]
+    if type(argument) == 'number' then
+      arguments[index] = string.format('%.17g', argument)
+    elseif type(argument) ~= 'string' then
+      return { err = 'ERR Lua redis lib command arguments must be strings or integers' }
+    end
+  end
+  return checked(host_call(table.unpack(arguments)))
+end
+
+local function text_reply(field, text)
+  return type(text) == 'string' and { [field] = text } or { err = 'ERR wrong number or type of arguments' }
+end
+
+globals.redis = {
+  pcall = try_call,
+  call = function(...)
+    local reply = try_call(...)
+    if type(reply) == 'table' and reply.err then error(reply) end
+    return reply
+  end,
+  status_reply = function(text) return text_reply('ok', text) end,
+  error_reply = function(text)
+    local message = string.match(text_reply('err', text).err, '^%-?(.*)')
+    return { err = string.find(message, ' ', 1, true) and message or 'ERR ' .. message }
+  end,
+  sha1hex = function(text) return checked(host_sha1(globals.tostring(text or ''))) end,
+  -- Effects are always what is replicated.
+  replicate_commands = function() return true end,
+  -- A script may run several times, and the host's log never has content.
+  log = function() end,
+  LOG_DEBUG = 0,
+  LOG_VERBOSE = 1,
+  LOG_NOTICE = 2,
+  LOG_WARNING = 3,
+  REDIS_VERSION = '7.2.0',
+  REDIS_VERSION_NUM = 0x070200,
+}
+
+local environment = {
+  __metatable = false,
+  __index = function(own, name)
+    local value = globals[name]
+    if value == nil then
+      error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
+    elseif type(value) == 'table' then
+      local copy = {}
+      for key, member in next, value do copy[key] = member end
+      value = copy
+    end
+    rawset(own, name, value)
+    return value
+  end,
+  __newindex = function() error('Attempt to modify a readonly table', 2) end,
+}
+
+-- This may run while hooks are off, so it must call nothing of the script's.
+local function describe(problem)
+  local text = type(problem) == 'table' and rawget(problem, 'err')
+  if type(text) ~= 'string' then
+    text = 'ERR ' .. (type(problem) == 'table' and 'unknown error' or globals.tostring(problem))
+  end
+  for level = 2, 12 do
+    local frame = debug.getinfo(level, 'Sl')
+    if frame and frame.source == '@user_script' then return { text, frame.currentline } end
+  end
+  return { text, 1 }
+end
+
+debug.sethook(function() spend(HOOK_INTERVAL) end, '', HOOK_INTERVAL)
+
+return function(source, hash, keys, arguments, seed)
+  local own = { KEYS = keys, ARGV = arguments }
+  own._G = own
+  local script, problem = load(source, '@user_script', 't', setmetatable(own, environment))
+  if not script then return { err = 'ERR Error compiling script (new function): ' .. problem } end
+  math.randomseed(seed)
+  local ok, result = xpcall(script, describe, join())
+  if ok then return result end
+  -- Lack of memory bypasses the handler.
+  if type(result) ~= 'table' then error(result, 0) end
+  return { err = string.format('%s script: %s, on @user_script:%d.', result[1], hash, result[2]) }
+end

@@ -1,0 +1,74 @@
+using System.Collections.Frozen;
+
+namespace Checkpoint.Redis;
+
+/// <summary>A command that needs the connection. It runs when the commands before it are done.</summary>
+/// <param name="Arity">As in <see cref="KeyCommand"/>.</param>
+internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[][], Task<Reply>> Body)
+{
+    private static readonly KeyCommand Fence = new("checkpoint.fence", -2, Effect.Reads, GenericCommands.Fence);
+
+    public static readonly FrozenDictionary<string, ClientCommand> All = new ClientCommand[]
+    {
+        new("hello", -1, ConnectionCommands.HelloAsync),
+        new("auth", -2, ConnectionCommands.AuthAsync),
+        Of("ping", -1, ConnectionCommands.Ping),
+        Of("echo", 2, (_, arguments) => new Reply.Bulk(arguments[1])),
+        Of("quit", -1, (client, _) => ConnectionCommands.Quit(client)),
+        Of("select", 2, (client, arguments) => client.Select(arguments[1].Integer())),
+        Of("client|id", 2, (client, _) => client.Id),
+        Of("client|getname", 2, (client, _) => client.Name.Length > 0 ? client.Name : Reply.Nil),
+        Of("client|setname", 3, (client, arguments) => ConnectionCommands.SetName(client, arguments[2])),
+        Of("client|setinfo", 4, (_, arguments) => ConnectionCommands.SetInfo(arguments)),
+        Of("info", -1, ServerCommands.Info),
+        Of("role", 1, (_, _) => new Reply.List(["master", 0, new Reply.List([])])),
+        Of("config|get", -3, ServerCommands.Configuration),
+        Of("command", -1, (_, arguments) => ServerCommands.Commands(arguments)),
+        Of("command|info", -2, (_, arguments) => ServerCommands.Commands(arguments)),
+        Of("command|count", 2, (_, arguments) => ServerCommands.Commands(arguments).Items.Count),
+        Of("multi", 1, (client, _) => client.Multi.Begin()),
+        Of("discard", 1, (client, _) => client.Multi.Discard()),
+        Of("unwatch", 1, (client, _) => client.Multi.Reset()),
+        new("watch", -2, (client, arguments) => client.Multi.WatchAsync(arguments)),
+        new("exec", 1, (client, _) => client.Multi.ExecuteAsync()),
+        new("scan", -2, (client, arguments) => DatabaseCommands.ScanAsync(
+            client.Database, arguments, AisTime.Now(client.Server.Host.Clock))),
+        new("dbsize", 1, async (client, _) => await (await client.Database.HandleAsync()).CountAsync()),
+        new("flushdb", -1, (client, arguments) => DatabaseCommands.FlushAsync(client.Database, arguments)),
+        new(Fence.Name, Fence.Arity, (client, arguments) => client.RunAsync(Fence, arguments)),
+        Of("subscribe", -2, (client, arguments) => client.Subscriptions.Add(arguments, isPattern: false)),
+        Of("psubscribe", -2, (client, arguments) => client.Subscriptions.Add(arguments, isPattern: true)),
+        Of("unsubscribe", -1, (client, arguments) => client.Subscriptions.Remove(arguments, isPattern: false)),
+        Of("punsubscribe", -1, (client, arguments) => client.Subscriptions.Remove(arguments, isPattern: true)),
+        Of("sentinel|masters", 2, (client, _) => client.Server.Sentinel.Masters()),
+        Of("sentinel|master", 3, (client, arguments) => client.Server.Sentinel.Master(arguments[2])),
+        Of("sentinel|get-master-addr-by-name", 3, (client, arguments) => client.Server.Sentinel.Address(arguments[2])),
+        Of("sentinel|sentinels", 3, (client, arguments) => client.Server.Sentinel.Sentinels(arguments[2])),
+        Of("sentinel|replicas", 3, (_, arguments) => Sentinel.Replicas(arguments[2])),
+        Of("sentinel|slaves", 3, (_, arguments) => Sentinel.Replicas(arguments[2])),
+    }.ToFrozenDictionary(command => command.Name);
+
+    /// <summary>In lower case; a subcommand follows a bar.</summary>
+    public static string NameOf(byte[][] arguments)
+    {
+        var name = arguments[0].Keyword().Replace('|', ' ');
+        return arguments.Length > 1 && HasSubcommands(name) ? $"{name}|{arguments[1].Keyword()}" : name;
+    }
+
+    public static ReplyException Unknown(byte[][] arguments)
+    {
+        if (arguments[0].Keyword() is var name && HasSubcommands(name))
+            return arguments.Length == 1
+                ? ReplyException.Arity(name)
+                : new($"ERR unknown subcommand '{arguments[1].Quoted()}'. Try {name.ToUpperInvariant()} HELP.");
+        var quoted = "";
+        for (var index = 1; index < arguments.Length && quoted.Length < Argument.QuotedMax; index++)
+            quoted += $"'{arguments[index].Quoted(Argument.QuotedMax - quoted.Length)}' ";
+        return new($"ERR unknown command '{arguments[0].Quoted()}', with args beginning with: {quoted}");
+    }
+
+    private static bool HasSubcommands(string name) => name is "client" or "command" or "config" or "script" or "sentinel";
+
+    private static ClientCommand Of(string name, int arity, Func<Client, byte[][], Reply> body) =>
+        new(name, arity, (client, arguments) => Task.FromResult(body(client, arguments)));
+}

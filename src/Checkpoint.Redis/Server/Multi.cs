@@ -1,0 +1,84 @@
+namespace Checkpoint.Redis;
+
+/// <summary>One connection's MULTI, WATCH and EXEC. Not thread-safe.</summary>
+/// <param name="maxBytes">Of the queued commands and watched keys together.</param>
+internal sealed class Multi(Client client, int maxBytes)
+{
+    private List<(KeyCommand Command, byte[][] Arguments)>? _queued;
+    private List<(byte[] Key, SectionPosition? Position)> _watched = [];
+    private bool _hasFailed;
+    private bool _hasFailedWatch;
+
+    public bool IsOpen => _queued is not null;
+
+    public long Bytes { get; private set; }
+
+    public Reply Begin()
+    {
+        if (IsOpen)
+            return new Reply.Error("ERR MULTI calls can not be nested");
+        (_queued, _hasFailed) = ([], false);
+        return Reply.Ok;
+    }
+
+    public Reply Queue(KeyCommand command, byte[][] arguments)
+    {
+        Charge(arguments);
+        _queued!.Add((command, arguments));
+        return new Reply.Status("QUEUED");
+    }
+
+    /// <summary>A command was refused, so an open transaction must not run without it.</summary>
+    public void Fail() => _hasFailed = true;
+
+    public Reply Discard() => IsOpen ? Reset() : new Reply.Error("ERR DISCARD without MULTI");
+
+    public Reply Reset()
+    {
+        (_queued, _watched, _hasFailedWatch, Bytes) = (null, [], false, 0);
+        return Reply.Ok;
+    }
+
+    public async Task<Reply> WatchAsync(byte[][] arguments)
+    {
+        if (IsOpen)
+            return new Reply.Error("ERR WATCH inside MULTI is not allowed");
+
+        // A client may have pipelined its EXEC, so a WATCH that fails must abort it.
+        var hadFailed = _hasFailedWatch;
+        _hasFailedWatch = true;
+        Charge(arguments);
+        List<(byte[], SectionPosition?)> found = [];
+        var reply = await client.RunAsync(Effect.Reads, keys =>
+        {
+            found = [.. arguments.Skip(1).Select(key => (key, keys.PositionOf(key)))];
+            return Reply.Ok;
+        });
+        _watched.AddRange(found);
+        _hasFailedWatch = hadFailed || reply is Reply.Error;
+        return reply;
+    }
+
+    public async Task<Reply> ExecuteAsync()
+    {
+        if (_queued is not { } queued)
+            return new Reply.Error("ERR EXEC without MULTI");
+        var (watched, caller, hasFailed) = (_watched, client.Caller, _hasFailed || _hasFailedWatch);
+        Reset();
+        if (hasFailed)
+            return new Reply.Error("EXECABORT Transaction discarded because of previous errors.");
+        return await client.RunAsync(
+            queued.Select(one => one.Command.Effect).DefaultIfEmpty().Max(),
+            keys => watched.FindAll(one => keys.PositionOf(one.Key) != one.Position).Count > 0 // Reads all, so that one lookup suffices.
+                ? new Reply.Null(IsList: true)
+                : new Reply.List(queued.ConvertAll(one => one.Command.Run(new(keys, one.Arguments, caller)))));
+    }
+
+    private void Charge(byte[][] arguments)
+    {
+        var bytes = Bytes + RequestParser.BytesOf(arguments);
+        Bytes = bytes <= maxBytes
+            ? bytes
+            : throw new ReplyException($"ERR a transaction may have checkpoint.redis.request-max = {maxBytes} bytes");
+    }
+}
