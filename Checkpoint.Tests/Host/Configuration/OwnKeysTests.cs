@@ -137,5 +137,5 @@ public sealed class OwnKeysTests
 
     /// <summary>100 is a number, also one that a few keys take, a port, and bytes or milliseconds. A clock may be behind.</summary>
     private static bool IsRight(Kind kind, string key, string value) =>
-        (value == "100" && (kind is Kind.Number or Kind.Duration or Kind.Size || key == "http.endpoint")) || (value, key) is ("-1", "faults.clock-offset");
+        (value == "100" && (kind is Kind.Number or Kind.Duration or Kind.Size || key is "http.endpoint" or "redis.endpoint")) || (value, key) is ("-1", "faults.clock-offset");
 }
