@@ -87,7 +87,10 @@ public sealed class RelaySpecs : IAsyncLifetime
 
         var relay = _cluster.StartRelay($"checkpoint.relay.hosts=[\"{port.Address}\"]");
 
-        Assert.Contains("connected to node1", await relay.LogsAsync($" at {port.Address}"), StringComparison.Ordinal);
+        var first = await relay.LineAsync(
+            "line about a connection or an old release",
+            line => line.Contains("connected to node1", StringComparison.Ordinal) || line.Contains("before 0.4", StringComparison.Ordinal));
+        Assert.Contains("connected to node1", first, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "A relay uses a renewed certificate at once, and says so if the hosts refuse it")]

@@ -46,7 +46,8 @@ internal static class SecretHandshake
         }
         catch (Exception e) when (e is IOException or SocketException or AuthenticationException)
         {
-            throw new AuthenticationException($"{OtherSecret}, or is a host of an earlier release behind a forwarded port");
+            throw new AuthenticationException(
+                $"{OtherSecret}, or is behind a forwarded port and broke off the handshake, as a busy host or one of an earlier release does");
         }
 
         throw new AuthenticationException(OtherSecret);
