@@ -19,8 +19,9 @@ internal sealed class JobPace(long tick)
     /// <returns>False: the next slice waits for <see cref="Tick"/>.</returns>
     public bool GoesOn(bool givesWay)
     {
-        _waits = givesWay && _taken >= tick / Share;
-        return !_waits;
+        var waits = givesWay && _taken >= tick / Share;
+        _waits |= waits;
+        return !waits;
     }
 
     /// <returns>True: a slice has waited for it.</returns>

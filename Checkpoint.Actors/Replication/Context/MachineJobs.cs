@@ -48,7 +48,8 @@ internal sealed class MachineJobs(MachineContext context)
 
     private readonly Queue<MachineJob> _jobs = new();
     private long _givesWayUntil = long.MinValue;
-    private bool _isAsked;
+    private long _addedWork;
+    private int _asked;
     private bool _isInSlice;
 
     /// <summary>An update was applied in one step.</summary>
@@ -56,6 +57,20 @@ internal sealed class MachineJobs(MachineContext context)
     {
         if (_jobs.Count > 0 && !_isInSlice)
             _givesWayUntil = context.Now + GiveWayFor;
+    }
+
+    /// <summary>
+    /// An update has joined a backlog. Hundreds may arrive between two slices, so each slice's worth of them asks for a further slice.
+    /// Otherwise the backlog would grow for as long as they keep coming.
+    /// </summary>
+    public void KeepPace(long work)
+    {
+        _addedWork += Math.Min(work, context.Options.SliceWork);
+        if (_addedWork < context.Options.SliceWork)
+            return;
+        _addedWork -= context.Options.SliceWork;
+        _asked++;
+        context.Out(MachineOutput.Continue.AtOnce);
     }
 
     public void Begin(MachineJob job)
@@ -66,7 +81,7 @@ internal sealed class MachineJobs(MachineContext context)
 
     public void Continue()
     {
-        _isAsked = false;
+        _asked--;
         while (_jobs.TryDequeue(out var job))
         {
             if (job.IsCancelled)
@@ -83,9 +98,9 @@ internal sealed class MachineJobs(MachineContext context)
 
     private void Ask()
     {
-        if (_isAsked || _jobs.Count == 0)
+        if (_asked > 0 || _jobs.Count == 0)
             return;
-        _isAsked = true;
+        _asked++;
         var givesWay = context.Now < _givesWayUntil && _jobs.All(job => job.GivesWay);
         context.Out(givesWay ? MachineOutput.Continue.GivingWay : MachineOutput.Continue.AtOnce);
     }

@@ -26,7 +26,7 @@ public abstract record MachineOutput
     }
 
     /// <summary>
-    /// Work is left over. Answer <see cref="MachineInput.Continue"/> once, behind the inputs that wait by then. At most one is outstanding.
+    /// Work is left over. Answer <see cref="MachineInput.Continue"/> once, behind the inputs that wait by then. At most one that gives way is outstanding.
     /// </summary>
     /// <param name="GivesWay">Small updates of other checkpoints go on beside it: the answer may take a tick.</param>
     public sealed record Continue(bool GivesWay) : MachineOutput

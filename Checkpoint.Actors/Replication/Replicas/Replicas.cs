@@ -129,6 +129,8 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
     public void Append(Replica replica, LogEntry entry)
     {
         replica.Append(entry);
+        if (replica.Mark < replica.StableTo)
+            context.Jobs.KeepPace(WorkOf(replica, entry));
         if (entry.Body is LogBody.Noted noted)
             replica.TakeNote(noted.Term, noted.Note, context.Now);
         if (replica.Outgoing.IsAnySent && entry.Body is LogBody.Content update)
@@ -247,7 +249,7 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         for (var work = context.Options.SliceWork; replica.Job is null && replica.Mark < replica.StableTo;)
         {
             var entry = replica.Log[replica.Mark + 1];
-            var cost = entry.Body is LogBody.Content content && !replica.IsSetAside ? replica.Table!.WorkOf(content.Op) : ContentWork.PerElement;
+            var cost = WorkOf(replica, entry);
             if (work <= 0)
                 context.Jobs.Begin(replica.Job = new AdvanceJob(replica, OnJobEnded));
             else if (!BeginLarge(replica, entry, cost) && TakeEffect(replica, entry, null))
@@ -260,6 +262,9 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         replica.Orderer?.OnMarkMoved();
         MarkMoved(replica);
     }
+
+    private static long WorkOf(Replica replica, LogEntry entry) =>
+        entry.Body is LogBody.Content content && replica is { IsSetAside: false, Table: { } table } ? table.WorkOf(content.Op) : ContentWork.PerElement;
 
     /// <returns>False when it may be applied in one step.</returns>
     private bool BeginLarge(Replica replica, LogEntry entry, long work)

@@ -22,6 +22,16 @@ public sealed class JobPaceTests
         Assert.True(_pace.GoesOn(givesWay: true));
     }
 
+    [Fact(DisplayName = "A slice that waits for the tick is not forgotten when another one passes it")]
+    public void Passed()
+    {
+        _pace.Took(Share);
+        Assert.False(_pace.GoesOn(givesWay: true));
+        Assert.True(_pace.GoesOn(givesWay: false));
+
+        Assert.True(_pace.Tick());
+    }
+
     [Fact(DisplayName = "Other jobs never wait, and a slice longer than a tick costs no later one")]
     public void At_once()
     {

@@ -66,6 +66,31 @@ public sealed class BacklogTests
         Assert.InRange(largest, 1, PerStepMax);
     }
 
+    [Theory(DisplayName = "Every host applies updates as fast as pipelining writers send them")]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Keeps_pace(int from)
+    {
+        const int InFlight = 200;
+        var (pump, checkpoint) = Filled(2, CreationFlags.WriteActiveReplica);
+        var vector = new ContentOp.Write([.. Ids.Take(4).Select(id => new WriteElement(id, 0, new byte[] { 1 }))]);
+        var replicas = pump.Machines.Select(machine => machine.Replicas.Find(checkpoint)!).ToList();
+        var (sent, lag, before) = (0, 0L, replicas[0].Mark);
+        pump.Stepped = (host, _) => lag = Math.Max(lag, replicas[host].StableTo - replicas[host].Mark);
+        pump.Stepping = (host, input) =>
+        {
+            if (input is MachineInput.Local && sent++ < 2 * Calls)
+                pump.Give(host, Change(pump, checkpoint, vector));
+        };
+
+        for (var call = 0; call < InFlight; call++)
+            pump.Give(from, Change(pump, checkpoint, vector));
+        pump.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.All(replicas, replica => Assert.Equal(sent, replica.Mark - before));
+        Assert.InRange(lag, 1, 5 * InFlight);
+    }
+
     [Fact(DisplayName = "Reads that waited for the same update are answered in slices")]
     public void Reads()
     {
@@ -116,10 +141,10 @@ public sealed class BacklogTests
     private static ReplicaAgentProtocol.Change Change(MachinePump pump, IncarnationId checkpoint, ContentOp op) => new(
         pump.NextNumber(), checkpoint, new SessionId(new Guid(1, 0, 0, new byte[8])), 7, op, pump.Now + (2 * AisTime.NanosecondsPerSecond));
 
-    private static (MachinePump Pump, IncarnationId Checkpoint) Filled(int hosts)
+    private static (MachinePump Pump, IncarnationId Checkpoint) Filled(int hosts, CreationFlags flags = CreationFlags.WriteAllReplicas)
     {
         var pump = new MachinePump(hosts);
-        var checkpoint = pump.Create(0, new CreationAttributes(CreationFlags.WriteAllReplicas, 0, AisTime.End, Sections, 64, 64));
+        var checkpoint = pump.Create(0, new CreationAttributes(flags, 0, AisTime.End, Sections, 64, 64));
         foreach (var id in Ids)
             pump.Give(0, Change(pump, checkpoint, new ContentOp.CreateSection(id, AisTime.End, new byte[2])));
         pump.Pass(TimeSpan.FromSeconds(0.5));
