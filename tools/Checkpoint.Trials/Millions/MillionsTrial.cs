@@ -92,7 +92,7 @@ public sealed class MillionsTrial(int sections, TimeSpan overwrites, string prog
         await ExportAsync(cluster, cancel);
         await cluster.CheckHealthAsync(view, cancel);
         var refill = await FailOverAsync(cluster, cancel);
-        await CommandAsync(cluster, ["verify", Name.ToString()], cancel);
+        await CommandAsync(cluster, ["verify", Name.ToString(), "--timeout", "5m"], cancel);
         await CommandAsync(cluster, ["unlink", Name.ToString()], cancel);
         await cluster.CheckShrinksAsync("after the unlink", empty + WorkingBytes, cancel);
         var (redisBytes, redisSync) = await RedisAsync(cluster.Directory, cancel);
