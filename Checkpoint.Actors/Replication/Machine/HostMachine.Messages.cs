@@ -49,7 +49,7 @@ public sealed partial class HostMachine
         peer.Hear(_context.Now);
         peer.HearsUs = beat.Heard.Contains(_context.Self);
         peer.IsOutOfMemory = beat.IsOutOfMemory;
-        peer.HasArrived = beat.IsFull;
+        peer.HasArrived = beat.IsFull && beat.View >= peer.View; // U3: a delayed heartbeat says nothing about a later view.
         peer.HasEverArrived |= beat.IsFull;
         peer.LacksShard = beat.LacksShard;
         (peer.Store, peer.IsStoreFailing) = (beat.Store, beat.IsStoreFailing);
