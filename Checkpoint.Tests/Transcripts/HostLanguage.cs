@@ -43,7 +43,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   report starts                before the hosts start: each says when it holds everything, which ends its start
 ///   yield a    a seed of it serves another cluster                 resume a      not any more         alarms      those of all hosts
 ///   lose KIND [from a] [to b]    such messages are lost; hold: they wait; copy: they arrive, and a copy waits
-///   lose one KIND ...            only the next one is lost
+///   lose one KIND ...            only the next one is lost; hold one: it waits
 ///   deliver                      nothing is lost or held any more, and what waited arrives; deliver KIND: only that arrives
 ///   wait 300                     milliseconds                      show          views, orderers and sections of all hosts
 /// </code>
@@ -179,6 +179,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["lose", .. var which]:
                 Treat(which, TranscriptHosts.Fate.IsLost);
+                break;
+            case ["hold", "one", .. var which]:
+                Treat(which, TranscriptHosts.Fate.IsHeld, count: 1);
                 break;
             case ["hold", .. var which]:
                 Treat(which, TranscriptHosts.Fate.IsHeld);

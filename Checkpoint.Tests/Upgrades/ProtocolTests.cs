@@ -41,13 +41,4 @@ public sealed class ProtocolTests
 
         Assert.InRange(raised, 10, 90);
     }
-
-    [Fact(DisplayName = "A delayed heartbeat of an earlier view does not make a host count as ready")]
-    public void Delayed_heartbeat()
-    {
-        const ulong Seed = 6504009;
-        var schedule = new SimSchedule(Seed, SimProfile.Of(ScheduleKind.Upgrades, Seed));
-
-        Assert.Null(Record.Exception(() => schedule.Run()));
-    }
 }

@@ -46,10 +46,12 @@ public sealed partial class HostMachine
             return;
         }
 
+        if (peer.HasSentNewerThan(beat))
+            return; // U3: it counts as lost, because what it says may no longer hold.
         peer.Hear(_context.Now);
         peer.HearsUs = beat.Heard.Contains(_context.Self);
         peer.IsOutOfMemory = beat.IsOutOfMemory;
-        peer.HasArrived = beat.IsFull && beat.View >= peer.View; // U3: a delayed heartbeat says nothing about a later view.
+        peer.HasArrived = beat.IsFull;
         peer.HasEverArrived |= beat.IsFull;
         peer.LacksShard = beat.LacksShard;
         (peer.Store, peer.IsStoreFailing) = (beat.Store, beat.IsStoreFailing);

@@ -96,6 +96,9 @@ internal sealed class Peer(HostId host)
     /// <summary>It answers no heartbeat of an older view than <paramref name="view"/> any more, so it renews no lease of one.</summary>
     public bool HasGoneOnTo(long view) => View >= view || RowKnownOutside >= view;
 
+    /// <summary>Whether a later heartbeat has overtaken this one. Those of two views may have the same time.</summary>
+    public bool HasSentNewerThan(HostMessage.Beat beat) => (_newestSentAt, View).CompareTo((beat.SentAt, beat.View)) > 0;
+
     /// <summary>A heartbeat came.</summary>
     public void Hear(long now)
     {
