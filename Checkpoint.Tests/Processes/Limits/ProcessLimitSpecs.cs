@@ -67,7 +67,7 @@ public sealed class ProcessLimitSpecs(ITestOutputHelper output)
         var first = await ConnectAsync(cluster);
         await first.ServedAsync(Name("limit"));
         // The runtime's pool has all that it may ever have: one that it could not start would end the host.
-        Assert.Equal(32, Directory.EnumerateDirectories($"/proc/{host.Pid}/task").Count(thread => File.ReadAllText(Path.Combine(thread, "comm")) == ".NET TP Worker\n"));
+        Assert.Equal(32, Directory.EnumerateDirectories($"/proc/{host.Pid}/task").Count(thread => ThreadName(thread) == ".NET TP Worker\n"));
 
         group.Set("pids.max", 1); // No more than there are.
         var second = await ConnectAsync(cluster);

@@ -2,12 +2,14 @@
 # Sourced by every trial: its options, its build and its start. A trial's first comment is its help.
 #   CHECKPOINT_TRIAL_PROGRAMS    a folder with checkpointd, checkpoint, Checkpoint.Trials and Checkpoint.Simulation; they are not built then
 #   CHECKPOINT_TRIAL_DIRECTORY   takes the place of .run
-set -euo pipefail
+set -Eeuo pipefail
 # Relative paths: a Unix socket's path is limited to 107 bytes, wherever this checkout lies.
 cd -P "$(dirname "${BASH_SOURCE[0]}")/../../.."
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 
 trial=$(basename "$0" .sh)
+# A command that fails silently must not end a trial without a word.
+trap 'failure=$?; [[ $- != *e* ]] || echo "$trial.sh: exit code $failure at ${BASH_SOURCE[0]-}:$LINENO" >&2' ERR
 build=.build/demo
 run=.run/$trial
 [ -z "${CHECKPOINT_TRIAL_DIRECTORY-}" ] || run=$(realpath --relative-to=. "$CHECKPOINT_TRIAL_DIRECTORY")/$trial

@@ -62,14 +62,24 @@ start_hosts() {
 # NUMBER ARGUMENT...: the command line, at that host of $run/hosts
 checkpoint_at() { CHECKPOINT_SOCKET=$run/hosts/.run/node$1/checkpoint.sock "$programs/checkpoint" "${@:2}"; }
 
+# PID: a line for each thread, with its context switches, processor time in ns, id and name. A thread that exits meanwhile is left out.
+thread_times() {
+  local task time switches name
+  for task in "/proc/$1"/task/*; do
+    { read -r time _ switches <"$task/schedstat" && read -r name <"$task/comm"; } 2>/dev/null || continue
+    echo "$switches $time ${task##*/} $name"
+  done
+}
+
 # PID: processor time (ticks of 10 ms), context switches, resident and private KiB
 usage() {
   local stat
   stat=$(<"/proc/$1/stat")
   set -- "$1" ${stat##*) }
-  cat "/proc/$1"/task/*/status "/proc/$1/smaps_rollup" 2>/dev/null | awk -v ticks=$((${13} + ${14})) '
-    /ctxt_switches/ { switches += $2 } /^Rss:/ { resident = $2 } /^Private_/ { private += $2 }
-    END { print ticks, switches, resident, private }'
+  thread_times "$1" >>"$run/threads-$1" # A thread that has exited keeps its last count, so that the sum never falls.
+  awk -v ticks=$((${13} + ${14})) '
+    NR == FNR { switches += $1 - last[$3]; last[$3] = $1 } /^Rss:/ { resident = $2 } /^Private_/ { private += $2 }
+    END { print ticks, switches, resident, private }' "$run/threads-$1" "/proc/$1/smaps_rollup"
 }
 
 # REVISION [PROJECT...]: builds its host, its C library and those projects in $other, once; $commit is its short name

@@ -15,14 +15,6 @@ start_filled() {
   done
 }
 
-# PID: each thread's name and its processor time in ns
-thread_times() {
-  local task
-  for task in "/proc/$1"/task/*; do
-    echo "$(awk '/ctxt/ { n += $2 } END { print n }' "$task/status") $(cut -d' ' -f1 "$task/schedstat") ${task##*/} $(<"$task/comm")"
-  done
-}
-
 # ROOT NAME ROUND: adds a line for each host to $run/figures: build, round, host, % of a core, switches a second, MiB resident and private
 measure() {
   local place=$run/$2 before=() i
