@@ -32,6 +32,8 @@ public sealed class TestHost(string name, CheckpointNode node, NodeKit kit, Faul
 
     public bool IsRunning => !System.WhenTerminated.IsCompleted;
 
+    private bool IsStopping => !IsRunning || CoordinatedShutdown.Get(System).ShutdownReason is not null;
+
     /// <summary>A deadline this far from now, in the host's clock.</summary>
     public long Deadline(double seconds = 20) => node.Services.Clock.GetTimestamp() + (long)(seconds * AisTime.NanosecondsPerSecond);
 
@@ -79,8 +81,9 @@ public sealed class TestHost(string name, CheckpointNode node, NodeKit kit, Faul
             .GetValue(provider)!;
         ThrottleMode mode = cut ? Blackhole.Instance : Unthrottled.Instance;
         var done = transport.ManagementCommand(new SetThrottle(other.Address, ThrottleTransportAdapter.Direction.Both, mode));
-        await Task.WhenAny(done, System.WhenTerminated); // An evicted host may be stopping, and then never answers.
-        Assert.True(System.WhenTerminated.IsCompleted || await done, $"the failure injector of {Name} did not take {mode}");
+        await Task.WhenAny(done, System.WhenTerminated);
+        // An evicted host may be stopping. Its remoting ends before its system does, and then refuses the command or never answers.
+        Assert.True(IsStopping || await done, $"the failure injector of {Name} did not take {mode}");
     }
 
     public override string ToString() => $"{Name} ({HostIds.Of(Address)})";
