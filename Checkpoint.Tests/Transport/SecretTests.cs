@@ -59,6 +59,20 @@ public sealed class SecretTests : IDisposable
         Assert.Equal(7, sides[1].Stream.ReadByte());
     }
 
+    [Fact(DisplayName = "A host behind a forwarded port that breaks off the handshake is not only blamed on the secret")]
+    public async Task Closed_before_tunnel()
+    {
+        using var pair = await StreamsAsync();
+        var connecting = SecretHandshake.AsClientAsync(pair.Left, Secret(1), Role.Client, Port, default);
+        byte[] wrongProof = [.. "CKPT"u8, 1, (byte)Role.Host, .. new byte[64]];
+
+        await pair.Right.WriteAsync(wrongProof);
+        await pair.Right.ReadExactlyAsync(new byte[38 + 32]);
+        await pair.Right.DisposeAsync();
+
+        Assert.Matches("another secret, or .* busy host", (await Assert.ThrowsAsync<AuthenticationException>(() => connecting)).Message);
+    }
+
     [Fact(DisplayName = "Who is in between and opens the tunnel is found out, although it passes every proof on")]
     public async Task Opened_tunnel()
     {
