@@ -18,7 +18,7 @@ sums() {
   for pid in "${pids[@]}"; do usage "$pid"; done | awk '{ ms += $1 * 10; switches += $2 } END { print ms, switches }'
 }
 
-rows() { sqlite3 "$run/$1/.run/journal/journal.db" "SELECT sum(last) FROM (SELECT max(sequence_number) AS last FROM journal GROUP BY persistence_id)"; }
+rows() { sqlite3 -cmd ".timeout 10000" "$run/$1/.run/journal/journal.db" "SELECT sum(last) FROM (SELECT max(sequence_number) AS last FROM journal GROUP BY persistence_id)"; }
 
 # ROOT NAME: for each life rows, transactions that write, writes to files, fsyncs, sends
 trace() {
