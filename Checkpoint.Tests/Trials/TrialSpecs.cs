@@ -72,7 +72,7 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     public Task Container() => RunAsync("measure.sh container --mebibytes 256 --bytes 65536", "both replicas are equal");
 
     [NeedsFact("redis-server", DisplayName = "Exports under load are as of one update")]
-    public Task Backup() => RunAsync("measure.sh backup --checkpoints 2 --rounds 1", "each as of one update");
+    public Task Backup() => RunAsync("measure.sh backup --checkpoints 2 --rounds 1 --warm 1", "each as of one update");
 
     [NeedsFact("redis-server", "openssl", Hiredis, DisplayName = "peers.sh compares a row with Redis")]
     public Task Peers() => RunAsync("peers.sh --rounds 1 --row net-sync-1k-1 --json", $"\"operationsPerSecond\": ?{Positive}");

@@ -20,7 +20,7 @@ const string Usage = """
     Checkpoint.Trials stores --each N [--kinds TEXT] --nodes N --programs DIR COMMON
     Checkpoint.Trials restore --sections N --minutes N --programs DIR COMMON
     Checkpoint.Trials unlink --mebibytes N --hosts N COMMON
-    Checkpoint.Trials backup --checkpoints N --rounds N --tool FILE --programs DIR COMMON
+    Checkpoint.Trials backup --checkpoints N --warm N --rounds N --tool FILE --programs DIR COMMON
     Checkpoint.Trials container --mebibytes N --bytes N --tool FILE COMMON
     Checkpoint.Trials relays --relays N --minutes N --gap MS --programs DIR COMMON
     Checkpoint.Trials relay-figures --relays N --rounds N --seconds N --programs DIR COMMON
@@ -90,7 +90,8 @@ try
             await UnlinkTrial.RunAsync(Number("--mebibytes"), Number("--hosts"), site, Console.Out, stop.Token);
             return 0;
         case "backup":
-            await new BackupTrial(Number("--checkpoints"), One("--tool"), One("--programs"), site, Console.Out).RunAsync(Number("--rounds"), stop.Token);
+            await new BackupTrial(Number("--checkpoints"), One("--tool"), One("--programs"), site, Console.Out)
+                .RunAsync(Number("--warm"), Number("--rounds"), stop.Token);
             return 0;
         case "container":
             await new ContainerTrial(Number("--mebibytes"), Number("--bytes"), One("--tool"), site, Console.Out).RunAsync(stop.Token);

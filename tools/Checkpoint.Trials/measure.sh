@@ -16,8 +16,9 @@
 #       Create, write, close and unlink with etcd and with a SQLite journal, by turns of 1 s.
 #   unlink        [--mebibytes 1024] [--hosts 1]
 #       The median and the longest write at the level fsync while another checkpoint of that size is unlinked.
-#   backup        [--checkpoints 2000] [--rounds 3]     (redis-tools)
+#   backup        [--checkpoints 2000] [--rounds 3] [--warm 45]     (redis-tools)
 #       Export and import of checkpoints with 100 sections of 200 bytes, by turns with Redis. Then exports during 10,000 writes per second.
+#       The default warm-up outlasts the hosts' first gossip and sweep after the import, which delay writes also without an export.
 #   container     [--mebibytes 512] [--bytes 1024]     (root)
 #       How much a host holds under that memory limit, in sections of that size, and its peak while it is overwritten, exported and joined.
 #   relay         [--relays 24] [--rounds 3] [--seconds 4]
@@ -56,13 +57,13 @@ case $figure in
     run_trial unlink --mebibytes "$mebibytes" --hosts "$hosts"
     ;;
   backup)
-    checkpoints=2000 rounds=3
-    read_options "checkpoints rounds" "" "$@"
+    checkpoints=2000 rounds=3 warm=45
+    read_options "checkpoints rounds warm" "" "$@"
     need_positive checkpoints rounds
     . tools/Checkpoint.Trials/lib/peers.bash
     prepare checkpointd checkpoint Checkpoint.Trials
     link_redis
-    run_trial backup --checkpoints "$checkpoints" --rounds "$rounds" --tool "$programs/checkpoint" --programs "$run/programs"
+    run_trial backup --checkpoints "$checkpoints" --rounds "$rounds" --warm "$warm" --tool "$programs/checkpoint" --programs "$run/programs"
     ;;
   container) . tools/Checkpoint.Trials/measure/container.bash ;;
   relay)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Checkpoint.Client;
 
@@ -11,34 +12,41 @@ namespace Checkpoint.Trials.Backups;
 public sealed class ExportUnderLoad(CheckpointClient client, Func<string[], Task> tool, string directory)
 {
     private const int Pairs = 5_000;
-    private const int WritesPerSecondEach = 5_000;
-    private const int InFlightMax = 200;
+    private const int Synchronous = 0;
+
+    /// <summary>A little more than 10,000, so that the writes in flight at the end of a phase do not leave it below that.</summary>
+    private const int WritesPerSecond = 10_200;
+
+    /// <summary>For each checkpoint. On busy cores a longer queue adds its own delay to every write.</summary>
+    private const int InFlightMax = 64;
+
     private static readonly CreationFlags[] Kinds = [CreationFlags.WriteAllReplicas, CreationFlags.WriteActiveReplica];
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(8);
 
     private readonly long[] _acknowledged = new long[Kinds.Length];
-    private readonly double[] _slowest = new double[Kinds.Length];
+    private readonly Phase _exporting = new();
+    private readonly Phase _control = new();
+    private volatile Phase _phase = new();
     private volatile bool _isOver;
 
-    public async Task RunAsync(int rounds, TextWriter output, CancellationToken cancel)
+    public async Task RunAsync(int warmSeconds, int rounds, TextWriter output, CancellationToken cancel)
     {
-        var writers = Task.WhenAll(Enumerable.Range(0, Kinds.Length).Select(kind => WriteAsync(kind, cancel)));
-        await Task.Delay(WarmUp, TimeProvider.System, cancel);
-        Array.Clear(_slowest);
-        for (var control = 0; control < rounds; control++)
-            await tool(["list"]);
-        output.WriteLine($"without an export, beside another command, the slowest write took {_slowest.Max():0} ms");
-        Array.Clear(_slowest);
-        var (since, before) = (Stopwatch.StartNew(), _acknowledged.Sum());
+        var kinds = Enumerable.Range(0, Kinds.Length);
+        await Task.WhenAll(kinds.Select(kind => CreateAsync(kind, cancel)));
+        var writers = Task.WhenAll(kinds.Select(kind => WriteAsync(kind, cancel)));
+        await Task.Delay(TimeSpan.FromSeconds(warmSeconds), TimeProvider.System, cancel);
         List<long[]> floors = [];
         for (var export = 0; export < rounds; export++)
         {
+            Begin(_exporting);
             await tool(["export", "--replace", "/dev/null"]);
             floors.Add([.. _acknowledged]);
             await tool(["export", $"{directory}/ring{export}", "ring-*"]);
+            Begin(_control);
+            while (_control.Time.Elapsed < _exporting.Time.Elapsed)
+                await tool(["--help"]);
         }
 
-        var rate = (_acknowledged.Sum() - before) / since.Elapsed.TotalSeconds;
+        Begin(new());
         _isOver = true;
         await writers;
         for (var export = 0; export < rounds; export++)
@@ -48,25 +56,51 @@ public sealed class ExportUnderLoad(CheckpointClient client, Func<string[], Task
                 await CheckAsync(kind, floors[export][kind], cancel);
         }
 
-        output.WriteLine($"{2 * rounds} exports during {rate:0} writes per second: the slowest write took {_slowest.Max():0} ms, "
-            + $"and the {rounds} that were imported are each as of one update");
+        output.WriteLine($"beside a command that asks no host: {_control}");
+        output.WriteLine($"beside {2 * rounds} exports: {_exporting}; the {rounds} that were imported are each as of one update");
     }
 
-    private async Task WriteAsync(int kind, CancellationToken cancel)
+    private void Begin(Phase next)
+    {
+        _phase.Time.Stop();
+        next.Time.Start();
+        _phase = next;
+    }
+
+    private async Task CreateAsync(int kind, CancellationToken cancel)
     {
         var attributes = new CheckpointAttributes { Flags = Kinds[kind], MaxSections = 2 * Pairs, Retention = TimeSpan.FromDays(1) };
         await using var ring = await client.OpenOrCreateAsync($"ring-{kind}", attributes, cancel: cancel);
         foreach (var some in Enumerable.Range(0, 2 * Pairs).Chunk(InFlightMax))
             await Task.WhenAll(some.Select(id => ring.SetAsync($"{id}", new byte[200], cancel: cancel).AsTask()));
+    }
+
+    private async Task WriteAsync(int kind, CancellationToken cancel)
+    {
+        await using var ring = await client.OpenAsync($"ring-{kind}", OpenFlags.Write, cancel: cancel);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(2));
-        for (var since = Stopwatch.StartNew(); !_isOver && await timer.WaitForNextTickAsync(cancel);)
+        var (since, inFlight) = (Stopwatch.StartNew(), new Queue<Task>());
+        for (var number = 1; !_isOver; number++)
         {
-            var due = (int)Math.Min(InFlightMax, (since.Elapsed.TotalSeconds * WritesPerSecondEach) - _acknowledged[kind]);
-            var began = since.Elapsed;
-            await Task.WhenAll(Enumerable.Range((int)_acknowledged[kind] + 1, due).Select(number => ring.WriteAsync(VectorOf(number), cancel).AsTask()));
-            _slowest[kind] = Math.Max(_slowest[kind], (since.Elapsed - began).TotalMilliseconds);
-            _acknowledged[kind] += due;
+            while (number > Due(kind, since.Elapsed))
+                await timer.WaitForNextTickAsync(cancel);
+            for (; inFlight.TryPeek(out var oldest) && (oldest.IsCompleted || inFlight.Count == InFlightMax); _acknowledged[kind]++)
+                await inFlight.Dequeue();
+            inFlight.Enqueue(TimeWriteAsync(ring, kind, number, cancel));
         }
+
+        await Task.WhenAll(inFlight);
+    }
+
+    /// <summary>Half of the writes are synchronous. While busy cores hold those back, asynchronous ones keep up the rate.</summary>
+    private double Due(int kind, TimeSpan elapsed) =>
+        kind == Synchronous ? elapsed.TotalSeconds * WritesPerSecond / 2 : (elapsed.TotalSeconds * WritesPerSecond) - _acknowledged[Synchronous];
+
+    private async Task TimeWriteAsync(ICheckpoint ring, int kind, int number, CancellationToken cancel)
+    {
+        var (phase, began) = (_phase, Stopwatch.GetTimestamp());
+        await ring.WriteAsync(VectorOf(number), cancel);
+        phase.Milliseconds[kind].Enqueue(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
     }
 
     private static WriteElement[] VectorOf(int number) =>
@@ -83,5 +117,22 @@ public sealed class ExportUnderLoad(CheckpointClient client, Func<string[], Task
         for (var id = 0; id < numbers.Count; id++)
             if (numbers[id] != Math.Max(0, last - ((last - id + (2 * Pairs)) % Pairs)))
                 throw new TrialException($"{ring.Name} is torn: section {id} is as of update {numbers[id]}, another as of {last}");
+    }
+
+    /// <summary>The latencies of the writes that began while its stopwatch ran, by kind.</summary>
+    private sealed class Phase
+    {
+        public Stopwatch Time { get; } = new();
+
+        public ConcurrentQueue<double>[] Milliseconds { get; } = [new(), new()];
+
+        public override string ToString()
+        {
+            var sorted = Milliseconds.SelectMany(kind => kind).Order().ToList();
+            if (sorted.Count == 0)
+                return "no write began";
+            return $"{sorted.Count / Time.Elapsed.TotalSeconds:0} writes per second for {Time.Elapsed.TotalSeconds:0} s, "
+                + $"{100L * Milliseconds[Synchronous].Count / sorted.Count}% synchronous, p99 {sorted[sorted.Count / 100 * 99]:0} ms, slowest {sorted[^1]:0} ms";
+        }
     }
 }
