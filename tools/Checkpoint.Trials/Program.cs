@@ -20,7 +20,7 @@ const string Usage = """
     Checkpoint.Trials stores --each N [--kinds TEXT] --nodes N --programs DIR COMMON
     Checkpoint.Trials restore --sections N --minutes N --programs DIR COMMON
     Checkpoint.Trials unlink --mebibytes N --hosts N COMMON
-    Checkpoint.Trials backup --checkpoints N --warm N --rounds N --tool FILE --programs DIR COMMON
+    Checkpoint.Trials backup --checkpoints N --warm N --synchronous PERCENT --rounds N --tool FILE --programs DIR COMMON
     Checkpoint.Trials container --mebibytes N --bytes N --tool FILE COMMON
     Checkpoint.Trials relays --relays N --minutes N --gap MS --programs DIR COMMON
     Checkpoint.Trials relay-figures --relays N --rounds N --seconds N --programs DIR COMMON
@@ -91,7 +91,7 @@ try
             return 0;
         case "backup":
             await new BackupTrial(Number("--checkpoints"), One("--tool"), One("--programs"), site, Console.Out)
-                .RunAsync(Number("--warm"), Number("--rounds"), stop.Token);
+                .RunAsync(Number("--warm"), Number("--synchronous"), Number("--rounds"), stop.Token);
             return 0;
         case "container":
             await new ContainerTrial(Number("--mebibytes"), Number("--bytes"), One("--tool"), site, Console.Out).RunAsync(stop.Token);

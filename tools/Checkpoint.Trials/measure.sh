@@ -16,8 +16,9 @@
 #       Create, write, close and unlink with etcd and with a SQLite journal, by turns of 1 s.
 #   unlink        [--mebibytes 1024] [--hosts 1]
 #       The median and the longest write at the level fsync while another checkpoint of that size is unlinked.
-#   backup        [--checkpoints 2000] [--rounds 3] [--warm 45]     (redis-tools)
+#   backup        [--checkpoints 2000] [--rounds 3] [--warm 45] [--synchronous 10]     (redis-tools)
 #       Export and import of checkpoints with 100 sections of 200 bytes, by turns with Redis. Then exports during 10,000 writes per second.
+#       --synchronous: the percentage of them that wait for all hosts. A share that the cores cannot serve adds a queue to every such write.
 #       The default warm-up outlasts the hosts' first gossip and sweep after the import, which delay writes also without an export.
 #   container     [--mebibytes 512] [--bytes 1024]     (root)
 #       How much a host holds under that memory limit, in sections of that size, and its peak while it is overwritten, exported and joined.
@@ -57,13 +58,15 @@ case $figure in
     run_trial unlink --mebibytes "$mebibytes" --hosts "$hosts"
     ;;
   backup)
-    checkpoints=2000 rounds=3 warm=45
-    read_options "checkpoints rounds warm" "" "$@"
-    need_positive checkpoints rounds
+    checkpoints=2000 rounds=3 warm=45 synchronous=10
+    read_options "checkpoints rounds warm synchronous" "" "$@"
+    need_positive checkpoints rounds synchronous
+    [ "$synchronous" -le 100 ] || usage_error "--synchronous is at most 100"
     . tools/Checkpoint.Trials/lib/peers.bash
     prepare checkpointd checkpoint Checkpoint.Trials
     link_redis
-    run_trial backup --checkpoints "$checkpoints" --rounds "$rounds" --warm "$warm" --tool "$programs/checkpoint" --programs "$run/programs"
+    run_trial backup --checkpoints "$checkpoints" --rounds "$rounds" --warm "$warm" --synchronous "$synchronous" \
+      --tool "$programs/checkpoint" --programs "$run/programs"
     ;;
   container) . tools/Checkpoint.Trials/measure/container.bash ;;
   relay)

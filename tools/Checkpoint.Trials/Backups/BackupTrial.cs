@@ -17,7 +17,7 @@ public sealed class BackupTrial(int checkpoints, string tool, string programs, T
     private string _socket = "";
 
     /// <exception cref="TrialException">A command failed, or an export was torn.</exception>
-    public async Task RunAsync(int warmSeconds, int rounds, CancellationToken cancel)
+    public async Task RunAsync(int warmSeconds, int synchronousPercent, int rounds, CancellationToken cancel)
     {
         await using var cluster = await TrialCluster.StartAsync(site, "hosts", cancel);
         await using var redis = await RedisServers.StartAsync(Path.Combine(programs, "redis-server"), $"{site.Directory}/redis", cancel);
@@ -30,7 +30,8 @@ public sealed class BackupTrial(int checkpoints, string tool, string programs, T
             await MeasureAsync(client, redis, cancel);
         Compare("export", "the start of the command", "SAVE");
         Compare("import", "creating the checkpoints", "--pipe");
-        await new ExportUnderLoad(client, arguments => TimeAsync("", [tool, .. arguments], cancel), site.Directory).RunAsync(warmSeconds, rounds, output, cancel);
+        await new ExportUnderLoad(client, synchronousPercent, arguments => TimeAsync("", [tool, .. arguments], cancel), site.Directory)
+            .RunAsync(warmSeconds, rounds, output, cancel);
     }
 
     /// <summary>Random text, so that Redis cannot compress it away.</summary>

@@ -9,7 +9,7 @@ namespace Checkpoint.Trials.Backups;
 /// ring, so the highest number in an export says what every section must have.
 /// </summary>
 /// <param name="tool">Runs the command line.</param>
-public sealed class ExportUnderLoad(CheckpointClient client, Func<string[], Task> tool, string directory)
+public sealed class ExportUnderLoad(CheckpointClient client, int synchronousPercent, Func<string[], Task> tool, string directory)
 {
     private const int Pairs = 5_000;
     private const int Synchronous = 0;
@@ -82,7 +82,7 @@ public sealed class ExportUnderLoad(CheckpointClient client, Func<string[], Task
         var (since, inFlight) = (Stopwatch.StartNew(), new Queue<Task>());
         for (var number = 1; !_isOver; number++)
         {
-            while (number > Due(kind, since.Elapsed))
+            while (!_isOver && number > Due(kind, since.Elapsed))
                 await timer.WaitForNextTickAsync(cancel);
             for (; inFlight.TryPeek(out var oldest) && (oldest.IsCompleted || inFlight.Count == InFlightMax); _acknowledged[kind]++)
                 await inFlight.Dequeue();
@@ -92,9 +92,10 @@ public sealed class ExportUnderLoad(CheckpointClient client, Func<string[], Task
         await Task.WhenAll(inFlight);
     }
 
-    /// <summary>Half of the writes are synchronous. While busy cores hold those back, asynchronous ones keep up the rate.</summary>
-    private double Due(int kind, TimeSpan elapsed) =>
-        kind == Synchronous ? elapsed.TotalSeconds * WritesPerSecond / 2 : (elapsed.TotalSeconds * WritesPerSecond) - _acknowledged[Synchronous];
+    /// <summary>While busy cores hold the synchronous writes back, asynchronous ones keep up the rate.</summary>
+    private double Due(int kind, TimeSpan elapsed) => kind == Synchronous
+        ? elapsed.TotalSeconds * WritesPerSecond * synchronousPercent / 100
+        : (elapsed.TotalSeconds * WritesPerSecond) - _acknowledged[Synchronous];
 
     private async Task TimeWriteAsync(ICheckpoint ring, int kind, int number, CancellationToken cancel)
     {
