@@ -42,8 +42,15 @@ public sealed partial class LineLogger : ReceiveActor, IWithTimers, IRequiresMes
     private void OnEvent(LogEvent logged)
     {
         var line = LogLine.Of(logged, _log.NodeName);
+        if (line is { IsAkkas: true, Level: LogLevel.ErrorLevel } && CoordinatorTimedOut().IsMatch(line.Message))
+        {
+            line = line with { Level = LogLevel.WarningLevel };
+            if (line.Level < Context.System.EventStream.LogLevel)
+                return;
+        }
+
         if (!(line.IsAkkas && IsOrdinary(LineFormat.Text(line))) && _repeated.Admits(line))
-            _log.Write(line, urgent: logged.LogLevel() >= LogLevel.ErrorLevel);
+            _log.Write(line, urgent: line.Level >= LogLevel.ErrorLevel);
     }
 
     private static bool IsOrdinary(string said) => Ordinary.Any(text => said.Contains(text, StringComparison.Ordinal)) || ConnectingFailedAgain().IsMatch(said);
@@ -54,6 +61,13 @@ public sealed partial class LineLogger : ReceiveActor, IWithTimers, IRequiresMes
     /// </summary>
     [GeneratedRegex(@"(AssociationError \S+ -> \S+@(?<peer>\S+): Error|Tried to associate with unreachable remote address \S+@(?<peer>\S+)\]\. [^\[]*Reason:) \[\k<peer>: ")]
     private static partial Regex ConnectingFailedAgain();
+
+    /// <summary>
+    /// Sharding's coordinator has waited for a majority that included a host that is gone, as when one of two hosts leaves.
+    /// It retries with the remaining members, and only a joining host waits for it, so this is a warning.
+    /// </summary>
+    [GeneratedRegex("The ShardCoordinator was unable to (update a distributed|get an initial) state within ")]
+    private static partial Regex CoordinatorTimedOut();
 
     private void Say(IEnumerable<LogLine> lines)
     {

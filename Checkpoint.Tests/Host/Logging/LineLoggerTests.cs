@@ -2,8 +2,10 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
+using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Host.Logging;
 using Checkpoint.Tests.Cluster;
+using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Host.Logging;
 
@@ -42,7 +44,37 @@ public sealed class LineLoggerTests : IDisposable
         Assert.Contains(log, line => line.EndsWith("failed: PartialChain", StringComparison.Ordinal));
     }
 
-    private async Task<List<string>> LogOfAsync(IEnumerable<string> warnings)
+    [Theory(DisplayName = "When Sharding's coordinator gets no answer from a host that is going, it logs a warning, and hosts still join")]
+    [InlineData(false, "unable to update a distributed state")]
+    [InlineData(true, "unable to get an initial state")]
+    [Trait("Category", "Long")]
+    public async Task Coordinator_timeout(bool restartsCoordinator, string text)
+    {
+        await using var cluster = await TestCluster.StartAsync(2, machine: TestCluster.Unshakable);
+        var (stays, goes) = (cluster.Hosts[0], cluster.Hosts[1]);
+        var errors = stays.Kit.Subscribe<Error>();
+
+        // A host that leaves may stop its replicator before it has answered. The majority of two hosts needs that answer.
+        (await ActorAsync(goes, "checkpointReplicator")).Suspend();
+        var (host, path) = restartsCoordinator ? (stays, "Coordinator/singleton/coordinator") : (goes, "");
+        (await ActorAsync(host, HostShard.TypeName + path)).Stop();
+        var timeout = await errors.FishForMessageAsync<Error>(
+            error => error.ToString().Contains(text, StringComparison.Ordinal), TestCluster.Patience);
+        await goes.StopAsync();
+
+        await cluster.ServingAsync(stays, await cluster.AddAsync());
+        var log = await LogOfAsync([timeout, new Error(null, timeout.LogSource, timeout.LogClass, "another failure")]);
+        Assert.Matches("^\\S+ WARN ", Assert.Single(log, line => line.Contains(text, StringComparison.Ordinal)));
+        Assert.EndsWith("another failure", Assert.Single(HostLogs.Faults(log)), StringComparison.Ordinal);
+
+        static async Task<IInternalActorRef> ActorAsync(TestHost host, string path) =>
+            (IInternalActorRef)await host.System.ActorSelection($"/system/sharding/{path}").ResolveOne(TestCluster.Patience);
+    }
+
+    private Task<List<string>> LogOfAsync(IEnumerable<string> warnings) =>
+        LogOfAsync(warnings.Select(warning => new Warning("peer", typeof(Akka.Cluster.Member), warning)));
+
+    private async Task<List<string>> LogOfAsync(IEnumerable<LogEvent> events)
     {
         var path = Path.Combine(_directory.FullName, "log");
         using var output = new LineQueue("out", new LogFile(path, 1_000_000), TimeProvider.System);
@@ -50,8 +82,8 @@ public sealed class LineLoggerTests : IDisposable
         var loggers = ConfigurationFactory.ParseString("akka.loggers = [\"Checkpoint.Host.Logging.LineLogger, checkpointd\"]\nakka.stdout-loglevel = OFF");
         using var system = ActorSystem.Create("lines", ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(loggers), new LineLogSetup(log)));
 
-        foreach (var warning in warnings)
-            system.EventStream.Publish(new Warning("peer", typeof(Akka.Cluster.Member), warning));
+        foreach (var logged in events)
+            system.EventStream.Publish(logged);
         system.EventStream.Publish(new Warning("peer", typeof(Akka.Cluster.Member), "the last one"));
         await Eventually.TrueAsync("all was heard", () => Task.FromResult(File.Exists(path) && File.ReadAllText(path).Contains("the last one", StringComparison.Ordinal)));
         await system.Terminate();
