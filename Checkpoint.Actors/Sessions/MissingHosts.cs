@@ -18,6 +18,9 @@ public sealed class MissingHosts
     /// <summary>Runs that nobody misses: a new host has their place, or they are gone for good. The cluster may remove such a run only after that.</summary>
     private readonly HashSet<HostId> _forgotten = [];
 
+    /// <summary>Forgotten runs that have announced their own drain. They stay forgotten although they still answer.</summary>
+    private readonly HashSet<HostId> _draining = [];
+
     /// <summary>Who is missing longest comes first.</summary>
     public IReadOnlyList<SessionProtocol.MissingRow> Rows => [.. _rows.Values.OrderBy(row => row.Since)];
 
@@ -46,7 +49,8 @@ public sealed class MissingHosts
     /// <summary>It answers again, or another run of it does.</summary>
     public void Find(HostId host)
     {
-        _forgotten.Remove(host);
+        if (!_draining.Contains(host))
+            _forgotten.Remove(host);
         if (_rows.Remove(host.Address))
             Note(host, _back);
     }
@@ -71,6 +75,13 @@ public sealed class MissingHosts
         if (_rows.TryGetValue(host.Address, out var known) && known.Host == host)
             _rows.Remove(host.Address);
         Note(host, _forgotten);
+    }
+
+    /// <summary>The host itself has said that it leaves for good.</summary>
+    public void Drain(HostId host)
+    {
+        Forget(host);
+        Note(host, _draining);
     }
 
     /// <summary>Above the limit all are forgotten: what that costs is a host that is called missing for too long.</summary>

@@ -270,7 +270,13 @@ public sealed class SessionRegistry : ReceiveActor
         foreach (var row in MissingNews.MissingIn(news).Where(row => !_nodeNames.Any(there => there.Key.Address == row.Host.Address || there.Value == row.NodeName)))
             Lose(row);
         foreach (var host in MissingNews.ForgottenIn(news))
-            _missing.Forget(host);
+        {
+            if (host == news.Sender)
+                _missing.Drain(host);
+            else
+                _missing.Forget(host);
+        }
+
         _node.Counters.Missing = _missing.Rows;
     }
 
