@@ -33,13 +33,14 @@ public sealed class HandshakeTrial(HandshakeOptions options, TextWriter output)
         // Two, since a host takes a second connection of the same system in place of its first.
         await using var calling = new HandshakePeer(HandshakeOptions.OwnAddress, 0, options.Certificates.Peer);
         await using var called = new HandshakePeer(HandshakeOptions.OwnAddress, IPEndPoint.Parse(HandshakeOptions.PeerAddress).Port, options.Certificates.Peer);
-        await using var atGuest = GuestRelay(HandshakeOptions.GuestAddress, HandshakeOptions.GuestListens);
-        await using var atGuestLinks = GuestRelay(HandshakeOptions.GuestLinks.Address, HandshakeOptions.GuestLinks.Listens);
         try
         {
             foreach (var host in hosts)
                 host.Start();
             await Task.WhenAll(hosts.Select(host => host.ReadyAsync(cancel)));
+            // Not earlier: hosts form no new cluster while something unknown answers at a seed's address.
+            await using var atGuest = GuestRelay(HandshakeOptions.GuestAddress, HandshakeOptions.GuestListens);
+            await using var atGuestLinks = GuestRelay(HandshakeOptions.GuestLinks.Address, HandshakeOptions.GuestLinks.Listens);
             await Writers.StartAsync(_writers, hosts, options.Programs, cancel);
             var cutting = CutAsync(hosts, isInbound => isInbound ? calling : called, cancel);
             for (var round = 1; round <= options.Rounds; round++)

@@ -8,6 +8,7 @@ namespace Checkpoint.Trials.Partitions;
 public sealed class PartitionWriter(TrialHost host, CheckpointName name) : IAsyncDisposable
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
 
     private readonly GapMeter _gaps = new();
@@ -28,9 +29,20 @@ public sealed class PartitionWriter(TrialHost host, CheckpointName name) : IAsyn
     {
         var client = await CheckpointClient.ConnectAsync(
             new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = host.Socket, ClientName = $"trial-{host.Name}", CallTimeout = CallTimeout }, cancel);
-        var handle = await client.OpenOrCreateAsync(name, cancel: cancel);
-        await handle.SetAsync(Section, BitConverter.GetBytes(0L), cancel: cancel);
-        _work = WriteAsync(client, handle);
+        for (var since = Stopwatch.StartNew(); ;)
+        {
+            try
+            {
+                var handle = await client.OpenOrCreateAsync(name, cancel: cancel);
+                await handle.SetAsync(Section, BitConverter.GetBytes(0L), cancel: cancel);
+                _work = WriteAsync(client, handle);
+                return;
+            }
+            catch (CheckpointException slow) when (slow.Status is AisStatus.TryAgain or AisStatus.Timeout && since.Elapsed < StartPatience)
+            {
+                // The first calls of a new host may outlast the short timeout. Both are safe to repeat.
+            }
+        }
     }
 
     /// <summary>Updates that were both asked for and acknowledged between two times of <see cref="Stopwatch"/>.</summary>
