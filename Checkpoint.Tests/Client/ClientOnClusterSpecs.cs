@@ -26,9 +26,12 @@ public sealed class ClientOnClusterSpecs : IDisposable
     public async Task Whole_surface(ClientTransport transport)
     {
         await using var cluster = await TestCluster.StartAsync(3, transport == ClientTransport.Akka ? null : _gateways);
-        await using var one = await CheckpointClient.ConnectAsync(Options(transport, cluster.Hosts[0]));
-        await using var two = await CheckpointClient.ConnectAsync(Options(transport, cluster.Hosts[1]));
-        Assert.Equal(transport == ClientTransport.Akka ? 0 : 2, _gateways.ClientCount);
+        var join = TimeSpan.FromSeconds(10); // A client gives up on a slow gateway within this time, and stays with Akka.
+        await using var one = await CheckpointClient.ConnectAsync(Options(transport, cluster.Hosts[0]) with { JoinTimeout = join });
+        await using var two = await CheckpointClient.ConnectAsync(Options(transport, cluster.Hosts[1]) with { JoinTimeout = join });
+        await Eventually.TrueAsync(
+            "each client keeps one connection, however many of its attempts to join were answered",
+            () => Task.FromResult(_gateways.ClientCount == (transport == ClientTransport.Akka ? 0 : 2)));
         var name = new CheckpointName("safCkpt=surface");
         Assert.Null(await two.TryOpenAsync(name));
         await using var writer = await one.OpenOrCreateAsync(name, Attributes);

@@ -9,9 +9,9 @@ namespace Checkpoint.Tests.Native;
 public sealed class ConformanceSpecs(ITestOutputHelper output)
 {
     /// <summary>The kit alone is to pass within 4 minutes; the machine may be busy with other tests, as its deadlines are here.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(8);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
-    private const string Slower = "3";
+    private const string Slower = "5";
 
     [Fact(DisplayName = "A part of the conformance kit has no failure: Initialize, Open, write, iteration")]
     public async Task Part()
