@@ -180,7 +180,7 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     [Trait("Category", "Long")]
     public async Task Host_is_lost()
     {
-        await using var cluster = HostCluster.Of(3);
+        await using var cluster = HostCluster.ForLeaders(3);
         var hosts = await cluster.StartAllAsync();
         await using var first = StartWorker(cluster.SocketPath(0));
         var (_, parent) = await StartedAsync(first);
@@ -234,14 +234,13 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     private CliProcess Start(params string[] arguments) =>
         CliProcess.StartIn("exec env --default-signal \"$@\"", ["run", "--active", _name, "--socket", host.Socket, .. arguments]);
 
-    /// <summary>With a long lease, so that a busy machine takes no leadership away.</summary>
     public sealed class OneHost : IAsyncLifetime
     {
-        public HostCluster Cluster { get; } = HostCluster.Of(1);
+        public HostCluster Cluster { get; } = HostCluster.ForLeaders(1);
 
         public string Socket => Cluster.SocketPath(0);
 
-        public Task InitializeAsync() => Cluster.Start(0, "checkpoint.replication.lease=2s").ReadyAsync();
+        public Task InitializeAsync() => Cluster.Start(0).ReadyAsync();
 
         public async Task DisposeAsync() => await Cluster.DisposeAsync();
     }

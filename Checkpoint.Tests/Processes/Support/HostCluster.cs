@@ -41,6 +41,9 @@ public sealed class HostCluster : IAsyncDisposable
 
     public static HostCluster Of(int size) => new(size);
 
+    /// <summary>With a long lease, so that a busy machine takes no leadership away.</summary>
+    public static HostCluster ForLeaders(int size) => new(size) { Settings = { "checkpoint.replication.lease=3s" } };
+
     /// <summary>Hosts started from now on speak mutual TLS and trust this authority only. Each needs its <c>checkpoint.tls.certificate</c>.</summary>
     public void UseTls(string authorityFile)
     {
