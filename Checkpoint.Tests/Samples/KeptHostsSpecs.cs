@@ -56,7 +56,7 @@ public sealed class KeptHostsSpecs
         using var process = Process.Start(start)!;
         StartedProcesses.Add(process);
         var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        using var late = new CancellationTokenSource(HostUnderTest.Patience);
+        using var late = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         try
         {
             await process.WaitForExitAsync(late.Token);

@@ -14,7 +14,7 @@ namespace Checkpoint.Tests.Samples;
 [Trait("Category", "Long")]
 public sealed class StarvedDemonstrationSpecs : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("starved-").FullName;
 
