@@ -12,6 +12,7 @@ public sealed class HostOrders
     private (Action<string> Leave, Action Reload)? _system;
     private string? _leave;
     private bool _reload;
+    private bool _isReloading;
 
     /// <summary>An order to leave has come.</summary>
     public bool IsLeaving
@@ -50,16 +51,27 @@ public sealed class HostOrders
         }
     }
 
-    /// <summary>The configuration is read again.</summary>
+    /// <summary>The configuration is read again. Orders that come meanwhile share one more reload, so that they cannot fill the thread pool.</summary>
     public void Reload()
     {
-        Action? reload;
         lock (_gate)
         {
-            reload = _system?.Reload;
-            _reload = reload is null;
+            _reload = true;
+            if (_system is null || _isReloading)
+                return;
+            _isReloading = true;
         }
 
-        reload?.Invoke();
+        while (TakeReload() is { } reload)
+            reload();
+    }
+
+    private Action? TakeReload()
+    {
+        lock (_gate)
+        {
+            (_isReloading, _reload) = (_reload, false);
+            return _isReloading ? _system?.Reload : null;
+        }
     }
 }
