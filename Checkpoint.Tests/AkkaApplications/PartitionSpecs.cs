@@ -14,6 +14,8 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace Checkpoint.Tests.AkkaApplications;
 
+/// <summary>Akka's failure detector and resolver decide by time, so other tests must not stall these nodes.</summary>
+[Collection(RunsAlone.Name)]
 [Trait("Category", "Long")]
 public sealed class PartitionSpecs
 {
@@ -32,7 +34,7 @@ public sealed class PartitionSpecs
     [Fact(DisplayName = "In a partition of a real Akka cluster the side with the lease survives, and the singleton recovers there from its snapshot")]
     public async Task Partition()
     {
-        await using var hosts = HostCluster.Of(1);
+        await using var hosts = HostCluster.ForLeaders(1);
         await hosts.StartAllAsync();
         var (ports, events) = (HostCluster.FreePorts(3), Channel.CreateUnbounded<string>());
         await using var oldest = await StartAsync(0);
@@ -40,11 +42,11 @@ public sealed class PartitionSpecs
         await using AkkaNode second = await StartAsync(1), third = await StartAsync(2);
         await UntilMembersAsync(oldest, second, third);
 
-        var transport = ((IRemoteActorRefProvider)((ExtendedActorSystem)oldest.System).Provider).Transport;
-        foreach (var node in new[] { second, third })
-            Assert.True(await transport.ManagementCommand(new SetThrottle(AkkaCluster.Get(node.System).SelfAddress, ThrottleTransportAdapter.Direction.Both, Blackhole.Instance)));
+        // At both ends and at once: in a partial partition the resolver downs nodes of both sides.
+        await Task.WhenAll(CutAsync(oldest, second), CutAsync(second, oldest), CutAsync(oldest, third), CutAsync(third, oldest));
 
-        Assert.Equal(("stopped", "run 2"), (await NextAsync(), await NextAsync()));
+        Assert.Equal("stopped", await NextAsync());
+        Assert.Equal("run 2", await NextAsync());
         await oldest.System.WhenTerminated.WaitAsync(AkkaNode.Patience);
         await UntilMembersAsync(second, third);
         var reservations = await second.Client.OpenAsync("akka-leases");
@@ -57,6 +59,13 @@ public sealed class PartitionSpecs
             .WithRemoting("127.0.0.1", ports[index])
             .WithClustering(new() { SeedNodes = [$"akka.trttl.tcp://shop@127.0.0.1:{ports[0]}"], SplitBrainResolver = new LeaseMajorityOption { LeaseImplementation = new CheckpointLeaseOption() } })
             .WithSingleton<Runs>("runs", Props.Create(() => new Runs(events.Writer)), new() { LeaseImplementation = new CheckpointLeaseOption(), LeaseRetryInterval = TimeSpan.FromSeconds(1) }));
+    }
+
+    private static async Task CutAsync(AkkaNode node, AkkaNode from)
+    {
+        var transport = ((IRemoteActorRefProvider)((ExtendedActorSystem)node.System).Provider).Transport;
+        var cut = new SetThrottle(AkkaCluster.Get(from.System).SelfAddress, ThrottleTransportAdapter.Direction.Both, Blackhole.Instance);
+        Assert.True(await transport.ManagementCommand(cut));
     }
 
     private static Task UntilMembersAsync(params AkkaNode[] nodes) => Eventually.TrueAsync(
