@@ -44,13 +44,19 @@ public sealed class SlowLinkSpecs(ITestOutputHelper output)
         output.WriteLine($"a new actor had recovered {since.Elapsed.TotalSeconds:0.00} s after the kill");
         await SaveAsync(5, "wrong: a save");
 
+        // The five actors save by turns. The save that the kill has interrupted keeps its turn, or it would wait twice as long.
+        var last = application.Lines.Where(IsSave).TakeLast(7).ToList();
+        Assert.Equal(last[..2], last[5..]);
+
+        static bool IsSave(string line) => line.StartsWith("saved", StringComparison.Ordinal);
+
         int Count(string start) => application.Lines.Count(line => line.StartsWith(start, StringComparison.Ordinal));
 
         async Task SaveAsync(int snapshots, string fault)
         {
             foreach (var count in Enumerable.Range(Count("saved") + 1, snapshots))
                 await Eventually.TrueAsync("a snapshot", () => Task.FromResult(Count("saved") >= count || Count(fault) > 0));
-            Assert.True(Count(fault) == 0, string.Join('\n', application.Lines.Where(line => line != "saved")));
+            Assert.True(Count(fault) == 0, string.Join('\n', application.Lines.Where(line => !IsSave(line))));
         }
     }
 }

@@ -43,7 +43,7 @@ internal static class SnapshotLoad
             Command<SaveSnapshotFailure>(failure => Console.WriteLine($"wrong: a save has failed: {failure.Cause.Message}"));
             Command<SaveSnapshotSuccess>(_ =>
             {
-                Console.WriteLine("saved");
+                Console.WriteLine($"saved {PersistenceId}");
                 SaveSnapshot(state);
             });
         }

@@ -61,25 +61,12 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
     protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
         var bytes = _system.Serialization.Serialize(new Envelope(snapshot));
-        await RepeatAsync(metadata.PersistenceId, bytes.Length < LargeBytes ? WriteAsync : WriteAloneAsync, cancellationToken).ConfigureAwait(false);
+        await RepeatAsync(metadata.PersistenceId, WriteAsync, cancellationToken, isLarge: bytes.Length >= LargeBytes).ConfigureAwait(false);
 
         async Task WriteAsync(SnapshotIndex index)
         {
             await index.ChangeAsync(Add, cancellationToken).ConfigureAwait(false);
             await _checkpoint.SetAsync(SectionOf(metadata), bytes, cancel: cancellationToken).ConfigureAwait(false);
-        }
-
-        async Task WriteAloneAsync(SnapshotIndex index)
-        {
-            await _large.WaitAsync(cancellationToken).ConfigureAwait(false);
-            try
-            {
-                await WriteAsync(index).ConfigureAwait(false);
-            }
-            finally
-            {
-                _large.Release();
-            }
         }
 
         void Add(List<SnapshotMetadata> entries)
@@ -116,16 +103,31 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
         entry.SequenceNr >= criteria.MinSequenceNr && entry.SequenceNr <= criteria.MaxSequenceNr
         && entry.Timestamp >= criteria.MinTimestamp.GetValueOrDefault() && entry.Timestamp <= criteria.MaxTimeStamp;
 
-    /// <summary>The operations of one actor run in their order.</summary>
-    private async Task RepeatAsync(string persistenceId, Func<SnapshotIndex, Task> operation, CancellationToken cancel)
+    /// <summary>The operations of one actor run in their order. A large save keeps its turn while it is repeated.</summary>
+    private async Task RepeatAsync(string persistenceId, Func<SnapshotIndex, Task> operation, CancellationToken cancel, bool isLarge = false)
     {
         var index = new SnapshotIndex(_checkpoint, persistenceId);
         using var turn = await _turns.WaitAsync(index.Id, cancel).ConfigureAwait(false);
+        if (isLarge)
+            await _large.WaitAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            await UntilDoneAsync(persistenceId, () => operation(index), cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (isLarge)
+                _large.Release();
+        }
+    }
+
+    private async Task UntilDoneAsync(string persistenceId, Func<Task> operation, CancellationToken cancel)
+    {
         while (true)
         {
             try
             {
-                await operation(index).ConfigureAwait(false);
+                await operation().ConfigureAwait(false);
                 return;
             }
             catch (CheckpointException outage) when (outage.Status is AisStatus.Timeout or AisStatus.TryAgain or AisStatus.Unavailable)
