@@ -9,7 +9,7 @@ namespace Checkpoint.Actors.Content;
 public static class ContentWork
 {
     /// <summary>
-    /// An element that is checked, looked up or published, as so many bytes copied. Measured on 2 shared cores ("steps" of Checkpoint.Benchmarks), thread
+    /// An element that is checked, looked up or published, as so many bytes copied. Measured on 2 shared cores, thread
     /// CPU, p50 to p99: a slice of 64 elements 0.03 to 0.1 ms, of 256 KiB into new pages 0.05 to 0.5 ms, which is its page faults.
     /// </summary>
     public const long PerElement = 4096;

@@ -148,7 +148,7 @@ public sealed record MachineOptions
 
     /// <summary>
     /// What is more work than this is cut into slices (<see cref="Content.ContentWork"/>: a byte copied, 4,096 for an element): a vector of more than 128
-    /// elements, more than 512 KiB of data. Measured with twice this ("steps" of Checkpoint.Benchmarks, 2 shared cores): 256 elements p99 0.7 ms of the
+    /// elements, more than 512 KiB of data. Measured with twice this (2 shared cores): 256 elements p99 0.7 ms of the
     /// thread and worst 1.5, so not more.
     /// </summary>
     public long StepWorkMax { get; init; } = 512 * 1024;

@@ -21,14 +21,14 @@ public sealed class AkkaKeysTests
     public static TheoryData<string> Files => [.. Repository.Files.Where(file => file.StartsWith("hocon/", StringComparison.Ordinal))];
 
     [Theory(DisplayName = "A key that Akka does not know is refused, with the nearest one of its block")]
-    [InlineData("akka.cluster.seed-node-timout = 5s", "akka.cluster.seed-node-timout is not a key of Akka 1.5.74, did you mean seed-node-timeout?")]
-    [InlineData("akka.cluster.metrics.role = none", "akka.cluster.metrics.role is not a key of Akka 1.5.74")]
-    [InlineData("akka.remote.checkpoint-tcp.bind-hostname = \"127.0.0.1\"", "akka.remote.checkpoint-tcp.bind-hostname is not a key of Akka 1.5.74")]
-    [InlineData("akka.coordinated-shutdown.phases.cluster-leave.timeut = 3s", "akka.coordinated-shutdown.phases.cluster-leave.timeut is not a key of Akka 1.5.74, did you mean timeout?")]
-    [InlineData("akka.persistence.journal.views.batchsize = 1", "akka.persistence.journal.views.batchsize is not a key of Akka 1.5.74, did you mean batch-size?")]
-    [InlineData("akka.actor.default-dispatcher.troughput = 5", "akka.actor.default-dispatcher.troughput is not a key of Akka 1.5.74, did you mean throughput?")]
-    [InlineData("akka.cluster.my-dispatcher.typ = PinnedDispatcher", "akka.cluster.my-dispatcher.typ is not a key of Akka 1.5.74, did you mean type?")]
-    [InlineData("checkpoint-agent-dispatcher.typ = PinnedDispatcher", "checkpoint-agent-dispatcher.typ is not a key of Akka 1.5.74, did you mean type?")]
+    [InlineData("akka.cluster.seed-node-timout = 5s", "akka.cluster.seed-node-timout is not a key of Akka 1.5.75, did you mean seed-node-timeout?")]
+    [InlineData("akka.cluster.metrics.role = none", "akka.cluster.metrics.role is not a key of Akka 1.5.75")]
+    [InlineData("akka.remote.checkpoint-tcp.bind-hostname = \"127.0.0.1\"", "akka.remote.checkpoint-tcp.bind-hostname is not a key of Akka 1.5.75")]
+    [InlineData("akka.coordinated-shutdown.phases.cluster-leave.timeut = 3s", "akka.coordinated-shutdown.phases.cluster-leave.timeut is not a key of Akka 1.5.75, did you mean timeout?")]
+    [InlineData("akka.persistence.journal.views.batchsize = 1", "akka.persistence.journal.views.batchsize is not a key of Akka 1.5.75, did you mean batch-size?")]
+    [InlineData("akka.actor.default-dispatcher.troughput = 5", "akka.actor.default-dispatcher.troughput is not a key of Akka 1.5.75, did you mean throughput?")]
+    [InlineData("akka.cluster.my-dispatcher.typ = PinnedDispatcher", "akka.cluster.my-dispatcher.typ is not a key of Akka 1.5.75, did you mean type?")]
+    [InlineData("checkpoint-agent-dispatcher.typ = PinnedDispatcher", "checkpoint-agent-dispatcher.typ is not a key of Akka 1.5.75, did you mean type?")]
     public void Unknown(string hocon, string fault) => Assert.Equal([fault], NodeText.FaultsWith(hocon));
 
     [Theory(DisplayName = "Blocks whose keys are names take any")]
