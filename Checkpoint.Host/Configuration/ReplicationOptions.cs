@@ -8,8 +8,8 @@ namespace Checkpoint.Host.Configuration;
 /// <param name="MemoryMaxBytes">16 MiB to 64 GiB.</param>
 /// <param name="CheckpointsMax">1 to 1,000,000.</param>
 /// <param name="Heartbeat">10 ms to 1 s.</param>
-/// <param name="Detection">50 ms to 10 s, at least three heartbeats.</param>
-/// <param name="Lease">50 ms to 10 s, at least three heartbeats; equal on all hosts.</param>
+/// <param name="Detection">50 ms to 20 s, at least three heartbeats.</param>
+/// <param name="Lease">50 ms to 20 s, at least three heartbeats; equal on all hosts.</param>
 public sealed record ReplicationOptions(long MemoryMaxBytes, int CheckpointsMax, TimeSpan Heartbeat, TimeSpan Detection, TimeSpan Lease)
 {
     /// <summary>In the detection time, and in a lease.</summary>
@@ -24,8 +24,8 @@ public sealed record ReplicationOptions(long MemoryMaxBytes, int CheckpointsMax,
             reader.Bytes("replication.memory-max", 16L * 1024 * 1024, 64L * 1024 * 1024 * 1024),
             reader.Number("replication.checkpoints-max", 1, 1_000_000),
             reader.Duration("replication.heartbeat", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(1)),
-            reader.Duration("replication.detection", TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(10)),
-            reader.Duration("replication.lease", TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(10)));
+            reader.Duration("replication.detection", TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(20)),
+            reader.Duration("replication.lease", TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(20)));
         reader.Relate(
             options.Detection >= options.Heartbeat * HeartbeatsMin, "replication.detection", $"at least {HeartbeatsMin} times", "replication.heartbeat",
             "one lost heartbeat would cost a host its process");
