@@ -7,8 +7,8 @@ using Xunit.Sdk;
 namespace Checkpoint.Tests;
 
 /// <summary>
-/// Runs as many classes side by side as xunit.runner.json says: the longest first, then the other specs, then the unit tests.
-/// <see cref="RunsAlone"/> and <see cref="RunsLast"/> follow. xunit's own runner lets its classes race for a turn, whatever their
+/// Runs the tests phase by phase (<see cref="TestPhase"/>). In the first, as many classes run side by side as xunit.runner.json says:
+/// the longest first, then the other specs, then the unit tests. xunit's own runner lets its classes race for a turn, whatever their
 /// order, so a class that takes minutes can start last.
 /// </summary>
 public sealed class OrderedFramework(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
@@ -22,6 +22,9 @@ public sealed class OrderedFramework(IMessageSink diagnostics) : XunitTestFramew
         Longest.Any(name => collection.EndsWith(name, StringComparison.Ordinal)) ? 0
         : collection.EndsWith("Tests", StringComparison.Ordinal) ? 2
         : 1;
+
+    private static TestPhase PhaseOf(ITestCase test) =>
+        test.Traits.TryGetValue("Runs", out var values) ? Enum.Parse<TestPhase>(values[0]) : TestPhase.SideBySide;
 
     private sealed class Executor(AssemblyName assembly, ISourceInformationProvider sources, IMessageSink diagnostics)
         : XunitTestFrameworkExecutor(assembly, sources, diagnostics)
@@ -45,17 +48,21 @@ public sealed class OrderedFramework(IMessageSink diagnostics) : XunitTestFramew
             IMessageBus messageBus, CancellationTokenSource cancellationTokenSource)
         {
             var total = new RunSummary();
-            var phases = OrderTestCollections()
+            var collections = OrderTestCollections()
                 .OrderBy(collection => RankOf(collection.Item1.DisplayName))
                 .ThenBy(collection => collection.Item1.DisplayName, StringComparer.Ordinal)
-                .GroupBy(collection => collection.Item1.DisplayName switch { RunsLast.Name => 2, RunsAlone.Name => 1, _ => 0 })
-                .OrderBy(phase => phase.Key);
-            var parallel = new ParallelOptions { MaxDegreeOfParallelism = ExecutionOptions.MaxParallelThreadsOrDefault() };
-            foreach (var phase in phases)
+                .ToList();
+            foreach (var phase in Enum.GetValues<TestPhase>())
             {
-                await Parallel.ForEachAsync(phase, parallel, async (collection, _) =>
+                var degree = phase == TestPhase.SideBySide ? ExecutionOptions.MaxParallelThreadsOrDefault() : 1;
+                await Parallel.ForEachAsync(collections, new ParallelOptions { MaxDegreeOfParallelism = degree }, async (collection, _) =>
                 {
-                    var summary = await RunTestCollectionAsync(messageBus, collection.Item1, collection.Item2, cancellationTokenSource);
+                    var tests = collection.Item2.Where(test => PhaseOf(test) == phase).ToList();
+                    if (tests.Count == 0)
+                        return;
+
+                    RunningTests.Enter(phase, collection.Item1.DisplayName.Split(' ', '.')[^1]);
+                    var summary = await RunTestCollectionAsync(messageBus, collection.Item1, tests, cancellationTokenSource);
                     lock (total)
                         total.Aggregate(summary);
                 });
@@ -64,17 +71,4 @@ public sealed class OrderedFramework(IMessageSink diagnostics) : XunitTestFramew
             return total;
         }
     }
-}
-
-/// <summary>For tests that measure the whole test process, or that need a core to themselves.</summary>
-[CollectionDefinition(Name)]
-public sealed class RunsAlone
-{
-    public const string Name = "Alone";
-}
-
-[CollectionDefinition(Name)]
-public sealed class RunsLast
-{
-    public const string Name = "Last";
 }

@@ -15,7 +15,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace Checkpoint.Tests.AkkaApplications;
 
 /// <summary>Akka's failure detector and resolver decide by time, so other tests must not stall these nodes.</summary>
-[Collection(RunsAlone.Name)]
+[Trait("Runs", "Alone")]
 [Trait("Category", "Long")]
 public sealed class PartitionSpecs
 {
@@ -34,7 +34,7 @@ public sealed class PartitionSpecs
     [Fact(DisplayName = "In a partition of a real Akka cluster the side with the lease survives, and the singleton recovers there from its snapshot")]
     public async Task Partition()
     {
-        await using var hosts = HostCluster.ForLeaders(1);
+        await using var hosts = HostCluster.WithShortTimes(1, lease: TimeSpan.FromSeconds(3), detection: TimeSpan.FromSeconds(5));
         await hosts.StartAllAsync();
         var (ports, events) = (HostCluster.FreePorts(3), Channel.CreateUnbounded<string>());
         await using var oldest = await StartAsync(0);

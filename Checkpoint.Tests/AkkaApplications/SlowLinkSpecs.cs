@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace Checkpoint.Tests.AkkaApplications;
 
 /// <summary>Runs in a network namespace of its own. <c>CHECKPOINT_SNAPSHOTS</c> sets the number of snapshots before the failover.</summary>
-[Collection(RunsAlone.Name)]
+[Trait("Runs", "Alone")]
 [Trait("Category", "Long")]
 public sealed class SlowLinkSpecs(ITestOutputHelper output)
 {
@@ -23,7 +23,7 @@ public sealed class SlowLinkSpecs(ITestOutputHelper output)
     [NeedsFact(NeedsFactAttribute.Root, "tc", DisplayName = "Snapshots that fill the link cost no lease, and a failover fails no save or recovery")]
     public async Task Snapshots()
     {
-        await using var cluster = HostCluster.Of(3);
+        await using var cluster = HostCluster.WithShortTimes(3, lease: TimeSpan.FromMilliseconds(500), detection: TimeSpan.FromSeconds(5));
         cluster.Launcher = ["unshare", "--net", "sh", "-ec", $"ip link set lo up\n{Shape}\nexec \"$@\"", "-"];
         var first = await cluster.RunAsync(0, "checkpoint.gateway.endpoint=5000");
         cluster.Launcher = ["nsenter", "--net", $"--target={first.Pid}"];

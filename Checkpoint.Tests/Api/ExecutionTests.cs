@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 namespace Checkpoint.Tests.Api;
 
 /// <summary>Runs after all other tests, and fails for each public member that none of them has executed in this process.</summary>
-[Collection(RunsLast.Name)]
+[Trait("Runs", "Last")]
 public sealed class ExecutionTests
 {
     /// <summary>Set by <c>test.sh</c> unless it has a <c>--filter</c>. Without it, the test is skipped.</summary>

@@ -104,7 +104,7 @@ public sealed class MisuseTests : IAsyncLifetime
     [Fact(DisplayName = "A metrics listener that throws on the lease's thread ends the leader's work")]
     public async Task Listener_throws()
     {
-        await using var host = await Checkpoint.Hosting.CheckpointHost.StartAsync();
+        await using var host = await TestTimes.StartHostAsync();
         await using var client = await CheckpointClient.ConnectAsync(host.ClientOptions);
         var working = new TaskCompletionSource();
         var isThisTest = new AsyncLocal<bool> { Value = true };

@@ -176,7 +176,8 @@ public sealed class ServeSpecs : IDisposable
         return await http.GetStringAsync(new Uri(link, $"content/checkpoints?proof={Convert.ToHexString(proof)}"));
     }
 
-    private CliProcess Serve(params string[] more) => CliProcess.StartIn($"HOME={_home.Folder} exec \"$@\"", ["serve", "--json", "--host-program", HostProgram, .. more]);
+    private CliProcess Serve(params string[] more) => CliProcess.StartIn(
+        $"HOME={_home.Folder} exec \"$@\"", ["serve", "--json", "--host-program", HostUnderTest.ProgramWithLongTimes(_home.PathOf("checkpointd")), .. more]);
 
     private Task<CliRun> CommandAsync(params string[] arguments) =>
         CliRun.OfAsync(arguments, "", CancellationToken.None, new() { ["HOME"] = _home.Folder, ["CHECKPOINT_SOCKET"] = Socket });

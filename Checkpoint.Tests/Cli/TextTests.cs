@@ -36,7 +36,7 @@ public sealed class TextTests
     }
 
     [Fact(DisplayName = "Every duration that is shown can be typed again")]
-    public void Duration_round_trip() => Gen.Long[0, long.MaxValue].Sample(nanoseconds =>
+    public void Duration_round_trip() => Gen.Long[0, long.MaxValue].Seeded().Sample(nanoseconds =>
         DurationText.TryParse(DurationText.Of(nanoseconds), out var again, out _) && again == nanoseconds);
 
     [Theory(DisplayName = "Sizes are bytes or binary multiples")]
@@ -73,7 +73,7 @@ public sealed class TextTests
     public void Size_shown(long bytes, string text) => Assert.Equal(text, SizeText.Of(bytes));
 
     [Fact(DisplayName = "Every name that is shown can be typed again, whatever its bytes")]
-    public void Escaped_round_trip() => Gen.Byte.Array[0, 40].Sample(bytes =>
+    public void Escaped_round_trip() => Gen.Byte.Array[0, 40].Seeded().Sample(bytes =>
         EscapedText.ToBytes(ByteText.Of(bytes)).AsSpan().SequenceEqual(bytes));
 
     [Fact(DisplayName = "A backslash that begins no escape is itself")]
@@ -147,7 +147,7 @@ public sealed class TextTests
     }
 
     [Fact(DisplayName = "Reads are cut by count and by bytes, in order, and lose nothing")]
-    public void Batches() => Gen.Long[0, 6 * 1024 * 1024].Array[0, 50].Sample(sizes =>
+    public void Batches() => Gen.Long[0, 6 * 1024 * 1024].Array[0, 50].Seeded().Sample(sizes =>
     {
         var sections = sizes.Select((size, index) => new SectionDescriptor(new SectionId($"{index}"), 0, size, SectionState.Valid, 0)).ToList();
         var batches = ReadBatches.Of(sections).ToList();

@@ -3,7 +3,6 @@ using Akka;
 using Akka.Actor;
 using Akka.Hosting;
 using Checkpoint.Client;
-using Checkpoint.Hosting;
 using Checkpoint.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -22,7 +21,7 @@ public sealed class AkkaHostingTests
     [InlineData(false)]
     public async Task Saves_as_it_stops(bool isClientFirst)
     {
-        await using var host = await CheckpointHost.StartAsync();
+        await using var host = await TestTimes.StartHostAsync();
         foreach (var expected in new[] { 5, 10 })
         {
             var application = Application(builder => builder.AddCheckpointClient(_ => host.ClientOptions), isClientFirst);

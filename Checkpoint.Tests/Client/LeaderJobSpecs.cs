@@ -11,7 +11,7 @@ public sealed class LeaderJobSpecs
     [Fact(DisplayName = "A leader job continues from its checkpoint after it throws, after an outage longer than any timeout, and in another application")]
     public async Task Survives()
     {
-        await using var cluster = HostCluster.ForLeaders(1);
+        await using var cluster = HostCluster.Of(1);
         cluster.Settings.Add("checkpoint.store.level=fsync");
         var host = (await cluster.StartAllAsync())[0];
         var started = Channel.CreateUnbounded<Job>();

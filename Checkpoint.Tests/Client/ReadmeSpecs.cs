@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Checkpoint.Hosting;
 using Checkpoint.Tests.Compatibility;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Tidy;
@@ -49,7 +48,7 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
 
         await project.BuildAsync(Consumer.All.Select(consumer => consumer.Name));
 
-        await using var host = await CheckpointHost.StartAsync();
+        await using var host = await TestTimes.StartHostAsync();
         foreach (var consumer in Consumer.All)
             Assert.Equal(consumer.Output, await project.StartAsync(consumer.Name, host.SocketPath));
         Assert.Equal("", string.Join('\n', Consumer.All.SelectMany(consumer => PackageLeaks.Of(project, consumer.Name)).Distinct()));

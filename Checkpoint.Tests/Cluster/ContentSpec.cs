@@ -96,9 +96,11 @@ public sealed class ContentSpec
     }
 
     [Fact(DisplayName = "From the cut on the minority acknowledges nothing; the majority goes on, and after the heal its replicas are identical")]
+    [Trait("Category", "Long")]
+    [Trait("Runs", "Alone")]
     public async Task Partition()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartAsync(3, machine: TestCluster.ShortTimes());
         var (a, b, c) = (cluster.Hosts[0], cluster.Hosts[1], cluster.Hosts[2]);
         var checkpoint = await TestCheckpoint.CreateAsync(c, "split"); // The minority orders it.
         Assert.Equal(AisStatus.Ok, await checkpoint.WriteAsync(c, Section, "before"));

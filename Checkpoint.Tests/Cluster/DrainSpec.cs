@@ -10,7 +10,7 @@ public sealed class DrainSpec
     public async Task Collocated()
     {
         using var sockets = new TestGateways();
-        await using var cluster = await TestCluster.StartAsync(2, sockets, machine: TestCluster.Unshakable);
+        await using var cluster = await TestCluster.StartAsync(2, sockets);
         var (a, b) = (cluster.Hosts[0], cluster.Hosts[1]);
         await using var atA = await Application.AtAsync(a);
         await using var atB = await Application.AtAsync(b);
@@ -29,7 +29,7 @@ public sealed class DrainSpec
     [Fact(DisplayName = "When both hosts of a cluster are drained at the same time, at least one stays and has the content")]
     public async Task Both_at_once()
     {
-        await using var cluster = await TestCluster.StartAsync(2, machine: TestCluster.Unshakable);
+        await using var cluster = await TestCluster.StartAsync(2);
         await using var atA = await Application.AtAsync(cluster.Hosts[0]);
         await using var atB = await Application.AtAsync(cluster.Hosts[1]);
         Application[] applications = [atA, atB];
@@ -46,7 +46,7 @@ public sealed class DrainSpec
     [Fact(DisplayName = "A replica on a host that does not answer does not allow a drain")]
     public async Task Unreachable_peer()
     {
-        await using var cluster = await TestCluster.StartAsync(2, machine: TestCluster.Unshakable);
+        await using var cluster = await TestCluster.StartAsync(2);
         var (a, b) = (cluster.Hosts[0], cluster.Hosts[1]);
         await using var application = await Application.AtAsync(a);
         var name = Name("cut");

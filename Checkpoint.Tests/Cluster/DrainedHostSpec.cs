@@ -9,7 +9,7 @@ public sealed class DrainedHostSpec
     [Fact(DisplayName = "A drained host is not missing, even if gossip calls it reachable again before it has left")]
     public async Task Reachable_after_drain()
     {
-        await using var cluster = await TestCluster.StartAsync(2, machine: TestCluster.Unshakable);
+        await using var cluster = await TestCluster.StartAsync(2);
         var (registry, drained) = (cluster.Hosts[0].Node.Services.Sessions, cluster.Hosts[1]);
         var member = Akka.Cluster.Cluster.Get(drained.System).SelfMember;
         registry.Tell(new ClusterEvent.UnreachableMember(member));

@@ -10,7 +10,7 @@ public sealed class FaultSpec
     [Fact(DisplayName = "One replica without memory: applications at every host get NO_MEMORY for what grows, nothing changes anywhere, and it ends with the fault")]
     public async Task No_memory()
     {
-        await using var cluster = await TestCluster.StartAsync(2, machine: TestCluster.Unshakable, hasFaults: true);
+        await using var cluster = await TestCluster.StartAsync(2, hasFaults: true);
         await using var atA = await Application.AtAsync(cluster.Hosts[0]);
         await using var atB = await Application.AtAsync(cluster.Hosts[1]);
         var name = Name("full");

@@ -13,7 +13,7 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>Nothing grows for ever: what was made and taken away leaves memory, map and journal where they were.</summary>
-[Collection(RunsAlone.Name)]
+[Trait("Runs", "Alone")]
 [Trait("Category", "Long")]
 public sealed class GrowthSpec(ITestOutputHelper output)
 {
@@ -84,7 +84,7 @@ public sealed class GrowthSpec(ITestOutputHelper output)
     }
 
     private static Task<TestCluster> StartAsync() => TestCluster.StartAsync(
-        3, $"checkpoint.entity.journal-rows-max = {RowsMaxOfName}", TestCluster.Unshakable with { BytesMax = Quota });
+        3, $"checkpoint.entity.journal-rows-max = {RowsMaxOfName}", TestCluster.Default with { BytesMax = Quota });
 
     private static async Task SectionAsync(ICheckpoint handle, int number, byte[] content)
     {

@@ -9,9 +9,10 @@ namespace Checkpoint.Tests.Cluster;
 public sealed class HostLossSpec(ITestOutputHelper output)
 {
     [Fact(DisplayName = "From the cut on the minority's applications get no update acknowledged; the replicas of who is left, and of who comes after the heal, are identical")]
+    [Trait("Runs", "Alone")]
     public async Task Partition()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartAsync(3, machine: TestCluster.ShortTimes());
         var (a, b, c) = (cluster.Hosts[0], cluster.Hosts[1], cluster.Hosts[2]);
         await using var majority = await Application.AtAsync(a);
         await using var minority = await Application.AtAsync(c);

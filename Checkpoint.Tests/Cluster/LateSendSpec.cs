@@ -11,7 +11,7 @@ public sealed class LateSendSpec
     [Fact(DisplayName = "Akka's own actors that send until their last moment have stopped before remoting does")]
     public async Task System_actors()
     {
-        await using var cluster = await TestCluster.StartAsync(2, machine: TestCluster.Unshakable);
+        await using var cluster = await TestCluster.StartAsync(2);
         var (stays, leaves) = (cluster.Hosts[0], cluster.Hosts[1]);
         var system = (ExtendedActorSystem)leaves.System;
         var peer = system.ActorSelection($"{stays.Address}/deadLetters");
@@ -35,7 +35,7 @@ public sealed class LateSendSpec
     [Fact(DisplayName = "The watch of the seeds and the live page, which outlive the actors, send no hello after the host has left")]
     public async Task Hellos()
     {
-        await using var cluster = await TestCluster.StartAsync(2, machine: TestCluster.Unshakable);
+        await using var cluster = await TestCluster.StartAsync(2);
         var (stays, leaves) = (cluster.Hosts[0], cluster.Hosts[1]);
         var errors = new Errors((ExtendedActorSystem)leaves.System);
         await leaves.StopAsync();

@@ -22,7 +22,7 @@ public sealed class StrangerSpec
     [Fact(DisplayName = "A member with another role joins, dies, joins again and leaves: new names open all the while, and a host can still join")]
     public async Task Other_role()
     {
-        await using var cluster = await TestCluster.StartAsync(2, "checkpoint.views.remove-stranger-after = 1s", TestCluster.Unshakable);
+        await using var cluster = await TestCluster.StartAsync(2, "checkpoint.views.remove-stranger-after = 1s");
         await using var application = await Application.AtAsync(cluster.Hosts[1]);
         await application.OpenAsync(Name("first"), Attributes()); // The first of everything takes its time, stranger or not.
 

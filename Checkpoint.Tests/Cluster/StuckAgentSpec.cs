@@ -9,9 +9,11 @@ namespace Checkpoint.Tests.Cluster;
 public sealed class StuckAgentSpec
 {
     [Fact(DisplayName = "A host whose agent is stuck sends no heartbeats, though its process and its connections live: the others leave it out, and it ends")]
+    [Trait("Category", "Long")]
+    [Trait("Runs", "Alone")]
     public async Task Stuck()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartAsync(3, machine: TestCluster.ShortTimes());
         var (a, b, c) = (cluster.Hosts[0], cluster.Hosts[1], cluster.Hosts[2]);
         using var caller = new StuckCaller(c.System);
 
@@ -25,9 +27,10 @@ public sealed class StuckAgentSpec
 
     [Fact(DisplayName = "/healthz fails on a host whose agent hangs, and neither on one that waits for its peers nor on one that starts or stops")]
     [Trait("Category", "Long")]
+    [Trait("Runs", "Alone")]
     public async Task Liveness()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartAsync(3, machine: TestCluster.ShortTimes());
         var (waiting, hung) = (StateOf(cluster.Hosts[0]), StateOf(cluster.Hosts[1]));
         using var caller = new StuckCaller(cluster.Hosts[1].System);
         Assert.Equal(200, Get(new HostState(TimeProvider.System), "/healthz").Code);

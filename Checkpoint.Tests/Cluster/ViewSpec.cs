@@ -18,9 +18,10 @@ public sealed class ViewSpec
     }
 
     [Fact(DisplayName = "A host that is cut off is left out, learns of it, and ends; the others serve without it")]
+    [Trait("Runs", "Alone")]
     public async Task Cut_off()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartAsync(3, machine: TestCluster.ShortTimes());
         var (a, b, c) = (cluster.Hosts[0], cluster.Hosts[1], cluster.Hosts[2]);
 
         await cluster.CutOffAsync(c);

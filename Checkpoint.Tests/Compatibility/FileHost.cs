@@ -31,7 +31,7 @@ internal sealed class FileHost : IAsyncDisposable
         [
             $"checkpoint.data-directory={directory}/node{node}",
             $"checkpoint.journal.file={directory}/journal.db",
-            "checkpoint.replication.detection=5s",
+            .. TestTimes.Settings,
             $"akka.remote.{transport}.port={seeds[node - 1]}",
             $"akka.cluster.seed-nodes=[{string.Join(", ", seeds.Select(port => $"\"{scheme}://checkpoint@127.0.0.1:{port}\""))}]",
         ];

@@ -90,6 +90,7 @@ public sealed class CheckpointHostTests : IDisposable
     }
 
     [Fact(DisplayName = "Two hosts form a cluster; one that the other has left out starts again by itself and has everything, and one that leaves loses nothing")]
+    [Trait("Runs", "Alone")]
     public async Task Starts_again()
     {
         var ports = new[] { HostText.FreePort("127.0.0.1"), HostText.FreePort("127.0.0.1") };

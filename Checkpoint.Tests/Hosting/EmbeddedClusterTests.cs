@@ -71,6 +71,6 @@ public sealed class EmbeddedClusterTests : IDisposable
         Port = _ports[host],
         Seeds = [.. _ports.Select(port => $"127.0.0.1:{port}")],
         DataDirectory = Path.Combine(_directory, $"app{host}"),
-        Hocon = hocon,
+        Hocon = $"{TestTimes.Hocon}\n{hocon}",
     };
 }

@@ -197,9 +197,9 @@ public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSq
                     checkpoint {
                       journal { {{journal}} }
                       secret-file = "{{TestSecret.File}}"
-                      replication.detection = 10s
                       http.endpoint = {{(number == 0 ? _ports[2] : 0)}}
                     }
+                    {{TestTimes.Hocon}}
                     """,
             },
             new LoggerFactory([_log]));

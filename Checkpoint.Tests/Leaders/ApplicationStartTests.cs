@@ -50,7 +50,8 @@ public sealed class ApplicationStartTests : IDisposable
             (options.DataDirectory, options.Seeds) = (_folder.Folder, [peer.Address]);
             options.Hocon = $$"""
                 checkpoint { journal.file = "{{other.Directory}}/journal.db", secret-file = "{{TestSecret.File}}" }
-                checkpoint { store.level = fsync, replication.detection = 5s }
+                checkpoint.store.level = fsync
+                {{TestTimes.Hocon}}
                 """;
         });
         _builder.AddCheckpointClient(options => options with { SocketPath = _folder.PathOf("checkpoint.sock"), CallTimeout = callTimeout });

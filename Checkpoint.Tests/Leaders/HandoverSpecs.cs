@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 namespace Checkpoint.Tests.Leaders;
 
 /// <summary>Three applications, each at the socket of its own host. <c>CHECKPOINT_HANDOVERS</c> sets the number of rounds.</summary>
-[Collection(RunsAlone.Name)]
+[Trait("Runs", "Alone")]
 [Trait("Category", "Long")]
 public sealed class HandoverSpecs(ITestOutputHelper output) : IDisposable
 {
@@ -21,7 +21,7 @@ public sealed class HandoverSpecs(ITestOutputHelper output) : IDisposable
     [Fact(DisplayName = "A leader job has a successor with a higher fencing number after each fault, and none beside it after an exit")]
     public async Task Handovers()
     {
-        await using var cluster = HostCluster.Of(3);
+        await using var cluster = HostCluster.WithShortTimes(3, lease: TimeSpan.FromMilliseconds(500), detection: TimeSpan.FromSeconds(5));
         var hosts = (await cluster.StartAllAsync()).ToArray();
         _applications.AddRange(Enumerable.Range(0, 3).Select(Start));
         List<(string Case, double Successor, double Told)> times = [];

@@ -20,7 +20,6 @@ public sealed class JobLifeSpecs : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        _cluster.Settings.Add("checkpoint.replication.lease=3s");
         await _cluster.RunAsync(0);
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(_log);

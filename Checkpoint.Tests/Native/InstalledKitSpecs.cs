@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Checkpoint.Hosting;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Tidy;
@@ -40,7 +39,7 @@ public sealed class InstalledKitSpecs : IDisposable
         Assert.Equal(["INI-03 fail", "INI-16 not-applicable"], Outcomes(judged));
         Assert.DoesNotContain("compiling", judged.Error, StringComparison.Ordinal);
 
-        await using var host = await CheckpointHost.StartAsync();
+        await using var host = await TestTimes.StartHostAsync();
         var own = await RunAsync(
             0, [], "--filter", "INI-03", "--filter", "INI-16", "--filter", "WRI-01", "--json", "--socket", host.SocketPath);
         Assert.Equal(["INI-03 pass", "INI-16 pass", "WRI-01 pass"], Outcomes(own));

@@ -11,7 +11,7 @@ public sealed class ActiveProcessSpecs
     [Trait("Category", "Long")]
     public async Task Takes_over()
     {
-        await using var cluster = HostCluster.ForLeaders(3);
+        await using var cluster = HostCluster.Of(3);
         var hosts = await cluster.StartAllAsync();
         var pipe = Path.Combine(cluster.Directory, "end");
         await using var first = Run(cluster, 0, pipe);
@@ -41,7 +41,7 @@ public sealed class ActiveProcessSpecs
     [Fact(DisplayName = "A program that needs its time to end after SIGTERM has it, and nobody else begins before")]
     public async Task Ends_in_its_own_time()
     {
-        await using var cluster = HostCluster.ForLeaders(1);
+        await using var cluster = HostCluster.Of(1);
         await cluster.StartAllAsync();
         const string Program = "trap 'kill $!; sleep 2; echo ended; exit 7' TERM; echo \"$CHECKPOINT_FENCING $$\"; sleep 600 & wait";
         await using var first = CliProcess.StartBuilt("run", "--active", "slow", "--socket", cluster.SocketPath(0), "--", "sh", "-c", Program);

@@ -180,7 +180,7 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     [Trait("Category", "Long")]
     public async Task Host_is_lost()
     {
-        await using var cluster = HostCluster.ForLeaders(3);
+        await using var cluster = HostCluster.Of(3);
         var hosts = await cluster.StartAllAsync();
         await using var first = StartWorker(cluster.SocketPath(0));
         var (_, parent) = await StartedAsync(first);
@@ -236,7 +236,7 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
 
     public sealed class OneHost : IAsyncLifetime
     {
-        public HostCluster Cluster { get; } = HostCluster.ForLeaders(1);
+        public HostCluster Cluster { get; } = HostCluster.Of(1);
 
         public string Socket => Cluster.SocketPath(0);
 

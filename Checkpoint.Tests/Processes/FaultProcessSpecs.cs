@@ -39,7 +39,7 @@ public sealed class FaultProcessSpecs(FaultyHosts hosts) : IClassFixture<FaultyH
     [Fact(DisplayName = "stall: a synchronous write takes as long as its replica's messages wait, and no longer afterwards")]
     public async Task Stall()
     {
-        var stall = TimeSpan.FromMilliseconds(300); // Below the lease (500 ms), so that the service goes on.
+        var stall = TimeSpan.FromMilliseconds(300); // Below the lease, so that the service goes on.
         await hosts.Operators[1].InjectAsync("stall", "300");
 
         for (var round = 0; round < 3; round++)
@@ -178,8 +178,7 @@ public sealed class FaultyHosts : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        Cluster.Settings.Clear();
-        Cluster.Settings.AddRange(["checkpoint.replication.detection=10s", "checkpoint.faults.enabled=on"]);
+        Cluster.Settings.Add("checkpoint.faults.enabled=on");
         Hosts = await Cluster.StartAllAsync();
         Operators = [.. Hosts.Select((_, index) => new Administrator(Cluster.SocketPath(index)))];
     }

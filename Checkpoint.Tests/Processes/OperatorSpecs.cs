@@ -29,7 +29,8 @@ public sealed class OperatorSpecs
             Assert.Matches(early.StatusCode == HttpStatusCode.ServiceUnavailable ? "^it starts: .*\n$" : "^ready\n$", await early.Content.ReadAsStringAsync()); // Who was first?
         await host.ReadyAsync();
         Assert.Equal("ready\n", await http.GetStringAsync("/readyz"));
-        Assert.StartsWith("READY=1\nSTATUS=serving in view 1 of 1: ", Told(manager), StringComparison.Ordinal);
+        var ready = ToldAfter(manager, "STATUS=not ready: it starts"); // A slow start reports its progress.
+        Assert.StartsWith("READY=1\nSTATUS=serving in view 1 of 1: ", ready, StringComparison.Ordinal);
         Assert.StartsWith("WATCHDOG=1\nSTATUS=serving in view 1 of 1: ", Told(manager), StringComparison.Ordinal);
 
         Assert.Equal(0, (await CliRun.OfAsync("put", "safCkpt=chosen", "chosen", "--text", "chosen", "--socket", cluster.SocketPath(0))).ExitCode);
@@ -41,11 +42,7 @@ public sealed class OperatorSpecs
 
         host.Term();
         Assert.Equal(ExitCode.Left, await host.ExitCodeAsync());
-        string last;
-        do
-            last = Told(manager);
-        while (last.StartsWith("WATCHDOG=1\n", StringComparison.Ordinal));
-        Assert.Equal("STOPPING=1\nSTATUS=leaving: SIGTERM received", last);
+        Assert.Equal("STOPPING=1\nSTATUS=leaving: SIGTERM received", ToldAfter(manager, "WATCHDOG=1\n"));
     }
 
     /// <summary>As systemd starts a service of Type=notify with WatchdogSec.</summary>
@@ -56,6 +53,15 @@ public sealed class OperatorSpecs
         manager.Bind(new UnixDomainSocketEndPoint(path));
         (cluster.Variables["NOTIFY_SOCKET"], cluster.Variables["WATCHDOG_USEC"]) = (path, "1000000");
         return manager;
+    }
+
+    /// <summary>The next message that does not begin so.</summary>
+    private static string ToldAfter(Socket manager, string skipped)
+    {
+        var message = Told(manager);
+        while (message.StartsWith(skipped, StringComparison.Ordinal))
+            message = Told(manager);
+        return message;
     }
 
     private static string Told(Socket manager)

@@ -113,7 +113,7 @@ public sealed class SignalProcessSpecs(SignalledHost fixture) : IClassFixture<Si
     }
 
     /// <summary>Each signal makes the host read its configuration, which leaves no time for its start on a busy machine.</summary>
-    [Collection(RunsAlone.Name)]
+    [Trait("Runs", "Alone")]
     [Trait("Category", "Long")]
     public sealed class Alone
     {

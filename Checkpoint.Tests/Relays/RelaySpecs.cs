@@ -15,7 +15,7 @@ public sealed class RelaySpecs : IAsyncLifetime
 
     public Task InitializeAsync()
     {
-        _cluster.Settings.AddRange(["checkpoint.replication.detection=10s", "checkpoint.entity.reattach-grace=5m"]);
+        _cluster.Settings.Add("checkpoint.entity.reattach-grace=5m");
         return Task.CompletedTask;
     }
 

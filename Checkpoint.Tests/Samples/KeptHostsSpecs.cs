@@ -47,7 +47,7 @@ public sealed class KeptHostsSpecs
             Path.Combine(AppContext.BaseDirectory, "Checkpoint.Demonstration"),
             [
                 "--file", file, "--piece", "line", "--kills", "1", "--seed", "7", "--directory", directory,
-                "--host-program", Path.ChangeExtension(HostUnderTest.Assembly(), null), "--keep", "hosts",
+                "--host-program", HostUnderTest.ProgramWithLongTimes(Path.Combine(directory, "checkpointd")), "--keep", "hosts",
             ])
         {
             RedirectStandardOutput = true,

@@ -10,7 +10,7 @@ public sealed class KillPlanTests
 {
     [Fact(DisplayName = "Kills come between 20 and 80 % of the pieces, far enough apart that every leader counts, and the last one has something left")]
     public void Points() =>
-        Gen.Select(Gen.Long[0, 3000], Gen.Int[0, 12], Gen.Int[0, 1000]).Sample((pieces, kills, seed) =>
+        Gen.Select(Gen.Long[0, 3000], Gen.Int[0, 12], Gen.Int[0, 1000]).Seeded().Sample((pieces, kills, seed) =>
         {
             var points = KillPlan.Points(pieces, kills, seed);
 

@@ -27,7 +27,7 @@ public sealed class SlotTableTests
 
     [Fact(DisplayName = "Sections written as told load into an equal table, wherever one worker stopped and the next went on")]
     public void Loads_what_was_written() =>
-        Gen.Dictionary(Gen.Int[0, 400], Gen.Long[1, 5])[0, 60].Array[1, 10].Sample(pieces =>
+        Gen.Dictionary(Gen.Int[0, 400], Gen.Long[1, 5])[0, 60].Array[1, 10].Seeded().Sample(pieces =>
         {
             var sections = new byte[SlotTable.Sections][];
             Array.Fill(sections, []);

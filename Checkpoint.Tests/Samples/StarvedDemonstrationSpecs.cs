@@ -25,9 +25,10 @@ public sealed class StarvedDemonstrationSpecs : IDisposable
     }
 
     [Fact(DisplayName = "The counts match when a pause evicts a host and costs the leader its lease before the planned kill")]
+    [Trait("Runs", "Alone")] // It waits for the end of the demonstration's own lease.
     public async Task Leader_and_host_are_paused()
     {
-        var run = DemonstrateAsync();
+        var run = DemonstrateAsync(Path.ChangeExtension(HostUnderTest.Assembly(), null));
         var demonstration = await PauseBeforeTheKillAsync();
 
         await UntilCountingStopsAsync();
@@ -50,7 +51,7 @@ public sealed class StarvedDemonstrationSpecs : IDisposable
         var library = Path.GetDirectoryName(NativeBuild.OpenSaf)!;
         var built = await NativeRun.OfAsync(Repository.PathOf("samples/c/build.sh"), [PathOf("c")], socket: "", Patience);
         Assert.Equal((0, ""), (built.ExitCode, built.Error));
-        var run = DemonstrateAsync(library, "--native-worker", PathOf("c/wordcount"), "--command-line", Path.Combine(AppContext.BaseDirectory, "checkpoint"));
+        var run = DemonstrateAsync(HostUnderTest.ProgramWithLongTimes(PathOf("checkpointd")), library, "--native-worker", PathOf("c/wordcount"), "--command-line", Path.Combine(AppContext.BaseDirectory, "checkpoint"));
         var demonstration = await PauseBeforeTheKillAsync();
 
         Signals.Send(PidOf("node2"), Signal.Kill);
@@ -83,11 +84,11 @@ public sealed class StarvedDemonstrationSpecs : IDisposable
         }
     }
 
-    private Task<NativeRun> DemonstrateAsync(string library = "", params string[] more) => NativeRun.OfAsync(
+    private Task<NativeRun> DemonstrateAsync(string host, string library = "", params string[] more) => NativeRun.OfAsync(
         Path.Combine(AppContext.BaseDirectory, "Checkpoint.Demonstration"),
         [
             "--file", PathOf("text"), "--piece", "line", "--kills", "1", "--seed", "7", "--directory", _directory,
-            "--host-program", Path.ChangeExtension(HostUnderTest.Assembly(), null), .. more,
+            "--host-program", host, .. more,
         ],
         socket: "",
         Patience,

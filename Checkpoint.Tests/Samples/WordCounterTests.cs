@@ -37,7 +37,7 @@ public sealed class WordCounterTests
     [Fact(DisplayName = "Any cut into chunks gives the same counts")]
     public void Chunks_do_not_matter() =>
         Gen.Select(Gen.OneOf(Gen.Const((byte)' '), Gen.Const((byte)'\n'), Gen.Byte[97, 99], Gen.Byte).Array[0, 300], Gen.Int[1, 50])
-            .Sample((bytes, chunk) => Print(Count(bytes, chunk)) == Print(Count(bytes, int.MaxValue)));
+            .Seeded().Sample((bytes, chunk) => Print(Count(bytes, chunk)) == Print(Count(bytes, int.MaxValue)));
 
     [Theory(DisplayName = "Pieces cover the file without a gap, end in no word, and counted one by one give the words of the whole")]
     [InlineData(PieceKind.Line)]

@@ -76,7 +76,7 @@ public sealed class StoreSpecs
     }
 
     /// <summary>The host answers TRY_AGAIN just before the caller's deadline. On a busy machine the caller's TIMEOUT comes first.</summary>
-    [Collection(RunsAlone.Name)]
+    [Trait("Runs", "Alone")]
     [Trait("Category", "Long")]
     public sealed class Alone
     {

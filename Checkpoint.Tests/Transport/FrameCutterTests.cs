@@ -11,7 +11,7 @@ public sealed class FrameCutterTests
     [Fact(DisplayName = "However the bytes arrive, every frame is had once, whole and in order")]
     public void Cuts_wherever() =>
         Gen.Select(Gen.OneOf(Gen.Int[0, 100], Gen.Int[0, FrameMax]).Array[1, 12], Gen.OneOf(Gen.Int[1, 9], Gen.Int[1, 100_000]).Array[1, 8])
-            .Sample((lengths, arrivals) =>
+            .Seeded().Sample((lengths, arrivals) =>
             {
                 var sent = lengths.Select((length, number) => Frame(length, (byte)number)).ToList();
                 List<string> had = [];

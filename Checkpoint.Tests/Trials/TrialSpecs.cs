@@ -106,7 +106,7 @@ public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 }
 
 /// <summary>A host must be back before the calls that wait for it time out.</summary>
-[Collection(RunsAlone.Name)]
+[Trait("Runs", "Alone")]
 [Trait("Category", "Long")]
 public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {

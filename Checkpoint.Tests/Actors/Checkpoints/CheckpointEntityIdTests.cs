@@ -11,7 +11,7 @@ public sealed class CheckpointEntityIdTests
     public void Safe()
     {
         var names = Gen.Byte.Array[1, 300].Select(bytes => new CheckpointName(bytes));
-        Gen.Select(names, names).Sample((one, other) =>
+        Gen.Select(names, names).Seeded().Sample((one, other) =>
         {
             var id = CheckpointEntityId.Of(one);
             Assert.Matches("^[nh][0-9a-f]+$", id);

@@ -16,7 +16,7 @@ public sealed class CheckpointHistoryTests
         Gen.Select(Gen.Int[0, 5], Gen.Int[0, 3], Gen.Int[0, 20]).Array[0, 60];
 
     [Fact(DisplayName = "Any history: one linked at most, retention only without openers, and the kept event says all that the rows say")]
-    public void Histories() => Steps.Sample(steps =>
+    public void Histories() => Steps.Seeded().Sample(steps =>
     {
         var state = CheckpointState.Absent.Apply(new TermStarted(Name, 1));
         var replayed = state;

@@ -19,7 +19,7 @@ public sealed class SectionTableModelTests
     private static readonly Gen<int> Step = Gen.Int[0, int.MaxValue];
 
     [Fact(DisplayName = "The table does what a naive model does, whatever comes in whatever order")]
-    public void Model() => Gen.Select(Gen.Int[0, int.MaxValue], Step.Array[1, 60]).Sample((seed, steps) =>
+    public void Model() => Gen.Select(Gen.Int[0, int.MaxValue], Step.Array[1, 60]).Seeded().Sample((seed, steps) =>
     {
         var memory = new ContentMemory { PartBytes = 4096 << (seed % 5), IsPoisoned = true };
         var driver = new TableDriver(Attributes(MaxSections, MaxSectionSize), memory);

@@ -5,7 +5,7 @@ using Checkpoint.Tests.Cluster;
 namespace Checkpoint.Tests.Actors.Diagnostics;
 
 /// <summary>Beside no other tests: what is resident is the whole process's.</summary>
-[Collection(RunsAlone.Name)]
+[Trait("Runs", "Alone")]
 public sealed class NativeHeapTests
 {
     private const int BlockBytes = 1024;

@@ -79,7 +79,7 @@ public sealed class BucketLawTests
     });
 
     [Fact(DisplayName = "A replica that got gossip from one that is ahead, and then its own updates, never goes back and ends where that one ends")]
-    public void Own_updates_after_gossip() => Histories.Sample(history =>
+    public void Own_updates_after_gossip() => Histories.Seeded().Sample(history =>
     {
         var held = history.Held();
         var random = new Random(history.Seed);
@@ -111,7 +111,7 @@ public sealed class BucketLawTests
         return held;
     }
 
-    private static void Check(int replicas, Action<HeldIncarnations, Bucket, Bucket, Bucket> law) => Histories.Sample(history =>
+    private static void Check(int replicas, Action<HeldIncarnations, Bucket, Bucket, Bucket> law) => Histories.Seeded().Sample(history =>
     {
         var held = history.Held();
         var random = new Random(history.Seed);

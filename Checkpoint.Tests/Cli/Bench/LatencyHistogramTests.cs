@@ -7,7 +7,7 @@ public sealed class LatencyHistogramTests
 {
     [Fact(DisplayName = "Every percentile is within 1/128 of the exact nearest-rank one")]
     public void Percentiles() =>
-        Gen.Select(Samples, Gen.Double[0.1, 100]).Sample((samples, percent) =>
+        Gen.Select(Samples, Gen.Double[0.1, 100]).Seeded().Sample((samples, percent) =>
         {
             var exact = samples.Order().ElementAt((int)Math.Ceiling(percent / 100 * samples.Length) - 1);
 
@@ -17,7 +17,7 @@ public sealed class LatencyHistogramTests
         });
 
     [Fact(DisplayName = "Merging is recording into one")]
-    public void Merge() => Gen.Select(Samples, Samples).Sample((left, right) =>
+    public void Merge() => Gen.Select(Samples, Samples).Seeded().Sample((left, right) =>
     {
         var merged = Of(left);
         merged.Add(Of(right));

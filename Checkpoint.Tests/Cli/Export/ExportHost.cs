@@ -14,7 +14,7 @@ public sealed class ExportHost : IAsyncLifetime
 
     public string Socket => _host.SocketPath;
 
-    public async Task InitializeAsync() => _host = await CheckpointHost.StartAsync();
+    public async Task InitializeAsync() => _host = await TestTimes.StartHostAsync();
 
     public async Task DisposeAsync() => await _host.DisposeAsync();
 

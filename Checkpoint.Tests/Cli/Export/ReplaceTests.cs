@@ -80,7 +80,7 @@ public sealed class ReplaceTests(ExportHost host) : IAsyncLifetime
     [Fact(DisplayName = "Only leaders count as left out, not the records that the service keeps beside them")]
     public async Task Leaders_left_out()
     {
-        await using var own = await CheckpointHost.StartAsync(); // The leaders' checkpoint cannot be unlinked, so the shared host must not get one.
+        await using var own = await TestTimes.StartHostAsync(); // The leaders' checkpoint cannot be unlinked, so the shared host must not get one.
 
         var (exitCode, json, _) = await host.ShellAsync(
             Folder, $"""CHECKPOINT_SOCKET='{own.SocketPath}' "$@" run --active job -- "$@" export leaders --json --timeout 30s""");

@@ -17,7 +17,7 @@ public sealed class SharedCluster : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _cluster = await TestCluster.StartAsync(3, machine: TestCluster.Unshakable);
+        _cluster = await TestCluster.StartAsync(3);
         A = await Application.AtAsync(Hosts[0]);
         B = await Application.AtAsync(Hosts[1]);
         C = await Application.AtAsync(Hosts[2]);

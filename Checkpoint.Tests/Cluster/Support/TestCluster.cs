@@ -19,25 +19,18 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>For what should take a second or two: the machine that runs this may be busy with much else.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>Several hosts share one process, its garbage collector and two cores: a pause of all is not to look like a loss of one.</summary>
-    private static readonly MachineOptions Patient = new()
+    /// <summary>Has the long lease and detection time of <see cref="TestTimes"/>.</summary>
+    public static readonly MachineOptions Default = new()
     {
         TickInterval = 5 * AisTime.NanosecondsPerMillisecond,
         Heartbeat = 200 * AisTime.NanosecondsPerMillisecond,
-        Detection = 4_000 * AisTime.NanosecondsPerMillisecond,
+        Detection = AisTime.FromTimeSpan(TestTimes.Long),
         SuspectPatience = 1_000 * AisTime.NanosecondsPerMillisecond,
-        Lease = 3_000 * AisTime.NanosecondsPerMillisecond,
+        Lease = AisTime.FromTimeSpan(TestTimes.Long),
         BytesMax = 2L * 1024 * 1024 * 1024,
         IncarnationsMax = 100_000,
         JournalPatience = 15 * AisTime.NanosecondsPerSecond,
         ArrivalPatience = 0, // A host is cut off, or killed, as soon as it is there.
-    };
-
-    /// <summary>For specs in which no host is lost: then nothing depends on how soon one is missed, and a machine at its limits breaks none of them.</summary>
-    public static readonly MachineOptions Unshakable = Patient with
-    {
-        Detection = 20 * AisTime.NanosecondsPerSecond,
-        Lease = 20 * AisTime.NanosecondsPerSecond,
     };
 
     private readonly TestJournal _journal = new();
@@ -47,8 +40,8 @@ public sealed class TestCluster : IAsyncDisposable
     private readonly MachineOptions _machine;
 
     /// <param name="settings">HOCON laid over the hosts' configuration.</param>
-    /// <param name="machine">Times of the replication; those for specs that lose hosts when null.</param>
-    public TestCluster(string settings = "", MachineOptions? machine = null) => (_settings, _machine) = (settings, machine ?? Patient);
+    /// <param name="machine">Times of the replication; <see cref="Default"/> when null.</param>
+    public TestCluster(string settings = "", MachineOptions? machine = null) => (_settings, _machine) = (settings, machine ?? Default);
 
     /// <summary>Whether the hosts can be told to misbehave: <see cref="TestHost.Faults"/>.</summary>
     public bool HasFaults { get; init; }
@@ -59,6 +52,13 @@ public sealed class TestCluster : IAsyncDisposable
     public IReadOnlyList<TestHost> Hosts => _hosts;
 
     public TestJournal Journal => _journal;
+
+    /// <summary>For specs that wait until a silent host is evicted. They must run alone.</summary>
+    public static MachineOptions ShortTimes()
+    {
+        RunningTests.RequireAlone();
+        return Default with { Detection = 4 * AisTime.NanosecondsPerSecond, Lease = 3 * AisTime.NanosecondsPerSecond };
+    }
 
     /// <summary>Starts so many hosts and waits until one view of all of them serves everywhere.</summary>
     public static Task<TestCluster> StartAsync(int count, string settings = "", MachineOptions? machine = null, bool hasFaults = false) =>

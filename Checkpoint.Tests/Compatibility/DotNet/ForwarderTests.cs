@@ -200,7 +200,7 @@ public sealed class ForwarderTests(ForwarderTests.OneHost one) : IClassFixture<F
 
         public CheckpointClientOptions Options => _host.ClientOptions with { CallTimeout = Patience, SilenceMax = Patience };
 
-        public async Task InitializeAsync() => _host = await CheckpointHost.StartAsync();
+        public async Task InitializeAsync() => _host = await TestTimes.StartHostAsync();
 
         public async Task DisposeAsync() => await _host.DisposeAsync();
     }

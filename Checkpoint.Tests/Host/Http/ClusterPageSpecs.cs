@@ -143,7 +143,7 @@ public sealed class ClusterPageSpecs
         {
             await page.EmulateMediaAsync(new() { ColorScheme = scheme });
             await page.SetViewportSizeAsync(width, 800);
-            if (Environment.GetEnvironmentVariable("CHECKPOINT_TEST_LOGS") is { } logs)
+            if (RunningTests.LogDirectory is { } logs)
                 await page.ScreenshotAsync(new() { Path = Path.Combine(logs, $"page-{name}-{scheme}-{width}.png"), FullPage = true });
             Assert.Equal(width, await page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
             var judged = await page.RunAxe();

@@ -50,7 +50,7 @@ public sealed class LineLoggerTests : IDisposable
     [Trait("Category", "Long")]
     public async Task Coordinator_timeout(bool restartsCoordinator, string text)
     {
-        await using var cluster = await TestCluster.StartAsync(2, machine: TestCluster.Unshakable);
+        await using var cluster = await TestCluster.StartAsync(2);
         var (stays, goes) = (cluster.Hosts[0], cluster.Hosts[1]);
         var errors = stays.Kit.Subscribe<Error>();
 

@@ -19,7 +19,7 @@ public abstract class RegisterJournalSpecs(IEnumerable<string> settings) : Journ
 
     public async Task InitializeAsync()
     {
-        Hosts = await TestCluster.StartAsync(1, machine: TestCluster.Unshakable with { HoldsJournal = true, BytesMax = 1 << 20 });
+        Hosts = await TestCluster.StartAsync(1, machine: TestCluster.Default with { HoldsJournal = true, BytesMax = 1 << 20 });
         Prepare(Sys);
     }
 

@@ -10,6 +10,7 @@ namespace Checkpoint.Tests.Processes;
 
 /// <summary>What clients have on their way costs a bounded amount of memory, whatever they do with it.</summary>
 [Trait("Category", "Long")]
+[Trait("Runs", "Alone")] // The large read waits while the others take turns at copying 64 MiB, which needs a core.
 public sealed class AnswerMemorySpecs(ITestOutputHelper output)
 {
     private const int Large = 64 << 20;

@@ -24,7 +24,7 @@ public sealed class JournalLockSpecs
     [Fact(DisplayName = "Reading the configuration of a second embedded host keeps the first one's lock on the journal that they share")]
     public async Task Second_embedded_host_keeps_the_lock()
     {
-        await using var first = await CheckpointHost.StartAsync();
+        await using var first = await TestTimes.StartHostAsync();
         var directory = Path.GetDirectoryName(first.SocketPath)!;
         var journal = Path.Combine(directory, "journal.db");
         var locks = LocksOn(journal, Environment.ProcessId);

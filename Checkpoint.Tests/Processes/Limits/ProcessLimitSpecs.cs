@@ -9,7 +9,7 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>Descriptors, threads and memory that run out end in an answer to who asks, never in the end of a host.</summary>
-[Collection(RunsAlone.Name)] // Near its heap limit a host collects garbage most of the time, and needs a core to answer in time.
+[Trait("Runs", "Alone")] // Near its heap limit a host collects garbage most of the time, and needs a core to answer in time.
 [Trait("Category", "Long")]
 public sealed class ProcessLimitSpecs(ITestOutputHelper output)
 {

@@ -4,22 +4,22 @@ namespace Checkpoint.Tests.Processes;
 
 /// <summary>Applications whose thread pool has no free thread, and never gets one.</summary>
 [Trait("Category", "Long")]
+[Trait("Runs", "Alone")]
 public sealed class StarvedPoolSpecs
 {
     private const string Lost = "leadership lost";
 
-    /// <summary>A busy machine must not cost a lease here. The tests outlast it.</summary>
-    private static readonly string[] Times = ["checkpoint.replication.lease=2s", "checkpoint.replication.detection=10s"];
-
+    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Detection = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongerThanLease = TimeSpan.FromSeconds(3);
 
     [Fact(DisplayName = "With a starved thread pool a client of any transport keeps its leadership, learns of its loss, reconnects, and serves synchronous cache calls")]
     public async Task Clients()
     {
-        await using var cluster = HostCluster.Of(2);
+        await using var cluster = HostCluster.WithShortTimes(2, Lease, Detection);
         using var authority = new TestAuthority(cluster.Directory, "authority");
         cluster.UseTls(authority.PemFile);
-        cluster.Settings.AddRange([.. Times, $"checkpoint.tls.certificate={authority.Issue("host")}"]);
+        cluster.Settings.Add($"checkpoint.tls.certificate={authority.Issue("host")}");
         var endpoints = HostCluster.FreePorts(2);
         var first = await StartAsync(0);
         string[] remote =
@@ -58,8 +58,7 @@ public sealed class StarvedPoolSpecs
     [Fact(DisplayName = "A host inside an application with a starved thread pool serves, admits another host, answers its heartbeats, and survives its death")]
     public async Task Embedded_host()
     {
-        await using var cluster = HostCluster.Of(2);
-        cluster.Settings.AddRange(Times);
+        await using var cluster = HostCluster.WithShortTimes(2, Lease, Detection);
         using var application = new ChildApplication(
         [
             "Checkpoint:Transport=Socket", $"Checkpoint:SocketPath={cluster.SocketPath(0)}", "Checkpoint:SilenceMax=00:00:10",

@@ -18,6 +18,7 @@ public sealed class CallsAfterDeathSpecs(ITestOutputHelper output)
             var lines = new StringWriter();
             var site = new TrialSite(directory, ["dotnet", "exec", HostUnderTest.Assembly()], Repository.PathOf("hocon/node1.conf"))
             {
+                Settings = TestTimes.Settings,
                 OnStarted = StartedProcesses.Add,
             };
             var report = await new CallTrial(new TrialOptions(Kills: 2, Names: 16, seed, site), lines).RunAsync(CancellationToken.None);

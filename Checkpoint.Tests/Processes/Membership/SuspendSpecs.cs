@@ -6,6 +6,7 @@ namespace Checkpoint.Tests.Processes;
 
 /// <summary>A machine with a host and an application is suspended for longer than their leases.</summary>
 [Trait("Category", "Long")]
+[Trait("Runs", "Alone")]
 public sealed class SuspendSpecs
 {
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(1.5);
@@ -14,8 +15,7 @@ public sealed class SuspendSpecs
     public async Task Leases_end()
     {
         using var suspend = await SimulatedSuspend.CreateAsync();
-        await using var cluster = HostCluster.Of(2);
-        cluster.Settings.AddRange(["checkpoint.replication.lease=1500ms", "checkpoint.replication.detection=10s"]);
+        await using var cluster = HostCluster.WithShortTimes(2, Lease, detection: TimeSpan.FromSeconds(10));
         var other = cluster.Start(1);
         foreach (var (name, value) in suspend.Variables)
             cluster.Variables[name] = value;

@@ -10,12 +10,15 @@ namespace Checkpoint.Tests.Processes;
 public sealed class HostCluster : IAsyncDisposable
 {
     private readonly IReadOnlyList<DnsEndPoint> _members;
+    private readonly IReadOnlyList<string> _times;
+    private readonly string? _logs = RunningTests.LogDirectory;
     private readonly List<HostUnderTest> _started = [];
     private readonly Dictionary<string, string> _environment = [];
     private bool _usesTls;
 
-    private HostCluster(int size)
+    private HostCluster(int size, IReadOnlyList<string> times)
     {
+        _times = times;
         Directory = System.IO.Directory.CreateTempSubdirectory("ckpt-").FullName;
         _members = HostLaunch.OnLoopback(size);
     }
@@ -23,12 +26,8 @@ public sealed class HostCluster : IAsyncDisposable
     /// <summary>Short, since it is the head of socket paths.</summary>
     public string Directory { get; }
 
-    /// <summary>
-    /// More settings for every host started from now on. The detection is slow: these specs ask what is true after a fault, not how
-    /// soon, and on a machine with two busy cores a healthy process was seen to get no time for seconds. A killed host is noticed
-    /// early all the same, by the kernel's word.
-    /// </summary>
-    public List<string> Settings { get; } = ["checkpoint.replication.detection=5s"];
+    /// <summary>More settings for every host started from now on.</summary>
+    public List<string> Settings { get; } = [];
 
     /// <summary>Variables of every host started from now on.</summary>
     public IDictionary<string, string> Variables => _environment;
@@ -39,10 +38,11 @@ public sealed class HostCluster : IAsyncDisposable
     /// <summary>Every process that was started, ended ones included.</summary>
     public IReadOnlyList<HostUnderTest> Started => _started;
 
-    public static HostCluster Of(int size) => new(size);
+    /// <summary>With the long lease and detection time of <see cref="TestTimes"/>.</summary>
+    public static HostCluster Of(int size) => new(size, TestTimes.Settings);
 
-    /// <summary>With a long lease, so that a busy machine takes no leadership away.</summary>
-    public static HostCluster ForLeaders(int size) => new(size) { Settings = { "checkpoint.replication.lease=3s" } };
+    /// <inheritdoc cref="TestTimes.Short"/>
+    public static HostCluster WithShortTimes(int size, TimeSpan lease, TimeSpan detection) => new(size, TestTimes.Short(lease, detection));
 
     /// <summary>Hosts started from now on speak mutual TLS and trust this authority only. Each needs its <c>checkpoint.tls.certificate</c>.</summary>
     public void UseTls(string authorityFile)
@@ -107,10 +107,10 @@ public sealed class HostCluster : IAsyncDisposable
     /// <summary>For who has to find out why a run failed: test.sh names a directory.</summary>
     private void KeepLogs()
     {
-        if (Environment.GetEnvironmentVariable("CHECKPOINT_TEST_LOGS") is not { Length: > 0 } logs)
+        if (_logs is null)
             return;
 
-        var directory = System.IO.Directory.CreateDirectory(Path.Combine(logs, Path.GetFileName(Directory))).FullName;
+        var directory = System.IO.Directory.CreateDirectory(Path.Combine(_logs, Path.GetFileName(Directory))).FullName;
         foreach (var host in _started)
             File.WriteAllLines(Path.Combine(directory, $"{host.Name}-{host.Pid}.log"), host.Log);
     }
@@ -124,7 +124,7 @@ public sealed class HostCluster : IAsyncDisposable
         Index = index,
         SecretFile = TestSecret.File,
         UsesTls = _usesTls,
-        Settings = [$"checkpoint.journal.file={Path.Combine(Directory, "journal.db")}", .. Settings, .. settings],
+        Settings = [$"checkpoint.journal.file={Path.Combine(Directory, "journal.db")}", .. _times, .. Settings, .. settings],
         // test.sh turns off the runtime's W^X, for speed. It takes descriptors and address space, so a host with limits gets it back.
         Variables = Launcher.Count == 0 ? _environment : new(_environment) { ["DOTNET_EnableWriteXorExecute"] = "1" },
     };

@@ -102,9 +102,15 @@ public sealed class HostUnderTest : IAsyncDisposable
 
     /// <summary>Makes it a program of its own, for who starts a <c>checkpointd</c>.</summary>
     /// <param name="launcher">Variables for it, and what starts it in its own place, as <c>prlimit --nofile=600</c>.</param>
-    public static string Program(string path, string launcher = "")
+    public static string Program(string path, string launcher = "") => Script(path, $"env {launcher} dotnet exec '{Assembly()}' \"$@\"");
+
+    /// <summary>The same with the times of <see cref="TestTimes"/>, for commands that start hosts with settings of their own.</summary>
+    public static string ProgramWithLongTimes(string path) =>
+        Script(path, $"dotnet exec '{Assembly()}' \"$@\" --set {string.Join(" --set ", TestTimes.Settings)}");
+
+    private static string Script(string path, string command)
     {
-        File.WriteAllText(path, $"#!/bin/sh\nexec env {launcher} dotnet exec '{Assembly()}' \"$@\"\n");
+        File.WriteAllText(path, $"#!/bin/sh\nexec {command}\n");
         File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         return path;
     }

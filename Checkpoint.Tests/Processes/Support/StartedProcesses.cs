@@ -23,10 +23,7 @@ public static class StartedProcesses
             return;
         Running[id] = own;
         if (Environment.GetEnvironmentVariable("CHECKPOINT_TEST_PIDS") is { Length: > 0 } record)
-        {
-            lock (Gate)
-                File.AppendAllText(record, id.ToString(CultureInfo.InvariantCulture) + "\n");
-        }
+            Record(record, id);
     }
 
     public static void End(Process process)
@@ -35,6 +32,24 @@ public static class StartedProcesses
             own.Dispose();
         if (!process.HasExited)
             process.Kill();
+    }
+
+    /// <summary>With its start time (field 22 of stat), because the kernel gives the id of an ended process to another.</summary>
+    private static void Record(string file, int id)
+    {
+        string stat;
+        try
+        {
+            stat = File.ReadAllText($"/proc/{id}/stat");
+        }
+        catch (IOException)
+        {
+            return; // It has ended already.
+        }
+
+        var startTime = stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[19];
+        lock (Gate)
+            File.AppendAllText(file, string.Create(CultureInfo.InvariantCulture, $"{id} {startTime}\n"));
     }
 
     /// <summary>Whoever started the process may dispose of theirs whenever they like, and a disposed one can be asked nothing at exit.</summary>

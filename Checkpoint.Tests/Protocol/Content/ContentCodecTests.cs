@@ -60,7 +60,7 @@ public sealed class ContentCodecTests
     [Fact(DisplayName = "Random bytes and cut messages are refused as such, and with nothing else")]
     public void Garbage()
     {
-        Gen.Byte.Array[0, 64].Sample(bytes => Refused(bytes));
+        Gen.Byte.Array[0, 64].Seeded().Sample(bytes => Refused(bytes));
         foreach (var (_, op) in ContentSamples.Ops)
         {
             var bytes = ContentSamples.Encode(writer => ContentOpCodec.Write(writer, op));

@@ -37,7 +37,7 @@ public sealed class FrameTests
         writer.Write(new SessionProtocol.Answer(5, AisStatus.Ok, Body: new SessionProtocol.Data([new byte[100_000]])));
         var expected = SessionSamples.All.Count + 1;
 
-        Gen.Int[1, 5000].Array[1, 20].Sample(sizes =>
+        Gen.Int[1, 5000].Array[1, 20].Seeded().Sample(sizes =>
         {
             var reader = new FrameReader(new CutStream(whole.ToArray(), sizes), 1_000_000);
             var count = 0;
@@ -60,7 +60,7 @@ public sealed class FrameTests
             sent.Add(SessionCodec.Encode(message));
         }
 
-        Gen.Select(Gen.Int[1, 5000].Array[1, 20], Gen.Bool.Array[1, 7]).Sample((sizes, takes) =>
+        Gen.Select(Gen.Int[1, 5000].Array[1, 20], Gen.Bool.Array[1, 7]).Seeded().Sample((sizes, takes) =>
         {
             var reader = new FrameReader(new CutStream(whole.ToArray(), sizes), 1_000_000);
             List<byte[]> had = [];
@@ -115,7 +115,7 @@ public sealed class FrameTests
     [Fact(DisplayName = "Random bytes are frames or format errors, nothing else")]
     public void Fuzz()
     {
-        Gen.Byte.Array[0, 300].Sample(bytes =>
+        Gen.Byte.Array[0, 300].Seeded().Sample(bytes =>
         {
             bytes = bytes.Length > 8 ? [(byte)(bytes.Length - 8), 0, 0, 0, (byte)(1 + (bytes[8] % 2)), 0, 0, 0, .. bytes[8..]] : bytes;
             var reader = new FrameReader(new MemoryStream(bytes), 1_000_000);

@@ -22,7 +22,7 @@ public sealed class DirectRequestTests
     [Fact(DisplayName = "Whatever bytes come: what is taken as a read is what the codec makes of it, and what is refused the codec refuses")]
     public void Same_as_the_codec()
     {
-        Gen.Select(Gen.Select(Gen.ULong, Gen.Long, Command), Gen.Int[-3, 3], Gen.Int[0, 200], Gen.Byte).Sample((request, cut, at, value) =>
+        Gen.Select(Gen.Select(Gen.ULong, Gen.Long, Command), Gen.Int[-3, 3], Gen.Int[0, 200], Gen.Byte).Seeded().Sample((request, cut, at, value) =>
         {
             var message = SessionCodec.Encode(new SessionProtocol.Request(request.Item1, request.Item2, request.Item3));
             if (at < message.Length)

@@ -110,10 +110,10 @@ public sealed class SessionCodecTests
     [Fact(DisplayName = "Random bytes and damaged messages are format errors and nothing else")]
     public void Fuzz()
     {
-        Gen.Byte.Array[0, 200].Sample(ReadOrRefuse, iter: 20_000);
+        Gen.Byte.Array[0, 200].Seeded().Sample(ReadOrRefuse, iter: 20_000);
 
         var valid = SessionSamples.All.Select(sample => SessionCodec.Encode(sample.Message)).ToArray();
-        Gen.Select(Gen.Int[0, valid.Length - 1], Gen.Int[0, 1000], Gen.Byte, Gen.Int[-4, 4]).Sample((which, at, value, grow) =>
+        Gen.Select(Gen.Int[0, valid.Length - 1], Gen.Int[0, 1000], Gen.Byte, Gen.Int[-4, 4]).Seeded().Sample((which, at, value, grow) =>
         {
             var damaged = valid[which].ToArray();
             damaged[at % damaged.Length] = value;

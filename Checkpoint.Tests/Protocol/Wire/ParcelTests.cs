@@ -56,7 +56,7 @@ public sealed class ParcelTests
     [Fact(DisplayName = "Any bytes are a piece or a format error")]
     public void Fuzz()
     {
-        Gen.Byte.Array[0, 40].Sample(bytes =>
+        Gen.Byte.Array[0, 40].Seeded().Sample(bytes =>
         {
             try
             {

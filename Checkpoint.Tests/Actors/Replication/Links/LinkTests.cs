@@ -14,7 +14,7 @@ public sealed class LinkTests
     public void Everything_arrives_in_order()
     {
         var message = Gen.Select(Gen.Int[0, 3], Gen.OneOf(Gen.Int[1, 64], Gen.Int[1, 600_000]));
-        message.List[1, 30].Sample(messages =>
+        message.List[1, 30].Seeded().Sample(messages =>
         {
             var wire = new Wire();
             var number = 0;
@@ -122,7 +122,7 @@ public sealed class LinkTests
     [Fact(DisplayName = "Whatever parcels are lost, what arrives is whole, and the link goes on after the timeout")]
     public void Loss_tears_nothing()
     {
-        Gen.Select(Gen.Int[20_000, 700_000].List[1, 12], Gen.Bool.List[40, 80]).Sample((sizes, losses) =>
+        Gen.Select(Gen.Int[20_000, 700_000].List[1, 12], Gen.Bool.List[40, 80]).Seeded().Sample((sizes, losses) =>
         {
             var wire = new Wire();
             var sent = new HashSet<string>();

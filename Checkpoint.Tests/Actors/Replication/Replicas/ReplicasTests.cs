@@ -9,7 +9,7 @@ public sealed class ReplicasTests
     private static readonly HostId Host = new("host:1", 1);
 
     [Fact(DisplayName = "Whatever came and went, a name's incarnations are those of all that bear it")]
-    public void By_name() => Gen.Select(Gen.Int[0, 4], Gen.Int[0, 19], Gen.Bool).Array[0, 60].Sample(steps =>
+    public void By_name() => Gen.Select(Gen.Int[0, 4], Gen.Int[0, 19], Gen.Bool).Array[0, 60].Seeded().Sample(steps =>
     {
         var context = new MachineContext(Host, MachinePump.Options, 1);
         var replicas = new Replicas(context, new());

@@ -7,7 +7,7 @@ namespace Checkpoint.Tests.Actors.Replication;
 public sealed class UpdateLogTests
 {
     [Fact(DisplayName = "The log is the stretch of the order that was appended and not truncated, whatever the history")]
-    public void Stretch() => Gen.Select(Gen.Long[0, 1000], Gen.Int[0, 40].List[0, 60]).Sample((start, steps) =>
+    public void Stretch() => Gen.Select(Gen.Long[0, 1000], Gen.Int[0, 40].List[0, 60]).Seeded().Sample((start, steps) =>
     {
         var log = new UpdateLog();
         log.Reset(start);

@@ -34,7 +34,7 @@ public sealed class HeartbeatGapsTests
     }
 
     [Fact(DisplayName = "The percentiles of the gaps are within 1/32 of the exact ones, and their count and maximum are exact")]
-    public void Percentiles() => Gen.OneOf(Gen.Long[0, 100], Gen.Long[0, 1000 * Millisecond], Gen.Long[0, long.MaxValue / 2]).Array[1, 300].Sample(gaps =>
+    public void Percentiles() => Gen.OneOf(Gen.Long[0, 100], Gen.Long[0, 1000 * Millisecond], Gen.Long[0, long.MaxValue / 2]).Array[1, 300].Seeded().Sample(gaps =>
     {
         var counts = new GapCounts();
         Assert.Equal(new(0, 0, 0, 0, 0), counts.Summary());

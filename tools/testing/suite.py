@@ -1,0 +1,195 @@
+"""Runs the tests for test.sh, and reports on them.
+
+Each run has a folder in RESULTS, with the output of "dotnet test", its results, its failures and the logs of its hosts.
+"""
+
+import argparse
+import os
+import subprocess
+import sys
+import time
+from collections import Counter
+from dataclasses import dataclass
+from pathlib import Path
+from xml.etree import ElementTree
+
+SECOND_RUN = "again"
+PROGRESS_SECONDS = 60
+SHOWN_FAILURES_MAX = 10
+SHOWN_LINES_MAX = 25
+
+
+@dataclass(frozen=True)
+class Result:
+    """The outcome of one test, or of one row of a theory."""
+
+    method: str
+    title: str
+    outcome: str
+    seconds: float
+    error: str
+    output: str
+
+    @property
+    def name(self) -> str:
+        return f"{self.method}: {self.title}"
+
+    @property
+    def has_failed(self) -> bool:
+        return self.outcome not in ("Passed", "NotExecuted")
+
+
+@dataclass(frozen=True)
+class Run:
+    folder: Path
+    results: list[Result]
+    crash: str
+    """Why tests may be missing from the results. It is empty for a complete run."""
+
+    @property
+    def failures(self) -> list[Result]:
+        return [result for result in self.results if result.has_failed]
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("results", type=Path)
+    commands = parser.add_subparsers(dest="command", required=True)
+    run_command = commands.add_parser("run", help="runs the tests that match a filter")
+    run_command.add_argument("name")
+    run_command.add_argument("filter")
+    commands.add_parser("again", help="gives each failed test one more run, alone")
+    report_command = commands.add_parser("report", help="prints the failures and the closing line; exits with 1 unless the suite passed")
+    report_command.add_argument("--other-failures", type=int, default=0)
+    arguments = parser.parse_args()
+
+    if arguments.command == "report":
+        return report(arguments.results, arguments.other_failures)
+    if arguments.command == "again":
+        run_again(arguments.results)
+    else:
+        run_tests(arguments.results / arguments.name, arguments.filter, [])
+    return 0
+
+
+def run_again(results: Path) -> None:
+    methods = sorted({failure.method for run in first_runs(results) for failure in run.failures})
+    if not methods:
+        return
+    print(f"\n== running {len(methods)} failed test(s) once more, alone", flush=True)
+    test_filter = "|".join(f"FullyQualifiedName={method}" for method in methods)
+    run_tests(results / SECOND_RUN, test_filter, ["--", "xUnit.MaxParallelThreads=1"])
+
+
+def run_tests(folder: Path, test_filter: str, settings: list[str]) -> None:
+    folder.mkdir(parents=True)
+    command = [
+        "dotnet", "test", "Checkpoint.Tests", "--no-build", "-nologo", "--results-directory", str(folder.resolve()),
+        "--logger", "trx;LogFileName=tests.trx", "--logger", "console;verbosity=normal",
+        "--blame-hang-timeout", "10m", "--blame-hang-dump-type", "none", "--filter", test_filter, *settings,
+    ]
+    environment = os.environ | {"CHECKPOINT_TEST_LOGS": str(folder.resolve() / "logs")}
+    # The output goes to a file, because a process that a test left behind would keep a pipe open.
+    with (folder / "output.log").open("wb") as log:
+        process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT, env=environment)
+    exit_code = wait_with_progress(process, folder / "output.log")
+    (folder / "exit-code").write_text(str(exit_code))
+
+    failures = read_run(folder).failures
+    if failures:
+        (folder / "failures.txt").write_text("".join(f"FAILED: {one.name}\n{one.error}\n{one.output}\n\n" for one in failures))
+
+
+def wait_with_progress(process: "subprocess.Popen[bytes]", log: Path) -> int:
+    began = time.monotonic()
+    while True:
+        try:
+            process.wait(PROGRESS_SECONDS)
+        except subprocess.TimeoutExpired:
+            pass  # It is time for the next line of progress.
+        output = log.read_bytes()
+        passed = output.count(b"\n  Passed ")
+        failed = output.count(b"\n  Failed ")
+        print(f"  after {time.monotonic() - began:.0f} s: {passed + failed} tests, {failed} of them failed", flush=True)
+        if process.returncode is not None:
+            return process.returncode
+
+
+def report(results: Path, other_failures: int) -> int:
+    runs = first_runs(results)
+    first_results = [result for run in runs for result in run.results]
+    write_times(results / "times.txt", first_results)
+    second = read_run(results / SECOND_RUN) if (results / SECOND_RUN).exists() else Run(results, [], "")
+    # All rows of a theory run again, so a method has passed only if none of them failed.
+    cleared = {one.method for one in second.results if one.outcome == "Passed"} - {one.method for one in second.failures}
+
+    failures = [failure for run in runs for failure in run.failures if failure.method not in cleared]
+    shown = second.failures or failures
+    for failure in shown[:SHOWN_FAILURES_MAX]:
+        print(f"\nFAILED: {failure.name}\n{first_lines(failure.error)}")
+    for failure in shown[SHOWN_FAILURES_MAX:]:
+        print(f"FAILED: {failure.name}")
+    crashes = [run for run in [*runs, second] if run.crash]
+    for run in crashes:
+        print(f"\nFAILED: the run did not finish; see {run.folder}/output.log\n{first_lines(run.crash)}")
+    for run in runs:
+        for failure in run.failures:
+            if failure.method in cleared:
+                print(f"\nPASSED ONLY AT ITS SECOND RUN: {failure.name}\n{first_lines(failure.error)}")
+                print(f"The first run's output is in {run.folder}/failures.txt, and its hosts' logs are in {run.folder}/logs.")
+
+    skipped = sum(result.outcome == "NotExecuted" for result in first_results)
+    passed = len(first_results) - skipped - len(failures)
+    failed = len(failures) + len(crashes) + other_failures
+    print(f"{passed} passed, {failed} failed, {skipped} skipped")
+    return 0 if passed > 0 and failed == 0 else 1
+
+
+def first_lines(text: str) -> str:
+    return "\n".join(text.splitlines()[:SHOWN_LINES_MAX])
+
+
+def write_times(file: Path, results: list[Result]) -> None:
+    milliseconds: Counter[str] = Counter()
+    for result in results:
+        milliseconds[result.method] += round(result.seconds * 1000)
+    file.write_text("".join(f"{total / 1000:7.1f} s  {method}\n" for method, total in milliseconds.most_common()))
+
+
+def first_runs(results: Path) -> list[Run]:
+    return [read_run(log.parent) for log in sorted(results.glob("*/output.log")) if log.parent.name != SECOND_RUN]
+
+
+def read_run(folder: Path) -> Run:
+    exit_code = int((folder / "exit-code").read_text())
+    if not (folder / "tests.trx").exists():
+        return Run(folder, [], f"dotnet test ended with {exit_code} and left no results")
+
+    root = ElementTree.parse(folder / "tests.trx").getroot()
+    methods = {
+        test.attrib["id"]: f"{method.attrib['className']}.{method.attrib['name']}"
+        for test in root.iterfind(".//{*}UnitTest")
+        for method in test.iterfind("{*}TestMethod")
+    }
+    results = [read_result(row, methods[row.attrib["testId"]]) for row in root.iterfind(".//{*}UnitTestResult")]
+    notes = [note.text or "" for note in root.iterfind(".//{*}RunInfo/{*}Text")]
+    crash = next((note for note in notes if "test run was aborted" in note), "")
+    if exit_code != 0 and not crash and not any(result.has_failed for result in results):
+        crash = f"dotnet test ended with {exit_code}, although no test failed"
+    return Run(folder, results, crash)
+
+
+def read_result(row: ElementTree.Element, method: str) -> Result:
+    hours, minutes, seconds = row.get("duration", "0:0:0").split(":")
+    return Result(
+        method=method,
+        title=row.attrib["testName"],
+        outcome=row.attrib["outcome"],
+        seconds=int(hours) * 3600 + int(minutes) * 60 + float(seconds),
+        error=f"{row.findtext('.//{*}Message', '')}\n{row.findtext('.//{*}StackTrace', '')}".strip(),
+        output=row.findtext(".//{*}StdOut", ""),
+    )
+
+
+if __name__ == "__main__":
+    sys.exit(main())
