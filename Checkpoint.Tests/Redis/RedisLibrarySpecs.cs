@@ -94,12 +94,14 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
 
     private async Task InstallAsync()
     {
+        var run = await NativeRun.OfAsync(Repository.PathOf("Checkpoint.Tests/Redis/install-libraries.sh"), [], "", Patience);
+        Assert.True(run.ExitCode == 0, run.Error);
         Directory.CreateDirectory(Folder);
         foreach (var file in Directory.GetFiles(Repository.PathOf("Checkpoint.Tests/Redis/Libraries")))
             File.Copy(file, Path.Combine(Folder, Path.GetFileName(file)));
-        var run = await NativeRun.OfAsync(
-            "npm", ["install", "--prefix", Folder, "--ignore-scripts", "--no-audit", "--prefer-offline"], "", Patience);
-        Assert.True(run.ExitCode == 0, run.Error);
+
+        // Node.js looks for a program's modules beside the program.
+        Directory.CreateSymbolicLink(Path.Combine(Folder, "node_modules"), Repository.PathOf(".build/redis-libraries/node_modules"));
     }
 
     private async Task<Process> StartAsync(string interpreter, string file)
