@@ -24,11 +24,7 @@ public sealed class RedisCluster(int size) : IAsyncDisposable
         return host;
     }
 
-    public async Task SetUserAsync(string name, string password, params string[] rights)
-    {
-        var run = await CliRun.OfAsync(["users", "set", Users, name, .. rights, "--password-stdin"], password, CancellationToken.None);
-        Assert.Equal((0, ""), (run.ExitCode, run.Error));
-    }
+    public Task SetUserAsync(string name, string password, params string[] rights) => RedisUsers.SetAsync(Users, name, password, rights);
 
     public Task<RespClient> ConnectAsync(int index = 0, string user = "default") => RespClient.ConnectAsync(Ports[index], user, Password);
 
@@ -49,15 +45,18 @@ public sealed class SharedRedisHost : IAsyncLifetime, ICollectionFixture<SharedR
 {
     public const string Name = "RedisSpecs";
 
-    public RedisCluster Cluster { get; } = new(1);
-
-    public Task InitializeAsync() => Cluster.StartAsync(
-        0,
+    public static IReadOnlyList<string> LowLimits { get; } =
+    [
         "checkpoint.redis.connections-max=30",
         "checkpoint.redis.request-max=2MiB",
         "checkpoint.redis.unread-max=24MiB",
         "checkpoint.redis.script-memory-max=4MiB",
-        "checkpoint.redis.script-instructions-max=1000000");
+        "checkpoint.redis.script-instructions-max=1000000",
+    ];
+
+    public RedisCluster Cluster { get; } = new(1);
+
+    public Task InitializeAsync() => Cluster.StartAsync(0, [.. LowLimits]);
 
     public Task DisposeAsync() => Cluster.DisposeAsync().AsTask();
 }

@@ -9,9 +9,10 @@ namespace Checkpoint.Redis;
 /// <summary>Serves checkpoints to Redis clients. docs/REDIS.md describes what they see.</summary>
 public sealed class RedisServer : IDisposable
 {
+    internal static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
+
     private const int ScriptThreads = 2;
     private const int TicksPerCheck = 10;
-    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly Socket _listener;
     private readonly ConcurrentDictionary<Connection, Task> _connections = new();

@@ -1,10 +1,13 @@
 namespace Checkpoint.Tests.Redis;
 
-[Collection(SharedRedisHost.Name)]
-public sealed class RedisScriptSpecs(SharedRedisHost host)
+public sealed class RedisScriptTests : IDisposable
 {
     private const string Instructions = "script-instructions-max";
     private const string Memory = "script-memory-max";
+
+    private readonly FakeRedisCluster _cluster = new();
+
+    public void Dispose() => _cluster.Dispose();
 
     [Theory(DisplayName = "A script that exceeds a limit is stopped, changes nothing, and leaves the host serving")]
     [InlineData("while true do end", Instructions)]
@@ -25,7 +28,7 @@ public sealed class RedisScriptSpecs(SharedRedisHost host)
     [InlineData("local t = {} t[1] = t return t", "nested")]
     public async Task Limits(string script, string limit)
     {
-        using var client = await host.Cluster.ConnectAsync();
+        using var client = await _cluster.ConnectAsync();
 
         var reply = await client.CallAsync("EVAL", $"redis.call('set', 'touched', 1) {script}", "0");
 
@@ -38,7 +41,7 @@ public sealed class RedisScriptSpecs(SharedRedisHost host)
     [InlineData("return ('x'):rep(1e6)", Memory)]
     public async Task Transaction(string script, string limit)
     {
-        using var client = await host.Cluster.ConnectAsync();
+        using var client = await _cluster.ConnectAsync();
 
         var replies = await client.PipelineAsync([["MULTI"], .. Enumerable.Repeat<string[]>(["EVAL", script, "0"], 20), ["EXEC"]]);
 
@@ -49,7 +52,7 @@ public sealed class RedisScriptSpecs(SharedRedisHost host)
     public async Task Patterns()
     {
         const string Script = "return {#('a'):rep(1e5):match('[a-zA-Z0-9]+'), #(('b'):rep(300) .. ':'):rep(3):match('(%w+):(%w+):(%w+)')}";
-        using var client = await host.Cluster.ConnectAsync();
+        using var client = await _cluster.ConnectAsync();
 
         Assert.Equal("*[:100000, :300]", $"{await client.CallAsync("EVAL", Script, "0")}");
     }
@@ -57,7 +60,7 @@ public sealed class RedisScriptSpecs(SharedRedisHost host)
     [Fact(DisplayName = "A script has no way to files, processes, the debugger or compiled code")]
     public async Task Sandbox()
     {
-        using var client = await host.Cluster.ConnectAsync();
+        using var client = await _cluster.ConnectAsync();
 
         foreach (var name in "io os package require debug load loadstring loadfile dofile print warn coroutine collectgarbage".Split())
             Assert.Contains("nonexistent global variable", await client.SayAsync($"EVAL return({name}) 0"));
@@ -74,7 +77,7 @@ public sealed class RedisScriptSpecs(SharedRedisHost host)
     [InlineData("return string.rep('', 1e18)")]
     public async Task Leftovers(string script)
     {
-        using var client = await host.Cluster.ConnectAsync();
+        using var client = await _cluster.ConnectAsync();
 
         await client.CallAsync("EVAL", script, "0");
 

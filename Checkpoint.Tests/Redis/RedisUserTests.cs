@@ -1,15 +1,15 @@
 using Checkpoint.Tests.Cli;
-using Checkpoint.Tests.Processes;
 using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
-[Collection(SharedRedisHost.Name)]
-public sealed class RedisUserSpecs(SharedRedisHost host)
+public sealed class RedisUserTests : IDisposable
 {
     private const string Password = RedisCluster.Password;
 
-    private readonly RedisCluster _cluster = host.Cluster;
+    private readonly FakeRedisCluster _cluster = new();
+
+    public void Dispose() => _cluster.Dispose();
 
     [Fact(DisplayName = "Before a login nothing but a login works, and requests are small")]
     public async Task Without_login()
@@ -58,23 +58,23 @@ public sealed class RedisUserSpecs(SharedRedisHost host)
         await _cluster.SetUserAsync("passing", Password, "read:zero");
         using RespClient stays = await _cluster.ConnectAsync(), first = await _cluster.ConnectAsync(user: "passing");
         await _cluster.SetUserAsync("passing", "another-password");
-        await first.ExpectEndAsync();
+        await _cluster.AdvanceUntilAsync(first.ExpectEndAsync());
         using var second = await RespClient.ConnectAsync(_cluster.Ports[0], "passing", "another-password");
         Assert.Equal("passing removed\n", (await CliRun.OfAsync("users", "remove", _cluster.Users, "passing")).Out);
-        await second.ExpectEndAsync();
+        await _cluster.AdvanceUntilAsync(second.ExpectEndAsync());
 
-        File.Copy(_cluster.Users, $"{_cluster.Users}.good");
         await File.AppendAllTextAsync(_cluster.Users, "typo plain-password write:zero\n");
-        var warning = await _cluster.Hosts.Started[0].LineAsync("a warning", line => line.Contains("users stay as they were"));
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
+        var warning = await _cluster.Hosts[0].NextWarningAsync();
+        Assert.Contains("users stay as they were", warning);
         Assert.Equal("+OK", await stays.SayAsync($"AUTH {Password}"));
-        File.Move($"{_cluster.Users}.good", _cluster.Users, overwrite: true);
         Assert.DoesNotContain("plain-password", warning);
     }
 
     [Fact(DisplayName = "The cluster's secret is no password, even if the file says so")]
     public async Task Secret()
     {
-        var secret = (await File.ReadAllTextAsync(TestSecret.File)).Trim();
+        var secret = FakeRedisHost.Secret;
         await _cluster.SetUserAsync("careless", secret, "read:zero");
         using var client = await RespClient.ConnectAsync(_cluster.Ports[0]);
 

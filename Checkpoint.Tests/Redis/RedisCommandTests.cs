@@ -1,20 +1,25 @@
+using Checkpoint.Protocol;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>What the comparison with a real Redis cannot show: several connections, other interfaces, and limits.</summary>
-[Collection(SharedRedisHost.Name)]
-public sealed class RedisCommandSpecs(SharedRedisHost host) : IAsyncLifetime
+public sealed class RedisCommandTests : IAsyncLifetime
 {
-    private readonly RedisCluster _cluster = host.Cluster;
+    private readonly FakeRedisCluster _cluster = new(size: 2);
     private RespClient _client = null!;
 
-    public async Task InitializeAsync() => Assert.Equal("+OK", await (_client = await _cluster.ConnectAsync()).SayAsync("FLUSHDB"));
+    public async Task InitializeAsync()
+    {
+        _client = await _cluster.ConnectAsync();
+        Assert.Equal("+OK", await _client.SayAsync("FLUSHDB"));
+    }
 
     public Task DisposeAsync()
     {
         _client.Dispose();
+        _cluster.Dispose();
         return Task.CompletedTask;
     }
 
@@ -29,28 +34,31 @@ public sealed class RedisCommandSpecs(SharedRedisHost host) : IAsyncLifetime
     [InlineData("SUBSCRIBE c; PING; UNSUBSCRIBE; PING", "*[$subscribe, $c, :1]; *[$pong, $]; *[$unsubscribe, $c, :0]; +PONG")]
     public async Task Pipelines(string commands, string replies) => Assert.Equal(replies, await _client.SayAsync(commands));
 
-    [Fact(DisplayName = "A string is the section's bytes, and a write by another interface aborts an EXEC that watches it")]
-    public async Task Shared_content()
+    [Fact(DisplayName = "Hosts share their keys, and a write through another host aborts an EXEC that watches the key")]
+    public async Task Two_hosts()
     {
+        using var other = await _cluster.ConnectAsync(1);
         await _client.SayAsync("SET k hello; WATCH k");
-        Assert.Equal("hello", await _cluster.RunAsync("get", "zero", "k"));
 
-        await _cluster.RunAsync("put", "zero", "k", "other");
+        Assert.Equal("$hello", await other.SayAsync("SET k other GET"));
 
         Assert.Equal("+OK; +QUEUED; *(nil); $other", await _client.SayAsync("MULTI; SET k mine; EXEC; GET k"));
     }
 
-    [Fact(DisplayName = "A lock's fencing number stays through an extension, and is higher for the holder after its expiry")]
-    public async Task Fencing()
+    [Theory(DisplayName = "A lock's fencing number stays through an extension, and is higher for the holder after its expiry")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Fencing(bool isDeletedByPrimary)
     {
         await _client.SayAsync("SET lock a NX PX 90000");
         var first = (await _client.CallAsync("CHECKPOINT.FENCE", "lock", "a")).Number;
         Assert.Equal($"+OK; :{first}; :1", await _client.SayAsync("SET lock a PX 90000; CHECKPOINT.FENCE lock; PEXPIRE lock 5"));
 
-        using var late = new CancellationTokenSource(HostUnderTest.Patience);
-        while (await _client.SayAsync("SET lock b NX") != "+OK")
-            late.Token.ThrowIfCancellationRequested();
+        await _cluster.AdvanceAsync(TimeSpan.FromMilliseconds(100));
+        if (isDeletedByPrimary)
+            _cluster.Content["zero"].DeleteExpired();
 
+        Assert.Equal("+OK", await _client.SayAsync("SET lock b NX"));
         Assert.Equal("$(nil)", await _client.SayAsync("CHECKPOINT.FENCE lock a"));
         Assert.InRange((await _client.CallAsync("CHECKPOINT.FENCE", "lock", "b")).Number, first + 1, 1L << 53);
     }
@@ -60,17 +68,17 @@ public sealed class RedisCommandSpecs(SharedRedisHost host) : IAsyncLifetime
     {
         await _client.SayAsync("SET old 1");
 
-        await _cluster.RunAsync("unlink", "zero");
+        _cluster.Content.Unlink("zero");
 
         Assert.Equal("+OK; $(nil)", await _client.SayAsync("SET new 2; GET old"));
-        Assert.Equal("2", await _cluster.RunAsync("get", "zero", "new"));
+        Assert.Equal("2"u8.ToArray(), _cluster.Content["zero"].TryLookup("new", long.MaxValue, out _)?.Data.ToArray());
     }
 
     [Fact(DisplayName = "In a full checkpoint only the command that needs room gets OOM; an asynchronous checkpoint is refused")]
     public async Task Foreign_checkpoints()
     {
-        await _cluster.RunAsync("put", "small", "a", "1", "--max-sections", "2");
-        await _cluster.RunAsync("put", "loose", "a", "1", "--kind", "active-replica");
+        _cluster.Content.Create("small", maxSections: 2).Put("a", "1"u8.ToArray());
+        _cluster.Content.Create("loose", CreationFlags.WriteActiveReplica).Put("a", "1"u8.ToArray());
         await _cluster.SetUserAsync("foreign", RedisCluster.Password, "write:small", "write:loose");
         using var client = await _cluster.ConnectAsync(user: "foreign");
 
@@ -87,7 +95,7 @@ public sealed class RedisCommandSpecs(SharedRedisHost host) : IAsyncLifetime
 
         await _client.SendAsync(string.Concat(Enumerable.Repeat("GET big\r\n", 100)));
 
-        Assert.Contains("closed", await _cluster.Hosts.Started[0].LineAsync("a warning", line => line.Contains("redis.unread-max")));
+        Assert.Matches(@"closed.*redis\.unread-max", await _cluster.Hosts[0].NextWarningAsync());
     }
 
     [Theory(DisplayName = "A malformed or too large request gets an error after the replies before it, and ends the connection")]

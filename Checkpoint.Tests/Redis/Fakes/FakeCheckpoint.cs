@@ -1,0 +1,94 @@
+using Checkpoint.Actors.Content;
+using Checkpoint.Protocol;
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>
+/// One incarnation of a checkpoint. The product's own table checks, applies and reads, and each change is committed at once. Thread-safe.
+/// </summary>
+/// <param name="clock">The primary's clock, which gives each change its time.</param>
+internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider clock)
+{
+    /// <summary>A real host copies no more on the caller's thread, so a longer value takes the path of a lookup that waits.</summary>
+    private const long DirectLookupMaxBytes = 64 * 1024;
+
+    private readonly Lock _gate = new();
+    private readonly SectionTable _table = new(attributes);
+    private bool _isUnlinked;
+
+    public IncarnationId Incarnation { get; } = new(Guid.NewGuid());
+
+    public CreationAttributes Attributes => attributes;
+
+    public Answer Execute(Command command)
+    {
+        lock (_gate)
+        {
+            return command switch
+            {
+                Lookup or Scan or Change { Op: ContentOp.Transaction { NeedsLink: true } } when _isUnlinked =>
+                    new(0, AisStatus.BadOperation, "the checkpoint is unlinked"),
+                Lookup lookup => Read(lookup),
+                Scan scan => Ok(new Data([SectionScan.Step(_table, scan.Cursor)])),
+                GetStatus => Ok(new Status(new(attributes, _table.Count, _table.BytesUsed))),
+                Change change => Commit(change.Op),
+                _ => throw new NotSupportedException($"The fake cannot execute {command.GetType().Name}."),
+            };
+        }
+    }
+
+    /// <inheritdoc cref="Checkpoint.Redis.IHostSession.TryLookup"/>
+    public FoundSection? TryLookup(SectionId id, long bytes, out long state)
+    {
+        lock (_gate)
+        {
+            state = _table.Sequence;
+            var length = Math.Min(_table.Outline(id)?.Size ?? 0, bytes);
+            var answer = length > DirectLookupMaxBytes ? null : Execute(new Lookup(0, [new(id, 0, length)]));
+            return answer?.Body is Data data ? FoundSection.AllOf(data.Buffers)[0] : null;
+        }
+    }
+
+    /// <summary>Writes a section as a C or .NET client does.</summary>
+    public void Put(SectionId id, ReadOnlyMemory<byte> data, long expirationTime = ContentOp.Set.Kept)
+    {
+        var answer = Execute(new Change(0, new ContentOp.Set(id, data, expirationTime)));
+        Assert.Equal(AisStatus.Ok, answer.Status);
+    }
+
+    /// <summary>A real primary does this soon after the time has come. Here an expired section stays until a test calls this.</summary>
+    public void DeleteExpired()
+    {
+        lock (_gate)
+        {
+            var now = AisTime.Now(clock);
+            Commit(new ContentOp.ExpireSections(_table.DueAt(now, int.MaxValue), now));
+        }
+    }
+
+    public void MarkUnlinked()
+    {
+        lock (_gate)
+            _isUnlinked = true;
+    }
+
+    private static Answer Ok(Result body) => new(0, AisStatus.Ok, Body: body);
+
+    private Answer Read(Lookup lookup)
+    {
+        using var reader = new SectionReader(_table, lookup.Elements, pending: null) { Facts = new() };
+        reader.Step(long.MaxValue);
+        return reader.Result is QueryResult.Read read
+            ? Ok(new Data(read.Data))
+            : new(0, reader.Read.Status, reader.Read.Reason, reader.Read.ErroneousIndex);
+    }
+
+    private Answer Commit(ContentOp op)
+    {
+        var verdict = _table.Check(op, new PendingSections(_table), () => throw new NotSupportedException("The fake generates no ids."));
+        if (verdict.Concrete is { } concrete)
+            _table.Apply(concrete, _table.Sequence + 1, AisTime.Now(clock));
+        return new(0, verdict.Result.Status, verdict.Result.Reason, verdict.Result.ErroneousIndex);
+    }
+}

@@ -1,0 +1,62 @@
+using Checkpoint.Actors.Sessions;
+using Checkpoint.Protocol;
+using Checkpoint.Redis;
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>A session with the product's checks of arguments and rights. It has one handle, since the server opens no more.</summary>
+internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) : IHostSession
+{
+    private const ulong Handle = 1;
+
+    private static readonly ProfileRules Rules = ProfileRules.For(Profile.Strict, AisVersion.B22)!;
+
+    private volatile OpenCheckpoint? _open;
+    private volatile bool _isEnded;
+
+    public bool IsEnded => _isEnded;
+
+    public async Task<Answer> CallAsync(Command command, TimeSpan timeout)
+    {
+        if (_isEnded)
+            return new(0, AisStatus.TryAgain, "the checkpoint was closed");
+
+        // A real host never answers on the caller's thread.
+        await Task.Yield();
+        var budget = AisTime.FromTimeSpan(timeout);
+        if (ArgumentChecks.Check(command, budget, Rules) is { } badArgument)
+            return AnswerOf(badArgument);
+        if (command is Open open)
+            return OpenHandle(open);
+        var (checkpoint, rights) = _open ?? throw new InvalidOperationException($"{command.GetType().Name} came before Open.");
+        if (HandleChecks.Check(command, budget, rights, checkpoint.Attributes, Rules) is { } refusal)
+            return AnswerOf(refusal);
+        return command is Change change ? host.Commit(checkpoint, change) : checkpoint.Execute(command);
+    }
+
+    public FoundSection? TryLookup(ulong handle, SectionId id, long bytes, out long state)
+    {
+        state = 0;
+        return _open?.Checkpoint.TryLookup(id, bytes, out state);
+    }
+
+    public void Dispose() => _isEnded = true;
+
+    private static Answer AnswerOf(Refusal refusal) => new(0, refusal.Status, refusal.Reason, refusal.ErroneousIndex);
+
+    private Answer OpenHandle(Open open)
+    {
+        if (_open is not null)
+            throw new NotSupportedException("A session of the fake has only one handle.");
+        var checkpoint = open.Attributes is null ? content.Find(open.Name) : content.FindOrCreate(open.Name, open.Attributes);
+        if (checkpoint is null)
+            return new(0, AisStatus.NotExist, $"there is no checkpoint {open.Name}");
+        if (open.Attributes is not null && open.Attributes != checkpoint.Attributes)
+            return new(0, AisStatus.Exist, $"{open.Name} was created with {checkpoint.Attributes.Differences(open.Attributes)}");
+        _open = new(checkpoint, open.Flags);
+        return new(0, AisStatus.Ok, Body: new Opened(Handle, checkpoint.Incarnation, checkpoint.Attributes));
+    }
+
+    private sealed record OpenCheckpoint(FakeCheckpoint Checkpoint, OpenFlags Rights);
+}

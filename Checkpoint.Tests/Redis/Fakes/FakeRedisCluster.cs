@@ -1,0 +1,92 @@
+using System.Net;
+using System.Text;
+using Akka.Configuration;
+using Checkpoint.Actors.Configuration;
+using Checkpoint.Host.Configuration;
+using Checkpoint.Protocol;
+using Checkpoint.Redis;
+using Checkpoint.Trials.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>
+/// Real Redis servers on loopback, each on a <see cref="FakeRedisHost"/>, with the default user of <see cref="RedisCluster"/> and
+/// the limits of <see cref="SharedRedisHost"/>. Time stands still until a test advances it.
+/// </summary>
+internal sealed class FakeRedisCluster : IDisposable
+{
+    /// <summary>Hashing a password is slow on purpose, so all clusters share the result.</summary>
+    private static readonly RedisUser DefaultUser = new(
+        RedisUser.DefaultName,
+        RedisUser.HashOf(Encoding.ASCII.GetBytes(RedisCluster.Password)),
+        [RedisGrant.Parse("write:zero"), RedisGrant.Parse("write:one")]);
+
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("ckpt-");
+    private readonly List<RedisServer> _servers;
+
+    public FakeRedisCluster(int size = 1)
+    {
+        File.WriteAllLines(Users, [DefaultUser.Line]);
+        File.SetUnixFileMode(Users, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        var options = ReadOptions();
+        Hosts = [.. Enumerable.Range(0, size).Select(_ => new FakeRedisHost(Content))];
+        _servers = [.. Hosts.Select(host => StartServer(host, options))];
+        Ports = [.. _servers.Select(server => server.Address.Port)];
+    }
+
+    public FakeContent Content { get; } = new();
+
+    public IReadOnlyList<FakeRedisHost> Hosts { get; }
+
+    public IReadOnlyList<int> Ports { get; }
+
+    public string Users => Path.Combine(_directory.FullName, "users");
+
+    public Task SetUserAsync(string name, string password, params string[] rights) => RedisUsers.SetAsync(Users, name, password, rights);
+
+    public Task<RespClient> ConnectAsync(int index = 0, string user = RedisUser.DefaultName) =>
+        RespClient.ConnectAsync(Ports[index], user, RedisCluster.Password);
+
+    /// <summary>Advances all clocks, rounded up to whole ticks of the servers, and ends when the servers have done what was due.</summary>
+    public async Task AdvanceAsync(TimeSpan time)
+    {
+        for (var left = time; left > TimeSpan.Zero; left -= RedisServer.TickInterval)
+        {
+            Content.Clock.Advance(RedisServer.TickInterval);
+            foreach (var host in Hosts)
+                await host.Clock.TickAsync();
+        }
+    }
+
+    /// <summary>For an effect that a server may put off to a later tick, because the connection is busy.</summary>
+    public async Task AdvanceUntilAsync(Task effect)
+    {
+        while (!effect.IsCompleted)
+            await AdvanceAsync(RedisServer.TickInterval);
+        await effect;
+    }
+
+    public void Dispose()
+    {
+        _servers.ForEach(server => server.Dispose());
+        _directory.Delete(recursive: true);
+    }
+
+    private static RedisServer StartServer(FakeRedisHost host, RedisOptions options)
+    {
+        var listener = RedisServer.Bind(options.Endpoint);
+        var bound = (IPEndPoint)listener.LocalEndPoint!;
+        return new(listener, new($"{bound.Address}", bound.Port), options, host);
+    }
+
+    /// <summary>The host's own reader makes the options, so the tests also show that each setting reaches the server.</summary>
+    private RedisOptions ReadOptions()
+    {
+        string[] settings = ["checkpoint.redis.endpoint=0", $"checkpoint.redis.users-file=\"{Users}\"", .. SharedRedisHost.LowLimits];
+        var configuration = ConfigurationFactory.ParseString(string.Join('\n', settings)).WithFallback(CheckpointReference.Defaults());
+        List<string> faults = [];
+        var options = HostOptions.Read(new OptionsReader(configuration, faults));
+        Assert.DoesNotContain(faults, fault => fault.StartsWith("checkpoint.redis.", StringComparison.Ordinal));
+        return options.Redis!;
+    }
+}

@@ -1,0 +1,51 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Text;
+using System.Threading.Channels;
+using Checkpoint.Protocol;
+using Checkpoint.Redis;
+using Checkpoint.Tests.Processes;
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>A host without process, actors or real time. Hosts that get the same content form one cluster. Thread-safe.</summary>
+internal sealed class FakeRedisHost(FakeContent content) : IRedisHost
+{
+    public const string Secret = "the-secret-of-the-cluster";
+
+    private readonly Channel<string> _warnings = Channel.CreateUnbounded<string>();
+
+    public ServerClock Clock { get; } = new(content.Clock.GetUtcNow());
+
+    TimeProvider IRedisHost.Clock => Clock;
+
+    public int Protocol => HostProtocol.Version;
+
+    public long InFlightMaxBytes => 256 << 20;
+
+    /// <summary>The transactions that the server has sent, including those that failed.</summary>
+    public ConcurrentQueue<ContentOp.Transaction> Commits { get; } = new();
+
+    /// <summary>While this is set, each commit ends with this status and is not applied.</summary>
+    public AisStatus? CommitFailure { get; set; }
+
+    /// <summary>The fake has no view, so each server names itself as the master.</summary>
+    public IReadOnlyList<DnsEndPoint>? Endpoints() => null;
+
+    public bool IsSecret(ReadOnlySpan<byte> password) => Ascii.Equals(password, Secret);
+
+    public IHostSession StartSession() => new FakeHostSession(this, content);
+
+    public void Warn(string message) => _warnings.Writer.TryWrite(message);
+
+    /// <summary>Takes the oldest warning, and waits for one if there is none.</summary>
+    public Task<string> NextWarningAsync() => _warnings.Reader.ReadAsync().AsTask().WaitAsync(HostUnderTest.Patience);
+
+    /// <summary>Every commit of this host's sessions passes here on its way to the shared content.</summary>
+    public Answer Commit(FakeCheckpoint checkpoint, Change change)
+    {
+        Commits.Enqueue((ContentOp.Transaction)change.Op);
+        return CommitFailure is { } status ? new(0, status, "the test has failed the commit") : checkpoint.Execute(change);
+    }
+}
