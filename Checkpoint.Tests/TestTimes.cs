@@ -8,15 +8,15 @@ namespace Checkpoint.Tests;
 /// </summary>
 public static class TestTimes
 {
-    public static readonly TimeSpan Long = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan Default = TimeSpan.FromSeconds(20);
 
     /// <summary>Each is <c>key=value</c>.</summary>
-    public static IReadOnlyList<string> Settings { get; } = SettingsOf(Long, Long);
+    public static IReadOnlyList<string> Settings { get; } = SettingsOf(Default, Default);
 
     public static string Hocon { get; } = string.Join('\n', Settings);
 
     /// <summary>For tests whose subject is the end of a lease or the detection of a silent host. They must run alone.</summary>
-    public static IReadOnlyList<string> Short(TimeSpan lease, TimeSpan detection)
+    public static IReadOnlyList<string> ShortSettings(TimeSpan lease, TimeSpan detection)
     {
         RunningTests.RequireAlone();
         return SettingsOf(lease, detection);

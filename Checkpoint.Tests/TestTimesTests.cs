@@ -17,5 +17,5 @@ public sealed class TestTimesTests
 
     [Fact(DisplayName = "A test that runs alone gets a short lease")]
     [Trait("Runs", "Alone")]
-    public void Alone() => Assert.Contains("checkpoint.replication.lease=1000ms", TestTimes.Short(Second, Second));
+    public void Alone() => Assert.Contains("checkpoint.replication.lease=1000ms", TestTimes.ShortSettings(Second, Second));
 }

@@ -24,9 +24,9 @@ public sealed class TestCluster : IAsyncDisposable
     {
         TickInterval = 5 * AisTime.NanosecondsPerMillisecond,
         Heartbeat = 200 * AisTime.NanosecondsPerMillisecond,
-        Detection = AisTime.FromTimeSpan(TestTimes.Long),
+        Detection = AisTime.FromTimeSpan(TestTimes.Default),
         SuspectPatience = 1_000 * AisTime.NanosecondsPerMillisecond,
-        Lease = AisTime.FromTimeSpan(TestTimes.Long),
+        Lease = AisTime.FromTimeSpan(TestTimes.Default),
         BytesMax = 2L * 1024 * 1024 * 1024,
         IncarnationsMax = 100_000,
         JournalPatience = 15 * AisTime.NanosecondsPerSecond,

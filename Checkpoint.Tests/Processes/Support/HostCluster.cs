@@ -41,8 +41,8 @@ public sealed class HostCluster : IAsyncDisposable
     /// <summary>With the long lease and detection time of <see cref="TestTimes"/>.</summary>
     public static HostCluster Of(int size) => new(size, TestTimes.Settings);
 
-    /// <inheritdoc cref="TestTimes.Short"/>
-    public static HostCluster WithShortTimes(int size, TimeSpan lease, TimeSpan detection) => new(size, TestTimes.Short(lease, detection));
+    /// <inheritdoc cref="TestTimes.ShortSettings"/>
+    public static HostCluster WithShortTimes(int size, TimeSpan lease, TimeSpan detection) => new(size, TestTimes.ShortSettings(lease, detection));
 
     /// <summary>Hosts started from now on speak mutual TLS and trust this authority only. Each needs its <c>checkpoint.tls.certificate</c>.</summary>
     public void UseTls(string authorityFile)
