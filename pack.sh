@@ -3,11 +3,14 @@
 # Checkpoint.Caching, for ASP.NET Core; Checkpoint.MemoryPack, objects by that serializer; Checkpoint.AkkaHosting, for applications with an actor system;
 # Checkpoint.Hosting, a host inside an application; Checkpoint.Tool, the command line and a host as a dotnet tool.
 #   ./pack.sh [--install] [--output FOLDER] [--version V] [--runtime RID]... [--host FOLDER] [--repository URL] [--last-release FOLDER]
-#     --install             installs the tool for this user as soon as it is packed, and registers the packages' folder as the NuGet source "checkpoint"
+#   ./pack.sh --uninstall
+#     --install             installs the tool for this user, and copies the packages to the NuGet source "checkpoint", which it registers.
+#                           That source is $XDG_DATA_HOME/checkpoint/packages (~/.local/share by default), so the clone can be moved or deleted
+#     --uninstall           removes the tool, that source and NuGet's cached copies of its packages. The data of "checkpoint serve" stays
 #     --runtime RID         a processor for which the tool gets a host: linux-x64 or linux-arm64 (this machine's)
 #     --host FOLDER         a host that is built already, for this machine
 #     --output FOLDER       where they go (.build/packages)
-#     --version V           instead of the one in Directory.Build.props. NuGet keeps what it has once seen of a version: other contents need another one
+#     --version V           instead of the one in Directory.Build.props. NuGet caches each version, so other contents need another one, except with --install
 #     --repository URL      where the sources are, for the packages' pages
 #     --last-release FOLDER with the packages of the last release: what applications of that one call and these no longer have ends the command, member by member.
 #                           A break that is meant goes into the project's CompatibilitySuppressions.xml (-p:ApiCompatGenerateSuppressionFile=true writes it)
@@ -19,14 +22,16 @@ export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION
 
 fail() { echo "pack.sh: $*" >&2; exit 2; }
 output=.build/packages
-last= install= host=
+last= install= uninstall= host=
+arguments=$#
 runtimes=()
 properties=()
 version=$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' Directory.Build.props)
 while [ $# -gt 0 ]; do
   case "$1" in
-    -h|--help) sed -n '2,13s/^# \{0,1\}//p' pack.sh; exit 0 ;;
+    -h|--help) sed -n '2,16s/^# \{0,1\}//p' pack.sh; exit 0 ;;
     --install) install=1; shift; continue ;;
+    --uninstall) [ "$arguments" -eq 1 ] || fail "--uninstall takes no other option"; uninstall=1; shift; continue ;;
     --output|--version|--runtime|--host|--repository|--last-release) [ $# -ge 2 ] && [ -n "$2" ] || fail "$1 needs a value" ;;
     *) fail "$1? (--help lists the options)" ;;
   esac
@@ -66,21 +71,87 @@ sdk() {
     -p:_IsPacking=true -p:RunAnalyzers=false "${properties[@]}"
 }
 
-install_tool() {
-  # An update would keep an earlier build of the same version.
-  ! dotnet tool list --global Checkpoint.Tool >/dev/null || dotnet tool uninstall --global Checkpoint.Tool
-  dotnet tool install --global Checkpoint.Tool --version "$version" --source "$output"
+# Prints the folder or URL of the NuGet source "checkpoint", if there is one.
+registered_source() {
+  DOTNET_CLI_UI_LANGUAGE=en dotnet nuget list source | sed -nE '/^ *[0-9]+\. +checkpoint \[/I { n; s/^ *//p; }'
 }
 
-register_source() {
-  if dotnet nuget list source | grep -E '^ *[0-9]+\. +checkpoint \[' >/dev/null; then
-    dotnet nuget update source checkpoint --source "$output"
-  else
-    dotnet nuget add source "$output" --name checkpoint
-  fi
+# remove_cached FOLDER: NuGet never reads a source again for a version in its cache, so projects would keep an earlier build.
+remove_cached() {
+  local cache package name
+  cache=$(DOTNET_CLI_UI_LANGUAGE=en dotnet nuget locals global-packages --list | sed -n 's/^.*global-packages: //p')
+  for package in "$1"/Checkpoint.*.nupkg; do
+    name=$(basename "$package" .nupkg)
+    [[ ${name,,} =~ ^([a-z.]+)\.([0-9].*)$ ]] || continue
+    rm -rf "${cache:?}/${BASH_REMATCH[1]}/${BASH_REMATCH[2]}"
+  done
 }
+
+remove_tool() {
+  ! dotnet tool list --global Checkpoint.Tool >/dev/null || dotnet tool uninstall --global Checkpoint.Tool
+}
+
+install_tool() {
+  remove_tool # An update would keep an earlier build of the same version.
+  dotnet tool install --global Checkpoint.Tool --version "$version" --source "$packed"
+}
+
+# Release 0.4 and earlier registered a folder in the clone. If that is gone, every restore of this user fails, and so would ours.
+register_source() {
+  local package
+  mkdir -p "$installed"
+  if [ -z "$registered" ]; then
+    dotnet nuget add source "$installed" --name checkpoint
+  elif [ "$registered" != "$installed" ]; then
+    # The user's projects may refer to the versions in the earlier folder.
+    for package in "$registered"/Checkpoint.*.nupkg; do
+      [ ! -f "$package" ] || [ -f "$installed/${package##*/}" ] || cp "$package" "$installed"
+    done
+    dotnet nuget update source checkpoint --source "$installed"
+  fi
+  [ -z "$registered" ] || dotnet nuget enable source checkpoint >/dev/null
+}
+
+install_packages() {
+  mkdir -p "$output"
+  cp "$packed"/*.nupkg "$output"
+  cp "$packed"/*.nupkg "$installed"
+  remove_cached "$packed"
+}
+
+uninstall_all() {
+  if [[ $registered == /* ]]; then
+    dotnet nuget remove source checkpoint
+    remove_cached "$registered"
+  fi
+  remove_tool
+  remove_cached "$installed"
+  rm -f "$installed"/Checkpoint.*.nupkg
+  [ ! -d "$installed" ] || rmdir --ignore-fail-on-non-empty "$installed" "${installed%/*}"
+}
+
+if [ -n "$install$uninstall" ]; then
+  [[ ${XDG_DATA_HOME:-} == /* ]] && data=$XDG_DATA_HOME || data=$HOME/.local/share
+  installed=$(realpath -ms "$data/checkpoint/packages")
+  registered=$(registered_source)
+fi
+
+if [ -n "$uninstall" ]; then
+  uninstall_all
+  echo "The tool and the packages are uninstalled. The data of 'checkpoint serve' is kept (~/.checkpoint by default)."
+  exit 0
+fi
 
 output=$(realpath -m "$output")
+packed=$output
+if [ -n "$install" ]; then
+  [[ $registered != *://* ]] || fail "the NuGet source 'checkpoint' is a feed of yours. Install from that feed, or give it another name"
+  step "registering the NuGet source 'checkpoint'" register_source
+  # The output folder may also hold packages of other builds, which must not be installed.
+  packed=$PWD/.build/pack/packages
+  rm -rf "$packed"
+fi
+
 hosts=$PWD/.build/pack/hosts
 rm -rf "$hosts" .build/pack/publish/Checkpoint.Cli
 mkdir -p "$hosts"
@@ -97,7 +168,7 @@ else
 fi
 # A package keeps no file modes, so its programs are started through dotnet. Hosts do not use LMDB.
 rm -f "$hosts"/*/{checkpointd,liblmdb.so,*.xml}
-step "packing the tool" sdk pack src/Checkpoint.Cli -o "$output" "-p:HostPrograms=$hosts" -p:UseAppHost=false
+step "packing the tool" sdk pack src/Checkpoint.Cli -o "$packed" "-p:HostPrograms=$hosts" -p:UseAppHost=false
 
 if [ -n "$install" ]; then
   step "installing the tool" install_tool
@@ -106,7 +177,7 @@ if [ -n "$install" ]; then
   [[ :$PATH: == *:$tools:* ]] || echo "First run this there: export PATH=\"\$PATH:$tools\""
 fi
 
-step "packing the libraries" sdk pack packaging/libraries.slnf -o "$output"
+step "packing the libraries" sdk pack packaging/libraries.slnf -o "$packed"
 
 # Each against the newest of its packages in the folder of the last release. A package that is new has none.
 if [ -n "$last" ]; then
@@ -115,10 +186,10 @@ if [ -n "$last" ]; then
     name=$(basename "$project" .csproj)
     old=$(find "$last" -maxdepth 1 -name "$name.[0-9]*.nupkg" | sort -V | tail -n 1)
     [ -z "$old" ] || step "comparing $name with ${old##*/}" \
-      sdk pack "$project" -o "$output" -p:EnablePackageValidation=true "-p:PackageValidationBaselinePath=$old"
+      sdk pack "$project" -o "$packed" -p:EnablePackageValidation=true "-p:PackageValidationBaselinePath=$old"
   done
 fi
 
-[ -z "$install" ] || step "registering the NuGet source 'checkpoint'" register_source
+[ -z "$install" ] || step "copying the packages to $installed" install_packages
 echo "[$SECONDS s] packages in $output:"
 ls "$output"
