@@ -160,11 +160,10 @@ echo "the command line ..."
 worker=()
 if [ -n "$native" ]; then
   echo "the C library and its samples ..."
-  Checkpoint.Native/build.sh
   samples/c/build.sh "$PWD/$build/c"
   worker=(--native-worker "$PWD/$build/c/wordcount" --command-line "$PWD/checkpoint")
   # In the place of an installation, which the loader knows by itself.
-  export LD_LIBRARY_PATH=$PWD/Checkpoint.Native/build
+  export LD_LIBRARY_PATH=$PWD/Checkpoint.Native/build/library
 fi
 host=$PWD/$build/bin/Checkpoint.Host/release/checkpointd
 wordcount=$PWD/$build/bin/WordCount/release/WordCount

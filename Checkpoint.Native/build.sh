@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Builds the C library and what belongs to it with gcc and GNU make, into build/ (or build/asan, build/tsan). The rules are in Makefile.
-# usage: build.sh [asan|tsan]
-#        build.sh library FOLDER   the libraries alone, as install.sh takes them: with CC, CPPFLAGS, CFLAGS and LDFLAGS of the environment, and no
-#                                  warning of a newer compiler ends the build
+# usage: build.sh [asan|tsan]        the libraries, their tests, the benchmark and the conformance kit
+#        build.sh library [FOLDER]   only the libraries, into build/library by default. It uses CC, CPPFLAGS, CFLAGS and LDFLAGS of the environment,
+#                                    and no warning of a newer compiler ends the build
 set -euo pipefail
 cd "$(dirname "$0")"
 
@@ -10,7 +10,7 @@ variant=${1:-}
 case $variant in
   "") out=build ;;
   asan | tsan) out=build/$variant ;;
-  library) out=${2:?library needs a folder} ;;
-  *) echo "usage: build.sh [asan|tsan|library FOLDER]" >&2; exit 2 ;;
+  library) out=${2:-build/library} ;;
+  *) echo "usage: build.sh [asan|tsan|library [FOLDER]]" >&2; exit 2 ;;
 esac
 exec kit/make.sh "$out" VARIANT="$variant"

@@ -49,7 +49,7 @@ public sealed class StarvedDemonstrationSpecs : IDisposable
     public async Task Host_and_worker_end()
     {
         var library = Path.GetDirectoryName(NativeBuild.OpenSaf)!;
-        var built = await NativeRun.OfAsync(Repository.PathOf("samples/c/build.sh"), [PathOf("c")], socket: "", Patience);
+        var built = await NativeRun.OfAsync(Repository.PathOf("samples/c/build.sh"), [PathOf("c"), library], socket: "", Patience);
         Assert.Equal((0, ""), (built.ExitCode, built.Error));
         var run = DemonstrateAsync(HostUnderTest.ProgramWithLongTimes(PathOf("checkpointd")), library, "--native-worker", PathOf("c/wordcount"), "--command-line", Path.Combine(AppContext.BaseDirectory, "checkpoint"));
         var demonstration = await PauseBeforeTheKillAsync();
