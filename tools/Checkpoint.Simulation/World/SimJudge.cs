@@ -165,14 +165,14 @@ internal sealed class SimJudge(SimWorld world)
         if (by is not null && _asked.TryGetValue(by.Id, out var call))
         {
             call.Rows++;
-            if (row is not Created && (call.Rows > 1 || call.Status == AisStatus.TryAgain)) // A late copy of a refused one is decided anew by a later run (LIMITS.md).
+            if (row is not Created && (call.Rows > 1 || call.Status == AisStatus.TryAgain)) // A late copy of a refused one is decided anew by a later run (RACES.md).
                 Fail("done", $"{row} comes from {call}, {call.Rows} times");
         }
 
         switch (row)
         {
             case Created created:
-                // A creation that was given up and reached the replicas late may be taken over (LIMITS.md). No other checkpoint comes back.
+                // A creation that was given up and reached the replicas late may be taken over (RACES.md). No other checkpoint comes back.
                 if (_lives.Remove(created.Incarnation, out var former) && former is not { Reason: DeletionReason.Lost, OpenedAt: long.MaxValue })
                     Fail("created again", $"{former}");
                 _lives.Add(created.Incarnation, new SimLife(created.Incarnation, name, created.Attributes, world.Time) { LastHeld = world.Time });
