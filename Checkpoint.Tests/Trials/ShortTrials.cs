@@ -5,14 +5,14 @@ using Xunit.Abstractions;
 
 namespace Checkpoint.Tests.Trials;
 
-/// <summary>Runs the scripts in <c>tools/Checkpoint.Trials</c>, with the programs that were built for these tests.</summary>
+/// <summary>Runs the scripts in <c>tools/Checkpoint.Trials</c>, with the programs that were built for these tests and a fixed seed.</summary>
 public abstract class ShortTrials(ITestOutputHelper output) : IDisposable
 {
-    /// <summary>Keeps a busy machine from evicting a host. A killed host is found at once, by its closed connection.</summary>
-    private const string LateDetection = "--set checkpoint.replication.detection=10s";
-
-    /// <summary>For trials that wait until a silent host is found.</summary>
-    protected const string EarlyDetection = "--set checkpoint.replication.detection=4s";
+    /// <summary>
+    /// Keeps a busy machine from evicting a host or ending its lease. A killed host is found at once, by its closed connection. A spec
+    /// with shorter times belongs in <see cref="RunsAlone"/>.
+    /// </summary>
+    private const string LateDetection = "--set checkpoint.replication.detection=20s --set checkpoint.replication.lease=20s";
 
     protected const string Positive = "[1-9][0-9]*";
 
@@ -38,7 +38,7 @@ public abstract class ShortTrials(ITestOutputHelper output) : IDisposable
 
         var run = await NativeRun.OfAsync(
             Repository.PathOf($"tools/Checkpoint.Trials/{command[0]}"),
-            command[1..],
+            [.. command[1..], "--seed", Environment.GetEnvironmentVariable("CHECKPOINT_TEST_SEED") is { Length: > 0 } seed ? seed : "1"],
             socket: "",
             TimeSpan.FromMinutes(8),
             ("CHECKPOINT_TRIAL_PROGRAMS", Folder),

@@ -3,13 +3,13 @@ using static Checkpoint.Tests.NeedsFactAttribute;
 
 namespace Checkpoint.Tests.Trials;
 
-// A short form of each trial, in several classes so that they run side by side.
+// A short form of each trial. Those with long leases are in several classes, so that they run side by side.
 
 [Trait("Category", "Long")]
 public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
     [Fact(DisplayName = "schedules.sh runs schedules of every kind")]
-    public Task Schedules() => RunAsync("schedules.sh --schedules 2 --seed 1", $"all: {Positive} schedules, .* none broken");
+    public Task Schedules() => RunAsync("schedules.sh --schedules 2", $"all: {Positive} schedules, .* none broken");
 
     [NeedsFact(Root, DisplayName = "faults.sh finds a window of calls around faults linearizable")]
     public Task Faults() => RunAsync(
@@ -23,26 +23,8 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
     [Fact(DisplayName = "failover.sh times the failover after a kill")]
     public Task Kill() => RunAsync("failover.sh --fault kill --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults");
 
-    [Fact(DisplayName = "failover.sh times the failover after a pause")]
-    public Task Pause() => RunAsync(
-        "failover.sh --fault pause --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults", EarlyDetection);
-
-    [Fact(DisplayName = "failover.sh times 'checkpoint force' after the loss of the majority")]
-    public Task Majority() => RunAsync("failover.sh --fault majority --rounds 1", "round 1: [0-9.]+ s until it served", EarlyDetection);
-
-    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal is stopped")]
-    public Task Journal_stop() => RunAsync(
-        "failover.sh --fault journal-stop --seconds 2", @"\(stop\)(?s:.*)create: exit code 0(?s:.*): 0 faults");
-
-    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal hangs")]
-    public Task Journal_hang() => RunAsync(
-        "failover.sh --fault journal-hang --seconds 2", @"\(hang\)(?s:.*)create: exit code 0(?s:.*): 0 faults");
-
     [Fact(DisplayName = "handovers.sh finds no two workers after TERM, HUP, KILL and the loss of a host")]
     public Task Handovers() => RunAsync("handovers.sh --handovers 4", "4 handovers, never two workers");
-
-    [Fact(DisplayName = "redis.sh finds every write, no torn transaction and one holder of a lock after a kill and a pause")]
-    public Task Redis() => RunAsync("redis.sh --faults 2", $"{Positive} writes, none lost; {Positive} transactions, none torn; {Positive} locks");
 
     [Fact(DisplayName = "conformance.sh runs a case of the kit on three hosts")]
     public Task Conformance() => RunAsync("conformance.sh --only libSaClm.so.3 --cases CTR-01", "libSaClm.so.3: 1 passed, 0 failed");
@@ -95,11 +77,13 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
 [Trait("Category", "Long")]
 public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
-    [NeedsFact(Root, "ip", "etcd", "openssl", DisplayName = "failover.sh times the loss of a machine with a host and a member of etcd")]
-    public Task Machine() => RunAsync(
-        "failover.sh --fault machine --rounds 1 --seconds 1",
-        $"etcd away for 1 s: {Positive} rounds(?s:.*)1 cuts, 0 faults",
-        EarlyDetection);
+    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal is stopped")]
+    public Task Journal_stop() => RunAsync(
+        "failover.sh --fault journal-stop --seconds 2", @"\(stop\)(?s:.*)put: exit code 0(?s:.*): 0 faults");
+
+    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal hangs")]
+    public Task Journal_hang() => RunAsync(
+        "failover.sh --fault journal-hang --seconds 2", @"\(hang\)(?s:.*)put: exit code 0(?s:.*): 0 faults");
 
     [NeedsFact(Root, "ip", "openssl", PostgreSql, DisplayName = "handshakes.sh breaks handshakes off without harm")]
     public Task Handshakes() => RunAsync("handshakes.sh --rounds 0 --points 8", $"{Positive} handshakes broken off, .* 0 faults");
@@ -113,12 +97,41 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     [Fact(DisplayName = "restarts.sh restarts each host under load")]
     public Task Restarts() => RunAsync("restarts.sh --rounds 1", $"3 restarts: .* {Positive} writes, 0 errors, .* 0 faults");
 
-    // The machine that runs the tests may be noisy, so these allow any gap that a client survives.
+    // The machine may be noisy, so these allow any gap that a client survives. The previous release takes no lease above 10 s.
     [NeedsFact(History, DisplayName = "upgrade.sh upgrades hosts of the previous release one by one, with SQLite")]
-    public Task Upgrade() => RunAsync("upgrade.sh --gap 10000", "refused with exit code 4(?s:.*)nothing lost");
+    public Task Upgrade() => RunAsync(
+        "upgrade.sh --gap 10000 --lease 10000", "refused with exit code 4(?s:.*)nothing lost", hostOptions: "");
 
     [NeedsFact(History, "etcd", "openssl", DisplayName = "upgrade.sh does the same with etcd and TLS")]
-    public Task Upgrade_with_etcd() => RunAsync("upgrade.sh --etcd --gap 10000", "refused with exit code 4(?s:.*)nothing lost");
+    public Task Upgrade_with_etcd() => RunAsync(
+        "upgrade.sh --etcd --gap 10000 --lease 10000", "refused with exit code 4(?s:.*)nothing lost", hostOptions: "");
+}
+
+/// <summary>These pause or cut off a host, and wait until its lease is over or it is found silent.</summary>
+[Collection(RunsAlone.Name)]
+[Trait("Category", "Long")]
+public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
+{
+    private const string EarlyDetection = "--set checkpoint.replication.detection=4s";
+
+    [Fact(DisplayName = "failover.sh times the failover after a pause")]
+    public Task Pause() => RunAsync(
+        "failover.sh --fault pause --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults", EarlyDetection);
+
+    [Fact(DisplayName = "failover.sh times 'checkpoint force' after the loss of the majority")]
+    public Task Majority() => RunAsync("failover.sh --fault majority --rounds 1", "round 1: [0-9.]+ s until it served", EarlyDetection);
+
+    [NeedsFact(Root, "ip", "etcd", "openssl", DisplayName = "failover.sh times the loss of a machine with a host and a member of etcd")]
+    public Task Machine() => RunAsync(
+        "failover.sh --fault machine --rounds 1 --seconds 1",
+        $"etcd away for 1 s: {Positive} rounds(?s:.*)1 cuts, 0 faults",
+        EarlyDetection);
+
+    [Fact(DisplayName = "redis.sh finds every write, no torn transaction and one holder of a lock after a kill and a pause")]
+    public Task Redis() => RunAsync(
+        "redis.sh --faults 2",
+        $"{Positive} writes, none lost; {Positive} transactions, none torn; {Positive} locks",
+        "--set checkpoint.replication.detection=10s");
 
     [Fact(DisplayName = "relays.sh loses nothing when relays and hosts are killed and paused")]
     public Task Relays() => RunAsync(

@@ -138,15 +138,18 @@ public sealed class EtcdMembers(string directory, IReadOnlyList<EtcdMembers.Plac
     }
 
     /// <param name="Ports">For clients, for the other members, and for metrics.</param>
+    /// <param name="Certificate">Empty for a member without TLS.</param>
     public sealed record Place(string Address, IReadOnlyList<int> Ports, string Certificate, string Key)
     {
         /// <summary>What starts a command there, as <c>ip netns exec NAME</c>.</summary>
         public IReadOnlyList<string> Launcher { get; init; } = [];
 
-        public string ClientUrl => FormattableString.Invariant($"https://{Address}:{Ports[0]}");
+        public string ClientUrl => FormattableString.Invariant($"{Scheme}://{Address}:{Ports[0]}");
 
-        public string PeerUrl => FormattableString.Invariant($"https://{Address}:{Ports[1]}");
+        public string PeerUrl => FormattableString.Invariant($"{Scheme}://{Address}:{Ports[1]}");
 
         public string MetricsUrl => FormattableString.Invariant($"http://{Address}:{Ports[2]}");
+
+        private string Scheme => Certificate.Length == 0 ? "http" : "https";
     }
 }

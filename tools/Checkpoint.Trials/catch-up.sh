@@ -17,4 +17,4 @@ if [ -n "$hosts" ]; then
   host_program=$(host_of "$other")
 fi
 use_machines_with_postgresql 2
-run_trial catch-up --rounds "$rounds" --mebibytes "$mebibytes" --megabits "$megabits" --tool "$programs/checkpoint" --postgresql "$journal"
+run_trial catch-up --rounds "$rounds" --mebibytes "$mebibytes" --megabits "$megabits" --postgresql "$journal"

@@ -96,6 +96,5 @@ measure_kills() {
     END { printf "%d kills; median %d ms, worst %d ms\n", NR, ms[int((NR + 1) / 2)], ms[NR] }'
 }
 
-RANDOM=$seed
 if [ -n "$planted" ]; then plant_faults; elif [ "$kills" -gt 0 ]; then measure_kills; else try_libraries; fi
 [ "$failed" = 0 ]

@@ -91,7 +91,16 @@ case $fault in
     run_trial machines --kills "$rounds" --away "$seconds" --certificates "$certificates"
     ;;
   majority) . tools/Checkpoint.Trials/failover/majority.bash ;;
-  journal-stop | journal-hang) . tools/Checkpoint.Trials/failover/journal.bash ;;
+  journal-stop | journal-hang)
+    seconds=60
+    read_options seconds "" "$@"
+    need_positive seconds
+    . tools/Checkpoint.Trials/lib/postgresql.bash
+    prepare checkpointd checkpoint Checkpoint.Trials
+    build_c Writers/writer.c
+    start_postgresql
+    run_trial journal-outage --order "${fault#journal-}" --seconds "$seconds" --postgresql "$journal"
+    ;;
   *)
     [[ " $* " != *" --help "* && " $* " != *" -h "* ]] || read_options "" "" --help
     usage_error "--fault is one of kill, pause, partition, machine, majority, journal-stop and journal-hang"

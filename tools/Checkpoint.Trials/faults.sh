@@ -30,9 +30,8 @@ if [ "$store" = 1 ]; then
   prepare checkpointd Checkpoint.Trials
   gcc -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -shared -fPIC tools/Checkpoint.Trials/Stores/disk.c -o "$run/programs/disk.so"
   [ "$each" != 0 ] || each=3
-  [ -z "$kinds" ] || options=(--kinds "$kinds")
   echo "this run again: ./checkpoint faults --store --each $each${kinds:+ --kinds \"$kinds\"} --nodes $nodes --seed $seed"
-  run_trial stores --each "$each" --nodes "$nodes" --programs "$run/programs" "${options[@]}"
+  run_trial stores --each "$each" --nodes "$nodes" --kinds "$kinds"
 fi
 if [ "$network" = 1 ]; then
   . tools/Checkpoint.Trials/lib/machines.bash
@@ -47,7 +46,6 @@ if [ "$network" = 1 ]; then
   if [ "$etcd" = 1 ]; then
     journal=$run options+=(--etcd 1)
   else
-    trap stop_postgresql EXIT
     start_postgresql
   fi
 else
@@ -59,6 +57,5 @@ else
 fi
 use_profile "$profile"
 [ "$each" = 0 ] && length=(--minutes "$minutes") || length=(--each "$each")
-[ -z "$kinds" ] || options+=(--kinds "$kinds")
 echo "this run again: ./checkpoint faults ${length[*]}${kinds:+ --kinds \"$kinds\"} --nodes $nodes --profile $profile$([ "$network" = 0 ] || echo " --network")$([ "$etcd" = 0 ] || echo " --etcd") --seed $seed"
-run_trial faults --minutes "$minutes" --each "$each" --nodes "$nodes" --caller "$run/programs/caller" --journal "$journal" "${options[@]}"
+run_trial faults --minutes "$minutes" --each "$each" --nodes "$nodes" --kinds "$kinds" --journal "$journal" "${options[@]}"

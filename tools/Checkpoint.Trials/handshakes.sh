@@ -10,41 +10,21 @@
 rounds=10 points=200
 read_options "rounds points" "" "$@"
 [ "$points" -ge 8 ] || usage_error "--points has to be at least 8" # One for each lane.
-need_root "a network namespace"
-need iproute2 ip
+. tools/Checkpoint.Trials/lib/machines.bash
 . tools/Checkpoint.Trials/lib/postgresql.bash
 
 prepare checkpointd Checkpoint.Trials
-build_c Restarts/writer.c
+build_c Writers/writer.c
+use_machines 4
+# The bridge also has the addresses at which handshakes are broken off.
+inside+=(bash -c 'for last in 4 {101..116}; do ip address add "10.78.0.$last/24" dev bridge; done; exec "$@"' -)
+
 . tools/Checkpoint.Trials/lib/certificates.bash
-
-namespaces=(ckpt-trial ckpt-node1 ckpt-node2 ckpt-node3 ckpt-node4)
-end() {
-  stop_postgresql
-  for name in "${namespaces[@]}"; do ip netns del "$name" 2>/dev/null || true; done
-}
-trap end EXIT
-
-# The trial's own namespace has the bridge, and the addresses at which handshakes are broken off.
-for name in "${namespaces[@]}"; do ip netns add "$name"; ip -n "$name" link set lo up; done
-ip -n ckpt-trial link add bridge type bridge
-for last in 1 4 {101..116}; do ip -n ckpt-trial address add "10.77.0.$last/24" dev bridge; done
-ip -n ckpt-trial link set bridge up
-for i in 1 2 3 4; do
-  ip -n ckpt-trial link add "to$i" type veth peer name eth0 netns "ckpt-node$i"
-  ip -n ckpt-trial link set "to$i" master bridge up
-  ip -n "ckpt-node$i" address add "10.77.0.1$i/24" dev eth0
-  ip -n "ckpt-node$i" link set eth0 up
-done
-
-lanes=$(printf ',IP:10.77.0.%s' {101..116})
-for i in 1 2 3; do issue "node$i" "IP:10.77.0.1$i$lanes"; done
-issue node4 IP:10.77.0.4
-issue peer "IP:10.77.0.1$lanes"
+lanes=$(printf ',IP:10.78.0.%s' {101..116})
+for i in 1 2 3; do issue "node$i" "IP:10.78.0.1$i$lanes"; done
+issue node4 IP:10.78.0.4
+issue peer "IP:10.78.0.1$lanes"
 
 start_postgresql
-
-config=$run/host.conf inside=(ip netns exec ckpt-trial)
-echo "include \"$PWD/hocon/host.conf\"" >"$config"
 echo "$rounds rounds, $points points; this run again: tools/Checkpoint.Trials/handshakes.sh --rounds $rounds --points $points --seed $seed"
-run_trial handshakes --rounds "$rounds" --points "$points" --programs "$run/programs" --certificates "$certificates" --postgresql "$journal"
+run_trial handshakes --rounds "$rounds" --points "$points" --certificates "$certificates" --postgresql "$journal"

@@ -8,4 +8,4 @@
 kills=20 only="" texts=only
 read_options kills "" "$@"
 prepare checkpointd Checkpoint.Trials
-run_trial limits --kills "$kills" ${only:+--only "$only"}
+run_trial limits --kills "$kills" --only "$only"

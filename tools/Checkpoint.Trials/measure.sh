@@ -22,7 +22,7 @@
 #       The default warm-up outlasts the hosts' first gossip and sweep after the import, which delay writes also without an export.
 #   container     [--mebibytes 512] [--bytes 1024]     (root)
 #       How much a host holds under that memory limit, in sections of that size, and its peak while it is overwritten, exported and joined.
-#   relay         [--relays 24] [--rounds 3] [--seconds 4]
+#   relay         [--relays 24] [--rounds 3] [--seconds 4]     (libhiredis-dev)
 #       A write through a relay beside a local one, the hosts' CPU time with one relay and with all, and what an idle relay uses.
 # --warm      seconds before the measurement, in which the runtime compiles what runs often
 # --against   also another revision of this repository, by turns; prints this build's figures divided by the other's
@@ -65,17 +65,17 @@ case $figure in
     . tools/Checkpoint.Trials/lib/peers.bash
     prepare checkpointd checkpoint Checkpoint.Trials
     link_redis
-    run_trial backup --checkpoints "$checkpoints" --rounds "$rounds" --warm "$warm" --synchronous "$synchronous" \
-      --tool "$programs/checkpoint" --programs "$run/programs"
+    run_trial backup --checkpoints "$checkpoints" --rounds "$rounds" --warm "$warm" --synchronous "$synchronous"
     ;;
   container) . tools/Checkpoint.Trials/measure/container.bash ;;
   relay)
     relays=24 rounds=3 seconds=4
     read_options "relays rounds seconds" "" "$@"
     need_positive relays rounds seconds
+    . tools/Checkpoint.Trials/lib/peers.bash
     prepare checkpointd Checkpoint.Trials
-    build_c Relays/ring.c
-    run_trial relay-figures --relays "$relays" --rounds "$rounds" --seconds "$seconds" --programs "$run/programs"
+    build_measure
+    run_trial relay-figures --relays "$relays" --rounds "$rounds" --seconds "$seconds"
     ;;
   etcd)
     rounds=10 warm=20

@@ -10,6 +10,5 @@
 sections=3000000 minutes=10 only="" texts=only
 read_options "sections minutes" "" "$@"
 prepare checkpointd checkpoint Checkpoint.Trials
-ln -s "$programs/checkpoint" "$run/programs/checkpoint"
 link_redis
-run_trial millions --sections "$sections" --minutes "$minutes" --programs "$run/programs" ${only:+--only "$only"}
+run_trial millions --sections "$sections" --minutes "$minutes" --only "$only"

@@ -20,8 +20,5 @@ link_redis >&2
 issue node IP:127.0.0.1
 issue peer IP:127.0.0.1
 if valkey=$(command -v valkey-server); then ln -s "$valkey" "$run/programs/valkey-server"; fi
-if [ "$row" = disk ]; then
-  etcd=$(command -v etcd) || { echo "peers.sh: --row disk needs etcd on the PATH (Debian: etcd-server)" >&2; exit 2; }
-  ln -s "$etcd" "$run/programs/etcd"
-fi
-run_trial peers --rounds "$rounds" --row "$row" --json "$json" --programs "$run/programs"
+[ "$row" != disk ] || need etcd-server etcd
+run_trial peers --rounds "$rounds" --row "$row" --json "$json"

@@ -15,7 +15,7 @@ promtool check rules "$alarms"
 promtool test rules tools/Checkpoint.Trials/prometheus/alarms.yml
 
 prepare checkpointd
-build_c Restarts/writer.c
+build_c Writers/writer.c
 others=()
 end() {
   [ ${#others[@]} -eq 0 ] || kill "${others[@]}" 2>/dev/null || true

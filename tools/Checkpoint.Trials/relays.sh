@@ -11,9 +11,9 @@ relays=24 minutes=10 gap=100 previous=0
 read_options "relays minutes gap" previous "$@"
 [ "$relays" -ge 2 ] || usage_error "--relays has to be at least 2"
 prepare checkpointd Checkpoint.Trials
-build_c Relays/ring.c
+build_c Writers/writer.c
 if [ "$previous" = 1 ]; then
   old_host=$(tools/Checkpoint.Trials/upgrade.sh --only-build)
   export LD_LIBRARY_PATH=${old_host%/"$build"/*}/Checkpoint.Native/build
 fi
-run_trial relays --relays "$relays" --minutes "$minutes" --gap "$gap" --programs "$run/programs"
+run_trial relays --relays "$relays" --minutes "$minutes" --gap "$gap"

@@ -9,4 +9,4 @@ sections=1000000 minutes=60
 read_options "sections minutes" "" "$@"
 prepare checkpointd Checkpoint.Trials
 link_redis
-run_trial restore --sections "$sections" --minutes "$minutes" --programs "$run/programs"
+run_trial restore --sections "$sections" --minutes "$minutes"

@@ -21,7 +21,7 @@ if [ $$ != 1 ]; then
     command -v "$tool" >/dev/null || { echo "$trial.sh: $tool is missing: apt-get install iproute2 util-linux etcd-server etcd-client openssl" >&2; exit 2; }
   done
   prepare checkpoint Checkpoint.Trials
-  exec unshare --mount --pid --fork --kill-child --mount-proc "$PWD/tools/Checkpoint.Trials/$trial.sh" "$@"
+  exec unshare --mount --pid --fork --kill-child --mount-proc "$PWD/tools/Checkpoint.Trials/$trial.sh" --seed "$seed" "$@"
 fi
 
 stand_ins=$PWD/tools/Checkpoint.Trials/three-machines

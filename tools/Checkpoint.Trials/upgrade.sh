@@ -3,22 +3,23 @@
 # under C and .NET writers whose history is checked. One host is upgraded; an old and a new primary are killed; the host is downgraded;
 # all are upgraded; the protocol is raised; and an old binary is started. The C library, the .NET library and the command line of the
 # previous release are used before and after the raise.
-# usage: tools/Checkpoint.Trials/upgrade.sh [--etcd] [--gap MS] [--seed S]     (about 2 minutes, and 3 more for the first build)
+# usage: tools/Checkpoint.Trials/upgrade.sh [--etcd] [--gap MS] [--lease MS] [--seed S]     (about 2 minutes, and 1 more for the first build)
 #   --etcd        with etcd and TLS instead of SQLite (etcd-server, openssl)
 #   --gap MS      the longest time without a write that a planned step may cause for clients of other hosts (500)
+#   --lease MS    the lease and the detection time of the hosts of both releases, up to 10000, instead of their defaults
 #   --only-build  builds the previous release, and prints the path of its host
 # Prints a line for each step; exit code 0 when nothing was wrong. Everything it writes is in .run/upgrade.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 unset CHECKPOINT_SECRET_FILE # The trial names its credentials, and its hosts with TLS have no secret.
 . tools/Checkpoint.Trials/lib/hosts.bash
 previous=11876bc4
-etcd=0 gap=500 only_build=0 options=()
-read_options gap "etcd only-build" "$@"
+etcd=0 gap=500 lease=0 only_build=0 options=()
+read_options "gap lease" "etcd only-build" "$@"
 build_revision "$previous" src/Checkpoint.Cli samples/Hello >&2
 [ "$only_build" = 0 ] || { host_of "$other"; exit; }
 
 prepare checkpointd checkpoint Checkpoint.Trials
-build_c Restarts/writer.c Faults/caller.c
+build_c Writers/writer.c Faults/caller.c
 if [ "$etcd" = 1 ]; then
   need etcd-server etcd
   . tools/Checkpoint.Trials/lib/certificates.bash
@@ -26,5 +27,9 @@ if [ "$etcd" = 1 ]; then
   issue peer IP:127.0.0.1
   options=(--certificates "$certificates")
 fi
+if [ "$lease" != 0 ]; then
+  printf '%s\n' "include \"$PWD/$config\"" "checkpoint.replication { lease = ${lease}ms, detection = ${lease}ms }" >"$run/lease.conf"
+  config=$run/lease.conf
+fi
 export LD_LIBRARY_PATH=$other/Checkpoint.Native/build
-run_trial upgrade --gap "$gap" --previous "$other/$build/bin" --tool "$programs/checkpoint" --programs "$run/programs" "${options[@]}"
+run_trial upgrade --gap "$gap" --previous "$other/$build/bin" "${options[@]}"

@@ -21,11 +21,11 @@ public sealed class CallsAfterDeathSpecs(ITestOutputHelper output)
                 Settings = TestTimes.Settings,
                 OnStarted = StartedProcesses.Add,
             };
-            var report = await new CallTrial(new TrialOptions(Kills: 2, Names: 16, seed, site), lines).RunAsync(CancellationToken.None);
-            report.Print(lines);
+            var options = new TrialOptions("--kills", "2", "--names", "16", "--seed", $"{seed}") { Site = site, Output = lines };
+            var report = await new CallTrial(options).RunAsync();
             output.WriteLine(lines.ToString());
             Assert.Empty(report.Faults);
-            Assert.InRange(report.Calls.Count, 2 * 16, int.MaxValue);
+            Assert.InRange(report.Total("calls"), 2 * 16, int.MaxValue);
         }
         finally
         {

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using Checkpoint.Client;
 
 namespace Checkpoint.Trials.Backups;
 

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using Checkpoint.Client;
 
 namespace Checkpoint.Trials;
 
@@ -16,6 +14,12 @@ public sealed class Caller : IAsyncDisposable
 
     /// <summary>Whichever host answers first serves a client; it is asked again until it is the wanted one.</summary>
     private const int TriesMax = 30;
+
+    /// <summary>For each call. It is long, since the machine may be busy.</summary>
+    private static readonly TimeSpan Budget = TimeSpan.FromSeconds(10);
+
+    /// <summary>A client notices its host's death after 1.5 s of silence, and its join at another host may need the next view.</summary>
+    private static readonly TimeSpan MovePatience = TimeSpan.FromSeconds(30);
 
     private readonly CheckpointClient _client;
     private readonly string _host;
@@ -35,39 +39,22 @@ public sealed class Caller : IAsyncDisposable
 
     /// <param name="transport">By Auto the client moves to another host when this one dies; by Socket it waits for its return.</param>
     /// <exception cref="TrialException">The host does not take clients.</exception>
-    public static async Task<Caller> ConnectAsync(TrialHost host, ClientTransport transport, TimeSpan budget, CancellationToken cancel)
+    public static async Task<Caller> ConnectAsync(TrialHost host, ClientTransport transport, CancellationToken cancel)
     {
-        var options = host.ClientOptions with { Transport = transport, SocketPath = host.Socket, ClientName = "trial", CallTimeout = budget };
-        try
+        var options = host.ClientOptions with { Transport = transport, SocketPath = host.Socket, ClientName = "trial", CallTimeout = Budget };
+        for (var attempt = 0; attempt < TriesMax; attempt++)
         {
-            for (var attempt = 0; attempt < TriesMax; attempt++)
-            {
-                var client = await CheckpointClient.ConnectAsync(options, cancel);
-                if (client.HostName == host.Name)
-                    return new Caller(client, host.Name, transport);
-                await client.DisposeAsync();
-            }
-        }
-        catch (CheckpointException fault)
-        {
-            throw new TrialException($"{host.Name} takes no .NET client: {fault.Message}");
+            var client = await CheckpointClient.ConnectAsync(options, cancel);
+            if (client.HostName == host.Name)
+                return new Caller(client, host.Name, transport);
+            await client.DisposeAsync();
         }
 
         throw new TrialException($"{host.Name} has not served any of {TriesMax} .NET clients");
     }
 
     /// <summary>Its host is dead: ends when another one serves it, and holds its handles again.</summary>
-    public async Task MovedAsync(CancellationToken cancel)
-    {
-        try
-        {
-            await _moved.Task.WaitAsync(TrialOptions.MovePatience, cancel);
-        }
-        catch (TimeoutException)
-        {
-            throw new TrialException($"a .NET client of {_host} has found no other host within {TrialOptions.MovePatience}");
-        }
-    }
+    public Task MovedAsync(CancellationToken cancel) => _moved.Task.WaitAsync(MovePatience, cancel);
 
     /// <param name="sinceKill">Runs since the kill.</param>
     public async Task<CallRecord> CallAsync(CallKind kind, string name, Stopwatch sinceKill, CancellationToken cancel)

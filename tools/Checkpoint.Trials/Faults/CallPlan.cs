@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Globalization;
 using Checkpoint.Trials.Histories;
 
 namespace Checkpoint.Trials.Faults;

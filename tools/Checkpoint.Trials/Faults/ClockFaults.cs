@@ -1,7 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
-using Checkpoint.Client;
-
 namespace Checkpoint.Trials.Faults;
 
 /// <summary>
@@ -10,45 +6,24 @@ namespace Checkpoint.Trials.Faults;
 public sealed class ClockFaults(Random random)
 {
     /// <summary>Sections live for seconds here, so they expire much too early, or late.</summary>
-    public static readonly TimeSpan ShiftMax = Promises.Judges.ClockShiftMax;
+    private static readonly double ShiftMaxSeconds = Promises.Judges.ClockShiftMax.TotalSeconds;
 
-    private static readonly TimeSpan LengthMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    public FaultKind Kind => new("clock", FaultPart.Clock, 0, Shift);
+    public FaultKind Kind => new("clock", FaultPart.Clock, 0, whole => Shift(random.Pick(whole)));
 
-    private Fault Shift(IReadOnlyList<TrialHost> whole)
+    private Fault Shift(TrialHost host)
     {
-        var (host, shift, length) = (whole[random.Next(whole.Count)], ShiftMax * ((2 * random.NextDouble()) - 1), LengthMax * random.NextDouble());
-        var text = string.Create(CultureInfo.InvariantCulture, $"the clock of {host.Name} set by {shift.TotalSeconds:+0.0;-0.0} s and back");
-        return new Fault(text, cancel => SetAsync(host, shift, cancel), async cancel =>
-        {
-            await Task.Delay(length, TimeProvider.System, cancel);
-            await SetAsync(host, TimeSpan.Zero, cancel);
-        })
-        {
-            Hosts = [host], ClockShift = shift.Duration(),
-        };
+        var shift = random.Seconds(-ShiftMaxSeconds, ShiftMaxSeconds);
+        var text = $"the clock of {host.Name} set by {shift.TotalSeconds:+0.0;-0.0} s";
+        var fault = Fault.Lasting(text, random.Seconds(0, 2), cancel => SetAsync(host, shift, cancel), cancel => SetAsync(host, default, cancel));
+        return fault with { Hosts = [host], ClockShift = shift.Duration() };
     }
 
     /// <summary>What else goes wrong may cost the cluster this host just now: then its next run is asked.</summary>
-    private static async Task SetAsync(TrialHost host, TimeSpan shift, CancellationToken cancel)
+    private static Task SetAsync(TrialHost host, TimeSpan shift, CancellationToken cancel) => Wait.RetryAsync(async () =>
     {
-        var milliseconds = ((int)shift.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
-        for (var since = Stopwatch.StartNew(); ; await Task.Delay(Pause, TimeProvider.System, cancel))
-        {
-            try
-            {
-                await using var client = await CheckpointClient.ConnectAsync(
-                    new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = host.Socket, ClientName = "trial-clock" }, cancel);
-                await client.Calls.CallAsync(new SessionProtocol.InjectFault("clock-offset", milliseconds), cancel);
-                return;
-            }
-            catch (CheckpointException) when (since.Elapsed < Patience)
-            {
-                // Asked again after the pause.
-            }
-        }
-    }
+        await using var client = await CheckpointClient.ConnectAsync(host.LocalOptions, cancel);
+        return await client.Calls.CallAsync(new SessionProtocol.InjectFault("clock-offset", $"{(int)shift.TotalMilliseconds}"), cancel);
+    }, _ => true, Patience, cancel);
 }

@@ -5,13 +5,11 @@ namespace Checkpoint.Trials.Faults;
 /// <summary>etcd's three members fail. Each has a namespace of its own, so they can be cut off together with a host or without one.</summary>
 public sealed class EtcdFaults(EtcdMembers etcd, IReadOnlyList<TrialHost> hosts, JournalFaults journal, Random random)
 {
-    private static readonly (TimeSpan Min, TimeSpan Max) Length = (TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5));
-
     public IReadOnlyList<FaultKind> Kinds =>
     [
-        new("cut with etcd", FaultPart.Network, hosts.Count - 1, whole => Cut([HostOf(whole), AnyMember()], All)),
-        new("etcd cut", FaultPart.Network, 0, _ => Cut([AnyMember()], Members) with { Hosts = [], MaySilence = false }),
-        new("cut from etcd", FaultPart.Network, 0, whole => Cut([HostOf(whole)], Members) with { Hosts = [], MaySilence = false }),
+        new("cut with etcd", FaultPart.Network, hosts.Count - 1, whole => Cut([HostOf(whole), AnyMember()], All).Silencing(hosts)),
+        new("etcd cut", FaultPart.Network, 0, _ => Cut([AnyMember()], Members)),
+        new("cut from etcd", FaultPart.Network, 0, whole => Cut([HostOf(whole)], Members)),
         new("etcd killed", FaultPart.Journal, 1, whole => Kill(whole, 1)),
         new("etcd without quorum", FaultPart.Journal, 1, whole => Kill(whole, 2)),
         new("etcd hangs", FaultPart.Journal, 1, Hang),
@@ -24,24 +22,11 @@ public sealed class EtcdFaults(EtcdMembers etcd, IReadOnlyList<TrialHost> hosts,
 
     private int AnyMember() => hosts.Count + 1 + random.Next(etcd.Count);
 
-    private int HostOf(IReadOnlyList<TrialHost> whole) => 1 + hosts.ToList().IndexOf(whole[random.Next(whole.Count)]);
+    private int HostOf(IReadOnlyList<TrialHost> whole) => 1 + hosts.ToList().IndexOf(random.Pick(whole));
 
-    private int[] Some(int count) => [.. Enumerable.Range(0, etcd.Count).OrderBy(_ => random.Next()).Take(count)];
+    private int[] Some(int count) => [.. random.Shuffled(Enumerable.Range(0, etcd.Count)).Take(count)];
 
-    private Fault Cut(int[] some, IEnumerable<int> from)
-    {
-        var (cut, length) = (Partition.Between(some, from.Except(some)), Length.Min + (random.NextDouble() * (Length.Max - Length.Min)));
-        var text = FormattableString.Invariant($"cut for {length.TotalSeconds:0.0} s: {cut.Name} (etcd is {string.Join(',', Members)})");
-        return new Fault(text, cancel => PartitionNetwork.CutAsync(cut, cancel), async cancel =>
-        {
-            await Task.Delay(length, TimeProvider.System, cancel);
-            await PartitionNetwork.HealAsync(cut, cancel);
-        })
-        {
-            Hosts = hosts,
-            MaySilence = true,
-        };
-    }
+    private Fault Cut(int[] some, IEnumerable<int> from) => LinkFaults.Cut(Partition.Between(some, from.Except(some)), random.Seconds(0.5, 5));
 
     private Fault Kill(IReadOnlyList<TrialHost> whole, int count)
     {
@@ -61,7 +46,7 @@ public sealed class EtcdFaults(EtcdMembers etcd, IReadOnlyList<TrialHost> hosts,
     private Fault Restore(IReadOnlyList<TrialHost> whole) => journal.Away(whole, "etcd is restored from an old snapshot, and away", () => Task.Run(etcd.KillAll), async () =>
     {
         await etcd.RestoreAsync(CancellationToken.None);
-        await Task.Delay(Length.Max / 2, TimeProvider.System); // The hosts write their view again.
+        await Task.Delay(TimeSpan.FromSeconds(2.5), TimeProvider.System); // The hosts write their view again.
         await etcd.SaveAsync(CancellationToken.None);
     });
 }

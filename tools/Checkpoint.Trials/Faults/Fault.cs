@@ -14,4 +14,15 @@ public sealed record Fault(string Text, Func<CancellationToken, Task> StrikeAsyn
 
     /// <summary>By how much a host's clock is wrong meanwhile.</summary>
     public TimeSpan ClockShift { get; init; }
+
+    /// <summary>A fault that begins, lasts for a time, and is ended.</summary>
+    public static Fault Lasting(string text, TimeSpan length, Func<CancellationToken, Task> begin, Func<CancellationToken, Task> end) =>
+        new($"{text} for {length.TotalSeconds:0.0} s", begin, async cancel =>
+        {
+            await Task.Delay(length, TimeProvider.System, cancel);
+            await end(cancel);
+        });
+
+    /// <summary>It may silence these hosts.</summary>
+    public Fault Silencing(params IReadOnlyList<TrialHost> hosts) => this with { Hosts = hosts, MaySilence = true };
 }

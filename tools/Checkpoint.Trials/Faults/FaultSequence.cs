@@ -1,13 +1,10 @@
-using System.Diagnostics;
-using System.Globalization;
-
 namespace Checkpoint.Trials.Faults;
 
 /// <summary>
 /// What fails in one window: the next fault strikes as soon as the service is back after the last one, whether that is over or not, and hosts that have ended
 /// are still starting. <see cref="FaultPlan"/> has the rule that spares the content.
 /// </summary>
-public sealed class FaultSequence(FaultPlan plan, IReadOnlyList<TrialHost> hosts, Recorder recorder, FaultReport report, TextWriter output)
+public sealed class FaultSequence(FaultPlan plan, IReadOnlyList<TrialHost> hosts, Recorder recorder, TrialReport report)
 {
     /// <summary>What was decided about a silent host before it was heard again has come true by then.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(1);
@@ -27,7 +24,7 @@ public sealed class FaultSequence(FaultPlan plan, IReadOnlyList<TrialHost> hosts
         {
             await TakeEndedAsync();
             var ready = hosts.Except(_underWay.SelectMany(each => each.Fault.Hosts)).Where(host => host.IsReady).ToList();
-            IReadOnlyList<TrialHost> whole = Next(ready.Count) is null ? [] : await HostViews.WholeAsync(ready, cancel);
+            IReadOnlyList<TrialHost> whole = Next(ready.Count) is null ? [] : await ClusterView.WholeAsync(ready, cancel);
             if (Next(whole.Count) is { } kind)
             {
                 plan.Strikes(kind);
@@ -40,7 +37,7 @@ public sealed class FaultSequence(FaultPlan plan, IReadOnlyList<TrialHost> hosts
             }
             else
             {
-                await Task.Delay(HostViews.Look, TimeProvider.System, cancel);
+                await Task.Delay(Wait.Interval, TimeProvider.System, cancel);
             }
         }
 
@@ -78,8 +75,8 @@ public sealed class FaultSequence(FaultPlan plan, IReadOnlyList<TrialHost> hosts
             throw new TrialException($"no change was acknowledged for {Patience.TotalMinutes} minutes after: {fault.Text}");
         }
 
-        report.Add(kind.Name);
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {at:HH:mm:ss.f} {fault.Text}{(others > 0 ? ", meanwhile" : "")}: served {since.Elapsed.TotalSeconds:0.00} s later"));
+        report.Count("faults", kind.Name);
+        report.Say(string.Create(CultureInfo.InvariantCulture, $"  {at:HH:mm:ss.f} {fault.Text}{(others > 0 ? ", meanwhile" : "")}: served {since.Elapsed.TotalSeconds:0.00} s later"));
     }
 
     private async Task MendAsync(Fault fault, Stopwatch since, CancellationToken cancel)

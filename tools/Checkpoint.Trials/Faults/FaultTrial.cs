@@ -1,9 +1,6 @@
-using System.Diagnostics;
-using System.Globalization;
-using Checkpoint.Client;
 using Checkpoint.Trials.Histories;
+using Checkpoint.Trials.Partitions;
 using Checkpoint.Trials.Promises;
-using Checkpoint.Trials.Restarts;
 
 namespace Checkpoint.Trials.Faults;
 
@@ -11,147 +8,124 @@ namespace Checkpoint.Trials.Faults;
 /// Hosts and clients of both kinds, which use the sections of one synchronous checkpoint. In each window of calls things go wrong, one after the other; when all
 /// hosts serve again, the checker decides whether the answers of all clients fit together. So an hour needs no more memory than a minute.
 /// </summary>
-public sealed class FaultTrial
+public sealed class FaultTrial(TrialOptions options) : Trial(options)
 {
-    private static readonly CheckpointAttributes Attributes = new()
-    {
-        Retention = TimeSpan.FromMinutes(10), MaxSections = 4096, MaxSectionSize = LargeSection.Bytes, MaxSectionIdSize = 32,
-    };
+    private const int RemoteClients = 6;
+    private const string Unserved = "longest time of a window without service, s";
 
-    private readonly FaultOptions _options;
-    private readonly TextWriter _output;
-    private readonly Random _random;
-    private readonly FaultReport _report = new();
-    private readonly IReadOnlyList<TrialHost> _hosts;
-    private readonly HostKeeper _keeper;
-    private readonly string _checkpoint;
-    private readonly Leaders _leaders;
-    private readonly Follower _follower;
-    private readonly PromiseWatch _promises;
-    private readonly LinkFaults _links;
-    private readonly FaultPlan _plan;
+    private readonly string _checkpoint = $"safCkpt=faults-{options.Number("seed")}";
+    private readonly Stopwatch _since = Stopwatch.StartNew();
     private readonly List<ICallingClient> _clients = [];
+    private HostKeeper _keeper = null!;
+    private Leaders _leaders = null!;
+    private Follower _follower = null!;
+    private PromiseWatch _promises = null!;
     private Task _judging = Task.CompletedTask;
 
-    public FaultTrial(FaultOptions options, TextWriter output)
+    protected override string Summary => $"also judged: {_promises}\n"
+        + $"{Report.Total("faults")} faults in {_since.Elapsed.TotalMinutes:0.0} minutes ({Report.Kinds("faults")}), "
+        + $"no service for {Report.Samples(Unserved).DefaultIfEmpty().Max():0.0} s at most, {Report.Total("calls")} calls ({Report.Kinds("calls")}): "
+        + $"{WindowsOf(Answer.Violated)} windows with a violation, {WindowsOf(Answer.Undecided)} undecided, "
+        + $"{Report.Faults.Count - WindowsOf(Answer.Violated) - WindowsOf(Answer.Undecided)} other things wrong";
+
+    /// <summary>As on several machines: the hosts have mutual TLS, a server as journal, and networks of their own, which fail too.</summary>
+    private bool HasNetwork => Options.Has("certificates");
+
+    protected override async Task RunScenarioAsync()
     {
-        (_options, _output, _random) = (options, output, new Random(options.Seed));
-        _hosts = TrialHost.Of(options.Site, options.Places);
-        _keeper = new HostKeeper(_hosts, Wrong);
-        _checkpoint = string.Create(CultureInfo.InvariantCulture, $"safCkpt=faults-{options.Seed}");
-        _leaders = new Leaders(Wrong);
-        _follower = new Follower(_checkpoint, Wrong);
-        _promises = new PromiseWatch(_hosts, Wrong);
-        _links = new LinkFaults(_hosts, _random);
-        _plan = new FaultPlan(Kinds(), _random);
-    }
-
-    /// <returns>Also when the run broke off, which is one thing wrong: a host or the service did not come back, or a client ended.</returns>
-    public async Task<FaultReport> RunAsync(CancellationToken cancel)
-    {
-        Directory.CreateDirectory(_options.Site.Directory);
-        try
-        {
-            await StartAsync(cancel);
-            var since = Stopwatch.StartNew();
-            for (var window = 1; _options.Each > 0 ? _plan.Fewest < _options.Each : since.Elapsed < _options.Duration; window++)
-                await WindowAsync(window, cancel);
-            await _judging;
-            await _promises.EndAsync(cancel);
-            _output.WriteLine($"{_leaders.Turns} turns of active programs; two at once for {_leaders.LongestOverlap.TotalMilliseconds:0} ms at most; {_follower.Told} changes followed"
-                + (_options.HasNetwork ? $"; {_links.DamagedPackets} packets damaged" : ""));
-        }
-        catch (Exception fault) when (fault is TrialException or CheckpointException or OperationCanceledException)
-        {
-            Wrong($"broken off, without the last window: {(cancel.IsCancellationRequested ? "interrupted" : fault.Message)}");
-        }
-        finally
-        {
-            try
-            {
-                await _keeper.DisposeAsync();
-                await _promises.DisposeAsync();
-                await _leaders.DisposeAsync();
-                await _follower.DisposeAsync();
-                foreach (var client in _clients)
-                    await client.DisposeAsync();
-            }
-            finally
-            {
-                foreach (var host in _hosts)
-                    await host.DisposeAsync();
-                _options.Etcd?.Dispose();
-            }
-        }
-
-        _output.WriteLine($"also judged: {_promises}");
-        return _report;
-    }
-
-    /// <exception cref="FormatException">One that was chosen is not among them.</exception>
-    private List<FaultKind> Kinds()
-    {
-        var journal = new JournalFaults(_options.Journal, _keeper, _random);
-        List<FaultKind> kinds = [.. new ProcessFaults(_keeper, _random).Kinds, new ClockFaults(_random).Kind, new ProgramFaults(_hosts, _random, Wrong).Kind];
-        var servers = _options.Etcd is { } etcd ? new EtcdFaults(etcd, _hosts, journal, _random).Kinds : journal.OfServer;
-        kinds.AddRange(_options.HasNetwork ? [.. _links.Kinds, .. servers] : journal.OfFile);
-        kinds.RemoveAll(kind => kind.Takes >= _hosts.Count);
-        return _options.Kinds.Count == 0
-            ? kinds
-            : [.. _options.Kinds.Select(name => kinds.Find(kind => kind.Name == name) ?? throw new FormatException($"--kinds {name}? There are: {string.Join(", ", kinds.Select(kind => kind.Name))}"))];
-    }
-
-    private async Task StartAsync(CancellationToken cancel)
-    {
-        if (_options.Etcd is { } etcd)
-        {
-            await etcd.StartAsync(cancel);
-            await etcd.SaveAsync(cancel);
-        }
-
-        foreach (var host in _hosts)
+        var etcd = await CreateClusterAsync();
+        _keeper = Own(new HostKeeper(Hosts, Report.Fault));
+        var links = new LinkFaults(Hosts, Random);
+        var plan = new FaultPlan(Kinds(links, etcd), Random);
+        foreach (var host in Hosts)
             host.Start();
         _keeper.Begin();
-        await _keeper.AllServeAsync(cancel);
-        await ConnectAsync(cancel);
-        await _leaders.StartAsync(_hosts, _options.Seed, cancel);
-        await _follower.StartAsync(_hosts, cancel);
-        await _promises.StartAsync([.. _clients.OfType<RemoteClient>().Select(remote => remote.Client)], cancel);
+        await _keeper.AllServeAsync(Cancel);
+        await StartClientsAsync();
+
+        var each = Options.Number("each");
+        var since = Stopwatch.StartNew();
+        for (var window = 1; each > 0 ? plan.Fewest < each : since.Elapsed.TotalMinutes < Options.Number("minutes"); window++)
+            await WindowAsync(window, plan);
+        await _judging;
+        await _promises.EndAsync(Cancel);
+        Report.Say($"{_leaders.Turns} turns of active programs; two at once for {_leaders.LongestOverlap.TotalMilliseconds:0} ms at most; "
+            + $"{_follower.Told} changes followed{(HasNetwork ? $"; {links.DamagedPackets} packets damaged" : "")}");
     }
 
-    private async Task ConnectAsync(CancellationToken cancel)
+    /// <returns>The running etcd, in three namespaces after those of the hosts; null if the journal is another one.</returns>
+    private async Task<EtcdMembers?> CreateClusterAsync()
     {
-        for (var i = 1; i <= FaultOptions.RemoteClients; i++)
+        // Two at least, since somebody has to keep the content.
+        var nodes = Options.Number("nodes") is (2 or 3 or 5) and var count ? count : throw new FormatException("--nodes has to be 2, 3 or 5");
+        var site = Site.With("checkpoint.faults.enabled=on", "checkpoint.startup-timeout=3m"); // Hosts and builds may share the machine.
+        if (!HasNetwork)
         {
-            var client = await RemoteClient.StartAsync(string.Create(CultureInfo.InvariantCulture, $"net-{i}"), _hosts, _checkpoint, cancel);
-            _clients.Add(client);
-            if (i == 1)
-                await client.CreateAsync(Attributes, cancel);
+            CreateHosts(site with { Journal = TrialSite.SqliteIn(Options.Text("journal")) }, TrialPlace.OnLoopback(nodes));
+            return null;
         }
 
-        foreach (var host in _hosts)
-            for (var i = 1; i <= FaultOptions.NativeClientsAHost; i++)
-            {
-                var timeout = i == FaultOptions.NativeClientsAHost ? FaultOptions.PatientCallTimeout : FaultOptions.CallTimeout;
-                _clients.Add(NativeClient.Start(string.Create(CultureInfo.InvariantCulture, $"c-{host.Name}-{i}"), host, _options.Caller, _checkpoint, timeout, onlyReads: i == 1));
-            }
+        var etcd = Options.Has("etcd") ? Own(PartitionNetwork.Etcd(Options.Certificates, Site.Directory, Enumerable.Range(nodes + 1, 3))) : null;
+        site = etcd is null ? Site.WithPostgreSql(Options.Text("journal")) : site with { Journal = etcd.Settings };
+        CreateHosts(Options.Certificates.On(site, PartitionNetwork.OwnAddress), PartitionNetwork.Places(nodes, Options.Certificates));
+        if (etcd is not null)
+        {
+            await etcd.StartAsync(Cancel);
+            await etcd.SaveAsync(Cancel);
+        }
+
+        return etcd;
     }
 
-    private async Task WindowAsync(int window, CancellationToken cancel)
+    private List<FaultKind> Kinds(LinkFaults links, EtcdMembers? etcd)
+    {
+        var journal = new JournalFaults(Options.Text("journal"), _keeper, Random);
+        List<FaultKind> kinds =
+            [.. new ProcessFaults(_keeper, Random).Kinds, new ClockFaults(Random).Kind, new ProgramFaults(Hosts, Random, Report.Fault).Kind];
+        var servers = etcd is null ? journal.OfServer : new EtcdFaults(etcd, Hosts, journal, Random).Kinds;
+        kinds.AddRange(HasNetwork ? [.. links.Kinds, .. servers] : journal.OfFile);
+        return Options.Choice("kinds", kinds.FindAll(kind => kind.Takes < Hosts.Count), kind => kind.Name);
+    }
+
+    private async Task StartClientsAsync()
+    {
+        List<RemoteClient> remotes = [];
+        for (var i = 1; i <= RemoteClients; i++)
+            remotes.Add(Own(await RemoteClient.StartAsync($"net-{i}", Hosts, _checkpoint, Cancel)));
+        await remotes[0].CreateAsync(Cancel);
+        _clients.AddRange(remotes);
+        var caller = Options.Program("caller");
+        foreach (var host in Hosts)
+        {
+            // The first only reads the shared-memory cache. Nothing holds it up while its host stands still, and it must see nothing stale.
+            _clients.Add(Own(new NativeClient($"c-{host.Name}-1", host, caller, _checkpoint, RemoteClient.CallTimeout) { OnlyReads = true }));
+            _clients.Add(Own(new NativeClient($"c-{host.Name}-2", host, caller, _checkpoint, RemoteClient.CallTimeout)));
+            _clients.Add(Own(new NativeClient($"c-{host.Name}-3", host, caller, _checkpoint, NativeClient.PatientTimeout)));
+        }
+
+        _leaders = Own(new Leaders(Report.Fault));
+        await _leaders.StartAsync(Hosts, Options.Number("seed"), Cancel);
+        _follower = Own(new Follower(_checkpoint, Report.Fault));
+        await _follower.StartAsync(Hosts, Cancel);
+        _promises = Own(new PromiseWatch(Hosts, Report.Fault));
+        await _promises.StartAsync([.. remotes.Select(remote => remote.Client)], Cancel);
+    }
+
+    private async Task WindowAsync(int window, FaultPlan plan)
     {
         var (recorder, back) = (new Recorder(), new Stopwatch());
         foreach (var create in CallPlan.CreateAll(window))
             await recorder.CallAsync(_clients[0], create);
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var work = Task.WhenAll(_clients.Select((client, i) => WorkAsync(client, new CallPlan(window, i, client.OnlyReads, new Random(_random.Next())), _random.Next(), recorder, over.Token)));
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
+        var work = Task.WhenAll(_clients.Select((client, i) => WorkAsync(client, new CallPlan(window, i, client.OnlyReads, new Random(Random.Next())), Random.Next(), recorder, over.Token)));
         var watched = _promises.WorkAsync(window, over.Token);
         Task led;
         try
         {
-            await new FaultSequence(_plan, _hosts, recorder, _report, _output).RunAsync(cancel);
-            led = _leaders.NextAsync(cancel);
+            await new FaultSequence(plan, Hosts, recorder, Report).RunAsync(Cancel);
+            led = _leaders.NextAsync(Cancel);
             back.Start();
-            await _keeper.AllServeAsync(cancel);
+            await _keeper.AllServeAsync(Cancel);
             back.Stop();
         }
         finally
@@ -160,21 +134,21 @@ public sealed class FaultTrial
         }
 
         await work; // Not when the run breaks off: somebody may wait for an answer that never comes.
-        var rest = RestAsync(watched, cancel);
+        var rest = RestAsync(watched);
         await Task.WhenAll([.. _clients.Select(client => ReadAsync(client, window, recorder)), led, _follower.CompareAsync(window)]);
         var compared = await rest;
         await _judging;
-        _judging = Task.Run(() => Judge(window, back.Elapsed, compared, recorder), cancel);
+        _judging = Task.Run(() => Judge(window, back.Elapsed, compared, recorder), Cancel);
         foreach (var delete in CallPlan.DeleteAll(window))
             await _clients[0].CallAsync(delete); // Only makes room.
     }
 
     /// <returns>How long it took to compare the hosts and count the openers.</returns>
-    private async Task<TimeSpan> RestAsync(Task watched, CancellationToken cancel)
+    private async Task<TimeSpan> RestAsync(Task watched)
     {
         var took = Stopwatch.StartNew();
         await watched;
-        await _promises.AtRestAsync(_checkpoint, cancel);
+        await _promises.AtRestAsync(_checkpoint, Cancel);
         return took.Elapsed;
     }
 
@@ -185,7 +159,7 @@ public sealed class FaultTrial
             for (var since = Stopwatch.StartNew(); await recorder.CallAsync(client, read) is not (AisStatus.Ok or AisStatus.NotExist) and var status;)
                 if (Judges.Refused(client.Name, status, since.Elapsed) is { } unserved)
                 {
-                    Wrong(unserved);
+                    Report.Fault(unserved);
                     return;
                 }
     }
@@ -196,7 +170,7 @@ public sealed class FaultTrial
         while (!over.IsCancellationRequested)
         {
             await recorder.CallAsync(client, plan.Next(TimeProvider.System.GetUtcNow()));
-            await Task.Delay(FaultOptions.PauseMax * random.NextDouble(), TimeProvider.System);
+            await Task.Delay(random.Seconds(0, 0.01), TimeProvider.System); // Hosts and clients share the machine.
         }
     }
 
@@ -205,24 +179,24 @@ public sealed class FaultTrial
         var took = Stopwatch.StartNew();
         var operations = recorder.Operations();
         var verdict = HistoryChecker.Check(operations);
-        _report.Add(recorder.Statuses, verdict.Answer, recorder.Service.Longest);
-        var statuses = recorder.Statuses.CountBy(status => status).OrderBy(status => status.Key);
-        _output.WriteLine($"window {window}: whole {Seconds(back)} after the last fault, compared in {Seconds(compared)}, no service for {Seconds(recorder.Service.Longest)} at most; "
-            + $"{operations.Count} calls ({FaultReport.TextOf(statuses)}) {verdict.Answer.ToString().ToUpperInvariant()} in {Seconds(took.Elapsed)}");
+        var statuses = recorder.Statuses.CountBy(status => status).OrderBy(status => status.Key).ToList();
+        statuses.ForEach(status => Report.Count("calls", $"{status.Key}", status.Value));
+        Report.Count($"windows {verdict.Answer}");
+        Report.Sample(Unserved, recorder.Service.Longest.TotalSeconds);
+        Report.Say($"window {window}: whole {Seconds(back)} after the last fault, compared in {Seconds(compared)}, no service for {Seconds(recorder.Service.Longest)} at most; "
+            + $"{operations.Count} calls ({string.Join(", ", statuses.Select(status => $"{status.Key} {status.Value}"))}) "
+            + $"{verdict.Answer.ToString().ToUpperInvariant()} in {Seconds(took.Elapsed)}");
         if (verdict.Answer == Answer.Linearizable)
             return;
-        var file = Path.Combine(_options.Site.Directory, string.Create(CultureInfo.InvariantCulture, $"window-{window}.txt"));
+        var file = Path.Combine(Site.Directory, string.Create(CultureInfo.InvariantCulture, $"window-{window}.txt"));
         File.WriteAllLines(file, HistoryText.Lines(operations));
         foreach (var line in verdict.Violation.Count > 0 ? HistoryText.Lines(verdict.Violation) : [])
-            _output.WriteLine($"  {line}");
-        _output.WriteLine($"  all calls of the window: {file}");
+            Report.Say($"  {line}");
+        Report.Say($"  all calls of the window: {file}");
+        Report.Fault($"window {window} is {verdict.Answer}");
     }
 
-    private void Wrong(string what)
-    {
-        _report.AddWrong();
-        _output.WriteLine($"  {what}");
-    }
+    private long WindowsOf(Answer answer) => Report.Total($"windows {answer}");
 
     private static string Seconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.0} s");
 }

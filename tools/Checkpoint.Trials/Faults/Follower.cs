@@ -1,7 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using System.Globalization;
-using Checkpoint.Client;
 using Checkpoint.Trials.Promises;
 
 namespace Checkpoint.Trials.Faults;
@@ -11,7 +8,6 @@ namespace Checkpoint.Trials.Faults;
 public sealed class Follower(string checkpoint, Action<string> fault) : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _over = new();
     private readonly ConcurrentDictionary<SectionId, byte[]> _copy = new();
@@ -23,8 +19,7 @@ public sealed class Follower(string checkpoint, Action<string> fault) : IAsyncDi
 
     public async Task StartAsync(IReadOnlyList<TrialHost> hosts, CancellationToken cancel)
     {
-        _client = await CheckpointClient.ConnectAsync(
-            hosts[0].ClientOptions with { ContactPoints = [.. hosts.Select(host => host.Address)], ClientName = "follower" }, cancel);
+        _client = await CheckpointClient.ConnectAsync(TrialHost.ContactOf(hosts, "follower"), cancel);
         _work = FollowAsync(_client);
     }
 
@@ -32,21 +27,16 @@ public sealed class Follower(string checkpoint, Action<string> fault) : IAsyncDi
     public async Task CompareAsync(int window)
     {
         var sections = CallPlan.SectionsOf(window).Select(section => new SectionId(section)).ToList();
-        for (var since = Stopwatch.StartNew(); await DifferenceAsync(sections) is { } difference; await Task.Delay(Pause, TimeProvider.System))
-            if (since.Elapsed > Patience)
-            {
-                fault(string.Create(CultureInfo.InvariantCulture, $"the follower's copy differs {since.Elapsed.TotalSeconds:0} s after the fault: {difference}"));
-                return;
-            }
+        var difference = await Wait.UntilAsync(() => DifferenceAsync(sections), Patience, _over.Token);
+        if (difference is not null)
+            fault($"the follower's copy differs {Patience.TotalSeconds:0} s after the fault: {difference}");
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _over.CancelAsync();
-        await _work;
+        await _over.EndAsync(_work);
         if (_client is not null)
             await _client.DisposeAsync();
-        _over.Dispose();
     }
 
     private async Task FollowAsync(CheckpointClient client)
@@ -66,17 +56,13 @@ public sealed class Follower(string checkpoint, Action<string> fault) : IAsyncDi
                         _copy.TryRemove(section.Id, out _);
                 }
             }
-            catch (CheckpointException e) when (e.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable)
+            catch (CheckpointException e) when (Wait.IsOutage(e.Status))
             {
-                await Task.Delay(Pause, TimeProvider.System); // Nobody served for so long: it begins again.
+                await Task.Delay(Wait.Interval, TimeProvider.System); // Nobody served for so long: it begins again.
             }
             catch (CheckpointException e)
             {
                 fault($"the follower was refused: {e.Message}");
-                return;
-            }
-            catch (OperationCanceledException)
-            {
                 return;
             }
         }
@@ -97,7 +83,7 @@ public sealed class Follower(string checkpoint, Action<string> fault) : IAsyncDi
 
             return null;
         }
-        catch (CheckpointException e) when (e.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable)
+        catch (CheckpointException e) when (Wait.IsOutage(e.Status))
         {
             return e.Message;
         }

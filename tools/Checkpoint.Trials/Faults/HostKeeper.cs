@@ -1,7 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
-using Checkpoint.Trials.Restarts;
-
 namespace Checkpoint.Trials.Faults;
 
 /// <summary>Starts hosts again as soon as they have ended, as a service manager does.</summary>
@@ -45,34 +41,21 @@ public sealed class HostKeeper(IReadOnlyList<TrialHost> hosts, Action<string> wr
     /// <exception cref="TrialException">They do not come together.</exception>
     public async Task AllServeAsync(CancellationToken cancel)
     {
-        for (var since = Stopwatch.StartNew(); ; await Task.Delay(HostViews.Look, TimeProvider.System, cancel))
+        var obstacle = await Wait.UntilAsync(async () =>
         {
-            if (hosts.All(host => host.IsReady) && (await HostViews.WholeAsync(hosts, cancel)).Count == hosts.Count)
-            {
-                _mayFailToStart = false;
-                return;
-            }
-
-            if (since.Elapsed > ReturnPatience)
-                throw new TrialException(await OneView.FaultAsync(hosts, TimeSpan.Zero, cancel) ?? "a host does not become ready");
-        }
+            var whole = hosts.All(host => host.IsReady) ? await ClusterView.WholeAsync(hosts, cancel) : [];
+            return whole.Count == hosts.Count ? null : "a host does not become ready";
+        }, ReturnPatience, cancel);
+        if (obstacle is not null)
+            throw new TrialException(await ClusterView.DisagreementAsync(hosts, TimeSpan.Zero, cancel) ?? obstacle);
+        _mayFailToStart = false;
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _over.CancelAsync();
-        try
-        {
-            await _work;
-        }
-        catch (OperationCanceledException)
-        {
-            // Which was wanted.
-        }
-
+        await _over.EndAsync(_work);
         foreach (var gate in _gates.Values)
             gate.Dispose();
-        _over.Dispose();
     }
 
     private async Task KeepAsync(TrialHost host)

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
 using Microsoft.Data.Sqlite;
 
 namespace Checkpoint.Trials.Faults;
@@ -9,18 +7,19 @@ namespace Checkpoint.Trials.Faults;
 public sealed class JournalFaults(string directory, HostKeeper keeper, Random random)
 {
     /// <summary>Of the SQLite journal.</summary>
-    public const string FileName = "journal.db";
+    private const string FileName = "journal.db";
 
     private const string Filling = "filling";
     private const int Block = 1 << 12;
-
-    private static readonly TimeSpan LengthMax = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan KillAfterMax = TimeSpan.FromSeconds(1);
 
     /// <summary>Of a SQLite file.</summary>
     public IReadOnlyList<FaultKind> OfFile => [Kind("disk full", Full), Kind("journal locked", Lock)];
 
     public IReadOnlyList<FaultKind> OfServer => [Kind("journal away", End), Kind("journal hangs", Hang)];
+
+    /// <param name="order">"stop", "start", "hang" or "continue".</param>
+    public static Task OrderServerAsync(string order, string directory) =>
+        ProgramRun.TextOfAsync("", ["bash", "tools/Checkpoint.Trials/lib/postgresql.bash", order, directory], CancellationToken.None);
 
     private static FaultKind Kind(string name, Func<IReadOnlyList<TrialHost>, Fault> make) => new(name, FaultPart.Journal, 1, make);
 
@@ -42,26 +41,18 @@ public sealed class JournalFaults(string directory, HostKeeper keeper, Random ra
 
     public Fault Away(IReadOnlyList<TrialHost> whole, string text, Func<Task> begin, Func<Task> end)
     {
-        var (length, killAfter) = (LengthMax * random.NextDouble(), KillAfterMax * random.NextDouble());
-        var killed = random.Next(2) == 0 ? whole[random.Next(whole.Count)] : null;
-        var what = string.Create(CultureInfo.InvariantCulture, $"{text} for {(killAfter + length).TotalSeconds:0.0} s{(killed is null ? "" : $", and {killed.Name} killed")}");
-        return new Fault(
-            what,
-            async cancel =>
-            {
-                keeper.ExpectFailedStarts();
-                await begin();
-                await Task.Delay(killAfter, TimeProvider.System, cancel);
-                killed?.Kill();
-            },
-            async cancel =>
-            {
-                await Task.Delay(length, TimeProvider.System, cancel);
-                await end();
-            })
+        var killAfter = random.Seconds(0, 1);
+        TrialHost[] killed = random.Next(2) == 0 ? [random.Pick(whole)] : [];
+        var what = killed is [var host] ? $"{host.Name} killed while {text}" : text;
+        return Fault.Lasting(what, random.Seconds(0, 5), BeginAsync, _ => end()).Silencing(killed);
+
+        async Task BeginAsync(CancellationToken cancel)
         {
-            Hosts = killed is null ? [] : [killed], MaySilence = true,
-        };
+            keeper.ExpectFailedStarts();
+            await begin();
+            await Task.Delay(killAfter, TimeProvider.System, cancel);
+            Array.ForEach(killed, victim => victim.Kill());
+        }
     }
 
     /// <summary>Left to itself SQLite writes for long where it has written before; so that place is given back first.</summary>
@@ -92,12 +83,5 @@ public sealed class JournalFaults(string directory, HostKeeper keeper, Random ra
         return connection;
     }
 
-    private async Task ServerAsync(string order)
-    {
-        using var script = Process.Start(new ProcessStartInfo("bash", ["tools/Checkpoint.Trials/lib/postgresql.bash", order, directory]) { RedirectStandardOutput = true })!;
-        await script.StandardOutput.ReadToEndAsync();
-        await script.WaitForExitAsync();
-        if (script.ExitCode != 0)
-            throw new TrialException($"the journal's server: {order} ended with {script.ExitCode}");
-    }
+    private Task ServerAsync(string order) => OrderServerAsync(order, directory);
 }

@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
-using Checkpoint.Client;
 using Checkpoint.Trials.Promises;
 
 namespace Checkpoint.Trials.Faults;
@@ -33,8 +30,7 @@ public sealed class Leaders(Action<string> fault) : IAsyncDisposable
     public async Task StartAsync(IReadOnlyList<TrialHost> hosts, int seed, CancellationToken cancel)
     {
         for (var i = 1; i <= Programs; i++)
-            _clients.Add(await CheckpointClient.ConnectAsync(
-                hosts[0].ClientOptions with { ContactPoints = [.. hosts.Select(host => host.Address)], ClientName = string.Create(CultureInfo.InvariantCulture, $"lead-{i}") }, cancel));
+            _clients.Add(await CheckpointClient.ConnectAsync(TrialHost.ContactOf(hosts, $"lead-{i}"), cancel));
         _work = Task.WhenAll(_clients.Select((client, i) => AskAsync(client, new Random(seed + i))));
     }
 
@@ -50,19 +46,9 @@ public sealed class Leaders(Action<string> fault) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _over.CancelAsync();
-        try
-        {
-            await _work;
-        }
-        catch (OperationCanceledException)
-        {
-            // Which was wanted.
-        }
-
+        await _over.EndAsync(_work);
         foreach (var client in _clients)
             await client.DisposeAsync();
-        _over.Dispose();
     }
 
     private async Task AskAsync(CheckpointClient client, Random random)

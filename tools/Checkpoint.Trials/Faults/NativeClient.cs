@@ -1,52 +1,33 @@
-using System.Diagnostics;
-using System.Globalization;
 using Checkpoint.Trials.Histories;
 
 namespace Checkpoint.Trials.Faults;
 
 /// <summary>A program of the C library (<c>caller.c</c>) on one node.</summary>
-public sealed class NativeClient : ICallingClient
+public sealed class NativeClient(string name, TrialHost host, string program, string checkpoint, TimeSpan timeout) : ICallingClient
 {
+    /// <summary>A call with this timeout outlasts the host's restart, so the library could make it twice.</summary>
+    public static readonly TimeSpan PatientTimeout = TimeSpan.FromSeconds(20);
+
     /// <summary>Its host may have to come back first.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    private readonly Process _process;
+    private readonly ChildProgram _program =
+        new(["env", $"CHECKPOINT_SOCKET={host.Socket}", $"CHECKPOINT_TIMEOUT_MS={timeout.TotalMilliseconds}", program, checkpoint]);
 
-    private NativeClient(string name, Process process) => (Name, _process) = (name, process);
+    public string Name => name;
 
-    public string Name { get; }
-
-    public bool OnlyReads { get; private init; }
-
-    public static NativeClient Start(string name, TrialHost host, string program, string checkpoint, TimeSpan timeout, bool onlyReads)
-    {
-        var start = new ProcessStartInfo(program, [checkpoint]) { RedirectStandardInput = true, RedirectStandardOutput = true };
-        start.Environment["CHECKPOINT_SOCKET"] = host.Socket;
-        start.Environment["CHECKPOINT_TIMEOUT_MS"] = timeout.TotalMilliseconds.ToString(CultureInfo.InvariantCulture);
-        return new NativeClient(name, Process.Start(start)!) { OnlyReads = onlyReads };
-    }
+    public bool OnlyReads { get; init; }
 
     public async Task<CallAnswer> CallAsync(PlannedCall call)
     {
-        await _process.StandardInput.WriteLineAsync(LineOf(call));
-        await _process.StandardInput.FlushAsync();
-        try
-        {
-            var line = await _process.StandardOutput.ReadLineAsync().WaitAsync(Patience) ?? throw new TrialException($"{Name} has ended");
-            var words = line.Split(' ');
-            return new CallAnswer((AisStatus)Number(words[0]), Number(words[1]), Number(words[2]), [.. words.Skip(3).Select(word => word == "-" ? [] : Convert.FromHexString(word))]);
-        }
-        catch (TimeoutException)
-        {
-            throw new TrialException($"{Name} has not answered for {Patience}: {LineOf(call)}");
-        }
+        var words = (await _program.AskAsync(LineOf(call), Patience)).Split(' ');
+        var read = words.Skip(3).Select(word => word == "-" ? [] : Convert.FromHexString(word));
+        return new CallAnswer((AisStatus)Number(words[0]), Number(words[1]), Number(words[2]), [.. read]);
     }
 
     public ValueTask DisposeAsync()
     {
-        if (!_process.HasExited)
-            _process.Kill();
-        _process.Dispose();
+        _program.Dispose();
         return ValueTask.CompletedTask;
     }
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Checkpoint.Trials.Faults;
 
 /// <summary>Hosts die, stand still and leave.</summary>
@@ -11,59 +9,33 @@ public sealed class ProcessFaults(HostKeeper keeper, Random random)
     /// <summary>Of a start; it takes longer until the host is ready.</summary>
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(4);
 
-    /// <summary>Some stops are borne by the other hosts, and some are longer than they wait.</summary>
-    private static readonly (TimeSpan Min, TimeSpan Max) Stop = (TimeSpan.FromSeconds(0.2), TimeSpan.FromSeconds(3.5));
-
-    private static readonly TimeSpan AwayMax = TimeSpan.FromSeconds(1);
-
     public IReadOnlyList<FaultKind> Kinds =>
     [
-        new("kill", FaultPart.Hosts, 1, whole => Kill(Any(whole))),
-        new("stop", FaultPart.Hosts, 1, whole => Hang(Any(whole))),
-        new("leave", FaultPart.Hosts, 1, whole => Leave(Any(whole))),
-        new("restarts", FaultPart.Hosts, 1, whole => Restart(Any(whole))),
+        new("kill", FaultPart.Hosts, 1, whole => Kill(random.Pick(whole))),
+        new("stop", FaultPart.Hosts, 1, whole => Hang(random.Pick(whole))),
+        new("leave", FaultPart.Hosts, 1, whole => Leave(random.Pick(whole))),
+        new("restarts", FaultPart.Hosts, 1, whole => Restart(random.Pick(whole))),
         new("two at once", FaultPart.Hosts, 2, Two),
     ];
 
     private Fault Kill(TrialHost host)
     {
-        var away = AwayMax * random.NextDouble();
-        return new Fault(
-            $"{host.Name} killed",
-            async cancel =>
-            {
-                await keeper.HoldAsync(host, cancel);
-                host.Kill();
-            },
-            async cancel =>
-            {
-                await Task.Delay(away, TimeProvider.System, cancel);
-                keeper.Release(host);
-            })
+        var fault = Fault.Lasting($"{host.Name} killed and away", random.Seconds(0, 1), KillAsync, cancel => Task.Run(() => keeper.Release(host), cancel));
+        return fault with { Hosts = [host] };
+
+        async Task KillAsync(CancellationToken cancel)
         {
-            Hosts = [host],
-        };
+            await keeper.HoldAsync(host, cancel);
+            host.Kill();
+        }
     }
 
-    private Fault Hang(TrialHost host)
-    {
-        var length = Stop.Min + (random.NextDouble() * (Stop.Max - Stop.Min));
-        return new Fault(
-            string.Create(CultureInfo.InvariantCulture, $"{host.Name} stopped for {length.TotalSeconds:0.0} s"),
-            _ =>
-            {
-                host.Stop();
-                return Task.CompletedTask;
-            },
-            async cancel =>
-            {
-                await Task.Delay(length, TimeProvider.System, cancel);
-                host.Continue();
-            })
-        {
-            Hosts = [host], MaySilence = true,
-        };
-    }
+    /// <summary>Some stops are borne by the other hosts, and some are longer than they wait.</summary>
+    private Fault Hang(TrialHost host) => Fault.Lasting(
+        $"{host.Name} stopped",
+        random.Seconds(0.2, 3.5),
+        cancel => Task.Run(host.Stop, cancel),
+        cancel => Task.Run(host.Continue, cancel)).Silencing(host);
 
     private static Fault Leave(TrialHost host) => new($"{host.Name} ended by SIGTERM", host.LeaveAsync, _ => Task.CompletedTask) { Hosts = [host] };
 
@@ -105,7 +77,7 @@ public sealed class ProcessFaults(HostKeeper keeper, Random random)
     /// <summary>The third of three waits until one of them is back.</summary>
     private Fault Two(IReadOnlyList<TrialHost> whole)
     {
-        var faults = whole.OrderBy(_ => random.Next()).Take(2).Select(host => random.Next(3) switch { 0 => Kill(host), 1 => Hang(host), _ => Leave(host) }).ToList();
+        var faults = random.Shuffled(whole).Take(2).Select(host => random.Next(3) switch { 0 => Kill(host), 1 => Hang(host), _ => Leave(host) }).ToList();
         return new Fault(
             string.Join(" and ", faults.Select(fault => fault.Text)),
             cancel => Task.WhenAll(faults.Select(fault => fault.StrikeAsync(cancel))),
@@ -114,6 +86,4 @@ public sealed class ProcessFaults(HostKeeper keeper, Random random)
             Hosts = [.. faults.SelectMany(fault => fault.Hosts)], MaySilence = faults.Any(fault => fault.MaySilence),
         };
     }
-
-    private TrialHost Any(IReadOnlyList<TrialHost> whole) => whole[random.Next(whole.Count)];
 }

@@ -1,7 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
-using Checkpoint.Client;
-
 namespace Checkpoint.Trials.Faults;
 
 /// <summary>The active program of a name dies without a word (<c>kill -9</c>): another one has to become active, with a higher fencing number.</summary>
@@ -30,29 +26,18 @@ public sealed class ProgramFaults(IReadOnlyList<TrialHost> hosts, Random random,
 
     private Fault Die(IReadOnlyList<TrialHost> whole)
     {
-        var (host, fencing) = (whole[random.Next(whole.Count)], 0L);
+        var (host, fencing) = (random.Pick(whole), 0L);
         return new Fault(
             $"the active program at {host.Name} killed",
-            async cancel => fencing = await KillAsync(host, cancel),
+            async _ => fencing = await KillAsync(host),
             cancel => NextAsync(fencing, cancel));
     }
 
-    private static async Task<long> KillAsync(TrialHost host, CancellationToken cancel)
+    /// <summary>Starts a program, and kills it when it has become active.</summary>
+    private static async Task<long> KillAsync(TrialHost host)
     {
-        using var program = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, ["mortal", host.Socket]) { RedirectStandardOutput = true })!;
-        try
-        {
-            var line = await program.StandardOutput.ReadLineAsync(cancel).AsTask().WaitAsync(Patience, cancel);
-            return long.Parse(line ?? throw new TrialException("the program that was to die has ended by itself"), CultureInfo.InvariantCulture);
-        }
-        catch (TimeoutException)
-        {
-            throw new TrialException($"no program has become active at {host.Name} for {Patience.TotalSeconds} s");
-        }
-        finally
-        {
-            program.Kill();
-        }
+        using var program = new ChildProgram([Environment.ProcessPath!, Role, host.Socket]);
+        return long.Parse(await program.ReadLineAsync(Patience));
     }
 
     private async Task NextAsync(long before, CancellationToken cancel)
@@ -61,8 +46,7 @@ public sealed class ProgramFaults(IReadOnlyList<TrialHost> hosts, Random random,
         patience.CancelAfter(Patience);
         try
         {
-            await using var client = await CheckpointClient.ConnectAsync(
-                hosts[0].ClientOptions with { ContactPoints = [.. hosts.Select(host => host.Address)], ClientName = "heir" }, patience.Token);
+            await using var client = await CheckpointClient.ConnectAsync(TrialHost.ContactOf(hosts, "heir"), patience.Token);
             var fencing = await client.RunAsActiveAsync(Role, (fencing, _) => Task.FromResult(fencing), patience.Token);
             if (fencing <= before)
                 wrong($"fencing number {fencing} came after {before}, of a program that had died");

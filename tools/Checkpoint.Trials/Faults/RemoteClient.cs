@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using Checkpoint.Client;
 using Checkpoint.Trials.Histories;
 
 namespace Checkpoint.Trials.Faults;
@@ -7,8 +5,15 @@ namespace Checkpoint.Trials.Faults;
 /// <summary>A .NET client, which moves to another host when its own dies.</summary>
 public sealed class RemoteClient : ICallingClient
 {
+    /// <summary>Above what a change of hosts takes, so that most calls have an outcome.</summary>
+    public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan CreatePatience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan CreatePause = TimeSpan.FromMilliseconds(100);
+
+    private static readonly CheckpointAttributes Attributes = new()
+    {
+        Retention = TimeSpan.FromMinutes(10), MaxSections = 4096, MaxSectionSize = LargeSection.Bytes, MaxSectionIdSize = 32,
+    };
 
     /// <summary>As <c>caller.c</c> has them: who opens what is there has to name the same.</summary>
     private static readonly CheckpointAttributes NameAttributes = new() { Retention = TimeSpan.FromMinutes(1), MaxSections = 1, MaxSectionSize = 8, MaxSectionIdSize = 8 };
@@ -26,31 +31,14 @@ public sealed class RemoteClient : ICallingClient
 
     public static async Task<RemoteClient> StartAsync(string name, IReadOnlyList<TrialHost> hosts, string checkpoint, CancellationToken cancel)
     {
-        var options = hosts[0].ClientOptions with
-        {
-            ContactPoints = [.. hosts.Select(host => host.Address)],
-            ClientName = name,
-            CallTimeout = FaultOptions.CallTimeout,
-        };
+        var options = TrialHost.ContactOf(hosts, name) with { CallTimeout = CallTimeout };
         return new RemoteClient(name, await CheckpointClient.ConnectAsync(options, cancel), checkpoint);
     }
 
     /// <summary>Creates the checkpoint that all clients use. On a busy machine a host may be left out just then: it is asked again, which does no harm.</summary>
     /// <exception cref="CheckpointException">The service refuses.</exception>
-    public async Task CreateAsync(CheckpointAttributes attributes, CancellationToken cancel)
-    {
-        for (var since = Stopwatch.StartNew(); _handle is null;)
-        {
-            try
-            {
-                _handle = await _client.OpenOrCreateAsync(_checkpoint, attributes, cancel: cancel);
-            }
-            catch (CheckpointException fault) when (fault.Status is AisStatus.TryAgain or AisStatus.Timeout && since.Elapsed < CreatePatience)
-            {
-                await Task.Delay(CreatePause, TimeProvider.System, cancel);
-            }
-        }
-    }
+    public async Task CreateAsync(CancellationToken cancel) => _handle = await Wait.RetryAsync(
+        () => _client.OpenOrCreateAsync(_checkpoint, Attributes, cancel: cancel), Wait.IsTransient, CreatePatience, cancel);
 
     public async Task<CallAnswer> CallAsync(PlannedCall call)
     {

@@ -18,4 +18,5 @@ public enum Fault
 
 /// <summary>Where a connection is broken off, and how.</summary>
 /// <param name="AtBytes">Of both directions together.</param>
-public sealed record Cut(long AtBytes, Fault Fault);
+/// <param name="Seed">Of the garbage.</param>
+public sealed record Cut(long AtBytes, Fault Fault, int Seed);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 
 namespace Checkpoint.Trials.Handshakes;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 
 namespace Checkpoint.Trials.Handshakes;
 
@@ -79,7 +78,7 @@ public sealed class CutRelay : IAsyncDisposable
         {
             var (tried, other) = _isTargetTried ? (to, from) : (from, to);
             other.Close();
-            await BreakAsync(tried, cut.Fault);
+            await BreakAsync(tried, cut.Fault, new Random(cut.Seed));
         }
 
         Interlocked.Decrement(ref _connections);
@@ -108,7 +107,7 @@ public sealed class CutRelay : IAsyncDisposable
         }
     }
 
-    private async Task BreakAsync(Socket tried, Fault fault)
+    private async Task BreakAsync(Socket tried, Fault fault, Random random)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_over.Token);
         limit.CancelAfter(StallMax);
@@ -117,7 +116,7 @@ public sealed class CutRelay : IAsyncDisposable
             if (fault == Fault.Reset)
                 tried.LingerState = new LingerOption(true, 0);
             if (fault == Fault.Garbage)
-                await tried.SendAsync(RandomNumberGenerator.GetBytes(GarbageBytes), limit.Token);
+                await tried.SendAsync(Enumerable.Range(0, GarbageBytes).Select(_ => (byte)random.Next(256)).ToArray(), limit.Token);
             if (fault is Fault.Stall or Fault.Garbage)
                 while (await tried.ReceiveAsync(new byte[4096], limit.Token) > 0)
                 {

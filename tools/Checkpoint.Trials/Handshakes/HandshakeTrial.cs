@@ -1,164 +1,152 @@
-using System.Diagnostics;
-using System.Globalization;
 using System.Net;
-using Checkpoint.Trials.Restarts;
+using Checkpoint.Trials.Partitions;
 
 namespace Checkpoint.Trials.Handshakes;
 
 /// <summary>
-/// Hosts with mutual TLS, each in a network of its own, under load. Handshakes with them are broken off at every point, and meanwhile each host is
-/// restarted again and again, and one more joins, whose first connections are broken off as well, and leaves or is killed.
+/// Hosts with mutual TLS, each in a network of its own, under load. Handshakes with them are broken off at every point, and meanwhile
+/// each host is restarted again and again, and a guest joins, whose first connections are broken off as well, and leaves or is killed.
 /// </summary>
-public sealed class HandshakeTrial(HandshakeOptions options, TextWriter output)
+public sealed class HandshakeTrial(TrialOptions options) : Trial(options)
 {
-    private static readonly TimeSpan ViewPatience = TimeSpan.FromSeconds(20);
+    private const int Port = 4711;
+    private const int LinkPort = 4712;
 
-    /// <summary>Of the connections to the host that joins, from its start.</summary>
+    /// <summary>Handshakes that are broken off at a time, each way. Each has an address of its own, from 10.78.0.101 on.</summary>
+    private const int Lanes = 8;
+
+    /// <summary>Where the others reach the guest: a relay of the trial.</summary>
+    private const string GuestAddress = "10.78.0.4";
+
+    /// <summary>Of the connections to the guest, from its start.</summary>
     private const int GuestCuts = 2;
 
-    private readonly Random _random = new(options.Seed);
-    private readonly HandshakeReport _report = new();
-    private readonly List<IWriter> _writers = [];
+    /// <summary>Connections come at any time, so their cuts must not use up the numbers that choose the order of the restarts.</summary>
+    private readonly Random _guestRandom = new(options.Number("seed"));
     private volatile int _guestCutsLeft = int.MaxValue;
     private long _handshakeBytes = 1;
 
     /// <summary>The rounds are done; until then every point is tried again.</summary>
     private volatile bool _isOver;
 
-    /// <exception cref="TrialException">A host did not start at first, or did not take clients.</exception>
-    public async Task<HandshakeReport> RunAsync(CancellationToken cancel)
-    {
-        var all = TrialHost.Of(options.Site, options.Places);
-        var (hosts, guest) = (all.Take(all.Count - 1).ToList(), all[^1]);
-        // Two, since a host takes a second connection of the same system in place of its first.
-        await using var calling = new HandshakePeer(HandshakeOptions.OwnAddress, 0, options.Certificates.Peer);
-        await using var called = new HandshakePeer(HandshakeOptions.OwnAddress, IPEndPoint.Parse(HandshakeOptions.PeerAddress).Port, options.Certificates.Peer);
-        try
-        {
-            foreach (var host in hosts)
-                host.Start();
-            await Task.WhenAll(hosts.Select(host => host.ReadyAsync(cancel)));
-            // Not earlier: hosts form no new cluster while something unknown answers at a seed's address.
-            await using var atGuest = GuestRelay(HandshakeOptions.GuestAddress, HandshakeOptions.GuestListens);
-            await using var atGuestLinks = GuestRelay(HandshakeOptions.GuestLinks.Address, HandshakeOptions.GuestLinks.Listens);
-            await Writers.StartAsync(_writers, hosts, options.Programs, cancel);
-            var cutting = CutAsync(hosts, isInbound => isInbound ? calling : called, cancel);
-            for (var round = 1; round <= options.Rounds; round++)
-                await RoundAsync(string.Create(CultureInfo.InvariantCulture, $"round {round}"), hosts, guest, cancel);
-            _isOver = true;
-            await cutting;
-            await LookAsync("at the end", hosts, cancel);
-            if (calling.HasEnded || called.HasEnded)
-                _report.Fault("a peer's actor system has ended");
-            foreach (var writer in _writers)
-            {
-                await writer.EndAsync();
-                _report.Add("at the end", writer.Name, Gap.None, writer.TakeFaults());
-            }
+    protected override string Summary => $"{Report.Kinds("cuts")}\n"
+        + $"calls that were told of hosts that came and went: {Report.Kinds("allowed errors")}\n"
+        + $"{Report.Total("cuts")} handshakes broken off, {Report.Total("restarts")} restarts, {Report.Total("joins")} joins and leaves; "
+        + $"{Report.Total("writes")} writes, {Report.Total("allowed errors")} errors; {Report.Faults.Count} faults";
 
-            return _report;
-        }
-        finally
-        {
-            foreach (var writer in _writers)
-                await writer.DisposeAsync();
-            foreach (var host in all)
-                await host.DisposeAsync();
-        }
+    protected override async Task RunScenarioAsync()
+    {
+        var places = PartitionNetwork.Places(4, Options.Certificates).ToList();
+        var guestListens = places[3].Address;
+        string[] behindRelay =
+        [
+            $"akka.remote.checkpoint-tcp.hostname={guestListens}",
+            $"akka.remote.checkpoint-tcp.public-hostname={GuestAddress}",
+            $"checkpoint.link.port={LinkPort}",
+        ];
+        places[3] = places[3] with { Address = GuestAddress, Settings = [.. places[3].Settings, .. behindRelay] };
+        var guest = CreateHosts(Options.Certificates.On(Site, PartitionNetwork.OwnAddress), places)[3];
+        Hosts = [.. Hosts.Take(3)];
+
+        // Two, since a host takes a second connection of the same system in place of its first.
+        var calling = Own(new HandshakePeer(PartitionNetwork.OwnAddress, 0, Options.Certificates.Peer));
+        var called = Own(new HandshakePeer(PartitionNetwork.OwnAddress, Port, Options.Certificates.Peer));
+        await StartAsync(Hosts);
+
+        // Not earlier: hosts form no new cluster while something unknown answers at a seed's address.
+        foreach (var port in (int[])[Port, LinkPort])
+            Own(new CutRelay(IPEndPoint.Parse($"{GuestAddress}:{port}"), IPEndPoint.Parse($"{guestListens}:{port}"), false, GuestCut));
+        await StartLoadAsync();
+
+        // A client may be told TRY_AGAIN or TIMEOUT while hosts come and go; it may not lose what was acknowledged.
+        Load.ForEach(writer => writer.Allows = _ => true);
+        var cutting = CutAsync(lane => lane.IsInbound ? calling : called);
+        for (var round = 1; round <= Options.Number("rounds"); round++)
+            await StepAsync($"round {round}", () => RoundAsync(guest));
+        _isOver = true;
+        await cutting;
+        await LookAsync("at the end");
+        if (calling.HasEnded || called.HasEnded)
+            Report.Fault("a peer's actor system has ended");
+        await EndAsync(Load);
     }
 
-    private async Task CutAsync(IReadOnlyList<TrialHost> hosts, Func<bool, HandshakePeer> peerOf, CancellationToken cancel)
+    private async Task CutAsync(Func<CutLane, HandshakePeer> peerOf)
     {
-        var lanes = Enumerable.Range(0, 2 * HandshakeOptions.Lanes)
-            .Select(i => new CutLane(HandshakeOptions.LaneAddress(i), i % 2 == 0, hosts[i / 2 % hosts.Count], IPEndPoint.Parse(HandshakeOptions.PeerAddress)))
+        var peer = IPEndPoint.Parse($"{PartitionNetwork.OwnAddress}:{Port}");
+        var lanes = Enumerable.Range(0, 2 * Lanes)
+            .Select(i => new CutLane($"10.78.0.{101 + i}:{Port}", IsInbound: i % 2 == 0, Hosts[i / 2 % Hosts.Count], peer))
             .ToList();
-        foreach (var way in lanes.GroupBy(lane => lane.IsInbound).ToList())
+        var seed = Options.Number("seed");
+        foreach (var lane in lanes.Take(2))
         {
-            var whole = await way.First().MeasureAsync(peerOf(way.Key), cancel);
-            Interlocked.Exchange(ref _handshakeBytes, whole);
-            output.WriteLine($"{(way.Key ? "inbound" : "outbound")}: a handshake and the first messages have {whole} bytes");
+            _handshakeBytes = await lane.MeasureAsync(peerOf(lane), Cancel);
+            Report.Say($"{WayOf(lane)}: a handshake and the first messages have {_handshakeBytes} bytes");
         }
 
-        var bytes = Interlocked.Read(ref _handshakeBytes);
-        var cuts = Enumerable.Range(0, options.Points)
-            .SelectMany(point => Enum.GetValues<Fault>().Select(fault => new Cut(bytes * point / options.Points, fault)))
+        var points = Options.Number("points");
+        var cuts = Enumerable.Range(0, points)
+            .SelectMany(point => Enum.GetValues<Fault>().Select(fault => new Cut(_handshakeBytes * point / points, fault, seed + point)))
             .ToList();
         do
         {
             await Task.WhenAll(lanes.Select((lane, i) => lane.RunAsync(
-                peerOf(lane.IsInbound), [.. cuts.Where((_, cut) => cut / 4 % HandshakeOptions.Lanes == i / 2)], cut => _report.Cut(lane.IsInbound, cut.Fault), cancel)));
-            output.WriteLine($"every point was tried with every fault, inbound and outbound: {_report.Cuts} handshakes");
+                peerOf(lane), [.. cuts.Where((_, cut) => cut / 4 % Lanes == i / 2)], cut => Report.Count("cuts", $"{WayOf(lane)} {cut.Fault}"), Cancel)));
+            Report.Say($"every point was tried with every fault, inbound and outbound: {Report.Total("cuts")} handshakes");
         }
         while (!_isOver);
+
+        static string WayOf(CutLane lane) => lane.IsInbound ? "inbound" : "outbound";
     }
 
-    private async Task RoundAsync(string round, IReadOnlyList<TrialHost> hosts, TrialHost guest, CancellationToken cancel)
+    private async Task RoundAsync(TrialHost guest)
     {
-        foreach (var host in hosts.OrderBy(_ => _random.Next()).ToList())
+        foreach (var host in Random.Shuffled(Hosts))
         {
-            var when = $"{round}, {host.Name} restarts";
-            if (await host.LeaveAsync(cancel) is not 0 and var code)
-                _report.Fault($"{when}: exit code {code}");
-            host.Start();
-            await host.ReadyAsync(cancel);
-            _report.Restarts++;
-            await LookAsync(when, hosts, cancel);
+            await LeaveAsync(host);
+            await StartAsync(host);
+            Report.Count("restarts");
+            await LookAsync($"{Report.Step}, {host.Name} restarts");
         }
 
-        for (var join = 1; join <= HandshakeOptions.JoinsPerRound; join++)
+        foreach (var isKilled in (bool[])[false, true])
         {
-            var isKilled = join % 2 == 0;
-            var since = Stopwatch.StartNew();
             _guestCutsLeft = GuestCuts;
-            guest.Start();
-            await guest.ReadyAsync(cancel);
-            var joined = since.Elapsed;
+            var seconds = await SecondsOfAsync(() => StartAsync(guest));
             _guestCutsLeft = int.MaxValue;
             if (isKilled)
                 guest.Kill();
-            else if (await guest.LeaveAsync(cancel) is not 0 and var code)
-                _report.Fault($"{round}: {guest.Name} left with exit code {code}");
-            _report.Joins++;
-            var what = string.Create(CultureInfo.InvariantCulture, $"joined in {joined.TotalSeconds:0.0} s and {(isKilled ? "was killed" : "left")}");
-            await LookAsync($"{round}, {guest.Name} {what}", hosts, cancel);
+            else
+                await LeaveAsync(guest);
+            Report.Count("joins");
+            await LookAsync($"{Report.Step}, {guest.Name} joined in {seconds:0.0} s and {(isKilled ? "was killed" : "left")}");
         }
     }
 
-    private CutRelay GuestRelay(string address, string target) => new(IPEndPoint.Parse(address), IPEndPoint.Parse(target), isTargetTried: false, GuestCut);
-
-    /// <summary>While the host is away something else answers at its address, and is of no use.</summary>
+    /// <summary>While the guest is away something else answers at its address, and is of no use.</summary>
     private Cut? GuestCut()
     {
         if (_guestCutsLeft <= 0)
             return null;
         if (_guestCutsLeft != int.MaxValue)
             Interlocked.Decrement(ref _guestCutsLeft);
-        lock (_random)
-            return new Cut(_random.NextInt64(Interlocked.Read(ref _handshakeBytes)), (Fault)_random.Next(4));
+        lock (_guestRandom)
+            return new Cut(_guestRandom.NextInt64(_handshakeBytes), (Fault)_guestRandom.Next(4), _guestRandom.Next());
     }
 
     /// <summary>Every host lives and serves in one view, and every client writes.</summary>
-    private async Task LookAsync(string when, IReadOnlyList<TrialHost> hosts, CancellationToken cancel)
+    private async Task LookAsync(string when)
     {
-        foreach (var host in hosts.Where(host => host.ExitCode is not null))
+        foreach (var host in EndedHosts)
         {
-            _report.Fault($"{when}: {host.Name} has ended with {host.ExitCode}");
-            host.Start();
-            await host.ReadyAsync(cancel);
+            Report.Fault($"{host.Name} has ended with {host.ExitCode}");
+            await StartAsync(host);
         }
 
-        if (await OneView.FaultAsync(hosts, ViewPatience, cancel) is { } fault)
-            _report.Fault($"{when}: {fault}");
-        var gaps = new List<string>();
-        foreach (var writer in _writers)
-        {
-            var gap = await writer.TakeGapAsync();
-            _report.Add(when, writer.Name, gap, writer.TakeFaults());
-            gaps.Add(string.Create(CultureInfo.InvariantCulture, $"{writer.Name} {gap.Longest.TotalSeconds:0.00}"));
-            if (gap.Writes == 0)
-                _report.Fault($"{when}: {writer.Name} has written nothing");
-        }
-
-        output.WriteLine($"{when}; gaps: {string.Join(", ", gaps)}; {_report.Cuts} broken off; {_report.Faults.Count} faults so far");
+        await ExpectOneViewAsync(TimeSpan.FromSeconds(20));
+        var gaps = await TakeGapsAsync(Load);
+        foreach (var writer in Load.Where((_, index) => gaps[index].Writes == 0))
+            Report.Fault($"{writer.Name} has written nothing");
+        Report.Say($"{when}; gaps: {TextOf(Load, gaps)}; {Report.Total("cuts")} broken off");
     }
 }

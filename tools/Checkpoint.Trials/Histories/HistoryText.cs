@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Checkpoint.Trials.Histories;
 
 /// <summary>Calls as lines that a person reads.</summary>

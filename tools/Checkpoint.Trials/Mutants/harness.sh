@@ -29,8 +29,9 @@ finding() {
   awk -v property="$2" '
     /^window / { violated = / VIOLATED / }
     /^  all calls of the window/ { if (violated) { print "no order of the calls explains: " before; exit } else next }
-    /^  broken off/ && property != "L1" { exit }
-    /^  [a-z]/ { sub(/^ */, ""); print; exit }
+    /^WRONG: window / { next }
+    /^WRONG: broken off/ && property != "L1" { exit }
+    /^WRONG: / { sub(/^WRONG: /, ""); print; exit }
     { sub(/^ */, ""); before = $0 }' "$results/$1"
 }
 

@@ -1,81 +1,68 @@
-using System.Diagnostics;
-using Checkpoint.Client;
-using static System.FormattableString;
-
 namespace Checkpoint.Trials.Partitions;
 
 /// <summary>Create, close and unlink on two clusters of three hosts on loopback, by turns: one with SQLite, one with etcd.</summary>
-public sealed class JournalComparison(TrialCertificates certificates, TrialSite site, TextWriter output)
+public sealed class JournalComparison(TrialOptions options) : Trial(options)
 {
-    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
     private static readonly string[] Calls = ["create", "close", "unlink", "write"];
 
-    private int _names;
+    private int _lives;
 
-    /// <param name="warmUp">Rounds that are not counted, since the runtime still compiles.</param>
-    public async Task RunAsync(int warmUp, int rounds, CancellationToken cancel)
+    protected override async Task RunScenarioAsync()
     {
-        using var etcd = PartitionNetwork.Etcd(certificates, site.Directory, [1, 2, 3]);
-        await etcd.StartAsync(cancel);
-        output.WriteLine("median, µs          SQLite    etcd   etcd / SQLite");
+        var etcd = Own(PartitionNetwork.Etcd(Options.Certificates, Site.Directory, [1, 2, 3]));
+        await etcd.StartAsync(Cancel);
+        Report.Say("median, µs          SQLite    etcd   etcd / SQLite");
         foreach (var level in (string[])["memory", "background"])
+            await StepAsync(level, () => CompareAsync(level, etcd));
+    }
+
+    private async Task CompareAsync(string level, EtcdMembers etcd)
+    {
+        var site = Site.With($"checkpoint.store.level={level}");
+        string[] journal =
+        [
+            .. etcd.Settings,
+            $"checkpoint.journal.etcd.prefix=/{level}/",
+            $"checkpoint.journal.etcd.certificate={Options.Certificates.Peer.Certificate}",
+            $"checkpoint.journal.etcd.authority={Options.Certificates.Peer.Authority}",
+        ];
+        var withSqlite = CreateHosts(site.In($"s-{level}"));
+        var withEtcd = CreateHosts(site.In($"e-{level}") with { Journal = journal });
+        await StartAsync([.. withSqlite, .. withEtcd]);
+
+        // The first rounds are not counted, since the runtime still compiles.
+        for (var round = -Options.Number("warm"); round < Options.Number("rounds"); round++)
         {
-            string[] settings = [$"checkpoint.store.level={level}"];
-            var sqlite = new TrialSite(Path.Combine(site.Directory, $"s-{level}"), site.HostCommand, site.ConfigFile) { Settings = settings };
-            var other = sqlite with
-            {
-                Directory = Path.Combine(site.Directory, $"e-{level}"),
-                Journal =
-                [
-                    .. etcd.Settings, $"checkpoint.journal.etcd.prefix=/{level}/",
-                    $"checkpoint.journal.etcd.certificate={certificates.Peer.Certificate}", $"checkpoint.journal.etcd.authority={certificates.Peer.Authority}",
-                ],
-            };
-            await CompareAsync(level, [sqlite, other], warmUp, rounds, cancel);
+            await TurnAsync(withSqlite[0], $"{level}, SQLite", isCounted: round >= 0);
+            await TurnAsync(withEtcd[0], $"{level}, etcd", isCounted: round >= 0);
+        }
+
+        foreach (var call in Calls)
+        {
+            var ours = Report.Samples($"{level}, SQLite: {call}, µs").Median();
+            var other = Report.Samples($"{level}, etcd: {call}, µs").Median();
+            Report.Say($"{level,-10} {call,-6} {ours,8:0} {other,7:0} {other / ours,15:0.00}");
         }
     }
 
-    private async Task CompareAsync(string level, TrialSite[] sites, int warmUp, int rounds, CancellationToken cancel)
+    private async Task TurnAsync(TrialHost host, string cluster, bool isCounted)
     {
-        var hosts = sites.Select(one => TrialHost.Of(one)).ToArray();
-        var times = sites.Select(_ => new List<double[]>()).ToArray();
-        try
+        await using var client = await CheckpointClient.ConnectAsync(host.LocalOptions, Cancel);
+        for (var since = Stopwatch.StartNew(); since.Elapsed.TotalSeconds < 1; _lives++)
         {
-            Array.ForEach(sites, one => Directory.CreateDirectory(one.Directory));
-            foreach (var host in hosts.SelectMany(cluster => cluster))
-                host.Start();
-            await Task.WhenAll(hosts.SelectMany(cluster => cluster).Select(host => host.ReadyAsync(cancel)));
-            for (var round = -warmUp; round < rounds; round++)
-                for (var index = 0; index < sites.Length; index++)
-                    await TurnAsync(hosts[index][0], round < 0 ? [] : times[index], cancel);
-        }
-        finally
-        {
-            foreach (var host in hosts.SelectMany(cluster => cluster))
-                await host.DisposeAsync();
+            var name = $"safCkpt=life-{_lives}";
+            ICheckpoint checkpoint = null!;
+            await TimeAsync("create", async () => checkpoint = await client.OpenOrCreateAsync(name, new() { Retention = Patience }, cancel: Cancel));
+            await TimeAsync("write", () => checkpoint.SetAsync("section", new byte[1], cancel: Cancel)); // One round of replication.
+            await TimeAsync("close", () => checkpoint.CloseAsync(Cancel));
+            await TimeAsync("unlink", () => client.UnlinkAsync(name, Cancel));
         }
 
-        for (var call = 0; call < Calls.Length; call++)
+        async Task TimeAsync(string call, Func<ValueTask> work)
         {
-            var medians = times.Select(all => all.Select(life => life[call]).Order().ElementAt(all.Count / 2)).ToArray();
-            output.WriteLine(Invariant($"{level,-10} {Calls[call],-6} {medians[0],8:0} {medians[1],7:0} {medians[1] / medians[0],15:0.00}"));
-        }
-    }
-
-    private async Task TurnAsync(TrialHost host, List<double[]> times, CancellationToken cancel)
-    {
-        await using var client = await CheckpointClient.ConnectAsync(new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = host.Socket }, cancel);
-        for (var since = Stopwatch.StartNew(); since.Elapsed < Turn;)
-        {
-            var (name, began) = (Invariant($"safCkpt=life-{++_names}"), since.Elapsed);
-            var checkpoint = await client.OpenOrCreateAsync(name, new() { Retention = TimeSpan.FromMinutes(1) }, cancel: cancel);
-            var created = since.Elapsed;
-            await checkpoint.SetAsync("section", new byte[1], cancel: cancel); // One round of replication, to compare with.
-            var written = since.Elapsed;
-            await checkpoint.CloseAsync(cancel);
-            var closed = since.Elapsed;
-            await client.UnlinkAsync(name, cancel);
-            times.Add([(created - began).TotalMicroseconds, (closed - written).TotalMicroseconds, (since.Elapsed - closed).TotalMicroseconds, (written - created).TotalMicroseconds]);
+            var seconds = await SecondsOfAsync(() => work().AsTask());
+            if (isCounted)
+                Report.Sample($"{cluster}: {call}, µs", seconds * 1e6);
         }
     }
 }

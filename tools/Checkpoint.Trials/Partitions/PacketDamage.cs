@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
-
 namespace Checkpoint.Trials.Partitions;
 
 /// <summary>
@@ -17,8 +14,6 @@ public static class PacketDamage
     /// <summary>The host may have ended just now, and is silent until it has started again.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
-
     /// <summary>Ends when the first packet is damaged.</summary>
     /// <param name="offset">Bytes into what a packet carries; even.</param>
     /// <exception cref="TrialException">None is.</exception>
@@ -27,9 +22,7 @@ public static class PacketDamage
         var at = TcpHeadBytes + offset;
         var rule = $"meta l4proto tcp tcp doff {TcpHeadBytes / 4} ip length >= {IpHeadBytes + at + 2} numgen random mod 100 < {percent} counter name hit @th,{8 * at},16 set 0x5a5a";
         await NftAsync(host, $"add table ip damage; add counter ip damage hit; {Chain("prerouting", rule)}; {Chain("postrouting", rule)}", cancel);
-        for (var since = Stopwatch.StartNew(); await CountAsync(host, cancel) == 0; await Task.Delay(Look, TimeProvider.System, cancel))
-            if (since.Elapsed > Patience)
-                throw new TrialException($"no packet was damaged in {Patience.TotalMinutes} minutes by: {rule}");
+        await Wait.ForAsync($"a packet to be damaged by: {rule}", async () => await CountAsync(host, cancel) > 0, Patience, cancel);
     }
 
     /// <returns>How many packets were damaged.</returns>

@@ -1,7 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
-using Checkpoint.Client;
-
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>Our side: one <see cref="CheckpointClient"/> and a WR_ALL_REPLICAS checkpoint.</summary>

@@ -1,46 +1,45 @@
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>Synchronous writes of 1 KiB in the first seconds of new hosts, by turns with hosts that have been under load.</summary>
-public sealed class ColdTrial(int rounds, string programs, TrialSite site, TextWriter progress)
+public sealed class ColdTrial(TrialOptions options) : Trial(options)
 {
-    /// <summary>What <c>--row</c> takes.</summary>
-    public const string Row = "cold";
-
     private const int WarmRounds = 2;
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(5) - PeerOptions.WarmUp;
 
     private int _runs;
 
-    public async Task RunAsync(TextWriter output, CancellationToken cancel)
+    protected override async Task RunScenarioAsync()
     {
-        var rows = PeerRow.Writes(Row, PeerSetup.Default, kibibytes: 1);
-        await using var warm = await TrialCluster.StartAsync(site, "warm", cancel);
+        var rounds = Math.Max(1, Options.Number("rounds"));
+        var rows = PeerRow.Writes("cold", PeerSetup.Default, kibibytes: 1);
+        var warm = CreateHosts(Site.In("warm"));
+        await StartAsync(warm);
         for (var round = 0; round < WarmRounds * rows.Length; round++)
-            await MeasureAsync(warm, rows[round % rows.Length], cancel);
-        output.WriteLine("| row | writes per second in the first 5 s | of warm hosts | ratio |");
-        output.WriteLine("|---|--:|--:|--:|");
+            await MeasureAsync(warm, rows[round % rows.Length]);
+        Report.Say("| row | writes per second in the first 5 s | of warm hosts | ratio |");
+        Report.Say("|---|--:|--:|--:|");
         foreach (var row in rows)
         {
             List<double> first = [], later = [];
-            for (var round = 1; round <= Math.Max(1, rounds); round++)
+            for (var round = 1; round <= rounds; round++)
             {
-                await using (var cold = await TrialCluster.StartAsync(site, $"cold{_runs}", cancel))
-                    first.Add(await MeasureAsync(cold, row, cancel));
-                later.Add(await MeasureAsync(warm, row, cancel));
-                progress.WriteLine($"round {round}/{rounds}  {row.Name}  new {first[^1]:0}/s, warm {later[^1]:0}/s");
+                await ScopeAsync(async () =>
+                {
+                    await StartAsync(CreateHosts(Site.In($"cold{_runs}")));
+                    first.Add(await MeasureAsync(Hosts, row));
+                });
+                later.Add(await MeasureAsync(warm, row));
+                Console.Error.WriteLine($"round {round}/{rounds}  {row.Name}  new {first[^1]:0}/s, warm {later[^1]:0}/s");
             }
 
-            var (fresh, warmed) = (PeerSample.Median(first), PeerSample.Median(later));
-            output.WriteLine($"| {row.Name} | {fresh:0} | {warmed:0} | {fresh / warmed:0.00} |");
+            var (fresh, warmed) = (Numbers.Median(first), Numbers.Median(later));
+            Report.Say($"| {row.Name} | {fresh:0} | {warmed:0} | {fresh / warmed:0.00} |");
         }
     }
 
-    private async Task<double> MeasureAsync(TrialCluster cluster, PeerRow row, CancellationToken cancel)
+    private async Task<double> MeasureAsync(IReadOnlyList<TrialHost> hosts, PeerRow row)
     {
-        var meter = new NativeMeter(Path.Combine(programs, "measure"), cluster.Hosts[0], _ => throw new TrialException("no Redis runs"))
-        {
-            Duration = Duration,
-        };
-        return (await meter.MeasureAsync(row, PeerService.Checkpoint, $"safCkpt=cold-{++_runs}", cancel)).OperationsPerSecond;
+        var meter = new NativeMeter(Options.Program("measure"), hosts[0]) { Duration = Duration };
+        return (await meter.MeasureAsync(row, PeerService.Checkpoint, $"safCkpt=cold-{++_runs}", Cancel)).OperationsPerSecond;
     }
 }

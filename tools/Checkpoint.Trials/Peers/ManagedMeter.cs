@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using System.Diagnostics;
-using Checkpoint.Client;
 using StackExchange.Redis;
 
 namespace Checkpoint.Trials.Peers;

@@ -1,5 +1,3 @@
-using Checkpoint.Client;
-
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>By how many resident bytes a server grows for each section or key.</summary>
@@ -10,7 +8,7 @@ public static class MemoryMeter
 
     public static async Task<double> OfHostsAsync(PeerRow row, IReadOnlyList<TrialHost> hosts, CancellationToken cancel)
     {
-        await using var client = await CheckpointClient.ConnectAsync(new() { Transport = ClientTransport.Socket, SocketPath = hosts[0].Socket }, cancel);
+        await using var client = await CheckpointClient.ConnectAsync(hosts[0].LocalOptions, cancel);
         var attributes = new CheckpointAttributes { Retention = TimeSpan.Zero, MaxSections = 2 * Sections, MaxSectionSize = row.Bytes };
         var (checkpoint, content) = (await client.OpenOrCreateAsync($"safCkpt={row.Name}", attributes, cancel: cancel), new byte[row.Bytes]);
         await CreateAsync(Sections, Sections + (Sections / 5)); // The hosts compile, and their heaps reach their working size.
@@ -20,15 +18,13 @@ public static class MemoryMeter
 
         Task CreateAsync(int from, int to) => Parallel.ForAsync(
             from, to, new ParallelOptions { MaxDegreeOfParallelism = row.Clients, CancellationToken = cancel },
-            async (number, stop) => await checkpoint.CreateSectionAsync(IdOf(number), content, cancel: stop));
+            async (number, stop) => await checkpoint.CreateSectionAsync(NumberedSections.IdOf(number), content, cancel: stop));
     }
 
     public static async Task<double> OfServersAsync(PeerRow row, RedisServers servers, CancellationToken cancel)
     {
         var (before, content) = (servers.ResidentBytes, new byte[row.Bytes]);
-        await servers.FillAsync(Sections, IdOf, _ => content, cancel);
+        await servers.FillAsync(Sections, NumberedSections.IdOf, _ => content, cancel);
         return (double)(servers.ResidentBytes - before) / Sections;
     }
-
-    private static string IdOf(int number) => $"section-{number}";
 }

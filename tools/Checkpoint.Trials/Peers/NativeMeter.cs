@@ -1,30 +1,12 @@
-using System.Diagnostics;
-using System.Globalization;
-
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>Measures with C clients: one process a measurement.</summary>
-public sealed class NativeMeter(string program, TrialHost host, Func<PeerService, RedisServers> serversOf) : IPeerMeter
+public sealed class NativeMeter(string program, TrialHost host, Func<PeerService, RedisServers>? serversOf = null) : IPeerMeter
 {
     public TimeSpan Duration { get; init; } = PeerOptions.Duration;
 
-    public async Task<PeerSample> MeasureAsync(PeerRow row, PeerService service, string name, CancellationToken cancel)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, ArgumentsOf(row, service, name)) { RedirectStandardOutput = true })!;
-        try
-        {
-            var output = await process.StandardOutput.ReadToEndAsync(cancel);
-            await process.WaitForExitAsync(cancel);
-            cancel.ThrowIfCancellationRequested(); // Ctrl-C ended the program, too.
-            return process.ExitCode == 0
-                ? PeerSample.Parse(output.Trim())
-                : throw new TrialException($"{row.Name} on {service} ended with {process.ExitCode}: {output.Trim()}");
-        }
-        finally
-        {
-            process.Kill();
-        }
-    }
+    public async Task<PeerSample> MeasureAsync(PeerRow row, PeerService service, string name, CancellationToken cancel) =>
+        PeerSample.Parse(await ProgramRun.TextOfAsync("", [program, .. ArgumentsOf(row, service, name)], cancel));
 
     private IReadOnlyList<string> ArgumentsOf(PeerRow row, PeerService service, string name) =>
     [
@@ -32,8 +14,8 @@ public sealed class NativeMeter(string program, TrialHost host, Func<PeerService
         service switch
         {
             PeerService.Checkpoint => host.Socket,
-            PeerService.RedisSocket => serversOf(service).Socket,
-            _ => Number(serversOf(service).Port),
+            PeerService.RedisSocket => serversOf!(service).Socket,
+            _ => Number(serversOf!(service).Port),
         },
         name,
         row.Operation switch

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>One measurement of one service, or the medians of several.</summary>
@@ -10,14 +8,14 @@ public sealed record PeerSample(double P50Microseconds, double P99Microseconds, 
 
     /// <summary>Each value by itself.</summary>
     public static PeerSample MedianOf(IReadOnlyCollection<PeerSample> samples) =>
-        new(Median(samples.Select(sample => sample.P50Microseconds)), Median(samples.Select(sample => sample.P99Microseconds)), Median(samples.Select(sample => sample.OperationsPerSecond)))
+        new(Numbers.Median(samples.Select(sample => sample.P50Microseconds)), Numbers.Median(samples.Select(sample => sample.P99Microseconds)), Numbers.Median(samples.Select(sample => sample.OperationsPerSecond)))
         {
-            CpuMicroseconds = Median(samples.Select(sample => sample.CpuMicroseconds)),
+            CpuMicroseconds = Numbers.Median(samples.Select(sample => sample.CpuMicroseconds)),
         };
 
     public static PeerSample Of(IReadOnlyCollection<TimeSpan> latencies, TimeSpan elapsed) => new(
-        Median(latencies.Select(latency => latency.TotalMicroseconds)),
-        latencies.Order().ElementAt((int)Math.Ceiling(latencies.Count * 0.99) - 1).TotalMicroseconds,
+        Numbers.Median(latencies.Select(latency => latency.TotalMicroseconds)),
+        latencies.Select(latency => latency.TotalMicroseconds).Percentile(99),
         latencies.Count / elapsed.TotalSeconds);
 
     /// <summary>What <c>measure.c</c> prints.</summary>
@@ -38,12 +36,9 @@ public sealed record PeerSample(double P50Microseconds, double P99Microseconds, 
         }
     }
 
-    private static long Number(string word) => long.Parse(word, NumberStyles.None, CultureInfo.InvariantCulture);
+    /// <param name="cpu">What the servers used during this measurement and its warm-up.</param>
+    public PeerSample WithCpu(TimeSpan cpu, TimeSpan duration) =>
+        this with { CpuMicroseconds = cpu.TotalMicroseconds / (OperationsPerSecond * (PeerOptions.WarmUp + duration).TotalSeconds) };
 
-    /// <summary>Of an even number the mean of the two in the middle.</summary>
-    public static double Median(IEnumerable<double> values)
-    {
-        var sorted = values.Order().ToList();
-        return (sorted[(sorted.Count - 1) / 2] + sorted[sorted.Count / 2]) / 2;
-    }
+    private static long Number(string word) => long.Parse(word, NumberStyles.None, CultureInfo.InvariantCulture);
 }

@@ -1,56 +1,56 @@
-using System.Globalization;
-using Checkpoint.Trials.Restarts;
-
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>The same load on our hosts and on Redis, one after the other, row by row, in several rounds: what else the machine does hits both.</summary>
-public sealed class PeerTrial(PeerOptions options, TextWriter progress)
+public sealed class PeerTrial(TrialOptions options) : Trial(options)
 {
     /// <summary>In the first rounds hosts compile what those that have run for a while have compiled: with one only, a row alone was still a third slower in the second.</summary>
     private const int WarmRounds = 3;
 
-    /// <exception cref="TrialException">A server did not start, or a measurement failed.</exception>
-    public async Task<PeerReport> RunAsync(CancellationToken cancel)
-    {
-        var report = new PeerReport([.. options.Rows.Where(row => row.Operation != PeerOperation.Memory)]);
-        foreach (var rows in options.Rows.GroupBy(row => row.Setup))
-        {
-            var tls = rows.Key == PeerSetup.Tls ? new TrialCertificates(Path.GetFullPath(Path.Combine(options.Site.Directory, "certificates"))) : null;
-            var site = tls?.On(options.Site with { Settings = [tls.SettingOf("node")] }, "127.0.0.1")
-                ?? options.Site with { Settings = rows.Key == PeerSetup.NoPolling ? ["checkpoint.agent.busy-poll=0"] : [] };
-            await using var cluster = await TrialCluster.StartAsync(site, $"{rows.Key}", cancel);
-            await using var redis = await RedisServers.StartAsync(options.RedisServer, Path.Combine(site.Directory, "redis"), cancel, tls: tls);
-            await using var valkey = options.ValkeyServer is { } program
-                ? await RedisServers.StartAsync(program, Path.Combine(site.Directory, "valkey"), cancel, tls: tls)
-                : null;
-            if (await OneView.FaultAsync(cluster.Hosts, site.StartPatience, cancel) is { } fault)
-                throw new TrialException(fault);
-            await MeasureAsync([.. rows], report, cluster.Hosts, service => service == PeerService.Valkey ? valkey! : redis, cancel);
-        }
+    private readonly PeerOptions _peers = PeerOptions.Of(options.Number("rounds"), options.Text("row"), options.Program(""), options.Site);
 
-        return report;
+    protected override async Task RunScenarioAsync()
+    {
+        var report = new PeerReport([.. _peers.Rows.Where(row => row.Operation != PeerOperation.Memory)]);
+        foreach (var rows in _peers.Rows.GroupBy(row => row.Setup))
+            await ScopeAsync(() => CompareAsync(rows.Key, [.. rows], report));
+        if (Options.Number("json") == 0)
+            report.WriteText(Options.Output);
+        else
+            report.WriteJson(Console.OpenStandardOutput());
+    }
+
+    private async Task CompareAsync(PeerSetup setup, List<PeerRow> rows, PeerReport report)
+    {
+        var tls = setup == PeerSetup.Tls ? new TrialCertificates(Path.GetFullPath(Path.Combine(Site.Directory, "certificates"))) : null;
+        var plain = Site.In($"{setup}").With(setup == PeerSetup.NoPolling ? ["checkpoint.agent.busy-poll=0"] : []);
+        await StartAsync(CreateHosts(tls?.On(plain.With(tls.SettingOf("node")), "127.0.0.1") ?? plain));
+        var redis = Own(await RedisServers.StartAsync(_peers.RedisServer, Path.Combine(Site.Directory, "redis"), Cancel, tls: tls));
+        var valkey = _peers.ValkeyServer is { } program
+            ? Own(await RedisServers.StartAsync(program, Path.Combine(Site.Directory, "valkey"), Cancel, tls: tls))
+            : null;
+        await ExpectOneViewAsync(Site.StartPatience);
+        await MeasureAsync(rows, report, service => service == PeerService.Valkey ? valkey! : redis);
     }
 
     /// <summary>Not Valkey where many WAITs stand on one connection: it takes more than a minute to answer them.</summary>
     private IEnumerable<PeerService> ServicesOf(PeerRow row) =>
-        options.ValkeyServer is not null && row.Services.Contains(PeerService.Redis) && row is not { Client: PeerClient.DotNet, Clients: > 1, Operation: not PeerOperation.Memory }
+        _peers.ValkeyServer is not null && row.Services.Contains(PeerService.Redis) && row is not { Client: PeerClient.DotNet, Clients: > 1, Operation: not PeerOperation.Memory }
             ? row.Services.Append(PeerService.Valkey)
             : row.Services;
 
-    private async Task MeasureAsync(
-        List<PeerRow> rows, PeerReport report, IReadOnlyList<TrialHost> hosts, Func<PeerService, RedisServers> serversOf, CancellationToken cancel)
+    private async Task MeasureAsync(List<PeerRow> rows, PeerReport report, Func<PeerService, RedisServers> serversOf)
     {
         Dictionary<PeerClient, IPeerMeter> meters = new()
         {
-            [PeerClient.C] = new NativeMeter(options.Measure, hosts[0], serversOf), [PeerClient.DotNet] = new ManagedMeter(hosts[0], serversOf),
+            [PeerClient.C] = new NativeMeter(_peers.Measure, Hosts[0], serversOf), [PeerClient.DotNet] = new ManagedMeter(Hosts[0], serversOf),
         };
         var timed = rows.Where(row => row.Operation != PeerOperation.Memory).ToList();
         foreach (var row in rows.Except(timed)) // First: no server has freed anything yet that it could reuse.
             foreach (var service in ServicesOf(row))
                 report.AddMemory(row, service, await (service == PeerService.Checkpoint
-                    ? MemoryMeter.OfHostsAsync(row, hosts, cancel)
-                    : MemoryMeter.OfServersAsync(row, serversOf(service), cancel)));
-        for (var round = 1 - WarmRounds; round <= options.Rounds; round++)
+                    ? MemoryMeter.OfHostsAsync(row, Hosts, Cancel)
+                    : MemoryMeter.OfServersAsync(row, serversOf(service), Cancel)));
+        for (var round = 1 - WarmRounds; round <= _peers.Rounds; round++)
             foreach (var row in timed)
             {
                 var told = new List<string>();
@@ -59,17 +59,16 @@ public sealed class PeerTrial(PeerOptions options, TextWriter progress)
                     // A name of its own: the checkpoint of the round before may still be going.
                     var name = string.Create(CultureInfo.InvariantCulture, $"safCkpt={row.Name}-{round}");
                     var before = CpuOf(service);
-                    var sample = await meters[row.Client].MeasureAsync(row, service, name, cancel);
-                    var operations = sample.OperationsPerSecond * (PeerOptions.WarmUp + PeerOptions.Duration).TotalSeconds;
-                    sample = sample with { CpuMicroseconds = (CpuOf(service) - before).TotalMicroseconds / operations };
+                    var sample = await meters[row.Client].MeasureAsync(row, service, name, Cancel);
+                    sample = sample.WithCpu(CpuOf(service) - before, PeerOptions.Duration);
                     if (round > 0)
                         report.Add(row, service, sample);
                     told.Add($"{service} {PeerReport.TextOf(row, sample)}");
                 }
 
-                progress.WriteLine($"round {round}/{options.Rounds}{(round <= 0 ? " (does not count)" : "")}  {row.Name,-24}{string.Join("   ", told)}");
+                Console.Error.WriteLine($"round {round}/{_peers.Rounds}{(round <= 0 ? " (does not count)" : "")}  {row.Name,-24}{string.Join("   ", told)}");
             }
 
-        TimeSpan CpuOf(PeerService service) => service == PeerService.Checkpoint ? TimeSpan.FromTicks(hosts.Sum(host => host.Usage.Cpu.Ticks)) : serversOf(service).Cpu;
+        TimeSpan CpuOf(PeerService service) => service == PeerService.Checkpoint ? TrialHost.CpuOf(Hosts) : serversOf(service).Cpu;
     }
 }

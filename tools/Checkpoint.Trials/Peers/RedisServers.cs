@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
 using StackExchange.Redis;
 
 namespace Checkpoint.Trials.Peers;

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Checkpoint.Trials.Promises;
 
 /// <summary>Calls while things fail.</summary>
@@ -19,7 +17,7 @@ public static class Attempt
             await calls();
             return AisStatus.Ok;
         }
-        catch (CheckpointException fault) when (Passes(fault.Status) || expected.Contains(fault.Status))
+        catch (CheckpointException fault) when (Wait.IsOutage(fault.Status) || expected.Contains(fault.Status))
         {
             return fault.Status;
         }
@@ -27,20 +25,8 @@ public static class Attempt
 
     /// <summary>For what does no harm when it is done twice.</summary>
     /// <exception cref="CheckpointException">It is refused, or nobody serves for minutes.</exception>
-    public static async Task<T> UntilServedAsync<T>(Func<ValueTask<T>> call, CancellationToken cancel)
-    {
-        for (var since = Stopwatch.StartNew(); ;)
-        {
-            try
-            {
-                return await call();
-            }
-            catch (CheckpointException fault) when (Passes(fault.Status) && since.Elapsed < Patience)
-            {
-                await Task.Delay(Pause, TimeProvider.System, cancel);
-            }
-        }
-    }
+    public static Task<T> UntilServedAsync<T>(Func<ValueTask<T>> call, CancellationToken cancel) =>
+        Wait.RetryAsync(call, Wait.IsOutage, Patience, cancel);
 
     /// <summary>A handle for each client.</summary>
     public static Task<ICheckpoint[]> OpenAsync(IEnumerable<ICheckpointClient> clients, string name, CheckpointAttributes attributes, CancellationToken cancel) =>
@@ -48,6 +34,4 @@ public static class Attempt
 
     /// <summary>Is cut short by <paramref name="over"/>.</summary>
     public static Task PauseAsync(TimeSpan length, CancellationToken over) => Task.WhenAny(Task.Delay(length, TimeProvider.System, over));
-
-    private static bool Passes(AisStatus status) => status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable;
 }

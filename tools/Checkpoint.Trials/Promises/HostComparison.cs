@@ -1,5 +1,3 @@
-using Checkpoint.Client;
-
 namespace Checkpoint.Trials.Promises;
 
 /// <summary>
@@ -36,8 +34,7 @@ public sealed class HostComparison(IReadOnlyList<TrialHost> hosts, Action<string
     {
         if (!host.IsReady)
             throw new CheckpointException(AisStatus.TryAgain, $"{host.Name} is not filled yet, or does not serve");
-        var options = new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = host.Socket, ClientName = "trial-copy", ConnectTimeout = ConnectTimeout };
-        await using var client = await CheckpointClient.ConnectAsync(options, cancel);
+        await using var client = await CheckpointClient.ConnectAsync(host.LocalOptions with { ConnectTimeout = ConnectTimeout }, cancel);
         var handle = await client.OpenAsync(checkpoint, OpenFlags.Read, cancel); // Is closed with the client.
         var whole = await handle.SectionsAsync(cancel: cancel).Select(section => new ReadElement(section.Id, 0, ReadElement.Whole)).ToListAsync(cancel);
         var data = whole.Count == 0 ? [] : await handle.ReadAsync(whole, cancel);

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Checkpoint.Trials.Promises;
 
 /// <summary>Judges the turns of the active programs of one name: one at a time, and with rising fencing numbers. Times are since any one moment. Not thread-safe.</summary>

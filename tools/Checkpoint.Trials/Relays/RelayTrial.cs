@@ -1,133 +1,123 @@
-using System.Diagnostics;
-using Checkpoint.Client;
+using Checkpoint.Trials.Writers;
 
 namespace Checkpoint.Trials.Relays;
 
-/// <summary>Kills and pauses relays and hosts, under a C writer at each relay and .NET programs that compete for one leadership.</summary>
-public sealed class RelayTrial(string ring, int seed, TextWriter output)
+/// <summary>
+/// Kills and pauses relays and hosts, under a C writer at each relay and .NET programs that compete for one leadership. Each kind of
+/// fault runs at least once.
+/// </summary>
+public sealed class RelayTrial(TrialOptions options) : Trial(options)
 {
     private const int Candidates = 4;
     private const int WarmUpParts = 5;
+    private const string Delay = "slowest write at another relay, ms";
 
-    private readonly Random _random = new(seed);
-    private readonly List<RingWriter> _writers = [];
-    private readonly List<TimeSpan> _delays = [];
     private readonly Lock _gate = new();
+    private List<TrialHost> _relays = [];
     private (int Relay, long Fencing, CancellationToken Lost) _leader = (0, 0, new(canceled: true));
-    private int _terms;
-    private int _overlaps;
 
-    /// <summary>Runs each kind of fault at least once.</summary>
-    /// <returns>The slowest write at another relay while a relay was killed or paused.</returns>
-    /// <exception cref="TrialException">A write was lost or reordered, a handle has ended, or there were two leaders.</exception>
-    public async Task<TimeSpan> RunAsync(TrialSite site, int count, TimeSpan time, CancellationToken cancel)
+    protected override async Task RunScenarioAsync()
     {
-        await using var cluster = await TrialCluster.StartAsync(site, "c", cancel);
-        await using var relays = new RelayGroup(cluster, count);
-        await RelayGroup.StartAsync(relays.All, cancel);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var leading = Task.WhenAll(relays.All.Take(Candidates).Select((relay, index) => LeadAsync(relay, index, stop.Token)));
-        try
-        {
-            _writers.AddRange(relays.All.Select(relay => new RingWriter(ring, relay)));
-            await WarmUpAsync(time / 10, cancel);
-            var (watch, faults) = (Stopwatch.StartNew(), 0);
+        var time = TimeSpan.FromMinutes(Options.Number("minutes"));
+        await StartAsync(CreateHosts(Site));
+        _relays = [.. Enumerable.Range(0, Options.Number("relays")).Select(Hosts[0].Relay).Select(Own)];
+        await StartInTurnAsync(_relays);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
+        var leading = Task.WhenAll(_relays.Take(Candidates).Select((relay, index) => CompeteAsync(relay, index, over.Token)));
+        await Task.WhenAll(_relays.Select(StartWriterAsync));
+        await WarmUpAsync(time / 10);
 
-            // Hosts are left alone at first, so that a delay can be put down to the relay.
-            for (var round = 0; round < 2 || watch.Elapsed < time / 4; round++, faults++)
-                await DisturbRelayAsync(relays.All, isKill: round % 2 == 0, cancel);
-            for (var round = 0; round < 2 || watch.Elapsed < time; round++, faults += 2)
-                await DisturbBothAsync(cluster.Hosts, relays.All, isKill: round % 2 == 0, cancel);
-            await ProgressAsync(cancel);
-            await Task.WhenAll(_writers.Select(writer => writer.EndAsync()));
-            await stop.CancelAsync();
-            await leading;
-            output.WriteLine($"{faults} faults in {watch.Elapsed.TotalMinutes:0.0} minutes; {_writers.Sum(writer => writer.Writes)} writes, "
-                + $"none lost or reordered; {_terms} leaders, {_overlaps} beside another");
-            return _overlaps == 0 && _terms > 0 ? _delays.Max() : throw new TrialException("there was not exactly one leader");
-        }
-        finally
-        {
-            _writers.ForEach(writer => writer.Dispose());
-        }
+        // Hosts are left alone at first, so that a delay can be put down to the relay.
+        var since = Stopwatch.StartNew();
+        for (var round = 0; round < 2 || since.Elapsed < time / 4; round++)
+            await DisturbRelayAsync(isKill: round % 2 == 0);
+        for (var round = 0; round < 2 || since.Elapsed < time; round++)
+            await DisturbBothAsync(isKill: round % 2 == 0);
+        await ProgressAsync();
+        await TakeGapsAsync(Load);
+        await EndAsync(Load);
+        await over.CancelAsync();
+        await leading;
+
+        Report.Say($"{Report.Total("faults")} faults in {since.Elapsed.TotalMinutes:0.0} minutes");
+        Report.Check(
+            Report.Faults.Count == 0 && Report.Total("leaders") > 0 && Report.Total("overlaps") == 0,
+            $"{Report.Total("writes")} writes, {(Report.Faults.Count == 0 ? "none lost or reordered" : "with the faults above")}; "
+            + $"{Report.Total("leaders")} leaders, {Report.Total("overlaps")} beside another");
+        var slowest = Report.Samples(Delay).Max();
+        var allowed = Options.Number("gap");
+        Report.Check(slowest <= allowed, $"the slowest write beside a relay's fault took {slowest:0} ms, and {allowed} are allowed");
     }
 
-    private Task ProgressAsync(CancellationToken cancel) => Task.WhenAll(_writers.Select(writer => writer.ProgressAsync(cancel)));
+    private Task StartWriterAsync(TrialHost relay)
+    {
+        var writer = Own(new NativeWriter(relay.Name, relay, Report));
+        writer.Allows = call => Wait.IsTransient(call.Status) && call.Call != "last-read";
+        Load.Add(writer);
+        return writer.StartAsync(Options.Program("writer"), "relayed");
+    }
 
-    private int NextRelay() => _random.Next(2) == 0 ? _leader.Relay : _random.Next(_writers.Count);
+    private Task ProgressAsync() => Task.WhenAll(Load.OfType<NativeWriter>().Select(writer => writer.ProgressAsync()));
+
+    private async Task<double> TakeSlowestAsync(IEnumerable<Writer> writers) =>
+        (await TakeGapsAsync(writers)).Max(gap => gap.Slowest.TotalMilliseconds);
+
+    private TrialHost NextRelay() => Random.Pick([_relays[_leader.Relay], Random.Pick(_relays)]);
 
     /// <summary>New processes delay writes while they compile, also without a fault.</summary>
-    private async Task WarmUpAsync(TimeSpan time, CancellationToken cancel)
+    private async Task WarmUpAsync(TimeSpan time)
     {
-        await ProgressAsync(cancel);
-        _writers.ForEach(writer => writer.TakeSlowest());
+        await ProgressAsync();
+        await TakeGapsAsync(Load);
         for (var part = 0; part < WarmUpParts; part++)
         {
-            await Task.Delay(time / WarmUpParts, TimeProvider.System, cancel);
-            output.WriteLine($"warm-up without a fault, slowest write: {_writers.Max(writer => writer.TakeSlowest()).TotalMilliseconds:0} ms");
+            await PauseAsync(time / WarmUpParts);
+            Report.Say($"warm-up without a fault, slowest write: {await TakeSlowestAsync(Load):0} ms");
         }
     }
 
-    private async Task DisturbRelayAsync(IReadOnlyList<TrialHost> relays, bool isKill, CancellationToken cancel)
+    private async Task DisturbRelayAsync(bool isKill)
     {
-        await ProgressAsync(cancel);
-        _writers.ForEach(writer => writer.TakeSlowest());
+        await ProgressAsync();
+        await TakeGapsAsync(Load);
         var victim = NextRelay();
-        var others = _writers.Where((_, index) => index != victim).ToList();
-        await InterruptAsync(relays[victim], isKill, cancel);
-        var away = others.Max(writer => writer.TakeSlowest());
-        await ResumeAsync(relays[victim], isKill, cancel);
-        await ProgressAsync(cancel);
-        var back = others.Max(writer => writer.TakeSlowest());
-        _delays.AddRange(away, back);
-        output.WriteLine($"  slowest write at another relay: {away.TotalMilliseconds:0} ms, and {back.TotalMilliseconds:0} ms during its return");
+        var others = Load.FindAll(writer => writer.HostName != victim.Name);
+        await InterruptAsync(victim, isKill, Random.Seconds(0.2, 3));
+        var away = await TakeSlowestAsync(others);
+        await ResumeAsync(victim, isKill);
+        await ProgressAsync();
+        var back = await TakeSlowestAsync(others);
+        Report.Sample(Delay, Math.Max(away, back));
+        Report.Say($"  slowest write at another relay: {away:0} ms, and {back:0} ms during its return");
     }
 
-    private async Task DisturbBothAsync(IReadOnlyList<TrialHost> hosts, IReadOnlyList<TrialHost> relays, bool isKill, CancellationToken cancel)
+    private async Task DisturbBothAsync(bool isKill)
     {
-        var relay = DisturbAsync(relays[NextRelay()], _random.Next(2) == 0, cancel);
-        await Task.WhenAll(relay, DisturbAsync(hosts[_random.Next(hosts.Count)], isKill, cancel));
-        await ProgressAsync(cancel);
-        await Task.Delay(TimeSpan.FromSeconds(2), TimeProvider.System, cancel); // Whether a paused host exits shows only by waiting.
-        await RelayGroup.StartAsync(hosts.Where(host => host.ExitCode is not null), cancel);
+        await Task.WhenAll(DisturbAsync(NextRelay(), Random.Next(2) == 0), DisturbAsync(Random.Pick(Hosts), isKill));
+        await ProgressAsync();
+        await PauseAsync(2); // Whether a paused host exits shows only by waiting.
+        await StartInTurnAsync(EndedHosts);
     }
 
-    private async Task DisturbAsync(TrialHost process, bool isKill, CancellationToken cancel)
+    private async Task DisturbAsync(TrialHost process, bool isKill)
     {
-        await InterruptAsync(process, isKill, cancel);
-        await ResumeAsync(process, isKill, cancel);
+        await InterruptAsync(process, isKill, Random.Seconds(0.2, 3));
+        await ResumeAsync(process, isKill);
     }
 
-    private async Task InterruptAsync(TrialHost process, bool isKill, CancellationToken cancel)
+    private async Task ResumeAsync(TrialHost process, bool isKill)
     {
-        var time = TimeSpan.FromMilliseconds(_random.Next(200, 3000));
-        output.WriteLine($"{(isKill ? "kill" : "pause")} {process.Name} for {time.TotalSeconds:0.0} s");
+        Report.Count("faults");
         if (isKill)
-            process.Kill();
-        else
-            process.Stop();
-        await Task.Delay(time, TimeProvider.System, cancel);
-    }
-
-    private static async Task ResumeAsync(TrialHost process, bool isKill, CancellationToken cancel)
-    {
-        if (isKill)
-            await RelayGroup.StartAsync([process], cancel);
+            await StartAsync(process);
         else
             process.Continue();
     }
 
-    private async Task LeadAsync(TrialHost relay, int index, CancellationToken stop)
+    private async Task CompeteAsync(TrialHost relay, int index, CancellationToken over)
     {
-        await using var client = await CheckpointClient.ConnectAsync(new() { Transport = ClientTransport.Socket, SocketPath = relay.Socket }, stop);
-        try
-        {
-            await client.RunAsActiveAsync("relays", WorkAsync, stop);
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The trial is over.
-        }
+        await using var client = await CheckpointClient.ConnectAsync(relay.LocalOptions, over);
+        await LeadAsync(client, "relays", WorkAsync, over);
 
         Task WorkAsync(long fencing, CancellationToken lost)
         {
@@ -135,8 +125,10 @@ public sealed class RelayTrial(string ring, int seed, TextWriter output)
             {
                 if (!lost.IsCancellationRequested)
                 {
-                    _overlaps += _leader.Lost.IsCancellationRequested && fencing >= _leader.Fencing ? 0 : 1;
-                    (_leader, _terms) = ((index, fencing, lost), _terms + 1);
+                    Report.Count("leaders");
+                    if (!_leader.Lost.IsCancellationRequested || fencing < _leader.Fencing)
+                        Report.Count("overlaps");
+                    _leader = (index, fencing, lost);
                 }
             }
 

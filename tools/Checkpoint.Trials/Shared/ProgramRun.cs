@@ -1,8 +1,6 @@
-using System.Diagnostics;
-
 namespace Checkpoint.Trials;
 
-/// <summary>One run of a program that talks to a host's local socket.</summary>
+/// <summary>One run of a program that may talk to a host's local socket.</summary>
 /// <param name="Text">Its standard output, followed by its standard error.</param>
 public sealed record ProgramRun(int ExitCode, string Text)
 {
@@ -11,8 +9,16 @@ public sealed record ProgramRun(int ExitCode, string Text)
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["CHECKPOINT_SOCKET"] = socket;
         using var process = Process.Start(start)!;
+        await using var killer = cancel.Register(process.Kill);
         var texts = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
         await process.WaitForExitAsync(cancel);
         return new(process.ExitCode, string.Concat(texts));
+    }
+
+    /// <exception cref="TrialException">Its exit code is not 0.</exception>
+    public static async Task<string> TextOfAsync(string socket, string[] command, CancellationToken cancel)
+    {
+        var run = await OfAsync(socket, command, cancel);
+        return run.ExitCode == 0 ? run.Text.Trim() : throw new TrialException($"{string.Join(' ', command)}: {run}");
     }
 }

@@ -1,4 +1,4 @@
 namespace Checkpoint.Trials;
 
-/// <summary>The trial could not be made; that says nothing about the calls.</summary>
+/// <summary>The trial cannot go on. The runner reports that as a fault.</summary>
 public sealed class TrialException(string message) : Exception(message);

@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using System.Net;
-using Checkpoint.Client;
 
 namespace Checkpoint.Trials;
 
@@ -30,8 +28,6 @@ public sealed class TrialHost : IAsyncDisposable
 
     private TrialHost(TrialHost host, HostLaunch launch) => (_site, _place, Command, _launch) = (host._site, host._place, host.Command, launch);
 
-    public int Pid => _run!.Pid;
-
     public string Name => _launch.Name;
 
     /// <summary>What its next start runs; the site's at first.</summary>
@@ -50,6 +46,14 @@ public sealed class TrialHost : IAsyncDisposable
         Tls = _site.ClientTls,
         ClientAddress = _site.ClientAddress,
     };
+
+    /// <summary>For a .NET client on this host's machine, which waits for the host when that is away.</summary>
+    public CheckpointClientOptions LocalOptions => new() { Transport = ClientTransport.Socket, SocketPath = Socket };
+
+    /// <summary>The same without polling, for trials that need the cores for the hosts.</summary>
+    public CheckpointClientOptions QuietOptions => LocalOptions with { BusyPoll = TimeSpan.Zero };
+
+    public string StoreDirectory => Path.Combine(_launch.DataDirectory, "store");
 
     /// <value>Null while it runs.</value>
     public int? ExitCode => _run?.Process is { HasExited: true } ended ? ended.ExitCode : null;
@@ -70,9 +74,11 @@ public sealed class TrialHost : IAsyncDisposable
     /// <summary>What all its runs have printed.</summary>
     public string LogFile => _launch.LogFile;
 
-    /// <summary>All on loopback.</summary>
-    public static IReadOnlyList<TrialHost> Of(TrialSite site, int count = TrialSite.Hosts) =>
-        Of(site, TrialPlace.OnLoopback(count));
+    /// <summary>For a .NET client that goes on at another of these hosts when its own ends.</summary>
+    public static CheckpointClientOptions ContactOf(IReadOnlyList<TrialHost> hosts, string client) =>
+        hosts[0].ClientOptions with { ContactPoints = [.. hosts.Select(host => host.Address)], ClientName = client };
+
+    public static TimeSpan CpuOf(IEnumerable<TrialHost> hosts) => TimeSpan.FromTicks(hosts.Sum(host => host.Usage.Cpu.Ticks));
 
     public static IReadOnlyList<TrialHost> Of(TrialSite site, IReadOnlyList<TrialPlace> places) =>
         [.. places.Select((_, index) => new TrialHost(site, places, index))];
@@ -99,6 +105,22 @@ public sealed class TrialHost : IAsyncDisposable
         if (!await _run!.WaitForReadyFileAsync(_site.StartPatience, cancel))
             throw new TrialException($"{Name} has not become ready within {since.Elapsed.TotalSeconds:0.0} s; {_run.LogTail()}");
     }
+
+    /// <summary>One call, by a client of its own.</summary>
+    public async ValueTask<T> AskAsync<T>(SessionProtocol.Command command, CancellationToken cancel)
+        where T : SessionProtocol.Result
+    {
+        await using var client = await CheckpointClient.ConnectAsync(QuietOptions, cancel);
+        return await client.Calls.CallAsync<T>(command, cancel);
+    }
+
+    /// <returns>The first line of its log with that text, or null.</returns>
+    public string? LineWith(string text) =>
+        File.Exists(LogFile) ? File.ReadLines(LogFile).FirstOrDefault(line => line.Contains(text, StringComparison.Ordinal)) : null;
+
+    /// <summary>The sum of these fields of /proc/PID/status; 0 unless it runs.</summary>
+    public long StatusBytes(params string[] fields) => _run is not { HasExited: false } run ? 0 : File.ReadLines($"/proc/{run.Pid}/status")
+        .Sum(line => line.Split() is [var field, .., var size, _] && fields.Contains(field) ? long.Parse(size) << 10 : 0);
 
     /// <summary>Ends when the process that runs now has ended.</summary>
     public Task EndedAsync(CancellationToken cancel) => _run!.ExitCodeAsync(cancel);

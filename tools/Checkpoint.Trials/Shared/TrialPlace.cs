@@ -12,4 +12,8 @@ public sealed record TrialPlace(string Address, int Port)
 
     /// <summary>At ports that are free at this moment.</summary>
     public static IReadOnlyList<TrialPlace> OnLoopback(int count) => [.. LoopbackPorts.Free(count).Select(port => new TrialPlace("127.0.0.1", port))];
+
+    /// <summary>On loopback, each with one of these ports as its "http" or "redis" endpoint.</summary>
+    public static IReadOnlyList<TrialPlace> WithEndpoints(string kind, IReadOnlyList<int> ports) =>
+        [.. OnLoopback(ports.Count).Zip(ports, (place, port) => place with { Settings = [$"checkpoint.{kind}.endpoint={port}"] })];
 }

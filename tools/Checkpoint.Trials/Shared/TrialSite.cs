@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Trials;
@@ -12,11 +11,7 @@ public sealed record TrialSite(string Directory, IReadOnlyList<string> HostComma
     public const int Hosts = 3;
 
     /// <summary>The settings of the journal that all hosts share.</summary>
-    public IReadOnlyList<string> Journal { get; init; } = [$"checkpoint.journal.file={Path.Combine(Directory, "journal.db")}"];
-
-    /// <param name="directory">Where the server's socket is.</param>
-    public static IReadOnlyList<string> PostgreSql(string directory) =>
-        ["checkpoint.journal.kind=postgresql", $"checkpoint.journal.connection-string=\"Host={directory};Username=ckpt;Database=postgres\""];
+    public IReadOnlyList<string> Journal { get; init; } = SqliteIn(Directory);
 
     /// <summary>More of <c>--set key=value</c>, the same for all hosts.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];
@@ -32,4 +27,23 @@ public sealed record TrialSite(string Directory, IReadOnlyList<string> HostComma
 
     /// <summary>Is told of every process that was started.</summary>
     public Action<Process> OnStarted { get; init; } = _ => { };
+
+    public static IReadOnlyList<string> SqliteIn(string directory) => [$"checkpoint.journal.file={Path.Combine(directory, "journal.db")}"];
+
+    public TrialSite With(params string[] settings) => this with { Settings = [.. Settings, .. settings] };
+
+    /// <summary>For a further cluster, in a folder and with a journal of its own.</summary>
+    public TrialSite In(string folder) =>
+        this with { Directory = Path.Combine(Directory, folder), Journal = SqliteIn(Path.Combine(Directory, folder)) };
+
+    /// <param name="directory">Where the server's socket is.</param>
+    public TrialSite WithPostgreSql(string directory) => this with
+    {
+        Journal =
+        [
+            "checkpoint.journal.kind=postgresql",
+            "checkpoint.journal.file=",
+            $"checkpoint.journal.connection-string=\"Host={directory};Username=ckpt;Database=postgres\"",
+        ],
+    };
 }

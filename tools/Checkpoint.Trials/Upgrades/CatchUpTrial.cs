@@ -1,17 +1,12 @@
-using System.Diagnostics;
-using Checkpoint.Client;
 using Checkpoint.Trials.Partitions;
 
 namespace Checkpoint.Trials.Upgrades;
 
 /// <summary>Rolling restarts by an operator who trusts only <c>status --expect</c>; see catch-up.sh.</summary>
-/// <param name="tool">The command line.</param>
-public sealed class CatchUpTrial(int mebibytes, int megabits, string tool, TrialSite site, TextWriter output)
+public sealed class CatchUpTrial(TrialOptions options) : Trial(options)
 {
     private const int SectionBytes = 1 << 20;
     private const int SectionsPerCheckpoint = 100;
-
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private static readonly CheckpointAttributes Attributes = new()
     {
@@ -20,32 +15,29 @@ public sealed class CatchUpTrial(int mebibytes, int megabits, string tool, Trial
         MaxSectionSize = SectionBytes,
     };
 
-    /// <exception cref="TrialException">Content was lost, or the signal did not come.</exception>
-    public async Task RunAsync(int rounds, CancellationToken cancel)
+    protected override async Task RunScenarioAsync()
     {
-        var hosts = TrialHost.Of(site, PartitionNetwork.Places(2));
-        await using TrialHost first = hosts[0], second = hosts[1];
-        first.Start();
-        await first.ReadyAsync(cancel);
-        await ForEachSectionAsync(first, async (checkpoint, id, data) => await checkpoint.SetAsync(id, data, cancel: cancel), cancel);
-        await PartitionNetwork.SlowAsync(1, megabits * 1000, cancel);
-        await PartitionNetwork.SlowAsync(2, megabits * 1000, cancel);
+        CreateHosts(Site, PartitionNetwork.Places(2));
+        await StartAsync(Hosts[0]);
+        await ForEachSectionAsync(Hosts[0], (checkpoint, id, data) => checkpoint.SetAsync(id, data, cancel: Cancel));
+        await PartitionNetwork.SlowAsync(1, Options.Number("megabits") * 1000, Cancel);
+        await PartitionNetwork.SlowAsync(2, Options.Number("megabits") * 1000, Cancel);
 
-        for (var round = 1; round <= rounds; round++)
+        for (var round = 1; round <= Options.Number("rounds"); round++)
         {
-            var (joining, leaving) = (hosts[round % 2], hosts[1 - (round % 2)]);
+            var joining = Hosts[round % 2];
             var since = Stopwatch.StartNew();
             joining.Start();
-            var (signal, progress) = await SignalAsync(joining, hosts, cancel);
-            leaving.Kill();
-            output.WriteLine($"restart {round}: {signal} came after {since.Elapsed.TotalSeconds:0.0} s; before it: {progress}");
-            await ForEachSectionAsync(joining, CheckAsync, cancel);
+            var (signal, progress) = await SignalAsync(joining);
+            Hosts[1 - (round % 2)].Kill();
+            Report.Say($"restart {round}: {signal} came after {since.Elapsed.TotalSeconds:0.0} s; before it: {progress}");
+            await ForEachSectionAsync(joining, CheckAsync);
         }
 
-        output.WriteLine($"{rounds} restarts: all {mebibytes} MiB were there after each");
+        Report.Say($"{Options.Number("rounds")} restarts: all {Options.Number("mebibytes")} MiB were there after each");
     }
 
-    private static async Task CheckAsync(ICheckpoint checkpoint, string id, byte[] expected)
+    private static async ValueTask CheckAsync(ICheckpoint checkpoint, string id, byte[] expected)
     {
         if (!(await checkpoint.ReadAsync(id)).Span.SequenceEqual(expected))
             throw new TrialException($"section {id} has changed");
@@ -53,47 +45,31 @@ public sealed class CatchUpTrial(int mebibytes, int megabits, string tool, Trial
 
     /// <summary>Asks the hosts by turns, without a pause. The ready file is a signal too, since systemd's comes with it.</summary>
     /// <returns>Which signal came first, and the last line about a host that was catching up.</returns>
-    private async Task<(string Signal, string Progress)> SignalAsync(TrialHost joining, IReadOnlyList<TrialHost> hosts, CancellationToken cancel)
+    private async Task<(string Signal, string Progress)> SignalAsync(TrialHost joining)
     {
-        var (since, progress) = (Stopwatch.StartNew(), "nothing");
+        var since = Stopwatch.StartNew();
+        var progress = "nothing";
         for (var turn = 0; !joining.IsReady; turn++)
         {
-            var run = await ProgramRun.OfAsync(hosts[turn % 2].Socket, [tool, "status", "--expect", "2"], cancel);
+            var run = await ProgramRun.OfAsync(Hosts[turn % 2].Socket, [Tool, "status", "--expect", "2"], Cancel);
             if (run.ExitCode == 0)
-                return ($"exit code 0 at {hosts[turn % 2].Name}", progress);
+                return ($"exit code 0 at {Hosts[turn % 2].Name}", progress);
             progress = run.Text.Split('\n').FirstOrDefault(line => line.Contains("catching up", StringComparison.Ordinal)) ?? progress;
-            if (since.Elapsed > Patience || joining.ExitCode is not null)
+            if (since.Elapsed > 5 * Patience || joining.ExitCode is not null)
                 throw new TrialException($"no signal after {since.Elapsed}: {run.Text}");
         }
 
         return ("the ready file", progress);
     }
 
-    private async Task ForEachSectionAsync(TrialHost host, Func<ICheckpoint, string, byte[], Task> use, CancellationToken cancel)
+    private async Task ForEachSectionAsync(TrialHost host, Func<ICheckpoint, string, byte[], ValueTask> use)
     {
-        var options = new CheckpointClientOptions
+        await using var client = await CheckpointClient.ConnectAsync(host.LocalOptions with { CallTimeout = TimeSpan.FromSeconds(30) }, Cancel);
+        foreach (var numbers in Enumerable.Range(0, Options.Number("mebibytes")).Chunk(SectionsPerCheckpoint))
         {
-            Transport = ClientTransport.Socket,
-            SocketPath = host.Socket,
-            CallTimeout = TimeSpan.FromSeconds(30),
-        };
-        try
-        {
-            await using var client = await CheckpointClient.ConnectAsync(options, cancel);
-            foreach (var numbers in Enumerable.Range(0, mebibytes).Chunk(SectionsPerCheckpoint))
-            {
-                await using var checkpoint = await client.OpenOrCreateAsync($"content-{numbers[0]}", Attributes, cancel: cancel);
-                foreach (var number in numbers)
-                {
-                    var data = new byte[SectionBytes];
-                    Array.Fill(data, (byte)(1 + (number % 251)));
-                    await use(checkpoint, $"{number}", data);
-                }
-            }
-        }
-        catch (CheckpointException failure)
-        {
-            throw new TrialException($"{host.Name} does not have the content: {failure.Message}");
+            await using var checkpoint = await client.OpenOrCreateAsync($"content-{numbers[0]}", Attributes, cancel: Cancel);
+            foreach (var number in numbers)
+                await use(checkpoint, $"{number}", [.. Enumerable.Repeat((byte)(1 + (number % 251)), SectionBytes)]);
         }
     }
 }

@@ -36,7 +36,8 @@ need_positive() {
   for name in "$@"; do [ "${!name}" -gt 0 ] || usage_error "--$name has to be at least 1"; done
 }
 
-# "names of numbers" "names of switches" ARGUMENT...: --NAME N sets NAME to N, a switch to 1. --seed is always one of the numbers.
+# "names of numbers" "names of switches" ARGUMENT...: --NAME N sets NAME to N, a switch to 1. --seed is always one of the numbers,
+# and fixes all that a trial draws but its ports and keys.
 # $texts: names of those whose value is any text.
 read_options() {
   local numbers=" seed $1 " switches=" $2 " name
@@ -62,6 +63,7 @@ read_options() {
     fi
     shift
   done
+  RANDOM=$seed
 }
 
 # NAME...: checkpointd, checkpoint, Checkpoint.Trials or Checkpoint.Simulation, as $programs/NAME.
@@ -83,6 +85,7 @@ build_programs() {
 
 # NAME...: an empty $run, and these programs.
 prepare() {
+  echo "$trial.sh: --seed $seed" >&2
   rm -rf "$run"
   mkdir -p "$run/programs"
   build_programs "$@"
@@ -113,7 +116,7 @@ use_profile() {
 # NAME OPTION...: that trial of Checkpoint.Trials, by way of $inside, with $host_program if that is set.
 # Unless something has to be cleaned up afterwards, this process becomes the trial, so that signals reach it.
 run_trial() {
-  local command=("${inside[@]}" "$programs/Checkpoint.Trials" "$@" --seed "$seed"
+  local command=("${inside[@]}" "$programs/Checkpoint.Trials" "$@" --seed "$seed" --tool "$programs/checkpoint"
     --directory "$run" --host-program "${host_program:-$programs/checkpointd}" --config "$config")
   [ -n "$(trap -p EXIT)" ] || exec "${command[@]}"
   "${command[@]}"

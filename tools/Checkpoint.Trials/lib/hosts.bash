@@ -10,9 +10,10 @@ kill_hosts() {
 }
 
 # COUNT: prints so many ports that no socket uses now. They are below the range from which the kernel takes the ports of connections.
+# The seed does not fix them, since trials with the same seed run side by side.
 free_ports() {
   local port count=0
-  for ((port = 20000 + RANDOM % 10000; count < $1; port++)); do
+  for ((port = 20000 + SRANDOM % 10000; count < $1; port++)); do
     grep -qs ":$(printf %04X "$port") " /proc/net/tcp /proc/net/tcp6 && continue
     echo "$port"
     count=$((count + 1))
@@ -82,22 +83,23 @@ usage() {
     END { print ticks, switches, resident, private }' "$run/threads-$1" "/proc/$1/smaps_rollup"
 }
 
-# REVISION [PROJECT...]: builds its host, its C library and those projects in $other, once; $commit is its short name
+# REVISION [PROJECT...]: builds its host and its C library in $other, once; $commit is its short name. With further projects, the build is
+# for a trial that compares no times: it has a folder of its own, and saves the minutes that precompiling the host takes.
 build_revision() {
-  local project
+  local project cheap=() library=()
   commit=$(git rev-parse --short=8 "$1^{commit}")
-  other=$PWD/.build/revisions/$commit
-  if [ ! -d "$other" ]; then
-    mkdir -p "$other.part"
-    git archive "$commit" | tar -x -C "$other.part"
-    mv "$other.part" "$other"
-  fi
+  other=$PWD/.build/revisions/$commit${2:+-plain}
+  [ $# = 1 ] || cheap=(-p:PublishReadyToRun=false -p:DebugType=none -p:GenerateDocumentationFile=false) library=(library build)
+  [ ! -e "$other/.built" ] || return 0
+  mkdir -p "$other"
+  git archive "$commit" | tar -x -C "$other"
   for project in Checkpoint.Host "${@:2}"; do
-    [ ! -e "$other/$project/.built" ] || continue
-    # Without the last two options it would say that it is of the revision around it.
-    (cd "$other" && dotnet build "$project" -c Release --artifacts-path "$build" -v quiet -nologo "-clp:ErrorsOnly;NoSummary" \
-      -p:RunAnalyzers=false -p:EnableSourceControlManagerQueries=false "-p:SourceRevisionId=$commit")
-    touch "$other/$project/.built"
-  done
-  "$other/Checkpoint.Native/build.sh" >/dev/null
+    echo "<Project Path='$project/${project##*/}.csproj' />"
+  done | sed '1i <Solution>' | sed '$a </Solution>' >"$other/trial.slnx"
+  # Without the last two options it would say that it is of the revision around it.
+  (cd "$other" && dotnet build trial.slnx -c Release --artifacts-path "$build" -v quiet -nologo "-clp:ErrorsOnly;NoSummary" "${cheap[@]}" \
+    -p:ShouldUnsetParentConfigurationAndPlatform=false -p:RunAnalyzers=false \
+    -p:EnableSourceControlManagerQueries=false "-p:SourceRevisionId=$commit")
+  "$other/Checkpoint.Native/build.sh" "${library[@]}" >/dev/null
+  touch "$other/.built"
 }

@@ -24,6 +24,5 @@ use_machines_with_postgresql() {
   use_machines "$1"
   echo "checkpoint.insecure-network = on" >>"$config"
   . tools/Checkpoint.Trials/lib/postgresql.bash
-  trap stop_postgresql EXIT
   start_postgresql
 }

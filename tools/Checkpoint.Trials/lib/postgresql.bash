@@ -10,8 +10,9 @@ journal=""
 
 server() { "${as_postgres[@]}" "$postgresql/pg_ctl" -D "$journal/data" -w -l "$journal/log" "$@"; }
 
-# Without a network: the hosts reach it by its socket, whatever is cut between them.
+# Without a network: the hosts reach it by its socket, whatever is cut between them. It ends with the trial.
 start_postgresql() {
+  trap stop_postgresql EXIT
   journal=$(mktemp -d "${TMPDIR:-/tmp}/ckpg-XXXXXX")
   [ ${#as_postgres[@]} -eq 0 ] || chown postgres "$journal"
   "${as_postgres[@]}" "$postgresql/initdb" -D "$journal/data" -U ckpt -A trust -E UTF8 --no-sync --no-instructions >"$run/postgresql.log"

@@ -15,4 +15,4 @@ export DOTNET_GCHeapHardLimit=$(printf %x $((mebibytes * 3 << 18)))
 exec unshare --mount sh -c 'mount --bind "\$0" /sys/fs/cgroup && exec "\$@"' "$PWD/$run/cgroup" "$programs/checkpointd" "\$@"
 END
 chmod +x "$host_program"
-run_trial container --mebibytes "$mebibytes" --bytes "$bytes" --tool "$programs/checkpoint"
+run_trial container --mebibytes "$mebibytes" --bytes "$bytes"

@@ -1,0 +1,45 @@
+namespace Checkpoint.Trials;
+
+/// <summary>
+/// What a script has passed to its trial, as pairs of <c>--NAME VALUE</c>. The script has the defaults and the help. A value that is
+/// missing or out of range is a <see cref="FormatException"/>.
+/// </summary>
+public sealed class TrialOptions(params string[] arguments)
+{
+    private readonly Dictionary<string, string> _given = arguments.Chunk(2).ToDictionary(
+        pair => pair is [['-', '-', .. var name], _] ? name : throw new FormatException($"{pair[0]}?"), pair => pair[1]);
+
+    public TextWriter Output { get; init; } = Console.Out;
+
+    public CancellationToken Cancel { get; init; }
+
+    public TrialSite Site
+    {
+        get => field ?? new TrialSite(Text("directory"), [Text("host-program")], Text("config"));
+        init;
+    }
+
+    public TrialCertificates Certificates => new(Text("certificates"));
+
+    /// <summary>The path of a program that the script has built or linked for this run.</summary>
+    public string Program(string name) => Path.Combine(Site.Directory, "programs", name);
+
+    public bool Has(string name) => _given.ContainsKey(name);
+
+    public string Text(string name) => _given.GetValueOrDefault(name) ?? throw new FormatException($"--{name} is needed");
+
+    public int Number(string name, int min = 0, int max = int.MaxValue)
+    {
+        var number = int.Parse(Text(name), NumberStyles.None, CultureInfo.InvariantCulture);
+        return number >= min && number <= max ? number : throw new FormatException($"--{name} has to be from {min} to {max}");
+    }
+
+    /// <summary>The items that a list with commas names, or all of them if it is empty.</summary>
+    public List<T> Choice<T>(string name, IReadOnlyList<T> all, Func<T, string> nameOf)
+    {
+        var chosen = Text(name).Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        if (chosen.Except(all.Select(nameOf)).FirstOrDefault() is { } unknown)
+            throw new FormatException($"--{name} {unknown}? There are: {string.Join(", ", all.Select(nameOf))}");
+        return chosen.Length == 0 ? [.. all] : [.. chosen.Select(one => all.First(item => nameOf(item) == one))];
+    }
+}
