@@ -5,12 +5,14 @@ using Xunit.Abstractions;
 
 namespace Checkpoint.Tests.Trials;
 
-/// <summary>Runs the scripts in <c>tools/Checkpoint.Trials</c>, with the programs that were built for these tests and a fixed seed.</summary>
+/// <summary>
+/// Runs the scripts in <c>tools/Checkpoint.Trials</c>, with the programs that were built for these tests and a fixed seed.
+/// </summary>
 public abstract class ShortTrials(ITestOutputHelper output) : IDisposable
 {
     /// <summary>
     /// Keeps a busy machine from evicting a host or ending its lease. A killed host is found at once, by its closed connection. A spec
-    /// with shorter times belongs in <see cref="RunsAlone"/>.
+    /// with shorter times must run alone.
     /// </summary>
     private const string LateDetection = "--set checkpoint.replication.detection=20s --set checkpoint.replication.lease=20s";
 

@@ -108,7 +108,7 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 }
 
 /// <summary>These pause or cut off a host, and wait until its lease is over or it is found silent.</summary>
-[Collection(RunsAlone.Name)]
+[Trait("Runs", "Alone")]
 [Trait("Category", "Long")]
 public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {

@@ -3,7 +3,7 @@
 # under C and .NET writers whose history is checked. One host is upgraded; an old and a new primary are killed; the host is downgraded;
 # all are upgraded; the protocol is raised; and an old binary is started. The C library, the .NET library and the command line of the
 # previous release are used before and after the raise.
-# usage: tools/Checkpoint.Trials/upgrade.sh [--etcd] [--gap MS] [--lease MS] [--seed S]     (about 2 minutes, and 1 more for the first build)
+# usage: tools/Checkpoint.Trials/upgrade.sh [--etcd] [--gap MS] [--lease MS] [--seed S]     (about 2 minutes, and a build)
 #   --etcd        with etcd and TLS instead of SQLite (etcd-server, openssl)
 #   --gap MS      the longest time without a write that a planned step may cause for clients of other hosts (500)
 #   --lease MS    the lease and the detection time of the hosts of both releases, up to 10000, instead of their defaults

@@ -65,7 +65,8 @@ public sealed class BackupTrial(TrialOptions options) : Trial(options)
         await TimeAsync("SAVE", ["redis-cli", "-p", $"{redis.Port}", "SAVE"]);
     }
 
-    private async Task TimeAsync(string name, string[] command) => Report.Sample(name, await SecondsOfAsync(() => RunProgramAsync(command)));
+    private async Task TimeAsync(string name, string[] command) =>
+        Report.Sample(name, await SecondsOfAsync(() => RunProgramAsync(command)));
 
     private Task<string> RunProgramAsync(string[] command) => ProgramRun.TextOfAsync(Hosts[0].Socket, command, Cancel);
 

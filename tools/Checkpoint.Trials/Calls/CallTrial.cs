@@ -58,7 +58,8 @@ public sealed class CallTrial(TrialOptions options) : Trial(options)
         victim.Start();
         await Task.WhenAll(Hosts.Select(host => host.ReadyAsync(Cancel)));
         await CheckAsync([.. names, .. moved]);
-        Report.Say($"kill {kill}, {victim.Name}: all calls ended after {answered.TotalSeconds:0.0} s, full again after {sinceKill.Elapsed.TotalSeconds:0.0} s");
+        Report.Say($"kill {kill}, {victim.Name}: all calls ended after {answered.TotalSeconds:0.0} s, "
+            + $"full again after {sinceKill.Elapsed.TotalSeconds:0.0} s");
     }
 
     private static IReadOnlyList<Caller> Callers((Caller A, Caller B) pair, int name) => name % 2 == 0 ? [pair.A, pair.B] : [pair.B, pair.A];
@@ -76,7 +77,8 @@ public sealed class CallTrial(TrialOptions options) : Trial(options)
         var now = Stopwatch.StartNew();
         await Task.WhenAll(names.Where(name => name.Script.Exists).Select(async (name, i) =>
         {
-            CallRecord[] made = [await (i % 2 == 0 && !name.Script.NeedsHandle ? doomed : name.Callers[0]).CallAsync(CallKind.Create, name.Name, now, Cancel)];
+            var creator = i % 2 == 0 && !name.Script.NeedsHandle ? doomed : name.Callers[0];
+            CallRecord[] made = [await creator.CallAsync(CallKind.Create, name.Name, now, Cancel)];
             if (name.Truth.Take(made) is not null || !name.Truth.IsKnown)
                 throw new TrialException($"before the kill: {made[0]}");
         }));
@@ -88,7 +90,8 @@ public sealed class CallTrial(TrialOptions options) : Trial(options)
             await Task.Delay(name.Offset - sinceKill.Elapsed, TimeProvider.System, Cancel);
         foreach (var step in name.Script.Steps)
         {
-            var calls = await Task.WhenAll(step.Select(call => name.Callers[call.Caller].CallAsync(call.Kind, name.Name, sinceKill, Cancel)));
+            var calls = await Task.WhenAll(
+                step.Select(call => name.Callers[call.Caller].CallAsync(call.Kind, name.Name, sinceKill, Cancel)));
             foreach (var call in calls)
             {
                 Report.Count("calls", $"{call.Kind} {call.Status}");

@@ -41,7 +41,8 @@ public sealed class Caller : IAsyncDisposable
     /// <exception cref="TrialException">The host does not take clients.</exception>
     public static async Task<Caller> ConnectAsync(TrialHost host, ClientTransport transport, CancellationToken cancel)
     {
-        var options = host.ClientOptions with { Transport = transport, SocketPath = host.Socket, ClientName = "trial", CallTimeout = Budget };
+        var options =
+            host.ClientOptions with { Transport = transport, SocketPath = host.Socket, ClientName = "trial", CallTimeout = Budget };
         for (var attempt = 0; attempt < TriesMax; attempt++)
         {
             var client = await CheckpointClient.ConnectAsync(options, cancel);

@@ -16,7 +16,8 @@ public sealed class ClockFaults(Random random)
     {
         var shift = random.Seconds(-ShiftMaxSeconds, ShiftMaxSeconds);
         var text = $"the clock of {host.Name} set by {shift.TotalSeconds:+0.0;-0.0} s";
-        var fault = Fault.Lasting(text, random.Seconds(0, 2), cancel => SetAsync(host, shift, cancel), cancel => SetAsync(host, default, cancel));
+        var fault = Fault.Lasting(
+            text, random.Seconds(0, 2), cancel => SetAsync(host, shift, cancel), cancel => SetAsync(host, default, cancel));
         return fault with { Hosts = [host], ClockShift = shift.Duration() };
     }
 

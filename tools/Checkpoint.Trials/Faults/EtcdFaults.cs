@@ -26,7 +26,8 @@ public sealed class EtcdFaults(EtcdMembers etcd, IReadOnlyList<TrialHost> hosts,
 
     private int[] Some(int count) => [.. random.Shuffled(Enumerable.Range(0, etcd.Count)).Take(count)];
 
-    private Fault Cut(int[] some, IEnumerable<int> from) => LinkFaults.Cut(Partition.Between(some, from.Except(some)), random.Seconds(0.5, 5));
+    private Fault Cut(int[] some, IEnumerable<int> from) =>
+        LinkFaults.Cut(Partition.Between(some, from.Except(some)), random.Seconds(0.5, 5));
 
     private Fault Kill(IReadOnlyList<TrialHost> whole, int count)
     {

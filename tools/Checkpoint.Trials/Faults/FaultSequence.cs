@@ -76,7 +76,7 @@ public sealed class FaultSequence(FaultPlan plan, IReadOnlyList<TrialHost> hosts
         }
 
         report.Count("faults", kind.Name);
-        report.Say(string.Create(CultureInfo.InvariantCulture, $"  {at:HH:mm:ss.f} {fault.Text}{(others > 0 ? ", meanwhile" : "")}: served {since.Elapsed.TotalSeconds:0.00} s later"));
+        report.Say($"  {at:HH:mm:ss.f} {fault.Text}{(others > 0 ? ", meanwhile" : "")}: served {since.Elapsed.TotalSeconds:0.00} s later");
     }
 
     private async Task MendAsync(Fault fault, Stopwatch since, CancellationToken cancel)

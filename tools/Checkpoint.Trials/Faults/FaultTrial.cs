@@ -24,11 +24,14 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
 
     protected override string Summary => $"also judged: {_promises}\n"
         + $"{Report.Total("faults")} faults in {_since.Elapsed.TotalMinutes:0.0} minutes ({Report.Kinds("faults")}), "
-        + $"no service for {Report.Samples(Unserved).DefaultIfEmpty().Max():0.0} s at most, {Report.Total("calls")} calls ({Report.Kinds("calls")}): "
+        + $"no service for {Report.Samples(Unserved).DefaultIfEmpty().Max():0.0} s at most, "
+        + $"{Report.Total("calls")} calls ({Report.Kinds("calls")}): "
         + $"{WindowsOf(Answer.Violated)} windows with a violation, {WindowsOf(Answer.Undecided)} undecided, "
         + $"{Report.Faults.Count - WindowsOf(Answer.Violated) - WindowsOf(Answer.Undecided)} other things wrong";
 
-    /// <summary>As on several machines: the hosts have mutual TLS, a server as journal, and networks of their own, which fail too.</summary>
+    /// <summary>
+    /// As on several machines: the hosts have mutual TLS, a server as journal, and networks of their own, which fail too.
+    /// </summary>
     private bool HasNetwork => Options.Has("certificates");
 
     protected override async Task RunScenarioAsync()
@@ -57,7 +60,9 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
     private async Task<EtcdMembers?> CreateClusterAsync()
     {
         // Two at least, since somebody has to keep the content.
-        var nodes = Options.Number("nodes") is (2 or 3 or 5) and var count ? count : throw new FormatException("--nodes has to be 2, 3 or 5");
+        var nodes = Options.Number("nodes") is (2 or 3 or 5) and var count
+            ? count
+            : throw new FormatException("--nodes has to be 2, 3 or 5");
         var site = Site.With("checkpoint.faults.enabled=on", "checkpoint.startup-timeout=3m"); // Hosts and builds may share the machine.
         if (!HasNetwork)
         {
@@ -65,7 +70,9 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
             return null;
         }
 
-        var etcd = Options.Has("etcd") ? Own(PartitionNetwork.Etcd(Options.Certificates, Site.Directory, Enumerable.Range(nodes + 1, 3))) : null;
+        var etcd = Options.Has("etcd")
+            ? Own(PartitionNetwork.Etcd(Options.Certificates, Site.Directory, Enumerable.Range(nodes + 1, 3)))
+            : null;
         site = etcd is null ? Site.WithPostgreSql(Options.Text("journal")) : site with { Journal = etcd.Settings };
         CreateHosts(Options.Certificates.On(site, PartitionNetwork.OwnAddress), PartitionNetwork.Places(nodes, Options.Certificates));
         if (etcd is not null)
@@ -80,8 +87,8 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
     private List<FaultKind> Kinds(LinkFaults links, EtcdMembers? etcd)
     {
         var journal = new JournalFaults(Options.Text("journal"), _keeper, Random);
-        List<FaultKind> kinds =
-            [.. new ProcessFaults(_keeper, Random).Kinds, new ClockFaults(Random).Kind, new ProgramFaults(Hosts, Random, Report.Fault).Kind];
+        List<FaultKind> kinds = [.. new ProcessFaults(_keeper, Random).Kinds, new ClockFaults(Random).Kind];
+        kinds.Add(new ProgramFaults(Hosts, Random, Report.Fault).Kind);
         var servers = etcd is null ? journal.OfServer : new EtcdFaults(etcd, Hosts, journal, Random).Kinds;
         kinds.AddRange(HasNetwork ? [.. links.Kinds, .. servers] : journal.OfFile);
         return Options.Choice("kinds", kinds.FindAll(kind => kind.Takes < Hosts.Count), kind => kind.Name);
@@ -98,7 +105,8 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
         foreach (var host in Hosts)
         {
             // The first only reads the shared-memory cache. Nothing holds it up while its host stands still, and it must see nothing stale.
-            _clients.Add(Own(new NativeClient($"c-{host.Name}-1", host, caller, _checkpoint, RemoteClient.CallTimeout) { OnlyReads = true }));
+            _clients.Add(
+                Own(new NativeClient($"c-{host.Name}-1", host, caller, _checkpoint, RemoteClient.CallTimeout) { OnlyReads = true }));
             _clients.Add(Own(new NativeClient($"c-{host.Name}-2", host, caller, _checkpoint, RemoteClient.CallTimeout)));
             _clients.Add(Own(new NativeClient($"c-{host.Name}-3", host, caller, _checkpoint, NativeClient.PatientTimeout)));
         }
@@ -117,7 +125,8 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
         foreach (var create in CallPlan.CreateAll(window))
             await recorder.CallAsync(_clients[0], create);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        var work = Task.WhenAll(_clients.Select((client, i) => WorkAsync(client, new CallPlan(window, i, client.OnlyReads, new Random(Random.Next())), Random.Next(), recorder, over.Token)));
+        var work = Task.WhenAll(_clients.Select((client, i) =>
+            WorkAsync(client, new CallPlan(window, i, client.OnlyReads, new Random(Random.Next())), Random.Next(), recorder, over.Token)));
         var watched = _promises.WorkAsync(window, over.Token);
         Task led;
         try
@@ -183,7 +192,8 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
         statuses.ForEach(status => Report.Count("calls", $"{status.Key}", status.Value));
         Report.Count($"windows {verdict.Answer}");
         Report.Sample(Unserved, recorder.Service.Longest.TotalSeconds);
-        Report.Say($"window {window}: whole {Seconds(back)} after the last fault, compared in {Seconds(compared)}, no service for {Seconds(recorder.Service.Longest)} at most; "
+        Report.Say($"window {window}: whole {Seconds(back)} after the last fault, compared in {Seconds(compared)}, "
+            + $"no service for {Seconds(recorder.Service.Longest)} at most; "
             + $"{operations.Count} calls ({string.Join(", ", statuses.Select(status => $"{status.Key} {status.Value}"))}) "
             + $"{verdict.Answer.ToString().ToUpperInvariant()} in {Seconds(took.Elapsed)}");
         if (verdict.Answer == Answer.Linearizable)

@@ -2,7 +2,9 @@ using Checkpoint.Trials.Writers;
 
 namespace Checkpoint.Trials.Faults;
 
-/// <summary>The journal's server is stopped or paused. Writes must continue; commands that need the journal must wait, and then succeed.</summary>
+/// <summary>
+/// The journal's server is stopped or paused. Writes must continue; commands that need the journal must wait, and then succeed.
+/// </summary>
 public sealed class JournalOutageTrial(TrialOptions options) : Trial(options)
 {
     private static readonly string[][] Commands =
@@ -49,7 +51,8 @@ public sealed class JournalOutageTrial(TrialOptions options) : Trial(options)
     {
         var since = Stopwatch.StartNew();
         var run = await ProgramRun.OfAsync(host.Socket, [Tool, .. command, "--timeout", $"{_seconds + 60}s"], Cancel);
-        Report.Check(run.ExitCode == 0, $"{command[0]}: exit code {run.ExitCode} after {since.Elapsed.TotalSeconds:0.0} s {run.Text.Trim()}");
+        Report.Check(
+            run.ExitCode == 0, $"{command[0]}: exit code {run.ExitCode} after {since.Elapsed.TotalSeconds:0.0} s {run.Text.Trim()}");
     }
 
     /// <summary>Prints the gaps of that time, and then waits until each writer has had one more write acknowledged.</summary>

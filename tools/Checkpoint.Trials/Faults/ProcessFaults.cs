@@ -20,7 +20,8 @@ public sealed class ProcessFaults(HostKeeper keeper, Random random)
 
     private Fault Kill(TrialHost host)
     {
-        var fault = Fault.Lasting($"{host.Name} killed and away", random.Seconds(0, 1), KillAsync, cancel => Task.Run(() => keeper.Release(host), cancel));
+        var fault = Fault.Lasting(
+            $"{host.Name} killed and away", random.Seconds(0, 1), KillAsync, cancel => Task.Run(() => keeper.Release(host), cancel));
         return fault with { Hosts = [host] };
 
         async Task KillAsync(CancellationToken cancel)
@@ -77,7 +78,8 @@ public sealed class ProcessFaults(HostKeeper keeper, Random random)
     /// <summary>The third of three waits until one of them is back.</summary>
     private Fault Two(IReadOnlyList<TrialHost> whole)
     {
-        var faults = random.Shuffled(whole).Take(2).Select(host => random.Next(3) switch { 0 => Kill(host), 1 => Hang(host), _ => Leave(host) }).ToList();
+        var faults = random.Shuffled(whole).Take(2)
+            .Select(host => random.Next(3) switch { 0 => Kill(host), 1 => Hang(host), _ => Leave(host) }).ToList();
         return new Fault(
             string.Join(" and ", faults.Select(fault => fault.Text)),
             cancel => Task.WhenAll(faults.Select(fault => fault.StrikeAsync(cancel))),

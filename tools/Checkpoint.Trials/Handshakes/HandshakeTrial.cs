@@ -91,7 +91,10 @@ public sealed class HandshakeTrial(TrialOptions options) : Trial(options)
         do
         {
             await Task.WhenAll(lanes.Select((lane, i) => lane.RunAsync(
-                peerOf(lane), [.. cuts.Where((_, cut) => cut / 4 % Lanes == i / 2)], cut => Report.Count("cuts", $"{WayOf(lane)} {cut.Fault}"), Cancel)));
+                peerOf(lane),
+                [.. cuts.Where((_, cut) => cut / 4 % Lanes == i / 2)],
+                cut => Report.Count("cuts", $"{WayOf(lane)} {cut.Fault}"),
+                Cancel)));
             Report.Say($"every point was tried with every fault, inbound and outbound: {Report.Total("cuts")} handshakes");
         }
         while (!_isOver);

@@ -45,7 +45,8 @@ public sealed partial class LimitTrial
             TimeAsync(() => client.OpenOrCreateAsync(fresh, cancel: Cancel))));
         await client.UnlinkAsync(written, Cancel);
         await client.UnlinkAsync(fresh, Cancel);
-        Report.Say($"kill of {victim.Name}: no write for {gap:0.000} s, old name after {opens[0]:0.000} s, new name after {opens[1]:0.000} s");
+        Report.Say(
+            $"kill of {victim.Name}: no write for {gap:0.000} s, old name after {opens[0]:0.000} s, new name after {opens[1]:0.000} s");
         return Math.Max(gap, opens.Max());
 
         static async Task<double> TimeAsync(Func<ValueTask<ICheckpoint>> open)
@@ -64,7 +65,8 @@ public sealed partial class LimitTrial
         for (var round = 0; !until.IsCompleted; round++)
         {
             ICheckpoint opened = null!;
-            times.Add(await SecondsOfAsync(async () => opened = await client.OpenOrCreateAsync($"safCkpt=beside-{round % 100}", cancel: Cancel)));
+            times.Add(
+                await SecondsOfAsync(async () => opened = await client.OpenOrCreateAsync($"safCkpt=beside-{round % 100}", cancel: Cancel)));
             times.Add(await SecondsOfAsync(() => opened.SetAsync(Section, new byte[8], cancel: Cancel).AsTask()));
             times.Add(await SecondsOfAsync(() => opened.CloseAsync(Cancel).AsTask()));
             times.Add(await SecondsOfAsync(() => client.Calls.CallAsync<SessionProtocol.NodeStatus>(Status, Cancel).AsTask()));

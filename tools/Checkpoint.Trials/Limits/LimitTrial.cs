@@ -45,7 +45,8 @@ public sealed partial class LimitTrial(TrialOptions options) : StagedTrial(optio
         var empty = await RestAsync();
         await using (var client = await CheckpointClient.ConnectAsync(Hosts[0].QuietOptions, Cancel))
         {
-            await ByTenthsAsync(CheckpointsMax, async (number, stop) => await (await CreateAsync(client, number, TimeSpan.FromHours(1))).CloseAsync(stop));
+            await ByTenthsAsync(
+                CheckpointsMax, async (number, stop) => await (await CreateAsync(client, number, TimeSpan.FromHours(1))).CloseAsync(stop));
             await RefusedAsync("one more checkpoint", async () => await CreateAsync(client, CheckpointsMax, TimeSpan.Zero));
             await ForAsync(CheckpointsMax - RoomForProbes, CheckpointsMax, (number, stop) => client.UnlinkAsync(NameOf(number), stop));
         }
@@ -70,7 +71,8 @@ public sealed partial class LimitTrial(TrialOptions options) : StagedTrial(optio
         var empty = await RestAsync();
         var client = await ConnectAsync(TrialHost.ContactOf(Hosts, "handles") with { BusyPoll = TimeSpan.Zero });
         var handles = new ICheckpoint[HandlesMax];
-        await ByTenthsAsync(HandlesMax, async (number, stop) => handles[number] = await CreateAsync(client, number, TimeSpan.FromSeconds(10)));
+        await ByTenthsAsync(
+            HandlesMax, async (number, stop) => handles[number] = await CreateAsync(client, number, TimeSpan.FromSeconds(10)));
         await RefusedAsync("one more handle", async () => await client.OpenAsync(NameOf(0), cancel: Cancel));
         CompareRest(empty.Cores, (await RestAsync()).Cores);
         await FailOverAsync(_kills, Names(HandlesMax));
@@ -78,7 +80,8 @@ public sealed partial class LimitTrial(TrialOptions options) : StagedTrial(optio
         Report.Say($"all {HandlesMax} handles still read their content");
 
         await PauseAsync(20);
-        Report.Figure("slowest call of another client during the exit and the end of the retentions, s", await SlowestCallAsync(ExitAsync()));
+        Report.Figure(
+            "slowest call of another client during the exit and the end of the retentions, s", await SlowestCallAsync(ExitAsync()));
 
         async Task ExitAsync()
         {
@@ -112,7 +115,8 @@ public sealed partial class LimitTrial(TrialOptions options) : StagedTrial(optio
         var client = await ConnectAsync(Hosts[1].QuietOptions);
         var writer = await CreateAsync(client, 0, TimeSpan.Zero);
         var trackers = new ICheckpointChanges[OpenersMax - 1];
-        await ForAsync(0, trackers.Length, async (number, stop) => trackers[number] = await (await client.OpenAsync(NameOf(0), cancel: stop)).ChangesAsync(stop));
+        await ForAsync(0, trackers.Length, async (number, stop) =>
+            trackers[number] = await (await client.OpenAsync(NameOf(0), cancel: stop)).ChangesAsync(stop));
         await RefusedAsync("one more tracker", async () => await client.OpenAsync(NameOf(0), cancel: Cancel));
         await FailOverAsync(Math.Min(_kills, 2), []);
         await writer.SetAsync(Section, new byte[1], cancel: Cancel);
@@ -152,13 +156,18 @@ public sealed partial class LimitTrial(TrialOptions options) : StagedTrial(optio
     {
         var owner = await ConnectAsync(Hosts[0].QuietOptions);
         var handles = new ICheckpoint[OwnedCheckpointsMax + 1];
-        await ForAsync(0, handles.Length, async (number, stop) => handles[number] = await CreateAsync(owner, number, TimeSpan.FromHours(1)));
-        await ForAsync(0, OwnedCheckpointsMax, async (number, stop) => await handles[number].CreateEphemeralSectionAsync("owned", cancel: stop));
-        await ForAsync(2, (int)handles[0].Attributes.MaxSections, async (number, stop) => await handles[0].CreateEphemeralSectionAsync($"{number}", cancel: stop));
-        await RefusedAsync("ephemeral sections in one more checkpoint", async () => await handles[^1].CreateEphemeralSectionAsync("owned", cancel: Cancel));
+        await ForAsync(
+            0, handles.Length, async (number, stop) => handles[number] = await CreateAsync(owner, number, TimeSpan.FromHours(1)));
+        await ForAsync(
+            0, OwnedCheckpointsMax, async (number, stop) => await handles[number].CreateEphemeralSectionAsync("owned", cancel: stop));
+        await ForAsync(2, (int)handles[0].Attributes.MaxSections, async (number, stop) =>
+            await handles[0].CreateEphemeralSectionAsync($"{number}", cancel: stop));
+        await RefusedAsync("ephemeral sections in one more checkpoint", async () =>
+            await handles[^1].CreateEphemeralSectionAsync("owned", cancel: Cancel));
         await FailOverAsync(Math.Clamp(_kills, 1, 2), Names(handles.Length));
         var reader = await ConnectAsync(Hosts[1].QuietOptions);
-        var sections = (await reader.ListAsync(Cancel)).IntersectBy(Names(handles.Length), checkpoint => checkpoint.Name).Sum(checkpoint => checkpoint.SectionCount);
+        var sections = (await reader.ListAsync(Cancel)).IntersectBy(Names(handles.Length), checkpoint => checkpoint.Name)
+            .Sum(checkpoint => checkpoint.SectionCount);
         Report.Check(sections == handles.Length, $"{sections} sections are left in {handles.Length} checkpoints");
     }
 

@@ -56,7 +56,8 @@ public abstract class StagedTrial(TrialOptions options) : Trial(options)
     {
         var seconds = new double[10];
         for (var tenth = 0L; tenth < seconds.Length; tenth++)
-            seconds[tenth] = await SecondsOfAsync(() => ForAsync((int)(tenth * count / 10), (int)((tenth + 1) * count / 10), atOnce, create));
+            seconds[tenth] = await SecondsOfAsync(
+                () => ForAsync((int)(tenth * count / 10), (int)((tenth + 1) * count / 10), atOnce, create));
         Report.Say($"{count} created; seconds for each tenth: {string.Join(' ', seconds.Select(time => $"{time:0.0}"))}");
         return seconds;
     }

@@ -21,7 +21,10 @@ public sealed class MillionsTrial(TrialOptions options) : StagedTrial(options)
     private double _firstView;
 
     protected override (string, Func<Task>)[] Stages =>
-        [("hosts", MillionsAsync), ("embedded", MillionsAsync), ("full-small", () => FullAsync(16)), ("full-large", () => FullAsync(1 << 20))];
+    [
+        ("hosts", MillionsAsync), ("embedded", MillionsAsync),
+        ("full-small", () => FullAsync(16)), ("full-large", () => FullAsync(1 << 20)),
+    ];
 
     /// <value>Of the largest host.</value>
     private long ResidentBytes => Hosts.Max(host => host.Usage.ResidentBytes);
@@ -61,7 +64,8 @@ public sealed class MillionsTrial(TrialOptions options) : StagedTrial(options)
         await CommandAsync("unlink", Name.ToString());
         await CheckShrinksAsync("after the unlink", contentBytes: 0);
         var (redisBytes, redisSync) = await RedisAsync();
-        Report.Say($"resident bytes per section: {resident / _sections:0}, of which an empty host has {_emptyBytes / _sections}; Redis {redisBytes / _sections}");
+        Report.Say($"resident bytes per section: {resident / _sections:0}, of which an empty host has {_emptyBytes / _sections}; "
+            + $"Redis {redisBytes / _sections}");
         Report.Figure("memory / that of Redis", resident / redisBytes);
         Report.Say($"from a restart to a full replica: {refill:0.0} s; Redis {redisSync:0.0} s");
         Report.Figure("refill / full sync of Redis", refill / redisSync);
@@ -72,7 +76,9 @@ public sealed class MillionsTrial(TrialOptions options) : StagedTrial(options)
         var client = await ConnectAsync(Hosts[0].QuietOptions);
         var checkpoint = await client.OpenOrCreateAsync(Name, AttributesOf(), cancel: Cancel);
         var seconds = await CreateByTenthsAsync(
-            _sections, CallsAtATime, async (number, stop) => await checkpoint.CreateSectionAsync(IdOf(number), ContentOf(number), cancel: stop));
+            _sections,
+            CallsAtATime,
+            async (number, stop) => await checkpoint.CreateSectionAsync(IdOf(number), ContentOf(number), cancel: stop));
         Report.Figure("slowest tenth / fastest", seconds.Max() / seconds.Min());
 
         var since = Stopwatch.StartNew();
@@ -87,7 +93,8 @@ public sealed class MillionsTrial(TrialOptions options) : StagedTrial(options)
             return since.Elapsed.TotalMinutes < Options.Number("minutes");
         });
         var gap = gaps.Take();
-        Report.Say($"{gap.Writes} overwrites at random in {since.Elapsed.TotalSeconds:0} s; at most {gap.Longest.TotalSeconds:0.000} s without one");
+        Report.Say($"{gap.Writes} overwrites at random in {since.Elapsed.TotalSeconds:0} s; "
+            + $"at most {gap.Longest.TotalSeconds:0.000} s without one");
     }
 
     private async Task IterateAsync()
@@ -95,9 +102,11 @@ public sealed class MillionsTrial(TrialOptions options) : StagedTrial(options)
         var client = await ConnectAsync(Hosts[0].QuietOptions);
         var (checkpoint, since, count, wrong) = (await client.OpenAsync(Name, cancel: Cancel), Stopwatch.StartNew(), 0, 0);
         await foreach (var section in checkpoint.SectionsAsync(cancel: Cancel))
-            if (count++ % 1_000 == 0 && section.Id != IdOf(BitConverter.ToInt32((await checkpoint.ReadAsync(section.Id, cancel: Cancel)).Span)))
+            if (count++ % 1_000 == 0
+                && section.Id != IdOf(BitConverter.ToInt32((await checkpoint.ReadAsync(section.Id, cancel: Cancel)).Span)))
                 wrong++;
-        Report.Check(count == _sections && wrong == 0, $"an iteration gave {count} sections in {since.Elapsed.TotalSeconds:0.0} s; of every thousandth, {wrong} had wrong content");
+        Report.Check(count == _sections && wrong == 0, $"an iteration gave {count} sections in {since.Elapsed.TotalSeconds:0.0} s; "
+            + $"of every thousandth, {wrong} had wrong content");
     }
 
     private async Task ExportAsync()
@@ -124,7 +133,8 @@ public sealed class MillionsTrial(TrialOptions options) : StagedTrial(options)
         {
             var victim = (await PrimaryOfAsync(Name))!;
             var client = await ConnectAsync(Hosts.Last(host => host != victim).QuietOptions);
-            Report.Figure($"kill of {victim.Name}: seconds without a write", await KillAsync(victim, client, Name, () => Task.CompletedTask));
+            var gap = await KillAsync(victim, client, Name, () => Task.CompletedTask);
+            Report.Figure($"kill of {victim.Name}: seconds without a write", gap);
             refills.Add(await SecondsOfAsync(() => StartAsync(victim)));
         }
 
@@ -134,7 +144,8 @@ public sealed class MillionsTrial(TrialOptions options) : StagedTrial(options)
     /// <returns>The primary's resident bytes with the same keys, and the seconds of a replica's full sync.</returns>
     private async Task<(long Bytes, double Seconds)> RedisAsync()
     {
-        await using var redis = await RedisServers.StartAsync(Options.Program("redis-server"), Path.Combine(Site.Directory, "redis"), Cancel);
+        await using var redis = await RedisServers.StartAsync(
+            Options.Program("redis-server"), Path.Combine(Site.Directory, "redis"), Cancel);
         await redis.FillAsync(_sections, IdOf, number => ContentOf(number), Cancel);
         return (redis.ResidentBytes, await SecondsOfAsync(() => redis.RestartReplicaAsync(Cancel)));
     }
@@ -148,8 +159,11 @@ public sealed class MillionsTrial(TrialOptions options) : StagedTrial(options)
         var (content, since, next) = (ContentOf(0, bytes), Stopwatch.StartNew(), 0);
         List<AisStatus> refusals = [];
         await LoopsAsync(Math.Clamp((8 << 20) / bytes, 1, 8 * CallsAtATime), CreateNextAsync);
-        var (count, used) = ((await client.ListAsync(Cancel)).Single(one => one.Name.Equals(Name)).SectionCount, (await MetricAsync("checkpoint_memory_used_bytes")).Max());
-        Report.Check(refusals.TrueForAll(status => status == AisStatus.NoResources), $"{refusals[0]} after {count} sections of {bytes} bytes, in {since.Elapsed.TotalSeconds:0} s");
+        var count = (await client.ListAsync(Cancel)).Single(one => one.Name.Equals(Name)).SectionCount;
+        var used = (await MetricAsync("checkpoint_memory_used_bytes")).Max();
+        Report.Check(
+            refusals.TrueForAll(status => status == AisStatus.NoResources),
+            $"{refusals[0]} after {count} sections of {bytes} bytes, in {since.Elapsed.TotalSeconds:0} s");
         Report.Say($"the quota counts {(long)used >> 20} MiB of {(long)(await MetricAsync("checkpoint_memory_limit_bytes"))[0] >> 20}");
         await CheckShrinksAsync("when it is full", used);
         await CheckHealthAsync();

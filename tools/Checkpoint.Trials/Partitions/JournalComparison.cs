@@ -52,7 +52,8 @@ public sealed class JournalComparison(TrialOptions options) : Trial(options)
         {
             var name = $"safCkpt=life-{_lives}";
             ICheckpoint checkpoint = null!;
-            await TimeAsync("create", async () => checkpoint = await client.OpenOrCreateAsync(name, new() { Retention = Patience }, cancel: Cancel));
+            await TimeAsync(
+                "create", async () => checkpoint = await client.OpenOrCreateAsync(name, new() { Retention = Patience }, cancel: Cancel));
             await TimeAsync("write", () => checkpoint.SetAsync("section", new byte[1], cancel: Cancel)); // One round of replication.
             await TimeAsync("close", () => checkpoint.CloseAsync(Cancel));
             await TimeAsync("unlink", () => client.UnlinkAsync(name, Cancel));

@@ -32,7 +32,8 @@ public sealed class MachineTrial(TrialOptions options) : CutTrial(options)
             etcd.Kill(victim);
             Hosts[victim].Kill();
             var cutAt = Stopwatch.GetTimestamp();
-            await Wait.ForAsync("writes", () => Task.FromResult(survivors.All(writer => WritesOf(writer, cutAt) >= 10)), ViewPatience, Cancel);
+            await Wait.ForAsync(
+                "writes", () => Task.FromResult(survivors.All(writer => WritesOf(writer, cutAt) >= 10)), ViewPatience, Cancel);
         });
         var seconds = gaps.Max(gap => gap.Longest.TotalSeconds);
         Report.Sample($"without a write ({machine}), s", seconds);

@@ -14,8 +14,10 @@ public sealed class DiskTrial(TrialOptions options) : Trial(options)
     {
         await StartAsync(CreateHosts(Site.With("checkpoint.store.background=[\"background-*\"]", "checkpoint.store.fsync=[\"fsync-*\"]")));
         var redis = Own(await RedisServers.StartAsync(Options.Program("redis-server"), $"{Site.Directory}/redis", Cancel, syncs: true));
-        EtcdMembers.Place[] members = [.. LoopbackPorts.Free(9).Chunk(3).Select(ports => new EtcdMembers.Place("127.0.0.1", ports, "", ""))];
-        var etcd = Own(new EtcdMembers($"{Site.Directory}/etcd", members, "") { Options = ["--heartbeat-interval=100", "--election-timeout=1000"] });
+        EtcdMembers.Place[] members =
+            [.. LoopbackPorts.Free(9).Chunk(3).Select(ports => new EtcdMembers.Place("127.0.0.1", ports, "", ""))];
+        var etcd = Own(
+            new EtcdMembers($"{Site.Directory}/etcd", members, "") { Options = ["--heartbeat-interval=100", "--election-timeout=1000"] });
         await etcd.StartAsync(Cancel);
         await ExpectOneViewAsync(Site.StartPatience);
         var puts = Own(new EtcdMeter(members[await etcd.LeaderAsync(Cancel)].ClientUrl));
@@ -47,7 +49,8 @@ public sealed class DiskTrial(TrialOptions options) : Trial(options)
                     var row = new PeerRow($"{service}-{clients}", PeerClient.C, PeerOperation.SyncWrite, Bytes, clients);
                     var sample = service == "etcd"
                         ? await etcd.MeasureAsync(clients, Bytes, Cancel)
-                        : await meter.MeasureAsync(row, service == "redis" ? PeerService.Redis : PeerService.Checkpoint, FormattableString.Invariant($"safCkpt={row.Name}-{round}"), Cancel);
+                        : await meter.MeasureAsync(
+                            row, service == "redis" ? PeerService.Redis : PeerService.Checkpoint, $"safCkpt={row.Name}-{round}", Cancel);
                     Console.Error.WriteLine($"round {round}/{rounds}  {row.Name,-14}{PeerReport.TextOf(row, sample)}");
                     if (round > 0)
                         samples.Add((clients, service, sample));

@@ -7,11 +7,13 @@ public sealed record PeerSample(double P50Microseconds, double P99Microseconds, 
     public double CpuMicroseconds { get; init; }
 
     /// <summary>Each value by itself.</summary>
-    public static PeerSample MedianOf(IReadOnlyCollection<PeerSample> samples) =>
-        new(Numbers.Median(samples.Select(sample => sample.P50Microseconds)), Numbers.Median(samples.Select(sample => sample.P99Microseconds)), Numbers.Median(samples.Select(sample => sample.OperationsPerSecond)))
-        {
-            CpuMicroseconds = Numbers.Median(samples.Select(sample => sample.CpuMicroseconds)),
-        };
+    public static PeerSample MedianOf(IReadOnlyCollection<PeerSample> samples) => new(
+        samples.Select(sample => sample.P50Microseconds).Median(),
+        samples.Select(sample => sample.P99Microseconds).Median(),
+        samples.Select(sample => sample.OperationsPerSecond).Median())
+    {
+        CpuMicroseconds = samples.Select(sample => sample.CpuMicroseconds).Median(),
+    };
 
     public static PeerSample Of(IReadOnlyCollection<TimeSpan> latencies, TimeSpan elapsed) => new(
         Numbers.Median(latencies.Select(latency => latency.TotalMicroseconds)),

@@ -34,7 +34,8 @@ public sealed class PeerTrial(TrialOptions options) : Trial(options)
 
     /// <summary>Not Valkey where many WAITs stand on one connection: it takes more than a minute to answer them.</summary>
     private IEnumerable<PeerService> ServicesOf(PeerRow row) =>
-        _peers.ValkeyServer is not null && row.Services.Contains(PeerService.Redis) && row is not { Client: PeerClient.DotNet, Clients: > 1, Operation: not PeerOperation.Memory }
+        _peers.ValkeyServer is not null && row.Services.Contains(PeerService.Redis)
+            && row is not { Client: PeerClient.DotNet, Clients: > 1, Operation: not PeerOperation.Memory }
             ? row.Services.Append(PeerService.Valkey)
             : row.Services;
 
@@ -42,7 +43,8 @@ public sealed class PeerTrial(TrialOptions options) : Trial(options)
     {
         Dictionary<PeerClient, IPeerMeter> meters = new()
         {
-            [PeerClient.C] = new NativeMeter(_peers.Measure, Hosts[0], serversOf), [PeerClient.DotNet] = new ManagedMeter(Hosts[0], serversOf),
+            [PeerClient.C] = new NativeMeter(_peers.Measure, Hosts[0], serversOf),
+            [PeerClient.DotNet] = new ManagedMeter(Hosts[0], serversOf),
         };
         var timed = rows.Where(row => row.Operation != PeerOperation.Memory).ToList();
         foreach (var row in rows.Except(timed)) // First: no server has freed anything yet that it could reuse.
@@ -66,7 +68,8 @@ public sealed class PeerTrial(TrialOptions options) : Trial(options)
                     told.Add($"{service} {PeerReport.TextOf(row, sample)}");
                 }
 
-                Console.Error.WriteLine($"round {round}/{_peers.Rounds}{(round <= 0 ? " (does not count)" : "")}  {row.Name,-24}{string.Join("   ", told)}");
+                Console.Error.WriteLine(
+                    $"round {round}/{_peers.Rounds}{(round <= 0 ? " (does not count)" : "")}  {row.Name,-24}{string.Join("   ", told)}");
             }
 
         TimeSpan CpuOf(PeerService service) => service == PeerService.Checkpoint ? TrialHost.CpuOf(Hosts) : serversOf(service).Cpu;

@@ -16,7 +16,8 @@ public sealed class RedisBench(TrialOptions options) : RedisTrial(options)
     {
         await StartHostsAsync();
         await ScopeAsync(IdleAsync);
-        await using (var redis = await RedisServers.StartAsync(Options.Program("redis-server"), Path.Combine(Site.Directory, "redis"), Cancel))
+        await using (var redis = await RedisServers.StartAsync(
+            Options.Program("redis-server"), Path.Combine(Site.Directory, "redis"), Cancel))
             await CompareAsync(Math.Max(1, Options.Number("rounds")), $"{Ports[0]}:{Password}", $"{redis.Port}");
         await ScanAsync();
     }

@@ -52,7 +52,8 @@ public sealed class RestartTrial(TrialOptions options) : Trial(options)
         var guest = await StartRemoteWriterAsync($"guest-{_restarts}", [host]);
         await PauseAsync(Random.Seconds(0.5, 1));
         List<Writer> writers = [.. Load, guest];
-        var roles = writers.ConvertAll(writer => writer.HostName != host.Name ? "elsewhere" : writer is NativeWriter ? "restarted" : "moved");
+        var roles = writers.ConvertAll(
+            writer => writer.HostName != host.Name ? "elsewhere" : writer is NativeWriter ? "restarted" : "moved");
         foreach (var (writer, role) in writers.Zip(roles))
             writer.Allows = call => role == "restarted" && HasWaitedInVain(call);
 
@@ -111,7 +112,8 @@ public sealed class RestartTrial(TrialOptions options) : Trial(options)
     {
         var stops = string.Join(", ", _stops);
         _stops.Clear();
-        Report.Check(host.ExitCode == Evicted && stops.Length > 0, $"{host.Name} has ended with {host.ExitCode}; an idle process saw [{stops}]");
+        Report.Check(
+            host.ExitCode == Evicted && stops.Length > 0, $"{host.Name} has ended with {host.ExitCode}; an idle process saw [{stops}]");
     }
 
     private bool NoteStop(string line)

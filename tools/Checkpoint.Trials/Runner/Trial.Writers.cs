@@ -62,7 +62,8 @@ public abstract partial class Trial
         string.Join(", ", writers.Zip(gaps, (writer, gap) => $"{writer.Name} {gap.Longest.TotalSeconds:0.00} s"));
 
     /// <summary>Competes for the leadership of a role until <paramref name="over"/>.</summary>
-    protected static async Task LeadAsync(CheckpointClient client, string role, Func<long, CancellationToken, Task> work, CancellationToken over)
+    protected static async Task LeadAsync(
+        CheckpointClient client, string role, Func<long, CancellationToken, Task> work, CancellationToken over)
     {
         try
         {

@@ -103,7 +103,8 @@ public sealed class TrialHost : IAsyncDisposable
     {
         var since = Stopwatch.StartNew();
         if (!await _run!.WaitForReadyFileAsync(_site.StartPatience, cancel))
-            throw new TrialException($"{Name} has not become ready within {since.Elapsed.TotalSeconds:0.0} s; {_run.LogTail()}");
+            throw new TrialException($"{Name} {(ExitCode is { } code ? $"has ended with {code} after" : "has not become ready within")} "
+                + $"{since.Elapsed.TotalSeconds:0.0} s; {_run.LogTail()}");
     }
 
     /// <summary>One call, by a client of its own.</summary>

@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 
 namespace Checkpoint.Trials;
 
-/// <summary>What a trial has seen. A fault is printed at once and fails the trial; counts and samples are not judged. Thread-safe.</summary>
+/// <summary>
+/// What a trial has seen. A fault is printed at once and fails the trial; counts and samples are not judged. Thread-safe.
+/// </summary>
 public sealed class TrialReport(TextWriter output)
 {
     /// <summary>A writer with a dead handle reports a thousand faults per second.</summary>

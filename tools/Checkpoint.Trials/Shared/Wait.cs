@@ -28,7 +28,8 @@ public static class Wait
     }
 
     /// <summary>For calls that do no harm when they are made twice.</summary>
-    public static async Task<T> RetryAsync<T>(Func<ValueTask<T>> call, Predicate<AisStatus> retries, TimeSpan limit, CancellationToken cancel)
+    public static async Task<T> RetryAsync<T>(
+        Func<ValueTask<T>> call, Predicate<AisStatus> retries, TimeSpan limit, CancellationToken cancel)
     {
         var since = Stopwatch.StartNew();
         while (true)

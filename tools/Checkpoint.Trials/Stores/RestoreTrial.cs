@@ -18,11 +18,13 @@ public sealed partial class RestoreTrial(TrialOptions options) : Trial(options)
         var empty = await RestartAsync(0, 0);
         var tenth = await RestartAsync(0, _sections / 10) - empty;
         var all = await RestartAsync(_sections / 10, _sections) - empty;
-        await using (var redis = await RedisServers.StartAsync(Options.Program("redis-server"), Path.Combine(Site.Directory, "redis"), Cancel))
+        await using (var redis = await RedisServers.StartAsync(
+            Options.Program("redis-server"), Path.Combine(Site.Directory, "redis"), Cancel))
         {
             await redis.FillAsync(_sections, IdOf, number => ContentOf(number), Cancel);
             var load = await redis.ReloadAsync(Cancel);
-            Report.Say($"seconds beyond an empty store: {tenth:0.000} for a tenth, {all:0.000} for all; Redis loads its snapshot in {load:0.000}");
+            Report.Say(
+                $"seconds beyond an empty store: {tenth:0.000} for a tenth, {all:0.000} for all; Redis loads its snapshot in {load:0.000}");
             Report.Figure("restore / load of Redis", all / load);
         }
 
@@ -42,7 +44,8 @@ public sealed partial class RestoreTrial(TrialOptions options) : Trial(options)
         await using (var client = await CheckpointClient.ConnectAsync(host.QuietOptions, Cancel))
         {
             var filled = await client.OpenOrCreateAsync(Name, AttributesOf(), cancel: Cancel);
-            await ForAsync(from, to, 64, async (number, stop) => await filled.CreateSectionAsync(IdOf(number), ContentOf(number), cancel: stop));
+            await ForAsync(
+                from, to, 64, async (number, stop) => await filled.CreateSectionAsync(IdOf(number), ContentOf(number), cancel: stop));
         }
 
         await host.LeaveAsync(Cancel);
@@ -71,12 +74,14 @@ public sealed partial class RestoreTrial(TrialOptions options) : Trial(options)
         {
             await second.WaitForNextTickAsync(Cancel);
             foreach (var numbers in Enumerable.Range(0, OverwritesPerSecond).Select(_ => Random.Next(_sections)).Chunk(100))
-                await checkpoint.WriteAsync([.. numbers.Select(number => new WriteElement(IdOf(number), 0, ContentOf(Random.Next())))], Cancel);
+                await checkpoint.WriteAsync(
+                    [.. numbers.Select(number => new WriteElement(IdOf(number), 0, ContentOf(Random.Next())))], Cancel);
         }
 
         Report.Say($"{count} overwrites at random in {minutes} minutes");
     }
 
     private void PrintSize(string when) => Report.Figure(
-        $"bytes on disk per section {when}", new DirectoryInfo(Hosts[0].StoreDirectory).GetFiles().Sum(file => (double)file.Length) / _sections);
+        $"bytes on disk per section {when}", new DirectoryInfo(Hosts[0].StoreDirectory).GetFiles()
+            .Sum(file => (double)file.Length) / _sections);
 }

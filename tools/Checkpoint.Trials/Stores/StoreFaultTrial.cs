@@ -13,7 +13,8 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
     private static readonly string[] Names = ["background-1", "background-2", "fsync-1", "fsync-2"];
     private static readonly TimeSpan BackgroundLossMax = TimeSpan.FromSeconds(2);
 
-    private readonly NumberRing[] _rings = [.. Names.Select(name => new NumberRing(name, heads: 3, slots: 64, SectionBytes, cellsPerSection: 1))];
+    private readonly NumberRing[] _rings =
+        [.. Names.Select(name => new NumberRing(name, heads: 3, slots: 64, SectionBytes, cellsPerSection: 1))];
     private long _endedAt;
 
     protected override string Summary => $"{Report.Kinds("faults")}; {Hosts.Count} hosts; {Report.Total("writes")} writes; "
@@ -66,7 +67,8 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
                 continue;
             var age = Stopwatch.GetElapsedTime(lostAt.Value, _endedAt);
             Report.Sample(Loss, age.TotalSeconds);
-            Report.Check(kind != "stop all" && IsBackground(ring) && age <= BackgroundLossMax, $"{ring.Name} lost {age.TotalSeconds:0.00} s");
+            Report.Check(
+                kind != "stop all" && IsBackground(ring) && age <= BackgroundLossMax, $"{ring.Name} lost {age.TotalSeconds:0.00} s");
         }
 
         Report.Count("faults", kind);

@@ -11,7 +11,8 @@ public sealed class UnlinkTrial(TrialOptions options) : Trial(options)
         var mebibytes = Options.Number("mebibytes");
         await StartAsync(CreateHosts(Site.With("checkpoint.store.level=fsync"), TrialPlace.OnLoopback(Options.Number("hosts"))));
         var client = await ConnectAsync(Hosts[0].LocalOptions with { CallTimeout = limit });
-        var large = await client.OpenOrCreateAsync("large", new() { MaxSections = mebibytes + 1, MaxSectionSize = 1 << 20 }, cancel: Cancel);
+        var large = await client.OpenOrCreateAsync(
+            "large", new() { MaxSections = mebibytes + 1, MaxSectionSize = 1 << 20 }, cancel: Cancel);
         for (var number = 0; number < mebibytes; number++)
             await large.SetAsync($"{number}", new byte[1 << 20], cancel: Cancel);
         await large.CloseAsync(Cancel);
@@ -22,7 +23,8 @@ public sealed class UnlinkTrial(TrialOptions options) : Trial(options)
         var since = Stopwatch.StartNew();
         do
         {
-            times.Add(1000 * await SecondsOfAsync(() => small.SetAsync("number", BitConverter.GetBytes(times.Count), cancel: Cancel).AsTask()));
+            times.Add(
+                1000 * await SecondsOfAsync(() => small.SetAsync("number", BitConverter.GetBytes(times.Count), cancel: Cancel).AsTask()));
             if (since.Elapsed > limit)
                 throw new TrialException($"the stores have not shrunk within {limit}");
         }

@@ -20,7 +20,8 @@ public sealed class TakeoverTrial(TrialOptions options) : Trial(options)
     protected override async Task RunScenarioAsync()
     {
         var count = Options.Number("hosts", 2, 3);
-        await StartInTurnAsync(CreateHosts(Site, Options.Has("postgresql") ? PartitionNetwork.Places(count) : TrialPlace.OnLoopback(count)));
+        await StartInTurnAsync(
+            CreateHosts(Site, Options.Has("postgresql") ? PartitionNetwork.Places(count) : TrialPlace.OnLoopback(count)));
         var byAge = Hosts.ToList();
         for (var kill = 1; kill <= Options.Number("kills"); kill++)
         {

@@ -64,7 +64,8 @@ public sealed class CatchUpTrial(TrialOptions options) : Trial(options)
 
     private async Task ForEachSectionAsync(TrialHost host, Func<ICheckpoint, string, byte[], ValueTask> use)
     {
-        await using var client = await CheckpointClient.ConnectAsync(host.LocalOptions with { CallTimeout = TimeSpan.FromSeconds(30) }, Cancel);
+        await using var client = await CheckpointClient.ConnectAsync(
+            host.LocalOptions with { CallTimeout = TimeSpan.FromSeconds(30) }, Cancel);
         foreach (var numbers in Enumerable.Range(0, Options.Number("mebibytes")).Chunk(SectionsPerCheckpoint))
         {
             await using var checkpoint = await client.OpenOrCreateAsync($"content-{numbers[0]}", Attributes, cancel: Cancel);

@@ -63,7 +63,8 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
         await ExpectAsync(one, [Tool, "verify"], 0, " 0 with replicas that differ");
 
         var gap = Report.Samples(PlannedGap).Max();
-        Report.Check(gap <= Options.Number("gap"), $"the longest gap of a planned step is {gap:0} ms, and {Options.Number("gap")} are allowed");
+        Report.Check(
+            gap <= Options.Number("gap"), $"the longest gap of a planned step is {gap:0} ms, and {Options.Number("gap")} are allowed");
         Report.Say(Report.Faults.Count == 0 ? "nothing lost" : $"{Report.Faults.Count} faults");
     }
 
@@ -91,7 +92,10 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
 
     /// <summary>No write may be lost, and in a planned step no client of another host may see an error.</summary>
     /// <param name="target">The host that the step stops. It is first made the primary of a checkpoint that is being written.</param>
-    private Task UnderLoadAsync(string name, TrialHost? target, bool isPlanned, Func<Task> act) => StepAsync($"{name} {target?.Name}", async () =>
+    private Task UnderLoadAsync(string name, TrialHost? target, bool isPlanned, Func<Task> act) =>
+        StepAsync($"{name} {target?.Name}".TrimEnd(), () => JudgeStepAsync(target, isPlanned, act));
+
+    private async Task JudgeStepAsync(TrialHost? target, bool isPlanned, Func<Task> act)
     {
         _step++;
         var guest = await StartRemoteWriterAsync($"guest-{_step}", [target ?? Hosts[0]]);
@@ -111,7 +115,7 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
             Report.Sample(PlannedGap, gap.Longest.TotalMilliseconds);
         Report.Say($"{Report.Step}: {history.Count} calls linearizable; {gaps.Sum(one => one.Writes)} writes through other hosts, "
             + $"longest gap {gap.Longest.TotalSeconds:0.00} s until {gap.Until:HH:mm:ss.fff}");
-    });
+    }
 
     private async Task RecordAsync(Recorder recorder, Func<Task> act)
     {
@@ -135,11 +139,12 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
             }
     }
 
-    private Task RestartAsync(string name, TrialHost host, IReadOnlyList<string> release) => UnderLoadAsync(name, host, isPlanned: true, async () =>
-    {
-        await LeaveAsync(host);
-        await RejoinAsync(host, release);
-    });
+    private Task RestartAsync(string name, TrialHost host, IReadOnlyList<string> release) =>
+        UnderLoadAsync(name, host, isPlanned: true, async () =>
+        {
+            await LeaveAsync(host);
+            await RejoinAsync(host, release);
+        });
 
     private Task KillAsync(string name, TrialHost host) => UnderLoadAsync(name, host, isPlanned: false, () =>
     {
@@ -153,7 +158,8 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
         await StartAsync(host);
         var obstacle = await Wait.UntilAsync(async () =>
         {
-            var run = await ProgramRun.OfAsync(host.Socket, [Tool, "status", "--expect", "3", "--host", host.Address, .. Credentials], Cancel);
+            var run = await ProgramRun.OfAsync(
+                host.Socket, [Tool, "status", "--expect", "3", "--host", host.Address, .. Credentials], Cancel);
             return run.ExitCode == 0 ? null : $"no signal to go on within {Patience}: {run.Text}";
         }, Patience, Cancel);
         obstacle ??= LogLines.FirstOrDefault(line => Misreadings.Any(words => line.Contains(words, StringComparison.OrdinalIgnoreCase)));

@@ -70,7 +70,9 @@ public sealed class NumberRing(string name, int heads, int slots, int cellBytes,
         .Select(cell => $"cell {cell.Index} of {name} has {cell.Item}, and {_acknowledged[cell.Index]} was acknowledged")
         .FirstOrDefault();
 
-    /// <summary>Goes on from what a restart has left, which may lack the last writes. It needs a head, and a writer that stops at an error.</summary>
+    /// <summary>
+    /// Goes on from what a restart has left, which may lack the last writes. It needs a head, and a writer that stops at an error.
+    /// </summary>
     /// <returns>When the oldest lost write was acknowledged; null if none is lost.</returns>
     /// <exception cref="TrialException">The content is not what any write left.</exception>
     public long? Resume(long[] cells)

@@ -4,7 +4,7 @@
  *
  * usage: writer NAME           both rings are in one checkpoint, and a third thread opens and closes it
  *        writer NAME relayed   ten writes per second, each checked, to a synchronous and a collocated checkpoint with a retention of 0.
- *                              Write n goes to eight cells from cell n on, so one that is applied after its successor leaves a cell too low.
+ *                              Write n goes to eight cells from cell n on, so one applied after its successor leaves a cell too low.
  *
  * It prints "writes" when it has begun, and answers each line of its standard input:
  *   progress   with "writes", when each thread has had one more write acknowledged
@@ -167,9 +167,11 @@ static void begin(unsigned index, const char *text) {
     static SaUint8T ids[LANES] = {'a', 'b'};
     struct lane *lane = &lanes[index];
     bool is_collocated = is_relayed && index == 1;
-    SaCkptCheckpointCreationFlagsT flags = is_collocated ? SA_CKPT_WR_ACTIVE_REPLICA | SA_CKPT_CHECKPOINT_COLLOCATED : SA_CKPT_WR_ALL_REPLICAS;
+    SaCkptCheckpointCreationFlagsT flags =
+        is_collocated ? SA_CKPT_WR_ACTIVE_REPLICA | SA_CKPT_CHECKPOINT_COLLOCATED : SA_CKPT_WR_ALL_REPLICAS;
     SaUint32T sections = is_relayed ? 1 : LANES;
-    SaCkptCheckpointCreationAttributesT attributes = {flags, sections * sizeof zeros, is_relayed ? 0 : SA_TIME_ONE_HOUR, sections, sizeof zeros, 1};
+    SaCkptCheckpointCreationAttributesT attributes = {
+        flags, sections * sizeof zeros, is_relayed ? 0 : SA_TIME_ONE_HOUR, sections, sizeof zeros, 1};
     SaCkptCheckpointOpenFlagsT mode = SA_CKPT_CHECKPOINT_CREATE | SA_CKPT_CHECKPOINT_READ | SA_CKPT_CHECKPOINT_WRITE;
     name.length = (SaUint16T)snprintf((char *)name.value, sizeof name.value, "%.100s%s", text, is_collocated ? "-collocated" : "");
     MUST("create", saCkptCheckpointOpen(client, &name, &attributes, mode, OPEN_TIMEOUT, &lane->checkpoint));
