@@ -65,7 +65,8 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
 
     [NeedsFact("redis-server", DisplayName = "millions.sh fills, exports and refills a checkpoint")]
     public Task Millions() => RunAsync(
-        "millions.sh --sections 1000 --minutes 0 --only embedded", "ok: an iteration gave 1000 sections(?s:.*)refill / full sync of Redis");
+        "millions.sh --sections 1000 --minutes 0 --only embedded --lease 20000",
+        "ok: an iteration gave 1000 sections(?s:.*)refill / full sync of Redis");
 
     [NeedsFact("redis-server", DisplayName = "restore.sh restores every section")]
     public Task Restore() => RunAsync("restore.sh --sections 1000 --minutes 0", "ok: 1000 sections: .* 0 wrong");

@@ -27,9 +27,5 @@ if [ "$etcd" = 1 ]; then
   issue peer IP:127.0.0.1
   options=(--certificates "$certificates")
 fi
-if [ "$lease" != 0 ]; then
-  printf '%s\n' "include \"$PWD/$config\"" "checkpoint.replication { lease = ${lease}ms, detection = ${lease}ms }" >"$run/lease.conf"
-  config=$run/lease.conf
-fi
 export LD_LIBRARY_PATH=$other/Checkpoint.Native/build
-run_trial upgrade --gap "$gap" --previous "$other/$build/bin" "${options[@]}"
+run_trial upgrade --gap "$gap" --lease "$lease" --previous "$other/$build/bin" "${options[@]}"

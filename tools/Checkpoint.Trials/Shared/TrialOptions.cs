@@ -15,11 +15,15 @@ public sealed class TrialOptions(params string[] arguments)
 
     public TrialSite Site
     {
-        get => field ?? new TrialSite(Text("directory"), [Text("host-program")], Text("config"));
+        get => field ?? new TrialSite(Text("directory"), [Text("host-program")], Text("config")) { Settings = LeaseSettings };
         init;
     }
 
     public TrialCertificates Certificates => new(Text("certificates"));
+
+    private string[] LeaseSettings => Has("lease") && Number("lease") > 0
+        ? [$"checkpoint.replication.lease={Text("lease")}ms", $"checkpoint.replication.detection={Text("lease")}ms"]
+        : [];
 
     /// <summary>The path of a program that the script has built or linked for this run.</summary>
     public string Program(string name) => Path.Combine(Site.Directory, "programs", name);

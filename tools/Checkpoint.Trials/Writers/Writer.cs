@@ -32,5 +32,5 @@ public abstract class Writer(string name, TrialReport report)
     }
 
     /// <summary>An open or close of more than 0.5 s is no fault, since the home of a name moves when its host leaves.</summary>
-    protected void WasSlow(string call, double seconds) => report.Sample($"slow {call} of {name}, s", seconds);
+    protected void WasSlow(string call, double seconds) => report.Sample($"slow {call} at {HostName}, s", seconds);
 }
