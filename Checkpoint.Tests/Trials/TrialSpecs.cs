@@ -96,7 +96,7 @@ public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
     [Fact(DisplayName = "restarts.sh restarts each host under load")]
-    public Task Restarts() => RunAsync("restarts.sh --rounds 1", $"3 restarts: .* {Positive} writes, 0 errors, .* 0 faults");
+    public Task Restarts() => RunAsync("restarts.sh --rounds 1", $"3 restarts: {Positive} writes, 0 errors, .* 0 faults");
 
     // The machine may be noisy, so these allow any gap that a client survives. The previous release takes no lease above 10 s.
     [NeedsFact(History, DisplayName = "upgrade.sh upgrades hosts of the previous release one by one, with SQLite")]
