@@ -152,6 +152,15 @@ built=$?
 wait "$native" || broken "the build of Checkpoint.Native failed"
 [ "$built" -eq 0 ] || broken "the build failed"
 
+# The tests would do this themselves, but no build may run beside those that have short leases.
+if [ "$suite" = long ]; then
+  step "building an earlier release, and installing Redis libraries"
+  logged build Checkpoint.Tests/Redis/install-libraries.sh || broken "the Redis libraries for JavaScript could not be installed"
+  if [ "$(git -c safe.directory='*' rev-parse --is-shallow-repository)" = false ]; then
+    logged build tools/Checkpoint.Trials/upgrade.sh --only-build || broken "the earlier release could not be built"
+  fi
+fi
+
 step "running the tests that run side by side"
 tests run side-by-side "($filter)&Runs!=Alone" || broken "the tests could not be run"
 

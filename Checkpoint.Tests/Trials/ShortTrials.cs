@@ -20,6 +20,8 @@ public abstract class ShortTrials(ITestOutputHelper output) : IDisposable
 
     protected string Folder { get; } = Directory.CreateTempSubdirectory("tr-").FullName;
 
+    private IEnumerable<string> Logs => Directory.EnumerateFiles(Folder, "*.log", SearchOption.AllDirectories);
+
     public void Dispose()
     {
         Directory.Delete(Folder, recursive: true);
@@ -40,7 +42,7 @@ public abstract class ShortTrials(ITestOutputHelper output) : IDisposable
 
         var run = await NativeRun.OfAsync(
             Repository.PathOf($"tools/Checkpoint.Trials/{command[0]}"),
-            [.. command[1..], "--seed", Environment.GetEnvironmentVariable("CHECKPOINT_TEST_SEED") is { Length: > 0 } seed ? seed : "1"],
+            [.. command[1..], "--seed", $"{Seed.Value}"],
             socket: "",
             TimeSpan.FromMinutes(8),
             ("CHECKPOINT_TRIAL_PROGRAMS", Folder),
@@ -48,11 +50,20 @@ public abstract class ShortTrials(ITestOutputHelper output) : IDisposable
             ("PATH", $"{Folder}:{Environment.GetEnvironmentVariable("PATH")}"));
 
         output.WriteLine(run.Out + run.Error);
+        KeepLogs();
         if (run.ExitCode != 0)
             Assert.Fail($"exit code {run.ExitCode}:\n{run.Out}{run.Error}{LogTails()}");
         Assert.Matches(pattern, run.Out);
     }
 
-    private string LogTails() => string.Concat(Directory.EnumerateFiles(Folder, "*.log", SearchOption.AllDirectories)
-        .Select(log => $"\n== {log}\n{string.Join('\n', File.ReadLines(log).TakeLast(15))}"));
+    private void KeepLogs()
+    {
+        if (RunningTests.LogDirectory is not { } logs)
+            return;
+        var kept = Directory.CreateDirectory(Path.Combine(logs, Path.GetFileName(Folder))).FullName;
+        foreach (var log in Logs)
+            File.Copy(log, Path.Combine(kept, Path.GetRelativePath(Folder, log).Replace('/', '-')));
+    }
+
+    private string LogTails() => string.Concat(Logs.Select(log => $"\n== {log}\n{string.Join('\n', File.ReadLines(log).TakeLast(15))}"));
 }

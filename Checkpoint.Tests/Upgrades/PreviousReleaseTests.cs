@@ -6,8 +6,6 @@ using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Upgrades;
 
-/// <summary>It runs alone, because the first build of the previous release takes both cores for minutes.</summary>
-[Trait("Runs", "Alone")]
 [Trait("Category", "Long")]
 public sealed class PreviousReleaseTests
 {
