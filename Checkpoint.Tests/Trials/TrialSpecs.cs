@@ -78,14 +78,6 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
 [Trait("Category", "Long")]
 public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
-    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal is stopped")]
-    public Task Journal_stop() => RunAsync(
-        "failover.sh --fault journal-stop --seconds 2", @"\(stop\)(?s:.*)put: exit code 0(?s:.*): 0 faults");
-
-    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal hangs")]
-    public Task Journal_hang() => RunAsync(
-        "failover.sh --fault journal-hang --seconds 2", @"\(hang\)(?s:.*)put: exit code 0(?s:.*): 0 faults");
-
     [NeedsFact(Root, "ip", "openssl", PostgreSql, DisplayName = "handshakes.sh breaks handshakes off without harm")]
     public Task Handshakes() => RunAsync("handshakes.sh --rounds 0 --points 8", $"{Positive} handshakes broken off, .* 0 faults");
 }
@@ -114,6 +106,17 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
     private const string EarlyDetection = "--set checkpoint.replication.detection=4s";
+
+    /// <summary>An outage of the journal must outlast the lease, to show that renewing it needs no journal.</summary>
+    private const string DefaultLease = "--set checkpoint.replication.detection=10s";
+
+    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal is stopped")]
+    public Task Journal_stop() => RunAsync(
+        "failover.sh --fault journal-stop --seconds 2", @"\(stop\)(?s:.*)put: exit code 0(?s:.*): 0 faults", DefaultLease);
+
+    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal hangs")]
+    public Task Journal_hang() => RunAsync(
+        "failover.sh --fault journal-hang --seconds 2", @"\(hang\)(?s:.*)put: exit code 0(?s:.*): 0 faults", DefaultLease);
 
     [Fact(DisplayName = "failover.sh times the failover after a pause")]
     public Task Pause() => RunAsync(

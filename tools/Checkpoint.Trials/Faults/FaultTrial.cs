@@ -73,7 +73,7 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
         var etcd = Options.Has("etcd")
             ? Own(PartitionNetwork.Etcd(Options.Certificates, Site.Directory, Enumerable.Range(nodes + 1, 3)))
             : null;
-        site = etcd is null ? Site.WithPostgreSql(Options.Text("journal")) : site with { Journal = etcd.Settings };
+        site = etcd is null ? site.WithPostgreSql(Options.Text("journal")) : site with { Journal = etcd.Settings };
         CreateHosts(Options.Certificates.On(site, PartitionNetwork.OwnAddress), PartitionNetwork.Places(nodes, Options.Certificates));
         if (etcd is not null)
         {

@@ -15,7 +15,7 @@ run=.run/$trial
 [ -z "${CHECKPOINT_TRIAL_DIRECTORY-}" ] || run=$(realpath --relative-to=. "$CHECKPOINT_TRIAL_DIRECTORY")/$trial
 programs=$(realpath -m "${CHECKPOINT_TRIAL_PROGRAMS:-$build/programs}")
 native=$PWD/Checkpoint.Native
-seed=$((RANDOM * 32768 + RANDOM))
+seed=$(((RANDOM * 32768 + RANDOM) % 1000000000)) # An option takes at most nine digits.
 config=hocon/node1.conf inside=() texts=""
 
 usage_error() { echo "$trial.sh: $*" >&2; exit 2; }
