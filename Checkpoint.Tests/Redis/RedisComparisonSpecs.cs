@@ -45,6 +45,8 @@ public sealed class RedisComparisonSpecs(SharedRedisHost host)
             var random = new RandomCommands(seed);
             for (var pipeline = 0; pipeline < 100; pipeline++)
                 await CompareAsync($"seed {seed}", [.. Enumerable.Range(0, 1 + (pipeline % 10)).SelectMany(_ => random.Next())]);
+            var scripts = new RandomScripts(seed);
+            await CompareAsync($"seed {seed}", [.. Enumerable.Range(0, 500).Select(_ => scripts.Next())]);
         }
 
         Assert.True(differences.Count == 0, string.Join('\n', differences.Take(20)));

@@ -4,6 +4,8 @@ namespace Checkpoint.Redis;
 
 internal static class ScriptCommands
 {
+    public static Reply Evaluate(Call call) => Run(call, text => call.Caller.Scripts.Load(text, ScriptCache.Usage.Evaluated));
+
     /// <param name="find">Makes the script of the command's first argument.</param>
     public static Reply Run(Call call, Func<byte[], Script> find)
     {

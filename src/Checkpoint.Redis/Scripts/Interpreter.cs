@@ -36,10 +36,13 @@ internal sealed class Interpreter : IDisposable
         _lua.OpenLibs();
         LoadResource("sandbox.lua");
         LoadResource("library.lua");
+        LoadResource("patterns.lua");
         PushCallback(() => Spend(_lua.ToNumber(1)));
         PushCallback(() => _execute!(_values.Arguments()));
         PushCallback(() => Script.HashOf(_values.Arguments()[0]));
-        Expect(_lua.PCall(4, 1, 0)); // The function that runs a script stays at the bottom of the stack.
+        Action<double> spend = instructions => Spend(instructions);
+        PushCallback(() => PatternSearch.Run(_values.StringAt(1), _values.StringAt(2), (int)_lua.ToNumber(3), _values.StringAt(4), spend));
+        Expect(_lua.PCall(6, 1, 0)); // The function that runs a script stays at the bottom of the stack.
     }
 
     public string? SyntaxErrorOf(byte[] text)
@@ -100,6 +103,7 @@ internal sealed class Interpreter : IDisposable
         _callbacks.Add(_ =>
         {
             _memory.Refuses = false;
+            var arguments = _lua.GetTop();
             try
             {
                 if (_failure is null)
@@ -111,7 +115,7 @@ internal sealed class Interpreter : IDisposable
             }
 
             _memory.Refuses = true;
-            return _failure is null ? 1 : 0;
+            return _failure is null ? _lua.GetTop() - arguments : 0;
         });
         _lua.PushCFunction(_callbacks[^1]);
     }

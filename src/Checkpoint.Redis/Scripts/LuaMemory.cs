@@ -4,9 +4,13 @@ using KeraLua;
 namespace Checkpoint.Redis;
 
 /// <summary>The allocator of one Lua state.</summary>
-internal sealed class LuaMemory
+internal sealed unsafe class LuaMemory
 {
-    public LuaMemory(long maxBytes) => (MaxBytes, Allocator) = (maxBytes, Reallocate);
+    public LuaMemory(long maxBytes)
+    {
+        MaxBytes = maxBytes;
+        Allocator = (_, block, oldSize, newSize) => Resize(block, block == 0 ? 0 : (long)oldSize, long.CreateSaturating(newSize));
+    }
 
     public LuaAlloc Allocator { get; }
 
@@ -15,26 +19,34 @@ internal sealed class LuaMemory
     public long Bytes { get; private set; }
 
     /// <summary>
-    /// Set only while Lua runs. It raises a failed allocation by longjmp, which must not cross managed code, so that checks for itself.
+    /// Whether an allocation above the limit fails. Lua reports that with longjmp, which must not cross managed code. So this is set only
+    /// while Lua's own code runs, and managed code checks <see cref="Bytes"/> itself.
     /// </summary>
     public bool Refuses { get; set; }
 
     public LimitException Exceeded => new($"the script needs more than checkpoint.redis.script-memory-max = {MaxBytes} bytes");
 
-    [DllImport("libc")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern nint realloc(nint block, nuint size);
-
-    private nint Reallocate(nint state, nint block, nuint oldSize, nuint newSize)
+    /// <summary>All calls go through <see cref="NativeMemory"/>, so one library allocates and frees, also if another is preloaded.</summary>
+    private nint Resize(nint block, long oldSize, long newSize)
     {
-        var (before, after) = (block == 0 ? 0 : (long)oldSize, long.CreateSaturating(newSize));
-        if (Refuses && after > before && after - before > MaxBytes - Bytes)
+        if (newSize == 0)
+        {
+            NativeMemory.Free((void*)block);
+            Bytes -= oldSize;
             return 0;
-        if (after == 0)
-            Marshal.FreeHGlobal(block);
-        var moved = after == 0 ? 0 : realloc(block, newSize);
-        if (moved != 0 || after == 0)
-            Bytes += after - before;
-        return moved;
+        }
+
+        if (Refuses && newSize > oldSize && newSize - oldSize > MaxBytes - Bytes)
+            return 0;
+        try
+        {
+            var moved = NativeMemory.Realloc((void*)block, (nuint)newSize);
+            Bytes += newSize - oldSize;
+            return (nint)moved;
+        }
+        catch (OutOfMemoryException)
+        {
+            return 0; // An exception must not cross Lua's code, which raises its own error for this result.
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using KeraLua;
 
@@ -32,6 +33,12 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
             case Reply.List list:
                 Push(list.Items);
                 break;
+            case Reply.Several several:
+                if (!lua.CheckStack(several.Replies.Count))
+                    throw memory.Exceeded;
+                foreach (var one in several.Replies)
+                    Push(one);
+                break;
             default:
                 lua.PushBoolean(false);
                 break;
@@ -60,6 +67,13 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
         return [.. Enumerable.Range(1, lua.GetTop()).Select(BytesAt)];
     }
 
+    /// <summary>A string argument of the current callback, without a copy. It is valid until the callback returns.</summary>
+    public unsafe ReadOnlySpan<byte> StringAt(int index)
+    {
+        var bytes = lua_tolstring(lua.Handle, index, out var length);
+        return new((void*)bytes, (int)length);
+    }
+
     public Reply Pop(ScriptUsage usage)
     {
         _left = memory.MaxBytes - usage.ReplyBytes;
@@ -67,6 +81,11 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
         usage.ReplyBytes = memory.MaxBytes - _left;
         return reply;
     }
+
+    /// <summary>KeraLua offers only a copy, and gmatch reads its text once for each match.</summary>
+    [DllImport("lua54")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern nint lua_tolstring(nint state, int index, out nuint length);
 
     private Reply Pop(int depth)
     {

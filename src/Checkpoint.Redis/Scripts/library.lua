@@ -1,9 +1,6 @@
 -- Lua 5.1's library on top of 5.4's, without files, processes, coroutines and the loading of code.
--- No hook interrupts a C function, so each one that could run for long is paid for in advance with `spend`.
-local spend = ...
-
--- Steps of the pattern matcher that count as one instruction.
-local STEPS_PER_INSTRUCTION = 50
+-- No hook interrupts a C function, so those that could run for long are written in Lua or count their own work.
+local spend, make_patterns, search = ...
 
 -- Lua 5.1 has only floats, prints them without '.0', and truncates them where it needs an integer.
 local function text(value)
@@ -15,6 +12,7 @@ local function float(value)
 end
 
 local function whole(value)
+  if value == nil or math.type(value) and value % 1 == 0 then return value end
   local number = tonumber(value or '')
   return number and (number < 0 and math.ceil(number) or math.floor(number)) or value
 end
@@ -25,85 +23,11 @@ local function pick(library, names)
   return picked
 end
 
--- The position of the last character of the pattern item that begins at `at`, without its quantifier.
-local function item_end(pattern, at)
-  local start = string.sub(pattern, at, at + 1)
-  if start == '%b' then return at + 3 end
-  if start == '%f' then at = at + 2 end
-  local _, last = string.find(pattern, '^%[%^?', at)
-  if not last then return string.sub(pattern, at, at) == '%' and at + 1 or at end
-  repeat
-    last = last + (string.sub(pattern, last + 1, last + 1) == '%' and 2 or 1)
-  until last >= #pattern or string.sub(pattern, last + 1, last + 1) == ']'
-  return last + 1
-end
-
--- How many items of the pattern multiply the matcher's work. A repetition at the end never backtracks. Those that end at a literal
--- outside their class can go on in only one way, so together they count once.
-local function choices_of(pattern, at)
-  local choices, scans = 0, 0
-  while at <= #pattern do
-    local item = string.sub(pattern, at, item_end(pattern, at))
-    at = at + #item
-    if string.find(item, '^%%[b%d]') then
-      scans = 1
-    elseif not string.find(item, '^[()]') and not string.find(item, '^%%f') and string.find(pattern, '^[*+?-]', at) then
-      at = at + 1
-      local rest = string.match(pattern, '^[()]*(.?.?.?)', at)
-      local literal, after = string.match(rest, '^([^%%[.$])(.?)')
-      if not literal then literal, after = string.match(rest, '^%%(%p)(.?)') end
-      if literal and not string.find(after, '[*?-]') and not string.find(literal, '^' .. item .. '+') then
-        scans = 1
-      elseif rest ~= '' then
-        choices = choices + 1
-      end
-    end
-  end
-  return choices + scans
-end
-
--- With q choices of a length, counting the start, the matcher tries at most (n + q choose q) ways through n characters.
-local function pay_for_match(subject, pattern, is_plain, is_anchored)
-  local choices = is_plain and 1 or is_anchored and choices_of(pattern, 2) or choices_of(pattern, 1) + 1
-  local ways = 1.0
-  for choice = 1, math.max(1, choices) do ways = ways * (string.len(subject) + choice) / choice end
-  spend(ways * (string.len(pattern) + 1) / STEPS_PER_INSTRUCTION)
-end
-
-local strings = pick(string, 'char')
+local strings = make_patterns(search, text, whole)
+strings.char = string.char
 
 for name, plain in pairs(pick(string, 'byte len lower reverse sub upper')) do
   strings[name] = function(subject, first, last) return plain(text(subject), whole(first), whole(last)) end
-end
-
-for name, plain in pairs(pick(string, 'find match gmatch')) do
-  strings[name] = function(subject, pattern, first, is_plain)
-    subject, pattern, is_plain = text(subject), text(pattern), name == 'find' and is_plain
-    pay_for_match(subject, pattern, is_plain, name ~= 'gmatch' and not is_plain and string.sub(pattern, 1, 1) == '^')
-    if name ~= 'gmatch' then return plain(subject, pattern, whole(first), is_plain) end
-    -- An iterator that has ended or failed would search again at each call.
-    local step, has_ended = plain(subject, pattern), false
-    return function()
-      if has_ended then return nil end
-      has_ended = true
-      local captures = { step() }
-      has_ended = #captures == 0
-      return table.unpack(captures)
-    end
-  end
-end
-
-function strings.gsub(subject, pattern, replacement, most)
-  subject, pattern, replacement = text(subject), text(pattern), text(replacement)
-  pay_for_match(subject, pattern, false, string.sub(pattern, 1, 1) == '^')
-  if type(replacement) == 'string' then
-    spend(#subject * #replacement / STEPS_PER_INSTRUCTION)
-    return string.gsub(subject, pattern, replacement, whole(most))
-  end
-  return string.gsub(subject, pattern, function(...)
-    if type(replacement) == 'table' then return text(replacement[...]) end
-    return text(replacement(...))
-  end, whole(most))
 end
 
 function strings.rep(piece, count)
@@ -122,6 +46,11 @@ end
 
 local string_metatable = getmetatable('')
 string_metatable.__index, string_metatable.__metatable = strings, false
+
+-- Lua 5.4 would read '7' as an integer, which wraps around and cannot be divided by zero.
+for name, plain in pairs(pick(string_metatable, '__add __sub __mul __mod __unm')) do
+  string_metatable[name] = function(left, right) return plain(float(tonumber(left)) or left, float(tonumber(right)) or right) end
+end
 
 -- These are in Lua, where the hook counts them: a small table can have a huge length.
 local tables = { getn = rawlen }
@@ -179,9 +108,12 @@ local globals = pick(_G, 'assert error getmetatable ipairs next pairs rawequal r
 globals.string, globals.table, globals.math, globals._VERSION = strings, tables, maths, 'Lua 5.1'
 function globals.tostring(value) return tostring(text(value)) end
 
+-- Lua 5.1 reads numbers with strtod, which knows these words.
+local WORDS = { inf = math.huge, ['+inf'] = math.huge, ['-inf'] = -math.huge, nan = 0 / 0 }
+
 function globals.tonumber(value, base)
   if base and base ~= 10 then return float(tonumber(text(value), base)) end
-  return float(tonumber(value))
+  return float(tonumber(value)) or WORDS[value]
 end
 
 function globals.unpack(list, first, last)
@@ -214,7 +146,7 @@ end
 function globals.xpcall(body, handler) return handled(handler, pcall(body)) end
 function globals.pcall(...) return handled(message_of, pcall(...)) end
 
--- Script.cs turns `a .. b` into `a .. __join .. b`, which Lua evaluates from the right.
+-- LuaSource.cs turns `a .. b` into `a .. __join .. b`, which Lua evaluates from the right.
 local join = {
   __metatable = false,
   __concat = function(left, right)

@@ -1,6 +1,6 @@
 -- Returns the function that runs a script. A script sees only copies of what is in `globals`, so nothing passes from one to the next.
 -- Each host_ function returns nothing once the script has exceeded a limit.
-local make_library, host_spend, host_call, host_sha1 = ...
+local make_library, make_patterns, host_spend, host_call, host_sha1, host_search = ...
 
 local HOOK_INTERVAL = 100
 
@@ -19,7 +19,17 @@ local function spend(instructions)
   checked(host_spend(instructions))
 end
 
-local globals, join = make_library(spend)
+local function checked_search(first, ...)
+  if first == nil then stop() end
+  if type(first) == 'string' then error(first, 0) end
+  return first, ...
+end
+
+local function search(subject, pattern, position, caller)
+  return checked_search(host_search(subject, pattern, position, caller))
+end
+
+local globals, join = make_library(spend, make_patterns, search)
 
 local function try_call(...)
   local arguments = table.pack(...)
