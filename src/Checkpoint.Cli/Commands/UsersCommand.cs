@@ -28,7 +28,15 @@ public static class UsersCommand
         };
         var renews = new Option<bool>("--new-password") { Description = "Make and print a random password, as for a new user" };
         var reads = new Option<bool>("--password-stdin") { Description = "Read the password from standard input" };
-        var command = new Command("set", "Add or change a user; hosts notice within a second") { file, name, rights, renews, reads };
+        var databases = new Option<int?>("--databases")
+        {
+            Description = "Give the user N databases in all. The added ones have the right of database 0, to CHECKPOINT.1 and so on",
+            HelpName = "N",
+        };
+        var command = new Command("set", "Add or change a user; hosts notice within a second")
+        {
+            file, name, rights, databases, renews, reads,
+        };
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
             if (parsed.GetValue(renews) && parsed.GetValue(reads))
@@ -38,8 +46,8 @@ public static class UsersCommand
             var user = UsersEditor.Change(parsed.GetRequiredValue(file), parsed.GetRequiredValue(name), old =>
             {
                 made = given is null && (old is null || parsed.GetValue(renews)) ? RedisUser.NewPassword() : null;
-                return Changed(
-                    parsed.GetRequiredValue(name), old, made is null ? given : Encoding.ASCII.GetBytes(made), parsed.GetValue(rights));
+                var password = made is null ? given : Encoding.ASCII.GetBytes(made);
+                return Changed(parsed.GetRequiredValue(name), old, password, parsed.GetValue(rights), parsed.GetValue(databases));
             });
             Print(invocation, [user!], made);
         });
@@ -76,11 +84,13 @@ public static class UsersCommand
         return command;
     }
 
-    private static RedisUser Changed(string name, RedisUser? old, byte[]? password, string[]? rights)
+    private static RedisUser Changed(string name, RedisUser? old, byte[]? password, string[]? rights, int? databases)
     {
         try
         {
             var grants = rights is [_, ..] ? [.. rights.Select(RedisGrant.Parse)] : old?.Grants ?? [];
+            if (databases is { } count)
+                grants = NumberedDatabases.Fill(grants, count);
             return new(name, password is null ? old!.PasswordHash : RedisUser.HashOf(password), grants);
         }
         catch (FormatException wrong)

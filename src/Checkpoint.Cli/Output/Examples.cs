@@ -32,7 +32,12 @@ public static class Examples
         ["config check"] = ["checkpoint config check /etc/checkpoint/node.conf"],
         ["doctor"] = ["runuser -u checkpoint -- checkpoint doctor"],
         ["certs init"] = ["checkpoint certs init tls --host ckpt-a.example --host ckpt-b.example,10.0.0.12 --host admin"],
-        ["users set"] = ["checkpoint users set redis-users shop write:sessions read:prices", "checkpoint users set redis-users shop --new-password"],
+        ["users set"] =
+        [
+            "checkpoint users set redis-users shop write:sessions read:prices",
+            "checkpoint users set redis-users blog write:blog --databases 16",
+            "checkpoint users set redis-users shop --new-password",
+        ],
         ["users remove"] = ["checkpoint users remove redis-users shop"],
         ["users list"] = ["checkpoint users list redis-users"],
         ["completion"] = ["source <(checkpoint completion bash)"],

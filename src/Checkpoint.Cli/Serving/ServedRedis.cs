@@ -7,10 +7,12 @@ namespace Checkpoint.Cli.Serving;
 /// <summary>
 /// The user of <c>serve --redis</c>. Its password is kept in the private data directory, so that the address stays the same.
 /// </summary>
-internal static class ServedRedis
+public static class ServedRedis
 {
     public const string UsersName = "redis-users";
     private const string PasswordName = "redis-password";
+
+    private static readonly RedisGrant First = new("redis", MayWrite: true);
 
     /// <summary>Makes the users file at the first start.</summary>
     /// <returns>What goes before the host in an address; empty if the user was removed or has another password now.</returns>
@@ -23,8 +25,15 @@ internal static class ServedRedis
             using var file = new AtomicFile(kept, AtomicFile.OwnerOnly);
             file.Stream.Write(made);
             file.Commit(replaces: true);
-            UsersEditor.Change(users, RedisUser.DefaultName, _ => new(RedisUser.DefaultName, RedisUser.HashOf(made), [new("redis", true)]));
+            UsersEditor.Change(users, RedisUser.DefaultName, _ => new(RedisUser.DefaultName, RedisUser.HashOf(made), [First]));
         }
+
+        // A directory of release 0.4 gets the other databases too. A user whose rights were changed is left alone.
+        if (UsersEditor.Read(users).Any(user => user.Name == RedisUser.DefaultName && user.Grants.SequenceEqual([First])))
+            UsersEditor.Change(
+                users,
+                RedisUser.DefaultName,
+                user => new(user!.Name, user.PasswordHash, NumberedDatabases.Fill(user.Grants, NumberedDatabases.OfRedis)));
 
         var password = File.Exists(kept) ? File.ReadAllBytes(kept) : [];
         var isValid = UsersEditor.Read(users).Any(user => user.Name == RedisUser.DefaultName && user.HasPassword(password));
