@@ -113,6 +113,21 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
         return false;
     }
 
+    /// <summary>The expiry of those sections in a transaction's conditions whose time has come; null if there is none.</summary>
+    /// <param name="wallTime">The primary's time.</param>
+    public ContentOp.ExpireSections? ExpiryBefore(ContentOp.Transaction transaction, long wallTime, int sectionsMax)
+    {
+        List<SectionId> due = [];
+        for (var index = 0; index < transaction.Conditions.Count && due.Count < sectionsMax; index++)
+        {
+            var id = transaction.Conditions[index].Id;
+            if (Outline(id)?.ExpirationTime <= wallTime)
+                due.Add(id);
+        }
+
+        return due.Count == 0 ? null : new(due, wallTime);
+    }
+
     /// <summary>Null when no pending change touches the section.</summary>
     internal SectionOverlay? Overlay(SectionId id) => _overlays.GetValueOrDefault(id);
 

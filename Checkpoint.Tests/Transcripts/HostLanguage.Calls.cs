@@ -25,6 +25,8 @@ internal sealed partial class HostLanguage
             ["write", var section, var text, "at", var host] => (host, Change(section, host, id => new ContentOp.Set(id, Encoding.ASCII.GetBytes(text), AisTime.End))),
             ["own", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.CreateSection(id, AisTime.End, default) { Owner = SectionOwner.Asker })),
             ["expire", var section, "in", var time, "at", var host] => (host, Change(section, host, id => new ContentOp.SetExpiration(id, _hosts.Wall + (Number(time) * Millisecond)))),
+            ["confirm", var section, "as", var sequence, "at", var host] =>
+                (host, Change(section, host, id => new ContentOp.Transaction([new(id, Number(sequence))], []))),
             ["remove", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.DeleteSection(id))),
             ["read", .. var sections, "at", var host] => (host, Reading(sections)),
             ["list", var name, "at", var host] => (host, Query(Find(name), new QueryBody.List(SectionsChosen.Any, 0))),

@@ -41,6 +41,9 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     /// <summary>Null unless the view has started and this host has its lease. Takes no lock.</summary>
     public View? ServingView => HasLease ? _started : null;
 
+    /// <summary>Null during a view change. Takes no lock.</summary>
+    public View? StartedView => _started;
+
     /// <summary>The memory of this host's content, as of a recent step.</summary>
     public long ContentBytes => machine.Replicas.ContentBytes;
 

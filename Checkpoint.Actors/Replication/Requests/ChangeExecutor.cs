@@ -125,6 +125,10 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
             return (new(AisStatus.BadOperation, $"{replica.Name} is unlinked"), null);
         if (_priority.MustYield(replica.Id, session, transaction))
             return (new(AisStatus.TryAgain, "nothing was applied: another session is retrying a transaction on these sections"), null);
+
+        // Only this host's clock ends a section. So no condition holds on one that is due here, and another host can ask whether it is.
+        if (replica.Pending!.ExpiryBefore(transaction, context.Wall, context.Options.BatchMax) is { } expiry)
+            replica.Orderer!.Order(new LogBody.Content(expiry, default, 0, 0));
         var judged = Judge(replica, transaction, null);
         _priority.OnChecked(replica.Id, session, transaction, judged.Result.Status, context.Now);
         return judged;
