@@ -7,6 +7,7 @@ public class NeedsFactAttribute : FactAttribute
 {
     public const string Root = "root";
     public const string PostgreSql = "/usr/lib/postgresql";
+    public const string Jemalloc = "/usr/share/doc/libjemalloc2";
     public const string Hiredis = "/usr/include/hiredis";
 
     /// <summary>A clone that has the commits of earlier releases.</summary>

@@ -30,9 +30,15 @@ internal sealed class RedisEndpoint : IDisposable
     {
         _options = options;
         _socket = Starting(() => RedisServer.Bind(options.Endpoint));
+        var certificate = options.Tls is { } tls ? Starting(() => TlsCredentials.Load(tls)) : null;
+        var hostName = Cluster.Get(system).SelfAddress.Host!.Trim('[', ']');
         var bound = (IPEndPoint)_socket.LocalEndPoint!;
-        var isAny = bound.Address.Equals(IPAddress.Any) || bound.Address.Equals(IPAddress.IPv6Any);
-        _address = new(isAny ? Cluster.Get(system).SelfAddress.Host!.Trim('[', ']') : $"{bound.Address}", bound.Port);
+        _address = AnnouncedAddress.Of(options.Announced, bound, hostName, name => certificate?.IsFor(name) ?? true);
+        if (certificate?.IsFor(_address.Host) == false)
+            system.Log.Warning(
+                "Sentinel announces this host as {0}, which checkpoint.redis.certificate does not name, so clients that check names will "
+                + "refuse it: set checkpoint.redis.announce to a name of the certificate, or add this one to the certificate",
+                _address.Host);
     }
 
     public HostLimit Told => RedisHost.Told(_address);

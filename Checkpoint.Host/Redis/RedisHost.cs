@@ -27,6 +27,13 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
 
     public long InFlightMaxBytes => configuration.Node.Sessions.InFlightBytesMax;
 
+    public bool HasLease => node.Services.Machine!.HasLease;
+
+    /// <summary>Of two hosts each needs the other for its lease. Among more, one silent host leaves a majority.</summary>
+    public TimeSpan FailoverWithoutLease => node.Services.Machine!.StartedView is { Hosts.Length: > 2 }
+        ? TimeSpan.Zero
+        : AisTime.ToTimeSpan(configuration.Node.Machine.Detection);
+
     public static HostLimit Told(DnsEndPoint address) => new(Key, $"{address.Host} {address.Port}");
 
     public IReadOnlyList<DnsEndPoint>? Endpoints()

@@ -67,5 +67,13 @@ internal static class RespText
     public static async Task<string> SayAsync(this RespClient client, string commands) =>
         string.Join("; ", await client.PipelineAsync([.. commands.Split("; ").Select(command => command.Split(' '))]));
 
+    public static async Task<string> ReadAsync(this RespClient client, int count)
+    {
+        List<RespValue> replies = [];
+        while (replies.Count < count)
+            replies.Add(await client.ReadAsync());
+        return string.Join("; ", replies);
+    }
+
     public static Task ExpectEndAsync(this RespClient client) => Assert.ThrowsAnyAsync<IOException>(client.ReadAsync);
 }

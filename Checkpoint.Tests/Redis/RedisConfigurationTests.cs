@@ -12,6 +12,9 @@ public sealed class RedisConfigurationTests
     [InlineData("endpoint = \"0.0.0.0:6379\"", "certificate must be set: 0.0.0.0:6379 is not a loopback address")]
     [InlineData("endpoint = 6379, certificate = absent", "certificate cannot be used")]
     [InlineData("endpoint = redis", "endpoint = redis, must be off")]
+    [InlineData("announce = \"two words\"", "announce = two words, must be a name")]
+    [InlineData("announce = \"a.example:0\"", "announce = a.example:0, must be a name")]
+    [InlineData("announce = \"rediss://a.example\"", "announce = rediss://a.example, must be a name")]
     public void Faults(string settings, string fault)
     {
         List<string> faults = [];

@@ -57,6 +57,70 @@ public sealed class RedisScriptTests : IDisposable
         Assert.Equal("*[:100000, :300]", $"{await client.CallAsync("EVAL", Script, "0")}");
     }
 
+    [Theory(DisplayName = "Ordinary patterns work on 64 KiB, within the default limits")]
+    [InlineData("return #(' ' .. text .. ' '):match('^%s*(.-)%s*$')", 65_535)]
+    [InlineData("return #text:gsub('^%s+', ''):gsub('%s+$', '')", 65_535)]
+    [InlineData("local n = 0 for key, value in text:gmatch('(%w+)=([^,]*)') do n = n + 1 end return n", 4096)]
+    [InlineData("local n = 0 for part in text:gmatch('(.-), ') do n = n + 1 end return n", 4096)]
+    [InlineData("return #text:gsub('[^%w]', function(c) return string.format('%%%02X', c:byte()) end)", 98_304)]
+    [InlineData("return #text:gsub('(%w+)=(%w+)', '%2=%1')", 65_536)]
+    [InlineData("return #text:gsub('.', {a = 'bb'})", 73_728)]
+    [InlineData("return #text:match('^(.*),(.*)$')", 65_534)]
+    [InlineData("return #('{' .. text .. '}'):match('%b{}')", 65_538)]
+    [InlineData("return text:find('\"id\":%s*\"(.-)\"') or 0", 0)]
+    public async Task Long_texts(string script, int result)
+    {
+        using var cluster = new FakeRedisCluster(
+            1, "checkpoint.redis.script-instructions-max=10000000", "checkpoint.redis.script-memory-max=16MiB");
+        using var client = await cluster.ConnectAsync();
+        var text = string.Concat(Enumerable.Repeat("name=Ann Black, ", 4096));
+
+        Assert.Equal($":{result}", $"{await client.CallAsync("EVAL", $"local text = ARGV[1] {script}", "0", text)}");
+    }
+
+    [Theory(DisplayName = "Scripts follow Lua 5.1 where 5.4 differs")]
+    [InlineData("local t = {} for part in ('a,b'):gmatch('[^,]*') do t[#t + 1] = part end return t", "*[$a, $, $b, $]")]
+    [InlineData("return (('abc'):gsub('%w*', '-'))", "$--")]
+    [InlineData("return \"a\\-b\\x41\\\\-\"", "$a-bx41\\-")]
+    [InlineData("return {('a\\0b'):find('%z')}", "*[:2, :2]")]
+    [InlineData("return tostring(9223372036854775807 + 1)", "$9.2233720368548e+18")]
+    [InlineData("return tostring('4294967296' * '4294967296')", "$1.844674407371e+19")]
+    [InlineData("local remainder = 1 % 0 return remainder ~= remainder", ":1")]
+    public async Task Version(string script, string reply)
+    {
+        using var client = await _cluster.ConnectAsync();
+
+        Assert.Equal(reply, $"{await client.CallAsync("EVAL", script, "0")}");
+    }
+
+    [Theory(DisplayName = "A script that is in use stays in the cache while more one-off scripts pass than it holds")]
+    [InlineData("EVAL return({0}) 0", 1100)]
+    [InlineData("SCRIPT LOAD return({0})", 100)]
+    public async Task Cache(string oneOff, int betweenUses)
+    {
+        using var client = await _cluster.ConnectAsync();
+        var hash = (await client.CallAsync("SCRIPT", "LOAD", "return 'kept'")).Text;
+
+        foreach (var numbers in Enumerable.Range(0, 1100).Chunk(betweenUses))
+        {
+            await client.SayAsync(string.Join("; ", numbers.Select(number => oneOff.Replace("{0}", $"{number}"))));
+            Assert.Equal("$kept", await client.SayAsync($"EVALSHA {hash} 0"));
+        }
+
+        Assert.Equal("*[:0]", await client.SayAsync($"SCRIPT EXISTS {Checkpoint.Redis.Script.HashOf("return(0)"u8.ToArray())}"));
+    }
+
+    [Fact(DisplayName = "Scripts that a client sends with EVAL before it names them find room in a cache that is full of loaded ones")]
+    public async Task Cache_full_of_loaded()
+    {
+        using var client = await _cluster.ConnectAsync();
+        await client.SayAsync(string.Join("; ", Enumerable.Range(0, 1000).Select(number => $"SCRIPT LOAD return({number})")));
+
+        await client.SayAsync("EVAL return('a') 0; EVAL return('b') 0");
+
+        Assert.Equal("$a", await client.SayAsync($"EVALSHA {Checkpoint.Redis.Script.HashOf("return('a')"u8.ToArray())} 0"));
+    }
+
     [Fact(DisplayName = "A script has no way to files, processes, the debugger or compiled code")]
     public async Task Sandbox()
     {

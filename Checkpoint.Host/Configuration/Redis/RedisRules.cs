@@ -20,6 +20,7 @@ internal static class RedisRules
         var options = new RedisOptions
         {
             Endpoint = endpoint!,
+            Announced = ReadAnnounced(reader),
             UsersFile = fileOf(Users),
             Tls = tls.Certificate.Length > 0 ? tls : null,
             Timeout = reader.Duration("redis.timeout", TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(60)),
@@ -45,6 +46,22 @@ internal static class RedisRules
     {
         if (own.HasPath("checkpoint.redis") && !own.HasPath("checkpoint.redis.endpoint"))
             warnings.Add("the block checkpoint.redis has no effect without checkpoint.redis.endpoint");
+    }
+
+    private static DnsEndPoint? ReadAnnounced(OptionsReader reader)
+    {
+        var text = reader.Text("redis.announce");
+        if (text.Length == 0)
+            return null;
+
+        // The scheme is unknown to Uri, so it has no default port.
+        var isAddress = Uri.TryCreate($"announce://{text}", UriKind.Absolute, out var address)
+            && text.AsSpan().IndexOfAny("/@?# ") < 0
+            && address is { Port: not 0, HostNameType: UriHostNameType.Dns or UriHostNameType.IPv4 or UriHostNameType.IPv6 };
+        if (isAddress)
+            return new(address!.IdnHost, Math.Max(0, address.Port));
+        reader.Fault("redis.announce", $"= {text}, must be a name or an IP address, optionally with :PORT");
+        return null;
     }
 
     private static void CheckUsers(OptionsReader reader, string path)

@@ -31,6 +31,12 @@ internal sealed class ChildProgram(IServiceProvider services)
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddCommandLine(arguments);
+        if (builder.Configuration["Redis"] is { } redis)
+        {
+            Redis.StackExchangeWriter.RunAsync(redis).GetAwaiter().GetResult();
+            return;
+        }
+
         if (builder.Configuration.GetSection("CheckpointHost").Exists())
             builder.AddCheckpointHost();
         builder.AddCheckpointClient();

@@ -32,6 +32,7 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
                 Lookup lookup => Read(lookup),
                 Scan scan => Ok(new Data([SectionScan.Step(_table, scan.Cursor)])),
                 GetStatus => Ok(new Status(new(attributes, _table.Count, _table.BytesUsed))),
+                Change { Op: ContentOp.Transaction transaction } => ExpireAndCommit(transaction),
                 Change change => Commit(change.Op),
                 _ => throw new NotSupportedException($"The fake cannot execute {command.GetType().Name}."),
             };
@@ -82,6 +83,13 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
         return reader.Result is QueryResult.Read read
             ? Ok(new Data(read.Data))
             : new(0, reader.Read.Status, reader.Read.Reason, reader.Read.ErroneousIndex);
+    }
+
+    private Answer ExpireAndCommit(ContentOp.Transaction transaction)
+    {
+        if (new PendingSections(_table).ExpiryBefore(transaction, AisTime.Now(clock), int.MaxValue) is { } expiry)
+            Commit(expiry);
+        return Commit(transaction);
     }
 
     private Answer Commit(ContentOp op)

@@ -32,12 +32,14 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
         var (checkpoint, rights) = _open ?? throw new InvalidOperationException($"{command.GetType().Name} came before Open.");
         if (HandleChecks.Check(command, budget, rights, checkpoint.Attributes, Rules) is { } refusal)
             return AnswerOf(refusal);
-        return command is Change change ? host.Commit(checkpoint, change) : checkpoint.Execute(command);
+        return command is Change change ? await host.CommitAsync(checkpoint, change) : checkpoint.Execute(command);
     }
 
     public FoundSection? TryLookup(ulong handle, SectionId id, long bytes, out long state)
     {
         state = 0;
+        if (host.StaleSections.TryGetValue(id, out var stale))
+            return stale;
         return _open?.Checkpoint.TryLookup(id, bytes, out state);
     }
 

@@ -5,6 +5,7 @@ using Checkpoint.Actors.Configuration;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Protocol;
 using Checkpoint.Redis;
+using Checkpoint.Tests.Cluster;
 using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
@@ -24,11 +25,12 @@ internal sealed class FakeRedisCluster : IDisposable
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("ckpt-");
     private readonly List<RedisServer> _servers;
 
-    public FakeRedisCluster(int size = 1)
+    /// <param name="settings">They override the low limits.</param>
+    public FakeRedisCluster(int size = 1, params string[] settings)
     {
         File.WriteAllLines(Users, [DefaultUser.Line]);
         File.SetUnixFileMode(Users, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        var options = ReadOptions();
+        var options = ReadOptions(settings);
         Hosts = [.. Enumerable.Range(0, size).Select(_ => new FakeRedisHost(Content))];
         _servers = [.. Hosts.Select(host => StartServer(host, options))];
         Ports = [.. _servers.Select(server => server.Address.Port)];
@@ -46,6 +48,16 @@ internal sealed class FakeRedisCluster : IDisposable
 
     public Task<RespClient> ConnectAsync(int index = 0, string user = RedisUser.DefaultName) =>
         RespClient.ConnectAsync(Ports[index], user, RedisCluster.Password);
+
+    /// <summary>Sends commands, and ends when the first server has read them. Its first reply is that to a PING before them.</summary>
+    public async Task SendUnansweredAsync(RespClient client, string commands)
+    {
+        // A server counts a PING at once, but holds its reply back until the commands that it has read with it are answered.
+        var counters = _servers[0].Counters;
+        var before = counters[RedisCount.Commands];
+        await client.SendAsync(string.Concat($"PING; {commands}".Split("; ").Select(command => $"{command}\r\n")));
+        await Eventually.TrueAsync("the server reads", () => Task.FromResult(counters[RedisCount.Commands] > before));
+    }
 
     /// <summary>Advances all clocks, rounded up to whole ticks of the servers, and ends when the servers have done what was due.</summary>
     public async Task AdvanceAsync(TimeSpan time)
@@ -66,6 +78,25 @@ internal sealed class FakeRedisCluster : IDisposable
         await effect;
     }
 
+    /// <summary>For a command that waits for the lease. It lets time pass slowly, so that no other limit is reached first.</summary>
+    public Task PollUntilAsync(Task effect) => Eventually.TrueAsync("the reply", () =>
+    {
+        Hosts[0].Clock.Advance(TimeSpan.FromMilliseconds(1));
+        return Task.FromResult(effect.IsCompleted);
+    });
+
+    /// <summary>Holds the first host's commits from now on, and ends when it has begun one for this command.</summary>
+    /// <returns>What releases them.</returns>
+    public async Task<TaskCompletionSource> HoldCommitAsync(RespClient client, string commands)
+    {
+        var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var before = Hosts[0].Commits.Count;
+        Hosts[0].CommitDelay = release.Task;
+        await client.SendAsync(string.Concat(commands.Split("; ").Select(command => $"{command}\r\n")));
+        await Eventually.TrueAsync("the commit begins", () => Task.FromResult(Hosts[0].Commits.Count > before));
+        return release;
+    }
+
     public void Dispose()
     {
         _servers.ForEach(server => server.Dispose());
@@ -80,9 +111,10 @@ internal sealed class FakeRedisCluster : IDisposable
     }
 
     /// <summary>The host's own reader makes the options, so the tests also show that each setting reaches the server.</summary>
-    private RedisOptions ReadOptions()
+    private RedisOptions ReadOptions(string[] more)
     {
-        string[] settings = ["checkpoint.redis.endpoint=0", $"checkpoint.redis.users-file=\"{Users}\"", .. SharedRedisHost.LowLimits];
+        string[] settings =
+            ["checkpoint.redis.endpoint=0", $"checkpoint.redis.users-file=\"{Users}\"", .. SharedRedisHost.LowLimits, .. more];
         var configuration = ConfigurationFactory.ParseString(string.Join('\n', settings)).WithFallback(CheckpointReference.Defaults());
         List<string> faults = [];
         var options = HostOptions.Read(new OptionsReader(configuration, faults));

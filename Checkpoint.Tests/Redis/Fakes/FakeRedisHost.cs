@@ -30,8 +30,20 @@ internal sealed class FakeRedisHost(FakeContent content) : IRedisHost
     /// <summary>While this is set, each commit ends with this status and is not applied.</summary>
     public AisStatus? CommitFailure { get; set; }
 
-    /// <summary>The fake has no view, so each server names itself as the master.</summary>
-    public IReadOnlyList<DnsEndPoint>? Endpoints() => null;
+    /// <summary>Commits wait for it on their way to the primary, as they do while another host hangs.</summary>
+    public Task CommitDelay { get; set; } = Task.CompletedTask;
+
+    /// <summary>What this host still reads, because later updates are on a slow link. They arrive before the answer to a commit.</summary>
+    public ConcurrentDictionary<SectionId, FoundSection> StaleSections { get; } = new();
+
+    public bool HasLease { get; set; } = true;
+
+    public TimeSpan FailoverWithoutLease { get; set; }
+
+    /// <summary>The endpoints of the view's hosts. Without them, each server names itself as the master.</summary>
+    public IReadOnlyList<DnsEndPoint>? View { get; set; }
+
+    public IReadOnlyList<DnsEndPoint>? Endpoints() => View;
 
     public bool IsSecret(ReadOnlySpan<byte> password) => Ascii.Equals(password, Secret);
 
@@ -43,9 +55,13 @@ internal sealed class FakeRedisHost(FakeContent content) : IRedisHost
     public Task<string> NextWarningAsync() => _warnings.Reader.ReadAsync().AsTask().WaitAsync(HostUnderTest.Patience);
 
     /// <summary>Every commit of this host's sessions passes here on its way to the shared content.</summary>
-    public Answer Commit(FakeCheckpoint checkpoint, Change change)
+    public async Task<Answer> CommitAsync(FakeCheckpoint checkpoint, Change change)
     {
+        var delay = CommitDelay;
+        var failure = CommitFailure;
         Commits.Enqueue((ContentOp.Transaction)change.Op);
-        return CommitFailure is { } status ? new(0, status, "the test has failed the commit") : checkpoint.Execute(change);
+        await delay;
+        StaleSections.Clear();
+        return failure is { } status ? new(0, status, "the test has failed the commit") : checkpoint.Execute(change);
     }
 }

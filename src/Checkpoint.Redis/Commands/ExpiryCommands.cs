@@ -34,7 +34,9 @@ internal static class ExpiryCommands
     {
         { Exists: false } => -2,
         { ExpirationTime: AisTime.End } => -1,
-        var key => ((key.ExpirationTime / AisTime.NanosecondsPerMillisecond) - call.Keys.NowMilliseconds + (unit / 2)) / unit,
+
+        // A key can be past its time by this host's clock, and not yet by the primary's.
+        var key => (Math.Max(0, (key.ExpirationTime / AisTime.NanosecondsPerMillisecond) - call.Keys.NowMilliseconds) + (unit / 2)) / unit,
     };
 
     /// <returns>Nanoseconds since 1970 UTC, which end in the year 2262.</returns>

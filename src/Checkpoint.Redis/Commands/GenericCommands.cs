@@ -3,7 +3,7 @@ namespace Checkpoint.Redis;
 /// <summary>Commands for keys of any type, or for none.</summary>
 internal static class GenericCommands
 {
-    public static Reply Delete(Call call) => call.Arguments.Skip(1).Count(name => call.Keys.Find(name).DeleteIfStored());
+    public static Reply Delete(Call call) => call.Arguments.Skip(1).Count(name => call.Keys.Find(name).DeleteIfExists());
 
     public static Reply Exists(Call call) => call.Arguments.Skip(1).Count(name => call.Keys.Find(name).Exists);
 
@@ -21,7 +21,7 @@ internal static class GenericCommands
         call.Keys.Charge(data.Length);
         target.Delete();
         target.Set(data, source.Type);
-        target.Expire(source.ExpirationTime, call.Keys.Now);
+        target.SetExpiration(source.ExpirationTime);
         source.Delete();
         return Reply.Ok;
     }

@@ -21,7 +21,7 @@ internal static class StringCommands
     {
         var key = call.Keys.Read(call[1], KeyType.String);
         var value = ValueOf(key);
-        key.DeleteIfStored();
+        key.DeleteIfExists();
         return value;
     }
 
@@ -32,7 +32,10 @@ internal static class StringCommands
         var old = options.ReturnsOld ? Get(call) : null;
         if (options.Condition is not null && call.Keys.Find(call[1]).Exists != (options.Condition == "xx"))
             return old ?? Reply.Nil;
-        Put(call.Keys, call[1], call[2], options.Expiry == "keepttl" ? call.Keys.Find(call[1]).ExpirationTime : time);
+        if (options.Expiry == "keepttl")
+            call.Keys.Find(call[1]).Set(call[2]);
+        else
+            Put(call.Keys, call[1], call[2], time);
         return old ?? Reply.Ok;
     }
 

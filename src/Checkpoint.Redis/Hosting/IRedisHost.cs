@@ -13,6 +13,12 @@ public interface IRedisHost
     /// <summary>Bytes that one session may have in flight. All connections together may buffer as many.</summary>
     long InFlightMaxBytes { get; }
 
+    /// <summary>Whether a majority of the hosts has lately confirmed this one.</summary>
+    bool HasLease { get; }
+
+    /// <summary>For how long the silence of another host can leave this one without its lease, before a failover ends that.</summary>
+    TimeSpan FailoverWithoutLease { get; }
+
     /// <summary>The Redis endpoints of the view's hosts, the oldest host first. Null while this host does not serve.</summary>
     IReadOnlyList<DnsEndPoint>? Endpoints();
 

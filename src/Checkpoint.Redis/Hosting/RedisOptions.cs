@@ -8,6 +8,9 @@ public sealed record RedisOptions
 {
     public required IPEndPoint Endpoint { get; init; }
 
+    /// <value>Null: derived from the endpoint. Port 0: that of the endpoint.</value>
+    public required DnsEndPoint? Announced { get; init; }
+
     public required string UsersFile { get; init; }
 
     /// <value>Null: no TLS.</value>

@@ -11,7 +11,8 @@ namespace Checkpoint.Redis;
 /// </code>
 /// </summary>
 /// <param name="scripts">Limits the threads that run scripts.</param>
-internal sealed class Database(RedisGrant grant, IRedisHost host, TimeSpan timeout, SemaphoreSlim scripts, RedisCounters counters)
+internal sealed class Database(
+    RedisGrant grant, IRedisHost host, MajorityWatch majority, TimeSpan timeout, SemaphoreSlim scripts, RedisCounters counters)
 {
     /// <summary>A batch ends at this many commands or keys, so that hosts apply it in one step.</summary>
     private const int BatchMax = 100;
@@ -58,6 +59,7 @@ internal sealed class Database(RedisGrant grant, IRedisHost host, TimeSpan timeo
     /// <summary>For commands on the whole database.</summary>
     public async Task<DatabaseHandle> HandleAsync()
     {
+        await majority.WaitForLeaseAsync(host.Clock.GetTimestamp(), timeout);
         await (await OpenAsync()).CheckAsync();
         return await OpenAsync();
     }
@@ -127,24 +129,26 @@ internal sealed class Database(RedisGrant grant, IRedisHost host, TimeSpan timeo
         }
 
         for (var index = 0; error is not null && index < batch.Count; index++)
-            waiting[index].Reply = error;
+            waiting[index].Fail(error);
         return batch.Count;
     }
 
     /// <returns>False if nothing was applied, and the batch is to be run again.</returns>
     private async ValueTask<bool> TryRunAsync(Batch batch)
     {
+        await majority.WaitForLeaseAsync(batch.Works[0].BeganAt, timeout);
         var handle = await OpenAsync();
         try
         {
             var keys = await RunUntilReadAsync(batch, handle);
 
             // A session that has priority gives it back with its next transaction, even an empty one.
-            if (!keys.HasChanges && batch.Conflicts <= ConflictsBeforePriority)
+            if (!keys.NeedsCommit && batch.Conflicts <= ConflictsBeforePriority)
                 return true;
-            if (await handle.CommitAsync(keys.ToTransaction() with { AsksPriority = batch.Conflicts >= ConflictsBeforePriority }))
+            var asksPriority = keys.HasChanges && batch.Conflicts >= ConflictsBeforePriority;
+            if (await handle.CommitAsync(keys.ToTransaction() with { AsksPriority = asksPriority }))
                 return true;
-            counters.Add(RedisCount.Conflicts);
+            counters.Add(RedisCount.Conflicts, keys.HasOverdueKey ? 0 : 1); // An expiry is no sign of contention.
             if (++batch.Conflicts >= ConflictsMax)
                 throw new HostException(AisStatus.FailedOperation, "TRYAGAIN nothing was applied, because others keep changing the keys");
         }

@@ -9,8 +9,9 @@ internal sealed class HostException(AisStatus status, string error) : ReplyExcep
 
     public static HostException Of(SessionProtocol.Answer answer, bool isChange) => answer.Status switch
     {
-        AisStatus.Timeout or AisStatus.Unavailable when isChange =>
-            new(answer.Status, $"ERR outcome unknown: {answer.Reason}") { IsUnknown = true },
+        AisStatus.Timeout when isChange => new(answer.Status, $"ERR outcome unknown: {answer.Reason}") { IsUnknown = true },
+
+        // A host answers UNAVAILABLE only to a call that it has not begun.
         AisStatus.Timeout or AisStatus.Unavailable or AisStatus.TryAgain => new(AisStatus.TryAgain, $"TRYAGAIN {answer.Reason}"),
         AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace =>
             new(answer.Status, $"OOM command not allowed when used memory > 'maxmemory'. ({answer.Reason})"),
@@ -87,7 +88,7 @@ internal sealed class DatabaseHandle(IHostSession session, SessionProtocol.Opene
     private async Task<SessionProtocol.Answer> CallAsync(SessionProtocol.Command command) =>
         await TryCallAsync(command) is var answer && answer.Status is AisStatus.Ok or AisStatus.FailedOperation
             ? answer
-            : throw HostException.Of(answer, command is SessionProtocol.Change);
+            : throw HostException.Of(answer, command is SessionProtocol.Change { Op: ContentOp.Transaction { Changes.Count: > 0 } });
 
     private async Task<SessionProtocol.Answer> TryCallAsync(SessionProtocol.Command command)
     {

@@ -40,8 +40,7 @@ internal sealed class Key(SectionId id)
     /// <summary>Of a hash. Call <see cref="SaveFields"/> after changing them.</summary>
     public Dictionary<string, ReadOnlyMemory<byte>> Fields => _fields ??= Decode(_data);
 
-    /// <param name="now">An expired section may still be stored, and counts as absent.</param>
-    public static Key Of(SectionId id, FoundSection found, long now) => found.Facts.ExpirationTime <= now
+    public static Key Of(SectionId id, FoundSection found) => found.Facts.Sequence == SectionCondition.Absent
         ? new(id) { Stored = found.Facts, _isNew = true }
         : new(id)
         {
@@ -55,32 +54,52 @@ internal sealed class Key(SectionId id)
 
     public static string NameOf(KeyType type) => type == KeyType.Hash ? "hash" : "string";
 
-    public void Set(ReadOnlyMemory<byte> data, KeyType type = KeyType.String) =>
-        (_data, _fields, Type, Exists, IsPartial, IsChanged, _isWritten) = (data, null, type, true, false, true, true);
+    public void Set(ReadOnlyMemory<byte> data, KeyType type = KeyType.String)
+    {
+        _data = data;
+        _fields = null;
+        IsPartial = false;
+        MarkWritten(type);
+    }
 
     public void SaveFields()
     {
-        (Type, Exists, IsChanged, _isWritten) = (KeyType.Hash, true, true, true);
+        MarkWritten(KeyType.Hash);
         if (Fields.Count == 0)
             Delete();
     }
 
+    /// <summary>For a time that a command gives. One that is past deletes the key.</summary>
     public void Expire(long time, long now)
     {
-        (ExpirationTime, IsChanged) = (time, true);
+        SetExpiration(time);
         if (time <= now)
             Delete();
     }
 
-    public void Delete() =>
-        (_data, _fields, ExpirationTime, Exists, IsPartial, IsChanged, _isNew) = (default, null, AisTime.End, false, false, true, true);
+    /// <summary>For a time that a key had before, which only the primary may find past.</summary>
+    public void SetExpiration(long time)
+    {
+        ExpirationTime = time;
+        IsChanged = true;
+    }
 
-    /// <summary>An expired section is deleted too, since another host may be about to extend it.</summary>
+    public void Delete()
+    {
+        _data = default;
+        _fields = null;
+        _isNew = true;
+        ExpirationTime = AisTime.End;
+        Exists = false;
+        IsPartial = false;
+        IsChanged = true;
+    }
+
     /// <returns>Whether the key existed.</returns>
-    public bool DeleteIfStored()
+    public bool DeleteIfExists()
     {
         var existed = Exists;
-        if (existed || Stored is { Sequence: not SectionCondition.Absent })
+        if (existed)
             Delete();
         return existed;
     }
@@ -89,6 +108,14 @@ internal sealed class Key(SectionId id)
         !Exists ? new ContentOp.DeleteSection(id)
         : !_isWritten ? new ContentOp.SetExpiration(id, ExpirationTime)
         : new ContentOp.Set(id, Data, ExpirationTime) { Tag = new((byte)Type, _isNew ? SectionTag.New : SectionTag.Kept) };
+
+    private void MarkWritten(KeyType type)
+    {
+        Type = type;
+        Exists = true;
+        IsChanged = true;
+        _isWritten = true;
+    }
 
     /// <summary>Each field and each value is a u32 length and its bytes.</summary>
     private static ReadOnlyMemory<byte> Encode(Dictionary<string, ReadOnlyMemory<byte>> fields)

@@ -4,6 +4,11 @@ namespace Checkpoint.Redis;
 /// What commands work on during one run. It records their reads and buffers their writes, and never waits: a key that cannot be read at
 /// once counts as absent, and the run has to be repeated after a lookup. Not thread-safe.
 /// </summary>
+/// <remarks>
+/// A stored key exists, whatever its time. Another host may have extended it, and this host's clock may be wrong, so only the primary
+/// ends a key. A run that has seen a key past its time must therefore commit, even without changes. If the key is due, the primary
+/// deletes it and the commit fails, so the next run finds it absent.
+/// </remarks>
 /// <param name="fetched">The result of that lookup; null in a first run.</param>
 /// <param name="now">Nanoseconds since 1970 UTC, taken before any read.</param>
 internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, FoundSection>? fetched, long now)
@@ -45,8 +50,13 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
         }
     }
 
+    /// <summary>The run has read a key that is past its time by this host's clock.</summary>
+    public bool HasOverdueKey { get; private set; }
+
+    public bool NeedsCommit => HasOverdueKey || HasChanges;
+
     /// <summary>A commit validates the reads. Without one, they must all be of one state.</summary>
-    public bool NeedsLookup => HasMissed || (_hasSeenSeveralStates && !HasChanges);
+    public bool NeedsLookup => HasMissed || (_hasSeenSeveralStates && !NeedsCommit);
 
     /// <summary>For the key's existence, type and expiration.</summary>
     public Key Find(byte[] name) => Load(IdOf(name), needsValue: false);
@@ -75,8 +85,8 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
     }
 
     /// <summary>What WATCH compares. Null if the run has changed the key.</summary>
-    public SectionPosition? PositionOf(byte[] name) => Find(name) is { IsChanged: false, Stored: { } stored } key
-        ? new(handle.Incarnation, key.Exists ? stored.Sequence : SectionCondition.Absent)
+    public SectionPosition? PositionOf(byte[] name) => Find(name) is { IsChanged: false, Stored: { } stored }
+        ? new(handle.Incarnation, stored.Sequence)
         : null;
 
     public void Charge(long bytes)
@@ -122,7 +132,8 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
             HasMissed |= found is null;
             _hasSeenSeveralStates |= (_state ??= state) != state;
             Charge(found?.Data.Length ?? 0);
-            key = Add(id, Key.Of(id, found ?? new(SectionFacts.Absent, default), now));
+            key = Add(id, Key.Of(id, found ?? new(SectionFacts.Absent, default)));
+            HasOverdueKey |= key.ExpirationTime <= now;
         }
 
         key.NeedsValue |= needsValue;

@@ -3,7 +3,7 @@ using System.Net;
 namespace Checkpoint.Redis;
 
 /// <summary>The state of one connection, and the checks that each of its commands passes. Not thread-safe.</summary>
-internal sealed class Client(RedisServer server, ReplySender sender, long id, IPAddress address)
+internal sealed class Client(RedisServer server, ReplySender sender, CommandSource source, long id, IPAddress address)
 {
     /// <summary>Then the connection is closed.</summary>
     private const int FailedLoginsMax = 5;
@@ -13,13 +13,16 @@ internal sealed class Client(RedisServer server, ReplySender sender, long id, IP
     private int _failedLogins;
     private int _selected;
 
+    /// <summary>The last SELECT was refused, so the client may believe that it works on another database.</summary>
+    private bool _hasRefusedSelect;
+
     public RedisServer Server => server;
 
     public ReplySender Sender => sender;
 
     public long Id => id;
 
-    /// <summary>When the present commands were read. Their timeout counts from then.</summary>
+    /// <summary>When the present commands arrived. Their timeout counts from then.</summary>
     public long ArrivedAt { get; set; }
 
     public string Name { get; set; } = "";
@@ -28,8 +31,6 @@ internal sealed class Client(RedisServer server, ReplySender sender, long id, IP
     public Account? Account { get; private set; }
 
     public Caller Caller { get => field ?? throw NoLogin; private set; }
-
-    public Database Database { get => field ?? throw NoLogin; private set; }
 
     public Pipeline Pipeline { get; } = new(sender, server.Counters);
 
@@ -41,9 +42,11 @@ internal sealed class Client(RedisServer server, ReplySender sender, long id, IP
     public bool OnlySubscribes => !sender.IsResp3 && !Subscriptions.IsEmpty;
 
     /// <summary>No further command is read.</summary>
-    public bool IsClosing { get => field || Account is { IsRevoked: true }; set; }
+    public bool IsClosing { get => field || Account is { IsRevoked: true } || source.IsAbandoned; set; }
 
     private static ReplyException NoLogin => new("NOAUTH Authentication required.");
+
+    private Database Database { get => field ?? throw NoLogin; set; }
 
     /// <summary>Ends when the next command may begin. The reply goes to the pipeline.</summary>
     public async ValueTask ExecuteAsync(byte[][] arguments)
@@ -66,6 +69,8 @@ internal sealed class Client(RedisServer server, ReplySender sender, long id, IP
         catch (ReplyException refused)
         {
             Multi.Fail();
+            _hasRefusedSelect |= arguments[0].Keyword() == "select";
+            source.OnError(refused.Reply);
             Pipeline.Add(refused.Reply);
         }
 
@@ -81,8 +86,22 @@ internal sealed class Client(RedisServer server, ReplySender sender, long id, IP
 
     public Task<Reply> RunAsync(Effect effect, Func<Keyspace, Reply> run)
     {
-        var work = new Work(run, ArrivedAt) { HasScript = effect == Effect.Script };
+        var work = new Work(run, source, ArrivedAt) { HasScript = effect == Effect.Script };
         return IsQueued(effect) ? Database.Enqueue(work) : Database.ReadAsync(work);
+    }
+
+    /// <summary>For commands on the whole database, which do not pass through its queue.</summary>
+    public Database AdmittedDatabase() => source.RefusalOf(ArrivedAt) is { } refusal ? throw new ReplyException(refusal) : Database;
+
+    /// <summary>Laravel selects its cache's database, ignores a refusal, and would then flush the database that has its locks.</summary>
+    public Task<Reply> FlushAsync(byte[][] arguments)
+    {
+        if (!_hasRefusedSelect)
+            return DatabaseCommands.FlushAsync(AdmittedDatabase(), arguments);
+        var user = Account!.User;
+        server.Host.Warn($"FLUSHDB of the Redis user {user.Name} is refused, because it followed a refused SELECT. "
+            + $"The user has {user.Grants.Count} database(s); 'checkpoint users set FILE {user.Name} --databases 16' gives it more");
+        throw new ReplyException($"ERR FLUSHDB would empty database {_selected}, because the last SELECT was refused");
     }
 
     public async Task LoginAsync(string user, byte[] password)
@@ -90,8 +109,9 @@ internal sealed class Client(RedisServer server, ReplySender sender, long id, IP
         try
         {
             var account = await server.Accounts.LoginAsync(user, password, address);
-            (_selected, Account) = (account == Account ? _selected : 0, account);
-            Select(_selected);
+            var database = account == Account ? _selected : 0;
+            Account = account;
+            Use(database);
         }
         catch (ReplyException)
         {
@@ -100,14 +120,23 @@ internal sealed class Client(RedisServer server, ReplySender sender, long id, IP
         }
     }
 
-    /// <summary>The only way to a database: by its place in the user's own list.</summary>
-    public Reply Select(long index)
+    public Reply Select(byte[] argument)
     {
+        var index = argument.Integer();
         if (index < 0 || index >= Account!.User.Grants.Count)
-            return new Reply.Error("ERR DB index is out of range");
-        var grant = Account.User.Grants[_selected = (int)index];
-        (Database, Caller) = (server.DatabaseOf(grant), new(Account.User.Name, grant.MayWrite, Account.Scripts));
+            throw new ReplyException("ERR DB index is out of range");
+        Use((int)index);
+        _hasRefusedSelect = false;
         return Reply.Ok;
+    }
+
+    /// <summary>The only way to a database: by its place in the user's own list.</summary>
+    private void Use(int index)
+    {
+        var grant = Account!.User.Grants[index];
+        _selected = index;
+        Database = server.DatabaseOf(grant);
+        Caller = new(Account.User.Name, grant.MayWrite, Account.Scripts);
     }
 
     /// <summary>A read goes through the queue too if it has to see earlier writes of this connection.</summary>

@@ -15,19 +15,26 @@ internal sealed class Connection : IDisposable
     /// <summary>A client whose input never runs out gives its thread to others after this many reads.</summary>
     private const int ReadsPerTurn = 16;
 
+    /// <summary>For the last replies and the end of TLS, once the server has decided to close.</summary>
+    private static readonly TimeSpan ClosingTime = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan DiscardTime = TimeSpan.FromSeconds(2);
 
     private readonly RedisServer _server;
     private readonly Socket _socket;
     private readonly Stream _stream;
     private readonly Client _client;
+    private readonly CommandSource _source;
+    private readonly CancellationTokenSource _endOfReading = new();
     private readonly RequestParser _parser = new() { MaxBytes = RequestMaxBeforeLogin };
     private readonly long _openedAt;
     private long _heldBytes;
     private long _reads;
     private volatile bool _isReading;
     private volatile bool _awaitsRest;
+    private bool _hasEndedOutput;
     private (long Progress, long At) _moved;
+    private long? _closingSince;
 
     public Connection(RedisServer server, Socket socket, long id)
     {
@@ -38,25 +45,27 @@ internal sealed class Connection : IDisposable
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 300);
         var plain = new NetworkStream(socket, ownsSocket: true);
         _stream = server.Tls is null ? plain : new SslStream(plain);
-        _client =
-            new(server, new(_stream, server.Buffers, server.Options.UnreadMaxBytes), id, ((IPEndPoint)socket.RemoteEndPoint!).Address);
+        _source = new(server.Host.Clock, () => TcpState.Of(socket).HasEnded);
+        var sender = new ReplySender(_stream, server.Buffers, server.Options.UnreadMaxBytes);
+        _client = new(server, sender, _source, id, ((IPEndPoint)socket.RemoteEndPoint!).Address);
     }
 
     /// <param name="stop">Ends the reading. Commands that have begun are still answered.</param>
     public async Task RunAsync(CancellationToken stop)
     {
+        using var stopping = stop.Register(_endOfReading.Cancel);
         try
         {
             if (_stream is SslStream tls)
-                await tls.AuthenticateAsServerAsync(_server.Tls!.Current.ForAnyClient(), stop);
-            await ReadAsync(stop);
+                await tls.AuthenticateAsServerAsync(_server.Tls!.Current.ForAnyClient(), _endOfReading.Token);
+            await ReadAsync(_endOfReading.Token);
             await _client.Pipeline.DrainAsync();
             _client.Sender.Flush();
-            await _client.Sender.Sent;
+            await EndOutputAsync();
         }
         catch (Exception limit) when (limit is DropException or System.Security.Authentication.AuthenticationException)
         {
-            Drop(limit.GetBaseException().Message);
+            _server.OnDropped(limit.GetBaseException().Message);
         }
         catch (Exception ended) when (ThreadSocket.Ends(ended))
         {
@@ -73,6 +82,13 @@ internal sealed class Connection : IDisposable
     public void Check(long now)
     {
         var (clock, timeout) = (_server.Host.Clock, _server.Options.Timeout);
+        if (_closingSince is { } since)
+        {
+            if (clock.GetElapsedTime(since, now) >= ClosingTime)
+                Dispose(); // A reply is missing, so TLS rightly reports this end as a truncation.
+            return;
+        }
+
         var progress = Volatile.Read(ref _reads) + _client.Sender.ChunksSent;
         if (progress != _moved.Progress || (!_awaitsRest && _client.Sender.Sent.IsCompleted))
             _moved = (progress, now);
@@ -81,7 +97,14 @@ internal sealed class Connection : IDisposable
         else if (clock.GetElapsedTime(_moved.At, now) > timeout)
             Drop("it has left a request unfinished or a reply unread for checkpoint.redis.timeout");
         else if (_client.Account is { IsRevoked: true } && _isReading)
-            Dispose();
+            Close();
+    }
+
+    /// <summary>Reads no more, and ends soon, with the replies that are ready by then. Called by the server's timer.</summary>
+    public void Close()
+    {
+        _closingSince ??= _server.Host.Clock.GetTimestamp();
+        _ = _endOfReading.CancelAsync(); // The timer's thread must not run the rest of the connection.
     }
 
     public void Publish(string channel, string message)
@@ -104,7 +127,22 @@ internal sealed class Connection : IDisposable
     private void Drop(string why)
     {
         _server.OnDropped(why);
-        Dispose();
+        if (_client.Sender.Sent.IsCompleted)
+            Close();
+        else
+            Dispose(); // Its unread replies hold memory.
+    }
+
+    /// <summary>Without close_notify, OpenSSL reports an attack instead of the end of the connection.</summary>
+    private async Task EndOutputAsync()
+    {
+        await _client.Sender.Sent;
+        if (_hasEndedOutput)
+            return;
+        _hasEndedOutput = true;
+        if (_stream is SslStream tls)
+            await tls.ShutdownAsync().WaitAsync(ClosingTime, _server.Host.Clock);
+        _socket.Shutdown(SocketShutdown.Send);
     }
 
     private async Task ReadAsync(CancellationToken stop)
@@ -116,7 +154,7 @@ internal sealed class Connection : IDisposable
             {
                 Hold(_parser.Bytes + _client.Multi.Bytes);
                 (_isReading, _awaitsRest) = (true, _parser.Bytes > 0 || _heldBytes > BufferBudget.FreeBytes);
-                var count = await _stream.ReadAsync(buffer, stop);
+                var count = await FlushAndReadAsync(buffer, stop);
                 (_isReading, _awaitsRest, _reads) = (false, false, _reads + 1);
                 if (count == 0)
                     return;
@@ -141,11 +179,26 @@ internal sealed class Connection : IDisposable
         }
     }
 
+    private ValueTask<int> FlushAndReadAsync(byte[] buffer, CancellationToken stop)
+    {
+        if (!_source.IsAfterTryAgain)
+        {
+            _client.Sender.Flush();
+            return _stream.ReadAsync(buffer, stop);
+        }
+
+        // Input that is there before the client has its replies belongs to the same pipeline.
+        var reading = _stream.ReadAsync(buffer, stop);
+        if (!reading.IsCompleted && _parser.Bytes == 0)
+            _source.OnPipelineEnded();
+        _client.Sender.Flush();
+        return reading;
+    }
+
     /// <summary>A client that is still sending would get a reset instead of the error.</summary>
     private async Task DiscardInputAsync(byte[] buffer)
     {
-        await _client.Sender.Sent;
-        _socket.Shutdown(SocketShutdown.Send);
+        await EndOutputAsync();
         using var late = new CancellationTokenSource(DiscardTime, _server.Host.Clock);
         while (await _socket.ReceiveAsync(buffer, late.Token) > 0)
             await Task.Yield();
@@ -153,7 +206,7 @@ internal sealed class Connection : IDisposable
 
     private async ValueTask ExecuteAsync(ReadOnlyMemory<byte> input)
     {
-        _client.ArrivedAt = _server.Host.Clock.GetTimestamp();
+        _client.ArrivedAt = TimeOfArrival();
         while (!_client.IsClosing && _parser.Next(ref input) is { } request)
         {
             await _client.ExecuteAsync(request);
@@ -164,7 +217,19 @@ internal sealed class Connection : IDisposable
         }
 
         await _client.Pipeline.DrainAsync();
-        _client.Sender.Flush();
+
+        // Commands in the socket have waited behind these, so they are dropped with them.
+        _source.Check(_client.ArrivedAt);
+    }
+
+    /// <summary>Input waits in the socket while this process hangs. Only the kernel knows for how long, and asking it takes time.</summary>
+    private long TimeOfArrival()
+    {
+        var clock = _server.Host.Clock;
+        var now = clock.GetTimestamp();
+        if (_reads > 1 && clock.GetElapsedTime(_client.ArrivedAt, now) <= CommandSource.AbandonedAfter)
+            return now;
+        return now - (long)(TcpState.Of(_socket).Silence.TotalSeconds * clock.TimestampFrequency);
     }
 
     private void Hold(long bytes)

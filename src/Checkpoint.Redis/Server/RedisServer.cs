@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using System.Text;
 using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Redis;
@@ -20,6 +21,7 @@ public sealed class RedisServer : IDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _scripts = new(ScriptThreads);
     private readonly InterpreterPool _interpreters;
+    private readonly MajorityWatch _majority;
 
     /// <summary>Begins to accept clients.</summary>
     /// <param name="listener">From <see cref="Bind"/>. The server takes it over.</param>
@@ -31,6 +33,7 @@ public sealed class RedisServer : IDisposable
         (_listener, Address, Options, Host) = (listener, address, options, host);
         Tls = options.Tls is { } tls ? new(tls, host.Warn) : null;
         _interpreters = new(options, host.Clock);
+        _majority = new(host);
         Buffers = new(host.InFlightMaxBytes);
         Accounts = new(options.UsersFile, host, _interpreters, Counters);
         Sentinel = new(host, address);
@@ -100,7 +103,11 @@ public sealed class RedisServer : IDisposable
     internal Database DatabaseOf(RedisGrant grant)
     {
         lock (_databases)
-            return _databases.GetValueOrDefault(grant) ?? (_databases[grant] = new(grant, Host, Options.Timeout, _scripts, Counters));
+        {
+            if (!_databases.ContainsKey(grant))
+                _databases[grant] = new(grant, Host, _majority, Options.Timeout, _scripts, Counters);
+            return _databases[grant];
+        }
     }
 
     internal void OnDropped(string why)
@@ -132,16 +139,26 @@ public sealed class RedisServer : IDisposable
     private async Task AcceptAsync(long id)
     {
         var socket = await _listener.AcceptAsync(_stop.Token);
-        if (Counters[RedisCount.Connections] >= Options.ConnectionsMax)
+        if (_majority.IsCutOff)
         {
-            if (Tls is null)
-                socket.Send("-ERR max number of clients reached\r\n"u8, SocketFlags.None, out _);
-            socket.Dispose();
-            OnDropped($"checkpoint.redis.connections-max = {Options.ConnectionsMax} is reached");
-            return;
+            TurnAway(socket, MajorityWatch.Refusal);
         }
+        else if (Counters[RedisCount.Connections] >= Options.ConnectionsMax)
+        {
+            TurnAway(socket, "ERR max number of clients reached");
+            OnDropped($"checkpoint.redis.connections-max = {Options.ConnectionsMax} is reached");
+        }
+        else
+        {
+            _ = ServeAsync(new Connection(this, socket, id));
+        }
+    }
 
-        _ = ServeAsync(new Connection(this, socket, id));
+    private void TurnAway(Socket socket, string error)
+    {
+        if (Tls is null)
+            socket.Send(Encoding.ASCII.GetBytes($"-{error}\r\n"), SocketFlags.None, out _);
+        socket.Dispose();
     }
 
     private async Task ServeAsync(Connection connection)
@@ -165,15 +182,29 @@ public sealed class RedisServer : IDisposable
     private async Task TickAsync(long tick)
     {
         await Task.Delay(TickInterval, Host.Clock, _stop.Token);
-        if (Sentinel.Update() is { } change)
+        foreach (var (channel, message) in Sentinel.Update())
             foreach (var (connection, _) in _connections)
-                connection.Publish(Sentinel.Channel, change);
+                connection.Publish(channel, message);
+        CheckMajority();
         if (tick % TicksPerCheck != 0)
             return;
         Accounts.Reload();
         foreach (var (connection, _) in _connections)
             connection.Check(Host.Clock.GetTimestamp());
         CheckDatabases();
+    }
+
+    /// <summary>A client would stay with a host that is cut off for as long as its connection is open.</summary>
+    private void CheckMajority()
+    {
+        var wasCutOff = _majority.IsCutOff;
+        _majority.Update();
+        if (!_majority.IsCutOff)
+            return;
+        if (!wasCutOff)
+            Host.Warn("Redis connections are closed and refused until this host reaches a majority of the hosts again");
+        foreach (var (connection, _) in _connections)
+            connection.Close();
     }
 
     private void CheckDatabases()

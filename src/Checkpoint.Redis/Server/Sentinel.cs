@@ -8,7 +8,6 @@ namespace Checkpoint.Redis;
 /// </summary>
 internal sealed class Sentinel(IRedisHost host, DnsEndPoint self)
 {
-    public const string Channel = "+switch-master";
     private const string Service = "checkpoint";
 
     /// <summary>A host that has not served for this long may be cut off, so it sends clients to the next Sentinel.</summary>
@@ -21,15 +20,24 @@ internal sealed class Sentinel(IRedisHost host, DnsEndPoint self)
 
     public static string IdOf(DnsEndPoint endpoint) => Script.HashOf(Encoding.UTF8.GetBytes($"{endpoint.Host}:{endpoint.Port}"));
 
-    /// <returns>The message for <see cref="Channel"/> if the master has changed.</returns>
-    public string? Update()
+    /// <returns>If the master has changed, the messages that a real Sentinel publishes. Libraries listen to different ones.</returns>
+    public (string Channel, string Message)[] Update()
     {
         if (host.Endpoints() is not [var master, ..] hosts)
-            return null;
+            return [];
         var old = _hosts[0];
         _hosts = hosts;
         Volatile.Write(ref _servedAt, host.Clock.GetTimestamp());
-        return master.Equals(old) ? null : $"{Service} {old.Host} {old.Port} {master.Host} {master.Port}";
+        if (master.Equals(old))
+            return [];
+
+        var failed = $"{Service} {old.Host} {old.Port}";
+        return
+        [
+            ("+sdown", $"master {failed}"),
+            ("+odown", $"master {failed} #quorum {hosts.Count}/{(hosts.Count / 2) + 1}"),
+            ("+switch-master", $"{failed} {master.Host} {master.Port}"),
+        ];
     }
 
     public Reply Masters() => new Reply.List([Master()]);

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Checkpoint.Redis;
 
-/// <summary>One connection's channels and patterns. Only <see cref="Sentinel.Channel"/> ever has messages. Thread-safe.</summary>
+/// <summary>One connection's channels and patterns. Only <see cref="Sentinel"/> publishes messages. Thread-safe.</summary>
 internal sealed class Subscriptions
 {
     private const int CountMax = 16;

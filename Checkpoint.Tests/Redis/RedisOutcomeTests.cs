@@ -1,0 +1,129 @@
+using System.Net.Sockets;
+using Checkpoint.Tests.Cluster;
+using Checkpoint.Trials.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>Which commands are applied when the cluster is slow or refuses, and what their clients are told.</summary>
+public sealed class RedisOutcomeTests : IDisposable
+{
+    private static readonly TimeSpan Long = TimeSpan.FromSeconds(5);
+
+    private readonly FakeRedisCluster _cluster = new();
+
+    private FakeRedisHost Host => _cluster.Hosts[0];
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory(DisplayName = "Only a conflict is repeated, and not without end; TRYAGAIN is said exactly if nothing was applied")]
+    [InlineData(AisStatus.Timeout, "-ERR outcome unknown", 1)]
+    [InlineData(AisStatus.Unavailable, "-TRYAGAIN", 1)]
+    [InlineData(AisStatus.TryAgain, "-TRYAGAIN", 1)]
+    [InlineData(AisStatus.NoMemory, "-OOM", 1)]
+    [InlineData(AisStatus.FailedOperation, "-TRYAGAIN", 100)]
+    public async Task Outcomes(AisStatus status, string error, int commits)
+    {
+        using var client = await _cluster.ConnectAsync();
+        Host.CommitFailure = status;
+
+        Assert.StartsWith(error, await client.SayAsync("INCR k"));
+
+        Assert.Equal((commits, commits > 1), (Host.Commits.Count, Host.Commits.Last().AsksPriority));
+    }
+
+    [Fact(DisplayName = "A FLUSHDB that is refused before it has deleted anything gets TRYAGAIN")]
+    public async Task Refused_flush()
+    {
+        using var client = await _cluster.ConnectAsync();
+        await client.SayAsync("SET k v");
+        Host.CommitFailure = AisStatus.TryAgain;
+
+        Assert.StartsWith("-TRYAGAIN", await client.SayAsync("FLUSHDB"));
+    }
+
+    [Fact(DisplayName = "Commands that wait in the queue are dropped when their client has given up, so a resent INCR counts once")]
+    public async Task Abandoned_in_queue()
+    {
+        using var other = await _cluster.ConnectAsync();
+        var release = await _cluster.HoldCommitAsync(other, "SET other 1");
+        using (var impatient = await _cluster.ConnectAsync())
+        {
+            await _cluster.SendUnansweredAsync(impatient, "INCR n; EVAL return(redis.call('incr','n')) 0; MULTI; INCR n; EXEC; FLUSHDB");
+            await _cluster.AdvanceAsync(Long);
+        }
+
+        using var patient = await _cluster.ConnectAsync();
+        await _cluster.SendUnansweredAsync(patient, "INCR n");
+        await _cluster.AdvanceAsync(Long);
+        release.SetResult();
+
+        Assert.Equal("+PONG; :1", await patient.ReadAsync(2));
+        await OnlyConnectionsAsync(patient, 2);
+        Assert.Equal("*[$1, $1]", await patient.SayAsync("MGET n other"));
+    }
+
+    [Fact(DisplayName = "Commands that wait in the socket, behind one that is under way, are dropped when their client has given up")]
+    public async Task Abandoned_in_socket()
+    {
+        TaskCompletionSource release;
+        using (var impatient = await _cluster.ConnectAsync())
+        {
+            release = await _cluster.HoldCommitAsync(impatient, "INCR sent");
+            await impatient.SendAsync("INCR unsent\r\n");
+            await _cluster.AdvanceAsync(Long);
+        }
+
+        release.SetResult();
+
+        using var client = await _cluster.ConnectAsync();
+        await OnlyConnectionsAsync(client, 1);
+        Assert.Equal("*[$1, $(nil)]", await client.SayAsync("MGET sent unsent"));
+    }
+
+    [Fact(DisplayName = "A client that sends its commands and closes at once has them all applied")]
+    public async Task Send_and_close()
+    {
+        var stream = await RespClient.OpenAsync(_cluster.Ports[0]);
+        using var client = new RespClient(stream);
+
+        await client.SendAsync($"AUTH {RedisCluster.Password}\r\n{string.Concat(Enumerable.Repeat("INCR n\r\n", 1000))}");
+        stream.Socket.Shutdown(SocketShutdown.Send);
+
+        Assert.EndsWith(":999; :1000", await client.ReadAsync(1001));
+    }
+
+    [Fact(DisplayName = "After a TRYAGAIN the rest of the pipeline gets it too, and the pipeline that is sent again is applied once")]
+    public async Task Rest_of_pipeline()
+    {
+        using var client = await _cluster.ConnectAsync();
+        await client.SayAsync("SET kept 1");
+        Host.CommitFailure = AisStatus.TryAgain;
+        var release = await _cluster.HoldCommitAsync(client, "INCR n");
+        await client.SendAsync("INCR n\r\nGET n\r\nMULTI\r\nINCR n\r\nEXEC\r\nFLUSHDB\r\n");
+        Host.CommitFailure = null;
+
+        release.SetResult();
+
+        Assert.Matches(@"^(-TRYAGAIN [^;]*; ){3}\+OK; \+QUEUED(; -TRYAGAIN [^;]*){2}$", await client.ReadAsync(7));
+        Assert.Equal(":1; :2; $1", await client.SayAsync("INCR n; INCR n; GET kept"));
+    }
+
+    [Fact(DisplayName = "A TRYAGAIN reaches the commands of its pipeline that are queued in later batches, and no other client")]
+    public async Task Later_batches()
+    {
+        using var client = await _cluster.ConnectAsync();
+        using var other = await _cluster.ConnectAsync();
+        Host.CommitFailure = AisStatus.TryAgain;
+        var release = await _cluster.HoldCommitAsync(client, string.Join("; ", Enumerable.Repeat("INCR n", 200)));
+        Host.CommitFailure = null;
+        await other.SendAsync("INCR n\r\n");
+
+        release.SetResult();
+
+        Assert.Matches("^(-TRYAGAIN [^;]*(; )?){200}$", await client.ReadAsync(200));
+        Assert.Equal(":1", await other.ReadAsync(1));
+    }
+
+    private static Task OnlyConnectionsAsync(RespClient client, int count) => Eventually.TrueAsync(
+        "the end of the other connections", async () => (await client.SayAsync("INFO clients")).Contains($"connected_clients:{count}\r"));
+}

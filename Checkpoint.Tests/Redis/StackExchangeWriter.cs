@@ -1,0 +1,31 @@
+using System.Net;
+using StackExchange.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>Does with StackExchange.Redis what the programs <c>Libraries/failover.*</c> do with their libraries.</summary>
+internal static class StackExchangeWriter
+{
+    public static async Task RunAsync(string configuration)
+    {
+        using var connection = await ConnectionMultiplexer.ConnectAsync(configuration);
+        var database = connection.GetDatabase();
+        while (true)
+        {
+            var began = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+            try
+            {
+                await database.StringIncrementAsync("stackexchange");
+                Console.WriteLine($"wrote {began}");
+                if (await database.IdentifyEndpointAsync("stackexchange", CommandFlags.DemandMaster) is DnsEndPoint endpoint)
+                    Console.WriteLine($"host {endpoint.Host}");
+            }
+            catch (Exception error) when (error is RedisException or RedisTimeoutException)
+            {
+                Console.WriteLine($"error {error.Message}");
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+namespace Checkpoint.Redis;
+
+/// <summary>
+/// Decides whether the waiting commands of one connection may still be applied. They may not if their client is going to send them
+/// again, since they would then count twice. Thread-safe.
+/// </summary>
+/// <param name="hasInputEnded">Whether the client has closed its side of the connection. It costs a system call.</param>
+internal sealed class CommandSource(TimeProvider clock, Func<bool> hasInputEnded)
+{
+    /// <summary>A client may send commands and close at once. If it closes while they wait longer than this, it has given up.</summary>
+    public static readonly TimeSpan AbandonedAfter = TimeSpan.FromSeconds(1);
+
+    private volatile bool _isAbandoned;
+    private volatile bool _isAfterTryAgain;
+
+    /// <summary>The client has given up, so no further command of the connection is applied.</summary>
+    public bool IsAbandoned => _isAbandoned;
+
+    /// <summary>A command of the present pipeline got TRYAGAIN. Libraries such as go-redis then send the whole pipeline again.</summary>
+    public bool IsAfterTryAgain => _isAfterTryAgain;
+
+    public void OnError(Reply reply)
+    {
+        if (reply is Reply.Error error && error.Text.StartsWith("TRYAGAIN ", StringComparison.Ordinal))
+            _isAfterTryAgain = true;
+    }
+
+    /// <summary>All that the client has sent is answered, so its next command begins another pipeline.</summary>
+    public void OnPipelineEnded() => _isAfterTryAgain = false;
+
+    /// <summary>Finds out whether the client has given up on a command.</summary>
+    /// <param name="arrivedAt">When the command arrived, as a timestamp of the clock.</param>
+    public void Check(long arrivedAt)
+    {
+        if (!_isAbandoned && clock.GetElapsedTime(arrivedAt) > AbandonedAfter && hasInputEnded())
+            _isAbandoned = true;
+    }
+
+    /// <summary>The error for a command that must not be applied, or null.</summary>
+    /// <inheritdoc cref="Check" path="/param"/>
+    public string? RefusalOf(long arrivedAt)
+    {
+        Check(arrivedAt);
+        if (_isAbandoned)
+            return "TRYAGAIN nothing was applied, because the connection was closed while the command waited";
+        return _isAfterTryAgain ? "TRYAGAIN nothing was applied, because an earlier command of the pipeline got TRYAGAIN" : null;
+    }
+}
