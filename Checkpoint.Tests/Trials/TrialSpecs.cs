@@ -131,10 +131,11 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
         $"etcd away for 1 s: {Positive} rounds(?s:.*)1 cuts, 0 faults",
         EarlyDetection);
 
-    [Fact(DisplayName = "redis.sh finds every write, no torn transaction and one holder of a lock after a kill and a pause")]
+    [Fact(DisplayName = "redis.sh finds every write, no torn transaction, one holder of a lock and final expiries under each fault")]
     public Task Redis() => RunAsync(
-        "redis.sh --faults 2",
-        $"{Positive} writes, none lost; {Positive} transactions, none torn; {Positive} locks",
+        "redis.sh --faults 3",
+        $"{Positive} writes, none lost; {Positive} transactions, none torn; {Positive} locks"
+        + $".* {Positive} late extensions and {Positive} expiries",
         "--set checkpoint.replication.detection=10s");
 
     [Fact(DisplayName = "relays.sh loses nothing when relays and hosts are killed and paused")]

@@ -1,27 +1,36 @@
 namespace Checkpoint.Trials.Redis;
 
-/// <summary>Kills and pauses hosts under Redis clients on all three.</summary>
+/// <summary>Kills hosts, pauses them and slows their links, under Redis clients on all three.</summary>
 public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
 {
     /// <summary>Steps that each client makes between two faults.</summary>
     private const int StepsBetween = 20;
 
+    private const int ClientsPerHost = 6;
+
+    /// <summary>It is below the default lease, so that the slow host goes on serving.</summary>
+    private const int SlowLinkMilliseconds = 300;
+
     private readonly RedisHistory _history = new();
-    private readonly int[] _steps = new int[3 * TrialSite.Hosts];
+    private readonly ExpiryHistory _expiries = new();
+    private readonly ResendHistory _resends = new();
+    private readonly int[] _steps = new int[ClientsPerHost * TrialSite.Hosts];
     private volatile TrialHost? _victim;
     private volatile bool _isOver;
 
     protected override async Task RunScenarioAsync()
     {
-        await StartHostsAsync();
-        Func<RespClient, Task>[] kinds = [_history.WriteAsync, _history.CountAsync, _history.LockAsync];
-        Task[] clients = [.. _steps.Select((_, index) => RepeatAsync(index, index / kinds.Length, kinds[index % kinds.Length]))];
+        await StartHostsAsync("checkpoint.faults.enabled=on");
+        Task[] clients = [.. _steps.Select((_, index) => RepeatAsync(index, index / ClientsPerHost, StepOf(index % ClientsPerHost)))];
         await ProgressAsync(clients);
         for (var fault = 0; fault < Options.Number("faults"); fault++)
         {
-            var isKill = fault % 2 == 0;
             _victim = Random.Pick(Hosts);
-            await InterruptAsync(_victim, isKill, Random.Seconds(0.2, isKill ? 0.5 : 3));
+            var isKill = fault % 3 == 0;
+            if (fault % 3 == 2)
+                await SlowLinksAsync(_victim, Random.Seconds(3, 4));
+            else
+                await InterruptAsync(_victim, isKill, Random.Seconds(0.2, isKill ? 0.5 : 3));
             _victim.Continue();
             await ProgressAsync(clients);
         }
@@ -29,9 +38,42 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
         _isOver = true;
         await Task.WhenAll(clients);
         for (var host = 0; host < Hosts.Count; host++)
-            await _history.CheckAsync(Own(await ConnectAsync(host)));
-        Report.Say($"{Options.Number("faults")} faults: {_history}; {Report.Total("errors")} errors at hosts that were left alone");
+        {
+            var client = Own(await ConnectAsync(host));
+            await _history.CheckAsync(client);
+            await _expiries.CheckAsync(client);
+            await _resends.CheckAsync(client);
+        }
+
+        Report.Say($"{Options.Number("faults")} faults: {_history}; {_expiries}; {_resends}; "
+            + $"{Report.Total("errors")} errors at hosts that were left alone");
     }
+
+    private Func<RespClient, Task> StepOf(int kind) => kind switch
+    {
+        0 => _history.WriteAsync,
+        1 => _history.CountAsync,
+        2 => _history.LockAsync,
+        3 => _expiries.ExtendAsync,
+        4 => _expiries.LookAsync,
+        _ => _resends.NewClient(),
+    };
+
+    private async Task SlowLinksAsync(TrialHost host, TimeSpan time)
+    {
+        Report.Say($"slow the links to {host.Name} for {time.TotalSeconds:0.0} s");
+        await DelayMessagesAsync(host, SlowLinkMilliseconds);
+        await PauseAsync(time);
+        await DelayMessagesAsync(host, 0);
+    }
+
+    /// <summary>A host that was evicted meanwhile starts again, without the delay.</summary>
+    private Task<SessionProtocol.Answer> DelayMessagesAsync(TrialHost host, int milliseconds) => Wait.RetryAsync(async () =>
+    {
+        await StartAsync(EndedHosts);
+        await using var client = await CheckpointClient.ConnectAsync(host.LocalOptions, Cancel);
+        return await client.Calls.CallAsync(new SessionProtocol.InjectFault("stall", $"{milliseconds}"), Cancel);
+    }, _ => true, Patience, Cancel);
 
     /// <summary>Restarts hosts that have ended, until all clients have made some steps.</summary>
     private Task ProgressAsync(Task[] clients)
@@ -60,7 +102,7 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
             }
             catch (IOException failure)
             {
-                if (Hosts[host] != _victim)
+                if (Hosts[host] != _victim && failure is not GaveUpException)
                 {
                     Report.Count("errors");
                     if (Report.Total("errors") <= 10)

@@ -98,12 +98,12 @@ public sealed class RedisHistory
         $"{_isApplied.Count(write => write.Value)} writes, none lost; {_counts.Count} transactions, none torn; "
         + $"{_locks.Count} locks, never two holders";
 
-    private static RespValue Served(RespValue reply) =>
+    internal static RespValue Served(RespValue reply) =>
         reply.Kind != '-' ? reply
         : reply.Text.Split(' ') is ["TRYAGAIN", ..] or ["ERR", "outcome", "unknown:", ..] ? throw new IOException(reply.Text)
         : throw new TrialException($"unexpected: {reply}");
 
-    private static void Check(bool holds, string otherwise)
+    internal static void Check(bool holds, string otherwise)
     {
         if (!holds)
             throw new TrialException(otherwise);

@@ -9,11 +9,12 @@ public abstract class RedisTrial(TrialOptions options) : Trial(options)
 
     protected IReadOnlyList<int> Ports { get; } = LoopbackPorts.Free(TrialSite.Hosts);
 
-    protected Task StartHostsAsync()
+    protected Task StartHostsAsync(params string[] settings)
     {
         var users = Path.Combine(Site.Directory, "redis-users");
         File.WriteAllText(users, new RedisUser("default", RedisUser.HashOf(Encoding.ASCII.GetBytes(Password)), [new("redis", true)]).Line);
-        return StartAsync(CreateHosts(Site.With($"checkpoint.redis.users-file={users}"), TrialPlace.WithEndpoints("redis", Ports)));
+        var site = Site.With([$"checkpoint.redis.users-file={users}", .. settings]);
+        return StartAsync(CreateHosts(site, TrialPlace.WithEndpoints("redis", Ports)));
     }
 
     protected Task<RespClient> ConnectAsync(int host) => RespClient.ConnectAsync(Ports[host], Password);
