@@ -195,6 +195,9 @@ public sealed class SectionTable
     internal static SectionTable Empty(CreationAttributes attributes, long sequence, ContentMemory memory) =>
         new(attributes, memory) { Records = { Sequence = sequence }, _filledAt = sequence };
 
+    /// <summary>Whether it has, or once had, a Redis key. Each such key gets a fencing number.</summary>
+    public bool HasHadTags() => Records.Find(new RecordKey([]).Of(PageRecord.Fencing)).Exists;
+
     /// <summary>Raises the highest fencing number that the table has had. It is a record, so it reaches every replica and store.</summary>
     /// <returns>The larger of <paramref name="atLeast"/> and the old number plus <paramref name="step"/>.</returns>
     internal long RaiseFencing(long atLeast, int step)

@@ -42,7 +42,7 @@ public readonly record struct CallOrigin(CallKind Kind, long BeganAt)
     private static CallKind KindOf(SessionProtocol.Command command) => command switch
     {
         SessionProtocol.Change change => KindOf(change.Op),
-        SessionProtocol.Read => CallKind.Read,
+        SessionProtocol.Read or SessionProtocol.ReadStale => CallKind.Read,
         SessionProtocol.Open => CallKind.Open,
         SessionProtocol.Attach => CallKind.Attach,
         SessionProtocol.Close => CallKind.Close,

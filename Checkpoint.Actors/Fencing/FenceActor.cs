@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
@@ -15,19 +14,18 @@ internal sealed class FenceActor : UntypedActor, IWithTimers
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(20);
 
-    private readonly HostId _self;
     private readonly MachineGate _machine;
     private readonly SessionFences<IActorRef> _fences;
     private bool _isPassQueued;
 
     public FenceActor(HostId self, MachineGate machine)
     {
-        (_self, _machine) = (self, machine);
+        _machine = machine;
         _fences = new(self)
         {
             End = session => session.Tell(new Abandoned()),
-            Ask = (host, key) => Send(host, key, isAnswer: false),
-            Confirm = (host, key) => Send(host, key, isAnswer: true),
+            Ask = (host, key) => Send(host, new PeerMessage.Fence(self, key)),
+            Confirm = (host, key) => Send(host, new PeerMessage.FenceConfirmed(self, key)),
             Done = (session, key) => session.Tell(new Done(key)),
         };
     }
@@ -52,11 +50,11 @@ internal sealed class FenceActor : UntypedActor, IWithTimers
             case Begin begin:
                 _fences.Begin(Sender, begin.Key);
                 break;
-            case HostHello { Limits: [var fence] } hello when ulong.TryParse(fence.Value, CultureInfo.InvariantCulture, out var key):
-                if (hello.IsAnswer)
-                    _fences.OnConfirmed(hello.Sender, key);
-                else
-                    _fences.OnAsked(hello.Sender, key);
+            case PeerMessage.Fence fence:
+                _fences.OnAsked(fence.Sender, fence.Key);
+                break;
+            case PeerMessage.FenceConfirmed confirmed:
+                _fences.OnConfirmed(confirmed.Sender, confirmed.Key);
                 break;
         }
 
@@ -73,9 +71,9 @@ internal sealed class FenceActor : UntypedActor, IWithTimers
             Timers.StartSingleTimer(nameof(Tick), new Tick(), TickInterval);
     }
 
-    private void Send(HostId host, ulong key, bool isAnswer) =>
+    private void Send(HostId host, PeerMessage message) =>
         Context.ActorSelection(new RootActorPath(HostIds.AddressOf(host, Cluster.Get(Context.System).SelfAddress)) / Self.Path.Elements)
-            .Tell(new HostHello(isAnswer, _self, "", Guid.Empty, [new("fence", key.ToString(CultureInfo.InvariantCulture))]));
+            .Tell(message);
 
     internal abstract record Message : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 

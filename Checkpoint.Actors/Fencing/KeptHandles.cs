@@ -32,15 +32,16 @@ internal sealed class KeptHandles : ReceiveActor
         });
         Receive<Reattached>(reattached =>
         {
-            var (own, news) = (Cluster.Get(Context.System).SelfAddress, new HostHello(true, self, "", default, [new("reattached", reattached.Key)]));
+            var own = Cluster.Get(Context.System).SelfAddress;
+            var news = new PeerMessage.Reattached(self, reattached.Key);
             foreach (var host in machine.ServingView?.Hosts ?? [])
                 Context.ActorSelection(new RootActorPath(HostIds.AddressOf(host, own)) / Self.Path.Elements).Tell(news);
         });
-        Receive<HostHello>(news =>
+        Receive<PeerMessage.Reattached>(news =>
         {
-            if (news.Limits is not [{ Value: var key }] || _kept.GetValueOrDefault(key) is not [var first, ..])
+            if (_kept.GetValueOrDefault(news.Key) is not [var first, ..])
                 return;
-            Remove(key, first);
+            Remove(news.Key, first);
             first.Session.Tell(new Replaced(first.Handle));
         });
     }

@@ -48,7 +48,7 @@ public sealed class Bucket : IReplicatedData<Bucket>
                 _held.CountDifference();
             if (own is not null && (part.Stamp <= own.Stamp || (own.Own is not null && part.Own is null && _held.IsSaved(incarnation))))
                 continue;
-            merged[incarnation] = part;
+            merged[incarnation] = part.Over(own?.Local);
             isOwn = false;
         }
 
@@ -73,6 +73,8 @@ public sealed class Bucket : IReplicatedData<Bucket>
                 parts.Remove(incarnation);
             else if (!parts.TryGetValue(incarnation, out var old) || old.Own is not null || old.Stamp <= snapshot.Stamp || _held.IsSaved(incarnation))
                 parts[incarnation] = new(snapshot);
+            else
+                parts[incarnation] = old.Over(snapshot);
         return Of(_held, parts, this);
     }
 

@@ -12,7 +12,7 @@ public sealed class BucketPart
     private readonly byte[]? _gossiped;
 
     /// <summary>A part of this host's table, whose memory it shares.</summary>
-    public BucketPart(PartSnapshot own) => (Stamp, Own) = (own.Stamp, own);
+    public BucketPart(PartSnapshot own) => (Stamp, Own, Local) = (own.Stamp, own, own);
 
     /// <summary>A part from a host that is ahead. It stays until this host's table has caught up.</summary>
     /// <param name="pages">As <see cref="Encode"/> gives them.</param>
@@ -23,6 +23,14 @@ public sealed class BucketPart
 
     /// <summary>Null for a part that gossip has brought.</summary>
     public PartSnapshot? Own { get; }
+
+    /// <summary>
+    /// This host's newest snapshot, even if gossip has brought a later part. Stale reads need it, because only this host's parts fit together.
+    /// </summary>
+    public PartSnapshot? Local { get; private init; }
+
+    /// <summary>This part as it replaces one with that snapshot. Its bytes in gossip stay the same.</summary>
+    public BucketPart Over(PartSnapshot? local) => _gossiped is null || local is null ? this : new(Stamp, _gossiped) { Local = local };
 
     /// <summary>The pages, sorted.</summary>
     /// <returns>Null if they are more than a gossip message takes, or if a later snapshot has freed them.</returns>

@@ -16,6 +16,9 @@ internal struct BucketValues<T>
 
     public readonly IEnumerable<KeyValuePair<int, T>> All => _firstBucket is { } bucket ? (_others ?? []).Prepend(new(bucket, _first)) : [];
 
+    /// <summary>The default value if the bucket has none.</summary>
+    public readonly T Find(int bucket) => _firstBucket == bucket ? _first : _others?.GetValueOrDefault(bucket) ?? default;
+
     /// <summary>Adds the default value if the bucket has none.</summary>
     [UnscopedRef]
     public ref T At(int bucket) => ref (_firstBucket ??= bucket) == bucket ? ref _first : ref CollectionsMarshal.GetValueRefOrAddDefault(_others ??= [], bucket, out _);

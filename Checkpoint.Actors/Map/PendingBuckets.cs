@@ -31,6 +31,7 @@ internal sealed class PendingBuckets(BucketPool pool)
         var isNew = !_places.TryGetValue(changed.Incarnation, out var place);
         if (place is null)
             _places.Add(changed.Incarnation, place = new Place());
+        place.PartCount = changed.PartCount;
         foreach (var part in changed.Parts)
         {
             var bucket = pool.BucketOf(changed.Incarnation, part.Number);
@@ -41,6 +42,27 @@ internal sealed class PendingBuckets(BucketPool pool)
         }
 
         return isNew;
+    }
+
+    /// <summary>Names the newest snapshots, whether they are written or still wait.</summary>
+    public SectionMapProtocol.Located Locate(SectionMapProtocol.Locate wanted)
+    {
+        if (!_places.TryGetValue(wanted.Incarnation, out var place))
+            return new(0, []);
+        var header = new RecordKey(wanted.Section.Bytes.Span);
+        HashSet<int> numbers = [];
+        for (var page = PageRecord.Header; page < wanted.Pages; page++)
+            numbers.Add(RecordHashTable.NumberOf(header.Of(page).Hash, place.PartCount));
+        List<SectionMapProtocol.LocatedPart> parts = [];
+        foreach (var number in numbers)
+        {
+            var bucket = pool.BucketOf(wanted.Incarnation, number);
+            var waiting = _dirty.GetValueOrDefault(bucket)?.Parts.GetValueOrDefault(wanted.Incarnation);
+            if ((waiting ?? place.WrittenIn(bucket)) is { } newest)
+                parts.Add(new(number, bucket, BucketKey.Of(pool, bucket), newest.Stamp));
+        }
+
+        return new(place.PartCount, parts);
     }
 
     /// <summary>What never reached the Replicator is forgotten here: each bucket that it gets stays among its keys for ever.</summary>
@@ -167,11 +189,16 @@ internal sealed class PendingBuckets(BucketPool pool)
     {
         private BucketValues<Slot> _buckets;
 
+        /// <summary>As of the newest snapshots.</summary>
+        public int PartCount { get; set; }
+
         /// <summary>Those that it has a part in.</summary>
         public IEnumerable<KeyValuePair<int, Slot>> Buckets => _buckets.All;
 
         /// <summary>Adds the bucket if it is new.</summary>
         public ref Slot At(int bucket) => ref _buckets.At(bucket);
+
+        public PartSnapshot? WrittenIn(int bucket) => _buckets.Find(bucket).Written;
 
         /// <summary>These snapshots may be the last holders of a large table's blocks, and write batches must not wait for that.</summary>
         public void Release()

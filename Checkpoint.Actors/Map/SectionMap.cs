@@ -48,6 +48,7 @@ public sealed class SectionMap : ReceiveActor
         Receive<SectionMapProtocol.Dropped>(OnDropped);
         Receive<SectionMapProtocol.Batch>(OnBatch);
         Receive<SectionMapProtocol.SaveResult>(OnSaveResult);
+        Receive<SectionMapProtocol.Locate>(OnLocate);
         Receive<Flush>(OnFlush);
         Receive<UpdateSuccess>(OnUpdateSuccess);
         Receive<ModifyFailure>(OnModifyFailure);
@@ -81,7 +82,7 @@ public sealed class SectionMap : ReceiveActor
             var incarnation = delta.State.Incarnation;
             _held.AddSaved(incarnation);
             _held.Add(incarnation);
-            _pending.Take(new(incarnation, delta.Parts));
+            _pending.Take(new(incarnation, delta.Parts) { PartCount = delta.PartCount });
             foreach (var part in delta.Parts)
                 _batchBuckets.Add(_pool.BucketOf(incarnation, part.Number));
         }
@@ -98,6 +99,15 @@ public sealed class SectionMap : ReceiveActor
         _save = null;
         _afterSave.ForEach(OnDropped);
         _afterSave.Clear();
+    }
+
+    private void OnLocate(SectionMapProtocol.Locate wanted)
+    {
+        var located = _pending.Locate(wanted);
+        foreach (var part in located.Parts)
+            _pending.Hurry(part.Bucket);
+        SendUpdates();
+        Sender.Tell(located);
     }
 
     private void OnPartsChanged(SectionMapProtocol.PartsChanged changed)
@@ -123,7 +133,7 @@ public sealed class SectionMap : ReceiveActor
         ArmFlush();
     }
 
-    /// <summary>Half of its pages would be worse than none. The agent's table has them all; nobody is served from the map.</summary>
+    /// <summary>Half of its pages would be worse than none. The agent's table has them all, so only stale reads are refused.</summary>
     private void LeaveOut(IncarnationId incarnation, Exception cause)
     {
         _log.Error("{0} is omitted from the section map: {1}: {2}", incarnation, cause.GetType().Name, cause.Message);

@@ -8,7 +8,24 @@ namespace Checkpoint.Actors.Map;
 public static class SectionMapProtocol
 {
     /// <summary>The parts of a table that have changed since the last such message, all as of one update. The map disposes of them.</summary>
-    public sealed record PartsChanged(IncarnationId Incarnation, IReadOnlyList<PartSnapshot> Parts);
+    public sealed record PartsChanged(IncarnationId Incarnation, IReadOnlyList<PartSnapshot> Parts)
+    {
+        /// <summary>The number of parts of the whole table.</summary>
+        public int PartCount { get; init; } = 1;
+    }
+
+    /// <summary>
+    /// Asks which parts have a section's header and its first pages, and has them written without waiting for a flush. Answered by
+    /// <see cref="Located"/>.
+    /// </summary>
+    public sealed record Locate(IncarnationId Incarnation, SectionId Section, int Pages) : Akka.Actor.INoSerializationVerificationNeeded;
+
+    /// <summary>Parts with these stamps are all as of one update.</summary>
+    /// <param name="PartCount">The number of parts of the whole table after that update; 0 if the map has nothing of it.</param>
+    /// <param name="Parts">Those that were asked for. One that has always been empty is left out.</param>
+    public sealed record Located(int PartCount, IReadOnlyList<LocatedPart> Parts) : Akka.Actor.INoSerializationVerificationNeeded;
+
+    public readonly record struct LocatedPart(int Number, int Bucket, BucketKey Key, long Stamp);
 
     /// <summary>The incarnation is gone from this host: its parts leave the map and are refused from now on.</summary>
     public sealed record Dropped(IncarnationId Incarnation);

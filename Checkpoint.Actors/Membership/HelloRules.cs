@@ -15,12 +15,6 @@ public static class HelloRules
     /// <summary>Always <see cref="HostProtocol.Implied"/>, because release 0.3 refuses any other value.</summary>
     public const string Protocol = "the protocol between hosts";
 
-    /// <summary>Only in answers: the memory that the sender's content takes.</summary>
-    public const string ContentBytes = "content bytes";
-
-    /// <summary>Said by a host that a view has taken in.</summary>
-    public static readonly HostLimit IsMember = new("of a view", "yes");
-
     /// <summary>
     /// The identities differ, as far as they are known: the journal is to be read again before anybody is refused, since another host may have made the first
     /// view meanwhile.
@@ -56,7 +50,7 @@ public static class HelloRules
     /// would keep all others from starting.
     /// </summary>
     private static bool MustGo(HostHello mine, HostHello theirs) =>
-        mine.Limits.Contains(IsMember) || theirs.Limits.Contains(IsMember) || ProtocolOf(mine) < ProtocolOf(theirs);
+        mine.IsMember || theirs.IsMember || ProtocolOf(mine) < ProtocolOf(theirs);
 
     /// <summary>Who says none is of the time of the first one.</summary>
     private static int ProtocolOf(HostHello hello) => int.TryParse(Value(hello, Protocol), CultureInfo.InvariantCulture, out var version) ? version : 1;

@@ -7,7 +7,7 @@ namespace Checkpoint.Actors.Serialization;
 
 /// <summary>
 /// Binds what hosts send to each other and what the journal of views keeps to the hand-written codecs (docs/WIRE.md).
-/// Manifests: <c>P</c> where an agent takes links, <c>V</c> a row of views, <c>H</c> a hello.
+/// Manifests: <c>P</c> where an agent takes links, <c>V</c> a row of views, <c>H</c> a hello or a <see cref="PeerMessage"/>.
 /// </summary>
 public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
@@ -22,7 +22,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
     {
         LinkPort => Port,
         ViewRow => Row,
-        HostHello => Hello,
+        HostHello or PeerMessage => Hello,
         _ => throw new ArgumentException($"{nameof(HostSerializer)} is not bound to {o.GetType()}", nameof(o)),
     };
 
@@ -31,6 +31,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
         LinkPort port => LinkHelloCodec.Encode(port),
         ViewRow row => Encode(row),
         HostHello hello => HostHelloCodec.Encode(hello),
+        PeerMessage message => PeerMessageCodec.Encode(message, ClusterProtocol.Get(system).Adopted),
         _ => throw new ArgumentException($"{nameof(HostSerializer)} is not bound to {obj.GetType()}", nameof(obj)),
     };
 
@@ -38,7 +39,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
     {
         Port => LinkHelloCodec.DecodePort(bytes),
         Row => DecodeRow(bytes),
-        Hello => HostHelloCodec.Decode(bytes),
+        Hello => PeerMessageCodec.Decode(bytes),
         _ => throw new System.Runtime.Serialization.SerializationException($"{nameof(HostSerializer)} knows no manifest '{manifest}'"),
     };
 

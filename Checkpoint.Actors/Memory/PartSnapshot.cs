@@ -81,6 +81,30 @@ public sealed class PartSnapshot : IDisposable
         }
     }
 
+    /// <summary>
+    /// Passes a record's value to <paramref name="read"/>, or an empty one if there is no such record. It scans the part, because the index
+    /// belongs to the live table. It may run while another thread disposes of the snapshot.
+    /// </summary>
+    /// <returns>False if its block is freed; nothing is read then.</returns>
+    internal bool TryRead(RecordKey key, Action<ReadOnlySpan<byte>> read)
+    {
+        if (_block?.TryHold() == false)
+            return false;
+        try
+        {
+            var value = ReadOnlySpan<byte>.Empty;
+            foreach (var record in new RecordWalk(_block is null ? default : _block.Span, _start, _end, _generation))
+                if (record.Is(key))
+                    value = record.Value;
+            read(value);
+            return true;
+        }
+        finally
+        {
+            _block?.Release();
+        }
+    }
+
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)

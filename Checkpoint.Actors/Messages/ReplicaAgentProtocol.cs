@@ -285,6 +285,9 @@ public static class ReplicaAgentProtocol
         public IReadOnlyList<HostId> Quarantined { get; init; } = [];
 
         public SaveLevel Level { get; init; }
+
+        /// <summary>It has, or once had, Redis keys.</summary>
+        public bool HasHadTags { get; init; }
     }
 
     /// <summary>Hands every orderer of this host over (graceful leave). Answered by <see cref="Done"/> when none is left, or at the deadline.</summary>

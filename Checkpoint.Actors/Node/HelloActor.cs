@@ -22,28 +22,27 @@ internal sealed class HelloActor : ReceiveActor
         (_own, _seeds) = (own, seeds);
         Receive<ViewAdopted>(adopted =>
         {
-            _own = own with
-            {
-                Cluster = adopted.View.Cluster,
-                Limits = adopted.View.Contains(own.Sender) ? own.Limits.Add(HelloRules.IsMember) : own.Limits,
-            };
+            _own = own with { Cluster = adopted.View.Cluster, IsMember = adopted.View.Contains(own.Sender) };
             seeds?.OnView(adopted.View);
         });
-        Receive<Checked>(found => found.Asker.Tell(_own with { Limits = _own.Limits.Add(found.Answer.ToLimit()) }));
+        Receive<Checked>(found => found.Asker.Tell(_own with { Seed = found.Answer }));
         Receive<HostHello>(OnHello, hello => !hello.IsAnswer);
-        Receive<HostHello>(hello => seeds?.OnTold(hello));
+        Receive<PeerMessage.Query>(_ => Sender.Tell(Answer));
+        Receive<PeerMessage.Yielding>(yielding => seeds?.OnYielding(yielding));
         ReceiveAny(_ => { }); // The journal is away, so a question stays unanswered: the asker asks again.
     }
+
+    private HostHello Answer => _own with { ContentBytes = _seeds?.ContentBytes() };
 
     protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(ViewAdopted));
 
     private void OnHello(HostHello hello)
     {
         var asker = Sender;
-        if (_seeds is not null && hello.Limits.Contains(SeedAnswer.Asked))
+        if (_seeds is not null && hello.AsksSeed)
             _seeds.AnswerToAsync(hello.Sender).PipeTo(Self, success: answer => new Checked(asker, answer));
         else
-            asker.Tell(_seeds is null ? _own : _own with { Limits = _own.Limits.Add(new(HelloRules.ContentBytes, $"{_seeds.ContentBytes()}")) });
+            asker.Tell(Answer);
         if (_own.Cluster == Guid.Empty || hello.Cluster == Guid.Empty || HelloRules.Refusal(_own, hello) is not { } refusal)
             return; // A journal that knows nothing may be this one, a moment ago.
         if (_said.Count < SaidMax && _said.Add(hello.Sender))

@@ -84,6 +84,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
         var services = new NodeServices(self, options.NodeName, clock)
         {
             Agent = agent,
+            Map = map,
             Members = members,
             Fences = Watched(FenceActor.Props(self, machine), FenceActor.Name),
             KeptHandles = Watched(KeptHandles.Props(self, machine), KeptHandles.Name),

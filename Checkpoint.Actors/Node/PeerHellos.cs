@@ -37,7 +37,7 @@ public sealed class PeerHellos
 
     private static Task<HostHello> AskAsync(CheckpointNode node, HostId host) =>
         SeedHellos.At(node.System, HostIds.AddressOf(host, Cluster.Get(node.System).SelfAddress))
-            .Ask<HostHello>(new HostHello(IsAnswer: false, node.Services.Self, node.Services.NodeName, Guid.Empty, []), Patience);
+            .Ask<HostHello>(new PeerMessage.Query(node.Services.Self, node.Services.NodeName), Patience);
 
     private sealed record Question(HostId Host, Task<HostHello> Answer, HostHello? Before)
     {

@@ -47,7 +47,7 @@ internal sealed class SeedProbe(
         {
             if (before.Status == SeedStatus.Foreign)
                 await journal.WriteStartupRowAsync(stop); // A failover of the database may have lost the row.
-            if (await SeedHellos.AskAsync(system, seed, own with { Cluster = cluster(), Limits = own.Limits.Add(SeedAnswer.Asked) }, stop) is { } theirs)
+            if (await SeedHellos.AskAsync(system, seed, own with { Cluster = cluster(), AsksSeed = true }, stop) is { } theirs)
                 return theirs.Sender == own.Sender ? null : Classify(theirs, await journal.ViewsAsync(stop));
             if (await older(seed, new ConnectionProbe(ProbeOutcome.Admitted), stop) is { } refusal)
                 return new(AddressOf(seed), SeedStatus.Older, refusal);
@@ -61,10 +61,10 @@ internal sealed class SeedProbe(
     private SeedReport Classify(HostHello theirs, IReadOnlyList<View> rows)
     {
         var mine = own with { Cluster = rows.Count == 0 ? Guid.Empty : rows[^1].Cluster };
-        var (answer, self) = (SeedAnswer.Of(theirs.Limits), ownAnswer());
+        var (answer, self) = (theirs.Seed, ownAnswer());
         var report = new SeedReport(theirs.Sender.Address, SeedStatus.Same)
         {
-            IsMember = theirs.Limits.Contains(HelloRules.IsMember),
+            IsMember = theirs.IsMember,
             HasYielded = answer?.HasYielded == true,
             Outranks = answer is null || answer.Outranks(self),
         };

@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Actor;
 using Akka.Event;
 using Checkpoint.Actors.Views;
@@ -44,7 +45,7 @@ public sealed class SeedWatch
         _probe = new SeedProbe(system, journal, own, older, () => _view?.Cluster ?? _cluster, () => OwnAnswer(sharesJournal: true), Warn);
     }
 
-    /// <summary>What this host answers for <see cref="HelloRules.ContentBytes"/>.</summary>
+    /// <summary>What this host answers for <see cref="HostHello.ContentBytes"/>.</summary>
     public Func<long> ContentBytes { get; init; } = () => 0;
 
     /// <summary>Completes with the reason when this host must not join.</summary>
@@ -75,12 +76,11 @@ public sealed class SeedWatch
     /// <summary>
     /// Call this once the journal works and has this host's startup row. From then on the host answers other hosts' probes.
     /// </summary>
-    /// <param name="told">Fields that are sent only in answers, so they are never compared.</param>
-    public async Task AnswerAsync(IReadOnlyList<HostLimit> told, CancellationToken stop)
+    public async Task AnswerAsync(IPEndPoint? http, DnsEndPoint? redis, CancellationToken stop)
     {
         var rows = await _journal.ViewsAsync(stop);
         _cluster = rows.Count == 0 ? Guid.Empty : rows[^1].Cluster;
-        var answer = _own with { IsAnswer = true, Cluster = _cluster, Limits = [.. _own.Limits, .. told] };
+        var answer = _own with { IsAnswer = true, Cluster = _cluster, HttpEndpoint = http, RedisEndpoint = redis };
         _system.ActorOf(Props.Create(() => new HelloActor(answer, this)), SeedHellos.Name);
         _hasStartupRow.SetResult();
     }
@@ -100,10 +100,10 @@ public sealed class SeedWatch
 
     internal void OnView(View view) => _view = view;
 
-    internal void OnTold(HostHello hello)
+    internal void OnYielding(PeerMessage.Yielding yielding)
     {
-        if (_view?.Contains(hello.Sender) == true)
-            _suspension.OnTold(hello);
+        if (_view?.Contains(yielding.Sender) == true)
+            _suspension.OnTold(yielding.Reason);
     }
 
     internal async Task<SeedAnswer> AnswerToAsync(HostId asker)

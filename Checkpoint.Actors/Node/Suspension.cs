@@ -9,12 +9,10 @@ namespace Checkpoint.Actors.Node;
 
 /// <summary>
 /// Suspends all hosts of a view while one of them yields to a second cluster. The others may have different seeds, so that host notifies
-/// them with periodic hellos. They resume when the hellos stop. Thread-safe.
+/// them periodically. They resume when those messages stop. Thread-safe.
 /// </summary>
 internal sealed class Suspension(ActorSystem system, HostHello own, TimeProvider clock)
 {
-    private const string Key = "gives way to";
-
     private static readonly TimeSpan ToldFor = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
@@ -36,21 +34,16 @@ internal sealed class Suspension(ActorSystem system, HostHello own, TimeProvider
         if (why is null)
             return;
         foreach (var host in view.Hosts.Where(host => host != own.Sender))
-            SeedHellos.At(system, HostIds.AddressOf(host, Cluster.Get(system).SelfAddress)).Tell(own with { IsAnswer = true, Limits = [new(Key, why)] });
+            SeedHellos.At(system, HostIds.AddressOf(host, Cluster.Get(system).SelfAddress)).Tell(new PeerMessage.Yielding(own.Sender, own.NodeName, why));
     }
 
-    /// <param name="hello">From a host of this host's view.</param>
-    public void OnTold(HostHello hello)
+    /// <param name="why">From a host of this host's view.</param>
+    public void OnTold(string why) => Change(() =>
     {
-        if (hello.Limits.FirstOrDefault(limit => limit.Key == Key) is not { } told)
-            return;
-        Change(() =>
-        {
-            _told = told.Value;
-            _expiry?.Dispose();
-            _expiry = clock.CreateTimer(_ => Change(() => _told = null), null, ToldFor, Timeout.InfiniteTimeSpan);
-        });
-    }
+        _told = why;
+        _expiry?.Dispose();
+        _expiry = clock.CreateTimer(_ => Change(() => _told = null), null, ToldFor, Timeout.InfiniteTimeSpan);
+    });
 
     private void Change(Action change)
     {

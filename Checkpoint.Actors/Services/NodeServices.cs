@@ -23,6 +23,9 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
     /// <summary>What this host holds, for reads and writes that need no actor; null where all ask the agent.</summary>
     public MachineGate? Machine { get; init; }
 
+    /// <summary>The host's section map.</summary>
+    public IActorRef Map { get; init; } = ActorRefs.Nobody;
+
     /// <summary>Whom to ask for a checkpoint: a command goes to the host of its CheckpointActor until it is answered.</summary>
     public IActorRef Checkpoints { get; init; } = ActorRefs.Nobody;
 

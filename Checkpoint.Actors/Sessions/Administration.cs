@@ -36,7 +36,8 @@ public sealed class Administration : ReceiveActor
         Receive<CheckpointProtocol.IReply>(OnEntity);
         Receive<NodeProtocol.Draining>(OnDraining);
         Receive<Probed>(OnProbed);
-        Receive<HostHello>(OnNotDraining);
+        Receive<PeerMessage.DrainRefused>(refused => Finish(AisStatus.BadOperation, refused.Reason));
+        Receive<PeerMessage.MissingReport>(CheckDrainHere);
         Receive<ClusterEvent.MemberRemoved>(
             gone => MemberHost.Of(gone.Member.UniqueAddress) == _draining, _ => Finish(AisStatus.Ok));
         Receive<TooLate>(_ => Finish(AisStatus.Timeout, "no answer within the deadline"));
@@ -48,7 +49,8 @@ public sealed class Administration : ReceiveActor
 
     protected override void PreStart()
     {
-        var listsAll = _order.Command is SessionProtocol.GetActivity or SessionProtocol.ListCheckpoints or SessionProtocol.Drain or SessionProtocol.InjectFault;
+        var listsAll = _order.Command is SessionProtocol.GetActivity or SessionProtocol.ListCheckpoints or SessionProtocol.Drain or SessionProtocol.InjectFault
+            or SessionProtocol.ListTaggedCheckpoints;
         var name = (_order.Command as SessionProtocol.ShowCheckpoint)?.Name ?? (_order.Command as SessionProtocol.GetNodeStore)?.Name;
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, listsAll, name), Self);
         _setup.Registry.Tell(new SessionRegistry.GetNodes(), Self);
@@ -120,6 +122,9 @@ public sealed class Administration : ReceiveActor
                 break;
             case SessionProtocol.ListCheckpoints:
                 Finish(AisStatus.Ok, body: report.Checkpoints.List());
+                break;
+            case SessionProtocol.ListTaggedCheckpoints:
+                Finish(AisStatus.Ok, body: report.Checkpoints.List(onlyTagged: true));
                 break;
             case SessionProtocol.ShowCheckpoint show:
                 _setup.Node.Checkpoints.Tell(new CheckpointProtocol.Describe(show.Name, _order.Number, _order.Deadline) { Asker = _setup.Id }, Self);
@@ -204,14 +209,14 @@ public sealed class Administration : ReceiveActor
 
         _draining = host;
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberRemoved));
-        Context.ActorSelection(MemberHost.RegistryPath(member.Address)).Tell(isForced ? new NodeProtocol.DrainNode(_order.Number) : DrainMessages.Request(_setup.Node));
+        Context.ActorSelection(MemberHost.RegistryPath(member.Address))
+            .Tell(isForced ? new NodeProtocol.DrainNode(_order.Number) : new PeerMessage.DrainIfSafe(_setup.Node.Self, _setup.Node.NodeName));
     }
 
-    /// <summary>The host has refused, or it is of a release that makes no such check. Then this host checks for it, by its own view.</summary>
-    private void OnNotDraining(HostHello answer)
+    /// <summary>The host is of a release that makes no such check. So this host checks for it, by its own view.</summary>
+    private void CheckDrainHere(PeerMessage.MissingReport answer)
     {
-        var refusal = DrainMessages.RefusalIn(answer)
-            ?? LastReplicas.Of(_status!, _draining!, answer.NodeName, _status!.Unheard.ToDictionary(host => host, LastReplicas.NoAnswer));
+        var refusal = LastReplicas.Of(_status!, _draining!, answer.NodeName, _status!.Unheard.ToDictionary(host => host, LastReplicas.NoAnswer));
         if (refusal is null)
             Sender.Tell(new NodeProtocol.DrainNode(_order.Number));
         else

@@ -8,7 +8,8 @@ namespace Checkpoint.Actors.Sessions;
 /// <param name="nameOf">The <c>node-name</c> of a host.</param>
 internal sealed class CheckpointReport(ReplicaAgentProtocol.AgentStatus status, Func<HostId, string> nameOf)
 {
-    public SessionProtocol.CheckpointList List() => new(status.Incarnations
+    public SessionProtocol.CheckpointList List(bool onlyTagged = false) => new(status.Incarnations
+        .Where(held => held.HasHadTags || !onlyTagged)
         .OrderBy(held => held.Name.ToString(), StringComparer.Ordinal)
         .Select(held => new SessionProtocol.CheckpointRow(
             held.Name, held.Incarnation, held.Unlinked, held.Attributes.Flags, held.Sections, held.BytesUsed, nameOf(held.Orderer), held.IsSetAside))

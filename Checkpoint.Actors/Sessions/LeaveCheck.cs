@@ -42,12 +42,12 @@ internal static class LeaveCheck
         try
         {
             var registry = system.ActorSelection(MemberHost.RegistryPath(MemberHost.AddressOf(peer, cluster.SelfAddress)));
-            var answer = await registry.Ask<HostHello>(MissingNews.Question(node), timeout);
+            var answer = await registry.Ask<PeerMessage.MissingReport>(new PeerMessage.Query(node.Self, node.NodeName), timeout);
             if (answer.Sender != peer)
                 return (peer, $"{answer.NodeName} has restarted");
 
             // An older host does not say that it leaves; gossip may.
-            var isLeaving = DrainMessages.IsLeaving(answer) || cluster.State.Members.Any(member =>
+            var isLeaving = answer.IsLeaving || cluster.State.Members.Any(member =>
                 MemberHost.Of(member.UniqueAddress) == peer && member.Status is MemberStatus.Leaving or MemberStatus.Exiting or MemberStatus.Down);
             return (peer, isLeaving ? $"{answer.NodeName} is leaving too" : null);
         }

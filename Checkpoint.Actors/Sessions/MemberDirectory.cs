@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
@@ -16,18 +15,16 @@ internal sealed class MemberDirectory : ReceiveActor, IWithTimers
 {
     public const string Name = "members";
 
-    private const string AddressKey = "address", BootTimeKey = "boot-time";
-
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly HashSet<Question> _waiting = [];
     private readonly MemberHistory _history;
-    private readonly HostHello _own;
+    private readonly PeerMessage.MemberFacts _own;
 
     public MemberDirectory(HostId self, string nodeName)
     {
         var bootTime = AisTime.Now(TimeProvider.System) - AisTime.FromTimeSpan(BootClock.Instance.GetElapsedTime(0));
-        _own = new(false, self, nodeName, Guid.Empty, [new(AddressKey, AddressOf(self)), new(BootTimeKey, $"{bootTime - (bootTime % AisTime.NanosecondsPerSecond)}")]);
+        _own = new(self, IsAnswer: false, nodeName, AddressOf(self), bootTime - (bootTime % AisTime.NanosecondsPerSecond));
         _history = new(self);
         Learn(_own);
 
@@ -42,8 +39,8 @@ internal sealed class MemberDirectory : ReceiveActor, IWithTimers
             AnswerWaiting();
         });
         Receive<AskAgain>(_ => AskUnknownHosts());
-        Receive<HostHello>(hello => hello.IsAnswer, Learn);
-        Receive<HostHello>(_ => Sender.Tell(_own with { IsAnswer = true }));
+        Receive<PeerMessage.MemberFacts>(facts => facts.IsAnswer, Learn);
+        Receive<PeerMessage.MemberFacts>(_ => Sender.Tell(_own with { IsAnswer = true }));
         Receive<Question>(OnQuestion);
         Receive<WaitOver>(over => Answer(over.Question, _history.Next(0)));
     }
@@ -68,12 +65,10 @@ internal sealed class MemberDirectory : ReceiveActor, IWithTimers
         }
     }
 
-    private void Learn(HostHello hello)
+    private void Learn(PeerMessage.MemberFacts facts)
     {
-        _history.OnIntroduced(hello.Sender, hello.NodeName, Fact(AddressKey), long.TryParse(Fact(BootTimeKey), CultureInfo.InvariantCulture, out var time) ? time : 0);
+        _history.OnIntroduced(facts.Sender, facts.NodeName, facts.Address, facts.BootTime);
         AnswerWaiting();
-
-        string Fact(string key) => hello.Limits.FirstOrDefault(fact => fact.Key == key)?.Value ?? "";
     }
 
     private void OnQuestion(Question question)

@@ -37,6 +37,7 @@ public sealed class Session : ReceiveActor
     private readonly ITimer _stays;
     private IClientLink? _link;
     private IActorRef? _snapshots;
+    private IActorRef? _staleReads;
     private long _lastHeard;
     private long _nextTraced;
     private bool _isTicking;
@@ -81,6 +82,8 @@ public sealed class Session : ReceiveActor
         Receive<SessionRegistry.CloseThese>(orphans => Step(now => _state.Adopt(orphans.Opens, orphans.Owned, now, _effects)));
         Receive<Administration.Done>(done => Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects)));
         Receive<SnapshotReader.Done>(done => Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects)));
+        Receive<Stale.StaleReader.Done>(done =>
+            Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects, done.ErroneousIndex)));
         Receive<Tick>(_ => OnTick());
         Receive<Stays>(_ => OnStays());
     }
@@ -353,6 +356,10 @@ public sealed class Session : ReceiveActor
             case SessionEffect.Administer { Command: SessionProtocol.ReadSnapshot read } order:
                 _snapshots ??= Context.ActorOf(SnapshotReader.Props(_setup.Node));
                 _snapshots.Tell(new SnapshotReader.Order(order.Number, read, order.Deadline));
+                break;
+            case SessionEffect.Administer { Command: SessionProtocol.ReadStale read } order:
+                _staleReads ??= Context.ActorOf(Stale.StaleReader.Props(_setup.Node, _room.Answers));
+                _staleReads.Tell(new Stale.StaleReader.Order(order.Number, read, order.Deadline));
                 break;
             case SessionEffect.Administer order:
                 Context.ActorOf(Administration.Props(_setup, order, Self));

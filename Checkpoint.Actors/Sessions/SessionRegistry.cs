@@ -61,8 +61,9 @@ public sealed class SessionRegistry : ReceiveActor
         Receive<ClusterEvent.UnreachableMember>(silent => Lose(silent.Member, silent.Member.Status));
         Receive<ClusterEvent.MemberRemoved>(OnRemoved);
         Receive<NodeProtocol.Introduction>(OnIntroduction);
-        Receive<HostHello>(DrainMessages.IsRequest, _ => CheckDrain());
-        Receive<HostHello>(OnMissingNews);
+        Receive<PeerMessage.DrainIfSafe>(_ => CheckDrain());
+        Receive<PeerMessage.Query>(_ => Sender.Tell(Report(_missing.Rows, [.. _missing.Forgotten]) with { IsLeaving = IsLeaving }));
+        Receive<PeerMessage.MissingReport>(OnMissingNews);
         Receive<DrainChecked>(OnDrainChecked);
         Receive<Forget>(forget => ForgetEverywhere(forget.Host));
         Receive<NodeProtocol.DrainNode>(OnDrain);
@@ -208,7 +209,7 @@ public sealed class SessionRegistry : ReceiveActor
         if (!member.IsOlderThan(Cluster.Get(Context.System).SelfMember))
             return;
         _older.Add(MemberHost.Of(member.UniqueAddress));
-        registry.Tell(MissingNews.Question(_node));
+        registry.Tell(new PeerMessage.Query(_node.Self, _node.NodeName));
     }
 
     private bool IsOther(Member member) => member.HasRole(MemberHost.Role) && MemberHost.Of(member.UniqueAddress) != _node.Self;
@@ -259,18 +260,13 @@ public sealed class SessionRegistry : ReceiveActor
     }
 
     /// <summary>A host that has introduced itself since the other one spoke is there.</summary>
-    private void OnMissingNews(HostHello news)
+    private void OnMissingNews(PeerMessage.MissingReport news)
     {
-        if (!news.IsAnswer)
-        {
-            var answer = MissingNews.Of(_node, _missing.Rows, _missing.Forgotten);
-            Sender.Tell(IsLeaving ? DrainMessages.WithLeaving(answer) : answer);
-        }
-
-        foreach (var row in MissingNews.MissingIn(news).Where(row => !_nodeNames.Any(there => there.Key.Address == row.Host.Address || there.Value == row.NodeName)))
+        foreach (var row in news.Missing.Where(row => !_nodeNames.Any(there => there.Key.Address == row.Host.Address || there.Value == row.NodeName)))
             Lose(row);
-        foreach (var host in MissingNews.ForgottenIn(news))
+        foreach (var host in news.Forgotten)
         {
+            _node.Agent.Tell(new MachineInput.Drained(host));
             if (host == news.Sender)
                 _missing.Drain(host);
             else
@@ -282,11 +278,14 @@ public sealed class SessionRegistry : ReceiveActor
 
     private void ForgetEverywhere(HostId host)
     {
-        var news = MissingNews.Forget(_node, host);
+        var news = Report([], [host]);
         foreach (var member in Cluster.Get(Context.System).State.Members.Where(IsOther))
             Context.ActorSelection(MemberHost.RegistryPath(member.Address)).Tell(news);
         OnMissingNews(news);
     }
+
+    private PeerMessage.MissingReport Report(IReadOnlyList<SessionProtocol.MissingRow> missing, IReadOnlyList<HostId> forgotten) =>
+        new(_node.Self, _node.NodeName, missing, forgotten);
 
     private void CheckDrain()
     {
@@ -299,7 +298,7 @@ public sealed class SessionRegistry : ReceiveActor
     {
         _drainChecks--;
         if (check.Refusal is { } refusal)
-            Sender.Tell(DrainMessages.Refusal(_node, refusal));
+            Sender.Tell(new PeerMessage.DrainRefused(_node.Self, _node.NodeName, refusal));
         else
             OnDrain(new NodeProtocol.DrainNode(0));
     }

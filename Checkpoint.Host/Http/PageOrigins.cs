@@ -6,16 +6,10 @@ namespace Checkpoint.Host.Http;
 /// <summary>Where a browser finds a host's live page. An origin is <c>http://NAME:PORT</c>, as a browser writes it. Pure.</summary>
 public static class PageOrigins
 {
-    /// <summary>Of a hello's answer (docs/WIRE.md).</summary>
-    private const string Key = "http endpoint";
-
-    /// <summary>What a host tells the others of its endpoint.</summary>
-    public static HostLimit Told(IPEndPoint endpoint) => new(Key, endpoint.ToString());
-
     /// <returns>Null when it has no endpoint, or one that only its own machine reaches while the cluster has several.</returns>
     public static string? Of(HostHello hello)
     {
-        if (!IPEndPoint.TryParse(hello.Limits.FirstOrDefault(limit => limit.Key == Key)?.Value ?? "", out var endpoint)
+        if (hello.HttpEndpoint is not { } endpoint
             || !Uri.TryCreate($"http://{hello.Sender.Address}", UriKind.Absolute, out var remoting)
             || (IPAddress.IsLoopback(endpoint.Address) && !remoting.IsLoopback))
             return null;

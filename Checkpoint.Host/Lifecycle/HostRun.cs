@@ -150,8 +150,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     {
         foreach (var plugin in HostConfiguration.JournalPlugins)
             await WarmUpAsync(plugin, address, waiting);
-        HostLimit?[] endpoints = [state.Http is { } http ? Http.PageOrigins.Told(http) : null, _redis?.Told];
-        await Within("read the journal's views", seeds.AnswerAsync([.. endpoints.OfType<HostLimit>()], waiting), waiting);
+        await Within("read the journal's views", seeds.AnswerAsync(state.Http, _redis?.Announced, waiting), waiting);
         await Within("looked for hosts of an older release", RefuseOlderViewAsync(journal, waiting), waiting);
         await Within("finished its warm-up", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
         var losses = await LossDetector.BeginAsync(system, _options.Journal, seeds.MemberFound, clock, waiting);

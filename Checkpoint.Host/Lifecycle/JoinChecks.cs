@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
 using Checkpoint.Actors.Node;
@@ -61,8 +60,7 @@ internal sealed class JoinChecks(ActorSystem system, HostConfiguration configura
         var question = HostHellos.Own(system, configuration);
         await foreach (var answer in Task.WhenEach(Others.Select(host => AskAsync(host, question, cancel)).ToList()))
             if (await answer is { } hello && hello.Cluster == newest!.Cluster
-                && hello.Limits.FirstOrDefault(field => field.Key == HelloRules.ContentBytes) is { } content
-                && long.Parse(content.Value, CultureInfo.InvariantCulture) is var bytes && bytes > configuration.Node.Machine.BytesMax)
+                && hello.ContentBytes is { } bytes && bytes > configuration.Node.Machine.BytesMax)
                 throw new StartFailedException(
                     $"the cluster holds {bytes >> 20} MiB, and this host has room for {configuration.Node.Machine.BytesMax >> 20} MiB: "
                     + "give it more memory, or delete content",

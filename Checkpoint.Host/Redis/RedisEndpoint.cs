@@ -41,7 +41,7 @@ internal sealed class RedisEndpoint : IDisposable
                 _address.Host);
     }
 
-    public HostLimit Told => RedisHost.Told(_address);
+    public DnsEndPoint Announced => _address;
 
     /// <exception cref="StartFailedException">The port or a file cannot be used.</exception>
     public RedisServer Open(CheckpointNode node, HostConfiguration configuration)

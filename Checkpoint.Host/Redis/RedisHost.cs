@@ -13,9 +13,6 @@ namespace Checkpoint.Host.Redis;
 /// <summary>This host as the Redis server sees it.</summary>
 internal sealed class RedisHost(CheckpointNode node, HostConfiguration configuration, DnsEndPoint self) : IRedisHost
 {
-    /// <summary>Of a hello's answer (docs/WIRE.md).</summary>
-    private const string Key = "redis endpoint";
-
     private readonly PeerHellos _hellos = new();
     private readonly OncePerMinute _warnings = new(node.Services.Clock);
     private readonly ILoggingAdapter _log = Akka.Event.Logging.GetLogger(node.System, typeof(RedisServer));
@@ -33,8 +30,6 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
     public TimeSpan FailoverWithoutLease => node.Services.Machine!.StartedView is { Hosts.Length: > 2 }
         ? TimeSpan.Zero
         : AisTime.ToTimeSpan(configuration.Node.Machine.Detection);
-
-    public static HostLimit Told(DnsEndPoint address) => new(Key, $"{address.Host} {address.Port}");
 
     public IReadOnlyList<DnsEndPoint>? Endpoints()
     {
@@ -66,9 +61,8 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
 
     /// <returns>Null if it has none, or one on the loopback of what may be another machine.</returns>
     private static DnsEndPoint? EndpointOf(HostHello? hello) =>
-        hello?.Limits.FirstOrDefault(field => field.Key == Key)?.Value.Split(' ') is [{ Length: > 0 } host, var digits]
-        && ushort.TryParse(digits, out var port)
-        && (!NetworkRules.IsLoopback(host) || NetworkRules.IsLoopback(hello.Sender.Address[..hello.Sender.Address.LastIndexOf(':')]))
-            ? new(host, port)
+        hello?.RedisEndpoint is { } endpoint
+        && (!NetworkRules.IsLoopback(endpoint.Host) || NetworkRules.IsLoopback(hello.Sender.Address[..hello.Sender.Address.LastIndexOf(':')]))
+            ? endpoint
             : null;
 }

@@ -31,8 +31,12 @@ public static class StoreDump
                 .Where(checkpoint => checkpoint.State.Incarnation != JournalCheckpoint.Id && !checkpoint.State.Unlinked);
 
             // A crash may leave two linked checkpoints of one name. The later one replaced the other.
-            foreach (var sameName in linked.GroupBy(checkpoint => checkpoint.State.Name))
-                Write(sameName.MaxBy(checkpoint => checkpoint.State.CreationTime)!, buffered);
+            var newest = linked.GroupBy(checkpoint => checkpoint.State.Name)
+                .Select(sameName => sameName.MaxBy(checkpoint => checkpoint.State.CreationTime)!).ToList();
+            foreach (var checkpoint in newest.Where(checkpoint => checkpoint.Table.HasHadTags()))
+                WriteTagged(checkpoint.State.Name, buffered);
+            foreach (var checkpoint in newest)
+                Write(checkpoint, buffered);
             return null;
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
@@ -61,6 +65,16 @@ public static class StoreDump
         {
             return failure.HResult == Locked;
         }
+    }
+
+    private static void WriteTagged(CheckpointName name, Stream output)
+    {
+        var record = new WireWriter();
+        record.U32(0);
+        record.U8((byte)StoreDumpRecord.TaggedCheckpoint);
+        record.Name(name);
+        record.PatchU32(0, (uint)(record.Length - sizeof(uint)));
+        output.Write(record.Written.Span);
     }
 
     private static void Write(StoredCheckpoint checkpoint, Stream output)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Checkpoint.Actors.Sessions;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Cluster;
 
@@ -14,7 +15,7 @@ public sealed class DrainedHostSpec
         var member = Akka.Cluster.Cluster.Get(drained.System).SelfMember;
         registry.Tell(new ClusterEvent.UnreachableMember(member));
 
-        registry.Tell(MissingNews.Forget(drained.Node.Services, drained.Id));
+        registry.Tell(new PeerMessage.MissingReport(drained.Id, drained.Name, [], Forgotten: [drained.Id]));
         registry.Tell(new ClusterEvent.ReachableMember(member));
         registry.Tell(new ClusterEvent.MemberRemoved(member.Copy(MemberStatus.Removed), MemberStatus.Exiting));
 

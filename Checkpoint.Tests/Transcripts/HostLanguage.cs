@@ -33,6 +33,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   reboot a   its machine is back, and tells who asks that the process is gone
 ///   slow a by 5                  its clock loses so many percent   throw Apply at a         that work on content throws there
 ///   cut a b [from c]     heal    no message passes between them    journal away [a]  journal back
+///   firewall a b                 it drops the gossip of just these hosts     forget a      an operator drains the ended run
 ///   replicas idle                before the hosts start: after 100 ms without use, instead of never
 ///   journal in a server          before the hosts start            journal loses 2          its newest rows
 ///   stores fsync                 before the hosts start: each has a store, and saves every checkpoint at that level (or background)
@@ -148,6 +149,15 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
         {
             case ["cut", .. var apart]:
                 Cut(apart);
+                break;
+            case ["firewall", .. var hosts]:
+                _hosts.Firewalled.Clear();
+                _hosts.Firewalled.UnionWith(hosts);
+                _hosts.TellMembers();
+                break;
+            case ["forget", var name]:
+                foreach (var host in _hosts.Alive)
+                    _hosts.Step(host, new MachineInput.Drained(_hosts.All.Last(one => one.Name == name).Id));
                 break;
             case ["heal"]:
                 _hosts.Cuts.Clear();

@@ -24,6 +24,7 @@ internal sealed class TranscriptHosts
         IncarnationsMax = 100,
         JournalPatience = 5_000 * Millisecond,
         ArrivalPatience = 0,
+        UnreachablePatience = 1_000 * Millisecond,
         IdleAfter = 3_600_000 * Millisecond,
         GatherAfter = 2,
         GatherInterval = 20 * Millisecond,
@@ -51,6 +52,9 @@ internal sealed class TranscriptHosts
 
     /// <summary>Who hears nothing from whom.</summary>
     public HashSet<(string From, string To)> Cuts { get; } = [];
+
+    /// <summary>Hosts whose gossip a firewall drops, while their other messages pass.</summary>
+    public HashSet<string> Firewalled { get; } = [];
 
     /// <summary>What becomes of a message on its way.</summary>
     public Func<TranscriptHost, TranscriptHost, HostMessage, Fate> FateOf { get; set; } = (_, _, _) => Fate.Arrives;
@@ -104,7 +108,10 @@ internal sealed class TranscriptHosts
     {
         HostId[] up = [.. Alive.Select(host => host.Id)];
         foreach (var host in Alive.ToArray())
-            Step(host, new MachineInput.Membership(up, []) { Releases = Alive.ToDictionary(one => one.Id, one => one.Release) });
+        {
+            var unreachable = Alive.Where(other => other != host && Firewalled.Overlaps([host.Name, other.Name])).Select(other => other.Id);
+            Step(host, new MachineInput.Membership(up, [.. unreachable]) { Releases = Alive.ToDictionary(one => one.Id, one => one.Release) });
+        }
     }
 
     public void Step(TranscriptHost host, MachineInput input) => Do(host, () => Take(host, input));

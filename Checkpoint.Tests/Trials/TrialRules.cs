@@ -10,6 +10,7 @@ public sealed partial class TrialRules
 
     private static readonly Dictionary<string, string> ReasonsForNoShortForm = new()
     {
+        ["failover.sh --fault gossip"] = "needs root, and is too slow for the suite; GossipSpec has its first step",
         ["failover.sh --fault partition"] = "needs root, and is too slow for the suite",
         ["kubernetes.sh"] = "needs Kubernetes",
         ["measure.sh etcd"] = "needs root, and is too slow for the suite",

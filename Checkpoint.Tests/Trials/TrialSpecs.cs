@@ -122,6 +122,12 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
     public Task Pause() => RunAsync(
         "failover.sh --fault pause --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults", EarlyDetection);
 
+    [Fact(DisplayName = "failover.sh finds stale reads whole under writes, and answered by the last host")]
+    public Task Stale() => RunAsync(
+        "failover.sh --fault stale --reads 1000 --store",
+        $"{Positive} stale reads .* 0 faults",
+        "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
+
     [Fact(DisplayName = "failover.sh times 'checkpoint force' after the loss of the majority")]
     public Task Majority() => RunAsync("failover.sh --fault majority --rounds 1", "round 1: [0-9.]+ s until it served", EarlyDetection);
 

@@ -24,6 +24,17 @@ public sealed class ProtocolTests
         Assert.Equal((4, 5), (ViewCodec.Decode(before).Protocol, ViewCodec.Decode(after).Protocol));
     }
 
+    [Fact(DisplayName = "A row of protocol 6 ends with the host that gossip has evicted, if there is one")]
+    public void Eviction_bytes()
+    {
+        var evicted = Row with { Protocol = 6, GossipEviction = new(new("b", 2), 3) };
+        var before = ViewCodec.Encode(Row with { Protocol = 5 });
+
+        Assert.Equal([6, .. before[1..], 0], ViewCodec.Encode(Row with { Protocol = 6 }));
+        Assert.Equal([6, .. before[1..], .. Convert.FromHexString("010100000062020000000000000003000000")], ViewCodec.Encode(evicted));
+        Assert.Equal(evicted.GossipEviction, ViewCodec.Decode(ViewCodec.Encode(evicted)).GossipEviction);
+    }
+
     [Fact(DisplayName = "A journal whose view differs only in the protocol has diverged")]
     public void Diverged() =>
         Assert.Equal(JournalStatus.Diverged, new ViewHistory().Compare([Row], Row with { Protocol = 5 }, 2, A, JournalStatus.Current));

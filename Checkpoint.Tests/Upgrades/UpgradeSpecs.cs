@@ -34,40 +34,45 @@ public sealed class UpgradeSpecs
         var refused = await cluster.CommandAsync(0, "upgrade");
         Assert.Equal(CliExit.Refused, refused.ExitCode);
         Assert.Contains("a missing host could not return with an older release: node2", refused.Error, StringComparison.Ordinal);
-        Assert.Equal("raised the cluster's protocol from 4 to 5\n", (await cluster.CommandAsync(0, "upgrade", "--force")).Out);
-        Assert.StartsWith("the cluster already uses protocol 5", (await cluster.CommandAsync(0, "upgrade")).Out, StringComparison.Ordinal);
+        Assert.Equal("raised the cluster's protocol from 4 to 6\n", (await cluster.CommandAsync(0, "upgrade", "--force")).Out);
+        Assert.StartsWith("the cluster already uses protocol 6", (await cluster.CommandAsync(0, "upgrade")).Out, StringComparison.Ordinal);
         await StoreFixture.AssertWholeAsync(cluster);
+        Assert.Equal(1, await ExportVersionAsync(cluster));
         Assert.Equal("+OK", await client.SayAsync("SET a 1"));
+        Assert.Equal(2, await ExportVersionAsync(cluster));
 
         first.Term();
         await first.ExitCodeAsync();
-        MarkViewsAsProtocol6(cluster);
+        MarkViewsAsProtocol7(cluster);
         var tooOld = cluster.Start(0);
         Assert.Equal(HostExit.BadConfiguration, await tooOld.ExitCodeAsync());
-        Assert.Contains("the cluster uses host protocol 6", tooOld.Tail(), StringComparison.Ordinal);
+        Assert.Contains("the cluster uses host protocol 7", tooOld.Tail(), StringComparison.Ordinal);
     }
+
+    private static async Task<byte> ExportVersionAsync(HostCluster cluster) =>
+        (await cluster.CommandAsync(0, "export", "-", "--skip-unreadable")).Bytes["CKPTEXPT".Length];
 
     private static async Task AssertCanRiseAsync(HostCluster cluster, int port)
     {
         using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}") };
-        Assert.Contains("protocol 4; 'checkpoint upgrade' can raise it to 5", (await cluster.CommandAsync(0, "status")).Out.Split('\n'));
-        Assert.Contains("\"protocol\":4,\"possibleProtocol\":5", await http.GetStringAsync("/cluster"), StringComparison.Ordinal);
+        Assert.Contains("protocol 4; 'checkpoint upgrade' can raise it to 6", (await cluster.CommandAsync(0, "status")).Out.Split('\n'));
+        Assert.Contains("\"protocol\":4,\"possibleProtocol\":6", await http.GetStringAsync("/cluster"), StringComparison.Ordinal);
         HashSet<string> expected =
         [
             "checkpoint_cluster_protocol 4",
-            "checkpoint_cluster_protocol_possible 5",
+            "checkpoint_cluster_protocol_possible 6",
             $"checkpoint_host_release{{host=\"{cluster.AddressOf(1)}\",version=\"{ReleaseRole.Own.Version}\"}} 1",
         ];
         Assert.Superset(expected, (await http.GetStringAsync("/metrics")).Split('\n').ToHashSet());
     }
 
     /// <summary>A row has its number and the view's length before the view.</summary>
-    private static void MarkViewsAsProtocol6(HostCluster cluster)
+    private static void MarkViewsAsProtocol7(HostCluster cluster)
     {
         using var journal = new SqliteConnection($"Data Source={cluster.Directory}/journal.db;Pooling=false");
         journal.Open();
         using var update = new SqliteCommand(
-            "UPDATE journal SET message = unhex(hex(substr(message, 1, 12)) || '06' || hex(substr(message, 14))) WHERE manifest = 'V'",
+            "UPDATE journal SET message = unhex(hex(substr(message, 1, 12)) || '07' || hex(substr(message, 14))) WHERE manifest = 'V'",
             journal);
         Assert.NotEqual(0, update.ExecuteNonQuery());
     }

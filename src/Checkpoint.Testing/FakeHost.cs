@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 
@@ -66,6 +67,19 @@ internal sealed class FakeHost
     public ReplicaAgentProtocol.AgentStatus Status() => _machine.Status();
 
     public void Ask(ReplicaAgentProtocol.ICommand command, IAsker asker) => Step(new MachineInput.Local(command, asker));
+
+    /// <summary>There is no map here, so the answer is never old.</summary>
+    public SessionProtocol.Answer ReadStale(SessionProtocol.ReadStale read)
+    {
+        var source = _machine.FindStaleSource(read.Name);
+        if (source.Status != AisStatus.Ok)
+            return new(0, source.Status, source.Reason);
+        var table = _machine.Replicas.Peek(source.Incarnation)!.Table!;
+        if (table.Outline(read.Section) is not { } section)
+            return new(0, AisStatus.NotExist, $"section {read.Section} does not exist", ErroneousIndex: 0);
+        var head = new SectionHead(section.Sequence, section.ExpirationTime, section.LastUpdate);
+        return new(0, AisStatus.Ok, Body: new SessionProtocol.StaleSection(source.Incarnation, head, table.BytesOf(read.Section)));
+    }
 
     /// <summary>Time has passed: what is due expires.</summary>
     public void Look() => Step(MachineInput.Tick.Instance);

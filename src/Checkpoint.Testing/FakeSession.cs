@@ -102,6 +102,10 @@ internal sealed class FakeSession : ISessionLink, IAsker
                 break;
             case SessionEffect.Administer { Command: SessionProtocol.GetMembers { After: > 0 } }:
                 break; // There is no next view, so the request runs out.
+            case SessionEffect.Administer { Command: SessionProtocol.ReadStale read } order:
+                var found = _host.ReadStale(read);
+                Step(now => _state.Administered(order.Number, found.Status, found.Reason, found.Body, now, _effects, found.ErroneousIndex));
+                break;
             case SessionEffect.Administer order:
                 var (status, reason, body) = Administer(order);
                 Step(now => _state.Administered(order.Number, status, reason, body, now, _effects));

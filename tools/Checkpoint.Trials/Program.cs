@@ -12,6 +12,7 @@ using Checkpoint.Trials.Procedures;
 using Checkpoint.Trials.Redis;
 using Checkpoint.Trials.Relays;
 using Checkpoint.Trials.Restarts;
+using Checkpoint.Trials.Stale;
 using Checkpoint.Trials.Stores;
 using Checkpoint.Trials.Takeovers;
 using Checkpoint.Trials.Upgrades;
@@ -55,6 +56,7 @@ static Trial TrialOf(string name, TrialOptions options) => name switch
     "catch-up" => new CatchUpTrial(options),
     "container" => new ContainerTrial(options),
     "faults" => new FaultTrial(options),
+    "gossip" => new GossipTrial(options),
     "handshakes" => new HandshakeTrial(options),
     "journal-outage" => new JournalOutageTrial(options),
     "journals" => new JournalComparison(options),
@@ -71,6 +73,7 @@ static Trial TrialOf(string name, TrialOptions options) => name switch
     "relays" => new RelayTrial(options),
     "restarts" => new RestartTrial(options),
     "restore" => new RestoreTrial(options),
+    "stale" => new StaleReadTrial(options),
     "stores" => new StoreFaultTrial(options),
     "takeovers" => new TakeoverTrial(options),
     "unlink" => new UnlinkTrial(options),

@@ -9,6 +9,10 @@
 #   machine       [--rounds 40] [--seconds 60] [--carrier]     (root, iproute2, etcd)
 #       Each of three machines has a host and a member of etcd. One is cut off and killed, every second time that of etcd's leader.
 #       In the end all of etcd is down for --seconds, while checkpoints are created, written, read and unlinked.
+#   gossip        [--only-one]     (root, iproute2, nftables, PostgreSQL)
+#       A firewall drops Akka's port of one host, then of the next, then of all, and lets replication through. Only the first may be evicted.
+#   stale         [--reads 100000] [--store]
+#       Stale reads under writes must return whole, committed values. Then two of three hosts hang, and the third must answer them.
 #   majority      [--rounds 10]
 #       Two of three hosts are paused, and `checkpoint force` declares them dead. Times count from the start of that command.
 #   journal-stop, journal-hang   [--seconds 60]     (PostgreSQL)
@@ -90,6 +94,24 @@ case $fault in
     use_carrier
     run_trial machines --kills "$rounds" --away "$seconds" --certificates "$certificates"
     ;;
+  gossip)
+    only_one=0
+    read_options "" only-one "$@"
+    . tools/Checkpoint.Trials/lib/machines.bash
+    need nftables nft
+    prepare checkpointd checkpoint Checkpoint.Trials
+    build_c Writers/writer.c Faults/caller.c
+    use_machines_with_postgresql 3
+    run_trial gossip --all $((1 - only_one)) --postgresql "$journal"
+    ;;
+  stale)
+    reads=100000 store=0 options=()
+    read_options reads store "$@"
+    need_positive reads
+    prepare checkpointd checkpoint Checkpoint.Trials
+    [ "$store" = 0 ] || options=(--store 1)
+    run_trial stale --reads "$reads" "${options[@]}"
+    ;;
   majority) . tools/Checkpoint.Trials/failover/majority.bash ;;
   journal-stop | journal-hang)
     seconds=60
@@ -103,6 +125,6 @@ case $fault in
     ;;
   *)
     [[ " $* " != *" --help "* && " $* " != *" -h "* ]] || read_options "" "" --help
-    usage_error "--fault is one of kill, pause, partition, machine, majority, journal-stop and journal-hang"
+    usage_error "--fault is one of kill, pause, partition, machine, gossip, stale, majority, journal-stop and journal-hang"
     ;;
 esac

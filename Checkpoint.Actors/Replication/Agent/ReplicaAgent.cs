@@ -160,7 +160,7 @@ public sealed partial class ReplicaAgent : UntypedActor
             case ViewJournalProtocol.Appended appended:
                 Step(new MachineInput.ViewAppended(appended.Number, appended.Won, Newest(appended.Kept)) { Kept = Views(appended.Kept) });
                 break;
-            case MachineInput.Yield or MachineInput.ShardStarted or MachineInput.JournalHealth:
+            case MachineInput.Yield or MachineInput.ShardStarted or MachineInput.JournalHealth or MachineInput.Drained:
                 Step((MachineInput)message);
                 break;
             case ViewJournalProtocol.Away away:

@@ -21,7 +21,7 @@ public abstract record MachineInput
 
     /// <summary>Cluster gossip changed. Whole sets each time, of members with the role <c>checkpoint</c> only, this host included.</summary>
     /// <param name="Up">Members Up (or Joining to be Up soon is NOT enough; Leaving and Exiting ones are not Up).</param>
-    /// <param name="Unreachable">Those of them that Akka's failure detector holds unreachable. A hint only: the machine has its own heartbeats.</param>
+    /// <param name="Unreachable">Those of them that Akka's failure detector holds unreachable. See <see cref="GossipVerdicts"/>.</param>
     public sealed record Membership(IReadOnlyCollection<HostId> Up, IReadOnlyCollection<HostId> Unreachable) : MachineInput
     {
         /// <summary>The release of each of <see cref="Up"/>.</summary>
@@ -36,6 +36,9 @@ public abstract record MachineInput
 
     /// <summary>The host left gracefully and its process no longer serves (it was removed after Exiting, without being downed). As good as known dead.</summary>
     public sealed record Left(HostId Host) : MachineInput;
+
+    /// <summary>An operator has drained this run, so the cluster is whole without it.</summary>
+    public sealed record Drained(HostId Host) : MachineInput;
 
     /// <summary>A closed socket, a DisassociatedEvent: a reason to ask (<see cref="MachineOutput.Probe"/>) and to propose, not knowledge.</summary>
     public sealed record Suspect(HostId Host) : MachineInput;

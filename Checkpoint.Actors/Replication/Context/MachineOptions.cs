@@ -45,6 +45,9 @@ public sealed record MachineOptions
     /// </summary>
     public long LeaveOutPatience { get; init; } = 35 * Millisecond;
 
+    /// <summary>A host that gossip finds unreachable for so long may be evicted, even though its heartbeats arrive.</summary>
+    public long UnreachablePatience { get; init; } = 20_000 * Millisecond;
+
     /// <summary>How long an answered heartbeat lets its sender serve, counted from its sending. Equal on all hosts.</summary>
     public required long Lease { get; init; }
 

@@ -16,7 +16,8 @@ public sealed record LinkArrival(HostId From, LinkPiece Piece, HostMessage? Mess
 
     /// <summary>Heartbeats, and what is said about views: no call is worth that a host is missed. The machines bear any order of messages.</summary>
     public static bool GoesFirst(HostMessage? message) =>
-        message is HostMessage.Beat or HostMessage.BeatAck or HostMessage.Row or HostMessage.Recover or HostMessage.Logs or HostMessage.Start;
+        message is HostMessage.Beat or HostMessage.BeatAck or HostMessage.Row or HostMessage.Recover or HostMessage.Logs or HostMessage.Start
+            or HostMessage.GossipVerdict;
 
     /// <param name="incoming">Of this connection.</param>
     /// <exception cref="WireFormatException">The frame is none of a link's.</exception>

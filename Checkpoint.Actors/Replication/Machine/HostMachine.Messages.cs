@@ -88,6 +88,9 @@ public sealed partial class HostMachine
             case HostMessage.BeatAck ack:
                 OnAck(from, ack);
                 break;
+            case HostMessage.GossipVerdict verdict:
+                _gossip.OnVerdict(from, verdict.Unreachable);
+                break;
             case HostMessage.Recover recover:
                 _recovery.OnRecover(from, recover);
                 break;

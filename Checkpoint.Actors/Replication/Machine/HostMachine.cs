@@ -20,6 +20,7 @@ public sealed partial class HostMachine
     private readonly ViewJournalGate _journal;
     private readonly ViewKeeper _keeper;
     private readonly JournalRepair _repair;
+    private readonly GossipVerdicts _gossip;
     private readonly ViewProposer _proposer;
     private readonly JoinAdviser _adviser;
     private readonly Replicas _replicas;
@@ -69,7 +70,8 @@ public sealed partial class HostMachine
         _repair = new JournalRepair(_context, _keeper, _heartbeats, _journal);
         _context.LeaseUntil = () => _keeper.LeaseUntil;
         _leases = new LeaseWatch(_context, _keeper);
-        _proposer = new ViewProposer(_context, _keeper, _heartbeats, _journal, _repair);
+        _gossip = new GossipVerdicts(_context, _keeper, _heartbeats, () => HasQuarantined(self));
+        _proposer = new ViewProposer(_context, _keeper, _heartbeats, _gossip, _journal, _repair);
         _adviser = new JoinAdviser(_context, _keeper, _heartbeats);
         _replicas = new Replicas(_context, memory ?? new(), shown);
         _repeats = new Repeats(_context);
@@ -107,7 +109,7 @@ public sealed partial class HostMachine
     internal long LeaseUntil => _keeper.LeaseUntil;
 
     private IReadOnlyList<Alarm> Alarms =>
-        [.. new[] { _keeper.Yielding, _repair.Alarm, _journalAlarm, FailoverBlocked(), AddressChanged(), StoreMissing(), StoreFailing() }.OfType<Alarm>()];
+        [.. new[] { _keeper.Yielding, _repair.Alarm, _journalAlarm, FailoverBlocked(), AddressChanged(), StoreMissing(), StoreFailing(), _gossip.Alarm }.OfType<Alarm>()];
 
     internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0, Func<Replicas, IEnumerable<Replica>>? listed = null) =>
         StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options, listed?.Invoke(_replicas) ?? _replicas.All) with
@@ -193,6 +195,9 @@ public sealed partial class HostMachine
     internal FoundSection? TryLookup(IncarnationId incarnation, SectionId id, long bytes, out long state) =>
         _queries.TryLookup(incarnation, id, bytes, out state);
 
+    /// <summary>Between two steps. It needs no lease.</summary>
+    internal StaleSource FindStaleSource(CheckpointName name) => StaleSource.Of(name, _replicas.Named(name), _hasHeldAll && !_recovery.IsRecovering);
+
     /// <summary>Nobody steps it any more.</summary>
     internal void Close()
     {
@@ -244,6 +249,10 @@ public sealed partial class HostMachine
             case MachineInput.Membership membership:
                 _keeper.Releases = membership.Releases;
                 _keeper.OnMembership(membership.Up);
+                _gossip.OnMembership(membership.Unreachable);
+                break;
+            case MachineInput.Drained drained:
+                _keeper.OnDrained(drained.Host);
                 break;
             case MachineInput.KnownDead dead:
                 _keeper.OnKnownDead(dead.Host, dead.Why);
@@ -346,6 +355,7 @@ public sealed partial class HostMachine
     {
         _context.View = view.Number;
         _early.Clear();
+        _gossip.OnAdopted(view);
         _shown?.HideAll();
         _recovery.OnAdopted(view);
         foreach (var replica in _replicas.Active)
@@ -395,6 +405,7 @@ public sealed partial class HostMachine
         foreach (var host in _keeper.Near)
             if (host != _context.Self && !_heartbeats.IsDead(host))
                 SendBeat(host, heard, dead);
+        _gossip.OnHeartbeat();
     }
 
     private void SendBeat(HostId host, IReadOnlyList<HostId> heard, IReadOnlyList<HostId> dead) =>

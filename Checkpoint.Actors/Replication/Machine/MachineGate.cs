@@ -117,6 +117,21 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
         }
     }
 
+    /// <inheritdoc cref="HostMachine.FindStaleSource"/>
+    internal StaleSource FindStaleSource(CheckpointName name)
+    {
+        if (!_gate.TryEnter(ReadPatienceMilliseconds))
+            return new(AisStatus.TryAgain, "this host is busy");
+        try
+        {
+            return _isWhole ? machine.FindStaleSource(name) : new(AisStatus.TryAgain, "this host is stopping");
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
     /// <inheritdoc cref="Queries.TryLookup"/>
     /// <returns>Null if the agent has to be asked.</returns>
     public FoundSection? TryLookup(IncarnationId incarnation, SectionId id, long bytes, out long state)

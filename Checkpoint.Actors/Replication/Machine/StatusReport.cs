@@ -79,6 +79,7 @@ internal static class StatusReport
             replica.IsSetAside)
         {
             Level = state.Level,
+            HasHadTags = replica.Table?.HasHadTags() == true,
             Quarantined = replica is { IsSetAside: false, Orderer: { } orderer } ? [.. replica.FullHosts.Where(orderer.Aside.IsKnownAt)] : [],
         };
     }

@@ -43,7 +43,8 @@ internal sealed partial class Replicas
     {
         _mapDueAt.Remove(replica);
         if (replica.Table is { Records: { HasChanges: true } records })
-            context.Out(new MachineOutput.Map(new SectionMapProtocol.PartsChanged(replica.Id, records.TakeChanges())));
+            context.Out(new MachineOutput.Map(
+                new SectionMapProtocol.PartsChanged(replica.Id, records.TakeChanges()) { PartCount = records.Parts.Count }));
     }
 
     private void TakeFromMap(Replica replica)

@@ -19,6 +19,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     private ImmutableHashSet<HostId> _strangers = [];
     private long _majorityAt = long.MinValue;
     private bool _hasSaidForeign;
+    private HostId? _drained;
 
     /// <summary>The view that this host has adopted.</summary>
     public View? Current { get; private set; }
@@ -43,6 +44,9 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     public EvictedLeases EvictedLeases { get; } = new(context, heartbeats);
 
     public RequiredStoreTracker RequiredStores { get; } = new(context.Self, heartbeats);
+
+    /// <summary>That of the newest row, unless an operator has given that host up.</summary>
+    public GossipEviction? GossipEviction => Latest?.GossipEviction is { } eviction && eviction.Host != _drained ? eviction : null;
 
     /// <summary>The hosts of a row that the journal has in place of <see cref="Latest"/>. They get no heartbeats, but their death matters.</summary>
     public ImmutableArray<HostId> Rivals { get; private set; } = [];
@@ -100,6 +104,12 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         if (host == context.Self || !heartbeats.MarkDead(host))
             return;
         context.Log(MachineOutput.LogLevel.Info, $"{host} is known dead: {why}");
+    }
+
+    public void OnDrained(HostId host)
+    {
+        if (host == Latest?.GossipEviction?.Host)
+            _drained = host;
     }
 
     public void Retire()
@@ -268,6 +278,8 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     {
         IsLeftOut = true;
         var reason = $"{row} is without this host, which was in view {Number}";
+        if (row.GossipEviction?.Host == context.Self)
+            reason += $", because Akka's gossip cannot reach its port at {context.Self.Address}: check the firewalls";
         context.Log(IsRetired ? MachineOutput.LogLevel.Info : MachineOutput.LogLevel.Error, $"{(IsRetired ? "left" : "evicted")}: {reason}");
         LeftOut(reason);
         context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.LeftOut(row.Number, reason)));
@@ -306,6 +318,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             Cluster = Latest is { } row && row.Cluster != Guid.Empty ? row.Cluster : context.NewIdentity(),
             Protocol = Latest?.Protocol ?? context.Options.FirstProtocol,
             RequiredStores = RequiredStores.Next(Latest, hosts, number),
+            GossipEviction = hosts.Count < GossipEviction?.HostsBefore ? GossipEviction : null,
         };
     }
 }

@@ -4,7 +4,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Views;
 
 /// <summary>When to propose which view: gossip and heartbeats say when, the journal says which one wins.</summary>
-internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, ViewJournalGate journal, JournalRepair repair)
+internal sealed class ViewProposer(
+    MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, GossipVerdicts gossip, ViewJournalGate journal, JournalRepair repair)
 {
     private List<HostId> _wanted = [];
     private long _wantedSince;
@@ -15,7 +16,7 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
     /// <summary>The view has all members and no others, and all of them are heard: until a heartbeat is missing there is nothing to propose, probe or read.</summary>
     public bool IsContent =>
         _wanted.Count == 0 && journal.IsQuiet && !repair.IsNeeded && keeper.HasLease && keeper.MayServe() && keeper.Current is { } view && keeper.Latest!.Number == view.Number
-        && keeper.Up.Length == view.Hosts.Length && IsWhole(view) && !keeper.RequiredStores.IsAnyGivenUp(view);
+        && keeper.Up.Length == view.Hosts.Length && IsWhole(view) && !keeper.RequiredStores.IsAnyGivenUp(view) && gossip.Evictable is null;
 
     /// <param name="isFullForAll">This host is full for every checkpoint: only then may it leave out a host that is not known dead.</param>
     /// <param name="isStarted">This host has the START of its view.</param>
@@ -50,6 +51,13 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
             return;
         }
 
+        // This host is full, so the evicted one is never the last full replica.
+        if (gossip.Evictable is { } unreachable && isFullForAll && isAllStarted && view.Hosts.All(heartbeats.IsBothWays))
+        {
+            ProposeWithout(view, unreachable);
+            return;
+        }
+
         // Nothing is ordered before a view's START, for which everybody is needed: only after it is there time to wait for somebody.
         List<HostId> next = [.. view.Hosts.Where(host => heartbeats.IsBothWays(host) || (isStarted && keeper.IsStarting(host)))];
         var survivors = next.Count;
@@ -70,6 +78,13 @@ internal sealed class ViewProposer(MachineContext context, ViewKeeper keeper, He
             return;
         if (IsDue(next, next.IndexOf(context.Self) * context.Options.ProposeStagger, leavesOut: survivors < alive))
             journal.Append(keeper.NextRow(next));
+    }
+
+    private void ProposeWithout(View view, HostId unreachable)
+    {
+        List<HostId> next = [.. view.Hosts.Remove(unreachable)];
+        if (IsDue(next, next.IndexOf(context.Self) * context.Options.ProposeStagger, leavesOut: true))
+            journal.Append(keeper.NextRow(next) with { GossipEviction = new(unreachable, view.Hosts.Length) });
     }
 
     /// <summary>

@@ -70,7 +70,8 @@ public sealed partial class SessionState
     }
 
     /// <summary>The answer to an administration command.</summary>
-    public void Administered(ulong number, AisStatus status, string? reason, Result? body, SessionNow now, List<SessionEffect> effects)
+    public void Administered(
+        ulong number, AisStatus status, string? reason, Result? body, SessionNow now, List<SessionEffect> effects, int erroneousIndex = -1)
     {
         if (!_asked.Remove(number, out var pending))
             return;
@@ -79,7 +80,7 @@ public sealed partial class SessionState
         else if (body is not null && room.Answers.Reserve(SessionRoom.BytesOf(new Answer(pending.RequestId, status, reason, Body: body))) is { } full)
             Finish(pending, AisStatus.NoMemory, full, effects);
         else
-            Finish(pending, status, reason, effects, body: body);
+            Finish(pending, status, reason, effects, erroneousIndex, body);
     }
 
     /// <summary>A stable update of a tracked checkpoint.</summary>

@@ -77,6 +77,12 @@ internal sealed partial class ConnectionState
             return;
         }
 
+        if (command is SessionProtocol.ReadStale && !_welcome!.Session.HasStaleReads)
+        {
+            End(call, Refusal(AisStatus.NotSupported, $"stale reads need release 0.5, and {HostName} runs an older one"));
+            return;
+        }
+
         var remote = 0UL;
         if (call.Handle != 0)
         {

@@ -38,7 +38,7 @@ public sealed class UrgentFirstMailboxTests() : TestKit(ConfigurationFactory.Par
     {
         var urgent = HostMessageSamples.All().Where(sample => Arrival(sample.Message).IsUrgent).Select(sample => sample.Name);
 
-        Assert.Equal(["beat", "beat-ack", "row", "beat-store", "row-keepers", "recover-offer", "v5-logs", "logs-offer", "start-recovering", "recover", "logs", "start"], urgent);
+        Assert.Equal(["beat", "beat-ack", "row", "beat-store", "row-keepers", "recover-offer", "v5-logs", "v6-gossip-verdict", "logs-offer", "start-recovering", "recover", "logs", "start"], urgent);
         Assert.False(new LinkArrival(Other, new LinkPiece.Arrived(1)).IsUrgent);
     }
 

@@ -77,7 +77,7 @@ public sealed class HelloRulesTests
     {
         var (own, other) = (Of("node1", mine), Of("node2", theirs));
         if (isMember)
-            other = other with { Limits = other.Limits.Add(HelloRules.IsMember) };
+            other = other with { IsMember = true };
 
         Assert.Equal(isRefused ? $"the protocol between hosts is {mine} here and {theirs} at node2 at node2:1: it must be equal on all hosts" : null, HelloRules.Refusal(own, other));
 

@@ -68,15 +68,6 @@ public sealed class SeedRulesTests
         Assert.Equal(yields, SeedRules.Rival(reports, view, hasYielded ? reports[0] : null) is not null);
     }
 
-    [Fact(DisplayName = "What a seed adds to its hello is read back, and a hello of an earlier release has none")]
-    public void Answer()
-    {
-        var answer = new SeedAnswer(SharesJournal: true, 7, -12, 3, 1_700_000_000_000_000_000, HasYielded: false);
-
-        Assert.Equal(answer, SeedAnswer.Of([HelloRules.IsMember, answer.ToLimit()]));
-        Assert.Null(SeedAnswer.Of([HelloRules.IsMember]));
-    }
-
     private static SeedReport[] Seeds(string text) => [.. text.Split(", ", StringSplitOptions.RemoveEmptyEntries).Select(seed => seed.Split(' '))
         .Select((words, index) => new SeedReport($"seed:{index}", Enum.Parse<SeedStatus>(words[0]), "why")
         {

@@ -19,10 +19,10 @@ public sealed class HelloActorTests : TestKit
         Assert.Equal(own, await AskAsync());
 
         Sys.EventStream.Publish(new ViewAdopted(ViewOf(1, B)));
-        Assert.Equal((Cluster, 1), (await AskAsync()) is var before ? (before.Cluster, before.Limits.Length) : default);
+        Assert.Equal(own with { Cluster = Cluster }, await AskAsync());
 
         Sys.EventStream.Publish(new ViewAdopted(ViewOf(2, A, B)));
-        Assert.Equal([.. own.Limits, HelloRules.IsMember], (await AskAsync()).Limits.AsEnumerable());
+        Assert.Equal(own with { Cluster = Cluster, IsMember = true }, await AskAsync());
 
         Task<HostHello> AskAsync() => hellos.Ask<HostHello>(new HostHello(false, B, "node-b", Guid.Empty, []), TimeSpan.FromSeconds(30));
     }

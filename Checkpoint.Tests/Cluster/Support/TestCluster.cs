@@ -125,6 +125,11 @@ public sealed class TestCluster : IAsyncDisposable
         await Task.WhenAll(pairs.SelectMany(pair => new[] { pair.A.ThrottleAsync(pair.B, cut: true), pair.B.ThrottleAsync(pair.A, cut: true) }));
     }
 
+    /// <summary>As a firewall does that drops the host's Akka connections and lets replication through.</summary>
+    public Task BlockGossipAsync(TestHost host) => Task.WhenAll(_hosts
+        .Where(other => other != host && other.IsRunning)
+        .SelectMany(other => new[] { host.ThrottleAkkaAsync(other, cut: true), other.ThrottleAkkaAsync(host, cut: true) }));
+
     public async Task HealAsync()
     {
         foreach (var (a, b) in _cuts.Where(cut => cut.Item1.IsRunning && cut.Item2.IsRunning))

@@ -72,9 +72,15 @@ public sealed class TestHost(string name, CheckpointNode node, NodeKit kit, Faul
     }
 
     /// <summary>Cuts, or heals, what this host takes from the other, and over Akka.Remote also what it sends.</summary>
-    internal async Task ThrottleAsync(TestHost other, bool cut)
+    internal Task ThrottleAsync(TestHost other, bool cut)
     {
         faults.Cut(HostIds.Of(other.Address), cut);
+        return ThrottleAkkaAsync(other, cut);
+    }
+
+    /// <summary>The same for Akka.Remote alone, so that replication continues.</summary>
+    internal async Task ThrottleAkkaAsync(TestHost other, bool cut)
+    {
         // The remoting's transport is internal; its management command is the documented way to the failure injector.
         var provider = ((ExtendedActorSystem)System).Provider;
         var transport = (RemoteTransport)provider.GetType().GetProperty("Transport", BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)!

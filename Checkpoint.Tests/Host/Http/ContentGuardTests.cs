@@ -49,5 +49,8 @@ public sealed class ContentGuardTests : IDisposable
     [InlineData("127.0.0.1:4711", Own, $"http://{Own}")]
     [InlineData("127.0.0.1:4711", null, null)]
     public void Origins(string remoting, string? endpoint, string? origin) => Assert.Equal(
-        origin, PageOrigins.Of(new HostHello(true, new HostId(remoting, 1), "a", Guid.Empty, endpoint is null ? [] : [PageOrigins.Told(IPEndPoint.Parse(endpoint))])));
+        origin, PageOrigins.Of(new HostHello(true, new HostId(remoting, 1), "a", Guid.Empty, [])
+        {
+            HttpEndpoint = endpoint is null ? null : IPEndPoint.Parse(endpoint),
+        }));
 }

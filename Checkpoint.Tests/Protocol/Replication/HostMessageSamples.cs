@@ -38,6 +38,7 @@ internal static class HostMessageSamples
         ("row-keepers", new Row(7, new View(7, [A], [7], [], [], A) { Cluster = Two.Value, RequiredStores = [RequiredStore] })),
         ("recover-offer", new Recover(7, IdleForm.Summaries) { WantsInventory = true }),
         ("v5-logs", new Logs(7, [], []) { LeasesLeft = 550 }),
+        ("v6-gossip-verdict", new GossipVerdict(7, B)),
         ("v5-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.Transaction([new(new("a"), 5)], []) { NeedsLink = true })),
         ("logs-offer", new Logs(7, [], []) { IsWhole = true, Inventory = new(Store, [new(State with { Level = SaveLevel.Fsync, RestoredAt = 1_800 }, 12, 5)]) }),
         ("start-recovering", new Start(7, [], []) { Missing = [RequiredStore] }),

@@ -100,6 +100,8 @@ internal static class SessionSamples
         new GetNodeRelays(),
         new Lookup(3, [new(Section, 0, 4)]),
         new Scan(3, 7),
+        new ReadStale(Name, Section),
+        new ListTaggedCheckpoints(),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -132,5 +134,6 @@ internal static class SessionSamples
         new NodeHosts(4, [new(Host, new("0.4.0", 4, 5), HostReadiness.CatchingUp) { CheckpointsLeft = 2, BytesCopied = 3 }]),
         new SnapshotChunk(Bytes, IsLast: true),
         new NodeRelays("r1", [new("r1", "::1", 2)]),
+        new StaleSection(Incarnation, new(1, 2, 3), Bytes),
     ];
 }

@@ -11,10 +11,15 @@ public static class GetCommand
     {
         var name = Values.Name();
         var sections = Values.Sections(
-            "The sections to write to standard output, in order, from one atomic read; \"\" is the default section", ArgumentArity.OneOrMore);
-        var command = new Command("get", "Print the raw bytes of sections") { name, sections };
-        tree.SetAction(command, (invocation, parsed, cancel) =>
-            RunAsync(invocation, parsed.GetRequiredValue(name), parsed.GetRequiredValue(sections), cancel));
+            "The sections to write to standard output, in order, from one atomic read unless --stale; \"\" is the default section", ArgumentArity.OneOrMore);
+        var stale = new Option<bool>("--stale")
+        {
+            Description = "Read this host's own copy, even if it has lost its majority; each section is whole, but may be old",
+        };
+        var command = new Command("get", "Print the raw bytes of sections") { name, sections, stale };
+        tree.SetAction(command, (invocation, parsed, cancel) => parsed.GetValue(stale)
+            ? RunStaleAsync(invocation, parsed.GetRequiredValue(name), parsed.GetRequiredValue(sections), cancel)
+            : RunAsync(invocation, parsed.GetRequiredValue(name), parsed.GetRequiredValue(sections), cancel));
         return command;
     }
 
@@ -26,6 +31,21 @@ public static class GetCommand
         using (var output = SectionOutput.Create(invocation, name, raw: true))
             Write(output, ids, buffers);
         await link.CloseAsync(opened, cancel);
+    }
+
+    private static async Task RunStaleAsync(Invocation invocation, CheckpointName name, SectionId[] ids, CancellationToken cancel)
+    {
+        await using var link = await invocation.ConnectAsync(cancel);
+        List<ReadOnlyMemory<byte>> buffers = [];
+        foreach (var id in ids)
+        {
+            var section = await link.CallAsync(client => client.TryReadStaleAsync(name, id, cancel), cancel) ?? throw CliFailure.Refused(
+                AisStatus.NotExist, $"the copy of {link.HostName} has no section {id}", "a new section takes a second to appear in stale reads");
+            buffers.Add(section.Data);
+        }
+
+        using var output = SectionOutput.Create(invocation, name, raw: true);
+        Write(output, ids, buffers);
     }
 
     internal static void Write(SectionOutput output, SectionId[] ids, IReadOnlyList<ReadOnlyMemory<byte>> buffers)

@@ -79,6 +79,7 @@ public static class ImportCommand
             using var progress = new SectionProgress(terminal, replaced.Count);
             using var file = new AtomicFile(kept, AtomicFile.OwnerOnly, cancel);
             using var writer = new ExportWriter(file.Stream) { Progress = progress };
+            writer.HasRedisKeys = await SnapshotExporter.HasRedisKeysAsync(link, replaced.Contains, cancel);
             foreach (var row in (await link.ListCurrentAsync(cancel)).Where(row => replaced.Contains(row.Name)))
                 await KeepAsync(new SnapshotExporter(link, writer, row), notes, cancel);
             writer.Finish();

@@ -4,7 +4,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Cli.Export;
 
 /// <summary>Copies <see cref="StoreDumpRecord"/>s into an export file, however their bytes are cut into chunks.</summary>
-/// <param name="isWanted">Is asked once for each checkpoint.</param>
+/// <param name="isWanted">Is asked for each checkpoint.</param>
 internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isWanted)
 {
     private readonly WireWriter _partial = new();
@@ -42,7 +42,11 @@ internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isW
     private void Take(WireReader record)
     {
         var kind = (StoreDumpRecord)record.U8();
-        if (kind == StoreDumpRecord.Checkpoint)
+        if (kind == StoreDumpRecord.TaggedCheckpoint)
+        {
+            file.HasRedisKeys |= isWanted(record.Name());
+        }
+        else if (kind == StoreDumpRecord.Checkpoint)
         {
             var name = record.Name();
             _isWanted = isWanted(name);

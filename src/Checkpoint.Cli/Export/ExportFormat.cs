@@ -3,7 +3,14 @@ namespace Checkpoint.Cli.Export;
 /// <summary>What writer and reader of export files agree on.</summary>
 internal static class ExportFormat
 {
-    public const ushort Version = 1;
+    public const ushort FirstVersion = 1;
+
+    /// <summary>
+    /// Has the same records as the first. It marks a file with Redis keys, so that release 0.3 refuses it as a later release's, and does not
+    /// replace it as a damaged one.
+    /// </summary>
+    public const ushort Version = 2;
+
     public const byte Checkpoint = 1;
     public const byte Section = 2;
     public const byte Changed = 3;

@@ -28,8 +28,8 @@ public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
     {
         if (!TakeAtMost(ExportFormat.Magic.Length).Span.SequenceEqual(ExportFormat.Magic))
             throw new WireFormatException("is not an export file");
-        if (BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)).Span) is not ExportFormat.Version and var version)
-            throw new WireFormatException($"has format {version}, and this command line reads {ExportFormat.Version}");
+        if (BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)).Span) is (< ExportFormat.FirstVersion or > ExportFormat.Version) and var version)
+            throw new WireFormatException($"has format {version}, and this command line reads {ExportFormat.FirstVersion} and {ExportFormat.Version}");
         while (true)
         {
             var head = Take(ExportFormat.HeadBytes);

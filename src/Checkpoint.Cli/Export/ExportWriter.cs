@@ -12,15 +12,13 @@ public sealed class ExportWriter : IDisposable
     private readonly WireWriter _buffer = new(BufferBytes);
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly WireWriter _body = new();
+    private bool _hasHeader;
 
     /// <param name="output">Stays open.</param>
-    public ExportWriter(Stream output)
-    {
-        _stream = output;
-        _body.U16(ExportFormat.Version);
-        Put(ExportFormat.Magic);
-        PutBody();
-    }
+    public ExportWriter(Stream output) => _stream = output;
+
+    /// <summary>Chooses the format's version, so it must be set before the first record.</summary>
+    public bool HasRedisKeys { get; set; }
 
     /// <summary>Is told what is written.</summary>
     public SectionProgress? Progress { get; init; }
@@ -72,10 +70,19 @@ public sealed class ExportWriter : IDisposable
 
     private void PutHead(byte kind, int length)
     {
+        if (!_hasHeader)
+            PutHeader();
         Span<byte> head = stackalloc byte[ExportFormat.HeadBytes];
         head[0] = kind;
         BinaryPrimitives.WriteInt32LittleEndian(head[1..], length);
         Put(head);
+    }
+
+    private void PutHeader()
+    {
+        _hasHeader = true;
+        _buffer.Raw(ExportFormat.Magic);
+        _buffer.U16(HasRedisKeys ? ExportFormat.Version : ExportFormat.FirstVersion);
     }
 
     private void PutBody()

@@ -9,6 +9,12 @@ public readonly record struct SessionId(Guid Value) : IComparable<SessionId>
     /// <summary>Hosts before release 0.4 give UUIDs of version 4. They end a session at a request that they do not know.</summary>
     public bool IsOfOldHost => Value.Version == 4;
 
+    /// <summary>
+    /// Hosts from release 0.5 on give UUIDs of the variant 110, and earlier ones of 10. The welcome cannot say so, because released libraries
+    /// refuse a longer one.
+    /// </summary>
+    public bool HasStaleReads => Value.Variant >= 0b1100;
+
     /// <summary>The number of the heartbeat that ends this session: see <see cref="SessionProtocol.Heartbeat.IsFence"/>.</summary>
     public ulong FenceKey => System.Buffers.Binary.BinaryPrimitives.ReadUInt64LittleEndian(Value.ToByteArray().AsSpan(8)) | (1UL << 63);
 
@@ -17,6 +23,7 @@ public readonly record struct SessionId(Guid Value) : IComparable<SessionId>
     {
         var bytes = Guid.NewGuid().ToByteArray(bigEndian: true);
         bytes[6] = (byte)((isRelayed ? 0x70 : 0x80) | (bytes[6] & 0x0f));
+        bytes[8] = (byte)(0xC0 | (bytes[8] & 0x1f));
         return new(new Guid(bytes, bigEndian: true));
     }
 

@@ -17,8 +17,9 @@ public static class HostHelloCodec
         writer.Host(hello.Sender);
         writer.Text(hello.NodeName);
         writer.Guid(hello.Cluster);
-        writer.U32((uint)hello.Limits.Length);
-        foreach (var limit in hello.Limits)
+        var keys = HelloKeys.KeysOf(hello).ToList();
+        writer.U32((uint)keys.Count);
+        foreach (var limit in keys)
         {
             writer.Text(limit.Key);
             writer.Text(limit.Value);
@@ -40,6 +41,6 @@ public static class HostHelloCodec
         for (var index = 0; index < count; index++)
             limits.Add(new HostLimit(reader.Text(), reader.Text()));
         reader.End();
-        return new HostHello(isAnswer, sender, name, cluster, limits.MoveToImmutable());
+        return HelloKeys.WithFields(new HostHello(isAnswer, sender, name, cluster, limits.MoveToImmutable()));
     }
 }

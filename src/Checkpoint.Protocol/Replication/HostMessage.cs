@@ -49,6 +49,11 @@ public abstract record HostMessage(long View)
     /// <summary>The newest row that the sender knows: told to all when adopted, and to whoever speaks of an older view. A newcomer that it leaves out answers with it, in view 0.</summary>
     public sealed record Row(long View, View Latest) : HostMessage(View);
 
+    /// <summary>
+    /// From protocol 6 on, with each heartbeat: the sender's gossip has found this host unreachable for long, and reaches all others of the view.
+    /// </summary>
+    public sealed record GossipVerdict(long View, HostId Unreachable) : HostMessage(View);
+
     // ---- START ----
 
     /// <summary>The first host of the view asks for everybody's logs. Answered by <see cref="Logs"/>; repeated until then.</summary>

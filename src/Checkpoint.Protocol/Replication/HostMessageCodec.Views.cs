@@ -32,6 +32,9 @@ public static partial class HostMessageCodec
             case Row row:
                 ViewCodec.Write(to, row.Latest);
                 return true;
+            case GossipVerdict verdict:
+                to.Host(verdict.Unreachable);
+                return true;
             case Recover recover:
                 to.U8((byte)recover.Form);
                 to.List(recover.Named, static (to, item) => to.Incarnation(item));
@@ -64,6 +67,7 @@ public static partial class HostMessageCodec
         },
         Kind.BeatAck => new BeatAck(view, from.I64(), from.I64()),
         Kind.Row => new Row(view, ViewCodec.Read(ref from)),
+        Kind.GossipVerdict => new GossipVerdict(view, from.Host()),
         Kind.Recover => new Recover(view, ReadForm(ref from)) { Named = from.List(16, static (ref from) => from.Incarnation()), WantsInventory = from.Bool() },
         Kind.Logs or Kind.LogsWithLeases => new Logs(
             view, from.List(64, static (ref from) => ReadSummary(ref from)), from.List(16, static (ref from) => from.Incarnation()))

@@ -29,6 +29,9 @@ public sealed record View(
     /// <summary>The protocol that its hosts speak. Only <c>checkpoint upgrade</c> raises it.</summary>
     public int Protocol { get; init; } = HostProtocol.Implied;
 
+    /// <summary>From protocol 6 on: the host that gossip's verdict has evicted, until the cluster is whole again.</summary>
+    public GossipEviction? GossipEviction { get; init; }
+
     public bool Contains(HostId host) => IndexOf(host) >= 0;
 
     /// <summary>The place of the host in the list, or -1.</summary>

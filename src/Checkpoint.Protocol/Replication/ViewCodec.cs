@@ -51,13 +51,16 @@ public static class ViewCodec
         writer.Host(view.Proposer);
         if (version >= Version)
             StoreWire.Write(writer, view.RequiredStores);
+        if (version >= HostProtocol.Sixth)
+            Write(writer, view.GossipEviction);
     }
 
     public static View Read(ref WireReader reader)
     {
         var version = reader.U8();
         if (version is < VersionBefore or HostProtocol.Implied or > HostProtocol.Version)
-            throw new WireFormatException($"view of version {version}, this host reads {VersionBefore} to {Version} and {HostProtocol.Version}");
+            throw new WireFormatException(
+                $"view of version {version}, this host reads {VersionBefore} to {Version} and {HostProtocol.Implied + 1} to {HostProtocol.Version}");
         var cluster = version == VersionBefore ? Guid.Empty : reader.Guid();
         var number = reader.I64();
         var hosts = ReadHosts(ref reader);
@@ -69,7 +72,17 @@ public static class ViewCodec
             Cluster = cluster,
             Protocol = ProtocolOf([version]),
             RequiredStores = version >= Version ? StoreWire.ReadRequiredStores(ref reader) : [],
+            GossipEviction = version >= HostProtocol.Sixth && reader.Bool() ? new(reader.Host(), reader.I32()) : null,
         };
+    }
+
+    private static void Write(WireWriter writer, GossipEviction? eviction)
+    {
+        writer.Bool(eviction is not null);
+        if (eviction is null)
+            return;
+        writer.Host(eviction.Host);
+        writer.I32(eviction.HostsBefore);
     }
 
     private static void Write(WireWriter writer, ImmutableArray<HostId> hosts)

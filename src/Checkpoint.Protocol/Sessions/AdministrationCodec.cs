@@ -113,6 +113,7 @@ internal static class AdministrationCodec
         Members members => MemberCodec.SizeOf(members),
         NodeHosts hosts => HostReportCodec.SizeOf(hosts),
         SnapshotChunk chunk => 8L + chunk.Bytes.Length,
+        StaleSection stale => 48L + stale.Bytes.Length,
         NodeRelays relays => RelayCodec.SizeOf(relays),
         NodeAlarms alarms => AlarmCodec.SizeOf(alarms),
         ReplicasCompared compared => 16L + compared.Replicas.Sum(replica => 96L + (4L * replica.NodeName.Length)),
@@ -276,7 +277,7 @@ internal static class AdministrationCodec
         to.I64(row.Gaps.Max);
     }
 
-    private static void WriteMissing(WireWriter to, MissingRow row)
+    public static void WriteMissing(WireWriter to, MissingRow row)
     {
         to.Text(row.NodeName);
         to.Host(row.Host);

@@ -94,6 +94,7 @@ internal static class CommandCodec
             17 => new TrackFrom(from.U64(), from.Remaining > 0 ? from.I64() : null),
             LookupTag => new Lookup(from.U64(), ReadCodec.ReadElements(ref from)),
             19 => new Scan(from.U64(), from.U32()),
+            20 => new ReadStale(from.Name(), from.Section()),
             32 => new GetNodeStatus(),
             33 => new ListCheckpoints(),
             34 => new ShowCheckpoint(from.Name()),
@@ -115,6 +116,7 @@ internal static class CommandCodec
             50 => new Upgrade(from.Bool()),
             51 => new ReadSnapshot(from.Incarnation(), from.I32(), from.Bool()),
             52 => new GetNodeRelays(),
+            53 => new ListTaggedCheckpoints(),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -150,6 +152,11 @@ internal static class CommandCodec
                 break;
             case SetActiveReplica active:
                 WriteHandle(to, 6, active.Handle);
+                break;
+            case ReadStale stale:
+                to.U8(20);
+                to.Name(stale.Name);
+                to.Section(stale.Section);
                 break;
             case GetStatus status:
                 WriteHandle(to, 7, status.Handle);
@@ -200,6 +207,9 @@ internal static class CommandCodec
                 break;
             case GetNodeRelays:
                 to.U8(52);
+                break;
+            case ListTaggedCheckpoints:
+                to.U8(53);
                 break;
             case Upgrade upgrade:
                 to.U8(50);

@@ -59,6 +59,12 @@ internal static class ResultCodec
                 if (tracked.Missed is not null)
                     SectionCodec.WriteMissed(to, tracked.Missed);
                 break;
+            case StaleSection stale:
+                to.U8(9);
+                to.Incarnation(stale.Incarnation);
+                to.Raw(stale.Head.ToArray());
+                to.Data(stale.Bytes);
+                break;
             default:
                 AdministrationCodec.Write(to, result);
                 break;
@@ -79,6 +85,7 @@ internal static class ResultCodec
             6 => ReadSections(ref from),
             7 => new SectionOwned(from.Owner(), from.Bool(), from.I64()),
             8 => new Tracked(from.I64(), from.Remaining > 0 ? SectionCodec.ReadMissed(ref from) : null),
+            9 => new StaleSection(from.Incarnation(), SectionHead.Read(from.Raw(SectionHead.SizeBytes).Span), from.Bytes()),
             32 => AdministrationCodec.ReadNodeStatus(ref from),
             33 => AdministrationCodec.ReadList(ref from),
             34 => AdministrationCodec.ReadDetail(ref from),

@@ -174,6 +174,15 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="SectionOwned"/>; NOT_EXIST; BAD_OPERATION for an ordinary section.</summary>
     public sealed record FindOwner(ulong Handle, SectionId Section) : Command;
 
+    /// <summary>
+    /// Reads a section from the answering host's DistributedData map, which needs no lease. Ok with <see cref="StaleSection"/>. NOT_EXIST
+    /// has the index 0 if only the section is absent. A host before release 0.5 ends the session.
+    /// </summary>
+    public sealed record ReadStale(CheckpointName Name, SectionId Section) : Command;
+
+    /// <summary>A state that the section had after a committed update.</summary>
+    public sealed record StaleSection(IncarnationId Incarnation, SectionHead Head, ReadOnlyMemory<byte> Bytes) : Report;
+
     // ---- administration: the CLI ----
 
     /// <summary>Ok with <see cref="NodeStatus"/>.</summary>
@@ -242,6 +251,9 @@ public static class SessionProtocol
 
     /// <summary>Ok with <see cref="CheckpointList"/>: every checkpoint this host knows, by name.</summary>
     public sealed record ListCheckpoints : Command;
+
+    /// <summary>Ok with a <see cref="CheckpointList"/> of those that have, or once had, Redis keys. A host before release 0.5 ends the session.</summary>
+    public sealed record ListTaggedCheckpoints : Command;
 
     /// <summary>Ok with <see cref="CheckpointDetail"/>, or NOT_EXIST.</summary>
     public sealed record ShowCheckpoint(CheckpointName Name) : Command;

@@ -17,4 +17,7 @@ public enum StoreDumpRecord : byte
 
     /// <summary>A <see cref="SectionTag"/>, then the fields of a <see cref="Section"/>.</summary>
     TaggedSection,
+
+    /// <summary>The name of a checkpoint that has, or once had, tagged sections. Only the dump of a store has these, before all other records.</summary>
+    TaggedCheckpoint,
 }

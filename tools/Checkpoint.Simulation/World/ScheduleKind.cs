@@ -32,4 +32,7 @@ public enum ScheduleKind
 
     /// <summary>Clients on all hosts commit conflicting transactions.</summary>
     Transactions,
+
+    /// <summary>A firewall drops the gossip of one host, of all, or of one after another. Half of the schedules have no other fault.</summary>
+    Firewalls,
 }

@@ -105,6 +105,11 @@ public sealed record SimProfile
     /// <summary>See <see cref="SimUpgrades"/>.</summary>
     public bool Upgrades { get; init; }
 
+    public FirewallKind Firewall { get; init; }
+
+    /// <summary>Nothing but a firewall makes a host fail or seem to.</summary>
+    public bool IsCalm => Loss + LongDelay + Crashes + Cuts + OneWayCuts + Pauses + JournalOutages + Drains + Throws == 0;
+
     /// <summary>That of a schedule in a long run: the seed says all.</summary>
     public static SimProfile Of(ScheduleKind kind, ulong seed)
     {
@@ -121,6 +126,11 @@ public sealed record SimProfile
             ScheduleKind.Upgrades => drawn with { FirstProtocol = Protocol.HostProtocol.Oldest, Upgrades = true, Crashes = 2 },
             ScheduleKind.Remotes => drawn with { RemoteClients = seed % 20 == 0 ? 100 : 6, FaultTime = 3 * Second },
             ScheduleKind.Transactions => drawn with { Transactors = 2, Slices = seed % 2 == 0 },
+            ScheduleKind.Firewalls => (seed % 2 == 0 ? drawn : Calm with { Hosts = drawn.Hosts, CallIntervalMax = drawn.CallIntervalMax }) with
+            {
+                Firewall = (FirewallKind)(1 + (seed % 3)),
+                FaultTime = 5 * Second,
+            },
             _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "no such kind"),
         };
     }

@@ -24,6 +24,7 @@ public sealed partial class SimWorld
         JournalPatience = 5_000 * Millisecond,
         FillWindow = 2,
         RoundsMax = 2,
+        UnreachablePatience = 600 * Millisecond,
         ArrivalPatience = 0, // Schedules of before stay what they were; the profile may have another one.
         TombstoneTime = 4 * Second, // Above every fault's duration and every deadline here, as the real one is there.
     };
@@ -36,6 +37,7 @@ public sealed partial class SimWorld
 
     private readonly SimMap _map;
     private readonly SimUpgrades _upgrades;
+    private readonly SimFirewall _firewall;
     private ulong _lastReadId;
     /// <summary>Moments, and for events of one moment the order in which they were asked for.</summary>
     private readonly PriorityQueue<int, long> _events = new();
@@ -57,6 +59,7 @@ public sealed partial class SimWorld
         Remotes = new SimRemotes(this);
         _map = new SimMap(Checker);
         _upgrades = new SimUpgrades(this);
+        _firewall = new SimFirewall(this);
         Stores = profile.Disks ? new SimStores(this) : null;
         for (var slot = 0; slot < profile.Hosts; slot++)
             Start(slot, Random.Between(0, 200) * Millisecond);
@@ -230,6 +233,7 @@ public sealed partial class SimWorld
     {
         _cuts.Clear();
         _aloneSince.Clear();
+        _firewall.End();
         Journal.IsAway = false;
         foreach (var host in Hosts)
         {
@@ -268,6 +272,7 @@ public sealed partial class SimWorld
         Tick(host);
         Started(host);
         _upgrades.OnStarted(host);
+        _firewall.OnStarted(host);
         At(Random.Between(20, 200) * Millisecond, TellMembership);
     });
 
@@ -286,11 +291,15 @@ public sealed partial class SimWorld
         At(Options.TickInterval, host.Tick);
     }
 
-    private void TellMembership()
+    public void TellMembership()
     {
-        HostId[] up = [.. Alive.Select(host => host.Id)];
-        foreach (var host in Alive.ToArray())
-            Step(host, new MachineInput.Membership(up, []) { Releases = up.ToDictionary(id => id, _upgrades.ReleaseOf) });
+        var members = Alive.Where(_firewall.IsMember).ToList();
+        HostId[] up = [.. members.Select(host => host.Id)];
+        foreach (var host in members)
+        {
+            HostId[] unreachable = [.. members.Where(other => _firewall.Separates(host, other)).Select(other => other.Id)];
+            Step(host, new MachineInput.Membership(up, unreachable) { Releases = up.ToDictionary(id => id, _upgrades.ReleaseOf) });
+        }
     }
 
     private void CarryOut(SimHost host, MachineOutput output)
@@ -351,6 +360,7 @@ public sealed partial class SimWorld
     {
         Checker.OnRow(row);
         _upgrades.OnRow(row);
+        _firewall.OnRow(row);
         Names.OnView();
     }
 

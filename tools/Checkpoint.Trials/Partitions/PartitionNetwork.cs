@@ -41,6 +41,13 @@ public static class PartitionNetwork
             await InsideAsync(from, ["ip", "neigh", "del", AddressOf(to), "dev", "eth0"], cancel);
     }
 
+    /// <summary>Drops all packets of Akka's port between this host and the others. Clients on the bridge still reach it.</summary>
+    public static Task BlockAkkaAsync(int host, CancellationToken cancel)
+    {
+        const string Rules = $"ip saddr != {OwnAddress} tcp dport 4711 drop; ip saddr != {OwnAddress} tcp sport 4711 drop;";
+        return InsideAsync(host, ["nft", $"table ip firewall {{ chain in {{ type filter hook input priority 0; iif lo accept; {Rules} }}; }}"], cancel);
+    }
+
     /// <summary>What a host sends waits for its turn, up to two seconds, and is lost beyond that.</summary>
     public static Task SlowAsync(int host, int kilobits, CancellationToken cancel) =>
         InsideAsync(host, $"tc qdisc add dev eth0 root tbf rate {kilobits}kbit burst {Math.Max(5, kilobits / 1000)}k latency 2s".Split(' '), cancel);

@@ -1,0 +1,88 @@
+using System.Net;
+using Checkpoint.Protocol;
+using static Checkpoint.Protocol.PeerMessage;
+
+namespace Checkpoint.Tests.Protocol.Replication;
+
+public sealed class PeerMessageTests
+{
+    private static readonly HostId A = new("a:1", 7);
+    private static readonly HostId B = new("b:2", -8);
+
+    /// <summary>Each message, the hello that release 0.4 sends for it, and the bytes behind its sender in protocol 6.</summary>
+    private static readonly (PeerMessage Message, HostHello Hello, byte Kind, string Fields)[] Samples =
+    [
+        (new Query(A, "n"), Hello(false, "n"), 2, "010000006E"),
+        (new MissingReport(A, "n", [], []), Hello(true, "n"), 3, "010000006E000000000000000000"),
+        (
+            new MissingReport(A, "n", [new("x y", B, 5, HasLeft: true)], [A]) { IsLeaving = true },
+            Hello(true, "n", new("missing", "b:2 -8 5 True x y"), new("forgotten", "a:1 7"), new("leaving", "")),
+            3,
+            "010000006E010000000300000078207903000000623A32F8FFFFFFFFFFFFFF0500000000000000010100000003000000613A31070000000000000001"),
+        (new DrainIfSafe(A, "n"), Hello(false, "n", new HostLimit("drain if safe", "")), 4, "010000006E"),
+        (new DrainRefused(A, "n", "r"), Hello(true, "n", new HostLimit("drain refused", "r")), 5, "010000006E0100000072"),
+        (new Fence(A, ulong.MaxValue), Hello(false, "", new HostLimit("fence", "18446744073709551615")), 6, "FFFFFFFFFFFFFFFF"),
+        (new FenceConfirmed(A, 9), Hello(true, "", new HostLimit("fence", "9")), 7, "0900000000000000"),
+        (new Reattached(A, "k"), Hello(true, "", new HostLimit("reattached", "k")), 8, "010000006B"),
+        (new MemberFacts(A, true, "n", "", 3), Hello(true, "n", new("address", ""), new("boot-time", "3")), 9, "01010000006E000000000300000000000000"),
+        (new Yielding(A, "n", "r"), Hello(true, "n", new HostLimit("gives way to", "r")), 10, "010000006E0100000072"),
+    ];
+
+    [Fact(DisplayName = "Every kind of message has a sample")]
+    public void Complete() => Assert.Equal(typeof(PeerMessage).GetNestedTypes().ToHashSet(), [.. Samples.Select(sample => sample.Message.GetType())]);
+
+    [Theory(DisplayName = "Before protocol 6, each message is the hello that release 0.4 sends, and is read back from it")]
+    [InlineData(4)]
+    [InlineData(5)]
+    public void As_hellos(int protocol) => Assert.All(Samples, sample =>
+    {
+        var bytes = HostHelloCodec.Encode(sample.Hello);
+
+        Assert.Equal(bytes, PeerMessageCodec.Encode(sample.Message, protocol));
+        AssertReads(sample.Message, bytes);
+    });
+
+    [Fact(DisplayName = "In protocol 6, each message has bytes of its own, and none is read from a part of them")]
+    public void Typed() => Assert.All(Samples, sample =>
+    {
+        var bytes = PeerMessageCodec.Encode(sample.Message, 6);
+
+        Assert.Equal($"{sample.Kind:X2}03000000613A310700000000000000{sample.Fields}", Convert.ToHexString(bytes));
+        AssertReads(sample.Message, bytes);
+        for (var length = 0; length < bytes.Length; length++)
+            Assert.Throws<WireFormatException>(() => PeerMessageCodec.Decode(bytes.AsMemory(0, length)));
+    });
+
+    [Fact(DisplayName = "The fields of a hello travel as the keys of release 0.4, and are not among the compared settings")]
+    public void Fields()
+    {
+        var plain = Hello(true, "n", new HostLimit("k", "v"));
+        var typed = plain with
+        {
+            HttpEndpoint = IPEndPoint.Parse("[::1]:80"),
+            RedisEndpoint = new("r", 6379),
+            IsMember = true,
+            AsksSeed = true,
+            Seed = new(SharesJournal: true, 7, -12, 3, 17, HasYielded: false),
+            ContentBytes = 4,
+        };
+        var keyed = Hello(
+            true, "n", new("k", "v"), new("http endpoint", "[::1]:80"), new("redis endpoint", "r 6379"), new("of a view", "yes"),
+            new("asks a seed", "yes"), new("as a seed", "1 7 -12 3 17 0"), new("content bytes", "4"));
+
+        Assert.Equal(HostHelloCodec.Encode(keyed), HostHelloCodec.Encode(typed));
+        var read = Assert.IsType<HostHello>(PeerMessageCodec.Decode(HostHelloCodec.Encode(keyed)));
+        Assert.Equal(plain.Limits.AsEnumerable(), read.Limits);
+        Assert.Equal(typed, read with { Limits = plain.Limits });
+        Assert.Equal(plain, HostHelloCodec.Decode(HostHelloCodec.Encode(plain)) with { Limits = plain.Limits });
+    }
+
+    private static HostHello Hello(bool isAnswer, string name, params HostLimit[] keys) => new(isAnswer, A, name, Guid.Empty, [.. keys]);
+
+    private static void AssertReads(PeerMessage expected, byte[] bytes)
+    {
+        var read = PeerMessageCodec.Decode(bytes);
+        Assert.IsType(expected.GetType(), read);
+        Assert.Equivalent(expected, read, strict: true);
+    }
+}

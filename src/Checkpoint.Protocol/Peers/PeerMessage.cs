@@ -1,0 +1,46 @@
+namespace Checkpoint.Protocol;
+
+/// <summary>
+/// What the actors of two hosts say to each other over Akka.Remote, outside the replication protocol. Any of them may be lost. Before host
+/// protocol 6 they travel as hellos (<see cref="HelloKeys"/>).
+/// </summary>
+/// <param name="Sender">The run that sends it.</param>
+public abstract record PeerMessage(HostId Sender)
+{
+    /// <summary>A session registry answers with a <see cref="MissingReport"/>, and the hello actor with its <see cref="HostHello"/>.</summary>
+    public sealed record Query(HostId Sender, string NodeName) : PeerMessage(Sender);
+
+    /// <summary>The hosts that the sender misses, and the runs that an operator has drained, which nobody is to miss.</summary>
+    public sealed record MissingReport(
+        HostId Sender, string NodeName, IReadOnlyList<SessionProtocol.MissingRow> Missing, IReadOnlyList<HostId> Forgotten) : PeerMessage(Sender)
+    {
+        /// <summary>The sender is stopping or about to be drained, so its replicas must not be counted.</summary>
+        public bool IsLeaving { get; init; }
+    }
+
+    /// <summary>
+    /// Asks a host to leave, unless it has a last replica. It answers that it drains, or with <see cref="DrainRefused"/>. Release 0.3 does
+    /// nothing, and answers with a <see cref="MissingReport"/>.
+    /// </summary>
+    public sealed record DrainIfSafe(HostId Sender, string NodeName) : PeerMessage(Sender);
+
+    /// <summary>The sender stays, for this reason.</summary>
+    public sealed record DrainRefused(HostId Sender, string NodeName, string Reason) : PeerMessage(Sender);
+
+    /// <summary>Asks a host to end the sessions with this key. Answered by <see cref="FenceConfirmed"/>.</summary>
+    public sealed record Fence(HostId Sender, ulong Key) : PeerMessage(Sender);
+
+    /// <summary>The sender has ended those sessions, and has the answers to their updates.</summary>
+    public sealed record FenceConfirmed(HostId Sender, ulong Key) : PeerMessage(Sender);
+
+    /// <summary>A relayed client has reattached a handle at the sender, so one kept handle with this key can be closed.</summary>
+    public sealed record Reattached(HostId Sender, string Key) : PeerMessage(Sender);
+
+    /// <summary>What the membership service tells programs about the sender. Unless it is an answer, the receiver answers with its own.</summary>
+    /// <param name="Address">An IP address, or empty if it is unknown.</param>
+    /// <param name="BootTime">In nanoseconds since 1970 UTC.</param>
+    public sealed record MemberFacts(HostId Sender, bool IsAnswer, string NodeName, string Address, long BootTime) : PeerMessage(Sender);
+
+    /// <summary>The sender gives way to a second cluster, and the hosts of its view must stop serving too. It repeats this while that lasts.</summary>
+    public sealed record Yielding(HostId Sender, string NodeName, string Reason) : PeerMessage(Sender);
+}

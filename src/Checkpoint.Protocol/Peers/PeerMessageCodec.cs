@@ -1,0 +1,123 @@
+using static Checkpoint.Protocol.PeerMessage;
+
+namespace Checkpoint.Protocol;
+
+/// <summary>
+/// The bytes of a <see cref="PeerMessage"/> (docs/WIRE.md). They share a manifest with the hello, and their first byte tells them apart.
+/// </summary>
+public static class PeerMessageCodec
+{
+    /// <summary>A hello begins with 1.</summary>
+    private enum Kind : byte
+    {
+        Query = 2,
+        MissingReport = 3,
+        DrainIfSafe = 4,
+        DrainRefused = 5,
+        Fence = 6,
+        FenceConfirmed = 7,
+        Reattached = 8,
+        MemberFacts = 9,
+        Yielding = 10,
+    }
+
+    /// <summary>Encodes the message as the cluster's protocol has it.</summary>
+    public static byte[] Encode(PeerMessage message, int protocol)
+    {
+        if (protocol < HostProtocol.Sixth)
+            return HostHelloCodec.Encode(HelloKeys.ToHello(message));
+        var to = new WireWriter();
+        Write(to, message);
+        return to.ToArray();
+    }
+
+    /// <summary>Reads the forms of all protocols.</summary>
+    /// <returns>A <see cref="PeerMessage"/>, or a <see cref="HostHello"/> that stands for none.</returns>
+    /// <exception cref="WireFormatException">The bytes are neither.</exception>
+    public static object Decode(ReadOnlyMemory<byte> bytes)
+    {
+        if (bytes.Span is [HostHelloCodec.Version, ..])
+        {
+            var hello = HostHelloCodec.Decode(bytes);
+            return HelloKeys.ToMessage(hello) ?? (object)hello;
+        }
+
+        var from = new WireReader(bytes);
+        var message = Read(ref from);
+        from.End();
+        return message;
+    }
+
+    private static void Write(WireWriter to, PeerMessage message)
+    {
+        switch (message)
+        {
+            case Query query:
+                Begin(Kind.Query).Text(query.NodeName);
+                break;
+            case MissingReport report:
+                Begin(Kind.MissingReport).Text(report.NodeName);
+                to.List(report.Missing, AdministrationCodec.WriteMissing);
+                to.Hosts(report.Forgotten);
+                to.Bool(report.IsLeaving);
+                break;
+            case DrainIfSafe drain:
+                Begin(Kind.DrainIfSafe).Text(drain.NodeName);
+                break;
+            case DrainRefused refused:
+                Begin(Kind.DrainRefused).Text(refused.NodeName);
+                to.Text(refused.Reason);
+                break;
+            case Fence fence:
+                Begin(Kind.Fence).U64(fence.Key);
+                break;
+            case FenceConfirmed confirmed:
+                Begin(Kind.FenceConfirmed).U64(confirmed.Key);
+                break;
+            case Reattached reattached:
+                Begin(Kind.Reattached).Text(reattached.Key);
+                break;
+            case MemberFacts facts:
+                Begin(Kind.MemberFacts).Bool(facts.IsAnswer);
+                to.Text(facts.NodeName);
+                to.Text(facts.Address);
+                to.I64(facts.BootTime);
+                break;
+            case Yielding yielding:
+                Begin(Kind.Yielding).Text(yielding.NodeName);
+                to.Text(yielding.Reason);
+                break;
+            default:
+                throw new ArgumentException($"{message.GetType().Name} cannot be encoded", nameof(message));
+        }
+
+        WireWriter Begin(Kind kind)
+        {
+            to.U8((byte)kind);
+            to.Host(message.Sender);
+            return to;
+        }
+    }
+
+    private static PeerMessage Read(ref WireReader from)
+    {
+        var kind = (Kind)from.U8();
+        var sender = from.Host();
+        return kind switch
+        {
+            Kind.Query => new Query(sender, from.Text()),
+            Kind.MissingReport => new MissingReport(sender, from.Text(), AdministrationCodec.ReadMissing(ref from).Rows, from.Hosts())
+            {
+                IsLeaving = from.Bool(),
+            },
+            Kind.DrainIfSafe => new DrainIfSafe(sender, from.Text()),
+            Kind.DrainRefused => new DrainRefused(sender, from.Text(), from.Text()),
+            Kind.Fence => new Fence(sender, from.U64()),
+            Kind.FenceConfirmed => new FenceConfirmed(sender, from.U64()),
+            Kind.Reattached => new Reattached(sender, from.Text()),
+            Kind.MemberFacts => new MemberFacts(sender, from.Bool(), from.Text(), from.Text(), from.I64()),
+            Kind.Yielding => new Yielding(sender, from.Text(), from.Text()),
+            _ => throw new WireFormatException($"{(byte)kind} is not a kind of message between the actors of hosts"),
+        };
+    }
+}
