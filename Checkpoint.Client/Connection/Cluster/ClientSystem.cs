@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
-using Akka.Serialization;
 using Checkpoint.Client.Compatibility;
 using Checkpoint.Client.Connection;
 using Checkpoint.Protocol;
@@ -24,6 +23,7 @@ internal static class ClientSystem
         var given = Parsed(options.Hocon);
         var config = given
             .WithFallback(Own(options with { Tls = options.Tls ?? DotNettyTls.Of(given) }))
+            .WithFallback(Serializers())
             .WithFallback(ConfigurationFactory.ParseString(WorkerExecutor.Hocon))
             .WithFallback(ClusterClientReceptionist.DefaultConfig())
             .WithFallback(DistributedPubSub.DefaultConfig()); // Without it ClusterClient.Send has no serializer.
@@ -51,23 +51,34 @@ internal static class ClientSystem
         }
     }
 
-    /// <summary>A system that is not ours has not read our configuration, so the serializer is bound by hand.</summary>
+    /// <summary>
+    /// A system that is not ours has not read our configuration. The serializer is added to its configuration, because Akka forgets one
+    /// that is bound by hand whenever an extension such as Sharding starts.
+    /// </summary>
     /// <exception cref="ArgumentException">It cannot do what the client needs.</exception>
     public static void Adopt(ActorSystem system, ClientTransport transport)
     {
-        if (system is not ExtendedActorSystem { Provider: Akka.Remote.IRemoteActorRefProvider } extended)
+        if (system is not ExtendedActorSystem { Provider: Akka.Remote.IRemoteActorRefProvider })
             throw new ArgumentException($"actor system '{system.Name}' has no remoting: akka.actor.provider must be remote or cluster");
         if (transport == ClientTransport.Tcp && SocketTransport.Of(system) is null)
             throw new ArgumentException($"actor system '{system.Name}' has no {SocketTransport.Section}, by whose secret and certificates TCP endpoints are reached");
         system.Settings.InjectTopLevelFallback(ClusterClientReceptionist.DefaultConfig());
         system.Settings.InjectTopLevelFallback(DistributedPubSub.DefaultConfig());
-        var serializer = new SessionSerializer(extended);
-        extended.Serialization.AddSerializer("checkpoint-session", serializer);
-        extended.Serialization.AddSerializationMap(typeof(SessionProtocol.IMessage), serializer);
-        extended.Serialization.AddSerializationMap(typeof(Parcel), serializer);
-        extended.Serialization.AddSerializationMap(typeof(Admitted), serializer);
-        extended.Serialization.AddSerializationMap(typeof(EncodedMessage), serializer);
+        system.Settings.InjectTopLevelFallback(Serializers());
     }
+
+    private static Config Serializers() => ConfigurationFactory.ParseString($$"""
+        akka.actor {
+          serializers.checkpoint-session = "{{NameOf<SessionSerializer>()}}"
+          serialization-bindings {
+            "{{NameOf<SessionProtocol.IMessage>()}}" = checkpoint-session
+            "{{NameOf<Parcel>()}}" = checkpoint-session
+            "{{NameOf<Admitted>()}}" = checkpoint-session
+            "{{NameOf<EncodedMessage>()}}" = checkpoint-session
+          }
+          serialization-identifiers."{{NameOf<SessionSerializer>()}}" = {{SessionSerializer.Id}}
+        }
+        """);
 
     private static Config Own(CheckpointClientOptions options) => ConfigurationFactory.ParseString($$"""
         akka {
@@ -86,14 +97,6 @@ internal static class ClientSystem
             provider = remote
             default-dispatcher.executor = "{{NameOf<WorkerExecutor>()}}"
             serialization-settings.allow-unregistered-types = false
-            serializers.checkpoint-session = "{{NameOf<SessionSerializer>()}}"
-            serialization-bindings {
-              "{{NameOf<SessionProtocol.IMessage>()}}" = checkpoint-session
-              "{{NameOf<Parcel>()}}" = checkpoint-session
-              "{{NameOf<Admitted>()}}" = checkpoint-session
-              "{{NameOf<EncodedMessage>()}}" = checkpoint-session
-            }
-            serialization-identifiers."{{NameOf<SessionSerializer>()}}" = {{SessionSerializer.Id}}
           }
           remote {
             # A host that was restarted at its old address is asked again soon.
