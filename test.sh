@@ -155,10 +155,10 @@ wait "$native" || broken "the build of Checkpoint.Native failed"
 
 # The tests would do this themselves, but no build may run beside those that have short leases.
 if [ "$suite" = long ]; then
-  step "building an earlier release, and installing Redis libraries"
+  step "building earlier releases, and installing Redis libraries"
   logged build Checkpoint.Tests/Redis/install-libraries.sh || broken "the Redis libraries for JavaScript could not be installed"
   if [ "$(git -c safe.directory='*' rev-parse --is-shallow-repository)" = false ]; then
-    logged build tools/Checkpoint.Trials/upgrade.sh --only-build || broken "the earlier release could not be built"
+    logged build tools/Checkpoint.Trials/upgrade.sh --protocol 4 --only-build || broken "the earlier releases could not be built"
   fi
 fi
 

@@ -90,14 +90,18 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     [Fact(DisplayName = "restarts.sh restarts each host under load")]
     public Task Restarts() => RunAsync("restarts.sh --rounds 1", $"3 restarts: {Positive} writes, 0 errors, .* 0 faults");
 
-    // The machine may be noisy, so these allow any gap that a client survives. The previous release takes no lease above 10 s.
-    [NeedsFact(History, DisplayName = "upgrade.sh upgrades hosts of the previous release one by one, with SQLite")]
+    // The machine may be noisy, so these allow any gap that a client survives. The earlier releases take no lease above 10 s.
+    [NeedsFact(History, DisplayName = "upgrade.sh upgrades hosts of the previous release one by one, from protocol 5, with SQLite")]
     public Task Upgrade() => RunAsync(
-        "upgrade.sh --gap 10000 --lease 10000", "refused with exit code 4(?s:.*)nothing lost", hostOptions: "");
+        "upgrade.sh --protocol 5 --gap 10000 --lease 10000",
+        "from 5 to 6(?s:.*)0.4 is refused with exit code 2(?s:.*)nothing lost",
+        hostOptions: "");
 
-    [NeedsFact(History, "etcd", "openssl", DisplayName = "upgrade.sh does the same with etcd and TLS")]
+    [NeedsFact(History, "etcd", "openssl", DisplayName = "upgrade.sh does the same from protocol 4, with etcd and TLS")]
     public Task Upgrade_with_etcd() => RunAsync(
-        "upgrade.sh --etcd --gap 10000 --lease 10000", "refused with exit code 4(?s:.*)nothing lost", hostOptions: "");
+        "upgrade.sh --protocol 4 --etcd --gap 10000 --lease 10000",
+        "from 4 to 6(?s:.*)0.3 is refused with exit code 4(?s:.*)0.4 is refused with exit code 2(?s:.*)nothing lost",
+        hostOptions: "");
 }
 
 /// <summary>These pause or cut off a host, and wait until its lease is over or it is found silent.</summary>

@@ -3,14 +3,20 @@ using Checkpoint.Protocol;
 using Checkpoint.Simulation;
 using Checkpoint.Tests.Native;
 using Checkpoint.Tests.Tidy;
+using static Checkpoint.Tests.NeedsFactAttribute;
 
 namespace Checkpoint.Tests.Upgrades;
 
 [Trait("Category", "Long")]
 public sealed class PreviousReleaseTests
 {
-    [NeedsFact(NeedsFactAttribute.History, DisplayName = "The previous release reads every message and view of 200 schedules at protocol 4")]
-    public async Task Decodes()
+    [NeedsFact(History, DisplayName = "The previous release reads every message and view of 200 schedules at protocol 4")]
+    public Task At_protocol_4() => AssertDecodesAsync(4);
+
+    [NeedsFact(History, DisplayName = "The previous release reads every message and view of 200 schedules at protocol 5")]
+    public Task At_protocol_5() => AssertDecodesAsync(5);
+
+    private static async Task AssertDecodesAsync(int protocol)
     {
         var script = Repository.PathOf("tools/Checkpoint.Trials/upgrade.sh");
         var build = await NativeRun.OfAsync(script, ["--only-build"], socket: "", TimeSpan.FromMinutes(8));
@@ -21,7 +27,9 @@ public sealed class PreviousReleaseTests
 
         for (var seed = 1UL; seed <= 200; seed++)
         {
-            var profile = SimProfile.Of(kinds[(int)(seed / 4) % kinds.Length], seed) with { FirstProtocol = 4, Upgrades = false, RemoteClients = 0 };
+            var profile = SimProfile.Of(kinds[(int)(seed / 4) % kinds.Length], seed) with { FirstProtocol = protocol, Upgrades = false };
+            if (protocol == 4)
+                profile = profile with { RemoteClients = 0 }; // Their fences need protocol 5.
             ISchedule schedule = profile.Disks ? new DiskSchedule(seed, profile) : new SimSchedule(seed, profile);
             schedule.World.Sent = message =>
             {
@@ -32,6 +40,8 @@ public sealed class PreviousReleaseTests
             foreach (var view in schedule.World.Journal.Rows)
                 AssertReads(nameof(ViewCodec), ViewCodec.Encode(view));
         }
+
+        Assert.True(unseen.Remove(typeof(HostMessage.GossipVerdict)), "a verdict of gossip was sent before protocol 6");
 
         // Letters bypass the state machine, and few schedules need a fetch.
         Assert.Subset(new HashSet<Type> { typeof(HostMessage.Letter), typeof(HostMessage.Fetch), typeof(HostMessage.Fetched) }, unseen);

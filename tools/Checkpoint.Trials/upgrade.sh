@@ -1,21 +1,31 @@
 #!/usr/bin/env bash
-# A rolling upgrade from the previous release, which is built from the history and kept in .build/revisions. Three hosts with stores run
-# under C and .NET writers whose history is checked. One host is upgraded; an old and a new primary are killed; the host is downgraded;
-# all are upgraded; the protocol is raised; and an old binary is started. The C library, the .NET library and the command line of the
-# previous release are used before and after the raise.
-# usage: tools/Checkpoint.Trials/upgrade.sh [--etcd] [--gap MS] [--lease MS] [--seed S]     (about 2 minutes, and a build)
+# A rolling upgrade from an earlier release, which is built from the history and kept in .build/revisions. Three hosts with stores run
+# under C and .NET writers whose history is checked. One host is upgraded; hosts of both releases are drained and killed; the host is
+# downgraded; all are upgraded; the protocol is raised; and the old binary is started. The C library, the .NET library and the command
+# line of that release are used before and after the raise. From protocol 5 on, each step also checks Redis keys and fences.
+# usage: tools/Checkpoint.Trials/upgrade.sh [--from 0.4] [--protocol N] [--etcd] [--gap MS] [--lease MS] [--seed S]
+#   --from R      the release that the cluster runs at first: 0.4 or 0.3
+#   --protocol N  the cluster's first protocol, by default the newest of that release. With 4, a host of 0.3 founds the cluster.
 #   --etcd        with etcd and TLS instead of SQLite (etcd-server, openssl)
 #   --gap MS      the longest time without a write that a planned step may cause for clients of other hosts (500)
-#   --lease MS    the lease and the detection time of the hosts of both releases, up to 10000, instead of their defaults
-#   --only-build  builds the previous release, and prints the path of its host
+#   --lease MS    the lease and the detection time of the hosts of all releases, up to 10000, instead of their defaults
+#   --only-build  builds the releases that the other options need, and prints the path of the host of --from
+# It takes about 3 minutes, and a build of each release.
 # Prints a line for each step; exit code 0 when nothing was wrong. Everything it writes is in .run/upgrade.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 unset CHECKPOINT_SECRET_FILE # The trial names its credentials, and its hosts with TLS have no secret.
 . tools/Checkpoint.Trials/lib/hosts.bash
-previous=11876bc4
-etcd=0 gap=500 lease=0 only_build=0 options=()
-read_options "gap lease" "etcd only-build" "$@"
-build_revision "$previous" src/Checkpoint.Cli samples/Hello >&2
+declare -A commits=([0.3]=11876bc4 [0.4]=c9a503e8)
+from=0.4 protocol="" etcd=0 gap=500 lease=0 only_build=0 options=() texts=from
+read_options "protocol gap lease" "etcd only-build" "$@"
+case $from:$protocol in
+  0.4: | 0.4:5) protocol=5 founder=0.4 ;;
+  0.4:4 | 0.3: | 0.3:4) protocol=4 founder=0.3 ;;
+  *) usage_error "--from is 0.4 with --protocol 4 or 5, or 0.3 with --protocol 4" ;;
+esac
+build_revision "${commits[$founder]}" src/Checkpoint.Cli samples/Hello >&2
+founder_build=$other/$build/bin
+build_revision "${commits[$from]}" src/Checkpoint.Cli samples/Hello >&2
 [ "$only_build" = 0 ] || { host_of "$other"; exit; }
 
 prepare checkpointd checkpoint Checkpoint.Trials
@@ -28,4 +38,5 @@ if [ "$etcd" = 1 ]; then
   options=(--certificates "$certificates")
 fi
 export LD_LIBRARY_PATH=$other/Checkpoint.Native/build
-run_trial upgrade --gap "$gap" --lease "$lease" --previous "$other/$build/bin" "${options[@]}"
+run_trial upgrade --gap "$gap" --lease "$lease" --protocol "$protocol" "${options[@]}" \
+  --previous "$from" --previous-build "$other/$build/bin" --founder "$founder" --founder-build "$founder_build"

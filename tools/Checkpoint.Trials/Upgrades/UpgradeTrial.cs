@@ -1,29 +1,36 @@
 using Checkpoint.Trials.Faults;
 using Checkpoint.Trials.Histories;
+using Checkpoint.Trials.Writers;
 
 namespace Checkpoint.Trials.Upgrades;
 
 /// <summary>
-/// A rolling upgrade from the previous release; upgrade.sh lists the steps. Writers measure gaps, and check their own writes. Callers in
+/// A rolling upgrade from an earlier release; upgrade.sh lists the steps. Writers measure gaps, and check their own writes. Callers in
 /// C and .NET share one checkpoint, and the history of their calls in each step must be linearizable.
 /// </summary>
-public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
+public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
 {
     private const string Shared = "safCkpt=history";
     private const string PlannedGap = "gap of a planned step, ms";
 
+    /// <summary>The first protocol with transactions, Redis keys, relays and fences between hosts.</summary>
+    private const int Fifth = 5;
+
     /// <summary>What a host logs when it cannot read what another release has sent or stored.</summary>
     private static readonly string[] Misreadings = ["Dropped a message", "did not take a", "could not be encoded", "serializ", "damaged"];
 
-    /// <summary>The build output of the previous release.</summary>
-    private readonly string _previous = options.Text("previous");
+    private readonly EarlierRelease _previous = EarlierRelease.Of(options, "previous");
+
+    /// <summary>The release whose host starts first, and so chooses the cluster's protocol.</summary>
+    private readonly EarlierRelease _founder = EarlierRelease.Of(options, "founder");
+    private readonly UpgradeKeys _keys = new(options.Site.Directory);
     private readonly List<ICallingClient> _callers = [];
+    private int _protocol = options.Number("protocol", HostProtocol.Oldest, HostProtocol.Version - 1);
+    private NativeWriter? _relayed;
     private int _step;
     private int _oldRuns;
 
-    private string[] Old => [$"{_previous}/Checkpoint.Host/release/checkpointd"];
-
-    private IReadOnlyList<string> New => Site.HostCommand;
+    private IEnumerable<EarlierRelease> OldReleases => new[] { _founder, _previous }.Distinct();
 
     private string[] Credentials => Options.Has("certificates")
         ? ["--certificate", Options.Certificates.Peer.Certificate]
@@ -33,33 +40,25 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
     {
         await StartOldClusterAsync();
         var (one, two, three) = (Hosts[0], Hosts[1], Hosts[2]);
-        await RestartAsync("upgrade", one, New);
-        await ExpectAsync(one, [Tool, "status"], 0, "protocol 4; it can rise to 5 after the upgrade of node2, node3");
-        await ExpectAsync(one, [Tool, "upgrade", "--force"], 1, "still runs release 0.3");
-        await ExpectAsync(two, [Tool, "upgrade"], 1, "nothing was done");
+        await RestartAsync("upgrade", one, New(one));
+        await ExpectNoRaiseAsync(upgraded: one, old: two);
         await UseOldProgramsAsync(one);
-        await ExpectNoTransactionsAsync(one);
-        await ExpectNoTransactionsAsync(two);
+        await DrainAsync("drain the new", one, through: two);
 
         // Sharding's coordinator runs on the oldest member, so these three steps move it to the new release and back.
         await KillAsync("kill the old primary", two);
-        await RestartAsync("restart", three, Old);
+        await DrainAsync("drain the old", three, through: one);
         await KillAsync("kill the new primary", one);
 
-        await RestartAsync("downgrade", one, Old);
-        foreach (var host in Hosts)
-            await RestartAsync("upgrade", host, New);
-        var relay = Own(two.Relay(0));
-        relay.Start();
-        const string Refusal = "relays need host protocol 5";
-        await Wait.ForAsync($"the relay to log: {Refusal}", () => Task.FromResult(relay.LineWith(Refusal) is not null), Patience, Cancel);
-        await UnderLoadAsync("raise", null, isPlanned: true, () => ExpectAsync(two, [Tool, "upgrade"], 0, "from 4 to 5"));
-        await UseOldProgramsAsync(two);
-        await relay.ReadyAsync(Cancel);
-        await UseOldProgramsAsync(relay);
-        relay.Kill();
-        await UnderLoadAsync("old binary on", three, isPlanned: true, () => TryOldBinaryAsync(three));
-        await EndAsync(Load);
+        await RestartAsync("downgrade", one, Old(one));
+        await RestartAsync("upgrade", one, New(one));
+        await RestartAsync("upgrade", two, New(two), () => ForgetAsync(two, through: one, witness: three));
+        await RestartAsync("upgrade", three, New(three));
+        await ExpectOldImportAsync(one);
+        await RaiseAsync(two);
+        await UnderLoadAsync("old binary on", three, isPlanned: true, () => TryOldBinariesAsync(three));
+        await ExpectExportIsKeptAsync(one);
+        await EndAsync(_relayed is null ? Load : [.. Load, _relayed]);
         await ExpectAsync(one, [Tool, "verify"], 0, " 0 with replicas that differ");
 
         var gap = Report.Samples(PlannedGap).Max();
@@ -68,10 +67,16 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
         Report.Say(Report.Faults.Count == 0 ? "nothing lost" : $"{Report.Faults.Count} faults");
     }
 
+    private string[] New(TrialHost host) => [.. Site.HostCommand, .. _keys.ArgumentsOf(IndexOf(host))];
+
+    private string[] Old(TrialHost host) => _previous.IsThird ? _previous.Host : [.. _previous.Host, .. _keys.ArgumentsOf(IndexOf(host))];
+
+    private int IndexOf(TrialHost host) => Hosts.ToList().IndexOf(host);
+
     /// <summary>With certificates the journal is etcd, and all connections have TLS.</summary>
     private async Task StartOldClusterAsync()
     {
-        var site = Site.With("checkpoint.store.level=background") with { HostCommand = Old };
+        var site = Site.With("checkpoint.store.level=background");
         if (Options.Has("certificates"))
         {
             var files = Options.Certificates;
@@ -81,13 +86,46 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
             site = files.On(site.With(files.SettingOf("node")), "127.0.0.1") with { Journal = etcd.Settings };
         }
 
-        await StartAsync(CreateHosts(site));
+        _keys.CreateUser();
+        foreach (var host in CreateHosts(site))
+            host.Command = Old(host);
+        await FoundAsync();
         await StartLoadAsync();
+        if (_protocol >= Fifth)
+            await StartRelayedWriterAsync();
         var remote = Own(await RemoteClient.StartAsync("net", Hosts, Shared, Cancel));
         await remote.CreateAsync(Cancel);
         _callers.Add(remote);
         _callers.AddRange(Hosts.Select(host =>
             Own(new NativeClient($"c-{host.Name}", host, Options.Program("caller"), Shared, NativeClient.PatientTimeout))));
+    }
+
+    private async Task FoundAsync()
+    {
+        if (_founder == _previous)
+        {
+            await StartAsync(Hosts);
+            return;
+        }
+
+        var first = Hosts[0];
+        first.Command = _founder.Host;
+        await StartAsync(first);
+        await StartAsync(Hosts.Skip(1));
+        await AwaitSignalAsync(Hosts[1]);
+        await LeaveAsync(first);
+        await RejoinAsync(first, Old(first));
+    }
+
+    /// <summary>Its checkpoints have a retention of 0, so they last only if the hosts keep its handles while it moves.</summary>
+    private async Task StartRelayedWriterAsync()
+    {
+        var relay = Own(Hosts[0].Relay(1));
+        relay.Command = _previous.Host;
+        await StartAsync(relay);
+        _relayed = Own(new NativeWriter(relay.Name, relay, Report));
+        _relayed.Allows = call => Wait.IsTransient(call.Status) && call.Call != "last-read";
+        await _relayed.StartAsync(Options.Program("writer"), "relayed");
     }
 
     /// <summary>No write may be lost, and in a planned step no client of another host may see an error.</summary>
@@ -98,6 +136,8 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
     private async Task JudgeStepAsync(TrialHost? target, bool isPlanned, Func<Task> act)
     {
         _step++;
+        if (_protocol >= Fifth)
+            await _keys.WriteAsync(IndexOf(target ?? Hosts[0]));
         var guest = await StartRemoteWriterAsync($"guest-{_step}", [target ?? Hosts[0]]);
         var elsewhere = Load.FindAll(writer => writer.HostName != target?.Name);
         foreach (var writer in Load.Append(guest))
@@ -106,6 +146,8 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
         var gaps = await MeasureGapsAsync(elsewhere, () => RecordAsync(recorder, act));
         await EndAsync(guest);
         Load.ForEach(writer => writer.Allows = _ => false);
+        if (_protocol >= Fifth)
+            await CheckKeysAndFencesAsync();
 
         var history = recorder.Operations();
         if (HistoryChecker.Check(history) is { Answer: not Answer.Linearizable } verdict)
@@ -115,6 +157,16 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
             Report.Sample(PlannedGap, gap.Longest.TotalMilliseconds);
         Report.Say($"{Report.Step}: {history.Count} calls linearizable; {gaps.Sum(one => one.Writes)} writes through other hosts, "
             + $"longest gap {gap.Longest.TotalSeconds:0.00} s until {gap.Until:HH:mm:ss.fff}");
+    }
+
+    /// <summary>The fences go around the ring of hosts, so in a mixed cluster each release asks the other one.</summary>
+    private async Task CheckKeysAndFencesAsync()
+    {
+        await _keys.CheckAsync();
+        for (var index = 0; index < Hosts.Count; index++)
+            await FenceCheck.RunAsync(Hosts[index], Hosts[(index + 1) % Hosts.Count], Patience, Cancel);
+        if (_relayed is not null)
+            await _relayed.ProgressAsync();
     }
 
     private async Task RecordAsync(Recorder recorder, Func<Task> act)
@@ -139,12 +191,32 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
             }
     }
 
-    private Task RestartAsync(string name, TrialHost host, IReadOnlyList<string> release) =>
+    private Task RestartAsync(string name, TrialHost host, IReadOnlyList<string> release, Func<Task>? whileAway = null) =>
         UnderLoadAsync(name, host, isPlanned: true, async () =>
         {
             await LeaveAsync(host);
+            if (whileAway is not null)
+                await whileAway();
             await RejoinAsync(host, release);
         });
+
+    /// <param name="through">A host of the other release. It must learn that the drained host is not missing.</param>
+    private Task DrainAsync(string name, TrialHost host, TrialHost through) => UnderLoadAsync(name, host, isPlanned: true, async () =>
+    {
+        await ExpectAsync(through, [Tool, "drain", host.Name], 0, $"{host.Name} has left");
+        await host.EndedAsync(Cancel).WaitAsync(Patience, Cancel);
+        await AwaitStatusAsync(through, "2 of 2 hosts");
+        await RejoinAsync(host, host.Command);
+    });
+
+    /// <summary>A host that has left is missing, until it is drained. The witness runs the other release, and must learn of that.</summary>
+    private async Task ForgetAsync(TrialHost gone, TrialHost through, TrialHost witness)
+    {
+        await AwaitStatusAsync(through, $"missing {gone.Name}");
+        await AwaitStatusAsync(witness, $"missing {gone.Name}");
+        await ExpectAsync(through, [Tool, "drain", gone.Name], 0, $"{gone.Name} has left");
+        await AwaitStatusAsync(witness, "2 of 2 hosts");
+    }
 
     private Task KillAsync(string name, TrialHost host) => UnderLoadAsync(name, host, isPlanned: false, () =>
     {
@@ -156,6 +228,12 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
     {
         host.Command = release;
         await StartAsync(host);
+        await AwaitSignalAsync(host);
+    }
+
+    /// <summary>Waits as an operator does between two hosts.</summary>
+    private async Task AwaitSignalAsync(TrialHost host)
+    {
         var obstacle = await Wait.UntilAsync(async () =>
         {
             var run = await ProgramRun.OfAsync(
@@ -165,47 +243,5 @@ public sealed class UpgradeTrial(TrialOptions options) : Trial(options)
         obstacle ??= LogLines.FirstOrDefault(line => Misreadings.Any(words => line.Contains(words, StringComparison.OrdinalIgnoreCase)));
         if (obstacle is not null)
             throw new TrialException(obstacle);
-    }
-
-    private async Task TryOldBinaryAsync(TrialHost host)
-    {
-        await LeaveAsync(host);
-        host.Command = Old;
-        host.Start();
-        await Task.WhenAny(host.EndedAsync(Cancel), PauseAsync(Patience));
-        var refusal = host.LineWith("view of version 5");
-        if (host.ExitCode is null or 0 || refusal is null)
-            throw new TrialException($"the old binary was not refused; see {host.LogFile}");
-        Report.Say($"refused with exit code {host.ExitCode}: {refusal.Split(" | ")[0]}");
-        await RejoinAsync(host, New);
-    }
-
-    /// <summary>The C programs of the load use the old library throughout.</summary>
-    private async Task UseOldProgramsAsync(TrialHost host)
-    {
-        _oldRuns++;
-        var tool = $"{_previous}/Checkpoint.Cli/release/checkpoint";
-        await ExpectAsync(host, [$"{_previous}/Hello/release/Hello"], 0, $"Alice has talked for {10 * _oldRuns} s");
-        await ExpectAsync(host, [tool, "status", "--expect", "3"], 0, "3 of 3 hosts");
-        await ExpectAsync(host, [tool, "put", "calls", "note", $"run {_oldRuns}"], 0, "");
-        await ExpectAsync(host, [tool, "get", "calls", "note", "--host", host.Address, .. Credentials], 0, $"run {_oldRuns}");
-        await ExpectAsync(host, [tool, "verify", "calls"], 0, "no difference");
-    }
-
-    private async Task ExpectNoTransactionsAsync(TrialHost host)
-    {
-        await using var client = await CheckpointClient.ConnectAsync(host.LocalOptions, Cancel);
-        await using var checkpoint = await client.OpenOrCreateAsync("transactions", cancel: Cancel);
-        var commit = checkpoint.CommitAsync(new CheckpointTransaction().Delete("a"), Cancel).AsTask();
-        await commit.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (commit.Exception?.InnerException is not CheckpointException { Status: AisStatus.NotSupported })
-            throw new TrialException($"{host.Name} has not refused a transaction at protocol 4: {commit.Exception?.Message}");
-    }
-
-    private async Task ExpectAsync(TrialHost host, string[] command, int exitCode, string text)
-    {
-        var run = await ProgramRun.OfAsync(host.Socket, command, Cancel);
-        if (run.ExitCode != exitCode || !run.Text.Contains(text, StringComparison.Ordinal))
-            throw new TrialException($"{string.Join(' ', command)} at {host.Name}: expected {exitCode} and '{text}', got {run}");
     }
 }

@@ -1,0 +1,61 @@
+using System.Text;
+using Checkpoint.Trials.Redis;
+
+namespace Checkpoint.Trials.Upgrades;
+
+/// <summary>Redis keys that are written between the steps of an upgrade. Every host must keep giving the same replies.</summary>
+internal sealed class UpgradeKeys(string directory)
+{
+    public const string Database = "redis";
+
+    private readonly string _users = Path.Combine(directory, "redis-users");
+    private readonly string _password = RedisUser.NewPassword();
+    private readonly IReadOnlyList<int> _ports = LoopbackPorts.Free(TrialSite.Hosts);
+    private readonly List<(string[] Command, string Reply)> _expected = [];
+
+    public int Rounds { get; private set; }
+
+    public void CreateUser()
+    {
+        var user = new RedisUser(RedisUser.DefaultName, RedisUser.HashOf(Encoding.ASCII.GetBytes(_password)), [new(Database, true)]);
+        File.WriteAllText(_users, user.Line);
+    }
+
+    /// <summary>The arguments that give a host its Redis endpoint.</summary>
+    public string[] ArgumentsOf(int host) =>
+        ["--set", $"checkpoint.redis.endpoint={_ports[host]}", "--set", $"checkpoint.redis.users-file={_users}"];
+
+    /// <summary>Adds a string that expires, and a field to a hash that all rounds share.</summary>
+    public async Task WriteAsync(int host)
+    {
+        Rounds++;
+        var (key, value) = ($"key-{Rounds}", $"value-{Rounds}");
+        using var client = await RespClient.ConnectAsync(_ports[host], _password);
+        await ExpectAsync(client, host, ["SET", key, value, "EX", "86400"], "+OK");
+        await ExpectAsync(client, host, ["HSET", "hash", key, value], ":1");
+        var fencing = await client.CallAsync("CHECKPOINT.FENCE", key, value);
+        if (fencing.Kind != ':')
+            throw new TrialException($"{key} has no fencing number: {fencing}");
+        _expected.Add((["GET", key], $"${value}"));
+        _expected.Add((["HGET", "hash", key], $"${value}"));
+        _expected.Add((["CHECKPOINT.FENCE", key, value], $"{fencing}"));
+        _expected.Add((["EVAL", "return redis.call('TTL', KEYS[1]) > 0", "1", key], ":1"));
+    }
+
+    public async Task CheckAsync()
+    {
+        for (var host = 0; host < _ports.Count; host++)
+        {
+            using var client = await RespClient.ConnectAsync(_ports[host], _password);
+            foreach (var (command, reply) in _expected)
+                await ExpectAsync(client, host, command, reply);
+        }
+    }
+
+    private static async Task ExpectAsync(RespClient client, int host, string[] command, string expected)
+    {
+        var reply = await client.CallAsync(command);
+        if ($"{reply}" != expected)
+            throw new TrialException($"{string.Join(' ', command)} at node{host + 1}: expected {expected}, got {reply}");
+    }
+}
