@@ -200,14 +200,22 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
             await RejoinAsync(host, release);
         });
 
+    /// <summary>A drain ends the handles of the host's C programs for good, so its writer ends before, and a new one follows.</summary>
     /// <param name="through">A host of the other release. It must learn that the drained host is not missing.</param>
-    private Task DrainAsync(string name, TrialHost host, TrialHost through) => UnderLoadAsync(name, host, isPlanned: true, async () =>
+    private async Task DrainAsync(string name, TrialHost host, TrialHost through)
     {
-        await ExpectAsync(through, [Tool, "drain", host.Name], 0, $"{host.Name} has left");
-        await host.EndedAsync(Cancel).WaitAsync(Patience, Cancel);
-        await AwaitStatusAsync(through, "2 of 2 hosts");
-        await RejoinAsync(host, host.Command);
-    });
+        var local = Load.OfType<NativeWriter>().Single(writer => writer.HostName == host.Name);
+        await EndAsync(local);
+        Load.Remove(local);
+        await UnderLoadAsync(name, host, isPlanned: true, async () =>
+        {
+            await ExpectAsync(through, [Tool, "drain", host.Name], 0, $"{host.Name} has left");
+            await host.EndedAsync(Cancel).WaitAsync(Patience, Cancel);
+            await AwaitStatusAsync(through, "2 of 2 hosts");
+            await RejoinAsync(host, host.Command);
+        });
+        Load.Add(await StartNativeWriterAsync($"{local.Name}-again", host));
+    }
 
     /// <summary>A host that has left is missing, until it is drained. The witness runs the other release, and must learn of that.</summary>
     private async Task ForgetAsync(TrialHost gone, TrialHost through, TrialHost witness)
