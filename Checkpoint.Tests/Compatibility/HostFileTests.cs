@@ -30,6 +30,8 @@ public sealed class HostFileTests : IDisposable
     [InlineData(Release.Second, false, ".run/secret")]
     [InlineData(Release.Third, true, ".run/secret")]
     [InlineData(Release.Third, false, ".run/secret")]
+    [InlineData(Release.Fourth, true, ".run/secret")]
+    [InlineData(Release.Fourth, false, ".run/secret")]
     public void Node_files(string release, bool hasOwnIncludes, string secret)
     {
         foreach (var node in new[] { 1, 2, 3 })
@@ -63,19 +65,24 @@ public sealed class HostFileTests : IDisposable
         Assert.Contains($"(set by {Old}.ssl.certificate.password)", Fault(file, trust, $"{Old}.ssl.certificate.password=wrong"));
     }
 
-    [Theory(DisplayName = "The third release's files for production, packages and containers give their journal, store and socket")]
-    [InlineData("hocon/node-production.conf", "etcd", true)]
-    [InlineData("packaged/node.conf", "sqlite", false)]
-    [InlineData("packaged/laptop.conf", "sqlite", false)]
-    [InlineData("packaged/compose.conf", "postgresql", true)]
-    [InlineData("packaged/kubernetes.conf", "kubernetes", true)]
-    public void Packaged_files(string file, string journal, bool hasTls)
+    [Theory(DisplayName = "An earlier release's files for production, packages and containers give their journal, store and socket")]
+    [InlineData(Release.Third, "hocon/node-production.conf", "etcd", true)]
+    [InlineData(Release.Third, "packaged/node.conf", "sqlite", false)]
+    [InlineData(Release.Third, "packaged/laptop.conf", "sqlite", false)]
+    [InlineData(Release.Third, "packaged/compose.conf", "postgresql", true)]
+    [InlineData(Release.Third, "packaged/kubernetes.conf", "kubernetes", true)]
+    [InlineData(Release.Fourth, "hocon/node-production.conf", "etcd", true)]
+    [InlineData(Release.Fourth, "packaged/node.conf", "sqlite", false)]
+    [InlineData(Release.Fourth, "packaged/laptop.conf", "sqlite", false)]
+    [InlineData(Release.Fourth, "packaged/compose.conf", "postgresql", true)]
+    [InlineData(Release.Fourth, "packaged/kubernetes.conf", "kubernetes", true)]
+    public void Packaged_files(string release, string file, string journal, bool hasTls)
     {
         using var authority = new TestAuthority(_directory, "authority");
         using var kubernetes = new FakeApiServer();
         var copy = Path.Combine(_directory, "own.conf");
-        File.WriteAllText(copy, File.ReadAllText(Release.PathOf(Release.Third, file))
-            .Replace("/etc/checkpoint/node.conf", Release.PathOf(Release.Third, "packaged/node.conf")));
+        File.WriteAllText(copy, File.ReadAllText(Release.PathOf(release, file))
+            .Replace("/etc/checkpoint/node.conf", Release.PathOf(release, "packaged/node.conf")));
         string[] identity =
         [
             "checkpoint.node-name=a", $"{New}.hostname=127.0.0.1", $"checkpoint.tls.certificate={authority.Issue("a")}",
@@ -92,9 +99,10 @@ public sealed class HostFileTests : IDisposable
         Assert.Equal("/run/checkpoint/checkpoint.sock", host.Options.SocketPath);
     }
 
-    [Fact(DisplayName = "The third release's carrier profile is accepted without a warning")]
-    public void Carrier_profile() =>
-        Assert.Empty(Load(With(NewNode, $"include \"{Release.PathOf(Release.Third, "hocon/carrier.conf")}\"")).Warnings);
+    [Theory(DisplayName = "An earlier release's carrier profile is accepted without a warning")]
+    [MemberData(nameof(Release.SinceThird), MemberType = typeof(Release))]
+    public void Carrier_profile(string release) =>
+        Assert.Empty(Load(With(NewNode, $"include \"{Release.PathOf(release, "hocon/carrier.conf")}\"")).Warnings);
 
     [Theory(DisplayName = "An old key sets today's key")]
     [InlineData("hostname=localhost", $"{New}.hostname", "localhost")]

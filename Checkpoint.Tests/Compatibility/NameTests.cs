@@ -43,10 +43,11 @@ public sealed partial class NameTests
         Assert.Empty(NodeText.FaultsOf(() => HostConfiguration.From(node.WithFallback(defaults))));
     }
 
-    [Fact(DisplayName = "Each configuration key of the third release has the same default")]
-    public void Defaults()
+    [Theory(DisplayName = "Each configuration key since the third release has the same default")]
+    [MemberData(nameof(Release.SinceThird), MemberType = typeof(Release))]
+    public void Defaults(string release)
     {
-        var defaults = ConfigurationFactory.ParseString(File.ReadAllText(Release.PathOf(Release.Third, "defaults.conf")));
+        var defaults = ConfigurationFactory.ParseString(File.ReadAllText(Release.PathOf(release, "defaults.conf")));
         var today = ConfigurationFactory.ParseString(Repository.Read("hocon/checkpoint.reference.conf"));
 
         Assert.Equal(Values(defaults), Values(today));

@@ -35,4 +35,7 @@ public abstract class OldFileCluster(string release, params string[] settings) :
 
     public sealed class OfThirdRelease()
         : OldFileCluster(Release.Third, "checkpoint.store.level=background", "checkpoint.store.fsync=[\"sync*\"]");
+
+    public sealed class OfFourthRelease() : OldFileCluster(
+        Release.Fourth, "checkpoint.store.level=background", "checkpoint.redis.endpoint=0", OldRedisKeys.UsersSetting);
 }

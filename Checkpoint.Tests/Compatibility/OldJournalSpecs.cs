@@ -29,6 +29,7 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
     [MemberData(nameof(Journals))]
     [InlineData(Release.Third, "sqlite")]
     [InlineData(Release.Third, "postgresql")]
+    [InlineData(Release.Fourth, "sqlite")]
     public async Task Rows(string release, string kind)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory, PostgreSql(kind), movesHosts: false);

@@ -12,8 +12,9 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>
-/// Today's hosts restore what hosts of the third release left in their stores and in each kind of journal. Those with SQLite and etcd were
+/// Today's hosts restore what hosts of earlier releases left in their stores and in each kind of journal. Those with SQLite and etcd were
 /// killed, and the others were stopped. <c>*-shown.jsonl</c> and <c>*-dumped.jsonl</c> are what <c>show</c> and <c>dump</c> said before.
+/// The fourth release ran at protocol 5 with Redis keys. With SQLite, node2 was killed before it had freed a deleted checkpoint's rows.
 /// </summary>
 [Collection(nameof(DeadHosts))]
 public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
@@ -31,7 +32,31 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     {
         using var journal = await OldJournal.LoadAsync(Release.Third, _directory);
 
-        await AssertRestoresAsync("sqlite");
+        await AssertRestoresAsync(Release.Third, "sqlite");
+    }
+
+    [Fact(DisplayName = "Stores of format 1 and 2 and their SQLite journal of protocol 5 give every checkpoint, Redis key and user")]
+    [Trait("Category", "Long")]
+    public async Task Fourth_with_SQLite()
+    {
+        using var journal = await OldJournal.LoadAsync(Release.Fourth, _directory);
+
+        await AssertRestoresAsync(Release.Fourth, "sqlite");
+    }
+
+    [Fact(DisplayName = "An export file of format 1 gives every Redis key with its type, expiration and fencing number")]
+    [Trait("Category", "Long")]
+    public async Task Fourth_export()
+    {
+        var export = Path.Combine(_directory, "content.export");
+        await File.WriteAllBytesAsync(export, Release.Bytes(Release.Fourth, "export.base64"));
+        var ports = HostCluster.FreePorts(2);
+        await using var host = new FileHost(Release.Fourth, 1, _directory, ports[..1], OldRedisKeys.SettingsFor(ports[1]));
+        await host.ReadyAsync();
+
+        await host.RunAsync("import", export);
+
+        await OldRedisKeys.AssertKeptAsync("sqlite", ports[1]);
     }
 
     [Fact(DisplayName = "A store and its PostgreSQL journal give every saved checkpoint, attribute, section and byte")]
@@ -40,49 +65,45 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         using var journal = await OldJournal.LoadAsync(Release.Third, _directory, postgreSql.ConnectionString);
 
         await AssertRestoresAsync(
-            "postgresql", "checkpoint.journal.kind=postgresql", "checkpoint.journal.file=",
+            Release.Third, "postgresql", "checkpoint.journal.kind=postgresql", "checkpoint.journal.file=",
             $"checkpoint.journal.connection-string={postgreSql.ConnectionString}");
     }
 
     [Fact(DisplayName = "A store and its values in etcd give every saved checkpoint, attribute, section and byte")]
-    public async Task With_etcd()
-    {
-        using var dead = new DeadHosts();
-        var options = HostConfiguration.Load(Release.PathOf(Release.Third, "hocon/node1.conf"), [.. etcd.Settings], process: null).Options;
-        using var registers = new EtcdRegisters(options.Journal.Etcd! with { Prefix = "" }, TimeProvider.System);
-        foreach (var (key, value) in Values("etcd", DeadHosts.Move))
-            Assert.NotNull(await (await registers.ReadAsync(key)).TryReplaceAsync(value, mayExpire: false));
+    public Task With_etcd() => AssertRestoresFromEtcdAsync(Release.Third);
 
-        await AssertRestoresAsync("etcd", [.. etcd.Settings]);
-    }
+    [Fact(DisplayName = "A store and its values of protocol 5 in etcd give every checkpoint, Redis key and user")]
+    [Trait("Category", "Long")]
+    public Task Fourth_with_etcd() => AssertRestoresFromEtcdAsync(Release.Fourth, "checkpoint.journal.etcd.prefix=/fourth/");
 
     [Fact(DisplayName = "A store and its ConfigMap give every saved checkpoint, attribute, section and byte")]
     public async Task With_Kubernetes()
     {
         using var dead = new DeadHosts();
         using var server = new FakeApiServer();
-        foreach (var (key, value) in Values("kubernetes", DeadHosts.Move))
+        foreach (var (key, value) in Values(Release.Third, "kubernetes", DeadHosts.Move))
             server.Put(key, value);
 
-        await AssertRestoresAsync("kubernetes", [.. server.Settings]);
+        await AssertRestoresAsync(Release.Third, "kubernetes", [.. server.Settings]);
     }
 
     [Theory(DisplayName = "Every value in etcd and in a ConfigMap decodes to its last byte, to what its own release read")]
-    [InlineData("etcd")]
-    [InlineData("kubernetes")]
-    public void Rows(string kind) => OldJournal.AssertRead(Release.Third, kind, Values(kind, hex => hex).SelectMany(
+    [InlineData(Release.Third, "etcd")]
+    [InlineData(Release.Third, "kubernetes")]
+    [InlineData(Release.Fourth, "etcd")]
+    public void Rows(string release, string kind) => OldJournal.AssertRead(release, kind, Values(release, kind, hex => hex).SelectMany(
         pair => RegisterRows.Decode(pair.Key, pair.Value).Rows,
         (pair, row) => new OldJournal.Row(pair.Key, row.Sequence, IsDeleted: false, row.Serializer, row.Manifest, row.Message.ToArray())));
 
-    private static IEnumerable<(string Key, byte[] Value)> Values(string kind, Func<string, string> change) =>
-        Release.Lines(Release.Third, $"{kind}-values.txt").Select(line => line.Split(' '))
+    private static IEnumerable<(string Key, byte[] Value)> Values(string release, string kind, Func<string, string> change) =>
+        Release.Lines(release, $"{kind}-values.txt").Select(line => line.Split(' '))
             .Select(words => (words[0], Convert.FromHexString(change(words[1]))));
 
-    private static async Task AssertWholeAsync(string kind, FileHost host)
+    private static async Task AssertWholeAsync(string release, string kind, FileHost host)
     {
-        var dumps = Release.Documents(Release.Third, $"{kind}-dumped.jsonl")
+        var dumps = Release.Documents(release, $"{kind}-dumped.jsonl")
             .ToDictionary(dump => dump.GetProperty("safCkpt").GetString()!);
-        var saved = Release.Documents(Release.Third, $"{kind}-shown.jsonl")
+        var saved = Release.Documents(release, $"{kind}-shown.jsonl")
             .Where(shown => shown.GetProperty("level").GetString() != "memory");
 
         // A restored collocated checkpoint has no active replica, and cannot be read without one.
@@ -110,18 +131,39 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
             JsonSerializer.Deserialize<JsonElement>((await host.RunAsync(command, name, "--json")).Out);
     }
 
-    private async Task AssertRestoresAsync(string kind, params string[] settings)
+    private async Task AssertRestoresFromEtcdAsync(string release, params string[] settings)
     {
-        var packed = Release.Bytes(Release.Third, $"{kind}-stores.tar.gz.base64");
+        using var dead = new DeadHosts();
+        var options = HostConfiguration.Load(Release.PathOf(release, "hocon/node1.conf"), [.. etcd.Settings], process: null).Options;
+        using var registers = new EtcdRegisters(options.Journal.Etcd! with { Prefix = "" }, TimeProvider.System);
+        foreach (var (key, value) in Values(release, "etcd", DeadHosts.Move))
+            Assert.NotNull(await (await registers.ReadAsync(key)).TryReplaceAsync(value, mayExpire: false));
+
+        await AssertRestoresAsync(release, "etcd", [.. etcd.Settings, .. settings]);
+    }
+
+    private async Task AssertRestoresAsync(string release, string kind, params string[] settings)
+    {
+        var packed = Release.Bytes(release, $"{kind}-stores.tar.gz.base64");
         await using (var stores = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress))
             await TarFile.ExtractToDirectoryAsync(stores, _directory, overwriteFiles: false);
-        var ports = HostCluster.FreePorts(Directory.GetDirectories(_directory, "node*").Length);
-        List<FileHost> hosts = [.. Enumerable.Range(1, ports.Length)
-            .Select(node => new FileHost(Release.Third, node, _directory, ports, ["checkpoint.store.level=background", .. settings]))];
+        var count = Directory.GetDirectories(_directory, "node*").Length;
+        var free = HostCluster.FreePorts(count + 1);
+        var (ports, redisPort) = (free[..count], free[count]);
+        var redis = release == Release.Third ? [] : OldRedisKeys.SettingsFor(redisPort);
+        List<FileHost> hosts = [.. Enumerable.Range(1, count).Select(node => new FileHost(
+            release, node, _directory, ports, ["checkpoint.store.level=background", .. settings, .. node == count ? redis : []]))];
         try
         {
             await Task.WhenAll(hosts.Select(host => host.ReadyAsync()));
-            await AssertWholeAsync(kind, hosts[0]);
+            await AssertWholeAsync(release, kind, hosts[0]);
+            if (release == Release.Fourth)
+            {
+                await OldRedisKeys.AssertKeptAsync(kind, redisPort);
+                Assert.All(hosts, host => Assert.Matches("Read [1-9][0-9]* checkpoints with [0-9]+ sections from the store", host.Log));
+                Assert.Contains("protocol 5;", (await hosts[0].RunAsync("status")).Out, StringComparison.Ordinal);
+            }
+
             Assert.All(hosts, host => Assert.DoesNotContain(" ERROR ", host.Log, StringComparison.Ordinal));
         }
         finally

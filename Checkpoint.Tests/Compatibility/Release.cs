@@ -9,10 +9,13 @@ internal static class Release
     public const string First = "fba2b72";
     public const string Second = "79e0d2f";
     public const string Third = "11876bc4";
+    public const string Fourth = "c9a503e8";
 
-    public static TheoryData<string> All => [First, Second, Third];
+    public static TheoryData<string> All => [First, Second, Third, Fourth];
 
-    public static TheoryData<string> SinceSecond => [Second, Third];
+    public static TheoryData<string> SinceSecond => [Second, Third, Fourth];
+
+    public static TheoryData<string> SinceThird => [Third, Fourth];
 
     public static string PathOf(string release, string file) => Repository.PathOf($"Checkpoint.Tests/Compatibility/testdata/{release}/{file}");
 
