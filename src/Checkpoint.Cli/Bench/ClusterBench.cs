@@ -33,6 +33,7 @@ public sealed class ClusterBench : IBenchCluster
             ClientAddress = hostname,
             ClientName = $"checkpoint bench {Environment.ProcessId}",
             ConnectTimeout = timeout,
+            SilenceMax = TimeSpan.FromSeconds(20), // The load of the measurement can stall a host on a small machine for seconds.
             Clock = clock,
             Hocon = "akka.loglevel = OFF", // Standard output is for the result.
         });
