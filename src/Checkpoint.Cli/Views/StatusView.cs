@@ -126,7 +126,7 @@ public sealed class StatusView(
     }
 
     /// <summary>What counts clients; the others are bytes.</summary>
-    private static readonly string[] CountKeys = ["clients-max", "sessions-max"];
+    private static readonly string[] CountKeys = ["clients-max", "connections-max", "sessions-max"];
 
     /// <summary>Only what was lowered wants to be looked at; JSON has all.</summary>
     private void WriteLimits(TextWriter to, Style style)

@@ -392,8 +392,9 @@ public static class SessionProtocol
     public sealed record NodeHosts(int Protocol, IReadOnlyList<HostReport> Rows) : Report
     {
         /// <summary>The protocol to which an unforced upgrade can raise the cluster now; <see cref="Protocol"/> if it cannot.</summary>
+        /// <remarks>A host raises only to its own newest protocol, so all must have the same.</remarks>
         public int PossibleProtocol(int missingHosts) =>
-            missingHosts > 0 || Rows.Count == 0 ? Protocol : Rows.Min(row => row.Release?.NewestProtocol ?? Protocol);
+            missingHosts == 0 && Rows.Select(row => row.Release?.NewestProtocol).Distinct().ToList() is [{ } newest] ? newest : Protocol;
     }
 
     /// <summary>The relays that are connected to the answering host.</summary>
