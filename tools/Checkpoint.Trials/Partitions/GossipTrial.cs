@@ -21,7 +21,7 @@ public sealed class GossipTrial(TrialOptions options) : Trial(options)
 
     protected override async Task RunScenarioAsync()
     {
-        await StartAsync(CreateHosts(Site, PartitionNetwork.Places(3)));
+        await StartAsync(CreateHosts(Site with { ClientAddress = PartitionNetwork.OwnAddress }, PartitionNetwork.Places(3)));
         var creator = Own(await RemoteClient.StartAsync("net", Hosts, Shared, Cancel));
         await creator.CreateAsync(Cancel);
         _callers.AddRange(Hosts.Select(host => Own(new NativeClient($"c-{host.Name}", host, Options.Program("caller"), Shared, RemoteClient.CallTimeout))));

@@ -10,7 +10,7 @@ internal sealed class UpgradeKeys(string directory)
 
     private readonly string _users = Path.Combine(directory, "redis-users");
     private readonly string _password = RedisUser.NewPassword();
-    private readonly IReadOnlyList<int> _ports = LoopbackPorts.Free(TrialSite.Hosts);
+    private readonly int[] _ports = LoopbackPorts.Free(TrialSite.Hosts);
     private readonly List<(string[] Command, string Reply)> _expected = [];
 
     public int Rounds { get; private set; }
@@ -44,7 +44,7 @@ internal sealed class UpgradeKeys(string directory)
 
     public async Task CheckAsync()
     {
-        for (var host = 0; host < _ports.Count; host++)
+        for (var host = 0; host < _ports.Length; host++)
         {
             using var client = await RespClient.ConnectAsync(_ports[host], _password);
             foreach (var (command, reply) in _expected)
