@@ -45,3 +45,8 @@ public sealed record View(
 
     public override string ToString() => $"view {Number} [{string.Join(", ", Hosts)}]";
 }
+
+/// <summary>A host was evicted although replication reached it, because Akka's gossip did not.</summary>
+/// <param name="Host">The evicted run.</param>
+/// <param name="HostsBefore">The size of the view before the eviction. A view of that size is whole again.</param>
+public sealed record GossipEviction(HostId Host, int HostsBefore);
