@@ -9,7 +9,7 @@
 #   machine       [--rounds 40] [--seconds 60] [--carrier]     (root, iproute2, etcd)
 #       Each of three machines has a host and a member of etcd. One is cut off and killed, every second time that of etcd's leader.
 #       In the end all of etcd is down for --seconds, while checkpoints are created, written, read and unlinked.
-#   gossip        [--only-one]     (root, iproute2, nftables, PostgreSQL)
+#   gossip        (root, iproute2, nftables, PostgreSQL)
 #       A firewall drops Akka's port of one host, then of the next, then of all, and lets replication through. Only the first may be evicted.
 #   stale         [--reads 100000] [--store]
 #       Stale reads under writes must return whole, committed values. Then two of three hosts hang, and the third must answer them.
@@ -95,14 +95,13 @@ case $fault in
     run_trial machines --kills "$rounds" --away "$seconds" --certificates "$certificates"
     ;;
   gossip)
-    only_one=0
-    read_options "" only-one "$@"
+    read_options "" "" "$@"
     . tools/Checkpoint.Trials/lib/machines.bash
     need nftables nft
     prepare checkpointd checkpoint Checkpoint.Trials
     build_c Writers/writer.c Faults/caller.c
     use_machines_with_postgresql 3
-    run_trial gossip --all $((1 - only_one)) --postgresql "$journal"
+    run_trial gossip --postgresql "$journal"
     ;;
   stale)
     reads=100000 store=0 options=()

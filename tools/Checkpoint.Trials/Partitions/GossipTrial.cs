@@ -25,13 +25,19 @@ public sealed class GossipTrial(TrialOptions options) : Trial(options)
         var creator = Own(await RemoteClient.StartAsync("net", Hosts, Shared, Cancel));
         await creator.CreateAsync(Cancel);
         _callers.AddRange(Hosts.Select(host => Own(new NativeClient($"c-{host.Name}", host, Options.Program("caller"), Shared, RemoteClient.CallTimeout))));
-        await UnderLoadAsync("one host", CutOneAsync);
-        if (Options.Number("all") == 0)
-            return;
-        await UnderLoadAsync("the next host", CutNextAsync);
-        await UnderLoadAsync("no firewall", HealAsync);
-        await UnderLoadAsync("all hosts", CutAllAsync);
-        await UnderLoadAsync("no firewall", HealAsync);
+
+        // Each step ends with the firewall's removal, because the program beside an evicted host waits until that host is back.
+        await UnderLoadAsync("one host after another", async () =>
+        {
+            await CutOneAsync();
+            await CutNextAsync();
+            await HealAsync();
+        });
+        await UnderLoadAsync("all hosts", async () =>
+        {
+            await CutAllAsync();
+            await HealAsync();
+        });
     }
 
     private async Task CutOneAsync()
