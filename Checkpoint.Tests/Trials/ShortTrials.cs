@@ -44,7 +44,7 @@ public abstract class ShortTrials(ITestOutputHelper output) : IDisposable
             Repository.PathOf($"tools/Checkpoint.Trials/{command[0]}"),
             [.. command[1..], "--seed", $"{Seed.Value}"],
             socket: "",
-            TimeSpan.FromMinutes(8),
+            TimeSpan.FromMinutes(9.5),
             ("CHECKPOINT_TRIAL_PROGRAMS", Folder),
             ("CHECKPOINT_TRIAL_DIRECTORY", Folder),
             ("PATH", $"{Folder}:{Environment.GetEnvironmentVariable("PATH")}"));

@@ -10,7 +10,7 @@
 #   --gap MS      the longest time without a write that a planned step may cause for clients of other hosts (500)
 #   --lease MS    the lease and the detection time of the hosts of all releases, up to 10000, instead of their defaults
 #   --only-build  builds the releases that the other options need, and prints the path of the host of --from
-# It takes about 3 minutes, and a build of each release.
+# It takes about 5 minutes, and a build of each release.
 # Prints a line for each step; exit code 0 when nothing was wrong. Everything it writes is in .run/upgrade.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 unset CHECKPOINT_SECRET_FILE # The trial names its credentials, and its hosts with TLS have no secret.
