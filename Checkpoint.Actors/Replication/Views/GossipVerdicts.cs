@@ -23,6 +23,9 @@ internal sealed class GossipVerdicts(MachineContext context, ViewKeeper keeper, 
     private readonly Dictionary<HostId, (HostId Unreachable, long At)> _received = [];
     private bool _hasWarned;
 
+    /// <summary>When gossip last reached a host of the view again. Connections return one by one when a firewall is removed.</summary>
+    private long? _recoveredAt;
+
     /// <summary>The host that all others of the view find unreachable, if the rules allow its eviction now.</summary>
     public HostId? Evictable
     {
@@ -43,17 +46,24 @@ internal sealed class GossipVerdicts(MachineContext context, ViewKeeper keeper, 
     /// <summary>A host that is silent on the links too is evicted by the heartbeats, and must get their whole detection time.</summary>
     private long Patience => Math.Max(context.Options.UnreachablePatience, 2 * context.Options.Detection);
 
+    private bool IsRecovering => context.Now - _recoveredAt < Patience;
+
     /// <summary>Null if gossip misses several hosts of the view, because no single eviction would then make the cluster whole.</summary>
     private HostId? OwnVerdict =>
         _unreachableSince.Count > 0 && keeper.Current is { Protocol: >= HostProtocol.Sixth } view
-        && view.Hosts.Where(_unreachableSince.ContainsKey).ToList() is [var only] && HasLasted(only, Patience)
+        && view.Hosts.Where(_unreachableSince.ContainsKey).ToList() is [var only] && HasLasted(only, Patience) && !IsRecovering
             ? only
             : null;
 
     public void OnMembership(IReadOnlyCollection<HostId> unreachable)
     {
         foreach (var host in _unreachableSince.Keys.Except(unreachable).ToList())
+        {
             _unreachableSince.Remove(host);
+            if (keeper.Current?.Contains(host) == true)
+                _recoveredAt = context.Now;
+        }
+
         foreach (var host in unreachable)
             _unreachableSince.TryAdd(host, context.Now);
     }
