@@ -99,6 +99,21 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         Release.Lines(release, $"{kind}-values.txt").Select(line => line.Split(' '))
             .Select(words => (words[0], Convert.FromHexString(change(words[1]))));
 
+    /// <summary>The first request compiles gRPC and TLS, which can outlast its timeout on a busy machine. A host retries too.</summary>
+    private static async Task<bool> TryPutAsync(EtcdRegisters registers, string key, byte[] value)
+    {
+        try
+        {
+            var register = await registers.ReadAsync(key);
+            Assert.NotNull(await register.TryReplaceAsync(value, mayExpire: false));
+            return true;
+        }
+        catch (RegisterException silent) when (silent.Message.Contains("no answer", StringComparison.Ordinal))
+        {
+            return false;
+        }
+    }
+
     private static async Task AssertWholeAsync(string release, string kind, FileHost host)
     {
         var dumps = Release.Documents(release, $"{kind}-dumped.jsonl")
@@ -137,7 +152,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         var options = HostConfiguration.Load(Release.PathOf(release, "hocon/node1.conf"), [.. etcd.Settings], process: null).Options;
         using var registers = new EtcdRegisters(options.Journal.Etcd! with { Prefix = "" }, TimeProvider.System);
         foreach (var (key, value) in Values(release, "etcd", DeadHosts.Move))
-            Assert.NotNull(await (await registers.ReadAsync(key)).TryReplaceAsync(value, mayExpire: false));
+            await Eventually.TrueAsync($"etcd has taken {key}", () => TryPutAsync(registers, key, value), FileHost.Patience);
 
         await AssertRestoresAsync(release, "etcd", [.. etcd.Settings, .. settings]);
     }
