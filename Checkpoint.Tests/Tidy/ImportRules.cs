@@ -36,7 +36,8 @@ public sealed partial class ImportRules
         "Replication/Agent/", "Replication/Links/",
         "Sessions/Administration", "Sessions/Door", "Sessions/IClientLink", "Sessions/LeaveCheck", "Sessions/MemberDirectory", "Sessions/MemberHost", "Sessions/RemoteClientLink", "Sessions/Session.cs",
         "Sessions/SessionRegistry", "Sessions/SessionSerializer", "Sessions/SessionSetup",
-        "Membership/HostIds", "Membership/HostSerializer", "Membership/ViewDowning", "Membership/ViewJournal", "Membership/ViewRows",
+        "Membership/ClusterProtocol", "Membership/HostIds", "Membership/HostSerializer", "Membership/ViewDowning",
+        "Membership/ViewJournal", "Membership/ViewRows",
     ];
 
     private static readonly string[] Features = ["Checkpoints", "Content", "Existence", "Map", "Membership", "Memory", "Messages", "Replication", "Sections", "Sessions"];
