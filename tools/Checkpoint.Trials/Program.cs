@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Checkpoint.Trials;
 using Checkpoint.Trials.Backups;
 using Checkpoint.Trials.Faults;
+using Checkpoint.Trials.Gossip;
 using Checkpoint.Trials.Handshakes;
 using Checkpoint.Trials.Limits;
 using Checkpoint.Trials.Millions;

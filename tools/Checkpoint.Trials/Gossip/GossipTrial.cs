@@ -1,7 +1,8 @@
 using Checkpoint.Trials.Faults;
 using Checkpoint.Trials.Histories;
+using Checkpoint.Trials.Partitions;
 
-namespace Checkpoint.Trials.Partitions;
+namespace Checkpoint.Trials.Gossip;
 
 /// <summary>
 /// A firewall drops Akka's connections between hosts, and lets replication through. A C program on each machine calls one shared checkpoint,
