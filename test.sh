@@ -103,6 +103,7 @@ install_missing() {
     install_packages "Redis libraries for Python and PHP" python3-redis python3-django python3-django-redis php-cli php-redis
   { command -v nft >/dev/null && [ -e /usr/share/doc/libjemalloc2 ]; } || install_packages "tests of Redis clients" nftables libjemalloc2
   command -v prometheus >/dev/null || install_server prometheus
+  command -v prometheus-redis-exporter >/dev/null || install_server prometheus-redis-exporter
   { hash curl ip jq openssl sqlite3 2>/dev/null && [ -e /usr/include/hiredis ]; } || install_packages "the trials" curl iproute2 jq openssl sqlite3 libhiredis-dev
 }
 

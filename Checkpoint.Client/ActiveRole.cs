@@ -67,7 +67,7 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
                 await GiveUpAsync(checkpoint).ConfigureAwait(false); // Also what a create made that nobody waited for any more.
             }
         }
-        catch (CheckpointException e) when (e.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable || IsGone(e))
+        catch (CheckpointException e) when (ActiveNames.IsWorthWaiting(e.Status) || IsGone(e))
         {
             return null;
         }

@@ -51,6 +51,9 @@ public sealed class SectionTable
 
     public int CorruptCount { get; private set; }
 
+    /// <value>Sections that have an expiration time.</value>
+    public int ExpiringCount { get; private set; }
+
     /// <value>Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> when nothing expires.</value>
     public long NextExpiration => _expiry?.Next ?? AisTime.End;
 
@@ -63,6 +66,18 @@ public sealed class SectionTable
 
     /// <summary>Whether this table can tell every section that was changed or deleted after an update: not from before it was filled, and only so many deletions.</summary>
     internal bool KnowsChangesAfter(long sequence) => sequence >= Math.Max(_filledAt, _deletions?.ForgottenTo ?? 0);
+
+    /// <summary>What a section adds to <see cref="FootprintBytes"/>.</summary>
+    public static long FootprintOf(int idLength, long size) => SectionPages.FootprintOf(idLength, size);
+
+    /// <summary>With an estimate for the changes that are not committed yet, so that a writer sees its last ones counted.</summary>
+    public ContentUsage UsageAfter(PendingSections? pending)
+    {
+        var count = pending?.Count ?? Count;
+        var addedData = (pending?.BytesUsed ?? BytesUsed) - BytesUsed;
+        var meanOverhead = Count == 0 ? 0 : (FootprintBytes - BytesUsed) / Count;
+        return new(count, Math.Min(count, ExpiringCount), FootprintBytes + addedData + ((count - Count) * meanOverhead));
+    }
 
     /// <summary>Null when the section is absent.</summary>
     public SectionOutline? Outline(SectionId id) => Find(id.Bytes.Span) is { Exists: true } section ? section.Outline : null;
@@ -256,6 +271,7 @@ public sealed class SectionTable
         BytesUsed += (after?.Size ?? 0) - (before?.Size ?? 0);
         FootprintBytes += (after is { } now ? SectionPages.FootprintOf(id.Length, now.Size) : 0) - (before is { } old ? SectionPages.FootprintOf(id.Length, old.Size) : 0);
         CorruptCount += (after is { IsCorrupted: true } ? 1 : 0) - (before is { IsCorrupted: true } ? 1 : 0);
+        ExpiringCount += (after is { ExpirationTime: not AisTime.End } ? 1 : 0) - (before is { ExpirationTime: not AisTime.End } ? 1 : 0);
         if (after is { ExpirationTime: not AisTime.End } && _expiry is null)
             Records.Reshaped = (_expiry = new()).LookThrough;
         _expiry?.Move(part, before?.ExpirationTime ?? AisTime.End, after?.ExpirationTime ?? AisTime.End);

@@ -36,4 +36,17 @@ public sealed class Durations
 
 /// <param name="Counts">One for each of <see cref="Durations.Bounds"/>, and one for what took longer.</param>
 /// <param name="Sum">Nanoseconds.</param>
-public sealed record Spread(IReadOnlyList<long> Counts, long Sum);
+public sealed record Spread(IReadOnlyList<long> Counts, long Sum)
+{
+    /// <summary>The bound of the first bucket within which this percentage lies; the last bound if none has it, and 0 without counts.</summary>
+    public long Percentile(int percent)
+    {
+        var left = ((Counts.Sum() * percent) + 99) / 100;
+        if (left == 0)
+            return 0;
+        var bucket = 0;
+        for (; bucket < Durations.Bounds.Length - 1 && left > Counts[bucket]; bucket++)
+            left -= Counts[bucket];
+        return Durations.Bounds[bucket];
+    }
+}

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Checkpoint.Actors.Sessions;
 using Checkpoint.Protocol;
 
@@ -12,6 +13,9 @@ public sealed class HostCounters
     private volatile SessionProtocol.Loss? _lastLoss;
 
     public CallTimes Calls { get; } = new();
+
+    /// <summary>From the arrival of a Redis command to its reply, by user.</summary>
+    public ConcurrentDictionary<string, Durations> RedisCommands { get; } = new();
 
     /// <summary>From rows that an entity gives to the journal until it is told that they are there.</summary>
     public Durations JournalWrites { get; } = new();

@@ -53,6 +53,8 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
     /// <summary>Null where there is no cluster.</summary>
     public IActorRef? KeptHandles { get; init; }
 
+    public RedisClients Redis { get; } = new();
+
     internal RefusedUnlinks RefusedUnlinks { get; } = new();
 
     internal ReattachHold ReattachHold { get; init; } = new(TimeSpan.Zero);

@@ -6,6 +6,7 @@ using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Probes;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Sessions;
@@ -104,6 +105,12 @@ public sealed class Administration : ReceiveActor
             case SessionProtocol.GetNodeRelays:
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeRelays(_setup.Relay?.Name, _setup.Node.Counters.Relays));
                 break;
+            case SessionProtocol.GetNodeRedis:
+                Finish(AisStatus.Ok, body: _setup.Node.Redis.Report());
+                break;
+            case SessionProtocol.CloseUnused close:
+                CloseUnused(close.Name);
+                break;
             case SessionProtocol.Upgrade upgrade:
                 Upgrade(upgrade.IsForced);
                 break;
@@ -188,6 +195,19 @@ public sealed class Administration : ReceiveActor
         // The agent gives up first, since only it can say whether anything was done.
         var deadline = _setup.Node.Clock.GetTimestamp() + AisTime.FromTimeSpan(Patience() / 2);
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.RaiseProtocol(_order.Number, deadline), Self);
+    }
+
+    private void CloseUnused(CheckpointName name)
+    {
+        if (ClusterProtocol.Get(Context.System).Adopted < HostProtocol.Sixth)
+        {
+            Finish(AisStatus.NotSupported, "this needs host protocol 6");
+            return;
+        }
+
+        foreach (var member in Cluster.Get(Context.System).State.Members.Where(member => member.HasRole(MemberHost.Role)))
+            Context.ActorSelection(MemberHost.RegistryPath(member.Address)).Tell(new PeerMessage.CloseUnused(_setup.Node.Self, name));
+        Finish(AisStatus.Ok);
     }
 
     private void Drain(string nodeName, bool isForced)

@@ -64,6 +64,7 @@ public sealed class SessionRegistry : ReceiveActor
         Receive<PeerMessage.DrainIfSafe>(_ => CheckDrain());
         Receive<PeerMessage.Query>(_ => Sender.Tell(Report(_missing.Rows, [.. _missing.Forgotten]) with { IsLeaving = IsLeaving }));
         Receive<PeerMessage.MissingReport>(OnMissingNews);
+        Receive<PeerMessage.CloseUnused>(close => _node.Redis.CloseUnused(close.Name));
         Receive<DrainChecked>(OnDrainChecked);
         Receive<Forget>(forget => ForgetEverywhere(forget.Host));
         Receive<NodeProtocol.DrainNode>(OnDrain);

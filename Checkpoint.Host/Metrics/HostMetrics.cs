@@ -123,7 +123,7 @@ public static class HostMetrics
     private static IEnumerable<Sample> OfCalls(HostCounters counters) => counters.Calls.Read().SelectMany(calls => OfSpread(
         calls.Durations, new("call", CallTimes.WordOf(calls.Kind)), new("code", AisStatusText.WordOf(calls.Code))));
 
-    private static IEnumerable<Sample> OfSpread(Spread spread, params KeyValuePair<string, object?>[] labels)
+    internal static IEnumerable<Sample> OfSpread(Spread spread, params KeyValuePair<string, object?>[] labels)
     {
         var count = 0L;
         for (var bucket = 0; bucket < spread.Counts.Count; bucket++)

@@ -1,9 +1,13 @@
 using Checkpoint.Redis;
 using static Checkpoint.Host.Metrics.MetricKind;
+using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Host.Metrics;
 
-/// <summary>They are 0 on a host without <c>checkpoint.redis.endpoint</c>.</summary>
+/// <summary>
+/// On a host without <c>checkpoint.redis.endpoint</c> they are 0, or have no samples. A database is labeled by its user and number,
+/// because the endpoint shows no names of checkpoints without the secret.
+/// </summary>
 internal static class RedisMetrics
 {
     public static readonly IReadOnlyList<Metric> All =
@@ -21,7 +25,25 @@ internal static class RedisMetrics
         Of("checkpoint_redis_certificate_expiry_timestamp_seconds", Gauge, "s",
             "When the certificate for Redis clients expires; 0: there is none.",
             server => server.Tls?.Current.Expires.ToUnixTimeSeconds() ?? 0),
+        OfUsers("checkpoint_redis_user_connections", "", "Open connections of a Redis user.", user => user.Connections),
+        OfUsers("checkpoint_redis_user_buffered_bytes", "By", "A user's unfinished requests and unread replies.", user => user.BufferedBytes),
+        new("checkpoint_redis_command_seconds", Histogram, "s", "From the arrival of a Redis command to its reply, by user.",
+            reading => reading.Counters?.RedisCommands.SelectMany(user => HostMetrics.OfSpread(user.Value.Read(), UserLabel(user.Key))) ?? []),
+        OfDatabases("checkpoint_redis_database_keys", Gauge, "", "Keys of a user's database.", database => database.Usage.Sections),
+        OfDatabases("checkpoint_redis_database_bytes", Gauge, "By", "Memory of a user's database.", database => database.Usage.Bytes),
+        OfDatabases("checkpoint_redis_database_limit_bytes", Gauge, "By", "Its limit; 0: it has none.", database => database.MaxBytes),
+        OfDatabases("checkpoint_redis_database_evictions_total", Counter, "", "Keys that this host has evicted from a cache.",
+            database => database.Evicted),
     ];
+
+    private static KeyValuePair<string, object?> UserLabel(string user) => new("user", user);
+
+    private static Metric OfUsers(string name, string unit, string help, Func<RedisUserRow, long> read) => new(
+        name, Gauge, unit, help, reading => reading.Redis?.Report().Users.Select(user => new Sample(read(user), "", UserLabel(user.Name))) ?? []);
+
+    private static Metric OfDatabases(string name, MetricKind kind, string unit, string help, Func<RedisDatabaseRow, long> read) => new(
+        name, kind, unit, help, reading => reading.Redis?.Report().Databases
+            .Select(database => new Sample(read(database), "", UserLabel(database.User), new("db", database.Number))) ?? []);
 
     private static Metric Of(string name, MetricKind kind, string help, RedisCount count) =>
         Of(name, kind, "", help, server => server.Counters[count]);

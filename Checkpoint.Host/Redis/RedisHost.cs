@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using Akka.Event;
+using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Node;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Protocol;
@@ -14,6 +16,7 @@ namespace Checkpoint.Host.Redis;
 internal sealed class RedisHost(CheckpointNode node, HostConfiguration configuration, DnsEndPoint self) : IRedisHost
 {
     private readonly PeerHellos _hellos = new();
+    private readonly ConcurrentDictionary<CheckpointName, ContentUsage?> _usages = new();
     private readonly OncePerMinute _warnings = new(node.Services.Clock);
     private readonly ILoggingAdapter _log = Akka.Event.Logging.GetLogger(node.System, typeof(RedisServer));
     private readonly SharedSecret? _secret = configuration.Options.SecretFile is { Length: > 0 } file ? SecretFile.Read(file) : null;
@@ -50,6 +53,22 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
         return _secret is not null && text.Length == 2 * SharedSecret.Bytes && text.All(char.IsAsciiHexDigit)
             && _secret.IsProof(new SharedSecret(Convert.FromHexString(text)).Prove([]), []);
     }
+
+    public ContentUsage? UsageOf(CheckpointName name)
+    {
+        var isCurrent = node.Services.Machine!.TryGetUsage(name, out var usage);
+        if (isCurrent)
+            _usages[name] = usage;
+        return isCurrent ? usage : _usages.GetValueOrDefault(name);
+    }
+
+    public long FootprintOf(int keyLength, long size) => SectionTable.FootprintOf(keyLength, size);
+
+    public void RecordLatency(string user, TimeSpan latency) =>
+        node.Services.Counters.RedisCommands.GetOrAdd(user, static _ => new()).Record(AisTime.FromTimeSpan(latency));
+
+    public (long Median, long P99) LatencyOf(string user) =>
+        node.Services.Counters.RedisCommands.GetValueOrDefault(user)?.Read() is { } spread ? (spread.Percentile(50), spread.Percentile(99)) : default;
 
     public IHostSession StartSession() => new InProcessSession(node.Services, configuration.Node.Sessions.OutstandingMax);
 

@@ -7,6 +7,16 @@ namespace Checkpoint.Tests.Cli;
 
 public sealed class StatusListShowTests
 {
+    [Fact(DisplayName = "status prints a lowered number of connections as a number")]
+    public async Task Lowered_connections()
+    {
+        await using var host = FakeGateway.Answering(command => command is SessionProtocol.GetNodeLimits
+            ? new SessionProtocol.NodeLimits([new("checkpoint.redis.connections-max", 10_000, 1024, "memory")])
+            : Samples.Answer(command));
+
+        Assert.Contains("connections-max from 10000 to 1024:", (await CliRun.OfAsync("status", "--socket", host.Path)).Out);
+    }
+
     [Fact(DisplayName = "status shows view, journal, nodes, who orders what, and clients")]
     public async Task Status_text()
     {

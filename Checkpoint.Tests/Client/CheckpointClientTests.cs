@@ -153,6 +153,29 @@ public sealed class CheckpointClientTests : IAsyncLifetime
         Assert.InRange(deletions, deletionsMin, deletionsMin * int.MaxValue);
     }
 
+    [Theory(DisplayName = "A standby keeps waiting while the hosts are short of memory")]
+    [InlineData(AisStatus.NoResources)]
+    [InlineData(AisStatus.NoMemory)]
+    public async Task Standby_on_full_hosts(AisStatus shortage)
+    {
+        using var cancel = new CancellationTokenSource();
+        var claims = 0;
+        await using var client = await CheckpointClient.ConnectAsync(Options(_one.Contact));
+        _one.Answers = _two.Answers = request =>
+        {
+            if (request.Command is not SessionProtocol.Change { Op: ContentOp.CreateSection })
+                return Serve(request);
+            claims++;
+            if (claims == 3)
+                cancel.Cancel();
+            return new SessionProtocol.Answer(request.Id, shortage, "the host is full");
+        };
+
+        var waiting = client.RunAsActiveAsync("job", (_, _) => Task.FromResult(0), cancel.Token);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Patience));
+    }
+
     [Theory(DisplayName = "Who loses its turn since its host says nothing is told for how long that was sure of the cluster, and how long ago it said so")]
     [InlineData(500, @"^its host has not renewed the lease of 0\.45 s that it gave \d+\.\d\d s ago$")]
     [InlineData(0, @"^its host had no lease \d+\.\d\d s ago$")]

@@ -63,12 +63,12 @@ public sealed class RedisDatabaseTests : IDisposable
         using var directory = new Scratch();
         var users = directory.PathOf(ServedRedis.UsersName);
         var login = ServedRedis.LoginOf(directory.Folder);
-        Assert.Equal(16, UsersFile.Read(users).Single().Grants.Count);
+        Assert.Equal(16, UsersFile.Read(users).Users.Single().Grants.Count);
         await CliRun.OfAsync("users", "set", users, "default", "write:redis");
 
         Assert.Equal(login, ServedRedis.LoginOf(directory.Folder));
 
-        var grants = UsersFile.Read(users).Single().Grants;
+        var grants = UsersFile.Read(users).Users.Single().Grants;
         Assert.Equal((16, "redis", "redis.15"), (grants.Count, grants[0].Name, grants[15].Name));
     }
 }

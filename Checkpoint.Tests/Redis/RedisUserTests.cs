@@ -81,21 +81,79 @@ public sealed class RedisUserTests : IDisposable
         Assert.Matches("^-WRONGPASS .*; -WRONGPASS ", await client.SayAsync($"AUTH careless {secret}; AUTH {secret}"));
     }
 
-    [Fact(DisplayName = "Five failed logins end a connection, and many lock that user out for the address")]
+    [Fact(DisplayName = "Five failed logins end a connection; many are slowed down and logged, and the right password still gets in")]
     public async Task Guessing()
     {
         await _cluster.SetUserAsync("guessed", Password, "read:zero");
-        (await _cluster.ConnectAsync(user: "guessed")).Dispose();
-        var replies = "";
-        for (var connection = 0; connection < 10; connection++)
+        for (var connection = 0; connection < 4; connection++)
         {
             using var client = await RespClient.ConnectAsync(_cluster.Ports[0]);
-            replies += await client.SayAsync(string.Join("; ", Enumerable.Repeat("AUTH guessed wrong", 5)));
+            Assert.Matches("^(-WRONGPASS [^;]*(; )?){5}$", await client.SayAsync(string.Join("; ", Enumerable.Repeat("AUTH guessed wrong", 5))));
             await client.ExpectEndAsync();
         }
 
-        Assert.Contains("too many failed logins", replies);
+        (await _cluster.ConnectAsync(user: "guessed")).Dispose();
+        using var slowed = await RespClient.ConnectAsync(_cluster.Ports[0]);
+        var refusal = slowed.SayAsync("AUTH guessed wrong");
+
+        Assert.Contains("of the user guessed from 127.0.0.1", await _cluster.Hosts[0].WarningWithAsync("slowed down"));
+        (await _cluster.ConnectAsync(user: "guessed")).Dispose();
+        Assert.False(refusal.IsCompleted);
+        await _cluster.AdvanceUntilAsync(refusal);
+        Assert.StartsWith("-WRONGPASS ", await refusal);
+    }
+
+    [Fact(DisplayName = "During a change both passwords work, and its end closes only the connections of the old one")]
+    public async Task Two_passwords()
+    {
+        using var old = await _cluster.ConnectAsync();
+
+        var begun = await CliRun.OfAsync("users", "set", _cluster.Users, "default", "--new-password", "--keep-old-password", "--force");
+
+        Assert.Contains("(the old password works too)", begun.Out);
+        using var renewed = await RespClient.ConnectAsync(_cluster.Ports[0], begun.Out.Split()[^2]);
         (await _cluster.ConnectAsync()).Dispose();
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(7));
+        Assert.Equal("+PONG", await old.SayAsync("PING"));
+
+        await CliRun.OfAsync("users", "set", _cluster.Users, "default", "--drop-old-password");
+
+        await _cluster.AdvanceUntilAsync(old.ExpectEndAsync());
+        Assert.StartsWith("+PONG; -WRONGPASS", await renewed.SayAsync($"PING; AUTH {Password}"));
+    }
+
+    [Theory(DisplayName = "A file that is cut short during a copy removes no user, right or limit")]
+    [InlineData("default")]
+    [InlineData(" write:one")]
+    [InlineData("ne\n")]
+    [InlineData("limit:")]
+    [InlineData(" cache")]
+    public async Task Cut_short(string cutBefore)
+    {
+        await _cluster.LimitAsync("zero", "1MiB", "--cache");
+        using var client = await _cluster.ConnectAsync();
+        var whole = await File.ReadAllTextAsync(_cluster.Users);
+
+        await File.WriteAllTextAsync(_cluster.Users, whole[..whole.IndexOf(cutBefore, StringComparison.Ordinal)]);
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(3));
+
+        using var meanwhile = await _cluster.ConnectAsync();
+        Assert.Equal("*[$maxmemory-policy, $allkeys-lrm]; +OK", await meanwhile.SayAsync("CONFIG GET maxmemory-policy; SELECT 1"));
+        await File.WriteAllTextAsync(_cluster.Users, whole);
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(7));
+        Assert.Equal("+PONG", await client.SayAsync("PING"));
+    }
+
+    [Fact(DisplayName = "A host accepts a right that looks like a list, as release 0.4 did, and warns of it with its line")]
+    public async Task Ambiguous_right()
+    {
+        await _cluster.SetUserAsync("ais", Password, "write:safCkpt=a,safApp=b");
+        await CliRun.OfAsync(["users", "set", _cluster.Users, "two", "write:a,read:b", "--password-stdin", "--force"], Password, CancellationToken.None);
+
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(7));
+
+        Assert.Contains("line 3: 'write:a,read:b' is one right", await _cluster.Hosts[0].NextWarningAsync());
+        (await _cluster.ConnectAsync(user: "two")).Dispose();
     }
 
     [Theory(DisplayName = "users set refuses the service's own checkpoints and malformed input, and leaves the file alone")]
@@ -105,6 +163,11 @@ public sealed class RedisUserTests : IDisposable
     [InlineData("x", "1 to 64 checkpoints")]
     [InlineData("#x read:zero", "a user's name")]
     [InlineData("x read:zero --password-stdin", "12 to 64 bytes")]
+    [InlineData("x write:a,read:b", "would be one right")]
+    [InlineData("x write:a,b", "would be one right")]
+    [InlineData("x write:a;read:b", "would be one right")]
+    [InlineData("default --keep-old-password", "needs --new-password")]
+    [InlineData("x read:zero --new-password --keep-old-password --force", "there is no old password")]
     public async Task Refused(string arguments, string error)
     {
         var before = await File.ReadAllTextAsync(_cluster.Users);

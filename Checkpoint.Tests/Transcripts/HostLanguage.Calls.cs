@@ -27,6 +27,7 @@ internal sealed partial class HostLanguage
             ["expire", var section, "in", var time, "at", var host] => (host, Change(section, host, id => new ContentOp.SetExpiration(id, _hosts.Wall + (Number(time) * Millisecond)))),
             ["confirm", var section, "as", var sequence, "at", var host] =>
                 (host, Change(section, host, id => new ContentOp.Transaction([new(id, Number(sequence))], []))),
+            ["burst", var name, "of", var count, "at", var host] => (host, Change($"{name}/s", host, _ => Burst((int)Number(count)))),
             ["remove", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.DeleteSection(id))),
             ["read", .. var sections, "at", var host] => (host, Reading(sections)),
             ["list", var name, "at", var host] => (host, Query(Find(name), new QueryBody.List(SectionsChosen.Any, 0))),
@@ -75,7 +76,7 @@ internal sealed partial class HostLanguage
         var attributes = Attributes with
         {
             Flags = flags | (kind.Contains("collocated") ? CreationFlags.Collocated : 0),
-            MaxSections = kind.Contains("narrow") ? 2 : Attributes.MaxSections,
+            MaxSections = kind.Contains("narrow") ? 2 : kind.Contains("deep") ? int.MaxValue : Attributes.MaxSections,
             MaxSectionSize = kind.Contains("wide") ? 1 << 20 : Attributes.MaxSectionSize,
         };
         return Control(name, new ControlBody.Create(IncarnationState.Of(id, isOfLeaders ? ActiveNames.Checkpoint : new CheckpointName(name), attributes, _hosts.Running(host).Id, _hosts.Wall)));
@@ -88,6 +89,9 @@ internal sealed partial class HostLanguage
         var (checkpoint, id) = Of(section);
         return new Change(++_number, checkpoint, new SessionId(new Guid(host[0], 0, 0, new byte[8])), 7, op(id), Deadline);
     }
+
+    private ContentOp.Transaction Burst(int count) =>
+        new([], [.. Enumerable.Range(0, count).Select(index => new ContentOp.CreateSection($"{_number}.{index}", _hosts.Wall, default))]);
 
     private static string[] Padded(string[] sections, string count) => [.. Enumerable.Repeat(sections[0], (int)Number(count) - sections.Length), .. sections];
 

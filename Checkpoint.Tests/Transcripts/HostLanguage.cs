@@ -23,6 +23,8 @@ namespace Checkpoint.Tests.Transcripts;
 ///   patch x/s x/t from 2 with TEXT at a       one element for each, at that offset      fill x/s with 1000 at a: so many bytes
 ///   corrupt x/s at a             list x corrupted at a             status x at a            how many sections and bytes
 ///   100 times CALL               all at once, and nobody waits; equal answers in a row take one line
+///   for 100 ms CALL              once in each millisecond; one line counts the answers
+///   burst x of 200 at a          one transaction creates so many sections, which expire at once; "create x at a deep" has room for them
 ///   own x/s at a                 an ephemeral section              owner x/s at a           whose it is, and for how long at least
 ///   list x at a                  its sections                      synchronize x at a
 ///   track x at a      track x after 4 at a: by who was told that much elsewhere
@@ -61,6 +63,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
     private ulong _number;
     private long _blockBegan;
     private bool _reportsStarts;
+    private List<string>? _counted;
 
     public HostLanguage() => _hosts.Told = OnOutput;
 
@@ -213,6 +216,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 foreach (var host in _hosts.Alive)
                     _said.Add($"{host}: {StateOf(host)}");
                 break;
+            case ["for", var time, "ms", .. var call]:
+                Repeat(call, line, Number(time));
+                break;
             case [var count, "times", .. var call]:
                 for (var made = 0; made < Number(count); made++)
                     Call(call, string.Join(' ', call), waits: false);
@@ -221,6 +227,21 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 Call(words, line, waits: words[0] != "vector");
                 break;
         }
+    }
+
+    private void Repeat(string[] call, string line, long milliseconds)
+    {
+        _counted = [];
+        for (var passed = 0; passed < milliseconds; passed++)
+        {
+            Call(call, line, waits: false);
+            _hosts.Pass(Millisecond);
+        }
+
+        for (var waited = 0; waited < 2_000 && _counted.Count < milliseconds; waited++)
+            _hosts.Pass(Millisecond);
+        Say($"{line}: {string.Join(", ", _counted.CountBy(outcome => outcome).Select(pair => $"{pair.Value} {pair.Key}"))}");
+        _counted = null;
     }
 
     /// <summary>"HOST" from all others, or "HOST... from HOST..."</summary>
@@ -257,7 +278,10 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
         switch (output)
         {
             case MachineOutput.Reply reply when _calls.Remove(reply.Message.Number, out var call):
-                Say($"{call}: {OutcomeOf(reply.Message)}");
+                if (_counted is null)
+                    Say($"{call}: {OutcomeOf(reply.Message)}");
+                else
+                    _counted.Add(OutcomeOf(reply.Message));
                 if (call.StartsWith("leave ", StringComparison.Ordinal))
                     _hosts.Step(host, new MachineInput.Retire());
                 break;

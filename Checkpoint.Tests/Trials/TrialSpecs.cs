@@ -53,6 +53,10 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     [NeedsFact(Root, DisplayName = "A host in 256 MiB is filled, overwritten, exported and joined within its limit")]
     public Task Container() => RunAsync("measure.sh container --mebibytes 256 --bytes 65536", "both replicas are equal");
 
+    [NeedsFact(Root, DisplayName = "neighbors.sh finds a cache at its limit, and a user who gets no error beside one who misbehaves")]
+    public Task Neighbors() => RunAsync(
+        "neighbors.sh --seconds 10 --cache 1 --mebibytes 400 --slowest 20000", "writes without OOM(?s:.*)standby ran the job(?s:.*)\n0 faults");
+
     [NeedsFact("redis-server", DisplayName = "Exports under load are as of one update")]
     public Task Backup() => RunAsync("measure.sh backup --checkpoints 2 --rounds 1 --warm 1", "each as of one update");
 

@@ -64,6 +64,7 @@ static Trial TrialOf(string name, TrialOptions options) => name switch
     "limits" => new LimitTrial(options),
     "machines" => new MachineTrial(options),
     "millions" => new MillionsTrial(options),
+    "neighbors" => new NeighborTrial(options),
     "partitions" => new PartitionTrial(options),
     "peers" when options.Text("row") == "cold" => new ColdTrial(options),
     "peers" when options.Text("row") == "disk" => new DiskTrial(options),

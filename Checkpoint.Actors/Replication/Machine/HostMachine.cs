@@ -109,7 +109,13 @@ public sealed partial class HostMachine
     internal long LeaseUntil => _keeper.LeaseUntil;
 
     private IReadOnlyList<Alarm> Alarms =>
-        [.. new[] { _keeper.Yielding, _repair.Alarm, _journalAlarm, FailoverBlocked(), AddressChanged(), StoreMissing(), StoreFailing(), _gossip.Alarm }.OfType<Alarm>()];
+    [
+        .. new[]
+        {
+            _keeper.Yielding, _repair.Alarm, _journalAlarm, FailoverBlocked(), AddressChanged(), StoreMissing(), StoreFailing(),
+            _gossip.Alarm, _quota.FullAlarm(),
+        }.OfType<Alarm>(),
+    ];
 
     internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0, Func<Replicas, IEnumerable<Replica>>? listed = null) =>
         StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options, listed?.Invoke(_replicas) ?? _replicas.All) with
@@ -194,6 +200,12 @@ public sealed partial class HostMachine
     /// <summary>As <see cref="TryRead"/>, for <see cref="Queries.TryLookup"/>.</summary>
     internal FoundSection? TryLookup(IncarnationId incarnation, SectionId id, long bytes, out long state) =>
         _queries.TryLookup(incarnation, id, bytes, out state);
+
+    /// <summary>Between two steps. Null if this host has no content of that name.</summary>
+    internal ContentUsage? UsageOf(CheckpointName name) =>
+        _replicas.Named(name).LastOrDefault(replica => !replica.State.Unlinked) is { Table: { } table } named
+            ? table.UsageAfter(named.IsIdle ? null : named.Pending)
+            : null;
 
     /// <summary>Between two steps. It needs no lease.</summary>
     internal StaleSource FindStaleSource(CheckpointName name) => StaleSource.Of(name, _replicas.Named(name), _hasHeldAll && !_recovery.IsRecovering);

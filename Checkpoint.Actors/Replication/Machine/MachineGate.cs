@@ -132,6 +132,25 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
         }
     }
 
+    /// <param name="usage">Null if this host has no content of that name.</param>
+    /// <returns>False while the agent is in a long step.</returns>
+    public bool TryGetUsage(CheckpointName name, out ContentUsage? usage)
+    {
+        usage = null;
+        if (!_gate.TryEnter(ServingPatienceMilliseconds))
+            return false;
+        try
+        {
+            if (_isWhole)
+                usage = machine.UsageOf(name);
+            return _isWhole;
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
     /// <inheritdoc cref="Queries.TryLookup"/>
     /// <returns>Null if the agent has to be asked.</returns>
     public FoundSection? TryLookup(IncarnationId incarnation, SectionId id, long bytes, out long state)

@@ -13,6 +13,15 @@ namespace Checkpoint.Actors.Replication;
 /// </summary>
 internal sealed class Orderer
 {
+    /// <summary>The updates of one round of expiry, beyond those that make up for writes.</summary>
+    private const int ExpiryUpdatesMin = 8;
+
+    /// <summary>While sections are overdue, this many are deleted for each one that is written, so that the backlog shrinks.</summary>
+    private const int ExpiriesPerWrite = 2;
+
+    /// <summary>One round makes up for the largest transaction at most, so that its step stays short. The rest is left to the next one.</summary>
+    private const int ExpiryDebtPerRoundMax = ExpiriesPerWrite * ContentOp.Transaction.CountMax;
+
     private readonly MachineContext _context;
     private readonly Replicas _replicas;
     private readonly Replica _replica;
@@ -23,6 +32,9 @@ internal sealed class Orderer
     private long _markDueAt = long.MaxValue;
     private long _fetchAt = long.MinValue;
     private long _expirySequence;
+
+    /// <summary>Sections that expiry has to delete to make up for the writes since its last round.</summary>
+    private long _expiryDebt;
 
     /// <param name="fullHosts">The other hosts that count, with what they have.</param>
     /// <param name="holder">Who has what START rolls forward, when this host has it not.</param>
@@ -110,6 +122,8 @@ internal sealed class Orderer
         var entry = new LogEntry(_replica.Log.End + 1, _view.Number, _context.Wall, body);
         _replicas.Append(_replica, entry);
         _replicas.Count(entry);
+        if (body is LogBody.Content { Op: not ContentOp.ExpireSections and var op } && _replica.Table?.NextExpiration <= _context.Wall)
+            _expiryDebt += ExpiriesPerWrite * ContentWork.ElementsOf(op);
         foreach (var peer in Peers)
             peer.Fill?.BacklogBytes += entry.Bytes;
         IsClosing = body is LogBody.HandOver or LogBody.Deleted;
@@ -239,26 +253,41 @@ internal sealed class Orderer
         return !MayHaveOrphans;
     }
 
-    /// <summary>Expiry is an ordered delete by this host's clock, a batch of sections in one update, and one update at a time.</summary>
+    /// <summary>Expiry is an ordered delete by this host's clock, a batch of sections in one update, and one round of updates at a time.</summary>
     public void Expire()
     {
-        if (!CanOrder || !HasRoom || _replica.Pending is not { IsOpaque: false } || _replica.Job is { HoldsOrder: true })
-            return;
-        if (_replica.Table is not { } table || _replica.Mark < _expirySequence || table.NextExpiration > _context.Wall)
-            return;
-        var due = Due(table);
-        if (due.Count == 0)
-            return;
-        _expirySequence = Order(new LogBody.Content(new ContentOp.ExpireSections(due, _context.Wall), default, 0, 0)).Sequence;
-        Settle();
+        if (TryOrderExpiry())
+            Settle();
     }
 
-    private IReadOnlyList<SectionId> Due(SectionTable table)
+    /// <summary>Called before a change is checked. A stream of long changes could keep every tick from finding its turn.</summary>
+    public void ExpireIfBehind()
+    {
+        if (_expiryDebt >= ExpiryUpdatesMin * _context.Options.BatchMax)
+            TryOrderExpiry();
+    }
+
+    private bool TryOrderExpiry()
+    {
+        if (!CanOrder || !HasRoom || _replica.Pending is not { IsOpaque: false } || _replica.Job is { HoldsOrder: true })
+            return false;
+        if (_replica.Table is not { } table || _replica.Mark < _expirySequence)
+            return false;
+        var paid = (int)Math.Min(_expiryDebt, ExpiryDebtPerRoundMax);
+        var most = (ExpiryUpdatesMin * _context.Options.BatchMax) + paid;
+        var due = table.NextExpiration > _context.Wall ? [] : Due(table, most);
+        _expiryDebt = due.Count < most ? 0 : _expiryDebt - paid;
+        foreach (var batch in due.Chunk(_context.Options.BatchMax))
+            _expirySequence = Order(new LogBody.Content(new ContentOp.ExpireSections(batch, _context.Wall), default, 0, 0)).Sequence;
+        return due.Count > 0;
+    }
+
+    private IReadOnlyList<SectionId> Due(SectionTable table, int most)
     {
         try
         {
             _context.Options.ContentFault?.Invoke(ContentStep.Expire, _replica.Name, null);
-            return table.DueAt(_context.Wall, _context.Options.BatchMax);
+            return table.DueAt(_context.Wall, most);
         }
         catch (Exception e)
         {

@@ -12,6 +12,9 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
 {
     private const int ReserveDivisor = 8;
 
+    /// <summary>A large write is refused before the last byte is taken, so the alarm begins this much earlier.</summary>
+    private const int FullPercent = 95;
+
     private readonly Dictionary<HostId, long> _sent = [];
 
     /// <summary>This host can hold no section that grows.</summary>
@@ -27,6 +30,26 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
 
     /// <summary>Kept for writes that make nothing longer, so that who fills a host up does not stop those who only update.</summary>
     private long Reserve => Math.Min(context.Options.LogBytesMax, context.Options.BytesMax / ReserveDivisor);
+
+    /// <summary>Null while this host has room for content to grow.</summary>
+    public Alarm? FullAlarm()
+    {
+        const string Delete = "delete content, or limit the Redis databases that take most ('checkpoint users limit')";
+        if (IsOutOfMemory)
+            return new(
+                Alarm.MemoryFull,
+                "this host's process is short of memory, so all hosts refuse writes that need more",
+                $"{Delete}, or give the host more memory",
+                []);
+        var most = context.Options.BytesMax - Reserve;
+        if (replicas.BytesUsed < most / 100 * FullPercent)
+            return null;
+        return new(
+            Alarm.MemoryFull,
+            $"the memory is full or nearly so: content takes {replicas.BytesUsed >> 20} MiB, and cannot grow beyond {most >> 20} MiB",
+            $"{Delete}, or raise checkpoint.replication.memory-max on all hosts",
+            []);
+    }
 
     /// <summary>The share of what is free here that one orderer's host may use.</summary>
     public long CreditOf(HostId host) => IsPaused ? 0 : Math.Max(0, context.Options.BytesMax - replicas.BytesUsed) / (keeper.Current?.Hosts.Length ?? 1);

@@ -85,6 +85,8 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
     /// <returns>The result, and the sequence; 0 when it was refused.</returns>
     private (ContentResult Result, long Sequence) Enter(Replica replica, ReplicaAgentProtocol.Change change, HostId host, ContentVerdict? verdict)
     {
+        if (verdict is null)
+            replica.Orderer?.ExpireIfBehind();
         if (replica.IsSetAside)
             return (SetAsideText.Result(replica), 0);
         if (PastExpirations.Judge(change.Op, change.Past, context.Wall) is not { } op)
@@ -158,14 +160,17 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         // J3: a full cluster must still close and unlink. Only a new name needs room, and it may use the reserve.
         if (replica.IsJournal && concrete is not ContentOp.CreateSection)
             return null;
-        var grows = growth > 0 && !replica.IsJournal;
+
+        // A claim of a leader may use the reserve too, or a job would have no leader while others keep the hosts full.
+        var isClaim = ActiveNames.Checkpoint.Equals(replica.Name);
+        var grows = growth > 0 && !replica.IsJournal && !isClaim;
         if (grows && quota.WithoutMemory() is { } exhausted)
             return new(AisStatus.NoMemory, exhausted);
         if (grows && quota.WithoutDisk(replica.State.Level) is { } failing)
             return new(AisStatus.NoResources, failing);
         var demand = Quota.DemandOf(concrete, growth);
         return (grows || concrete.DataBytes > 0) && quota.Refuse(demand, grows) is { } reason
-            ? new(growth == 0 && quota.FitsReserve(demand) ? AisStatus.TryAgain : AisStatus.NoResources, reason)
+            ? new((growth == 0 || isClaim) && quota.FitsReserve(demand) ? AisStatus.TryAgain : AisStatus.NoResources, reason)
             : null;
     }
 

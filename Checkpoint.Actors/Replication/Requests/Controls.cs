@@ -190,7 +190,7 @@ internal sealed class Controls(
             return true;
         }
 
-        if (quota.WithoutMemory() is { } reason)
+        if (!ActiveNames.Checkpoint.Equals(state.Name) && quota.WithoutMemory() is { } reason)
         {
             control.Answer(new(AisStatus.NoMemory, reason));
             return true;

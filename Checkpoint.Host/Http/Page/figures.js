@@ -103,6 +103,18 @@ function showCalls(now, ago) {
   put($("idle"), idle.length ? `No recent calls: ${idle.join(", ")}.` : lately.size ? "" : "No program has called yet.");
 }
 
+function showRedis(now, ago) {
+  const connections = sums(now, "checkpoint_redis_user_connections", "user");
+  const memory = sums(now, "checkpoint_redis_database_bytes", "user");
+  const commands = rates(now, ago, "checkpoint_redis_command_seconds_count", "user");
+  const spread = spreads(now, ago, "checkpoint_redis_command_seconds", "user");
+  rows($("redis-users"), "redis-user", [...connections.keys()], name => ({
+    name, connections: number(connections.get(name)), rate: `${number(commands.get(name) ?? 0)} /s`,
+    p50: seconds(quantile(spread.get(name), .5)), p99: seconds(quantile(spread.get(name), .99)), memory: bytes(memory.get(name) ?? 0),
+  }));
+  $("redis-part").hidden = !connections.size;
+}
+
 function showCodes(now) {
   const totals = sums(now, "checkpoint_call_seconds_count", "code");
   const codes = [...totals.keys()].filter(code => code !== "OK").sort();

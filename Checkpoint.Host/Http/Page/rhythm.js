@@ -46,7 +46,7 @@ function answered(text, ready) {
   showLoss(value(now, "checkpoint_last_loss_checkpoints"), value(now, "checkpoint_last_loss_timestamp_seconds"));
   $("page").dataset.figures = readings.length > 1 ? "new" : "old";
   if (readings.length > 1)
-    for (const show of [showHead, showCalls, showCodes, showSpreads, showContent, showLinks, showTakeovers]) show(now, readings[0]);
+    for (const show of [showHead, showCalls, showRedis, showCodes, showSpreads, showContent, showLinks, showTakeovers]) show(now, readings[0]);
 }
 
 function showLoss(count, foundAt) {

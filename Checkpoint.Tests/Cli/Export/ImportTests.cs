@@ -46,7 +46,8 @@ public sealed class ImportTests : IDisposable
 
         Assert.Equal(ExitCode.Refused, run.ExitCode);
         Assert.StartsWith($"checkpoint: {message}", run.Error);
-        Assert.All(host.Received, command => Assert.True(command is SessionProtocol.GetNodeStatus or SessionProtocol.ListCheckpoints or SessionProtocol.ShowCheckpoint));
+        Assert.All(host.Received, command => Assert.True(
+            command is SessionProtocol.GetNodeStatus or SessionProtocol.GetNodeHosts or SessionProtocol.ListCheckpoints or SessionProtocol.ShowCheckpoint));
     }
 
     [Fact(DisplayName = "When a section is refused, the checkpoint that was begun is deleted again")]

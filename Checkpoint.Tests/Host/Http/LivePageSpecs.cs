@@ -12,6 +12,13 @@ namespace Checkpoint.Tests.Host.Http;
 [Trait("Category", "Long")]
 public sealed class LivePageSpecs
 {
+    private const string Redis = """
+        checkpoint_redis_user_connections{user="shop"} 7
+        checkpoint_redis_database_bytes{user="shop",db="0"} 1024
+        checkpoint_redis_database_bytes{user="shop",db="1"} 2048
+
+        """;
+
     [Fact(DisplayName = "The live page shows a host, says when it does not serve and when it is gone, goes on when it is back, and fits a telephone")]
     public async Task Follows_a_host()
     {
@@ -19,7 +26,7 @@ public sealed class LivePageSpecs
         HttpAnswer Answer(HttpRequest request) => request.Path switch
         {
             "/" => LivePage.Answer,
-            "/metrics" => new HttpAnswer(200, PrometheusText.Of(HostMetrics.All, HostMetricsTests.Reading())),
+            "/metrics" => new HttpAnswer(200, PrometheusText.Of(HostMetrics.All, HostMetricsTests.Reading()) + Redis),
             "/readyz" => reason.Length == 0 ? new HttpAnswer(200, "ready\n") : new HttpAnswer(503, reason),
             _ => new HttpAnswer(503, "it knows no cluster\n"),
         };
@@ -39,6 +46,7 @@ public sealed class LivePageSpecs
             await page.Locator("#peers", new() { HasText = "127.0.0.1:2 connected, not responding" }).WaitForAsync();
             await page.Locator("#hosts", new() { HasText = ", 1 missing" }).WaitForAsync();
             await page.Locator("#codes", new() { HasText = "NOT_EXIST" }).WaitForAsync();
+            await page.Locator("#redis-users", new() { HasText = "3.0 KiB" }).WaitForAsync();
             Assert.Equal(360, await page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
 
             reason = "it leaves: SIGTERM received\n";

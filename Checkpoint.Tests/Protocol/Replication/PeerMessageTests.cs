@@ -9,8 +9,8 @@ public sealed class PeerMessageTests
     private static readonly HostId A = new("a:1", 7);
     private static readonly HostId B = new("b:2", -8);
 
-    /// <summary>Each message, the hello that release 0.4 sends for it, and the bytes behind its sender in protocol 6.</summary>
-    private static readonly (PeerMessage Message, HostHello Hello, byte Kind, string Fields)[] Samples =
+    /// <summary>Each message, the hello that release 0.4 sends for it, if any, and the bytes behind its sender in protocol 6.</summary>
+    private static readonly (PeerMessage Message, HostHello? Hello, byte Kind, string Fields)[] Samples =
     [
         (new Query(A, "n"), Hello(false, "n"), 2, "010000006E"),
         (new MissingReport(A, "n", [], []), Hello(true, "n"), 3, "010000006E000000000000000000"),
@@ -26,6 +26,7 @@ public sealed class PeerMessageTests
         (new Reattached(A, "k"), Hello(true, "", new HostLimit("reattached", "k")), 8, "010000006B"),
         (new MemberFacts(A, true, "n", "", 3), Hello(true, "n", new("address", ""), new("boot-time", "3")), 9, "01010000006E000000000300000000000000"),
         (new Yielding(A, "n", "r"), Hello(true, "n", new HostLimit("gives way to", "r")), 10, "010000006E0100000072"),
+        (new CloseUnused(A, new("c")), null, 11, "010063"),
     ];
 
     [Fact(DisplayName = "Every kind of message has a sample")]
@@ -34,9 +35,9 @@ public sealed class PeerMessageTests
     [Theory(DisplayName = "Before protocol 6, each message is the hello that release 0.4 sends, and is read back from it")]
     [InlineData(4)]
     [InlineData(5)]
-    public void As_hellos(int protocol) => Assert.All(Samples, sample =>
+    public void As_hellos(int protocol) => Assert.All(Samples.Where(sample => sample.Hello is not null), sample =>
     {
-        var bytes = HostHelloCodec.Encode(sample.Hello);
+        var bytes = HostHelloCodec.Encode(sample.Hello!);
 
         Assert.Equal(bytes, PeerMessageCodec.Encode(sample.Message, protocol));
         AssertReads(sample.Message, bytes);
@@ -83,6 +84,9 @@ public sealed class PeerMessageTests
     {
         var read = PeerMessageCodec.Decode(bytes);
         Assert.IsType(expected.GetType(), read);
-        Assert.Equivalent(expected, read, strict: true);
+        if (expected is CloseUnused)
+            Assert.Equal(expected, read); // Equivalent cannot read the span of a name.
+        else
+            Assert.Equivalent(expected, read, strict: true);
     }
 }

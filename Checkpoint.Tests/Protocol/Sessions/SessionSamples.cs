@@ -102,6 +102,8 @@ internal static class SessionSamples
         new Scan(3, 7),
         new ReadStale(Name, Section),
         new ListTaggedCheckpoints(),
+        new GetNodeRedis(),
+        new CloseUnused(Name),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -135,5 +137,6 @@ internal static class SessionSamples
         new SnapshotChunk(Bytes, IsLast: true),
         new NodeRelays("r1", [new("r1", "::1", 2)]),
         new StaleSection(Incarnation, new(1, 2, 3), Bytes),
+        new NodeRedis([new("u", 1, 2, 3, 4, 5)], [new("u", 1, "d", new(2, 3, 4), 5, true, 6)]),
     ];
 }

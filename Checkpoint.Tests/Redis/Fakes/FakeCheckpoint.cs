@@ -21,6 +21,15 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
 
     public CreationAttributes Attributes => attributes;
 
+    public ContentUsage Usage
+    {
+        get
+        {
+            lock (_gate)
+                return _table.UsageAfter(null);
+        }
+    }
+
     public Answer Execute(Command command)
     {
         lock (_gate)

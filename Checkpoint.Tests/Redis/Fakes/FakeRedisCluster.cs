@@ -5,6 +5,7 @@ using Checkpoint.Actors.Configuration;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Protocol;
 using Checkpoint.Redis;
+using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Cluster;
 using Checkpoint.Trials.Redis;
 
@@ -30,8 +31,10 @@ internal sealed class FakeRedisCluster : IDisposable
     {
         File.WriteAllLines(Users, [DefaultUser.Line]);
         File.SetUnixFileMode(Users, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        var options = ReadOptions(settings);
-        Hosts = [.. Enumerable.Range(0, size).Select(_ => new FakeRedisHost(Content))];
+        var configuration = ConfigurationOf(settings);
+        var options = ReadOptions(configuration);
+        var inFlightMaxBytes = configuration.GetByteSize("checkpoint.sessions.in-flight-max")!.Value;
+        Hosts = [.. Enumerable.Range(0, size).Select(_ => new FakeRedisHost(Content, inFlightMaxBytes))];
         _servers = [.. Hosts.Select(host => StartServer(host, options))];
         Ports = [.. _servers.Select(server => server.Address.Port)];
     }
@@ -45,6 +48,14 @@ internal sealed class FakeRedisCluster : IDisposable
     public string Users => Path.Combine(_directory.FullName, "users");
 
     public Task SetUserAsync(string name, string password, params string[] rights) => RedisUsers.SetAsync(Users, name, password, rights);
+
+    /// <summary>Changes the file with the command line, and ends when the servers have read it.</summary>
+    public async Task LimitAsync(params string[] arguments)
+    {
+        var run = await CliRun.OfAsync(["users", "limit", Users, .. arguments, "--force"]);
+        Assert.Equal((0, ""), (run.ExitCode, run.Error));
+        await AdvanceAsync(TimeSpan.FromSeconds(1));
+    }
 
     public Task<RespClient> ConnectAsync(int index = 0, string user = RedisUser.DefaultName) =>
         RespClient.ConnectAsync(Ports[index], user, RedisCluster.Password);
@@ -110,12 +121,16 @@ internal sealed class FakeRedisCluster : IDisposable
         return new(listener, new($"{bound.Address}", bound.Port), options, host);
     }
 
-    /// <summary>The host's own reader makes the options, so the tests also show that each setting reaches the server.</summary>
-    private RedisOptions ReadOptions(string[] more)
+    private Config ConfigurationOf(string[] more)
     {
         string[] settings =
             ["checkpoint.redis.endpoint=0", $"checkpoint.redis.users-file=\"{Users}\"", .. SharedRedisHost.LowLimits, .. more];
-        var configuration = ConfigurationFactory.ParseString(string.Join('\n', settings)).WithFallback(CheckpointReference.Defaults());
+        return ConfigurationFactory.ParseString(string.Join('\n', settings)).WithFallback(CheckpointReference.Defaults());
+    }
+
+    /// <summary>The host's own reader makes the options, so the tests also show that each setting reaches the server.</summary>
+    private static RedisOptions ReadOptions(Config configuration)
+    {
         List<string> faults = [];
         var options = HostOptions.Read(new OptionsReader(configuration, faults));
         Assert.DoesNotContain(faults, fault => fault.StartsWith("checkpoint.redis.", StringComparison.Ordinal));

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using System.Threading.Channels;
+using Checkpoint.Actors.Content;
 using Checkpoint.Protocol;
 using Checkpoint.Redis;
 using Checkpoint.Tests.Processes;
@@ -10,7 +11,7 @@ using static Checkpoint.Protocol.SessionProtocol;
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>A host without process, actors or real time. Hosts that get the same content form one cluster. Thread-safe.</summary>
-internal sealed class FakeRedisHost(FakeContent content) : IRedisHost
+internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) : IRedisHost
 {
     public const string Secret = "the-secret-of-the-cluster";
 
@@ -22,7 +23,7 @@ internal sealed class FakeRedisHost(FakeContent content) : IRedisHost
 
     public int Protocol => HostProtocol.Version;
 
-    public long InFlightMaxBytes => 256 << 20;
+    public long InFlightMaxBytes => inFlightMaxBytes;
 
     /// <summary>The transactions that the server has sent, including those that failed.</summary>
     public ConcurrentQueue<ContentOp.Transaction> Commits { get; } = new();
@@ -47,12 +48,29 @@ internal sealed class FakeRedisHost(FakeContent content) : IRedisHost
 
     public bool IsSecret(ReadOnlySpan<byte> password) => Ascii.Equals(password, Secret);
 
+    public ContentUsage? UsageOf(CheckpointName name) => content.Find(name)?.Usage;
+
+    public long FootprintOf(int keyLength, long size) => SectionTable.FootprintOf(keyLength, size);
+
+    public void RecordLatency(string user, TimeSpan latency)
+    {
+    }
+
+    public (long Median, long P99) LatencyOf(string user) => default;
+
     public IHostSession StartSession() => new FakeHostSession(this, content);
 
     public void Warn(string message) => _warnings.Writer.TryWrite(message);
 
     /// <summary>Takes the oldest warning, and waits for one if there is none.</summary>
     public Task<string> NextWarningAsync() => _warnings.Reader.ReadAsync().AsTask().WaitAsync(HostUnderTest.Patience);
+
+    /// <summary>Takes warnings up to the first one with this text, and waits for it if there is none.</summary>
+    public async Task<string> WarningWithAsync(string text)
+    {
+        var warning = await NextWarningAsync();
+        return warning.Contains(text, StringComparison.Ordinal) ? warning : await WarningWithAsync(text);
+    }
 
     /// <summary>Every commit of this host's sessions passes here on its way to the shared content.</summary>
     public async Task<Answer> CommitAsync(FakeCheckpoint checkpoint, Change change)

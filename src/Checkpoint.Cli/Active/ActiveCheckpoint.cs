@@ -23,9 +23,9 @@ internal static class ActiveCheckpoint
             {
                 checkpoint = null; // It was lost with its last replica.
             }
-            catch (CheckpointException fault) when (fault.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable)
+            catch (CheckpointException fault) when (ActiveNames.IsWorthWaiting(fault.Status))
             {
-                // A failover: the step is repeated.
+                // The step is repeated.
             }
 
             await Task.Delay(pause, client.Options.Clock, cancel);

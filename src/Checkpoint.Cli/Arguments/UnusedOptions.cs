@@ -11,9 +11,11 @@ internal static class UnusedOptions
     private static readonly Rule[] Rules =
     [
         new("serve", Host, Instead: "use --port or --data"),
-        new("demo config certs users completion manual faults", Host),
+        new("demo config certs users/list users/remove completion manual faults", Host),
         new("relay", "--socket --host", Instead: "use HOSTS and --listen"),
-        new("serve relay demo config certs users completion manual faults", "--timeout"),
+        new("serve relay demo config certs users/list users/remove completion manual faults", "--timeout"),
+        new("users/set", $"{Host} --timeout", Without: "--keep-old-password"),
+        new("users/set users/limit", $"{Host} --timeout", With: "--force"),
         new("completion manual faults", "--json"),
         new("status", "--expect", With: "--takeovers", Instead: "run 'checkpoint status --expect N' by itself"),
         new("export", "--force", Without: "--replace"),
@@ -37,7 +39,7 @@ internal static class UnusedOptions
             .Select(option => option.Name)
             .ToHashSet();
         return Rules
-            .Where(rule => rule.Commands.Split(' ').Contains(name))
+            .Where(rule => rule.Commands.Split(' ').Intersect([name, $"{name}/{command.Name}"]).Any())
             .Where(rule => (rule.With is null || given.Contains(rule.With)) && (rule.Without is null || !given.Contains(rule.Without)))
             .SelectMany(rule => rule.Options.Split(' ').Where(given.Contains).Select(rule.WarningOf));
     }

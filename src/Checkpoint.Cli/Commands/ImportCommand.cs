@@ -35,7 +35,7 @@ public static class ImportCommand
     private static async Task RunAsync(Invocation invocation, string path, ImportInput input, bool replaces, string? kept, long retentionMin, CancellationToken cancel)
     {
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
-        var replaced = await ReplacedAsync(link, input.Plan, replaces, cancel);
+        var replaced = await ReplacedAsync(link, input.Plan, replaces, invocation.Terminal.Clock, cancel);
         var hasTransactions = await link.ProtocolAsync(cancel) > HostProtocol.Implied;
         if (!hasTransactions && input.Plan.FirstOrDefault(planned => planned.HasTags) is { } tagged)
             throw CliFailure.Refused(
@@ -132,19 +132,19 @@ public static class ImportCommand
     /// <returns>The checkpoints that are to be deleted.</returns>
     /// <exception cref="CliFailure">There are some, and they may not be.</exception>
     private static async Task<IReadOnlySet<CheckpointName>> ReplacedAsync(
-        HostLink link, IReadOnlyList<PlannedCheckpoint> plan, bool replaces, CancellationToken cancel)
+        HostLink link, IReadOnlyList<PlannedCheckpoint> plan, bool replaces, TimeProvider clock, CancellationToken cancel)
     {
         var present = (await link.ListCurrentAsync(cancel)).Select(row => row.Name).ToHashSet();
         present.IntersectWith(plan.Select(planned => planned.Checkpoint.Name));
         if (present.Count > 0 && !replaces)
             throw CliFailure.Refused(AisStatus.Exist, $"there already: {Names(present)}; nothing was changed", "add --replace to delete what is there");
-        List<CheckpointName> used = [];
-        foreach (var name in present)
-            if ((await link.CallAsync(client => client.ShowAsync(name, cancel), cancel)).NumOpeners > 0)
-                used.Add(name);
+        var used = await OpenCheckpoints.FindAsync(link, present, clock, cancel);
         return used.Count == 0
             ? present
-            : throw CliFailure.Refused(AisStatus.Busy, $"programs have these open, and would keep using the old content: {Names(used)}; nothing was changed", "stop them first");
+            : throw CliFailure.Refused(
+                AisStatus.Busy,
+                $"programs have these open, and would keep using the old content: {Names(used)}; nothing was changed",
+                "stop them first, and the Redis clients. If a checkpoint stays open, export it, unlink it, and import again");
     }
 
     private static string Names(IEnumerable<CheckpointName> names) => string.Join(", ", names.Select(name => name.ToString()).Order(StringComparer.Ordinal));

@@ -49,6 +49,8 @@ public static class StatusCommand
         var store = told is null ? null : await link.AskNewerAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(), cancel);
         var reports = store is null ? null : await link.AskNewerAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel);
         var relays = reports is null ? null : await link.AskNewerAsync<SessionProtocol.NodeRelays>(new SessionProtocol.GetNodeRelays(), cancel);
+        var knowsRedis = reports?.Rows.Any(row => row.Host == status.Host && row.Release?.NewestProtocol >= HostProtocol.Sixth) == true;
+        var redis = knowsRedis ? await link.AskNewerAsync<SessionProtocol.NodeRedis>(new SessionProtocol.GetNodeRedis(), cancel) : null;
         if (reports is null && store is not null && expected > 0 && status.Serving)
             reports = await new LegacyReadiness(invocation, status, hasStores: store.Figures is not null).JudgeAsync(cancel);
         var alarms = told?.Rows ?? [];
@@ -58,6 +60,7 @@ public static class StatusCommand
             Alarms = alarms,
             Store = store,
             Relays = new RelaysView(relays),
+            Redis = new RedisView(redis),
             Hosts = new HostsView(status, reports, missing?.Count ?? 0),
         };
         if (mayWait && view.Hosts.Ready < expected && view.Hosts.Ready + view.Hosts.Settling >= expected)

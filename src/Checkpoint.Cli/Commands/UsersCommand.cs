@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Checkpoint.Cli.Output;
 using Checkpoint.Cli.Users;
+using Checkpoint.Cli.Views;
 
 namespace Checkpoint.Cli.Commands;
 
@@ -14,7 +15,7 @@ public static class UsersCommand
     private const int PasswordMaxBytes = 64;
 
     public static Command Build(CommandTree tree) =>
-        new("users", "Manage the users of the Redis protocol") { Set(tree), Remove(tree), List(tree) };
+        new("users", "Manage the users of the Redis protocol") { Set(tree), Limit(tree), Remove(tree), List(tree) };
 
     private static Argument<string> FileArgument() => new("FILE") { Description = "The users file; each host needs a copy" };
 
@@ -33,23 +34,60 @@ public static class UsersCommand
             Description = "Give the user N databases in all. The added ones have the right of database 0, to CHECKPOINT.1 and so on",
             HelpName = "N",
         };
+        var keeps = new Option<bool>("--keep-old-password") { Description = "With a new password: the present one works too" };
+        var drops = new Option<bool>("--drop-old-password") { Description = "End a change that began with --keep-old-password" };
+        var force = new Option<bool>("--force") { Description = "Accept a name that looks like a list, and ask no host for the protocol" };
         var command = new Command("set", "Add or change a user; hosts notice within a second")
         {
-            file, name, rights, databases, renews, reads,
+            file, name, rights, databases, renews, reads, keeps, drops, force,
         };
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
+            var path = parsed.GetRequiredValue(file);
             if (parsed.GetValue(renews) && parsed.GetValue(reads))
                 throw new CliFailure(ExitCode.Usage, "--new-password and --password-stdin exclude each other");
-            var given = parsed.GetValue(reads) ? await ReadPasswordAsync(invocation.Terminal, cancel) : null;
-            string? made = null;
-            var user = UsersEditor.Change(parsed.GetRequiredValue(file), parsed.GetRequiredValue(name), old =>
+            if (parsed.GetValue(keeps) && (parsed.GetValue(drops) || !(parsed.GetValue(renews) || parsed.GetValue(reads))))
+                throw new CliFailure(ExitCode.Usage, "--keep-old-password needs --new-password or --password-stdin, and no --drop-old-password");
+            var change = new UserChange(parsed.GetRequiredValue(name), parsed.GetValue(rights) ?? [], parsed.GetValue(databases))
             {
-                made = given is null && (old is null || parsed.GetValue(renews)) ? RedisUser.NewPassword() : null;
-                var password = made is null ? given : Encoding.ASCII.GetBytes(made);
-                return Changed(parsed.GetRequiredValue(name), old, password, parsed.GetValue(rights), parsed.GetValue(databases));
+                Password = parsed.GetValue(reads) ? await ReadPasswordAsync(invocation.Terminal, cancel) : null,
+                KeepsOldPassword = parsed.GetValue(keeps),
+                DropsOldPassword = parsed.GetValue(drops),
+                AcceptsAmbiguous = parsed.GetValue(force),
+            };
+            if (change.KeepsOldPassword && !parsed.GetValue(force))
+                await RequireProtocol6Async(invocation, path, cancel);
+            string? made = null;
+            UsersEditor.Change(path, change.Name, old =>
+            {
+                made = change.Password is null && (old is null || parsed.GetValue(renews)) ? RedisUser.NewPassword() : null;
+                return (made is null ? change : change with { Password = Encoding.ASCII.GetBytes(made) }).ApplyTo(old);
             });
-            Print(invocation, [user!], made);
+            Print(invocation, path, user => user.Name == change.Name, made);
+        });
+        return command;
+    }
+
+    private static Command Limit(CommandTree tree)
+    {
+        var file = FileArgument();
+        var checkpoint = new Argument<string>("CHECKPOINT") { Description = "A checkpoint that a user may write" };
+        var size = new Argument<string>("SIZE") { Description = "Such as 256MiB, or 'none'" };
+        var cache = new Option<bool>("--cache") { Description = "At the limit, evict the keys that were written longest ago" };
+        var force = new Option<bool>("--force") { Description = "Ask no host whether the cluster has protocol 6" };
+        var command = new Command("limit", "Limit the memory of a database, or make it a cache") { file, checkpoint, size, cache, force };
+        tree.SetAction(command, async (invocation, parsed, cancel) =>
+        {
+            var path = parsed.GetRequiredValue(file);
+            var name = parsed.GetRequiredValue(checkpoint);
+            var limit = LimitOf(name, parsed.GetRequiredValue(size), parsed.GetValue(cache));
+            var before = UsersEditor.Read(path);
+            if (!before.Users.Any(user => user.Grants.Contains(new(name, MayWrite: true))) && before.Limits.All(old => old.Name != name))
+                throw new CliFailure(ExitCode.Usage, $"no user of {path} may write {name}", $"'checkpoint users list {path}' shows the rights");
+            if (limit is not null && !parsed.GetValue(force))
+                await RequireProtocol6Async(invocation, path, cancel);
+            UsersEditor.ChangeLimit(path, name, limit);
+            Print(invocation, path, user => user.Grants.Any(grant => grant.Name == name));
         });
         return command;
     }
@@ -64,7 +102,7 @@ public static class UsersCommand
             UsersEditor.Change(
                 path, user, old => old is null ? throw new CliFailure(ExitCode.LocalFile, $"{path} has no user {user}") : null);
             if (invocation.Json)
-                Print(invocation, UsersEditor.Read(path));
+                Print(invocation, path, _ => true);
             else
                 invocation.Terminal.Out.WriteLine($"{user} removed");
             return Task.CompletedTask;
@@ -78,25 +116,45 @@ public static class UsersCommand
         var command = new Command("list", "List the users with their rights") { file };
         tree.SetAction(command, (invocation, parsed, _) =>
         {
-            Print(invocation, UsersEditor.Read(parsed.GetRequiredValue(file)));
+            Print(invocation, parsed.GetRequiredValue(file), _ => true);
             return Task.CompletedTask;
         });
         return command;
     }
 
-    private static RedisUser Changed(string name, RedisUser? old, byte[]? password, string[]? rights, int? databases)
+    private static DatabaseLimit? LimitOf(string name, string size, bool isCache)
     {
+        if (size == "none")
+            return isCache ? throw new CliFailure(ExitCode.Usage, "a cache needs a limit") : null;
+        if (!SizeText.TryParse(size, out var bytes, out var fault))
+            throw new CliFailure(ExitCode.Usage, fault);
+        return bytes >= DatabaseLimit.MinBytes
+            ? new(name, bytes, isCache)
+            : throw new CliFailure(ExitCode.Usage, $"a limit must be at least {SizeText.Of(DatabaseLimit.MinBytes)}, or 'none'");
+    }
+
+    /// <summary>A host of release 0.4 could not start with the file, and one may run or return until the cluster has protocol 6.</summary>
+    private static async Task RequireProtocol6Async(Invocation invocation, string path, CancellationToken cancel)
+    {
+        if (File.Exists(path) && UsersEditor.Read(path).NeedsProtocol6)
+            return;
+        const string Need = "a limit or a second password needs host protocol 6, because release 0.4 cannot read it";
+        int? protocol;
         try
         {
-            var grants = rights is [_, ..] ? [.. rights.Select(RedisGrant.Parse)] : old?.Grants ?? [];
-            if (databases is { } count)
-                grants = NumberedDatabases.Fill(grants, count);
-            return new(name, password is null ? old!.PasswordHash : RedisUser.HashOf(password), grants);
+            await using var link = await invocation.ConnectAsync(cancel);
+            protocol = await link.ProtocolAsync(cancel);
         }
-        catch (FormatException wrong)
+        catch (CliFailure failure) when (failure.ExitCode == ExitCode.Unreachable)
         {
-            throw new CliFailure(ExitCode.Usage, wrong.Message, "'checkpoint users set --help' has examples");
+            throw new CliFailure(
+                failure.ExitCode,
+                $"{Need}, and no host could be asked: {failure.Message}",
+                "name a host with --socket or --host. If no host of release 0.4 will ever read this file, add --force");
         }
+
+        if (protocol is not >= HostProtocol.Sixth)
+            throw CliFailure.Refused(AisStatus.NotSupported, $"{Need}; nothing was changed", "upgrade every host, then run 'checkpoint upgrade'");
     }
 
     private static async Task<byte[]> ReadPasswordAsync(Terminal terminal, CancellationToken cancel)
@@ -109,34 +167,15 @@ public static class UsersCommand
             : throw new CliFailure(ExitCode.Usage, $"a password must be one line of {PasswordMinBytes} to {PasswordMaxBytes} bytes");
     }
 
-    private static void Print(Invocation invocation, IReadOnlyList<RedisUser> users, string? password = null)
+    private static void Print(Invocation invocation, string path, Func<RedisUser, bool> isShown, string? password = null)
     {
-        if (!invocation.Json)
-        {
-            foreach (var user in users)
-                invocation.Terminal.Out.WriteLine(
-                    $"{user.Name}  {string.Join("  ", user.Grants.Select((grant, index) => $"{index}={grant}"))}");
-            if (password is not null)
-                invocation.Terminal.Out.WriteLine($"password (shown only now): {password}");
-            return;
-        }
-
-        JsonOutput.Document(invocation.Terminal, json =>
-        {
-            json.WriteStartArray();
-            foreach (var user in users)
-            {
-                json.WriteStartObject();
-                json.WriteString("user", user.Name);
-                json.WriteString("password", password);
-                json.WriteStartArray("rights");
-                foreach (var grant in user.Grants)
-                    json.WriteStringValue($"{grant}");
-                json.WriteEndArray();
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-        });
+        var file = UsersEditor.Read(path);
+        foreach (var warning in file.Warnings)
+            invocation.Terminal.Error.WriteLine($"checkpoint: note: {warning}");
+        var view = new UsersView([.. file.Users.Where(isShown)], file.Limits, password);
+        if (invocation.Json)
+            JsonOutput.Document(invocation.Terminal, view.WriteJson);
+        else
+            view.WriteText(invocation.Terminal.Out);
     }
 }

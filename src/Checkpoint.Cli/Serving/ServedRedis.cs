@@ -29,14 +29,18 @@ public static class ServedRedis
         }
 
         // A directory of release 0.4 gets the other databases too. A user whose rights were changed is left alone.
-        if (UsersEditor.Read(users).Any(user => user.Name == RedisUser.DefaultName && user.Grants.SequenceEqual([First])))
+        if (UsersEditor.Read(users).Users.Any(user => user.Name == RedisUser.DefaultName && user.Grants.SequenceEqual([First])))
             UsersEditor.Change(
                 users,
                 RedisUser.DefaultName,
-                user => new(user!.Name, user.PasswordHash, NumberedDatabases.Fill(user.Grants, NumberedDatabases.OfRedis)));
+                user => new(user!.Name, user.PasswordHash, NumberedDatabases.Fill(user.Grants, NumberedDatabases.OfRedis))
+                {
+                    OldPasswordHash = user.OldPasswordHash,
+                });
 
         var password = File.Exists(kept) ? File.ReadAllBytes(kept) : [];
-        var isValid = UsersEditor.Read(users).Any(user => user.Name == RedisUser.DefaultName && user.HasPassword(password));
+        var isValid = UsersEditor.Read(users).Users
+            .Any(user => user.Name == RedisUser.DefaultName && user.PasswordHashes.Any(hash => RedisUser.IsHashOf(hash, password)));
         return isValid ? $"{RedisUser.DefaultName}:{Encoding.ASCII.GetString(password)}@" : "";
     }
 }

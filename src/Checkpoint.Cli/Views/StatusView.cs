@@ -32,6 +32,8 @@ public sealed class StatusView(
 
     public RelaysView Relays { get; init; } = new(null);
 
+    public RedisView Redis { get; init; } = new(null);
+
     private string WhatGoesOn => !status.Serving ? "" : $": {(status.Journal is "etcd" or "kubernetes" ? OnlyViewsWait : WhatWaits)}";
 
     private LinksView Links => new(links, host => status.Nodes.FirstOrDefault(node => node.Host == host)?.NodeName ?? host.Address);
@@ -61,6 +63,7 @@ public sealed class StatusView(
         WriteNodes(to, style);
         Links.WriteText(to, style);
         Relays.WriteText(to, style);
+        Redis.WriteText(to, style);
         if (status.Sessions.Count == 0)
             return;
 
@@ -111,6 +114,7 @@ public sealed class StatusView(
         LossView.WriteJson(json, LastLoss);
         Links.WriteJson(json);
         Relays.WriteJson(json);
+        Redis.WriteJson(json);
         json.WriteStartArray("sessions");
         foreach (var session in status.Sessions)
         {

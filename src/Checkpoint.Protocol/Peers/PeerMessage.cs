@@ -43,4 +43,7 @@ public abstract record PeerMessage(HostId Sender)
 
     /// <summary>The sender gives way to a second cluster, and the hosts of its view must stop serving too. It repeats this while that lasts.</summary>
     public sealed record Yielding(HostId Sender, string NodeName, string Reason) : PeerMessage(Sender);
+
+    /// <summary>Asks a host to close a checkpoint that it keeps open for Redis clients, unless one is connected. It needs protocol 6.</summary>
+    public sealed record CloseUnused(HostId Sender, CheckpointName Name) : PeerMessage(Sender);
 }

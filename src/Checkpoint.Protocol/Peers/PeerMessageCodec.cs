@@ -19,6 +19,7 @@ public static class PeerMessageCodec
         Reattached = 8,
         MemberFacts = 9,
         Yielding = 10,
+        CloseUnused = 11,
     }
 
     /// <summary>Encodes the message as the cluster's protocol has it.</summary>
@@ -87,6 +88,9 @@ public static class PeerMessageCodec
                 Begin(Kind.Yielding).Text(yielding.NodeName);
                 to.Text(yielding.Reason);
                 break;
+            case CloseUnused close:
+                Begin(Kind.CloseUnused).Name(close.Name);
+                break;
             default:
                 throw new ArgumentException($"{message.GetType().Name} cannot be encoded", nameof(message));
         }
@@ -117,6 +121,7 @@ public static class PeerMessageCodec
             Kind.Reattached => new Reattached(sender, from.Text()),
             Kind.MemberFacts => new MemberFacts(sender, from.Bool(), from.Text(), from.Text(), from.I64()),
             Kind.Yielding => new Yielding(sender, from.Text(), from.Text()),
+            Kind.CloseUnused => new CloseUnused(sender, from.Name()),
             _ => throw new WireFormatException($"{(byte)kind} is not a kind of message between the actors of hosts"),
         };
     }

@@ -84,6 +84,10 @@ internal static class AdministrationCodec
                 to.U8(48);
                 RelayCodec.Write(to, relays);
                 break;
+            case NodeRedis redis:
+                to.U8(49);
+                RedisReportCodec.Write(to, redis);
+                break;
             case NodeLoss loss:
                 to.U8(41);
                 to.Bool(loss.Last is not null);
@@ -115,6 +119,7 @@ internal static class AdministrationCodec
         SnapshotChunk chunk => 8L + chunk.Bytes.Length,
         StaleSection stale => 48L + stale.Bytes.Length,
         NodeRelays relays => RelayCodec.SizeOf(relays),
+        NodeRedis redis => RedisReportCodec.SizeOf(redis),
         NodeAlarms alarms => AlarmCodec.SizeOf(alarms),
         ReplicasCompared compared => 16L + compared.Replicas.Sum(replica => 96L + (4L * replica.NodeName.Length)),
         NodeStore store => 40L + (4L * store.Directory.Length),

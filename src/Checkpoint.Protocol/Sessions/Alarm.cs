@@ -42,10 +42,13 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>Akka's gossip cannot reach a host that replication reaches, or that host was evicted for it. The host serves.</summary>
     public const string GossipBlocked = "gossip-blocked";
 
+    /// <summary>The host has little or no room for content to grow. It serves.</summary>
+    public const string MemoryFull = "memory-full";
+
     /// <summary>Whether it keeps the hosts from recording a view, so that they could not go on without one of them.</summary>
     public bool BlocksViews => Kind is JournalBehind or JournalDiverged or JournalWithoutQuorum or JournalUnwritable or FailoverBlocked;
 
     /// <summary>Whether it is a reason why the host does not serve.</summary>
     public bool StopsService =>
-        Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or JournalUnwritable or StoreFailing or GossipBlocked);
+        Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or JournalUnwritable or StoreFailing or GossipBlocked or MemoryFull);
 }

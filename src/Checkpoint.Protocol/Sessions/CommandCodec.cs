@@ -117,6 +117,8 @@ internal static class CommandCodec
             51 => new ReadSnapshot(from.Incarnation(), from.I32(), from.Bool()),
             52 => new GetNodeRelays(),
             53 => new ListTaggedCheckpoints(),
+            54 => new GetNodeRedis(),
+            55 => new CloseUnused(from.Name()),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -210,6 +212,13 @@ internal static class CommandCodec
                 break;
             case ListTaggedCheckpoints:
                 to.U8(53);
+                break;
+            case GetNodeRedis:
+                to.U8(54);
+                break;
+            case CloseUnused close:
+                to.U8(55);
+                to.Name(close.Name);
                 break;
             case Upgrade upgrade:
                 to.U8(50);

@@ -103,6 +103,7 @@ internal static class ResultCodec
             46 => HostReportCodec.Read(ref from),
             47 => new SnapshotChunk(from.Bytes(), from.Bool()),
             48 => RelayCodec.ReadRelays(ref from),
+            49 => RedisReportCodec.Read(ref from),
             _ => throw new WireFormatException($"result {tag} is unknown"),
         };
     }

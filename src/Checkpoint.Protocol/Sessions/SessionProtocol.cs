@@ -222,6 +222,12 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="NodeRelays"/>. Likewise.</summary>
     public sealed record GetNodeRelays : Command;
 
+    /// <summary>Ok with <see cref="NodeRedis"/>. Likewise.</summary>
+    public sealed record GetNodeRedis : Command;
+
+    /// <summary>Sends <see cref="PeerMessage.CloseUnused"/> to all hosts, and does not wait for them. NOT_SUPPORTED before protocol 6.</summary>
+    public sealed record CloseUnused(CheckpointName Name) : Command;
+
     /// <summary>
     /// Ok with a <see cref="SnapshotChunk"/>. Chunk 0 takes a snapshot, in place of the session's last one; the others follow in order.
     /// BAD_OPERATION: this host has no sound replica. NO_MEMORY: it has given the snapshot up.
@@ -403,6 +409,21 @@ public static class SessionProtocol
 
     /// <param name="Clients">Its sessions on the answering host.</param>
     public sealed record RelayRow(string Name, string Address, int Clients);
+
+    /// <summary>The Redis users of the answering host, and those of their databases that exist.</summary>
+    public sealed record NodeRedis(IReadOnlyList<RedisUserRow> Users, IReadOnlyList<RedisDatabaseRow> Databases) : Report;
+
+    /// <summary>One user on the answering host. Its counts and times are those since the host started.</summary>
+    /// <param name="BufferedBytes">Of its unfinished requests and unread replies.</param>
+    /// <param name="Median">Nanoseconds within which half of its commands were answered, rounded up.</param>
+    /// <param name="P99">The same for 99% of them.</param>
+    public sealed record RedisUserRow(string Name, int Connections, long BufferedBytes, long Commands, long Median, long P99);
+
+    /// <param name="Number">By which the user selects it.</param>
+    /// <param name="MaxBytes">0 if it has no limit.</param>
+    /// <param name="Evicted">Keys that the answering host has evicted.</param>
+    public sealed record RedisDatabaseRow(
+        string User, int Number, string Name, ContentUsage Usage, long MaxBytes, bool IsCache, long Evicted);
 
     /// <summary>The hosts of a view that has served, by rising id.</summary>
     /// <param name="Self">The id of the host that answers.</param>

@@ -7,10 +7,13 @@ namespace Checkpoint.Protocol;
 
 /// <summary>A user's right to one checkpoint.</summary>
 /// <param name="Name">The checkpoint's name as text.</param>
-public sealed record RedisGrant(string Name, bool MayWrite)
+public sealed partial record RedisGrant(string Name, bool MayWrite)
 {
     /// <summary>The checkpoint.</summary>
     public CheckpointName Checkpoint { get; } = new(Name);
+
+    /// <summary>The name looks like a list of rights or names. A comma before an attribute, as in <c>safCkpt=a,safApp=b</c>, does not.</summary>
+    public bool IsAmbiguous => ListInName().IsMatch(Name);
 
     /// <summary>Reads <c>read:NAME</c> or <c>write:NAME</c>.</summary>
     /// <exception cref="FormatException">It is neither, or the checkpoint is the service's own.</exception>
@@ -28,6 +31,9 @@ public sealed record RedisGrant(string Name, bool MayWrite)
 
     /// <summary>What <see cref="Parse"/> reads.</summary>
     public override string ToString() => $"{(MayWrite ? "write" : "read")}:{Name}";
+
+    [GeneratedRegex(@"[,; ](read|write):|,[^,=]*(,|\z)")]
+    private static partial Regex ListInName();
 }
 
 /// <summary>One line of a <see cref="UsersFile"/>.</summary>
@@ -40,14 +46,14 @@ public sealed partial class RedisUser
     public const int GrantsMax = 64;
 
     private const int Iterations = 100_000;
+    private const string HashPrefix = "pbkdf2-sha256:";
 
     /// <exception cref="FormatException">A part is not valid.</exception>
     public RedisUser(string name, string passwordHash, IReadOnlyList<RedisGrant> grants)
     {
         if (!HostNames.IsNodeName(name))
             throw new FormatException("a user's name must be 1 to 64 characters of A-Z a-z 0-9 . _ -");
-        if (!HashFormat().IsMatch(passwordHash))
-            throw new FormatException("the password is not hashed: set it with 'checkpoint users set'");
+        CheckHash(passwordHash);
         if (grants.Count is 0 or > GrantsMax)
             throw new FormatException($"a user must have 1 to {GrantsMax} checkpoints");
         (Name, PasswordHash, Grants) = (name, passwordHash, grants);
@@ -59,18 +65,27 @@ public sealed partial class RedisUser
     /// <summary>From <see cref="HashOf"/>.</summary>
     public string PasswordHash { get; }
 
+    /// <summary>A second password that works during a change, or null. Release 0.4 cannot read a line that has one.</summary>
+    /// <exception cref="FormatException">It is no hash.</exception>
+    public string? OldPasswordHash { get; init => field = value is null ? null : CheckHash(value); }
+
+    /// <summary>Of all passwords that work.</summary>
+    public IReadOnlyList<string> PasswordHashes => OldPasswordHash is null ? [PasswordHash] : [PasswordHash, OldPasswordHash];
+
     /// <summary>The index of each is its database number.</summary>
     public IReadOnlyList<RedisGrant> Grants { get; }
 
-    /// <summary>The fields, separated by spaces. A space or percent sign in a name is escaped as in a URL.</summary>
-    public string Line =>
-        string.Join(' ', [Name, PasswordHash, .. Grants.Select(grant => $"{grant}".Replace("%", "%25").Replace(" ", "%20"))]);
+    /// <summary>The fields, separated by spaces.</summary>
+    public string Line => string.Join(' ', [Name, .. PasswordHashes, .. Grants.Select(grant => Escaped($"{grant}"))]);
 
     /// <exception cref="FormatException">It is no <see cref="Line"/>.</exception>
-    public static RedisUser Parse(string line) =>
-        line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries) is [var name, var hash, .. var grants]
-            ? new(name, hash, [.. grants.Select(grant => RedisGrant.Parse(Uri.UnescapeDataString(grant)))])
-            : throw new FormatException("a line must have a name, a password's hash and rights");
+    public static RedisUser Parse(string line) => FieldsOf(line) switch
+    {
+        [var name, var hash, var old, .. var grants] when old.StartsWith(HashPrefix, StringComparison.Ordinal) =>
+            new(name, hash, GrantsOf(grants)) { OldPasswordHash = old },
+        [var name, var hash, .. var grants] => new(name, hash, GrantsOf(grants)),
+        _ => throw new FormatException("a line must have a name, a password's hash and rights"),
+    };
 
     /// <summary>128 random bits, which need no escaping in a URL.</summary>
     public static string NewPassword() => RandomNumberGenerator.GetHexString(32, lowercase: true);
@@ -80,18 +95,28 @@ public sealed partial class RedisUser
     {
         var salt = RandomNumberGenerator.GetBytes(16);
         var hash = Derive(password, salt, Iterations);
-        return $"pbkdf2-sha256:{Iterations}:{Convert.ToHexStringLower(salt)}:{Convert.ToHexStringLower(hash)}";
+        return $"{HashPrefix}{Iterations}:{Convert.ToHexStringLower(salt)}:{Convert.ToHexStringLower(hash)}";
     }
 
     /// <summary>It is slow on purpose.</summary>
-    public bool HasPassword(ReadOnlySpan<byte> password)
+    public static bool IsHashOf(string hash, ReadOnlySpan<byte> password)
     {
-        var parts = PasswordHash.Split(':');
+        var parts = hash.Split(':');
         var derived = Derive(password, Convert.FromHexString(parts[2]), int.Parse(parts[1], CultureInfo.InvariantCulture));
 
         // HMAC pads its key with zeros, so the hash does not tell a password from the same one with zeros appended.
         return CryptographicOperations.FixedTimeEquals(derived, Convert.FromHexString(parts[3])) && !password.Contains((byte)0);
     }
+
+    internal static string[] FieldsOf(string line) => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>A space or percent sign in a checkpoint's name is escaped as in a URL.</summary>
+    internal static string Escaped(string field) => field.Replace("%", "%25").Replace(" ", "%20");
+
+    private static RedisGrant[] GrantsOf(string[] fields) => [.. fields.Select(field => RedisGrant.Parse(Uri.UnescapeDataString(field)))];
+
+    private static string CheckHash(string hash) =>
+        HashFormat().IsMatch(hash) ? hash : throw new FormatException("the password is not hashed: set it with 'checkpoint users set'");
 
     private static byte[] Derive(ReadOnlySpan<byte> password, byte[] salt, int iterations) =>
         Rfc2898DeriveBytes.Pbkdf2(password, salt, iterations, HashAlgorithmName.SHA256, SHA256.HashSizeInBytes);

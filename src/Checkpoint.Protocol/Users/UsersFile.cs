@@ -1,16 +1,25 @@
 namespace Checkpoint.Protocol;
 
-/// <summary>The users of the Redis protocol, one on each line. Empty lines and those that begin with # are ignored.</summary>
-public static class UsersFile
+/// <summary>
+/// The users of the Redis protocol and the limits of their databases, one on each line. Empty lines and those that begin with # are ignored.
+/// </summary>
+/// <param name="Warnings">About lines that are valid, and probably do not do what their author meant.</param>
+public sealed record UsersFile(IReadOnlyList<RedisUser> Users, IReadOnlyList<DatabaseLimit> Limits, IReadOnlyList<string> Warnings)
 {
     /// <summary>Hosts read the file every second.</summary>
     public const int MaxBytes = 256 * 1024;
 
+    /// <summary>A host of release 0.4 cannot read it.</summary>
+    public bool NeedsProtocol6 => Limits.Count > 0 || Users.Any(user => user.OldPasswordHash is not null);
+
     /// <summary>Whether <see cref="Read"/> throws this for a file that cannot be used.</summary>
     public static bool IsUnusable(Exception failure) => failure is IOException or UnauthorizedAccessException or FormatException;
 
-    /// <summary>An error names the line but never quotes it, since it may have a password.</summary>
-    public static IReadOnlyList<RedisUser> Read(string path)
+    /// <inheritdoc cref="Parse"/>
+    public static UsersFile Read(string path) => Parse(path, ReadText(path));
+
+    /// <summary>It refuses a file that is too large, or that everybody may change.</summary>
+    public static string ReadText(string path)
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         if (!file.CanSeek || file.Length > MaxBytes)
@@ -18,20 +27,54 @@ public static class UsersFile
         if (!OperatingSystem.IsWindows() && File.GetUnixFileMode(file.SafeFileHandle).HasFlag(UnixFileMode.OtherWrite))
             throw new IOException($"everybody may change {path}: chmod 640 {path}");
         using var reader = new StreamReader(file);
+        return reader.ReadToEnd();
+    }
+
+    /// <summary>An error names the line but never quotes it, since it may have a password.</summary>
+    public static UsersFile Parse(string path, string text)
+    {
         OrderedDictionary<string, RedisUser> users = [];
-        for (var number = 1; reader.ReadLine()?.Trim(' ', '\t') is { } line; number++)
+        OrderedDictionary<string, (DatabaseLimit Limit, string Place)> limits = [];
+        List<string> warnings = [];
+        foreach (var (number, line) in LinesOf(text))
         {
+            var place = $"{path}, line {number}";
             try
             {
-                if (line is not ("" or ['#', ..]) && RedisUser.Parse(line) is var user && !users.TryAdd(user.Name, user))
-                    throw new FormatException($"the user {user.Name} is there twice");
+                if (DatabaseLimit.Parse(line) is { } limit)
+                {
+                    AddOnce(limits, limit.Name, (limit, place), "the limit of");
+                    continue;
+                }
+
+                var user = RedisUser.Parse(line);
+                AddOnce(users, user.Name, user, "the user");
+                if (user.Grants.FirstOrDefault(grant => grant.IsAmbiguous) is { } list)
+                    warnings.Add($"{place}: '{list}' is one right, to a checkpoint named '{list.Name}'. Spaces separate several rights");
             }
             catch (FormatException wrong)
             {
-                throw new FormatException($"{path}, line {number}: {wrong.Message}", wrong);
+                throw new FormatException($"{place}: {wrong.Message}", wrong);
             }
         }
 
-        return [.. users.Values];
+        var written = users.Values.SelectMany(user => user.Grants).Where(grant => grant.MayWrite).Select(grant => grant.Name).ToHashSet();
+        warnings.AddRange(
+            from entry in limits.Values
+            where !written.Contains(entry.Limit.Name)
+            select $"{entry.Place}: the limit has no effect, because no user may write that checkpoint");
+        return new([.. users.Values], [.. limits.Values.Select(entry => entry.Limit)], warnings);
     }
+
+    private static void AddOnce<T>(OrderedDictionary<string, T> all, string name, T value, string what)
+    {
+        if (all.ContainsKey(name))
+            throw new FormatException($"{what} {name} is there twice");
+        all.Add(name, value);
+    }
+
+    private static IEnumerable<(int Number, string Line)> LinesOf(string text) =>
+        text.Split(["\r\n", "\r", "\n"], StringSplitOptions.None)
+            .Select((line, index) => (Number: index + 1, Line: line.Trim(' ', '\t')))
+            .Where(numbered => numbered.Line is not ("" or ['#', ..]));
 }

@@ -26,6 +26,15 @@ internal static class GenericCommands
         return Reply.Ok;
     }
 
+    /// <summary>The number is exact, so SAMPLES changes nothing.</summary>
+    public static Reply MemoryUsage(Call call)
+    {
+        foreach (var option in call.Arguments.Skip(3).Chunk(2))
+            if (option.Length < 2 || option[0].Keyword() != "samples" || option[1].Integer() < 0)
+                throw ReplyException.Syntax;
+        return call.Keys.Find(call[2]).Exists ? call.Keys.FootprintOf(call[2]) : Reply.Nil;
+    }
+
     /// <summary>CHECKPOINT.FENCE key [value]. A key gets its number at the commit, so this cannot share a run with changes.</summary>
     public static Reply Fence(Call call)
     {

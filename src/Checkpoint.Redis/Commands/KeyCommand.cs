@@ -49,6 +49,7 @@ internal sealed record KeyCommand(string Name, int Arity, Effect Effect, Func<Ca
         new("exists", -2, Effect.Reads, GenericCommands.Exists),
         new("type", 2, Effect.Reads, GenericCommands.Type),
         new("rename", 3, Effect.Writes, GenericCommands.Rename),
+        new("memory|usage", -3, Effect.Reads, GenericCommands.MemoryUsage),
         new("expire", -3, Effect.Writes, call => ExpiryCommands.Expire(call, Second, isAbsolute: false)),
         new("pexpire", -3, Effect.Writes, call => ExpiryCommands.Expire(call, 1, isAbsolute: false)),
         new("expireat", -3, Effect.Writes, call => ExpiryCommands.Expire(call, Second, isAbsolute: true)),

@@ -1,7 +1,8 @@
 namespace Checkpoint.Redis;
 
 /// <summary>Keeps a connection's replies in the order of its commands. Not thread-safe.</summary>
-internal sealed class Pipeline(ReplySender sender, RedisCounters counters)
+/// <param name="answered">Told of each reply.</param>
+internal sealed class Pipeline(ReplySender sender, BufferShare buffers, Action<Reply> answered)
 {
     /// <summary>Commands in progress. Later ones wait in the socket.</summary>
     private const int DepthMax = 256;
@@ -31,9 +32,8 @@ internal sealed class Pipeline(ReplySender sender, RedisCounters counters)
 
     private void Write(Reply reply)
     {
-        counters.Add(RedisCount.Commands);
-        if (reply is Reply.Error)
-            counters.Add(RedisCount.Errors);
+        answered(reply);
         sender.Write(reply);
+        buffers.AddReserved(-BufferShare.RoomFor(reply.Size()));
     }
 }

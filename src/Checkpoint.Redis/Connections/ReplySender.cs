@@ -13,15 +13,19 @@ internal sealed class ReplySender
 
     private readonly Lock _gate = new();
     private readonly Stream _stream;
-    private readonly BufferBudget _budget;
+    private readonly BufferShare _buffers;
     private readonly long _unreadMaxBytes;
     private readonly ReplyEncoder _encoder;
     private byte[]? _chunk;
     private int _length;
-    private long _unread;
 
-    public ReplySender(Stream stream, BufferBudget budget, long unreadMaxBytes) =>
-        (_stream, _budget, _unreadMaxBytes, _encoder) = (stream, budget, unreadMaxBytes, new(Append));
+    public ReplySender(Stream stream, BufferShare buffers, long unreadMaxBytes)
+    {
+        _stream = stream;
+        _buffers = buffers;
+        _unreadMaxBytes = unreadMaxBytes;
+        _encoder = new(Append);
+    }
 
     public bool IsResp3
     {
@@ -49,12 +53,10 @@ internal sealed class ReplySender
         {
             if (_chunk is not { } chunk)
                 return;
-            var hasRoom = Count(ChunkBytes);
+            _buffers.AddUnsent(ChunkBytes);
             Sent = SendAsync(Sent, chunk, _length);
             (_chunk, _length) = (null, 0);
-            if (!hasRoom)
-                throw new DropException($"{_budget}");
-            if (Volatile.Read(ref _unread) > _unreadMaxBytes)
+            if (_buffers.UnsentBytes > _unreadMaxBytes)
                 throw new DropException($"its unread replies exceed checkpoint.redis.unread-max = {_unreadMaxBytes} bytes");
         }
     }
@@ -87,14 +89,8 @@ internal sealed class ReplySender
         }
         finally
         {
-            Count(-ChunkBytes);
+            _buffers.AddUnsent(-ChunkBytes);
             ArrayPool<byte>.Shared.Return(chunk);
         }
-    }
-
-    private bool Count(int bytes)
-    {
-        var after = Interlocked.Add(ref _unread, bytes);
-        return _budget.Change(after - bytes, after);
     }
 }

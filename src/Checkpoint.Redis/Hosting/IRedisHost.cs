@@ -24,6 +24,18 @@ public interface IRedisHost
 
     bool IsSecret(ReadOnlySpan<byte> password);
 
+    /// <returns>Null if this host has no such checkpoint.</returns>
+    ContentUsage? UsageOf(CheckpointName name);
+
+    /// <summary>What one key adds to <see cref="ContentUsage.Bytes"/>.</summary>
+    long FootprintOf(int keyLength, long size);
+
+    /// <summary>Counts the time from the arrival of a command to its reply.</summary>
+    void RecordLatency(string user, TimeSpan latency);
+
+    /// <summary>Of all that was recorded, in nanoseconds.</summary>
+    (long Median, long P99) LatencyOf(string user);
+
     IHostSession StartSession();
 
     void Warn(string message);

@@ -5,7 +5,7 @@ namespace Checkpoint.Redis;
 /// again, since they would then count twice. Thread-safe.
 /// </summary>
 /// <param name="hasInputEnded">Whether the client has closed its side of the connection. It costs a system call.</param>
-internal sealed class CommandSource(TimeProvider clock, Func<bool> hasInputEnded)
+internal sealed class CommandSource(TimeProvider clock, BufferShare buffers, Func<bool> hasInputEnded)
 {
     /// <summary>A client may send commands and close at once. If it closes while they wait longer than this, it has given up.</summary>
     public static readonly TimeSpan AbandonedAfter = TimeSpan.FromSeconds(1);
@@ -13,11 +13,18 @@ internal sealed class CommandSource(TimeProvider clock, Func<bool> hasInputEnded
     private volatile bool _isAbandoned;
     private volatile bool _isAfterTryAgain;
 
+    public TimeProvider Clock => clock;
+
+    public BufferShare Buffers => buffers;
+
     /// <summary>The client has given up, so no further command of the connection is applied.</summary>
     public bool IsAbandoned => _isAbandoned;
 
     /// <summary>A command of the present pipeline got TRYAGAIN. Libraries such as go-redis then send the whole pipeline again.</summary>
     public bool IsAfterTryAgain => _isAfterTryAgain;
+
+    /// <summary>The server has closed the connection before a command could be applied, so none of the later ones may be.</summary>
+    public void Abandon() => _isAbandoned = true;
 
     public void OnError(Reply reply)
     {

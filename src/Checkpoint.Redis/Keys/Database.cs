@@ -2,8 +2,8 @@ namespace Checkpoint.Redis;
 
 /// <summary>
 /// One checkpoint, shared by this host's connections that have the same right to it. Writes and scripts wait in one queue, and those that
-/// have gathered during a commit form the next transaction. So they keep their order, never conflict with each other, and share the cost
-/// of replication. Thread-safe.
+/// have gathered during a commit form the next transaction. So they never conflict with each other, and share the cost of replication.
+/// Thread-safe.
 /// <code>
 ///   run --all read, changes--> commit --ok--> reply        run --all read, no change--> reply
 ///    ^  `--a read missed--> lookup --.   `--conflict--.
@@ -12,7 +12,8 @@ namespace Checkpoint.Redis;
 /// </summary>
 /// <param name="scripts">Limits the threads that run scripts.</param>
 internal sealed class Database(
-    RedisGrant grant, IRedisHost host, MajorityWatch majority, TimeSpan timeout, SemaphoreSlim scripts, RedisCounters counters)
+    RedisGrant grant, IRedisHost host, MajorityWatch majority, TimeSpan timeout, SemaphoreSlim scripts, RedisCounters counters,
+    MemoryGuard memory)
 {
     /// <summary>A batch ends at this many commands or keys, so that hosts apply it in one step.</summary>
     private const int BatchMax = 100;
@@ -26,34 +27,40 @@ internal sealed class Database(
     private static readonly TimeSpan BatchMaxTime = TimeSpan.FromMilliseconds(5);
 
     private readonly Lock _gate = new();
-    private readonly Queue<Work> _queue = new();
+    private readonly WorkQueue _queue = new();
     private volatile Task<DatabaseHandle>? _handle;
     private Task _check = Task.CompletedTask;
     private bool _isRunning;
 
+    /// <summary>It shrinks while commands are refused, because finding the one in a large batch that has caused it takes many commits.</summary>
+    private int _batchMax = BatchMax;
+
+    public long Evicted => memory.Evicted;
+
     private DatabaseHandle? Current => _handle is { IsCompletedSuccessfully: true, Result: { IsStale: false } handle } ? handle : null;
 
-    /// <summary>Runs it after all that was enqueued before.</summary>
+    /// <summary>Runs it after all that its connection has enqueued before.</summary>
     public Task<Reply> Enqueue(Work work)
     {
         lock (_gate)
-        {
-            _queue.Enqueue(work);
-            if (_isRunning)
-                return work.Task;
-            _isRunning = true;
-        }
-
-        // Behind the connections that are ready now, so that their commands join the batch.
-        ThreadPool.UnsafeQueueUserWorkItem(static database => _ = database.RunQueueAsync(), this, preferLocal: false);
+            _queue.Add(work);
+        StartQueue();
         return work.Task;
     }
 
     /// <summary>Runs it beside the queue. Usually it is done when this returns.</summary>
     public async Task<Reply> ReadAsync(Work work)
     {
-        await FinishSomeAsync([work]);
-        return work.Reply!;
+        var batch = new Batch([work]);
+        await RunBatchAsync(batch);
+        while (batch.Count == 0)
+        {
+            await work.WaitForRoomAsync(timeout);
+            batch = new([work]);
+            await RunBatchAsync(batch);
+        }
+
+        return work.Finish();
     }
 
     /// <summary>For commands on the whole database.</summary>
@@ -86,31 +93,70 @@ internal sealed class Database(
         }
     }
 
+    private void StartQueue()
+    {
+        lock (_gate)
+        {
+            if (_isRunning)
+                return;
+            _isRunning = true;
+        }
+
+        // Behind the connections that are ready now, so that their commands join the batch.
+        ThreadPool.UnsafeQueueUserWorkItem(static database => _ = database.RunQueueAsync(), this, preferLocal: false);
+    }
+
     private async Task RunQueueAsync()
     {
-        List<Work> waiting = [];
-        while (true)
+        while (NextBatch() is { } batch)
         {
-            lock (_gate)
+            var running = RunBatchAsync(batch);
+            var hasWaited = !running.IsCompleted;
+            await running;
+            _batchMax = batch.WasRefused ? Math.Max(1, batch.Count) : Math.Min(BatchMax, 2 * _batchMax);
+            if (batch.Count == 0)
             {
-                while (waiting.Count < BatchMax && _queue.TryDequeue(out var work))
-                    waiting.Add(work);
-                _isRunning = waiting.Count > 0;
-                if (!_isRunning)
-                    return;
+                _ = PauseAsync(batch.Works[0]);
+                continue;
             }
 
+            var done = batch.Works[..batch.Count];
+            lock (_gate)
+                done.ForEach(_queue.Remove);
+
             // One thread sends all these replies, while this one goes on with the next batch.
-            var done = waiting[..await FinishSomeAsync(waiting)];
-            waiting.RemoveRange(0, done.Count);
-            ThreadPool.UnsafeQueueUserWorkItem(static done => done.ForEach(work => work.SetResult(work.Reply!)), done, preferLocal: false);
+            ThreadPool.UnsafeQueueUserWorkItem(static done => done.ForEach(work => work.SetResult(work.Finish())), done, preferLocal: false);
+
+            // Slow commands that need no commit would keep this thread from all other connections.
+            if (!hasWaited)
+                await Task.Yield();
         }
     }
 
-    /// <returns>How many have their final reply: at least the first.</returns>
-    private async ValueTask<int> FinishSomeAsync(List<Work> waiting)
+    private Batch? NextBatch()
     {
-        var batch = new Batch(waiting);
+        lock (_gate)
+        {
+            var works = _queue.Peek(_batchMax);
+            _isRunning = works.Count > 0;
+            return _isRunning ? new(works) : null;
+        }
+    }
+
+    /// <summary>The other connections go on while this one waits for room.</summary>
+    private async Task PauseAsync(Work work)
+    {
+        lock (_gate)
+            _queue.Pause(work.Source);
+        await work.WaitForRoomAsync(timeout);
+        lock (_gate)
+            _queue.Resume(work.Source);
+        StartQueue();
+    }
+
+    /// <summary>Shortens the batch to the commands that have their final reply. There are none if the first has to wait for room.</summary>
+    private async Task RunBatchAsync(Batch batch)
+    {
         Reply? error = null;
         try
         {
@@ -129,8 +175,7 @@ internal sealed class Database(
         }
 
         for (var index = 0; error is not null && index < batch.Count; index++)
-            waiting[index].Fail(error);
-        return batch.Count;
+            batch.Works[index].Fail(error);
     }
 
     /// <returns>False if nothing was applied, and the batch is to be run again.</returns>
@@ -146,7 +191,10 @@ internal sealed class Database(
             if (!keys.NeedsCommit && batch.Conflicts <= ConflictsBeforePriority)
                 return true;
             var asksPriority = keys.HasChanges && batch.Conflicts >= ConflictsBeforePriority;
-            if (await handle.CommitAsync(keys.ToTransaction() with { AsksPriority = asksPriority }))
+            var transaction = keys.ToTransaction() with { AsksPriority = asksPriority };
+            await memory.MakeRoomAsync(handle, transaction);
+            var isCommitted = await handle.CommitAsync(transaction);
+            if (isCommitted)
                 return true;
             counters.Add(RedisCount.Conflicts, keys.HasOverdueKey ? 0 : 1); // An expiry is no sign of contention.
             if (++batch.Conflicts >= ConflictsMax)
@@ -156,12 +204,20 @@ internal sealed class Database(
         {
             return false; // The next run opens the name again.
         }
+        catch (NoRoomException)
+        {
+            batch.Count--; // The last one begins the next batch.
+            return batch.Count == 0;
+        }
         catch (LimitException) when (batch.Count > 1)
         {
             batch.Count--; // The last one begins the next batch, and has the limits to itself.
         }
-        catch (HostException refused) when (batch.Count > 1 && refused is { IsUnknown: false, Status: not AisStatus.TryAgain })
+        catch (HostException refused) when (refused is { IsUnknown: false, Status: not AisStatus.TryAgain })
         {
+            batch.WasRefused = true;
+            if (batch.Count == 1)
+                throw;
             batch.Count /= 2; // Only the command that has caused the refusal may get it.
         }
 
@@ -230,5 +286,7 @@ internal sealed class Database(
         public int Count { get; set; } = works.Count;
 
         public int Conflicts { get; set; }
+
+        public bool WasRefused { get; set; }
     }
 }

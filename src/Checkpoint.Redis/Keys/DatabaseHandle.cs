@@ -7,20 +7,22 @@ internal sealed class HostException(AisStatus status, string error) : ReplyExcep
 
     public bool IsUnknown { get; private init; }
 
+    public static HostException OutOfMemory(string? reason) =>
+        new(AisStatus.NoResources, $"OOM command not allowed when used memory > 'maxmemory'. ({reason})");
+
     public static HostException Of(SessionProtocol.Answer answer, bool isChange) => answer.Status switch
     {
         AisStatus.Timeout when isChange => new(answer.Status, $"ERR outcome unknown: {answer.Reason}") { IsUnknown = true },
 
         // A host answers UNAVAILABLE only to a call that it has not begun.
         AisStatus.Timeout or AisStatus.Unavailable or AisStatus.TryAgain => new(AisStatus.TryAgain, $"TRYAGAIN {answer.Reason}"),
-        AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace =>
-            new(answer.Status, $"OOM command not allowed when used memory > 'maxmemory'. ({answer.Reason})"),
+        AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace => OutOfMemory(answer.Reason),
         _ => new(answer.Status, $"ERR {answer.Reason}"),
     };
 }
 
 /// <summary>An open checkpoint with a session of its own. Its calls throw <see cref="HostException"/>. Thread-safe.</summary>
-internal sealed class DatabaseHandle(IHostSession session, SessionProtocol.Opened opened, long maxBytes, TimeSpan timeout) : IDisposable
+internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, SessionProtocol.Opened opened, TimeSpan timeout) : IDisposable
 {
     /// <summary>Synchronous, kept forever, and limited only by the hosts' memory.</summary>
     private static readonly CreationAttributes Attributes =
@@ -32,7 +34,7 @@ internal sealed class DatabaseHandle(IHostSession session, SessionProtocol.Opene
     public IncarnationId Incarnation => opened.Incarnation;
 
     /// <summary>Of one transaction.</summary>
-    public long MaxBytes => maxBytes;
+    public long MaxBytes { get; } = host.InFlightMaxBytes;
 
     public long ValueMaxBytes => long.CreateSaturating(opened.Attributes.MaxSectionSize);
 
@@ -50,12 +52,15 @@ internal sealed class DatabaseHandle(IHostSession session, SessionProtocol.Opene
         if (answer.Status == AisStatus.NotExist && !grant.MayWrite)
             answer = answer with { Reason = $"{name} does not exist, and only a user who may write it creates it" };
         if (answer.Body is SessionProtocol.Opened { Attributes.Flags: CreationFlags.WriteAllReplicas } opened)
-            return new(session, opened, host.InFlightMaxBytes, timeout);
+            return new(host, session, opened, timeout);
         session.Dispose();
         throw answer.Status == AisStatus.Ok
             ? new HostException(AisStatus.BadFlags, $"ERR {name} is asynchronous or collocated, so a failover could lose its keys")
             : HostException.Of(answer, isChange: false);
     }
+
+    /// <inheritdoc cref="IRedisHost.FootprintOf"/>
+    public long FootprintOf(int keyLength, long size) => host.FootprintOf(keyLength, size);
 
     /// <inheritdoc cref="IHostSession.TryLookup"/>
     public FoundSection? TryLookup(SectionId id, long bytes, out long state) => session.TryLookup(opened.Handle, id, bytes, out state);

@@ -37,6 +37,9 @@ internal sealed class Key(SectionId id)
 
     public ReadOnlyMemory<byte> Data => _fields is null ? _data : Encode(_fields);
 
+    /// <summary>Of the whole value, even if only its beginning was read.</summary>
+    public long Size => IsPartial ? Stored!.Value.Size : Data.Length;
+
     /// <summary>Of a hash. Call <see cref="SaveFields"/> after changing them.</summary>
     public Dictionary<string, ReadOnlyMemory<byte>> Fields => _fields ??= Decode(_data);
 

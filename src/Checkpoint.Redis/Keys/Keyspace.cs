@@ -36,6 +36,12 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
     /// <summary>Of the <see cref="Work"/> that is running; null before its first script.</summary>
     public ScriptUsage? Scripts { get; set; }
 
+    /// <summary>Of the same work: the keys that it has looked for, and those of them that it has found.</summary>
+    public (int All, int Found) Lookups { get; private set; }
+
+    /// <summary>Of the same work: the size of the values that it needs a lookup for, as far as that is known.</summary>
+    public long UnfetchedBytes { get; private set; }
+
     /// <summary>A read was answered wrongly, so the run's results are void.</summary>
     public bool HasMissed { get; private set; }
 
@@ -58,6 +64,13 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
     /// <summary>A commit validates the reads. Without one, they must all be of one state.</summary>
     public bool NeedsLookup => HasMissed || (_hasSeenSeveralStates && !NeedsCommit);
 
+    public void BeginWork()
+    {
+        Scripts = null;
+        Lookups = default;
+        UnfetchedBytes = 0;
+    }
+
     /// <summary>For the key's existence, type and expiration.</summary>
     public Key Find(byte[] name) => Load(IdOf(name), needsValue: false);
 
@@ -69,6 +82,7 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
         if (key.IsPartial)
         {
             HasMissed = true;
+            UnfetchedBytes += key.Size + Reply.HeadBytes;
             key.Delete();
         }
 
@@ -94,6 +108,16 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
         if ((Bytes += bytes) > handle.MaxBytes)
             throw new LimitException($"a command, script or transaction may read and write {handle.MaxBytes} bytes");
     }
+
+    /// <summary>A reply can repeat one value many times, so the limit on reads does not bound it.</summary>
+    public void CheckReply(long bytes)
+    {
+        if (bytes > 2 * handle.MaxBytes)
+            throw new LimitException($"a reply may have {2 * handle.MaxBytes} bytes");
+    }
+
+    /// <summary>What an existing key takes of the hosts' memory.</summary>
+    public long FootprintOf(byte[] name) => handle.FootprintOf(name.Length, Find(name).Size);
 
     public ReadElement[] ToLookup() =>
     [
@@ -130,6 +154,8 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
                 ? known
                 : handle.TryLookup(id, needsValue ? long.MaxValue : PeekBytes, out state);
             HasMissed |= found is null;
+            if (found is null && needsValue)
+                UnfetchedBytes += (handle.TryLookup(id, 0, out _)?.Facts.Size ?? 0) + Reply.HeadBytes;
             _hasSeenSeveralStates |= (_state ??= state) != state;
             Charge(found?.Data.Length ?? 0);
             key = Add(id, Key.Of(id, found ?? new(SectionFacts.Absent, default)));
@@ -137,6 +163,7 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
         }
 
         key.NeedsValue |= needsValue;
+        Lookups = (Lookups.All + 1, Lookups.Found + (key.Exists ? 1 : 0));
         return key;
     }
 

@@ -5,12 +5,27 @@ namespace Checkpoint.Redis;
 /// <summary>A reply, independent of the protocol's version. Each character of a text stands for one byte.</summary>
 internal abstract record Reply
 {
+    /// <summary>For the type, the length and the ends of lines.</summary>
+    public const int HeadBytes = 16;
+
     public static readonly Reply Ok = new Status("OK");
     public static readonly Reply Nil = new Null(IsList: false);
 
     public static implicit operator Reply(long number) => new Number(number);
 
     public static implicit operator Reply(string text) => new Bulk(Encoding.Latin1.GetBytes(text));
+
+    /// <summary>About the length of its encoding.</summary>
+    public long Size() => HeadBytes + this switch
+    {
+        Bulk bulk => bulk.Bytes.Length,
+        List list => list.Items.Sum(item => item.Size()),
+        Several several => several.Replies.Sum(reply => reply.Size()),
+        Status status => status.Text.Length,
+        Error error => error.Text.Length,
+        Verbatim verbatim => verbatim.Text.Length,
+        _ => 0,
+    };
 
     public sealed record Status(string Text) : Reply;
 

@@ -3,15 +3,18 @@ using System.Net;
 namespace Checkpoint.Redis;
 
 /// <summary>The state of one connection, and the checks that each of its commands passes. Not thread-safe.</summary>
-internal sealed class Client(RedisServer server, ReplySender sender, CommandSource source, long id, IPAddress address)
+internal sealed class Client(RedisServer server, ReplySender sender, CommandSource source, long id, IPEndPoint address)
 {
+    public const string TooManyClients = "ERR max number of clients reached";
+
     /// <summary>Then the connection is closed.</summary>
     private const int FailedLoginsMax = 5;
 
     private static readonly KeyCommand NoEffect = new("", -1, Effect.Reads, _ => Reply.Ok);
 
     private int _failedLogins;
-    private int _selected;
+    private volatile Password? _password;
+    private byte[][] _arguments = [];
 
     /// <summary>The last SELECT was refused, so the client may believe that it works on another database.</summary>
     private bool _hasRefusedSelect;
@@ -22,17 +25,38 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
 
     public long Id => id;
 
+    public IPEndPoint Address => address;
+
+    /// <summary>For the log.</summary>
+    public string Whose => $"{(Account is { } account ? $"of the user {account.Name} " : "")}from {address.Address}";
+
     /// <summary>When the present commands arrived. Their timeout counts from then.</summary>
     public long ArrivedAt { get; set; }
 
     public string Name { get; set; } = "";
 
+    public string LibraryName { get; set; } = "";
+
+    public string LibraryVersion { get; set; } = "";
+
+    /// <summary>The name of the last command that was admitted.</summary>
+    public string LastCommand { get; private set; } = "NULL";
+
     /// <summary>Null before the login.</summary>
-    public Account? Account { get; private set; }
+    public Account? Account => _password?.Account;
+
+    /// <summary>The file no longer has the user's rights or password.</summary>
+    public bool IsRevoked => _password is { IsRevoked: true };
+
+    /// <summary>The number of the database.</summary>
+    public int Selected { get; private set; }
+
+    /// <summary>To the selected database; null before the login.</summary>
+    public RedisGrant? Grant { get; private set; }
 
     public Caller Caller { get => field ?? throw NoLogin; private set; }
 
-    public Pipeline Pipeline { get; } = new(sender, server.Counters);
+    public Pipeline Pipeline => field ??= new(sender, source.Buffers, OnAnswered);
 
     public Multi Multi => field ??= new(this, server.Options.RequestMaxBytes);
 
@@ -42,18 +66,22 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     public bool OnlySubscribes => !sender.IsResp3 && !Subscriptions.IsEmpty;
 
     /// <summary>No further command is read.</summary>
-    public bool IsClosing { get => field || Account is { IsRevoked: true } || source.IsAbandoned; set; }
+    public bool IsClosing { get => field || IsRevoked || source.IsAbandoned; set; }
 
     private static ReplyException NoLogin => new("NOAUTH Authentication required.");
 
     private Database Database { get => field ?? throw NoLogin; set; }
 
+    private Action<Work> Finished => field ??= OnFinished;
+
     /// <summary>Ends when the next command may begin. The reply goes to the pipeline.</summary>
     public async ValueTask ExecuteAsync(byte[][] arguments)
     {
+        _arguments = arguments;
         try
         {
             var (onKeys, onClient) = Admit(arguments);
+            LastCommand = onKeys?.Name ?? onClient!.Name;
             if (Multi.IsOpen && onClient?.Name is not ("exec" or "discard" or "multi" or "watch" or "quit"))
                 Pipeline.Add(Multi.Queue(onKeys ?? WithinMulti(onClient!, arguments), arguments));
             else if (onClient is not null)
@@ -74,6 +102,7 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
             Pipeline.Add(refused.Reply);
         }
 
+        _arguments = []; // An idle connection must not keep its last request.
         if (Pipeline.IsFull)
             await Pipeline.DrainAsync();
     }
@@ -86,64 +115,137 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
 
     public Task<Reply> RunAsync(Effect effect, Func<Keyspace, Reply> run)
     {
-        var work = new Work(run, source, ArrivedAt) { HasScript = effect == Effect.Script };
+        var work = new Work(run, source, ArrivedAt, Finished)
+        {
+            Arguments = _arguments,
+            HasScript = effect == Effect.Script,
+            IsRead = effect == Effect.Reads,
+        };
         return IsQueued(effect) ? Database.Enqueue(work) : Database.ReadAsync(work);
     }
 
     /// <summary>For commands on the whole database, which do not pass through its queue.</summary>
     public Database AdmittedDatabase() => source.RefusalOf(ArrivedAt) is { } refusal ? throw new ReplyException(refusal) : Database;
 
+    /// <summary>Puts a command on the whole database into the slow log, if all its steps together take long.</summary>
+    public async Task<Reply> TimedAsync(Func<Task<Reply>> command)
+    {
+        var began = server.Host.Clock.GetTimestamp();
+        var reply = await command();
+        LogIfSlow(_arguments, server.Host.Clock.GetElapsedTime(began));
+        return reply;
+    }
+
     /// <summary>Laravel selects its cache's database, ignores a refusal, and would then flush the database that has its locks.</summary>
     public Task<Reply> FlushAsync(byte[][] arguments)
     {
         if (!_hasRefusedSelect)
             return DatabaseCommands.FlushAsync(AdmittedDatabase(), arguments);
-        var user = Account!.User;
+        var user = Account!;
         server.Host.Warn($"FLUSHDB of the Redis user {user.Name} is refused, because it followed a refused SELECT. "
             + $"The user has {user.Grants.Count} database(s); 'checkpoint users set FILE {user.Name} --databases 16' gives it more");
-        throw new ReplyException($"ERR FLUSHDB would empty database {_selected}, because the last SELECT was refused");
+        throw new ReplyException($"ERR FLUSHDB would empty database {Selected}, because the last SELECT was refused");
     }
 
     public async Task LoginAsync(string user, byte[] password)
     {
+        Password verified;
         try
         {
-            var account = await server.Accounts.LoginAsync(user, password, address);
-            var database = account == Account ? _selected : 0;
-            Account = account;
-            Use(database);
+            verified = await server.Logins.CheckAsync(user, password, address.Address);
         }
         catch (ReplyException)
         {
-            IsClosing = ++_failedLogins == FailedLoginsMax;
+            _failedLogins++;
+            IsClosing = _failedLogins == FailedLoginsMax;
             throw;
         }
+
+        if (verified.Account.Name != Account?.Name)
+            TakePlace(verified.Account);
+        var database = verified.Account == Account ? Selected : 0;
+        _password = verified;
+        Use(database);
+    }
+
+    public void OnEnded()
+    {
+        if (Account is { } account)
+            server.UserConnections.Remove(account.Name);
     }
 
     public Reply Select(byte[] argument)
     {
         var index = argument.Integer();
-        if (index < 0 || index >= Account!.User.Grants.Count)
+        if (index < 0 || index >= Account!.Grants.Count)
             throw new ReplyException("ERR DB index is out of range");
         Use((int)index);
         _hasRefusedSelect = false;
         return Reply.Ok;
     }
 
+    private void TakePlace(Account account)
+    {
+        var hasPlace = server.UserConnections.TryAdd(account.Name, server.Accounts.All.Count);
+        account.Activity.Add(hasPlace ? UserCount.Logins : UserCount.RefusedConnections);
+        if (!hasPlace)
+        {
+            IsClosing = true;
+            server.OnDropped(
+                $"of the user {account.Name} from {address.Address}",
+                $"the rest of checkpoint.redis.connections-max = {server.Options.ConnectionsMax} is kept for other users, "
+                + $"and the user {server.UserConnections.Largest} holds most");
+            throw new ReplyException(TooManyClients);
+        }
+
+        OnEnded();
+        source.Buffers.User = account.Name;
+    }
+
+    private void OnAnswered(Reply reply)
+    {
+        server.Counters.Add(RedisCount.Commands);
+        if (reply is Reply.Error)
+            server.Counters.Add(RedisCount.Errors);
+        if (Account is not { } account)
+            return;
+        account.Activity.Add(UserCount.Commands);
+        if (reply is Reply.Error)
+            account.Activity.Add(UserCount.Errors);
+        server.Host.RecordLatency(account.Name, server.Host.Clock.GetElapsedTime(ArrivedAt));
+    }
+
+    /// <summary>It may run on the thread of the database's queue. The user cannot change meanwhile, because a login waits for it.</summary>
+    private void OnFinished(Work work)
+    {
+        LogIfSlow(work.Arguments, work.RunTime);
+        if (!work.IsRead)
+            return;
+        Account!.Activity.Add(UserCount.Hits, work.Lookups.Found);
+        Account.Activity.Add(UserCount.Misses, work.Lookups.All - work.Lookups.Found);
+    }
+
+    private void LogIfSlow(byte[][] arguments, TimeSpan duration)
+    {
+        if (duration >= SlowLog.Threshold)
+            Account!.Activity.SlowLog.Add(server.Host.Clock.GetUtcNow(), duration, arguments, $"{address}", Name);
+    }
+
     /// <summary>The only way to a database: by its place in the user's own list.</summary>
     private void Use(int index)
     {
-        var grant = Account!.User.Grants[index];
-        _selected = index;
+        var grant = Account!.Grants[index];
+        Grant = grant;
+        Selected = index;
         Database = server.DatabaseOf(grant);
-        Caller = new(Account.User.Name, grant.MayWrite, Account.Scripts);
+        Caller = new(Account.Name, grant.MayWrite, Account.Scripts);
     }
 
     /// <summary>A read goes through the queue too if it has to see earlier writes of this connection.</summary>
     private bool IsQueued(Effect effect) => effect != Effect.Reads || !Pipeline.IsEmpty;
 
     private KeyCommand WithinMulti(ClientCommand command, byte[][] arguments) =>
-        command.Name == "unwatch" || (command.Name == "select" && arguments[1].TryInteger() == _selected)
+        command.Name == "unwatch" || (command.Name == "select" && arguments[1].TryInteger() == Selected)
             ? NoEffect
             : throw new ReplyException("ERR Command not allowed inside a transaction");
 

@@ -19,7 +19,16 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         Of("client|id", 2, (client, _) => client.Id),
         Of("client|getname", 2, (client, _) => client.Name.Length > 0 ? client.Name : Reply.Nil),
         Of("client|setname", 3, (client, arguments) => ConnectionCommands.SetName(client, arguments[2])),
-        Of("client|setinfo", 4, (_, arguments) => ConnectionCommands.SetInfo(arguments)),
+        Of("client|setinfo", 4, ConnectionCommands.SetInfo),
+        Of("client|info", 2, (client, _) => ClientList.Info(client)),
+        Of("client|list", -2, ClientList.List),
+        Of("client|kill", -3, ClientList.Kill),
+        Of("slowlog|get", -2, (client, arguments) => client.Account!.Activity.SlowLog.Get(arguments)),
+        Of("slowlog|len", 2, (client, _) => client.Account!.Activity.SlowLog.Count),
+        Of("slowlog|reset", 2, (client, _) => client.Account!.Activity.SlowLog.Reset()),
+
+        // Redis answers the same while its latency monitor is off.
+        Of("latency|latest", 2, (_, _) => new Reply.List([])),
         Of("info", -1, ServerCommands.Info),
         Of("role", 1, (_, _) => new Reply.List(["master", 0, new Reply.List([])])),
         Of("config|get", -3, ServerCommands.Configuration),
@@ -31,10 +40,10 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         Of("unwatch", 1, (client, _) => client.Multi.Reset()),
         new("watch", -2, (client, arguments) => client.Multi.WatchAsync(arguments)),
         new("exec", 1, (client, _) => client.Multi.ExecuteAsync()),
-        new("scan", -2, (client, arguments) => DatabaseCommands.ScanAsync(
-            client.AdmittedDatabase(), arguments, AisTime.Now(client.Server.Host.Clock), read => client.RunAsync(Effect.Reads, read))),
+        new("scan", -2, (client, arguments) => client.TimedAsync(() => DatabaseCommands.ScanAsync(
+            client.AdmittedDatabase(), arguments, AisTime.Now(client.Server.Host.Clock), read => client.RunAsync(Effect.Reads, read)))),
         new("dbsize", 1, async (client, _) => await (await client.AdmittedDatabase().HandleAsync()).CountAsync()),
-        new("flushdb", -1, (client, arguments) => client.FlushAsync(arguments)),
+        new("flushdb", -1, (client, arguments) => client.TimedAsync(() => client.FlushAsync(arguments))),
         new(Fence.Name, Fence.Arity, (client, arguments) => client.RunAsync(Fence, arguments)),
         Of("subscribe", -2, (client, arguments) => client.Subscriptions.Add(arguments, isPattern: false)),
         Of("psubscribe", -2, (client, arguments) => client.Subscriptions.Add(arguments, isPattern: true)),
@@ -67,7 +76,8 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         return new($"ERR unknown command '{arguments[0].Quoted()}', with args beginning with: {quoted}");
     }
 
-    private static bool HasSubcommands(string name) => name is "client" or "command" or "config" or "script" or "sentinel";
+    private static bool HasSubcommands(string name) =>
+        name is "client" or "command" or "config" or "latency" or "memory" or "script" or "sentinel" or "slowlog";
 
     private static ClientCommand Of(string name, int arity, Func<Client, byte[][], Reply> body) =>
         new(name, arity, (client, arguments) => Task.FromResult(body(client, arguments)));

@@ -12,8 +12,11 @@ internal sealed class Connection : IDisposable
     private const int LargeBufferBytes = 64 * 1024;
     private const int RequestMaxBeforeLogin = 8 * 1024;
 
-    /// <summary>A client whose input never runs out gives its thread to others after this many reads.</summary>
-    private const int ReadsPerTurn = 16;
+    /// <summary>A client whose input never runs out gives its thread to others after this time.</summary>
+    private static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(2);
+
+    /// <summary>While others wait for buffers, a connection may hold some for this long without progress.</summary>
+    private static readonly TimeSpan StallTime = TimeSpan.FromSeconds(3);
 
     /// <summary>For the last replies and the end of TLS, once the server has decided to close.</summary>
     private static readonly TimeSpan ClosingTime = TimeSpan.FromSeconds(1);
@@ -27,8 +30,7 @@ internal sealed class Connection : IDisposable
     private readonly CommandSource _source;
     private readonly CancellationTokenSource _endOfReading = new();
     private readonly RequestParser _parser = new() { MaxBytes = RequestMaxBeforeLogin };
-    private readonly long _openedAt;
-    private long _heldBytes;
+    private long _turnBeganAt;
     private long _reads;
     private volatile bool _isReading;
     private volatile bool _awaitsRest;
@@ -38,17 +40,32 @@ internal sealed class Connection : IDisposable
 
     public Connection(RedisServer server, Socket socket, long id)
     {
-        (_server, _socket, _openedAt) = (server, socket, server.Host.Clock.GetTimestamp());
-        _moved = (0, _openedAt);
+        _server = server;
+        _socket = socket;
+        OpenedAt = server.Host.Clock.GetTimestamp();
+        Buffers = new(server.Buffers);
+        _moved = (0, OpenedAt);
         socket.NoDelay = true;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 300);
         var plain = new NetworkStream(socket, ownsSocket: true);
         _stream = server.Tls is null ? plain : new SslStream(plain);
-        _source = new(server.Host.Clock, () => TcpState.Of(socket).HasEnded);
-        var sender = new ReplySender(_stream, server.Buffers, server.Options.UnreadMaxBytes);
-        _client = new(server, sender, _source, id, ((IPEndPoint)socket.RemoteEndPoint!).Address);
+        _source = new(server.Host.Clock, Buffers, () => TcpState.Of(socket).HasEnded);
+        var sender = new ReplySender(_stream, Buffers, server.Options.UnreadMaxBytes);
+        _client = new(server, sender, _source, id, (IPEndPoint)socket.RemoteEndPoint!);
+        LocalAddress = (IPEndPoint)socket.LocalEndPoint!;
     }
+
+    public Client Client => _client;
+
+    public BufferShare Buffers { get; }
+
+    public IPEndPoint LocalAddress { get; }
+
+    /// <summary>A timestamp of the host's clock.</summary>
+    public long OpenedAt { get; }
+
+    private bool IsTurnOver => _server.Host.Clock.GetElapsedTime(_turnBeganAt) > TurnTime;
 
     /// <param name="stop">Ends the reading. Commands that have begun are still answered.</param>
     public async Task RunAsync(CancellationToken stop)
@@ -65,7 +82,7 @@ internal sealed class Connection : IDisposable
         }
         catch (Exception limit) when (limit is DropException or System.Security.Authentication.AuthenticationException)
         {
-            _server.OnDropped(limit.GetBaseException().Message);
+            _server.OnDropped(_client.Whose, limit.GetBaseException().Message);
         }
         catch (Exception ended) when (ThreadSocket.Ends(ended))
         {
@@ -73,7 +90,8 @@ internal sealed class Connection : IDisposable
         }
         finally
         {
-            _server.Buffers.Change(_heldBytes, 0);
+            Buffers.Close();
+            _client.OnEnded();
             await _stream.DisposeAsync();
         }
     }
@@ -89,22 +107,27 @@ internal sealed class Connection : IDisposable
             return;
         }
 
-        var progress = Volatile.Read(ref _reads) + _client.Sender.ChunksSent;
-        if (progress != _moved.Progress || (!_awaitsRest && _client.Sender.Sent.IsCompleted))
+        var hasUnsent = !_client.Sender.Sent.IsCompleted;
+        var progress = Volatile.Read(ref _reads) + _client.Sender.ChunksSent + (hasUnsent ? TcpState.Of(_socket).BytesAcknowledged : 0);
+        if (progress != _moved.Progress || (!_awaitsRest && !hasUnsent))
             _moved = (progress, now);
-        if (_client.Account is null && clock.GetElapsedTime(_openedAt, now) > timeout)
+        var stalledFor = clock.GetElapsedTime(_moved.At, now);
+        if (_client.Account is null && clock.GetElapsedTime(OpenedAt, now) > timeout)
             Drop("it has not logged in within checkpoint.redis.timeout");
-        else if (clock.GetElapsedTime(_moved.At, now) > timeout)
+        else if (stalledFor > timeout)
             Drop("it has left a request unfinished or a reply unread for checkpoint.redis.timeout");
-        else if (_client.Account is { IsRevoked: true } && _isReading)
+        else if (stalledFor >= StallTime && Buffers.Bytes > BufferBudget.FreeBytes && _server.Buffers.HasWaiters)
+            Drop($"it has left a request unfinished or a reply unread for {StallTime.TotalSeconds} s, "
+                + $"while others wait for the buffers ({_server.Buffers})");
+        else if (_client.IsRevoked && _isReading)
             Close();
     }
 
-    /// <summary>Reads no more, and ends soon, with the replies that are ready by then. Called by the server's timer.</summary>
+    /// <summary>Reads no more, and ends soon, with the replies that are ready by then.</summary>
     public void Close()
     {
         _closingSince ??= _server.Host.Clock.GetTimestamp();
-        _ = _endOfReading.CancelAsync(); // The timer's thread must not run the rest of the connection.
+        _ = _endOfReading.CancelAsync(); // The caller's thread must not run the rest of the connection.
     }
 
     public void Publish(string channel, string message)
@@ -122,11 +145,15 @@ internal sealed class Connection : IDisposable
         }
     }
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose()
+    {
+        _socket.Dispose();
+        Buffers.Close();
+    }
 
     private void Drop(string why)
     {
-        _server.OnDropped(why);
+        _server.OnDropped(_client.Whose, why);
         if (_client.Sender.Sent.IsCompleted)
             Close();
         else
@@ -152,17 +179,23 @@ internal sealed class Connection : IDisposable
         {
             for (var buffer = small; !_client.IsClosing;)
             {
-                Hold(_parser.Bytes + _client.Multi.Bytes);
-                (_isReading, _awaitsRest) = (true, _parser.Bytes > 0 || _heldBytes > BufferBudget.FreeBytes);
+                Buffers.SetRequests(_parser.Bytes + _client.Multi.Bytes);
+                if (Buffers.IsOverBudget)
+                    await WaitForRoomAsync(stop);
+                _isReading = true;
+                _awaitsRest = _parser.Bytes > 0 || Buffers.RequestBytes > BufferBudget.FreeBytes;
                 var count = await FlushAndReadAsync(buffer, stop);
-                (_isReading, _awaitsRest, _reads) = (false, false, _reads + 1);
+                _isReading = false;
+                _awaitsRest = false;
+                _reads++;
                 if (count == 0)
                     return;
-                await ExecuteAsync(buffer.AsMemory(0, count));
-                var hasMore = (count == buffer.Length || _parser.Bytes > 0) && _client.Account is not null;
+                await ExecuteAsync(buffer.AsMemory(0, count), stop);
+
+                // A large read could take far more than a connection may always hold, before it is counted.
+                var hasRoom = !_server.Buffers.IsFull || Buffers.RequestBytes > BufferBudget.FreeBytes;
+                var hasMore = (count == buffer.Length || _parser.Bytes > 0) && _client.Account is not null && hasRoom;
                 buffer = !hasMore ? small : buffer == small ? GC.AllocateUninitializedArray<byte>(LargeBufferBytes) : buffer;
-                if (_reads % ReadsPerTurn == 0)
-                    await Task.Yield();
             }
         }
         catch (WireFormatException wrong)
@@ -179,7 +212,34 @@ internal sealed class Connection : IDisposable
         }
     }
 
-    private ValueTask<int> FlushAndReadAsync(byte[] buffer, CancellationToken stop)
+    /// <summary>A read that has to wait ends the connection's turn.</summary>
+    private async ValueTask<int> FlushAndReadAsync(byte[] buffer, CancellationToken stop)
+    {
+        var reading = BeginRead(buffer, stop);
+        var hasWaited = !reading.IsCompleted;
+        var count = await reading;
+        if (hasWaited)
+            _turnBeganAt = _server.Host.Clock.GetTimestamp();
+        else if (IsTurnOver)
+            await NextTurnAsync();
+        return count;
+    }
+
+    private async Task NextTurnAsync()
+    {
+        await Task.Yield();
+        _turnBeganAt = _server.Host.Clock.GetTimestamp();
+    }
+
+    private async Task WaitForRoomAsync(CancellationToken stop)
+    {
+        await _client.Pipeline.DrainAsync();
+        _client.Sender.Flush();
+        await Buffers.WaitAsync(stop);
+        stop.ThrowIfCancellationRequested();
+    }
+
+    private ValueTask<int> BeginRead(byte[] buffer, CancellationToken stop)
     {
         if (!_source.IsAfterTryAgain)
         {
@@ -204,7 +264,7 @@ internal sealed class Connection : IDisposable
             await Task.Yield();
     }
 
-    private async ValueTask ExecuteAsync(ReadOnlyMemory<byte> input)
+    private async ValueTask ExecuteAsync(ReadOnlyMemory<byte> input, CancellationToken stop)
     {
         _client.ArrivedAt = TimeOfArrival();
         while (!_client.IsClosing && _parser.Next(ref input) is { } request)
@@ -214,6 +274,12 @@ internal sealed class Connection : IDisposable
                 _parser.MaxBytes = _server.Options.RequestMaxBytes;
             else if (!_client.Sender.Sent.IsCompleted)
                 throw new DropException("it neither logs in nor reads its replies");
+            if (input.IsEmpty)
+                break;
+            if (Buffers.IsOverBudget)
+                await WaitForRoomAsync(stop);
+            if (IsTurnOver)
+                await NextTurnAsync();
         }
 
         await _client.Pipeline.DrainAsync();
@@ -230,13 +296,5 @@ internal sealed class Connection : IDisposable
         if (_reads > 1 && clock.GetElapsedTime(_client.ArrivedAt, now) <= CommandSource.AbandonedAfter)
             return now;
         return now - (long)(TcpState.Of(_socket).Silence.TotalSeconds * clock.TimestampFrequency);
-    }
-
-    private void Hold(long bytes)
-    {
-        var hasRoom = _server.Buffers.Change(_heldBytes, bytes);
-        _heldBytes = bytes;
-        if (!hasRoom)
-            throw new DropException($"{_server.Buffers}");
     }
 }

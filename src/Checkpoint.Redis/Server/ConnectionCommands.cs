@@ -56,11 +56,22 @@ internal static class ConnectionCommands
         return Reply.Ok;
     }
 
-    /// <summary>No command shows these attributes, so they are not kept.</summary>
-    public static Reply SetInfo(byte[][] arguments) =>
-        arguments[2].Keyword() is "lib-name" or "lib-ver"
-            ? Reply.Ok
-            : new Reply.Error($"ERR Unrecognized option '{arguments[2].Quoted()}'");
+    /// <summary>Release 0.4 accepted any value, so one that CLIENT LIST cannot show is adjusted instead of refused.</summary>
+    public static Reply SetInfo(Client client, byte[][] arguments)
+    {
+        var value = string.Concat(arguments[3].Quoted().Select(letter => letter is >= '!' and <= '~' ? letter : '_'));
+        switch (arguments[2].Keyword())
+        {
+            case "lib-name":
+                client.LibraryName = value;
+                return Reply.Ok;
+            case "lib-ver":
+                client.LibraryVersion = value;
+                return Reply.Ok;
+            default:
+                return new Reply.Error($"ERR Unrecognized option '{arguments[2].Quoted()}'");
+        }
+    }
 
     private static (byte[][]? Login, byte[]? Name) HelloOptionsOf(byte[][] arguments)
     {

@@ -11,6 +11,9 @@ internal sealed class Multi(Client client, int maxBytes)
 
     public bool IsOpen => _queued is not null;
 
+    /// <summary>The queued commands; -1 outside a transaction.</summary>
+    public int Count => _queued?.Count ?? -1;
+
     public long Bytes { get; private set; }
 
     public Reply Begin()

@@ -15,6 +15,9 @@ public sealed class RedisServer : IDisposable
     private const int ScriptThreads = 2;
     private const int TicksPerCheck = 10;
 
+    /// <summary>At the limit, a connection that has not logged in for this long gives its place to a new one.</summary>
+    private static readonly TimeSpan LoginTime = TimeSpan.FromMilliseconds(200);
+
     private readonly Socket _listener;
     private readonly ConcurrentDictionary<Connection, Task> _connections = new();
     private readonly Dictionary<RedisGrant, Database> _databases = [];
@@ -36,6 +39,9 @@ public sealed class RedisServer : IDisposable
         _majority = new(host);
         Buffers = new(host.InFlightMaxBytes);
         Accounts = new(options.UsersFile, host, _interpreters, Counters);
+        Logins = new(Accounts, host, Counters);
+        UserConnections = new(options.ConnectionsMax);
+        StartedAt = host.Clock.GetTimestamp();
         Sentinel = new(host, address);
         Accounts.Reload();
         Sentinel.Update();
@@ -64,6 +70,15 @@ public sealed class RedisServer : IDisposable
 
     internal Sentinel Sentinel { get; }
 
+    internal Logins Logins { get; }
+
+    internal UserConnections UserConnections { get; }
+
+    /// <summary>A timestamp of the host's clock.</summary>
+    internal long StartedAt { get; }
+
+    internal IEnumerable<Connection> Connections => _connections.Select(pair => pair.Key);
+
     /// <summary>Takes the port. Clients are refused until a server has the socket, so they try another host.</summary>
     /// <exception cref="SocketException">The port is in use.</exception>
     public static Socket Bind(IPEndPoint endpoint)
@@ -91,6 +106,30 @@ public sealed class RedisServer : IDisposable
         await Task.WhenAll(_connections.Values);
     }
 
+    /// <summary>For operators.</summary>
+    public SessionProtocol.NodeRedis Report()
+    {
+        var accounts = Accounts.All.OrderBy(account => account.Name, StringComparer.Ordinal).ToList();
+        var buffered = Connections.ToLookup(connection => connection.Buffers.User, connection => connection.Buffers.Bytes);
+        var users = accounts.ConvertAll(account =>
+        {
+            var (median, p99) = Host.LatencyOf(account.Name);
+            return new SessionProtocol.RedisUserRow(
+                account.Name, UserConnections.Of(account.Name), buffered[account.Name].Sum(), account.Activity[UserCount.Commands], median, p99);
+        });
+        return new(users, [.. accounts.SelectMany(DatabasesOf)]);
+    }
+
+    /// <summary>Closes a checkpoint unless a client has selected it. The next command would open it again.</summary>
+    public void CloseUnused(CheckpointName name)
+    {
+        if (Connections.Any(connection => connection.Client.Grant?.Checkpoint.Equals(name) == true))
+            return;
+        lock (_databases)
+            foreach (var (_, database) in _databases.Where(pair => pair.Key.Checkpoint.Equals(name)))
+                database.Close();
+    }
+
     public void Dispose()
     {
         _stop.Cancel();
@@ -104,16 +143,38 @@ public sealed class RedisServer : IDisposable
     {
         lock (_databases)
         {
-            if (!_databases.ContainsKey(grant))
-                _databases[grant] = new(grant, Host, _majority, Options.Timeout, _scripts, Counters);
-            return _databases[grant];
+            if (_databases.TryGetValue(grant, out var known))
+                return known;
+            var memory = new MemoryGuard(grant, Host, () => Accounts.LimitOf(grant), Options.Timeout);
+            var database = new Database(grant, Host, _majority, Options.Timeout, _scripts, Counters, memory);
+            _databases[grant] = database;
+            return database;
         }
     }
 
-    internal void OnDropped(string why)
+    /// <summary>Those of a user's databases that exist.</summary>
+    internal IEnumerable<SessionProtocol.RedisDatabaseRow> DatabasesOf(Account account)
+    {
+        foreach (var (number, grant) in account.Grants.Index())
+        {
+            if (Host.UsageOf(grant.Checkpoint) is not { } usage)
+                continue;
+            var limit = Accounts.LimitOf(grant);
+            yield return new(account.Name, number, grant.Name, usage, limit?.MaxBytes ?? 0, limit?.IsCache == true, EvictedOf(grant));
+        }
+    }
+
+    /// <param name="whose">It has no port, because the log merges equal lines.</param>
+    internal void OnDropped(string whose, string why)
     {
         Counters.Add(RedisCount.Dropped);
-        Host.Warn($"a Redis connection was closed: {why}");
+        Host.Warn($"a Redis connection {whose} was closed: {why}");
+    }
+
+    private long EvictedOf(RedisGrant grant)
+    {
+        lock (_databases)
+            return _databases.GetValueOrDefault(grant with { MayWrite = true })?.Evicted ?? 0;
     }
 
     private async Task RepeatAsync(Func<long, Task> step)
@@ -142,16 +203,32 @@ public sealed class RedisServer : IDisposable
         if (_majority.IsCutOff)
         {
             TurnAway(socket, MajorityWatch.Refusal);
+            return;
         }
-        else if (Counters[RedisCount.Connections] >= Options.ConnectionsMax)
-        {
-            TurnAway(socket, "ERR max number of clients reached");
-            OnDropped($"checkpoint.redis.connections-max = {Options.ConnectionsMax} is reached");
-        }
-        else
+
+        var hasPlace = Counters[RedisCount.Connections] < Options.ConnectionsMax || TryMakePlace();
+        if (hasPlace)
         {
             _ = ServeAsync(new Connection(this, socket, id));
+            return;
         }
+
+        OnDropped($"from {((IPEndPoint)socket.RemoteEndPoint!).Address}", LimitText());
+        TurnAway(socket, Client.TooManyClients);
+    }
+
+    private string LimitText() => $"checkpoint.redis.connections-max = {Options.ConnectionsMax} is reached"
+        + (UserConnections.Largest is { } user ? $", and the user {user} holds most of them" : "");
+
+    /// <summary>Connections that never log in must not take the places that are kept for each user.</summary>
+    private bool TryMakePlace()
+    {
+        var oldest = Connections.Where(one => one.Client.Account is null && !one.Buffers.IsClosed).MinBy(one => one.OpenedAt);
+        if (oldest is null || Host.Clock.GetElapsedTime(oldest.OpenedAt) < LoginTime)
+            return false;
+        OnDropped(oldest.Client.Whose, $"it has not logged in, and {LimitText()}");
+        oldest.Dispose();
+        return true;
     }
 
     private void TurnAway(Socket socket, string error)
@@ -211,7 +288,7 @@ public sealed class RedisServer : IDisposable
     {
         lock (_databases)
         {
-            var granted = Accounts.Grants.ToHashSet();
+            var granted = Accounts.All.SelectMany(account => account.Grants).ToHashSet();
             foreach (var (grant, database) in _databases)
             {
                 if (granted.Contains(grant))

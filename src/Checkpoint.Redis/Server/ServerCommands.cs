@@ -1,8 +1,9 @@
+using System.Globalization;
 using System.Text;
 
 namespace Checkpoint.Redis;
 
-/// <summary>What libraries ask about the server. Nothing here tells of other users' checkpoints.</summary>
+/// <summary>What libraries and monitoring ask about the server. Its figures are those of the caller's user alone.</summary>
 internal static class ServerCommands
 {
     /// <summary>Libraries choose their commands by it.</summary>
@@ -11,18 +12,42 @@ internal static class ServerCommands
     public static Reply Info(Client client, byte[][] arguments)
     {
         var server = client.Server;
+        var account = client.Account!;
+        var activity = account.Activity;
+        var uptime = server.Host.Clock.GetElapsedTime(server.StartedAt);
+        var databases = server.DatabasesOf(account).ToList();
+        var distinct = databases.DistinctBy(database => database.Name).ToList();
+        var used = distinct.Sum(database => database.Usage.Bytes);
+        var most = MaxMemoryOf(client);
         string[][] sections =
         [
             [
                 "Server", $"redis_version:{Version}", "redis_mode:standalone", "server_name:checkpoint", $"run_id:{server.RunId}",
-                $"tcp_port:{server.Address.Port}",
+                $"tcp_port:{server.Address.Port}", $"uptime_in_seconds:{(long)uptime.TotalSeconds}", $"uptime_in_days:{uptime.Days}",
             ],
-            ["Clients", $"connected_clients:{server.Counters[RedisCount.Connections]}", $"maxclients:{server.Options.ConnectionsMax}"],
-            ["Memory", "maxmemory_policy:noeviction"],
-            ["Persistence", "loading:0"],
-            ["Stats", $"total_commands_processed:{server.Counters[RedisCount.Commands]}"],
+            [
+                "Clients", $"connected_clients:{server.UserConnections.Of(account.Name)}", $"maxclients:{server.Options.ConnectionsMax}",
+                "blocked_clients:0",
+            ],
+            [
+                "Memory", $"used_memory:{used}", $"used_memory_human:{Human(used)}", $"maxmemory:{most}", $"maxmemory_human:{Human(most)}",
+                $"maxmemory_policy:{PolicyOf(client)}",
+            ],
+            ["Persistence", "loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:0", "aof_rewrite_in_progress:0"],
+            [
+                "Stats", $"total_connections_received:{activity[UserCount.Logins]}", $"total_commands_processed:{activity[UserCount.Commands]}",
+                $"rejected_connections:{activity[UserCount.RefusedConnections]}", $"evicted_keys:{distinct.Sum(database => database.Evicted)}",
+                $"keyspace_hits:{activity[UserCount.Hits]}", $"keyspace_misses:{activity[UserCount.Misses]}",
+                $"total_error_replies:{activity[UserCount.Errors]}",
+            ],
             ["Replication", "role:master", "connected_slaves:0"],
             ["Cluster", "cluster_enabled:0"],
+            [
+                "Keyspace",
+                .. from database in databases
+                   where database.Usage.Sections > 0
+                   select $"db{database.Number}:keys={database.Usage.Sections},expires={database.Usage.Expiring},avg_ttl=0",
+            ],
         ];
         var wanted = arguments.Skip(1).Select(Argument.Keyword).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var chosen = sections.Where(section => wanted.Count == 0 || wanted.Overlaps([section[0], "default", "all", "everything"]));
@@ -33,10 +58,13 @@ internal static class ServerCommands
     {
         (string Name, string Value)[] settings =
         [
-            ("databases", $"{client.Account!.User.Grants.Count}"),
+            ("databases", $"{client.Account!.Grants.Count}"),
             ("maxclients", $"{client.Server.Options.ConnectionsMax}"),
             ("proto-max-bulk-len", $"{client.Server.Options.RequestMaxBytes}"),
-            ("maxmemory-policy", "noeviction"),
+            ("maxmemory", $"{MaxMemoryOf(client)}"),
+            ("maxmemory-policy", PolicyOf(client)),
+            ("slowlog-log-slower-than", $"{(long)SlowLog.Threshold.TotalMicroseconds}"),
+            ("slowlog-max-len", $"{SlowLog.EntriesMax}"),
             ("notify-keyspace-events", ""),
             ("timeout", "0"),
             ("save", ""),
@@ -58,5 +86,23 @@ internal static class ServerCommands
             .ToDictionary(one => one.Name, Reply (one) => new Reply.List([one.Name, one.Arity, none, 0, 0, 0, none, none, none, none]));
         return new(
             [.. arguments.Length > 2 ? arguments.Skip(2).Select(name => all.GetValueOrDefault(name.Keyword(), Reply.Nil)) : all.Values]);
+    }
+
+    /// <summary>The sum of the limits of the user's databases; 0 if one of them has none.</summary>
+    private static long MaxMemoryOf(Client client)
+    {
+        var limits = client.Account!.Grants.DistinctBy(grant => grant.Name).Select(client.Server.Accounts.LimitOf).ToList();
+        return limits.Contains(null) ? 0 : limits.Aggregate(0L, (sum, limit) => Saturating.Add(sum, limit!.MaxBytes));
+    }
+
+    /// <summary>Of the selected database. Later versions of Redis have this name for evicting what was least recently modified.</summary>
+    private static string PolicyOf(Client client) => client.Server.Accounts.LimitOf(client.Grant!) is { IsCache: true } ? "allkeys-lrm" : "noeviction";
+
+    private static string Human(long bytes)
+    {
+        var power = bytes == 0 ? 0 : Math.Min(4, long.Log2(bytes) / 10);
+        return power == 0
+            ? $"{bytes}B"
+            : string.Create(CultureInfo.InvariantCulture, $"{bytes / Math.Pow(1024, power):0.00}{"BKMGT"[(int)power]}");
     }
 }

@@ -11,6 +11,12 @@ internal sealed class Subscriptions
 
     public bool IsEmpty => _all.Count == 0;
 
+    public int CountOf(bool isPattern)
+    {
+        lock (_all)
+            return _all.Count(subscription => subscription.IsPattern == isPattern);
+    }
+
     public Reply Add(byte[][] arguments, bool isPattern)
     {
         var wanted = arguments.Skip(1).Select(name => (Name: Glob.Checked(name).Text(), isPattern)).ToList();

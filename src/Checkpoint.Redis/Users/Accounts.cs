@@ -1,42 +1,29 @@
-using System.Net;
-using System.Security.Cryptography;
-
 namespace Checkpoint.Redis;
 
-/// <summary>A user of the file, for as long as that line stays the same.</summary>
-internal sealed class Account(RedisUser user, ScriptCache scripts)
+/// <summary>
+/// The users and limits of the file. A file that is being copied looks like one whose last lines were removed. So whole lines count at
+/// once, and what is missing or unfinished counts only when the file has stayed the same for a while. Thread-safe.
+/// </summary>
+internal sealed class Accounts(string path, IRedisHost host, InterpreterPool interpreters, RedisCounters counters)
 {
-    public RedisUser User => user;
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(5);
 
-    public ScriptCache Scripts => scripts;
-
-    /// <summary>A fast hash of the password once it was verified. PHP logs in for each request.</summary>
-    public byte[]? Verified { get; set; }
-
-    public bool IsRevoked { get; set; }
-}
-
-/// <summary>The users of the file, and their logins. Thread-safe.</summary>
-internal sealed class Accounts(string path, IRedisHost host, InterpreterPool interpreters, RedisCounters counters) : IDisposable
-{
-    /// <summary>For one user from one address within <see cref="FailureWindow"/>. Then even the right password is refused.</summary>
-    private const int FailuresMax = 20;
-
-    /// <summary>Further addresses count as one.</summary>
-    private const int AddressesMax = 10_000;
-
-    private static readonly TimeSpan FailureWindow = TimeSpan.FromSeconds(10);
-
-    private readonly Lock _gate = new();
     private readonly Lock _reading = new();
-    private readonly SemaphoreSlim _hashing = new(1);
-    private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
-    private readonly Dictionary<(IPAddress Address, Account? Account), int> _failures = [];
     private volatile Dictionary<string, Account> _accounts = [];
-    private long _windowBeganAt;
+    private volatile Dictionary<string, DatabaseLimit> _limits = [];
+    private string? _text;
+
+    /// <summary>Null while the file is as the host found it at its start.</summary>
+    private long? _changedAt;
+
+    private (string Text, bool IsSettled)? _applied;
     private string? _problem;
 
-    public IEnumerable<RedisGrant> Grants => _accounts.Values.SelectMany(account => account.User.Grants);
+    public IReadOnlyCollection<Account> All => _accounts.Values;
+
+    public Account? Find(string name) => _accounts.GetValueOrDefault(name);
+
+    public DatabaseLimit? LimitOf(RedisGrant grant) => _limits.GetValueOrDefault(grant.Name);
 
     /// <summary>A file that cannot be used changes nothing.</summary>
     public void Reload()
@@ -45,14 +32,7 @@ internal sealed class Accounts(string path, IRedisHost host, InterpreterPool int
         {
             try
             {
-                var old = _accounts;
-                _accounts = UsersFile.Read(path).ToDictionary(
-                    user => user.Name,
-                    user => old.GetValueOrDefault(user.Name) is { } known && known.User.Line == user.Line
-                        ? known
-                        : new(user, new(interpreters)));
-                foreach (var account in old.Values.Except(_accounts.Values))
-                    account.IsRevoked = true;
+                OnText(UsersFile.ReadText(path));
                 _problem = null;
             }
             catch (Exception unusable) when (UsersFile.IsUnusable(unusable))
@@ -66,68 +46,48 @@ internal sealed class Accounts(string path, IRedisHost host, InterpreterPool int
         }
     }
 
-    /// <exception cref="ReplyException">The login is refused.</exception>
-    public async Task<Account> LoginAsync(string name, byte[] password, IPAddress address)
+    private void OnText(string text)
     {
-        var digest = HMACSHA256.HashData(_key, password);
-        if (Find(name, address) is { } known && CryptographicOperations.FixedTimeEquals(known.Verified, digest))
-            return known;
-        await _hashing.WaitAsync(); // One at a time, so that guessing takes one core at most.
-        try
-        {
-            Reload();
-            var account = Find(name, address);
-            if (account is not null && (CryptographicOperations.FixedTimeEquals(account.Verified, digest) || Verify(account, password)))
-            {
-                account.Verified = digest;
-                return account;
-            }
+        if (_text is not null && _text != text)
+            _changedAt = host.Clock.GetTimestamp();
+        _text = text;
+        var isSettled = _changedAt is not { } changedAt || host.Clock.GetElapsedTime(changedAt) >= SettleTime;
+        var usable = isSettled ? text : text[..(text.LastIndexOf('\n') + 1)];
+        if (_applied == (usable, isSettled))
+            return;
 
-            lock (_gate)
-                _failures[SourceOf(address, account)] = _failures.GetValueOrDefault(SourceOf(address, account)) + 1;
-            throw Refusal("WRONGPASS invalid username-password pair or user is disabled.");
-        }
-        finally
-        {
-            _hashing.Release();
-        }
+        var file = UsersFile.Parse(path, usable);
+        ApplyUsers(file.Users, isSettled);
+        IEnumerable<DatabaseLimit> kept = isSettled ? [] : _limits.Values;
+        _limits = file.Limits.UnionBy(kept, limit => limit.Name).ToDictionary(limit => limit.Name);
+        _applied = (usable, isSettled);
+        if (isSettled)
+            WarnOf(file);
     }
 
-    public void Dispose() => _hashing.Dispose();
-
-    private bool Verify(Account account, byte[] password)
+    private void ApplyUsers(IReadOnlyList<RedisUser> users, bool isSettled)
     {
-        if (account.Verified is not null || !account.User.HasPassword(password))
-            return false;
-        if (!host.IsSecret(password))
-            return true;
-        host.Warn($"the Redis user {account.User.Name} is refused, because the password is the cluster's secret: set another one");
-        return false;
-    }
-
-    private Account? Find(string name, IPAddress address)
-    {
-        var account = _accounts.GetValueOrDefault(name);
-        lock (_gate)
+        var old = _accounts;
+        Dictionary<string, Account> accounts = isSettled ? [] : new(old);
+        foreach (var user in users)
         {
-            if (_failures.Count == 0 || host.Clock.GetElapsedTime(_windowBeganAt) > FailureWindow)
-            {
-                _failures.Clear();
-                _windowBeganAt = host.Clock.GetTimestamp();
-            }
-
-            return _failures.GetValueOrDefault(SourceOf(address, account)) < FailuresMax
-                ? account
-                : throw Refusal($"ERR too many failed logins from this address; try again in {FailureWindow.TotalSeconds} s");
+            var known = old.GetValueOrDefault(user.Name);
+            var account = known?.Grants.SequenceEqual(user.Grants) == true ? known : new(user, new(interpreters), known?.Activity ?? new(), new(1));
+            account.SetPasswords(user.PasswordHashes);
+            accounts[user.Name] = account;
         }
+
+        _accounts = accounts;
+        foreach (var account in old.Values.Except(accounts.Values))
+            account.SetPasswords([]);
     }
 
-    private (IPAddress, Account?) SourceOf(IPAddress address, Account? account) =>
-        (_failures.Count < AddressesMax || _failures.ContainsKey((address, account)) ? address : IPAddress.Any, account);
-
-    private ReplyException Refusal(string error)
+    private void WarnOf(UsersFile file)
     {
-        counters.Add(RedisCount.FailedLogins);
-        return new(error);
+        foreach (var warning in file.Warnings)
+            host.Warn(warning);
+        if (file.NeedsProtocol6 && host.Protocol < HostProtocol.Sixth)
+            host.Warn($"{path} has a limit or a second password, so a host of release 0.4 could not start with it: "
+                + "remove them, or upgrade every host and run 'checkpoint upgrade'");
     }
 }

@@ -1,0 +1,12 @@
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors;
+
+/// <summary>What the actors need of the host's Redis server, which starts after them, if at all. Any thread may call.</summary>
+public sealed class RedisClients
+{
+    public Func<SessionProtocol.NodeRedis> Report { get; set; } = () => new([], []);
+
+    /// <summary>See <see cref="PeerMessage.CloseUnused"/>.</summary>
+    public Action<CheckpointName> CloseUnused { get; set; } = _ => { };
+}

@@ -1,0 +1,101 @@
+using Checkpoint.Protocol;
+using Checkpoint.Tests.Cli;
+using Checkpoint.Trials.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>Databases with a limit of their own, and caches.</summary>
+public sealed class RedisMemoryTests : IDisposable
+{
+    private const int Limit = 1 << 20;
+
+    private static readonly string Value = new('v', 1000);
+
+    private readonly FakeRedisCluster _cluster = new(size: 2);
+
+    private long Used => _cluster.Content["zero"].Usage.Bytes;
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Fact(DisplayName = "At its limit a database refuses only what needs more memory, evicts nothing, and leaves the others alone")]
+    public async Task Limited()
+    {
+        await _cluster.LimitAsync("zero", "1MiB");
+        using var client = await _cluster.ConnectAsync();
+
+        var replies = await WriteAsync(client, 0, 1000, Value);
+
+        var stored = replies.Count(reply => reply.Text == "OK");
+        Assert.All(replies.Skip(stored), reply => Assert.Matches("^OOM .*this database may take 1048576 bytes", reply.Text));
+        Assert.InRange(Used, Limit - 2000, Limit);
+        Assert.Equal($":{stored}", await client.SayAsync("DBSIZE"));
+        foreach (var growth in new[] { $"HSET h f {Value}{Value}", $"MULTI; SET n {Value}{Value}; EXEC", "EVAL redis.call('set','n',('x'):rep(2000)) 0" })
+            Assert.Contains("-OOM ", await client.SayAsync(growth));
+        Assert.Equal("+OK; :1; +OK; :1; +OK", await client.SayAsync($"SET k0 {Value}; EXPIRE k0 9; RENAME k1 j1; DEL k2; SET n {Value}"));
+        Assert.Equal("+OK; +OK", await client.SayAsync($"SELECT 1; SET other {Value}{Value}"));
+    }
+
+    [Theory(DisplayName = "A cache that two hosts write stays at its limit, and keeps the keys that were written last")]
+    [InlineData(10, 40_000)]
+    [InlineData(1000, 4000)]
+    [InlineData(40_000, 200)]
+    public async Task Cache(int size, int count)
+    {
+        await _cluster.LimitAsync("zero", "1MiB", "--cache");
+        RespClient[] clients = [await _cluster.ConnectAsync(0), await _cluster.ConnectAsync(1)];
+        var value = new string('v', size);
+        var step = count / 200;
+
+        for (var round = 0; round < 200; round++)
+        {
+            var client = clients[round % 2];
+            Assert.All(await WriteAsync(client, round * step, step, value), reply => Assert.Equal("OK", reply.Text));
+            await client.SayAsync("INCR rewritten");
+            Assert.InRange(Used, round < 100 ? 0 : Limit * 0.9, Limit);
+        }
+
+        var newest = _cluster.Content["zero"].Usage.Sections / 3;
+        Assert.Equal(newest, (await clients[0].CallAsync(["EXISTS", .. Enumerable.Range(count - newest, newest).Select(key => $"k{key}")])).Number);
+        Assert.Equal("$200; :0", await clients[0].SayAsync("GET rewritten; EXISTS k0 k1 k2"));
+        Assert.Matches("evicted_keys:[1-9]", await clients[0].SayAsync("INFO stats"));
+        Array.ForEach(clients, client => client.Dispose());
+    }
+
+    [Fact(DisplayName = "A cache refuses a value above its limit without evicting, and shrinks when the limit is lowered")]
+    public async Task Cache_with_a_lower_limit()
+    {
+        await _cluster.LimitAsync("zero", "1MiB", "--cache");
+        using var client = await _cluster.ConnectAsync();
+        await WriteAsync(client, 0, 500, Value);
+        Assert.Matches("^-OOM [^;]*; :500$", await client.SayAsync($"SET large {new string('v', Limit)}; DBSIZE"));
+
+        await _cluster.LimitAsync("zero", "256KiB", "--cache");
+
+        for (var key = 500; key < 700; key++)
+            Assert.Equal("+OK", await client.SayAsync($"SET k{key} {Value}"));
+        Assert.InRange(Used, 0, Limit / 4);
+    }
+
+    [Theory(DisplayName = "No command writes a users file that release 0.4 cannot read, unless the cluster has protocol 6")]
+    [InlineData("limit zero 1MiB", 5, "needs host protocol 6")]
+    [InlineData("limit zero 1MiB", 0, "no host could be asked")]
+    [InlineData("limit zero 1MiB", 6, "")]
+    [InlineData("set default --new-password --keep-old-password", 5, "needs host protocol 6")]
+    [InlineData("set default --new-password --keep-old-password", 6, "")]
+    [InlineData("limit absent 1MiB", 6, "may write absent")]
+    [InlineData("limit zero 100", 6, "at least 64 KiB")]
+    [InlineData("limit zero none --cache", 6, "a cache needs a limit")]
+    public async Task Protocol(string command, int protocol, string error)
+    {
+        await using var host = FakeGateway.Answering(_ => new SessionProtocol.NodeHosts(protocol, []));
+        var words = command.Split(' ');
+
+        var run = await CliRun.OfAsync(["users", words[0], _cluster.Users, .. words[1..], "--socket", protocol == 0 ? $"{host.Path}.not" : host.Path]);
+
+        Assert.Contains(error, run.Error);
+        Assert.Equal((error == "", error == "", error == ""), (run.ExitCode == 0, run.Error == "", UsersFile.Read(_cluster.Users).NeedsProtocol6));
+    }
+
+    private static Task<List<RespValue>> WriteAsync(RespClient client, int first, int count, string value) =>
+        client.PipelineAsync([.. Enumerable.Range(first, count).Select(key => new[] { "SET", $"k{key}", value })]);
+}

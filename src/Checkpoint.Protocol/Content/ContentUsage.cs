@@ -1,0 +1,6 @@
+namespace Checkpoint.Protocol;
+
+/// <summary>What one checkpoint takes on one host.</summary>
+/// <param name="Expiring">The sections that have an expiration time.</param>
+/// <param name="Bytes">As <c>checkpoint.replication.memory-max</c> counts them.</param>
+public readonly record struct ContentUsage(int Sections, int Expiring, long Bytes);

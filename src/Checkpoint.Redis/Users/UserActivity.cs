@@ -1,0 +1,23 @@
+namespace Checkpoint.Redis;
+
+internal enum UserCount
+{
+    Logins,
+    RefusedConnections,
+    Commands,
+    Errors,
+    Hits,
+    Misses,
+}
+
+/// <summary>What one user has done on this host. Thread-safe.</summary>
+internal sealed class UserActivity
+{
+    private readonly long[] _counts = new long[Enum.GetValues<UserCount>().Length];
+
+    public SlowLog SlowLog { get; } = new();
+
+    public long this[UserCount count] => Volatile.Read(ref _counts[(int)count]);
+
+    public void Add(UserCount count, int amount = 1) => Interlocked.Add(ref _counts[(int)count], amount);
+}
