@@ -101,6 +101,11 @@ install_missing() {
   command -v npm >/dev/null || install_packages "Redis libraries for JavaScript" npm
   { [ -e /usr/lib/python3/dist-packages/django_redis ] && compgen -G '/usr/lib/php/*/redis.so' >/dev/null && command -v php >/dev/null; } ||
     install_packages "Redis libraries for Python and PHP" python3-redis python3-django python3-django-redis php-cli php-redis
+  { [ -e /usr/share/php/Illuminate/Redis ] && [ -e /usr/share/php/Symfony/Component/Lock ]; } ||
+    install_packages "Redis libraries for PHP" php-symfony-lock php-symfony-cache php-illuminate-cache php-illuminate-redis
+  [ -e /usr/sbin/kamailio ] || install_server kamailio
+  [ -e /usr/share/kamailio/db_redis ] || install_packages "Kamailio keeps registrations in the hosts" kamailio-redis-modules
+  command -v rtpengine >/dev/null || install_server rtpengine-daemon
   { command -v nft >/dev/null && [ -e /usr/share/doc/libjemalloc2 ]; } || install_packages "tests of Redis clients" nftables libjemalloc2
   command -v prometheus >/dev/null || install_server prometheus
   command -v prometheus-redis-exporter >/dev/null || install_server prometheus-redis-exporter

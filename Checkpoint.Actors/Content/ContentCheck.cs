@@ -66,7 +66,8 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
             _added += change is ContentOp.CreateSection ? 1 : 0;
         }
 
-        return new(ContentResult.Ok, changes.Count > 0 ? new ContentOp.Transaction([], changes) : null, _growthBytes);
+        var concrete = new ContentOp.Transaction([], changes) { Messages = transaction.Messages };
+        return new(ContentResult.Ok, concrete.IsEmpty ? null : concrete, _growthBytes);
     }
 
     /// <summary>Why a change may not be ordered because of its condition, or null. A section that is gone has changed.</summary>
@@ -102,6 +103,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         ContentOp.SetExpiration set => SetExpiration(set),
         ContentOp.Write write => Write(write),
         ContentOp.Overwrite overwrite => Overwrite(overwrite),
+        ContentOp.Patch patch => Patch(patch),
         ContentOp.Corrupt corrupt => Present(corrupt.Id) ?? ContentResult.Ok,
         ContentOp.ExpireSections => ContentResult.Ok, // Asks again, section by section, when it is applied.
         _ => throw SectionOps.Unknown(op),
@@ -145,6 +147,12 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         if (sections.Outline(overwrite.Id) is not { } outline)
             return Absent(overwrite.Id);
         return Grow(overwrite.Id, outline.Size, new(0, (ulong)overwrite.Data.Length)) ?? ContentResult.Ok;
+    }
+
+    private ContentResult Patch(ContentOp.Patch patch)
+    {
+        var result = SetExpiration(new(patch.Id, patch.ExpirationTime));
+        return result.Status == AisStatus.Ok && patch.Elements.Count > 0 ? Write(new(patch.Elements)) : result;
     }
 
     private ContentResult Write(ContentOp.Write write)

@@ -43,6 +43,8 @@ internal sealed class SectionOverlay(SectionOutline? outline)
             Add(content, sequence, isLarge);
         }
 
+        foreach (var element in (op as ContentOp.Patch)?.Elements ?? [])
+            Add(element, sequence, isLarge);
         Last = sequence;
     }
 

@@ -160,6 +160,8 @@ public sealed class SectionTable
     {
         if (op is ContentOp.Transaction transaction)
             return transaction.Changes.Sum(WorkOf);
+        if (op is ContentOp.Patch patch)
+            return ContentWork.Of(patch) + WorkOf(new ContentOp.Write(patch.Elements));
         var work = ContentWork.Of(op);
         if (op is ContentOp.Write write)
             return Attributes.MaxSectionIdSize < ContentWork.IdBytesPerElement ? work : work + write.Elements.Take(LookedAtMax).Sum(element => IdWorkOf(element.Id, element.Data.Length));

@@ -19,7 +19,7 @@ internal sealed class TableUpdate
         _steps = (op switch
         {
             ContentOp.Write write => Write(write),
-            ContentOp.Transaction transaction => transaction.Changes.SelectMany(Change),
+            ContentOp.Transaction transaction => transaction.Changes.SelectMany(change => change is ContentOp.Patch patch ? Patch(patch) : Change(change)),
             _ => Change(op),
         }).GetEnumerator();
     }
@@ -56,18 +56,41 @@ internal sealed class TableUpdate
             {
                 var after = SectionOutline.After(before, element, Sequence, _wallTime)!.Value;
                 _changes.Add(new(SectionChangeKind.Written, element.Id, element.Offset, element.Data.Length));
-                if (SectionPages.CountOf(after.Size) > 0)
-                {
-                    _table.MakePaged(element.Id, before);
-                    foreach (var work in WritePages(element, isWhole: false))
-                        yield return work;
-                }
-
+                foreach (var work in PageWrites(element, before, after))
+                    yield return work;
                 _table.Put(element.Id, before, after, element);
             }
 
             yield return ContentWork.PerElement + ContentWork.OfId(element.Id);
         }
+    }
+
+    /// <summary>Trackers hear of it as of one overwrite, since its ranges mean nothing to them.</summary>
+    private IEnumerable<long> Patch(ContentOp.Patch patch)
+    {
+        var section = _table.Outline(patch.Id) ?? throw SectionOps.Absent(patch.Id, Sequence);
+        var after = SectionOutline.After(section, patch, Sequence, _wallTime)!.Value;
+        foreach (var element in patch.Elements.Where(element => !element.Data.IsEmpty))
+        {
+            var grown = after with { Size = Math.Max(section.Size, element.Range.EndSize) };
+            foreach (var work in PageWrites(element, section, grown))
+                yield return work;
+            _table.Put(patch.Id, section, grown, element);
+            section = grown;
+            yield return ContentWork.PerElement + ContentWork.OfId(patch.Id);
+        }
+
+        _table.Put(patch.Id, section, after, null);
+        Tell(patch, patch.Id, after);
+    }
+
+    /// <summary>It is no iterator itself, because a write to a short section should allocate none.</summary>
+    private IEnumerable<long> PageWrites(WriteElement element, SectionOutline before, SectionOutline after)
+    {
+        if (SectionPages.CountOf(after.Size) == 0)
+            return [];
+        _table.MakePaged(element.Id, before);
+        return WritePages(element, isWhole: false);
     }
 
     private IEnumerable<long> Change(ContentOp op)

@@ -3,6 +3,7 @@ using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Transit;
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Actors.Replication;
 
@@ -42,7 +43,19 @@ public static class ReplicaAgentProtocol
     {
         public PastExpiration Past { get; init; }
 
-        int ICommand.Protocol => Op is ContentOp.Transaction ? HostProtocol.Implied + 1 : HostProtocol.Oldest;
+        int ICommand.Protocol => Op switch
+        {
+            ContentOp.Transaction all when all.Messages.Count > 0 || all.Changes.Any(IsOfProtocol6) => HostProtocol.Sixth,
+            ContentOp.Transaction => HostProtocol.Implied + 1,
+            _ => HostProtocol.Oldest,
+        };
+
+        private static bool IsOfProtocol6(ContentOp change) => change switch
+        {
+            ContentOp.CreateSection create => RedisKeys.NeedsProtocol6(create.Tag.Type),
+            ContentOp.Set set => RedisKeys.NeedsProtocol6(set.Tag.Type),
+            _ => change is ContentOp.Patch,
+        };
     }
 
     public sealed record ChangeAnswer(ulong Number, ContentResult Result) : IReply
@@ -106,7 +119,10 @@ public static class ReplicaAgentProtocol
 
     /// <summary>Pushed to trackers, in order of <paramref name="Position"/>; a hole in the positions was an update without section changes.</summary>
     public sealed record Update(
-        IncarnationId Incarnation, long Position, SessionId Writer, ulong WriterHandle, IReadOnlyList<SectionChange> Changes);
+        IncarnationId Incarnation, long Position, SessionId Writer, ulong WriterHandle, IReadOnlyList<SectionChange> Changes)
+    {
+        public IReadOnlyList<ChannelMessage> Messages { get; init; } = [];
+    }
 
     /// <summary>Pushed to trackers when the incarnation no longer exists here.</summary>
     public sealed record Gone(IncarnationId Incarnation);

@@ -13,6 +13,7 @@ internal static class SectionOps
         ContentOp.DeleteSection delete => [delete.Id],
         ContentOp.SetExpiration set => [set.Id],
         ContentOp.Overwrite overwrite => [overwrite.Id],
+        ContentOp.Patch patch => [patch.Id],
         ContentOp.Corrupt corrupt => [corrupt.Id],
         ContentOp.ExpireSections expire => expire.Ids,
         ContentOp.DeleteEphemeral owned => owned.Ids,
@@ -34,7 +35,7 @@ internal static class SectionOps
     {
         ContentOp.CreateSection => SectionChangeKind.Created,
         ContentOp.DeleteSection => SectionChangeKind.Deleted,
-        ContentOp.Overwrite => SectionChangeKind.Overwritten,
+        ContentOp.Overwrite or ContentOp.Patch => SectionChangeKind.Overwritten,
         ContentOp.DeleteEphemeral => SectionChangeKind.OwnerEnded,
         ContentOp.ExpireSections => SectionChangeKind.Expired,
         _ => null,

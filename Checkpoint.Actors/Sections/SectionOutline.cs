@@ -27,6 +27,7 @@ public readonly record struct SectionOutline(long Size, long ExpirationTime, boo
         ContentOp.Overwrite overwrite => before is { } old
             ? old.Tagged(overwrite.Tag, wallTime) with { Size = overwrite.Data.Length, IsCorrupted = false, LastUpdate = wallTime, Sequence = sequence }
             : null,
+        ContentOp.Patch patch => before?.Patched(patch, sequence, wallTime),
         ContentOp.Corrupt => before is { } old ? old with { IsCorrupted = true, Sequence = sequence } : null,
         ContentOp.ExpireSections expire => SectionOps.IsDue(before, expire) ? null : before,
         _ => throw SectionOps.Unknown(op),
@@ -43,6 +44,14 @@ public readonly record struct SectionOutline(long Size, long ExpirationTime, boo
 
     public SectionDescriptor Describe(SectionId id) =>
         new(id, ExpirationTime, Size, IsCorrupted ? SectionState.Corrupted : SectionState.Valid, LastUpdate);
+
+    private SectionOutline Patched(ContentOp.Patch patch, long sequence, long wallTime) => this with
+    {
+        Size = patch.Elements.Where(element => !element.Data.IsEmpty).Select(element => element.Range.EndSize).Append(Size).Max(),
+        ExpirationTime = patch.ExpirationTime,
+        LastUpdate = wallTime,
+        Sequence = sequence,
+    };
 
     private SectionOutline Tagged(SectionTag asked, long wallTime)
     {

@@ -34,6 +34,8 @@ internal sealed class InProcessSession : IClientLink, IHostSession
 
     public bool IsEnded => _endedBecause is not null;
 
+    public Action<IMessage>? Tracker { get; set; }
+
     public async Task<Answer> CallAsync(Command command, TimeSpan timeout)
     {
         var session = await _session.Task;
@@ -65,6 +67,9 @@ internal sealed class InProcessSession : IClientLink, IHostSession
         return Direct.TryFind(handle, OpenFlags.Read, out var incarnation) ? _machine.TryLookup(incarnation, id, bytes, out state) : null;
     }
 
+    public FoundSection? TryPeek(ulong handle, SectionId id, long offset, int bytes) =>
+        Direct.TryFind(handle, OpenFlags.Read, out var incarnation) ? _machine.TryPeek(incarnation, id, offset, bytes) : null;
+
     public void Dispose()
     {
         _endedBecause ??= "the checkpoint was closed";
@@ -80,6 +85,12 @@ internal sealed class InProcessSession : IClientLink, IHostSession
     public void Send(IMessage message)
     {
         _room?.Answers.Release(SessionRoom.BytesOf(message));
+        if (message is Changed or Gap)
+            Tracker?.Invoke(message);
+
+        // The tracker limits what it holds by itself, so it needs no flow control here.
+        if (message is Changed changed)
+            _session.Task.Result.Tell(new SessionRegistry.Said(new ChangeCredit(changed.Handle, 1)), ActorRefs.NoSender);
         lock (_gate)
         {
             if (message is Answer answer && _calls.Remove(answer.Id, out var call))

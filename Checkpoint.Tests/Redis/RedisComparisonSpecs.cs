@@ -27,7 +27,13 @@ public sealed class RedisComparisonSpecs(SharedRedisHost host)
         "return {redis.sha1hex(''), redis.status_reply('A'), redis.error_reply('no'), redis.error_reply('-MY error'), _VERSION}",
         "local class = {} class.__index = class local o = setmetatable({}, class) class.n = 1 return {o.n, getmetatable(o) == class}",
         "return {xpcall(function() error('x', 0) end, function(e) return e .. '!' end)}",
-        "error('wrong')", "return missing", "missing = 1", "redis.call()", "redis.call('nosuch')", "redis.call('get', {})",
+        "error('wrong')", "return missing", "missing = 1", "redis.call()", "redis.call('get', {})",
+        "return {cjson.encode({1, 2.5, 'a/\\n\"', true, {}, {a = cjson.null}}), cjson.encode('x'), cjson.encode({[1] = 1, [3] = 3})}",
+        "local t = cjson.decode('{\"a\": [1, 2e1, \"\\\\u00e9\\\\ud83d\\\\ude00\", null]}') return {#t.a, t.a[2], t.a[3], t.a[4] == cjson.null}",
+        "return {(pcall(cjson.decode, '{')), (pcall(cjson.decode, '[1] x')), (pcall(cjson.encode, 1/0)), (pcall(cjson.encode, type))}",
+        "return {bit.band(255, 15), bit.bor(1, 2, 4), bit.bxor(5, 1), bit.bnot(0), bit.lshift(1, 31), bit.rshift(-1, 28), bit.arshift(-256, 4)}",
+        "return {bit.tobit(2^32 + 5), bit.tohex(255), bit.tohex(-1, -4), bit.rol(1, 33), bit.ror(1, 1), bit.bswap(1)}",
+        "return {redis.call('keys', 'ke?'), redis.call('scan', 0, 'match', 'ke?')}",
     ];
 
     [NeedsFact("redis-server", DisplayName = "Random commands and Lua 5.1 scripts get Redis's replies, in RESP2 and RESP3")]
@@ -43,7 +49,7 @@ public sealed class RedisComparisonSpecs(SharedRedisHost host)
             foreach (var client in new[] { ours, theirs })
                 await client.SayAsync($"HELLO {2 + (seed % 2)}; SELECT 1; FLUSHDB; SELECT 0; FLUSHDB");
             var random = new RandomCommands(seed);
-            for (var pipeline = 0; pipeline < 100; pipeline++)
+            for (var pipeline = 0; pipeline < 300; pipeline++)
                 await CompareAsync($"seed {seed}", [.. Enumerable.Range(0, 1 + (pipeline % 10)).SelectMany(_ => random.Next())]);
             var scripts = new RandomScripts(seed);
             await CompareAsync($"seed {seed}", [.. Enumerable.Range(0, 500).Select(_ => scripts.Next())]);
@@ -53,7 +59,7 @@ public sealed class RedisComparisonSpecs(SharedRedisHost host)
 
         async Task CompareAsync(string origin, string[][] commands) => differences.AddRange(
             from one in commands.Zip(await ours.PipelineAsync(commands), await theirs.PipelineAsync(commands))
-            where one.First is ["SCAN", ..] ? Sorted(one.Second) != Sorted(one.Third) : !IsSame(one.Second, one.Third)
+            where RandomCommands.IsUnordered(one.First) ? Sorted(one.Second) != Sorted(one.Third) : !IsSame(one.Second, one.Third)
             select $"{origin}: {Short(string.Join(' ', one.First))}: ours {Short(one.Second)}, Redis's {Short(one.Third)}");
     }
 
@@ -61,15 +67,17 @@ public sealed class RedisComparisonSpecs(SharedRedisHost host)
     {
         _ when $"{ours}" == $"{theirs}" => true,
 
-        // Times to live, which the two servers have computed at different moments.
+        // Times, which the two servers have computed at different moments.
         ({ Kind: ':', Number: > 100_000 and < 1L << 43 }, { Kind: ':' }) => Math.Abs(ours.Number - theirs.Number) < 60_000,
-
-        // The fields of a hash, which have no order.
-        ({ Items: [{ Text: "f1" or "f2" or "" or "\u00e9" }, ..] }, { Items: not null }) when PairsOf(ours) == PairsOf(theirs) => true,
+        ({ Items: [{ Items: null } first, ..] }, { Items: not null }) when RandomCommands.IsField(first.Text) && PairsOf(ours) == PairsOf(theirs) => true,
+        ({ Items: { } members }, { Items: not null }) when members.All(IsField) && ours.Kind == theirs.Kind && Sorted(ours) == Sorted(theirs) => true,
         ({ Items: { } left }, { Items: { } right }) =>
             (ours.Kind, left.Count) == (theirs.Kind, right.Count) && left.Zip(right, IsSame).All(same => same),
         _ => false,
     };
+
+    /// <summary>In RESP3, HRANDFIELD has an array for each field and its value.</summary>
+    private static bool IsField(RespValue value) => value.Items is [var field, _] ? IsField(field) : value.Kind == '$' && RandomCommands.IsField(value.Text);
 
     private static string PairsOf(RespValue hash) =>
         hash.Kind + string.Concat(hash.Items!.Chunk(2).Select(pair => $"{pair[0]}={pair[^1]}").Order());

@@ -22,6 +22,9 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
     private readonly RedisCluster _cluster = new(3);
     private readonly List<Process> _programs = [];
 
+    private static string DotNetLibraries => Repository.PathOf(
+        $"tools/Checkpoint.RedisLibraries/{Path.GetRelativePath(Repository.PathOf("Checkpoint.Tests"), AppContext.BaseDirectory)}/Checkpoint.RedisLibraries.dll");
+
     private string Folder => Path.Combine(_cluster.Hosts.Directory, "libraries");
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -32,8 +35,8 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
         await _cluster.DisposeAsync();
     }
 
-    [NeedsFact("redis-cli", "npm", "php", "/usr/lib/python3/dist-packages/django_redis",
-        DisplayName = "redis-cli, redis-py, Django, node-redis, ioredis, PHP's sessions and RedisCache go on after their host is killed")]
+    [NeedsFact("redis-cli", "npm", "php", "/usr/lib/python3/dist-packages/django_redis", "/usr/share/php/Illuminate/Redis", "/usr/share/kamailio/db_redis",
+        DisplayName = "The libraries that REDIS.md lists go on after a host is killed")]
     public async Task Libraries()
     {
         await InstallAsync();
@@ -45,9 +48,15 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
             late.Token.ThrowIfCancellationRequested();
         await subscriber.SayAsync("SUBSCRIBE +switch-master");
         Process[] moving =
-            [await StartAsync(Python, "lock.py"), await StartAsync("node", "sessions.mjs"), await StartAsync("node", "lock.mjs")];
+        [
+            await StartAsync(Python, "lock.py"), await StartAsync("node", "sessions.mjs"), await StartAsync("node", "lock.mjs"),
+            await StartAsync("node", "sockets.mjs"), await StartAsync(Python, "registrar.py"), await StartAsync("dotnet", DotNetLibraries),
+        ];
         Process[] staying =
-            [await StartAsync(Python, "web.py"), await StartAsync("php", "sessions.php"), await StartAsync("bash", "cli.sh")];
+        [
+            await StartAsync(Python, "web.py"), await StartAsync("php", "sessions.php"), await StartAsync("php", "symfony.php"),
+            await StartAsync("php", "laravel.php"), await StartAsync("bash", "cli.sh"),
+        ];
         var hosts = string.Join(',', _cluster.Ports.Select(port => $"127.0.0.1:{port}"));
         using var cache =
             new RedisCache(new RedisCacheOptions { Configuration = $"{hosts},password={RedisCluster.Password},abortConnect=false" });
@@ -63,6 +72,19 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
         await RetryAsync(async () => Assert.Null(await cache.GetAsync("cached")));
         await _cluster.StartAsync(0); // These know one address.
         await Task.WhenAll(staying.Select(FinishAsync));
+    }
+
+    [NeedsFact("rtpengine", DisplayName = "samples/rtpengine: a call's packets flow again after its rtpengine and its host are killed")]
+    public async Task Telephone_call()
+    {
+        var program = HostUnderTest.Program(Path.Combine(_cluster.Hosts.Directory, "checkpointd"));
+        string[] serve = [Path.Combine(AppContext.BaseDirectory, "checkpoint"), "serve", "--host-program", program];
+
+        var run = await NativeRun.OfAsync(
+            Python, [Repository.PathOf("samples/rtpengine/call.py"), .. serve], "", Patience, ("HOME", _cluster.Hosts.Directory));
+
+        Assert.True(run.ExitCode == 0, run.Out + run.Error);
+        Assert.EndsWith("the call goes on\n", run.Out);
     }
 
     /// <summary>StackExchange.Redis fails the calls that it has given to a dead host.</summary>

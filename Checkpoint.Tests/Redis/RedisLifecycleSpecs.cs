@@ -12,12 +12,15 @@ public sealed class RedisLifecycleSpecs
     [Fact(DisplayName = "Types, expiration and fencing numbers survive a restore after kill -9, and both kinds of export with an import")]
     public async Task Restore_and_import()
     {
-        const string Facts = "TYPE h; HGETALL h; TYPE lock; EXPIRE lock 9 NX; CHECKPOINT.FENCE h; CHECKPOINT.FENCE lock";
+        const string Facts = "TYPE h; HGETALL h; TYPE lock; EXPIRE lock 9 NX; CHECKPOINT.FENCE h; CHECKPOINT.FENCE lock; "
+            + "HGETALL paged; SMEMBERS set; ZRANGE sorted 0 -1 WITHSCORES; LRANGE list 0 -1";
         await using var cluster = new RedisCluster(1);
         cluster.Hosts.Settings.Add("checkpoint.store.level=fsync");
         var (live, stored) = (Path.Combine(cluster.Hosts.Directory, "live"), Path.Combine(cluster.Hosts.Directory, "stored"));
         var host = await cluster.StartAsync(0);
         await SayAsync($"HSET h f {new string('v', 40_000)}; SET lock a EX 3600");
+        foreach (var numbers in Enumerable.Range(0, 4000).Chunk(100).Select(chunk => string.Join(' ', chunk)))
+            await SayAsync($"HSET paged {numbers}; SADD set {numbers}; ZADD sorted {numbers}; LPUSH list {numbers}; PUBLISH news {numbers.Length}");
         var (facts, highest) = (await SayAsync(Facts), await NewNumberAsync());
         await cluster.RunAsync("export", live);
 

@@ -35,6 +35,21 @@ public sealed class RedisMemoryTests : IDisposable
         Assert.Equal("+OK; +OK", await client.SayAsync($"SELECT 1; SET other {Value}{Value}"));
     }
 
+    [Fact(DisplayName = "A collection grows only to its database's limit, and can then still be read and shortened, and messages still go out")]
+    public async Task Limited_collection()
+    {
+        await _cluster.LimitAsync("zero", "1MiB");
+        using var client = await _cluster.ConnectAsync();
+
+        List<RespValue> replies = [];
+        while (replies.Count < 2000 && replies.LastOrDefault()?.Kind != '-')
+            replies.Add(await client.CallAsync("RPUSH", "list", Value));
+
+        Assert.StartsWith("OOM ", replies[^1].Text);
+        Assert.InRange(Used, Limit - 20_000, Limit);
+        Assert.Equal($":{replies.Count - 1}; ${Value}; :0", await client.SayAsync("LLEN list; LPOP list; PUBLISH news full"));
+    }
+
     [Theory(DisplayName = "A cache that two hosts write stays at its limit, and keeps the keys that were written last")]
     [InlineData(10, 40_000)]
     [InlineData(1000, 4000)]

@@ -99,7 +99,7 @@ public sealed class RedisUserTests : IDisposable
         Assert.Contains("of the user guessed from 127.0.0.1", await _cluster.Hosts[0].WarningWithAsync("slowed down"));
         (await _cluster.ConnectAsync(user: "guessed")).Dispose();
         Assert.False(refusal.IsCompleted);
-        await _cluster.AdvanceUntilAsync(refusal);
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
         Assert.StartsWith("-WRONGPASS ", await refusal);
     }
 

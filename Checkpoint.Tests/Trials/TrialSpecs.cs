@@ -57,6 +57,9 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     public Task Neighbors() => RunAsync(
         "neighbors.sh --seconds 10 --cache 1 --mebibytes 400 --slowest 20000", "writes without OOM(?s:.*)standby ran the job(?s:.*)\n0 faults");
 
+    [Fact(DisplayName = "measure.sh times commands on a small and a large collection")]
+    public Task Collections() => RunAsync("measure.sh collections --elements 2000 --rounds 1", $@"\| LPUSH \| yes \| {Positive} \| {Positive} ");
+
     [NeedsFact("redis-server", DisplayName = "Exports under load are as of one update")]
     public Task Backup() => RunAsync("measure.sh backup --checkpoints 2 --rounds 1 --warm 1", "each as of one update");
 
@@ -149,7 +152,7 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
     public Task Redis() => RunAsync(
         "redis.sh --faults 3",
         $"{Positive} writes, none lost; {Positive} transactions, none torn; {Positive} locks"
-        + $".* {Positive} late extensions and {Positive} expiries",
+        + $".* {Positive} late extensions and {Positive} expiries.* {Positive} changes of four collections.* {Positive} messages",
         "--set checkpoint.replication.detection=10s");
 
     [Fact(DisplayName = "relays.sh loses nothing when relays and hosts are killed and paused")]

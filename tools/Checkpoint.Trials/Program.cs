@@ -55,6 +55,7 @@ static Trial TrialOf(string name, TrialOptions options) => name switch
 {
     "backup" => new BackupTrial(options),
     "catch-up" => new CatchUpTrial(options),
+    "collections" => new CollectionBench(options),
     "container" => new ContainerTrial(options),
     "faults" => new FaultTrial(options),
     "gossip" => new GossipTrial(options),

@@ -24,6 +24,8 @@
 #       How much a host holds under that memory limit, in sections of that size, and its peak while it is overwritten, exported and joined.
 #   relay         [--relays 24] [--rounds 3] [--seconds 4]     (libhiredis-dev)
 #       A write through a relay beside a local one, the hosts' CPU time with one relay and with all, and what an idle relay uses.
+#   collections   [--elements 100000] [--rounds 7]
+#       Redis commands on one element of a collection of that size, by turns with one of 100; also while another host's client writes the key.
 # --warm      seconds before the measurement, in which the runtime compiles what runs often
 # --against   also another revision of this repository, by turns; prints this build's figures divided by the other's
 # Exit code 1 when a call fails. Figures are not judged. It writes to .run/measure and, for --against, to .build/revisions.
@@ -68,6 +70,13 @@ case $figure in
     run_trial backup --checkpoints "$checkpoints" --rounds "$rounds" --warm "$warm" --synchronous "$synchronous"
     ;;
   container) . tools/Checkpoint.Trials/measure/container.bash ;;
+  collections)
+    elements=100000 rounds=7
+    read_options "elements rounds" "" "$@"
+    need_positive elements rounds
+    prepare checkpointd Checkpoint.Trials
+    run_trial collections --elements "$elements" --rounds "$rounds"
+    ;;
   relay)
     relays=24 rounds=3 seconds=4
     read_options "relays rounds seconds" "" "$@"
@@ -88,5 +97,5 @@ case $figure in
     run_trial journals --rounds "$rounds" --warm "$warm" --certificates "$certificates"
     ;;
   -h | --help) read_options "" "" --help ;;
-  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write, unlink, backup, container, relay and etcd" ;;
+  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write, unlink, backup, container, collections, relay and etcd" ;;
 esac

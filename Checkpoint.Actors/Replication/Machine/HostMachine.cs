@@ -201,6 +201,9 @@ public sealed partial class HostMachine
     internal FoundSection? TryLookup(IncarnationId incarnation, SectionId id, long bytes, out long state) =>
         _queries.TryLookup(incarnation, id, bytes, out state);
 
+    /// <inheritdoc cref="Queries.TryPeek"/>
+    internal FoundSection? TryPeek(IncarnationId incarnation, SectionId id, long offset, int bytes) => _queries.TryPeek(incarnation, id, offset, bytes);
+
     /// <summary>Between two steps. Null if this host has no content of that name.</summary>
     internal ContentUsage? UsageOf(CheckpointName name) =>
         _replicas.Named(name).LastOrDefault(replica => !replica.State.Unlinked) is { Table: { } table } named

@@ -151,6 +151,21 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
         }
     }
 
+    /// <inheritdoc cref="Queries.TryPeek"/>
+    public FoundSection? TryPeek(IncarnationId incarnation, SectionId id, long offset, int bytes)
+    {
+        if (!_gate.TryEnter(ReadPatienceMilliseconds))
+            return null;
+        try
+        {
+            return _isWhole ? machine.TryPeek(incarnation, id, offset, bytes) : null;
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
     /// <inheritdoc cref="Queries.TryLookup"/>
     /// <returns>Null if the agent has to be asked.</returns>
     public FoundSection? TryLookup(IncarnationId incarnation, SectionId id, long bytes, out long state)

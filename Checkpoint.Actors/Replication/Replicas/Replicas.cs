@@ -367,11 +367,12 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         if (made is null)
             context.Jobs.OnSmallUpdate();
         NoteForMap(replica);
-        if (changes.Count == 0)
+        var messages = (content.Op as ContentOp.Transaction)?.Messages ?? [];
+        if (changes.Count == 0 && messages.Count == 0)
             return;
         foreach (var tracker in replica.Trackers)
             context.Out(new MachineOutput.Push(
-                tracker, new ReplicaAgentProtocol.Update(replica.Id, entry.Sequence, content.Writer, content.Handle, changes)));
+                tracker, new ReplicaAgentProtocol.Update(replica.Id, entry.Sequence, content.Writer, content.Handle, changes) { Messages = messages }));
     }
 
     private void Advance(Replica replica, SectionTable table, LogEntry entry)

@@ -73,6 +73,25 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         return new(section.Outline.Facts, data);
     }
 
+    /// <summary>
+    /// A range of one section as it is committed here, whatever is pending. It may be stale, so it counts only if the section has the
+    /// sequence that a lookup has found.
+    /// </summary>
+    public FoundSection? TryPeek(IncarnationId incarnation, SectionId id, long offset, int bytes)
+    {
+        if (replicas.Find(incarnation) is not { IsFull: true, IsSetAside: false, IsPublishing: false, IsDeleted: false, Table: { } table })
+            return null;
+        if (table.Find(id.Bytes.Span) is not { Exists: true } section)
+            return new(SectionFacts.Absent, default);
+        var length = Math.Clamp(section.Outline.Size - offset, 0, bytes);
+        if (section.Outline.IsCorrupted || length > LookupBytesMax)
+            return null;
+        var data = new byte[length];
+        if (length > 0)
+            section.CopyTo(offset, data);
+        return new(section.Outline.Facts, data);
+    }
+
     public void OnQuery(HostId from, HostMessage.Query query) => requests.Submit(new QueryRequest(
         context, this, new(0, query.Incarnation, query.Body, Remaining.From(query.Remaining, context.Now)), caller: null) { Peer = from, Id = query.Id });
 

@@ -75,12 +75,15 @@ public static class ArgumentChecks
         ContentOp.Set { ExpirationTime: < ContentOp.Set.Kept } set => Refusal.Invalid($"expiration time {set.ExpirationTime} ns is negative"),
         ContentOp.IfUnchanged { Change: ContentOp.Set or ContentOp.DeleteSection or ContentOp.SetExpiration } conditional => CheckChange(conditional.Change, rules),
         ContentOp.IfUnchanged conditional => Refusal.Invalid($"a {conditional.Change.GetType().Name} takes no condition"),
+        ContentOp.Patch => Refusal.Invalid("a patch must be part of a transaction"),
         ContentOp.ExpireSections or ContentOp.Corrupt => Refusal.Invalid($"{op.GetType().Name} is not a client's to ask for"),
         _ => null,
     };
 
     private static Refusal? CheckTransaction(ContentOp.Transaction transaction, ProfileRules rules)
     {
+        if (transaction.Messages.Count > ContentOp.Transaction.CountMax)
+            return Refusal.Invalid($"a transaction of {transaction.Messages.Count} messages, at most {ContentOp.Transaction.CountMax}");
         if (Math.Max(transaction.Conditions.Count, transaction.Changes.Count) is > ContentOp.Transaction.CountMax and var count)
             return Refusal.Invalid($"a transaction of {count} conditions or changes, at most {ContentOp.Transaction.CountMax} of each");
         for (var index = 0; index < transaction.Changes.Count; index++)
@@ -90,10 +93,10 @@ public static class ArgumentChecks
             {
                 ContentOp.CreateSection { Owner: null } create => CheckTag(create.Tag),
                 ContentOp.Set set => CheckTag(set.Tag),
-                ContentOp.DeleteSection or ContentOp.SetExpiration => null,
+                ContentOp.DeleteSection or ContentOp.SetExpiration or ContentOp.Patch { Elements.Count: <= ContentOpCodec.ElementsMax } => null,
                 _ => Refusal.Invalid($"a transaction cannot contain this {change.GetType().Name}"),
             };
-            if ((refusal ?? CheckChange(change, rules)) is { } first)
+            if ((refusal ?? (change is ContentOp.Patch ? null : CheckChange(change, rules))) is { } first)
                 return first with { ErroneousIndex = index };
         }
 

@@ -22,7 +22,7 @@ public static class HandleChecks
     {
         var needed = command switch
         {
-            Change { Op: ContentOp.Transaction { Changes.Count: 0, AsksPriority: false } } when rights.HasFlag(OpenFlags.Read) => OpenFlags.Read,
+            Change { Op: ContentOp.Transaction { IsEmpty: true, AsksPriority: false } } when rights.HasFlag(OpenFlags.Read) => OpenFlags.Read,
             Change or SetActiveReplica or Synchronize => OpenFlags.Write,
             Read or Scan or Track or FindOwner => OpenFlags.Read,
             GetStatus or IterationInitialize when rules.ModeChecksB2 => OpenFlags.Read,

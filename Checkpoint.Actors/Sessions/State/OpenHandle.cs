@@ -1,4 +1,5 @@
 using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Sessions;
@@ -22,6 +23,8 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
 
     public bool IsTracking { get; private set; }
 
+    public bool WantsMessages { get; set; }
+
     /// <summary>The agent has said so: a further order to track that fails takes nothing away.</summary>
     public bool IsTrackConfirmed { get; private set; }
 
@@ -38,9 +41,11 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
     /// The event to tell, its bytes reserved; a gap where there is no room for them; null when the client has not confirmed enough: then one
     /// gap follows as soon as it does.
     /// </summary>
-    public SessionProtocol.IMessage? Offer(long position, IReadOnlyList<SectionChange> changes, IByteRoom room)
+    public SessionProtocol.IMessage? Offer(ReplicaAgentProtocol.Update update, IByteRoom room)
     {
-        if (_isCatchingUp)
+        var position = update.Position;
+        var messages = WantsMessages ? update.Messages : [];
+        if (_isCatchingUp || (update.Changes.Count == 0 && messages.Count == 0))
             return null;
         if (_credit == 0 || _gapPosition is not null)
         {
@@ -49,7 +54,7 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
         }
 
         _credit--;
-        var changed = new SessionProtocol.Changed(id, position, changes);
+        var changed = new SessionProtocol.Changed(id, position, update.Changes) { Messages = messages };
         return room.TryReserve(SessionRoom.BytesOf(changed)) ? changed : new SessionProtocol.Gap(id, position);
     }
 

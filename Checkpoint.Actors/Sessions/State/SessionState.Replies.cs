@@ -86,10 +86,8 @@ public sealed partial class SessionState
     /// <summary>A stable update of a tracked checkpoint.</summary>
     public void Receive(ReplicaAgentProtocol.Update update, List<SessionEffect> effects)
     {
-        if (update.Changes.Count == 0)
-            return;
         foreach (var handle in Trackers(update.Incarnation))
-            if ((update.Writer != id || update.WriterHandle != handle.Id) && handle.Offer(update.Position, update.Changes, room.Answers) is { } changed)
+            if ((update.Writer != id || update.WriterHandle != handle.Id) && handle.Offer(update, room.Answers) is { } changed)
                 effects.Add(new SessionEffect.ToClient(changed));
     }
 

@@ -107,7 +107,8 @@ public sealed partial class SessionState
                 }
 
                 break;
-            case Track { On: true } when !pending.Handle!.IsTracking:
+            case Track { On: true } track when !pending.Handle!.IsTracking:
+                pending.Handle.WantsMessages = track.WithMessages;
                 pending.Handle.StartTracking(limits.ChangeEventsMax, isCatchingUp: pending.Command is TrackFrom);
                 break;
             case Track { On: false }:

@@ -27,6 +27,11 @@ internal static class ContentSamples
         ("v5-transaction", new ContentOp.Transaction(
             [new(new("a"), SectionCondition.Absent)],
             [new ContentOp.Set(new("a"), new byte[] { 1 }, 5) { Tag = new(1, SectionTag.New) }, new ContentOp.DeleteSection(new("b"))])),
+        ("v6-patch", new ContentOp.Patch(new("a"), 5, [new(new("a"), 4096, new byte[] { 7 })])),
+        ("v6-transaction", new ContentOp.Transaction([], [new ContentOp.Patch(new("a"), 5, [new(new("a"), 4096, new byte[] { 7 })])])
+        {
+            Messages = [new("c"u8.ToArray(), "m"u8.ToArray())],
+        }),
         ("if-unchanged", new ContentOp.IfUnchanged(12, new ContentOp.DeleteSection(A))),
         ("delete-ephemeral", new ContentOp.DeleteEphemeral(Owner.Session, [A, Binary])),
     ];

@@ -40,6 +40,7 @@ internal static class HostMessageSamples
         ("v5-logs", new Logs(7, [], []) { LeasesLeft = 550 }),
         ("v6-gossip-verdict", new GossipVerdict(7, B)),
         ("v5-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.Transaction([new(new("a"), 5)], []) { NeedsLink = true })),
+        ("v6-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.Patch(new("a"), 5, [new(new("a"), 4096, new byte[] { 7 })]))),
         ("logs-offer", new Logs(7, [], []) { IsWhole = true, Inventory = new(Store, [new(State with { Level = SaveLevel.Fsync, RestoredAt = 1_800 }, 12, 5)]) }),
         ("start-recovering", new Start(7, [], []) { Missing = [RequiredStore] }),
         ("recover", new Recover(7, IdleForm.NarrowedDigest) { Named = [Two] }),

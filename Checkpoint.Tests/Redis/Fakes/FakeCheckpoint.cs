@@ -17,6 +17,9 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
     private readonly SectionTable _table = new(attributes);
     private bool _isUnlinked;
 
+    /// <summary>Raised for each update, in their order.</summary>
+    public event Action<IMessage>? Tracked;
+
     public IncarnationId Incarnation { get; } = new(Guid.NewGuid());
 
     public CreationAttributes Attributes => attributes;
@@ -59,6 +62,23 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
             return answer?.Body is Data data ? FoundSection.AllOf(data.Buffers)[0] : null;
         }
     }
+
+    /// <inheritdoc cref="Checkpoint.Redis.IHostSession.TryPeek"/>
+    public FoundSection? TryPeek(SectionId id, long offset, int bytes)
+    {
+        lock (_gate)
+        {
+            if (_table.Outline(id) is not { } outline)
+                return new(SectionFacts.Absent, default);
+            var data = new byte[Math.Clamp(outline.Size - offset, 0, bytes)];
+            if (data.Length > 0)
+                _table.Find(id.Bytes.Span).CopyTo(offset, data);
+            return data.Length > DirectLookupMaxBytes ? null : new(outline.Facts, data);
+        }
+    }
+
+    /// <summary>Tells the trackers that they have missed updates.</summary>
+    public void LoseTrack() => Tracked?.Invoke(new Gap(0, _table.Sequence));
 
     /// <summary>Writes a section as a C or .NET client does.</summary>
     public void Put(SectionId id, ReadOnlyMemory<byte> data, long expirationTime = ContentOp.Set.Kept)
@@ -105,7 +125,11 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
     {
         var verdict = _table.Check(op, new PendingSections(_table), () => throw new NotSupportedException("The fake generates no ids."));
         if (verdict.Concrete is { } concrete)
-            _table.Apply(concrete, _table.Sequence + 1, AisTime.Now(clock));
+        {
+            var changes = _table.Apply(concrete, _table.Sequence + 1, AisTime.Now(clock));
+            Tracked?.Invoke(new Changed(0, _table.Sequence, changes) { Messages = (concrete as ContentOp.Transaction)?.Messages ?? [] });
+        }
+
         return new(0, verdict.Result.Status, verdict.Result.Reason, verdict.Result.ErroneousIndex);
     }
 }

@@ -17,6 +17,8 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
 
     public bool IsEnded => _isEnded;
 
+    public Action<IMessage>? Tracker { get; set; }
+
     public async Task<Answer> CallAsync(Command command, TimeSpan timeout)
     {
         if (_isEnded)
@@ -32,6 +34,14 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
         var (checkpoint, rights) = _open ?? throw new InvalidOperationException($"{command.GetType().Name} came before Open.");
         if (HandleChecks.Check(command, budget, rights, checkpoint.Attributes, Rules) is { } refusal)
             return AnswerOf(refusal);
+        if (command is Track)
+        {
+            checkpoint.Tracked += Tracker;
+            return new(0, AisStatus.Ok);
+        }
+
+        if (command is Lookup)
+            host.OnLookup();
         return command is Change change ? await host.CommitAsync(checkpoint, change) : checkpoint.Execute(command);
     }
 
@@ -40,10 +50,20 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
         state = 0;
         if (host.StaleSections.TryGetValue(id, out var stale))
             return stale;
-        return _open?.Checkpoint.TryLookup(id, bytes, out state);
+        return host.IsAlwaysPending ? null : _open?.Checkpoint.TryLookup(id, bytes, out state);
     }
 
-    public void Dispose() => _isEnded = true;
+    public FoundSection? TryPeek(ulong handle, SectionId id, long offset, int bytes)
+    {
+        host.OnPeek();
+        return _open?.Checkpoint.TryPeek(id, offset, bytes);
+    }
+
+    public void Dispose()
+    {
+        _isEnded = true;
+        _open?.Checkpoint.Tracked -= Tracker;
+    }
 
     private static Answer AnswerOf(Refusal refusal) => new(0, refusal.Status, refusal.Reason, refusal.ErroneousIndex);
 

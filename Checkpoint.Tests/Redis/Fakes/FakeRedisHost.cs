@@ -21,7 +21,7 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     TimeProvider IRedisHost.Clock => Clock;
 
-    public int Protocol => HostProtocol.Version;
+    public int Protocol { get; set; } = HostProtocol.Version;
 
     public long InFlightMaxBytes => inFlightMaxBytes;
 
@@ -36,6 +36,15 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     /// <summary>What this host still reads, because later updates are on a slow link. They arrive before the answer to a commit.</summary>
     public ConcurrentDictionary<SectionId, FoundSection> StaleSections { get; } = new();
+
+    /// <summary>Every key has an uncommitted change, as while another host keeps writing it, so no lookup is answered at once.</summary>
+    public bool IsAlwaysPending { get; set; }
+
+    /// <summary>Called before each lookup that waits.</summary>
+    public Action OnLookup { get; set; } = () => { };
+
+    /// <summary>Called before each read of a range.</summary>
+    public Action OnPeek { get; set; } = () => { };
 
     public bool HasLease { get; set; } = true;
 

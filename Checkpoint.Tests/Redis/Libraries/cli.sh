@@ -10,4 +10,6 @@ read -r
 
 [[ $("${cli[@]}" -3 --json hgetall cli:hash) == '{"field":"value"}' ]]
 [[ $("${cli[@]}" --scan --pattern 'cli:*' | wc -l) == 1001 ]]
+[[ $("${cli[@]}" rpush cli:list {1..5000}) == 5000 ]]
+[[ $("${cli[@]}" --bigkeys) == *'cli:list'*'has 5000 items'* ]]
 echo 'done'

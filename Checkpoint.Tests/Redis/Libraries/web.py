@@ -24,6 +24,7 @@ session.cycle_key()
 session.save()
 assert SessionStore(session.session_key)["cart"] == [1, 2]
 assert cache.get_many(["a", "count", "absent"]) == {"a": {"nested": True}, "count": 2}
+assert cache.keys("cou*") == ["count"]
 assert cache.delete_pattern("cou*") == 1
 cache.clear()
 assert cache.get("a") is None

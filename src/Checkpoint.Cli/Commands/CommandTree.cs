@@ -23,7 +23,7 @@ public sealed class CommandTree
         ("Inspect the cluster", [StatusCommand.Build, TopCommand.Build, ListCommand.Build, ShowCommand.Build, VerifyCommand.Build]),
         ("Read and change content",
             [GetCommand.Build, DumpCommand.Build, PutCommand.Build, DeleteCommand.Build, UnlinkCommand.Build, RetentionCommand.Build]),
-        ("Back up, restore and watch", [ExportCommand.Build, ImportCommand.Build, WatchCommand.Build]),
+        ("Back up, restore and watch", [ExportCommand.Build, ImportCommand.Build, MigrateCommand.Build, WatchCommand.Build]),
         ("Manage hosts", [DrainCommand.Build, ForceCommand.Build, UpgradeCommand.Build, FaultCommand.Build]),
         ("Run a leader", [RunCommand.Build]),
         ("Set up", [ConfigCommand.Build, DoctorCommand.Build, CertsCommand.Build, UsersCommand.Build, CompletionCommand.Build, ManualCommand.Build]),

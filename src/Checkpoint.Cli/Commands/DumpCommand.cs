@@ -39,8 +39,10 @@ public static class DumpCommand
         var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
         var sections = await link.SectionsAsync(opened, cancel);
         var corrupted = sections.Where(section => section.State == SectionState.Corrupted).Select(section => section.Id).ToHashSet();
+        var types = raw ? new() : await KeyTypes.ReadAsync(link, opened, cancel);
         using (var output = SectionOutput.Create(invocation, name, raw))
         {
+            output.Types = types;
             await foreach (var (section, data) in link.ReadAllAsync(opened, sections, cancel))
             {
                 output.Write(section, data, isDescribed: true);

@@ -102,7 +102,7 @@ public static class ExportCommand
             rows.RemoveAll(row => row.Name.Equals(ActiveNames.Checkpoint));
             using var progress = new SectionProgress(invocation.Terminal, rows.Count);
             using var writer = new ExportWriter(output) { Progress = progress };
-            writer.HasRedisKeys = await SnapshotExporter.HasRedisKeysAsync(link, patterns.Match, cancel);
+            writer.HasRedisKeys = await link.HasRedisKeysAsync(patterns.Match, cancel);
             foreach (var row in rows)
             {
                 if (await TryWriteAsync(new SnapshotExporter(link, writer, row), cancel))

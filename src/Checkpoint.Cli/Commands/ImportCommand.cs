@@ -36,8 +36,8 @@ public static class ImportCommand
     {
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
         var replaced = await ReplacedAsync(link, input.Plan, replaces, invocation.Terminal.Clock, cancel);
-        var hasTransactions = await link.ProtocolAsync(cancel) > HostProtocol.Implied;
-        if (!hasTransactions && input.Plan.FirstOrDefault(planned => planned.HasTags) is { } tagged)
+        var protocol = await link.ProtocolAsync(cancel) ?? HostProtocol.Implied;
+        if (input.Plan.FirstOrDefault(planned => planned.Protocol > protocol) is { } tagged)
             throw CliFailure.Refused(
                 AisStatus.NotSupported,
                 $"{tagged.Checkpoint.Name} has Redis keys, whose types and fencing numbers this cluster cannot store; nothing was imported",
@@ -45,7 +45,7 @@ public static class ImportCommand
         var notes = replaced.Count > 0 ? await KeepAsync(link, replaced, kept, invocation.Terminal, cancel) : [];
         var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal)
         {
-            SendsBatches = hasTransactions,
+            SendsBatches = protocol > HostProtocol.Implied,
         };
         try
         {
@@ -79,7 +79,7 @@ public static class ImportCommand
             using var progress = new SectionProgress(terminal, replaced.Count);
             using var file = new AtomicFile(kept, AtomicFile.OwnerOnly, cancel);
             using var writer = new ExportWriter(file.Stream) { Progress = progress };
-            writer.HasRedisKeys = await SnapshotExporter.HasRedisKeysAsync(link, replaced.Contains, cancel);
+            writer.HasRedisKeys = await link.HasRedisKeysAsync(replaced.Contains, cancel);
             foreach (var row in (await link.ListCurrentAsync(cancel)).Where(row => replaced.Contains(row.Name)))
                 await KeepAsync(new SnapshotExporter(link, writer, row), notes, cancel);
             writer.Finish();

@@ -1,5 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
 using Checkpoint.Cli.Views;
 
@@ -8,6 +9,8 @@ namespace Checkpoint.Cli.Commands;
 /// <summary>The forms of <c>get</c> and <c>dump</c>. Sections are written as they come; nothing is held.</summary>
 public abstract class SectionOutput : IDisposable
 {
+    public KeyTypes Types { get; set; } = new();
+
     public static SectionOutput Create(Invocation invocation, CheckpointName name, bool raw) =>
         invocation.Json ? new Json(invocation.Terminal, name) : raw ? new Raw(invocation.Terminal) : new Readable(invocation.Terminal);
 
@@ -33,8 +36,13 @@ public abstract class SectionOutput : IDisposable
         {
             if (_count++ > 0)
                 terminal.Out.WriteLine();
-            terminal.Out.WriteLine(terminal.Style.Bold(SectionsView.Heading(section)));
-            HexDump.Write(terminal.Out, data.Span);
+            var elements = ElementsView.TryOf(Types.StoredTypeOf(section.Id), data);
+            var type = elements is null ? "" : $"  {Types.NameOf(section.Id)}";
+            terminal.Out.WriteLine(terminal.Style.Bold(SectionsView.Heading(section) + type));
+            if (elements is null)
+                HexDump.Write(terminal.Out, data.Span);
+            else
+                elements.WriteText(terminal.Out);
         }
 
         public override void Dispose()
@@ -72,6 +80,12 @@ public abstract class SectionOutput : IDisposable
             }
 
             _json.WriteBase64String("data", data.Span);
+            if (ElementsView.TryOf(Types.StoredTypeOf(section.Id), data) is { } elements)
+            {
+                _json.WriteString("type", Types.NameOf(section.Id));
+                elements.WriteJson(_json);
+            }
+
             _json.WriteEndObject();
             _json.Flush();
         }

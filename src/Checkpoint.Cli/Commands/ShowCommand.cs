@@ -22,20 +22,21 @@ public static class ShowCommand
     {
         await using var link = await invocation.ConnectAsync(cancel);
         var detail = await link.CallAsync(client => client.ShowAsync(name, cancel), cancel);
-        var sections = withSections ? await SectionsAsync(link, name, cancel) : null;
+        var (sections, types) = withSections ? await SectionsAsync(link, name, cancel) : (null, new());
         var store = await link.AskNewerAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(name), cancel);
-        var view = new DetailView(detail, sections) { Level = store?.Figures is null ? null : store.Level };
+        var view = new DetailView(detail, sections) { Level = store?.Figures is null ? null : store.Level, Types = types };
         if (invocation.Json)
             JsonOutput.Document(invocation.Terminal, view.WriteJson);
         else
             view.WriteText(invocation.Terminal.Out, invocation.Terminal.Style);
     }
 
-    private static async Task<IReadOnlyList<SectionDescriptor>> SectionsAsync(HostLink link, CheckpointName name, CancellationToken cancel)
+    private static async Task<(IReadOnlyList<SectionDescriptor>?, KeyTypes)> SectionsAsync(HostLink link, CheckpointName name, CancellationToken cancel)
     {
         var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
         var sections = await link.SectionsAsync(opened, cancel);
+        var types = await KeyTypes.ReadAsync(link, opened, cancel);
         await link.CloseAsync(opened, cancel);
-        return sections;
+        return (sections, types);
     }
 }

@@ -173,6 +173,16 @@ public sealed class HostLink : IAsyncDisposable
         }
     }
 
+    /// <summary>Before protocol 6 it is false. Exports then keep the format that release 0.4 can read.</summary>
+    public async Task<bool> HasRedisKeysAsync(Func<CheckpointName, bool> isChosen, CancellationToken cancel)
+    {
+        var protocol = await ProtocolAsync(cancel);
+        if (protocol is null or < HostProtocol.Sixth)
+            return false;
+        var tagged = await AskAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListTaggedCheckpoints(), cancel);
+        return tagged.Rows.Any(row => !row.Unlinked && isChosen(row.Name));
+    }
+
     /// <returns>Null if the checkpoint was deleted meanwhile.</returns>
     public async Task<SessionProtocol.ReplicasCompared?> CompareAsync(IncarnationId incarnation, CancellationToken cancel)
     {

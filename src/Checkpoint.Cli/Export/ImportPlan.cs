@@ -1,11 +1,13 @@
+using Checkpoint.Protocol.Collections;
+
 namespace Checkpoint.Cli.Export;
 
 /// <summary>One checkpoint of an export file.</summary>
 /// <param name="Changed">Its sections that come twice in the file, or were deleted while it was made: the first time does not count.</param>
 public sealed record PlannedCheckpoint(ExportRecord.Checkpoint Checkpoint, HashSet<SectionId> Changed)
 {
-    /// <summary>A section has a type and a fencing number, which need host protocol 5.</summary>
-    public bool HasTags { get; set; }
+    /// <summary>The oldest host protocol that can store the types and fencing numbers of its sections.</summary>
+    public int Protocol { get; set; } = HostProtocol.Implied;
 }
 
 /// <summary>What an export file has, known after it was read once to its end: so nothing is changed for the sake of a damaged one.</summary>
@@ -25,10 +27,12 @@ public static class ImportPlan
                 throw new WireFormatException("is damaged: sections without a checkpoint");
             else if (record is ExportRecord.Changed changed)
                 plan[^1].Changed.UnionWith(changed.Ids);
-            else if (record is ExportRecord.Section { Tag.IsNone: false })
-                plan[^1].HasTags = true;
+            else if (record is ExportRecord.Section { Tag.IsNone: false } section)
+                plan[^1].Protocol = Math.Max(plan[^1].Protocol, ProtocolOf(section.Tag));
         }
 
         return plan;
     }
+
+    private static int ProtocolOf(SectionTag tag) => RedisKeys.NeedsProtocol6(tag.Type) ? HostProtocol.Sixth : HostProtocol.Implied + 1;
 }

@@ -10,11 +10,6 @@ namespace Checkpoint.Cli.Export;
 /// </summary>
 internal sealed class SnapshotExporter(HostLink link, ExportWriter file, CheckpointRow row)
 {
-    /// <summary>For <see cref="ExportWriter.HasRedisKeys"/>. Before protocol 6 it is false, because release 0.4 must still read every file.</summary>
-    public static async Task<bool> HasRedisKeysAsync(HostLink link, Func<CheckpointName, bool> isExported, CancellationToken cancel) =>
-        await link.ProtocolAsync(cancel) >= HostProtocol.Sixth
-        && (await link.AskAsync<CheckpointList>(new ListTaggedCheckpoints(), cancel)).Rows.Any(row => !row.Unlinked && isExported(row.Name));
-
     /// <inheritdoc cref="CheckpointExporter.RunAsync"/>
     public async Task<ExportedCheckpoint?> RunAsync(CancellationToken cancel)
     {

@@ -23,6 +23,7 @@ public static class Examples
         ["retention"] = ["checkpoint retention calls 7d"],
         ["export"] = ["checkpoint export calls.ckpt 'calls*'"],
         ["import"] = ["checkpoint import calls.ckpt"],
+        ["migrate"] = ["checkpoint migrate redis://old.example:6379/0 sessions"],
         ["watch"] = ["checkpoint watch calls"],
         ["drain"] = ["checkpoint drain ckpt-c"],
         ["force"] = ["checkpoint force ckpt-a ckpt-b --yes"],

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Views;
@@ -13,6 +14,8 @@ public sealed class DetailView(SessionProtocol.CheckpointDetail detail, IReadOnl
 {
     /// <summary>Null on a host without a store.</summary>
     public SaveLevel? Level { get; init; }
+
+    public KeyTypes Types { get; init; } = new();
 
     private string? LevelText => Level?.ToString().ToLowerInvariant();
 
@@ -30,7 +33,7 @@ public sealed class DetailView(SessionProtocol.CheckpointDetail detail, IReadOnl
             return;
 
         to.WriteLine();
-        SectionsView.WriteText(to, sections, style);
+        SectionsView.WriteText(to, sections, Types, style);
     }
 
     public void WriteJson(Utf8JsonWriter json)
@@ -59,7 +62,7 @@ public sealed class DetailView(SessionProtocol.CheckpointDetail detail, IReadOnl
         if (sections is not null)
         {
             json.WritePropertyName("sections");
-            SectionsView.WriteJson(json, sections);
+            SectionsView.WriteJson(json, sections, Types);
         }
 
         json.WriteEndObject();

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Views;
@@ -6,29 +7,35 @@ namespace Checkpoint.Cli.Views;
 /// <summary>Section descriptors, as <c>show --sections</c> lists them and <c>dump</c> heads each content.</summary>
 public static class SectionsView
 {
-    public static void WriteText(TextWriter to, IReadOnlyList<SectionDescriptor> sections, Style style)
+    public static void WriteText(TextWriter to, IReadOnlyList<SectionDescriptor> sections, KeyTypes types, Style style)
     {
-        var table = new TextTable("SECTION", ">SIZE", "STATE", "LAST UPDATE", "EXPIRES");
+        string[] titles = ["SECTION", ">SIZE", "STATE", "LAST UPDATE", "EXPIRES"];
+        var table = new TextTable(types.HasCollections ? [.. titles, "TYPE"] : titles);
         foreach (var section in sections)
         {
-            table.Add(
+            string[] cells =
+            [
                 section.Id.ToString(),
                 section.Size.ToString(),
                 StateOf(section),
                 DurationText.OfTime(section.LastUpdate),
-                DurationText.OfTime(section.ExpirationTime));
+                DurationText.OfTime(section.ExpirationTime),
+            ];
+            table.Add(types.HasCollections ? [.. cells, types.NameOf(section.Id)] : cells);
         }
 
         table.Write(to, style);
     }
 
-    public static void WriteJson(Utf8JsonWriter json, IReadOnlyList<SectionDescriptor> sections)
+    public static void WriteJson(Utf8JsonWriter json, IReadOnlyList<SectionDescriptor> sections, KeyTypes types)
     {
         json.WriteStartArray();
         foreach (var section in sections)
         {
             json.WriteStartObject();
             WriteMembers(json, section);
+            if (types.StoredTypeOf(section.Id) != 0)
+                json.WriteString("type", types.NameOf(section.Id));
             json.WriteEndObject();
         }
 

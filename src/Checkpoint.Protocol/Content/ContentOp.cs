@@ -30,7 +30,7 @@ public abstract record ContentOp
     /// Changes of different sections in one update, if all conditions hold. Otherwise it ends in FAILED_OPERATION with the index of a
     /// condition. The primary orders only the changes. It needs host protocol 5.
     /// </summary>
-    /// <param name="Changes">Each creates, sets or deletes an ordinary section, or sets its expiration time.</param>
+    /// <param name="Changes">Each creates, sets, patches or deletes an ordinary section, or sets its expiration time.</param>
     public sealed record Transaction(IReadOnlyList<SectionCondition> Conditions, IReadOnlyList<ContentOp> Changes) : ContentOp
     {
         /// <summary>Of the conditions, and of the changes. The primary checks them in one step.</summary>
@@ -42,8 +42,30 @@ public abstract record ContentOp
         /// <summary>If a condition fails, the primary briefly holds other sessions' transactions back, so that a retry succeeds.</summary>
         public bool AsksPriority { get; init; }
 
+        /// <summary>Every host passes them on to its Redis subscribers when it applies the update. They need host protocol 6.</summary>
+        public IReadOnlyList<ChannelMessage> Messages { get; init; } = [];
+
+        /// <summary>It only checks its conditions.</summary>
+        public bool IsEmpty => Changes.Count == 0 && Messages.Count == 0;
+
+        /// <summary>Of the messages.</summary>
+        public long MessageBytes => Messages.Count == 0 ? 0 : Messages.Sum(message => message.Bytes);
+
         /// <inheritdoc/>
-        public override long DataBytes { get; } = Changes.Sum(change => change.DataBytes);
+        public override long DataBytes => ChangeBytes + MessageBytes;
+
+        private long ChangeBytes { get; } = Changes.Sum(change => change.DataBytes);
+    }
+
+    /// <summary>
+    /// Writes ranges of a section that exists, and sets its expiration time. Unlike a <see cref="Write"/>, it keeps the section's tag. Only
+    /// within a <see cref="Transaction"/>, and it needs host protocol 6.
+    /// </summary>
+    /// <param name="Elements">All have this id.</param>
+    public sealed record Patch(SectionId Id, long ExpirationTime, IReadOnlyList<WriteElement> Elements) : ContentOp
+    {
+        /// <inheritdoc/>
+        public override long DataBytes { get; } = Elements.Sum(element => (long)element.Data.Length);
     }
 
     /// <summary>saCkptSectionDelete.</summary>

@@ -18,6 +18,8 @@ public static class ContentOpCodec
     private const byte Set = 10;
     private const byte IfUnchanged = 11;
     private const byte Transaction = 12;
+    private const byte Patch = 13;
+    private const byte PublishingTransaction = 14;
 
     /// <summary>An id's length, an offset, a data length.</summary>
     private const int WriteElementSizeMinBytes = 2 + 8 + 4;
@@ -33,7 +35,8 @@ public static class ContentOpCodec
         ContentOp.Overwrite overwrite => (long)overwrite.Id.Length + overwrite.Data.Length,
         ContentOp.CreateSection create => (long)create.Id.Length + create.Data.Length,
         ContentOp.Transaction all => all.Conditions.Sum(condition => (long)ConditionSizeMinBytes + condition.Id.Length)
-            + all.Changes.Sum(change => 1 + WriteElementSizeMinBytes + SectionTag.SizeBytes + SizeHint(change)),
+            + all.Changes.Sum(change => 1 + WriteElementSizeMinBytes + SectionTag.SizeBytes + SizeHint(change)) + all.MessageBytes,
+        ContentOp.Patch patch => patch.Id.Length + ((long)WriteElementSizeMinBytes * patch.Elements.Count) + patch.DataBytes,
         ContentOp.DeleteSection delete => delete.Id.Length,
         ContentOp.SetExpiration set => set.Id.Length,
         ContentOp.Corrupt corrupt => corrupt.Id.Length,
@@ -68,8 +71,20 @@ public static class ContentOpCodec
                     writer.Owner(create.Owner);
                 break;
             case ContentOp.Transaction transaction:
-                writer.U8(Transaction);
+                writer.U8(transaction.Messages.Count == 0 ? Transaction : PublishingTransaction);
                 WriteTransaction(writer, transaction);
+                if (transaction.Messages.Count > 0)
+                    writer.List(transaction.Messages, WriteMessage);
+                break;
+            case ContentOp.Patch patch:
+                writer.U8(Patch);
+                writer.Section(patch.Id);
+                writer.I64(patch.ExpirationTime);
+                writer.List(patch.Elements, static (writer, element) =>
+                {
+                    writer.I64(element.Offset);
+                    writer.Data(element.Data);
+                });
                 break;
             case ContentOp.DeleteSection delete:
                 writer.U8(DeleteSection);
@@ -126,6 +141,10 @@ public static class ContentOpCodec
     {
         IfUnchanged => new ContentOp.IfUnchanged(reader.I64(), ReadPlain(reader.U8(), ref reader)),
         Transaction => ReadTransaction(ref reader),
+        PublishingTransaction => ReadTransaction(ref reader) with
+        {
+            Messages = reader.List(2 * sizeof(uint), static (ref reader) => new ChannelMessage(reader.Bytes(), reader.Bytes())),
+        },
         var kind => ReadPlain(kind, ref reader),
     };
 
@@ -141,6 +160,7 @@ public static class ContentOpCodec
         Overwrite => new ContentOp.Overwrite(reader.Section(), reader.Bytes()),
         Corrupt => new ContentOp.Corrupt(reader.Section()),
         Set => ReadSet(ref reader),
+        Patch => ReadPatch(ref reader),
         var other => throw new WireFormatException($"content change of kind {other}"),
     };
 
@@ -170,6 +190,22 @@ public static class ContentOpCodec
             var other => other,
         });
         return new(conditions, changes) { NeedsLink = reader.Bool(), AsksPriority = reader.Bool() };
+    }
+
+    private static void WriteMessage(WireWriter writer, ChannelMessage message)
+    {
+        writer.Bytes(message.Channel.Span);
+        writer.Data(message.Payload);
+    }
+
+    private static ContentOp.Patch ReadPatch(ref WireReader reader)
+    {
+        var id = reader.Section();
+        var time = reader.I64();
+        var elements = new WriteElement[reader.Count(sizeof(long) + sizeof(uint))];
+        for (var index = 0; index < elements.Length; index++)
+            elements[index] = new(id, reader.I64(), reader.Bytes());
+        return new(id, time, elements);
     }
 
     private static void WriteCreate(WireWriter writer, ContentOp.CreateSection create)

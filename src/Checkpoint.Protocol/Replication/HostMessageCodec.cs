@@ -66,7 +66,7 @@ public static partial class HostMessageCodec
     private static int ItemsOf(ContentOp op) => op switch
     {
         ContentOp.Write write => write.Elements.Count,
-        ContentOp.Transaction all => all.Conditions.Count + all.Changes.Count,
+        ContentOp.Transaction all => all.Conditions.Count + all.Changes.Count + all.Messages.Count,
         ContentOp.ExpireSections expire => expire.Ids.Count,
         ContentOp.DeleteEphemeral owned => owned.Ids.Count,
         _ => 0,

@@ -31,7 +31,7 @@ public abstract record LogBody
     /// <param name="Number">The session's number of the request.</param>
     public sealed record Content(ContentOp Op, SessionId Writer, ulong Handle, ulong Number) : LogBody
     {
-        public override long DataBytes { get; } = Op is ContentOp.Transaction all ? all.Changes.Sum(BytesOf) : BytesOf(Op);
+        public override long DataBytes { get; } = Op is ContentOp.Transaction all ? all.Changes.Sum(BytesOf) + all.MessageBytes : BytesOf(Op);
 
         private static long BytesOf(ContentOp op) =>
             op.DataBytes + (op is ContentOp.CreateSection create ? create.Id.Length + LogEntry.SectionOverheadBytes : 0);

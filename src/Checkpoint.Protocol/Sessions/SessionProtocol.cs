@@ -86,7 +86,11 @@ public static class SessionProtocol
 
     /// <summary>A tracked checkpoint changed: one stable update. In order, without gaps, else a <see cref="Gap"/> stands in between.</summary>
     /// <param name="Position">The update's sequence in the checkpoint's one order.</param>
-    public sealed record Changed(ulong Handle, long Position, IReadOnlyList<SectionChange> Changes) : IMessage;
+    public sealed record Changed(ulong Handle, long Position, IReadOnlyList<SectionChange> Changes) : IMessage
+    {
+        /// <summary>Only for a <see cref="Track"/> with messages, and never encoded.</summary>
+        public IReadOnlyList<ChannelMessage> Messages { get; init; } = [];
+    }
 
     /// <summary>
     /// The client was too slow: changes up to and including <paramref name="Position"/> were not told. Position
@@ -165,7 +169,11 @@ public static class SessionProtocol
     public sealed record IterationFinalize(ulong Iteration) : Command;
 
     /// <summary>Starts or stops <see cref="Changed"/> for a handle. Ok without a body.</summary>
-    public record Track(ulong Handle, bool On) : Command;
+    public record Track(ulong Handle, bool On) : Command
+    {
+        /// <summary>Also tell what Redis clients publish. It is not encoded, so only a client in the host's process can ask for it.</summary>
+        public bool WithMessages { get; init; }
+    }
 
     /// <summary>Starts <see cref="Changed"/>, and tells what was missed until then. Ok with <see cref="Tracked"/>, before the first of them.</summary>
     /// <param name="After">The last position that the client was told; null: nothing was missed.</param>

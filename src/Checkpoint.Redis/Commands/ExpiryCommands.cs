@@ -3,6 +3,21 @@ namespace Checkpoint.Redis;
 /// <summary>Each unit is given in milliseconds.</summary>
 internal static class ExpiryCommands
 {
+    private const long Second = 1000;
+
+    public static KeyCommand[] All =>
+    [
+        new("expire", -3, Effect.Writes, call => Expire(call, Second, isAbsolute: false)),
+        new("pexpire", -3, Effect.Writes, call => Expire(call, 1, isAbsolute: false)),
+        new("expireat", -3, Effect.Writes, call => Expire(call, Second, isAbsolute: true)),
+        new("pexpireat", -3, Effect.Writes, call => Expire(call, 1, isAbsolute: true)),
+        new("persist", 2, Effect.Writes, Persist),
+        new("ttl", 2, Effect.Reads, call => TimeSince(call, call.Keys.NowMilliseconds, Second)),
+        new("pttl", 2, Effect.Reads, call => TimeSince(call, call.Keys.NowMilliseconds, 1)),
+        new("expiretime", 2, Effect.Reads, call => TimeSince(call, 0, Second)),
+        new("pexpiretime", 2, Effect.Reads, call => TimeSince(call, 0, 1)),
+    ];
+
     public static Reply Expire(Call call, long unit, bool isAbsolute)
     {
         var conditions = ConditionsOf(call);
@@ -30,13 +45,14 @@ internal static class ExpiryCommands
         return 1;
     }
 
-    public static Reply TimeToLive(Call call, long unit) => call.Keys.Find(call[1]) switch
+    /// <param name="since">Milliseconds since 1970 UTC.</param>
+    public static Reply TimeSince(Call call, long since, long unit) => call.Keys.Find(call[1]) switch
     {
         { Exists: false } => -2,
         { ExpirationTime: AisTime.End } => -1,
 
         // A key can be past its time by this host's clock, and not yet by the primary's.
-        var key => (Math.Max(0, (key.ExpirationTime / AisTime.NanosecondsPerMillisecond) - call.Keys.NowMilliseconds) + (unit / 2)) / unit,
+        var key => (Math.Max(0, (key.ExpirationTime / AisTime.NanosecondsPerMillisecond) - since) + (unit / 2)) / unit,
     };
 
     /// <returns>Nanoseconds since 1970 UTC, which end in the year 2262.</returns>

@@ -3,27 +3,67 @@ namespace Checkpoint.Redis;
 /// <summary>Commands for keys of any type, or for none.</summary>
 internal static class GenericCommands
 {
+    public static KeyCommand[] All =>
+    [
+        new("del", -2, Effect.Writes, Delete),
+        new("unlink", -2, Effect.Writes, Delete),
+        new("exists", -2, Effect.Reads, Exists),
+        new("touch", -2, Effect.Reads, Exists),
+        new("type", 2, Effect.Reads, Type),
+        new("rename", 3, Effect.Writes, call => Rename(call, replaces: true) ? Reply.Ok : Reply.Nil),
+        new("renamenx", 3, Effect.Writes, call => Rename(call, replaces: false) ? 1 : 0),
+        new("copy", -3, Effect.Writes, Copy),
+        new("memory|usage", -3, Effect.Reads, MemoryUsage),
+        new("publish", 3, Effect.Publishes, Publish),
+        new("ping", -1, Effect.Reads, call => Ping(call.Arguments)),
+        new("echo", 2, Effect.Reads, call => new Reply.Bulk(call[1])),
+        new("time", 1, Effect.Reads, Time),
+    ];
+
     public static Reply Delete(Call call) => call.Arguments.Skip(1).Count(name => call.Keys.Find(name).DeleteIfExists());
 
     public static Reply Exists(Call call) => call.Arguments.Skip(1).Count(name => call.Keys.Find(name).Exists);
 
     public static Reply Type(Call call) =>
-        new Reply.Status(call.Keys.Find(call[1]) is { Exists: true } key ? Key.NameOf(key.Type) : "none");
+        new Reply.Status(call.Keys.Find(call[1]) is { Exists: true } key ? RedisKeys.NameOf(key.Type) : "none");
 
-    public static Reply Rename(Call call)
+    /// <returns>Whether the key has the new name. It has not if that is taken and must not be replaced.</returns>
+    public static bool Rename(Call call, bool replaces)
     {
-        if (call.Keys.Read(call[1], null) is not { Exists: true } source)
+        if (call.Keys.Read(call[1]) is not { Exists: true } source)
             throw new ReplyException("ERR no such key");
-        var target = call.Keys.Replace(call[2]);
-        if (target == source)
-            return Reply.Ok;
-        var data = source.Data;
-        call.Keys.Charge(data.Length);
-        target.Delete();
-        target.Set(data, source.Type);
-        target.SetExpiration(source.ExpirationTime);
+        var target = replaces ? call.Keys.Replace(call[2]) : call.Keys.Find(call[2]);
+        if (target == source || (target.Exists && !replaces))
+            return replaces;
+        CopyValue(call, source, target);
         source.Delete();
-        return Reply.Ok;
+        return true;
+    }
+
+    public static Reply Copy(Call call)
+    {
+        if (call.Arguments.Skip(3).FirstOrDefault(option => option.Keyword() != "replace") is { } other)
+            throw other.Keyword() == "db" ? new ReplyException("ERR COPY cannot leave the selected database") : ReplyException.Syntax;
+        if (call[1].SequenceEqual(call[2]))
+            throw new ReplyException("ERR source and destination objects are the same");
+        var source = call.Keys.Read(call[1]);
+        var target = call.Keys.Find(call[2]);
+        if (!source.Exists || (target.Exists && call.Count == 3))
+            return 0;
+        CopyValue(call, source, target);
+        return 1;
+    }
+
+    /// <summary>It returns the receivers on this host, as a node of a Redis Cluster does.</summary>
+    public static Reply Publish(Call call)
+    {
+        call.Keys.RequireProtocol6("PUBLISH needs");
+        var message = new ChannelMessage(call[1], call[2]);
+        if (call.Caller.Channels.IsSelected)
+            call.Keys.Publish(message);
+        else
+            call.Keys.Current.LaterMessages.Add(message);
+        return call.Caller.Channels.CountReceivers(call[1]);
     }
 
     /// <summary>The number is exact, so SAMPLES changes nothing.</summary>
@@ -40,7 +80,7 @@ internal static class GenericCommands
     {
         if (call.Count > 3)
             throw ReplyException.Arity("checkpoint.fence");
-        var key = call.Count == 2 ? call.Keys.Find(call[1]) : call.Keys.Read(call[1], KeyType.String);
+        var key = call.Count == 2 ? call.Keys.Find(call[1]) : call.Keys.ReadText(call[1]);
         if (!key.Exists || (call.Count == 3 && !key.Data.Span.SequenceEqual(call[2])))
             return Reply.Nil;
         return key.Stored?.Tag is { IsNone: false } tag
@@ -57,4 +97,13 @@ internal static class GenericCommands
 
     public static Reply Time(Call call) =>
         new Reply.List([$"{call.Keys.Now / AisTime.NanosecondsPerSecond}", $"{call.Keys.Now % AisTime.NanosecondsPerSecond / 1000}"]);
+
+    private static void CopyValue(Call call, Key source, Key target)
+    {
+        var (type, data) = source.Value(call.Keys.HasProtocol6);
+        call.Keys.Charge(data.Length);
+        target.Delete();
+        target.Set(data, type);
+        target.SetExpiration(source.ExpirationTime);
+    }
 }

@@ -2,69 +2,100 @@ namespace Checkpoint.Redis;
 
 internal static class HashCommands
 {
-    /// <summary>A hash is one section, so each command decodes all its fields.</summary>
-    private const int FieldsMax = 65_536;
+    /// <summary>Before protocol 6 a hash is one flat value, so each command decodes all its fields.</summary>
+    private const int FlatFieldsMax = 65_536;
 
-    public static Reply Get(Call call) => ValueOf(HashOf(call), call[2]);
+    public static KeyCommand[] All =>
+    [
+        new("hget", 3, Effect.Reads, call => Reply.BulkOrNil(HashOf(call).Get(call[2]))),
+        new("hmget", -3, Effect.Reads, GetMany),
+        new("hgetall", 2, Effect.Reads, call => new Reply.Map([.. FieldsOf(call).SelectMany(PairOf)])),
+        new("hkeys", 2, Effect.Reads, call => new Reply.List([.. FieldsOf(call).Select(entry => new Reply.Bulk(entry.Key))])),
+        new("hvals", 2, Effect.Reads, call => new Reply.List([.. FieldsOf(call).Select(entry => new Reply.Bulk(entry.Value))])),
+        new("hlen", 2, Effect.Reads, call => HashOf(call).Count),
+        new("hexists", 3, Effect.Reads, call => HashOf(call).Get(call[2]) is null ? 0 : 1),
+        new("hstrlen", 3, Effect.Reads, call => HashOf(call).Get(call[2])?.Length ?? 0),
+        new("hrandfield", -2, Effect.Reads, RandomFields),
+        new("hset", -4, Effect.Writes, Set),
+        new("hmset", -4, Effect.Writes, SetMany),
+        new("hsetnx", 4, Effect.Writes, SetIfAbsent),
+        new("hdel", -3, Effect.Writes, Delete),
+        new("hincrby", 4, Effect.Writes, Add),
+        new("hincrbyfloat", 4, Effect.Writes, AddReal),
+    ];
 
-    public static Reply GetMany(Call call)
+    public static Reply[] PairOf(TreeEntry entry) => [new Reply.Bulk(entry.Key), new Reply.Bulk(entry.Value)];
+
+    private static FieldMap HashOf(Call call) => call.Keys.Open<FieldMap>(call[1], KeyType.Hash);
+
+    private static IEnumerable<TreeEntry> FieldsOf(Call call) => call.Keys.Counted(HashOf(call).All);
+
+    private static Reply.List GetMany(Call call)
     {
         var hash = HashOf(call);
-        return new Reply.List([.. call.Arguments.Skip(2).Select(name => ValueOf(hash, name))]);
+        return new Reply.List([.. call.Arguments.Skip(2).Select(name => Reply.BulkOrNil(hash.Get(name)))]);
     }
 
-    public static Reply GetAll(Call call)
+    private static Reply RandomFields(Call call)
     {
-        var fields = HashOf(call).Fields;
-        call.Keys.Charge(fields.Keys.Sum(name => name.Length + (2L * RequestParser.ArgumentOverhead)));
-        return new Reply.Map([.. fields.SelectMany(field => (Reply[])[field.Key, new Reply.Bulk(field.Value)])]);
+        var count = RandomRanks.CountOf(call, "withvalues");
+        var hash = HashOf(call);
+        var entries = RandomRanks.Of(call, count ?? 1, hash.Count).Select(hash.At).ToList();
+        if (call.Count == 4)
+            return new Reply.Pairs([.. entries.SelectMany(PairOf)]);
+        var names = entries.ConvertAll(Reply (entry) => new Reply.Bulk(entry.Key));
+        return count is null ? names.FirstOrDefault(Reply.Nil) : new Reply.List(names);
     }
 
-    public static Reply Set(Call call)
+    private static Reply Set(Call call)
     {
         if (call.Count % 2 != 0)
             throw ReplyException.Arity(call[0].Keyword());
         var hash = HashOf(call);
-        var before = hash.Fields.Count;
+        var before = hash.Count;
         for (var index = 2; index < call.Count; index += 2)
-            Put(hash, call[index], call[index + 1]);
-        return hash.Fields.Count - before;
+            Put(call, hash, call[index], call[index + 1]);
+        return hash.Count - before;
     }
 
-    public static Reply SetMany(Call call)
+    private static Reply SetMany(Call call)
     {
         Set(call);
         return Reply.Ok;
     }
 
-    public static Reply Delete(Call call)
+    private static Reply SetIfAbsent(Call call) => HashOf(call).Get(call[2]) is null ? Set(call) : 0;
+
+    private static Reply Delete(Call call)
     {
         var hash = HashOf(call);
-        var deleted = call.Arguments.Skip(2).Count(name => hash.Fields.Remove(name.Text()));
-        if (deleted > 0)
-            hash.SaveFields();
-        return deleted;
+        return call.Arguments.Skip(2).Count(name => hash.Remove(name));
     }
 
-    public static Reply Add(Call call)
+    private static Reply Add(Call call)
     {
-        var (amount, hash) = (call[3].Integer(), HashOf(call));
-        var old = hash.Fields.TryGetValue(call[2].Text(), out var value) ? value.Span.Integer("ERR hash value is not an integer") : 0;
+        var amount = call[3].Integer();
+        var hash = HashOf(call);
+        var old = hash.Get(call[2]) is { } value ? value.Span.Integer("ERR hash value is not an integer") : 0;
         var sum = StringCommands.Sum(old, amount);
-        Put(hash, call[2], Argument.Of(sum));
+        Put(call, hash, call[2], Argument.Of(sum));
         return sum;
     }
 
-    private static Key HashOf(Call call) => call.Keys.Read(call[1], KeyType.Hash);
-
-    private static Reply ValueOf(Key hash, byte[] name) =>
-        hash.Fields.TryGetValue(name.Text(), out var value) ? new Reply.Bulk(value) : Reply.Nil;
-
-    private static void Put(Key hash, byte[] name, byte[] value)
+    private static Reply.Bulk AddReal(Call call)
     {
-        hash.Fields[name.Text()] = value;
-        if (hash.Fields.Count > FieldsMax)
-            throw new LimitException($"a hash may have {FieldsMax} fields");
-        hash.SaveFields();
+        if (!double.IsFinite(call[3].Real()))
+            throw new ReplyException("ERR value is NaN or Infinity");
+        var hash = HashOf(call);
+        var sum = Argument.RealSum(hash.Get(call[2]) is { } value ? value.Span : "0"u8, call[3], "ERR hash value is not a float");
+        Put(call, hash, call[2], sum);
+        return new Reply.Bulk(sum);
+    }
+
+    private static void Put(Call call, FieldMap hash, byte[] name, byte[] value)
+    {
+        hash.Put(name, value);
+        if (hash.Count > FlatFieldsMax && !call.Keys.HasProtocol6)
+            throw new LimitException($"before host protocol 6, a hash may have {FlatFieldsMax} fields");
     }
 }

@@ -3,7 +3,12 @@ using System.Collections.Frozen;
 namespace Checkpoint.Redis;
 
 /// <summary>Who sends a command.</summary>
-internal sealed record Caller(string User, bool MayWrite, ScriptCache Scripts);
+internal sealed record Caller(string User, bool MayWrite, ScriptCache Scripts, CallerChannels Channels);
+
+/// <summary>The channels of a user. They belong to its database 0.</summary>
+/// <param name="IsSelected">That database is the selected one, so a message can be part of a commit.</param>
+/// <param name="CountReceivers">The subscriptions on this host that a message to a channel reaches.</param>
+internal sealed record CallerChannels(bool MayPublish, bool IsSelected, Func<byte[], int> CountReceivers);
 
 /// <summary>One execution of a <see cref="KeyCommand"/>.</summary>
 /// <param name="Arguments">The first is the command's name.</param>
@@ -11,12 +16,18 @@ internal readonly record struct Call(Keyspace Keys, byte[][] Arguments, Caller C
 {
     public int Count => Arguments.Length;
 
+    public bool IsInScript { get; init; }
+
     public byte[] this[int index] => Arguments[index];
 }
 
 internal enum Effect
 {
     Reads,
+
+    /// <summary>It needs the right to write database 0, and changes no key.</summary>
+    Publishes,
+
     Writes,
 
     /// <summary>It runs Lua, and a script cannot call it.</summary>
@@ -27,72 +38,39 @@ internal enum Effect
 /// <param name="Arity">With the name; a negative one is a minimum.</param>
 internal sealed record KeyCommand(string Name, int Arity, Effect Effect, Func<Call, Reply> Body)
 {
-    private const long Second = 1000;
-
-    public static readonly FrozenDictionary<string, KeyCommand> All = new KeyCommand[]
+    public static readonly FrozenDictionary<string, KeyCommand> All = new[]
     {
-        new("get", 2, Effect.Reads, StringCommands.Get),
-        new("mget", -2, Effect.Reads, StringCommands.GetMany),
-        new("getex", -2, Effect.Writes, StringCommands.GetAndExpire),
-        new("getdel", 2, Effect.Writes, StringCommands.GetAndDelete),
-        new("set", -3, Effect.Writes, StringCommands.Set),
-        new("setex", 4, Effect.Writes, call => StringCommands.SetExpiring(call, Second)),
-        new("psetex", 4, Effect.Writes, call => StringCommands.SetExpiring(call, 1)),
-        new("setnx", 3, Effect.Writes, StringCommands.SetIfAbsent),
-        new("mset", -3, Effect.Writes, StringCommands.SetMany),
-        new("incr", 2, Effect.Writes, call => StringCommands.Add(call, 1)),
-        new("decr", 2, Effect.Writes, call => StringCommands.Add(call, -1)),
-        new("incrby", 3, Effect.Writes, call => StringCommands.Add(call, call[2].Integer())),
-        new("decrby", 3, Effect.Writes, StringCommands.Subtract),
-        new("del", -2, Effect.Writes, GenericCommands.Delete),
-        new("unlink", -2, Effect.Writes, GenericCommands.Delete),
-        new("exists", -2, Effect.Reads, GenericCommands.Exists),
-        new("type", 2, Effect.Reads, GenericCommands.Type),
-        new("rename", 3, Effect.Writes, GenericCommands.Rename),
-        new("memory|usage", -3, Effect.Reads, GenericCommands.MemoryUsage),
-        new("expire", -3, Effect.Writes, call => ExpiryCommands.Expire(call, Second, isAbsolute: false)),
-        new("pexpire", -3, Effect.Writes, call => ExpiryCommands.Expire(call, 1, isAbsolute: false)),
-        new("expireat", -3, Effect.Writes, call => ExpiryCommands.Expire(call, Second, isAbsolute: true)),
-        new("pexpireat", -3, Effect.Writes, call => ExpiryCommands.Expire(call, 1, isAbsolute: true)),
-        new("persist", 2, Effect.Writes, ExpiryCommands.Persist),
-        new("ttl", 2, Effect.Reads, call => ExpiryCommands.TimeToLive(call, Second)),
-        new("pttl", 2, Effect.Reads, call => ExpiryCommands.TimeToLive(call, 1)),
-        new("hget", 3, Effect.Reads, HashCommands.Get),
-        new("hmget", -3, Effect.Reads, HashCommands.GetMany),
-        new("hgetall", 2, Effect.Reads, HashCommands.GetAll),
-        new("hset", -4, Effect.Writes, HashCommands.Set),
-        new("hmset", -4, Effect.Writes, HashCommands.SetMany),
-        new("hdel", -3, Effect.Writes, HashCommands.Delete),
-        new("hincrby", 4, Effect.Writes, HashCommands.Add),
-        new("eval", -3, Effect.Script, ScriptCommands.Evaluate),
-        new("evalsha", -3, Effect.Script, call => ScriptCommands.Run(call, call.Caller.Scripts.Find)),
-        new("script|load", 3, Effect.Script, call => call.Caller.Scripts.Load(call[2], ScriptCache.Usage.Named).Hash),
-        new("script|exists", -3, Effect.Script, ScriptCommands.Exists),
-        new("script|flush", -2, Effect.Script, ScriptCommands.Flush),
-        new("ping", -1, Effect.Reads, call => GenericCommands.Ping(call.Arguments)),
-        new("echo", 2, Effect.Reads, call => new Reply.Bulk(call[1])),
-        new("time", 1, Effect.Reads, GenericCommands.Time),
-    }.ToFrozenDictionary(command => command.Name);
+        StringCommands.All, GenericCommands.All, ExpiryCommands.All, ScanCommands.All, HashCommands.All, SetCommands.All,
+        SortedSetCommands.All, SortedRangeCommands.All, CombiningCommands.All, ListCommands.All, ScriptCommands.All,
+    }.SelectMany(group => group).ToFrozenDictionary(command => command.Name);
 
     public static bool Fits(int arity, int count) => arity > 0 ? count == arity : count >= -arity;
 
     public static ReplyException Denied(Caller caller, string command) =>
         new($"NOPERM User {caller.User} has no permissions to run the '{command}' command");
 
+    public bool IsDeniedTo(Caller caller) => (Effect == Effect.Writes && !caller.MayWrite) || (Effect == Effect.Publishes && !caller.Channels.MayPublish);
+
     /// <exception cref="LimitException">The run has to be discarded.</exception>
     public Reply Run(Call call)
     {
-        if (Effect == Effect.Writes && !call.Caller.MayWrite)
+        if (IsDeniedTo(call.Caller))
             return Denied(call.Caller, Name).Reply;
-        if (Effect == Effect.Writes)
+        if (Effect is Effect.Writes or Effect.Publishes)
             call.Keys.Charge(RequestParser.BytesOf(call.Arguments));
         try
         {
-            return Body(call);
+            var reply = Body(call);
+            call.Keys.SaveElements();
+            return reply;
         }
         catch (ReplyException error)
         {
             return error.Reply;
+        }
+        catch (WireFormatException damaged)
+        {
+            throw new LimitException($"the value of a key is damaged: {damaged.Message}");
         }
     }
 }

@@ -1,9 +1,16 @@
-using System.Runtime.CompilerServices;
-
 namespace Checkpoint.Redis;
 
 internal static class ScriptCommands
 {
+    public static KeyCommand[] All =>
+    [
+        new("eval", -3, Effect.Script, Evaluate),
+        new("evalsha", -3, Effect.Script, call => Run(call, call.Caller.Scripts.Find)),
+        new("script|load", 3, Effect.Script, call => call.Caller.Scripts.Load(call[2], ScriptCache.Usage.Named).Hash),
+        new("script|exists", -3, Effect.Script, Exists),
+        new("script|flush", -2, Effect.Script, Flush),
+    ];
+
     public static Reply Evaluate(Call call) => Run(call, text => call.Caller.Scripts.Load(text, ScriptCache.Usage.Evaluated));
 
     /// <param name="find">Makes the script of the command's first argument.</param>
@@ -16,12 +23,11 @@ internal static class ScriptCommands
             var count => (int)count,
         };
         var script = find(call[1]);
-
-        // Each run of one request draws the same random numbers, so it asks for the keys that were looked up for it.
-        var seed = RuntimeHelpers.GetHashCode(call.Arguments);
-        var input = new ScriptInput(call.Arguments[3..(3 + keys)], call.Arguments[(3 + keys)..], seed, call.Keys.Scripts ??= new());
+        var current = call.Keys.Current;
+        current.Scripts ??= new();
+        var input = new ScriptInput(call.Arguments[3..(3 + keys)], call.Arguments[(3 + keys)..], current.Random.Next(), current.Scripts);
         return call.Caller.Scripts.Interpreters.Use(
-            lua => lua.Run(script, input, arguments => Execute(call with { Arguments = arguments })));
+            lua => lua.Run(script, input, arguments => Execute(call with { Arguments = arguments, IsInScript = true })));
     }
 
     public static Reply Exists(Call call) =>
@@ -37,7 +43,7 @@ internal static class ScriptCommands
 
     private static Reply Execute(Call call) => KeyCommand.All.GetValueOrDefault(call[0].Keyword()) switch
     {
-        null => new Reply.Error("ERR Unknown Redis command called from script"),
+        null => new Reply.Error($"ERR Unknown Redis command called from script: '{call[0].Quoted()}'"),
         var command when !KeyCommand.Fits(command.Arity, call.Count) =>
             new Reply.Error("ERR Wrong number of args calling Redis command from script"),
         { Effect: Effect.Script } => new Reply.Error("ERR This Redis command is not allowed from script"),

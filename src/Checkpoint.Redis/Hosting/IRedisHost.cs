@@ -47,9 +47,18 @@ public interface IHostSession : IDisposable
     /// <summary>It answers new calls with TRY_AGAIN.</summary>
     bool IsEnded { get; }
 
+    /// <summary>Gets the changes and gaps of a handle that tracks, on a thread of the host that it must not hold up.</summary>
+    Action<SessionProtocol.IMessage>? Tracker { get; set; }
+
     Task<SessionProtocol.Answer> CallAsync(SessionProtocol.Command command, TimeSpan timeout);
 
     /// <summary>Looks a section up on the calling thread, if the host can answer without waiting.</summary>
     /// <param name="state">Lookups that get the same number have seen one state of the checkpoint.</param>
     FoundSection? TryLookup(ulong handle, SectionId id, long bytes, out long state);
+
+    /// <summary>
+    /// Reads a range of a section as this host has committed it, whatever is pending. That may be stale, so it counts only if the
+    /// section has the sequence that a lookup has found.
+    /// </summary>
+    FoundSection? TryPeek(ulong handle, SectionId id, long offset, int bytes);
 }

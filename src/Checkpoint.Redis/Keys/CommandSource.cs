@@ -23,9 +23,6 @@ internal sealed class CommandSource(TimeProvider clock, BufferShare buffers, Fun
     /// <summary>A command of the present pipeline got TRYAGAIN. Libraries such as go-redis then send the whole pipeline again.</summary>
     public bool IsAfterTryAgain => _isAfterTryAgain;
 
-    /// <summary>The server has closed the connection before a command could be applied, so none of the later ones may be.</summary>
-    public void Abandon() => _isAbandoned = true;
-
     public void OnError(Reply reply)
     {
         if (reply is Reply.Error error && error.Text.StartsWith("TRYAGAIN ", StringComparison.Ordinal))

@@ -55,7 +55,7 @@ internal sealed class Database(
         await RunBatchAsync(batch);
         while (batch.Count == 0)
         {
-            await work.WaitForRoomAsync(timeout);
+            await WaitAsync(work, batch.Wait!);
             batch = new([work]);
             await RunBatchAsync(batch);
         }
@@ -116,7 +116,7 @@ internal sealed class Database(
             _batchMax = batch.WasRefused ? Math.Max(1, batch.Count) : Math.Min(BatchMax, 2 * _batchMax);
             if (batch.Count == 0)
             {
-                _ = PauseAsync(batch.Works[0]);
+                _ = PauseAsync(batch.Works[0], batch.Wait!);
                 continue;
             }
 
@@ -143,18 +143,22 @@ internal sealed class Database(
         }
     }
 
-    /// <summary>The other connections go on while this one waits for room.</summary>
-    private async Task PauseAsync(Work work)
+    /// <summary>The other connections go on while this one waits.</summary>
+    private async Task PauseAsync(Work work, WaitException wait)
     {
         lock (_gate)
             _queue.Pause(work.Source);
-        await work.WaitForRoomAsync(timeout);
+        await WaitAsync(work, wait);
         lock (_gate)
             _queue.Resume(work.Source);
         StartQueue();
     }
 
-    /// <summary>Shortens the batch to the commands that have their final reply. There are none if the first has to wait for room.</summary>
+    private Task WaitAsync(Work work, WaitException wait) => wait is ListingException listing
+        ? new KeyLister(this, work, timeout).ListAsync(listing.Request)
+        : work.ReserveAsync(((NoRoomException)wait).Bytes, timeout);
+
+    /// <summary>Shortens the batch to the commands that have their final reply. There are none if the first has to wait.</summary>
     private async Task RunBatchAsync(Batch batch)
     {
         Reply? error = null;
@@ -192,7 +196,7 @@ internal sealed class Database(
                 return true;
             var asksPriority = keys.HasChanges && batch.Conflicts >= ConflictsBeforePriority;
             var transaction = keys.ToTransaction() with { AsksPriority = asksPriority };
-            await memory.MakeRoomAsync(handle, transaction);
+            await memory.MakeRoomAsync(handle, transaction, keys.PatchGrowth);
             var isCommitted = await handle.CommitAsync(transaction);
             if (isCommitted)
                 return true;
@@ -204,8 +208,9 @@ internal sealed class Database(
         {
             return false; // The next run opens the name again.
         }
-        catch (NoRoomException)
+        catch (WaitException wait)
         {
+            batch.Wait = wait;
             batch.Count--; // The last one begins the next batch.
             return batch.Count == 0;
         }
@@ -227,8 +232,8 @@ internal sealed class Database(
     private async ValueTask<Keyspace> RunUntilReadAsync(Batch batch, DatabaseHandle handle)
     {
         long? fetchedAt = null;
-        Dictionary<SectionId, FoundSection>? fetched = null;
-        while (true)
+        Fetched? fetched = null;
+        for (var lookups = 0; ; lookups++)
         {
             if (host.Clock.GetElapsedTime(batch.Works[0].BeganAt) > timeout)
             {
@@ -253,7 +258,7 @@ internal sealed class Database(
             if (!keys.NeedsLookup)
                 return keys;
             fetchedAt = AisTime.Now(host.Clock);
-            fetched = await handle.LookupAsync(keys.ToLookup());
+            fetched = await handle.LookupAsync(keys.ToLookup(lookups));
         }
     }
 
@@ -268,9 +273,9 @@ internal sealed class Database(
             while (count < batch.Count && keys is { Count: < BatchMax, Bytes: < BatchMaxBytes }
                 && host.Clock.GetElapsedTime(began) < BatchMaxTime);
         }
-        catch (LimitException) when (keys.NeedsLookup)
+        catch (Exception ended) when (ended is LimitException or MissingPageException && keys.NeedsLookup)
         {
-            // It has run on wrong values. The run after the lookup decides.
+            // It has run on wrong values, or lacks some. The run after the lookup decides.
         }
         finally
         {
@@ -288,5 +293,8 @@ internal sealed class Database(
         public int Conflicts { get; set; }
 
         public bool WasRefused { get; set; }
+
+        /// <summary>What the first command behind the batch waits for.</summary>
+        public WaitException? Wait { get; set; }
     }
 }

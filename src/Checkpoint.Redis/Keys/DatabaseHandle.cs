@@ -24,14 +24,12 @@ internal sealed class HostException(AisStatus status, string error) : ReplyExcep
 /// <summary>An open checkpoint with a session of its own. Its calls throw <see cref="HostException"/>. Thread-safe.</summary>
 internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, SessionProtocol.Opened opened, TimeSpan timeout) : IDisposable
 {
-    /// <summary>Synchronous, kept forever, and limited only by the hosts' memory.</summary>
-    private static readonly CreationAttributes Attributes =
-        new(CreationFlags.WriteAllReplicas, 0, AisTime.End, int.MaxValue, 64 << 20, SectionId.LengthMaxBytes);
-
     /// <summary>The checkpoint was unlinked or lost, or the session has ended. The name has to be opened again.</summary>
     public bool IsStale => session.IsEnded;
 
     public IncarnationId Incarnation => opened.Incarnation;
+
+    public bool HasProtocol6 => host.Protocol >= HostProtocol.Sixth;
 
     /// <summary>Of one transaction.</summary>
     public long MaxBytes { get; } = host.InFlightMaxBytes;
@@ -46,7 +44,7 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
                 AisStatus.NotSupported, "ERR the Redis protocol needs host protocol 5: upgrade every host, then run 'checkpoint upgrade'");
         var (session, name) = (host.StartSession(), grant.Checkpoint);
         var open = new SessionProtocol.Open(name, grant.MayWrite ? OpenFlags.Read | OpenFlags.Write : OpenFlags.Read, null);
-        var answer = await session.CallAsync(grant.MayWrite ? new(name, open.Flags | OpenFlags.Create, Attributes) : open, timeout);
+        var answer = await session.CallAsync(grant.MayWrite ? new(name, open.Flags | OpenFlags.Create, RedisKeys.Attributes) : open, timeout);
         if (answer.Status == AisStatus.Exist)
             answer = await session.CallAsync(open, timeout);
         if (answer.Status == AisStatus.NotExist && !grant.MayWrite)
@@ -65,10 +63,28 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
     /// <inheritdoc cref="IHostSession.TryLookup"/>
     public FoundSection? TryLookup(SectionId id, long bytes, out long state) => session.TryLookup(opened.Handle, id, bytes, out state);
 
-    public async Task<Dictionary<SectionId, FoundSection>> LookupAsync(ReadElement[] elements)
+    /// <inheritdoc cref="IHostSession.TryPeek"/>
+    public FoundSection? TryPeek(SectionId id, long offset, int bytes) => session.TryPeek(opened.Handle, id, offset, bytes);
+
+    public async Task<Fetched> LookupAsync(List<ReadElement> elements)
     {
-        var data = (SessionProtocol.Data)(await CallAsync(new SessionProtocol.Lookup(opened.Handle, elements))).Body!;
-        return elements.Select(element => element.Id).Zip(FoundSection.AllOf(data.Buffers)).ToDictionary();
+        try
+        {
+            var data = (SessionProtocol.Data)(await CallAsync(new SessionProtocol.Lookup(opened.Handle, elements))).Body!;
+            return new(elements, FoundSection.AllOf(data.Buffers));
+        }
+        catch (HostException refused) when (refused.Status == AisStatus.InvalidParam && elements.Exists(element => element.Offset > 0))
+        {
+            // A collection has become shorter, so the next run needs other pages.
+            return await LookupAsync(elements.FindAll(element => element.Offset == 0));
+        }
+    }
+
+    /// <summary>From its end on, each update that this host applies goes to the tracker, or a gap does.</summary>
+    public Task TrackAsync(Action<SessionProtocol.IMessage> tracker)
+    {
+        session.Tracker = tracker;
+        return CallAsync(new SessionProtocol.Track(opened.Handle, On: true) { WithMessages = true });
     }
 
     /// <returns>False if a condition has failed.</returns>
@@ -93,7 +109,7 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
     private async Task<SessionProtocol.Answer> CallAsync(SessionProtocol.Command command) =>
         await TryCallAsync(command) is var answer && answer.Status is AisStatus.Ok or AisStatus.FailedOperation
             ? answer
-            : throw HostException.Of(answer, command is SessionProtocol.Change { Op: ContentOp.Transaction { Changes.Count: > 0 } });
+            : throw HostException.Of(answer, command is SessionProtocol.Change { Op: ContentOp.Transaction { IsEmpty: false } });
 
     private async Task<SessionProtocol.Answer> TryCallAsync(SessionProtocol.Command command)
     {

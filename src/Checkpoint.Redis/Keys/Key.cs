@@ -1,47 +1,48 @@
-using System.Text;
-
 namespace Checkpoint.Redis;
-
-/// <summary>The values of <see cref="SectionTag.Type"/>. They are stored.</summary>
-internal enum KeyType : byte
-{
-    String = 0,
-    Hash = 1,
-}
 
 /// <summary>One key within a run of commands: what was read of it, and what the commands have made of it.</summary>
 internal sealed class Key(SectionId id)
 {
-    private Dictionary<string, ReadOnlyMemory<byte>>? _fields;
-    private ReadOnlyMemory<byte> _data;
-    private bool _isWritten;
+    private bool _isReplaced;
     private bool _isNew;
+    private int _savedVersion;
+
+    public SectionId Id => id;
 
     /// <summary>The section as it was read; null if the run has replaced it unread.</summary>
     public SectionFacts? Stored { get; private init; }
 
     public bool Exists { get; private set; }
 
-    public KeyType Type { get; private set; }
+    public KeyType Type => RedisKeys.TypeOf(StoredType);
+
+    /// <summary>The type of <see cref="Data"/>, as a section's tag has it.</summary>
+    public byte StoredType { get; private set; }
 
     /// <value>Nanoseconds since 1970 UTC, or <see cref="AisTime.End"/>.</value>
     public long ExpirationTime { get; private set; } = AisTime.End;
 
+    /// <summary>The value, or its beginning, without the changes of <see cref="Elements"/>.</summary>
+    public ReadOnlyMemory<byte> Data { get; private set; }
+
     /// <summary>Only the beginning of the value was read.</summary>
     public bool IsPartial { get; private set; }
 
-    /// <summary>A command needs the whole stored value.</summary>
-    public bool NeedsValue { get; set; }
+    /// <summary>How many of the first bytes of the stored value the run has needed.</summary>
+    public long WantedBytes { get; set; }
+
+    /// <summary>The further ranges that it has needed, as lengths by offset.</summary>
+    public Dictionary<long, int> WantedRanges => field ??= [];
 
     public bool IsChanged { get; private set; }
 
-    public ReadOnlyMemory<byte> Data => _fields is null ? _data : Encode(_fields);
+    /// <summary>Set once a command has opened the key as a collection.</summary>
+    public CollectionValue? Elements { get; private set; }
 
     /// <summary>Of the whole value, even if only its beginning was read.</summary>
-    public long Size => IsPartial ? Stored!.Value.Size : Data.Length;
+    public long Size => HasChangedElements ? Elements!.Size : IsPartial ? Stored!.Value.Size : Data.Length;
 
-    /// <summary>Of a hash. Call <see cref="SaveFields"/> after changing them.</summary>
-    public Dictionary<string, ReadOnlyMemory<byte>> Fields => _fields ??= Decode(_data);
+    private bool HasChangedElements => Elements is { Version: > 0 };
 
     public static Key Of(SectionId id, FoundSection found) => found.Facts.Sequence == SectionCondition.Absent
         ? new(id) { Stored = found.Facts, _isNew = true }
@@ -49,27 +50,55 @@ internal sealed class Key(SectionId id)
         {
             Stored = found.Facts,
             Exists = true,
-            Type = (KeyType)found.Facts.Tag.Type,
+            StoredType = found.Facts.Tag.Type,
             ExpirationTime = found.Facts.ExpirationTime,
             IsPartial = found.Data.Length < found.Facts.Size,
-            _data = found.Data,
+            Data = found.Data,
         };
 
-    public static string NameOf(KeyType type) => type == KeyType.Hash ? "hash" : "string";
-
-    public void Set(ReadOnlyMemory<byte> data, KeyType type = KeyType.String)
+    /// <summary>Gives it the rest of the stored value.</summary>
+    public void Complete(ReadOnlyMemory<byte> data)
     {
-        _data = data;
-        _fields = null;
+        Data = data;
         IsPartial = false;
-        MarkWritten(type);
     }
 
-    public void SaveFields()
+    public void Open(CollectionValue elements)
     {
-        MarkWritten(KeyType.Hash);
-        if (Fields.Count == 0)
+        Elements = elements;
+        _savedVersion = 0;
+    }
+
+    /// <summary>The whole value with all changes. The key must not be partial.</summary>
+    public (byte StoredType, ReadOnlyMemory<byte> Data) Value(bool mayPage) => HasChangedElements ? Elements!.Encode(mayPage) : (StoredType, Data);
+
+    public void Set(ReadOnlyMemory<byte> data, byte storedType = (byte)KeyType.Text)
+    {
+        Complete(data);
+        Elements = null;
+        StoredType = storedType;
+        Exists = true;
+        IsChanged = true;
+        _isReplaced = true;
+    }
+
+    /// <summary>Called after each command that has opened <see cref="Elements"/>. A collection without elements does not exist.</summary>
+    /// <inheritdoc cref="CollectionValue.RebuildIfSparse" path="/param"/>
+    public void SaveElements(long readMaxBytes)
+    {
+        if (Elements is not { } elements || elements.Version == _savedVersion)
+            return;
+        if (elements.Count == 0)
+        {
             Delete();
+            return;
+        }
+
+        elements.RebuildIfSparse(readMaxBytes);
+        _savedVersion = elements.Version;
+        StoredType = Exists ? StoredType : (byte)elements.Type;
+        Exists = true;
+        IsChanged = true;
     }
 
     /// <summary>For a time that a command gives. One that is past deletes the key.</summary>
@@ -89,13 +118,13 @@ internal sealed class Key(SectionId id)
 
     public void Delete()
     {
-        _data = default;
-        _fields = null;
-        _isNew = true;
+        Complete(default);
+        Elements = null;
+        StoredType = (byte)KeyType.Text;
         ExpirationTime = AisTime.End;
         Exists = false;
-        IsPartial = false;
         IsChanged = true;
+        _isNew = true;
     }
 
     /// <returns>Whether the key existed.</returns>
@@ -107,44 +136,28 @@ internal sealed class Key(SectionId id)
         return existed;
     }
 
-    public ContentOp ToChange() =>
-        !Exists ? new ContentOp.DeleteSection(id)
-        : !_isWritten ? new ContentOp.SetExpiration(id, ExpirationTime)
-        : new ContentOp.Set(id, Data, ExpirationTime) { Tag = new((byte)Type, _isNew ? SectionTag.New : SectionTag.Kept) };
-
-    private void MarkWritten(KeyType type)
+    /// <exception cref="LimitException">The value is too large.</exception>
+    public ContentOp ToChange(bool mayPage)
     {
-        Type = type;
-        Exists = true;
-        IsChanged = true;
-        _isWritten = true;
+        if (!Exists)
+            return new ContentOp.DeleteSection(id);
+        if (!_isReplaced && !HasChangedElements)
+            return new ContentOp.SetExpiration(id, ExpirationTime);
+        if (!_isReplaced && Elements!.CanPatch)
+        {
+            var writes = Elements.ToPatch();
+            CheckSize(Elements.Size);
+            return new ContentOp.Patch(id, ExpirationTime, writes.ConvertAll(write => new WriteElement(id, write.Offset, write.Data)));
+        }
+
+        var (type, data) = Value(mayPage);
+        CheckSize(data.Length);
+        return new ContentOp.Set(id, data, ExpirationTime) { Tag = new(type, _isNew ? SectionTag.New : SectionTag.Kept) };
     }
 
-    /// <summary>Each field and each value is a u32 length and its bytes.</summary>
-    private static ReadOnlyMemory<byte> Encode(Dictionary<string, ReadOnlyMemory<byte>> fields)
+    private static void CheckSize(long size)
     {
-        var to = new WireWriter();
-        foreach (var (name, value) in fields)
-        {
-            to.Bytes(Encoding.Latin1.GetBytes(name));
-            to.Bytes(value.Span);
-        }
-
-        return to.Written;
-    }
-
-    private static Dictionary<string, ReadOnlyMemory<byte>> Decode(ReadOnlyMemory<byte> bytes)
-    {
-        Dictionary<string, ReadOnlyMemory<byte>> fields = [];
-        try
-        {
-            for (var from = new WireReader(bytes); from.Remaining > 0;)
-                fields[Encoding.Latin1.GetString(from.Bytes().Span)] = from.Bytes();
-            return fields;
-        }
-        catch (WireFormatException damaged)
-        {
-            throw new ReplyException($"ERR the hash is damaged: {damaged.Message}");
-        }
+        if (size > RedisKeys.ValueMaxBytes)
+            throw new LimitException($"a key may take {RedisKeys.ValueMaxBytes >> 20} MiB");
     }
 }

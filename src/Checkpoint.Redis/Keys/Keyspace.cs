@@ -1,25 +1,39 @@
 namespace Checkpoint.Redis;
 
+/// <summary>A command cannot go on without a page of a collection, so the run ends early and is repeated after a lookup.</summary>
+internal sealed class MissingPageException : Exception;
+
 /// <summary>
-/// What commands work on during one run. It records their reads and buffers their writes, and never waits: a key that cannot be read at
-/// once counts as absent, and the run has to be repeated after a lookup. Not thread-safe.
+/// What commands work on during one run. It records their reads and buffers their writes, and never waits. If a key cannot be read at
+/// once, the run goes on with a guess, to find out what else it needs, and has to be repeated after a lookup. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// A stored key exists, whatever its time. Another host may have extended it, and this host's clock may be wrong, so only the primary
 /// ends a key. A run that has seen a key past its time must therefore commit, even without changes. If the key is due, the primary
 /// deletes it and the commit fails, so the next run finds it absent.
+/// <para>
+/// A lookup fetches all pages that the last run has needed, in one state. Pages keep their places when they change, so the next run
+/// nearly always needs the same ones, however often others write the key.
+/// </para>
 /// </remarks>
 /// <param name="fetched">The result of that lookup; null in a first run.</param>
 /// <param name="now">Nanoseconds since 1970 UTC, taken before any read.</param>
-internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, FoundSection>? fetched, long now)
+internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now)
 {
     /// <summary>Bytes that are read of a key whose value is not needed yet. For a short value that saves a second read.</summary>
-    private const long PeekBytes = 256;
+    private const int PeekBytes = 256;
+
+    /// <summary>A lookup reads a whole collection instead of this many pages, or after this many lookups that were not enough.</summary>
+    private const int RangesMax = 256;
+
+    private const int LookupsMax = 6;
 
     /// <summary>Stands for the state that the lookup has seen.</summary>
     private const long FetchedState = -1;
 
     private readonly Dictionary<SectionId, Key> _keys = [];
+    private readonly List<Key> _opened = [];
+    private readonly List<ChannelMessage> _messages = [];
     private long? _state;
     private bool _hasSeenSeveralStates;
 
@@ -28,19 +42,16 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
 
     public long NowMilliseconds => now / AisTime.NanosecondsPerMillisecond;
 
+    /// <summary>The cluster knows sets, sorted sets, lists, pages and messages.</summary>
+    public bool HasProtocol6 { get; } = handle.HasProtocol6;
+
     public int Count => _keys.Count;
 
     /// <summary>Of all that was read and written.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Of the <see cref="Work"/> that is running; null before its first script.</summary>
-    public ScriptUsage? Scripts { get; set; }
-
-    /// <summary>Of the same work: the keys that it has looked for, and those of them that it has found.</summary>
-    public (int All, int Found) Lookups { get; private set; }
-
-    /// <summary>Of the same work: the size of the values that it needs a lookup for, as far as that is known.</summary>
-    public long UnfetchedBytes { get; private set; }
+    /// <summary>Of the <see cref="Work"/> that is running.</summary>
+    public WorkRun Current { get; set; } = null!;
 
     /// <summary>A read was answered wrongly, so the run's results are void.</summary>
     public bool HasMissed { get; private set; }
@@ -52,7 +63,7 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
             foreach (var key in _keys.Values)
                 if (key.IsChanged)
                     return true;
-            return false;
+            return _messages.Count > 0;
         }
     }
 
@@ -64,38 +75,68 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
     /// <summary>A commit validates the reads. Without one, they must all be of one state.</summary>
     public bool NeedsLookup => HasMissed || (_hasSeenSeveralStates && !NeedsCommit);
 
-    public void BeginWork()
+    /// <summary>By which the patches of <see cref="ToTransaction"/> make their sections longer.</summary>
+    public long PatchGrowth { get; private set; }
+
+    private static ReplyException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+    public void RequireProtocol6(string what)
     {
-        Scripts = null;
-        Lookups = default;
-        UnfetchedBytes = 0;
+        if (!HasProtocol6)
+            throw new ReplyException($"ERR {what} host protocol 6: upgrade every host, then run 'checkpoint upgrade'");
     }
 
     /// <summary>For the key's existence, type and expiration.</summary>
-    public Key Find(byte[] name) => Load(IdOf(name), needsValue: false);
+    public Key Find(byte[] name) => Load(name, PeekBytes);
 
-    /// <summary>For the key's value too.</summary>
-    /// <param name="type">Null: any.</param>
-    public Key Read(byte[] name, KeyType? type)
+    /// <summary>For the key's whole value too, of whatever type.</summary>
+    public Key Read(byte[] name)
     {
-        var key = Load(IdOf(name), needsValue: true);
-        if (key.IsPartial)
-        {
-            HasMissed = true;
-            UnfetchedBytes += key.Size + Reply.HeadBytes;
-            key.Delete();
-        }
+        var key = Load(name, PagedTree.PageBytes);
+        Complete(key);
+        return key;
+    }
 
-        return key.Exists && type is not null && key.Type != type
-            ? throw new ReplyException("WRONGTYPE Operation against a key holding the wrong kind of value")
-            : key;
+    /// <returns>Null if the key has another type.</returns>
+    public Key? TryReadText(byte[] name)
+    {
+        var key = Load(name, PagedTree.PageBytes);
+        if (key.Type != KeyType.Text)
+            return null;
+        Complete(key);
+        return key;
+    }
+
+    public Key ReadText(byte[] name) => TryReadText(name) ?? throw WrongType;
+
+    /// <summary>The elements of a key, which are none if it is absent. Their changes count from <see cref="SaveElements"/> on.</summary>
+    public T Open<T>(byte[] name, KeyType type)
+        where T : CollectionValue
+    {
+        if (type != KeyType.Hash)
+            RequireProtocol6("sets, sorted sets and lists need");
+        var key = Load(name, PagedTree.PageBytes);
+        if (key.Exists && key.Type != type)
+            throw WrongType;
+        if (key.Elements?.Type != type)
+            key.Open(ElementsOf(key, type));
+        _opened.Add(key);
+        return (T)key.Elements!;
+    }
+
+    /// <summary>Called after each command.</summary>
+    public void SaveElements()
+    {
+        foreach (var key in _opened)
+            key.SaveElements(handle.MaxBytes / 4);
+        _opened.Clear();
     }
 
     /// <summary>For a change that does not depend on what is there, and so cannot conflict.</summary>
     public Key Replace(byte[] name)
     {
         var id = IdOf(name);
-        return _keys.GetValueOrDefault(id) ?? Add(id, new(id));
+        return _keys.GetValueOrDefault(id) ?? Add(new(id));
     }
 
     /// <summary>What WATCH compares. Null if the run has changed the key.</summary>
@@ -103,10 +144,40 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
         ? new(handle.Incarnation, stored.Sequence)
         : null;
 
+    /// <summary>Keys of the database, with the changes of this run. The listing is made outside the run, so it is not atomic.</summary>
+    /// <exception cref="ListingException">It has yet to be made.</exception>
+    public Listing List(ListingRequest request)
+    {
+        var listing = Current.Work.Listings.GetValueOrDefault(request) ?? throw new ListingException(request);
+        var ids = listing.Ids.Where(id => _keys.GetValueOrDefault(id) is not { IsChanged: true, Exists: false });
+        if (listing.Next == 0)
+            ids = ids.Union(_keys.Values.Where(key => key is { IsChanged: true, Exists: true } && request.Chooses(key.Id, key.Type)).Select(key => key.Id));
+        return listing with { Ids = [.. ids] };
+    }
+
+    /// <summary>The message goes out with the commit.</summary>
+    public void Publish(ChannelMessage message)
+    {
+        if (_messages.Count == ContentOp.Transaction.CountMax)
+            throw new LimitException($"a script or transaction may publish {ContentOp.Transaction.CountMax} messages");
+        _messages.Add(message);
+    }
+
     public void Charge(long bytes)
     {
-        if ((Bytes += bytes) > handle.MaxBytes)
+        Bytes = Saturating.Add(Bytes, bytes);
+        if (Bytes > handle.MaxBytes)
             throw new LimitException($"a command, script or transaction may read and write {handle.MaxBytes} bytes");
+    }
+
+    /// <summary>Counts elements as they are visited, since each takes memory and time besides its bytes.</summary>
+    public IEnumerable<T> Counted<T>(IEnumerable<T> elements)
+    {
+        foreach (var element in elements)
+        {
+            Charge(RequestParser.ArgumentOverhead);
+            yield return element;
+        }
     }
 
     /// <summary>A reply can repeat one value many times, so the limit on reads does not bound it.</summary>
@@ -119,13 +190,29 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
     /// <summary>What an existing key takes of the hosts' memory.</summary>
     public long FootprintOf(byte[] name) => handle.FootprintOf(name.Length, Find(name).Size);
 
-    public ReadElement[] ToLookup() =>
-    [
-        .. from pair in _keys
-           where pair.Value.Stored is not null
-           select new ReadElement(pair.Key, 0, pair.Value.NeedsValue ? ReadElement.Whole : Math.Min(PeekBytes, handle.ValueMaxBytes)),
-    ];
+    /// <param name="earlierLookups">How many the batch has had in a row.</param>
+    public List<ReadElement> ToLookup(int earlierLookups)
+    {
+        List<ReadElement> elements = [];
+        foreach (var (id, key) in _keys)
+        {
+            if (key.Stored is not { } stored)
+                continue;
+            var hasManyRanges = key.WantedRanges.Count > (earlierLookups < LookupsMax ? RangesMax : 0);
+            if (key.WantedBytes == long.MaxValue || (hasManyRanges && stored.Size <= handle.MaxBytes / 2))
+            {
+                elements.Add(new(id, 0, ReadElement.Whole));
+                continue;
+            }
 
+            elements.Add(new(id, 0, Math.Min(key.WantedBytes, handle.ValueMaxBytes)));
+            elements.AddRange(key.WantedRanges.Select(range => new ReadElement(id, range.Key, range.Value)));
+        }
+
+        return elements;
+    }
+
+    /// <summary>Called once, at the end of the run.</summary>
     public ContentOp.Transaction ToTransaction()
     {
         List<SectionCondition> conditions = [];
@@ -134,44 +221,101 @@ internal sealed class Keyspace(DatabaseHandle handle, Dictionary<SectionId, Foun
         {
             if (key.Stored is { } stored)
                 conditions.Add(new(id, stored.Sequence));
-            if (key.IsChanged)
-                changes.Add(key.ToChange());
+            if (!key.IsChanged)
+                continue;
+            changes.Add(key.ToChange(HasProtocol6));
+            if (changes[^1] is ContentOp.Patch)
+                PatchGrowth += key.Size - key.Stored!.Value.Size;
         }
 
-        return new(conditions, changes);
+        return new(conditions, changes) { Messages = _messages };
     }
 
     private static SectionId IdOf(byte[] name) => name.Length is > 0 and <= SectionId.LengthMaxBytes
         ? new(name)
         : throw new LimitException($"a key must have 1 to {SectionId.LengthMaxBytes} bytes, and this one has {name.Length}");
 
-    private Key Load(SectionId id, bool needsValue)
+    private Key Load(byte[] name, int bytes)
     {
+        var id = IdOf(name);
         if (!_keys.TryGetValue(id, out var key))
         {
             var state = FetchedState;
-            var found = fetched is not null && fetched.TryGetValue(id, out var known)
-                ? known
-                : handle.TryLookup(id, needsValue ? long.MaxValue : PeekBytes, out state);
+            var found = fetched?.At(id, 0) ?? handle.TryLookup(id, bytes, out state);
             HasMissed |= found is null;
-            if (found is null && needsValue)
-                UnfetchedBytes += (handle.TryLookup(id, 0, out _)?.Facts.Size ?? 0) + Reply.HeadBytes;
+            found ??= handle.TryPeek(id, 0, bytes);
             _hasSeenSeveralStates |= (_state ??= state) != state;
             Charge(found?.Data.Length ?? 0);
-            key = Add(id, Key.Of(id, found ?? new(SectionFacts.Absent, default)));
+            key = Add(Key.Of(id, found ?? new(SectionFacts.Absent, default)));
             HasOverdueKey |= key.ExpirationTime <= now;
         }
 
-        key.NeedsValue |= needsValue;
-        Lookups = (Lookups.All + 1, Lookups.Found + (key.Exists ? 1 : 0));
+        key.WantedBytes = Math.Max(key.WantedBytes, bytes);
+        Current.CountLookup(key.Exists);
         return key;
     }
 
-    private Key Add(SectionId id, Key key)
+    private Key Add(Key key)
     {
         if (_keys.Count == ContentOp.Transaction.CountMax)
             throw new LimitException($"a command, script or transaction may use {ContentOp.Transaction.CountMax} keys");
-        Charge(id.Length);
-        return _keys[id] = key;
+        Charge(key.Id.Length);
+        _keys[key.Id] = key;
+        return key;
+    }
+
+    /// <summary>A value that cannot be read at once counts as absent, so that the run finds all such keys before the lookup.</summary>
+    private void Complete(Key key)
+    {
+        key.WantedBytes = long.MaxValue;
+        if (!key.IsPartial)
+            return;
+        var size = (int)key.Stored!.Value.Size;
+        if (TryPeek(key, 0, size) is { } data)
+        {
+            Charge(size);
+            key.Complete(data);
+            return;
+        }
+
+        HasMissed = true;
+        Current.UnfetchedBytes += size + Reply.HeadBytes;
+        key.Delete();
+    }
+
+    private CollectionValue ElementsOf(Key key, KeyType type)
+    {
+        if (RedisKeys.IsPaged(key.StoredType))
+            return key.IsPartial
+                ? CollectionValue.Open(key.StoredType, (offset, length) => ReadRange(key, offset, length))
+                : CollectionValue.Open(key.StoredType, key.Data);
+        if (key.Exists)
+            Complete(key);
+        return key.Exists ? CollectionValue.Open(key.StoredType, key.Data) : CollectionValue.Empty(type);
+    }
+
+    private ReadOnlyMemory<byte> ReadRange(Key key, long offset, int length)
+    {
+        if (offset + length <= key.Data.Length)
+            return key.Data.Slice((int)offset, length);
+        if (offset + length > key.Stored!.Value.Size)
+            throw new WireFormatException("a page lies beyond its end");
+        if (offset > 0)
+            key.WantedRanges[offset] = length;
+        Charge(length);
+        if (fetched?.At(key.Id, offset) is { } range && range.Data.Length == length)
+            return range.Data;
+        if (TryPeek(key, offset, length) is { } data)
+            return data;
+        HasMissed = true;
+        throw new MissingPageException();
+    }
+
+    /// <returns>Null unless this host has the section in the state that the run has read before.</returns>
+    private ReadOnlyMemory<byte>? TryPeek(Key key, long offset, int length)
+    {
+        if (handle.TryPeek(key.Id, offset, length) is { } found && found.Facts.Sequence == key.Stored!.Value.Sequence)
+            return found.Data;
+        return null;
     }
 }

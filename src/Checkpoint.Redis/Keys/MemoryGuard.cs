@@ -31,12 +31,13 @@ internal sealed class MemoryGuard(RedisGrant grant, IRedisHost host, Func<Databa
 
     public long Evicted { get; private set; }
 
+    /// <param name="patchGrowth">Bytes by which its patches make sections longer.</param>
     /// <exception cref="HostException">There is no room for the transaction.</exception>
-    public async ValueTask MakeRoomAsync(DatabaseHandle handle, ContentOp.Transaction transaction)
+    public async ValueTask MakeRoomAsync(DatabaseHandle handle, ContentOp.Transaction transaction, long patchGrowth)
     {
         if (limitOf() is not { } limit)
             return;
-        var written = transaction.Changes.OfType<ContentOp.Set>().Sum(set => host.FootprintOf(set.Id.Length, set.Data.Length));
+        var written = patchGrowth + transaction.Changes.OfType<ContentOp.Set>().Sum(set => host.FootprintOf(set.Id.Length, set.Data.Length));
         var excess = (host.UsageOf(grant.Checkpoint)?.Bytes ?? 0) + written - limit.MaxBytes;
         if (written == 0 || excess <= 0)
             return;
@@ -71,9 +72,10 @@ internal sealed class MemoryGuard(RedisGrant grant, IRedisHost host, Func<Databa
                 unknown.Add(new(id, 0, 0));
         }
 
-        if (unknown.Count > 0)
-            bytes += (await handle.LookupAsync([.. unknown])).Sum(pair => FootprintOf(pair.Key, pair.Value.Facts));
-        return bytes;
+        if (unknown.Count == 0)
+            return bytes;
+        var fetched = await handle.LookupAsync(unknown);
+        return bytes + unknown.Sum(element => FootprintOf(element.Id, fetched.At(element.Id, 0)!.Value.Facts));
     }
 
     private async Task EvictAsync(DatabaseHandle handle, ContentOp.Transaction transaction, long bytes)

@@ -1,23 +1,60 @@
+using System.Runtime.CompilerServices;
+
 namespace Checkpoint.Redis;
 
-/// <summary>The last command of a run has to wait until there is room for its reply. The run is discarded.</summary>
-internal sealed class NoRoomException : Exception;
+/// <summary>The last command of a run has to wait for something, while other connections go on. The run is discarded.</summary>
+internal abstract class WaitException : Exception;
+
+/// <summary>It needs room for its reply.</summary>
+internal sealed class NoRoomException(long bytes) : WaitException
+{
+    public long Bytes => bytes;
+}
+
+/// <summary>What one run of a <see cref="Redis.Work"/> uses and finds.</summary>
+internal sealed class WorkRun(Work work)
+{
+    public Work Work => work;
+
+    /// <summary>Null before its first script.</summary>
+    public ScriptUsage? Scripts { get; set; }
+
+    /// <summary>Each run of one work draws the same numbers, so it asks for the keys and pages that were looked up for it.</summary>
+    public Random Random => field ??= new(RuntimeHelpers.GetHashCode(work));
+
+    /// <summary>The size of the values that it needs a lookup for, as far as that is known.</summary>
+    public long UnfetchedBytes { get; set; }
+
+    public int Hits { get; private set; }
+
+    public int Misses { get; private set; }
+
+    /// <summary>Messages that cannot be part of the commit, because their channels belong to another database.</summary>
+    public List<ChannelMessage> LaterMessages => field ??= [];
+
+    public void CountLookup(bool isFound)
+    {
+        if (isFound)
+            Hits++;
+        else
+            Misses++;
+    }
+}
 
 /// <summary>One command, script or EXEC, which takes effect atomically. Its task has its reply.</summary>
 /// <param name="run">It may be called several times, and only the last call counts.</param>
 /// <param name="beganAt">A timestamp of the host's clock.</param>
 /// <param name="finished">Told when it has its final reply.</param>
-internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long beganAt, Action<Work> finished) : TaskCompletionSource<Reply>
+internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long beganAt, Action<Work>? finished) : TaskCompletionSource<Reply>
 {
     private bool _isRefused;
     private long _reservedBytes;
-    private long _wantedBytes;
 
     public CommandSource Source => source;
 
     public long BeganAt => beganAt;
 
-    public required byte[][] Arguments { get; init; }
+    public byte[][] Arguments { get; init; } = [];
 
     public bool HasScript { get; init; }
 
@@ -26,23 +63,25 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     /// <summary>Of the last run, or why that has not taken effect.</summary>
     public Reply? Reply { get; private set; }
 
-    /// <summary>Of all its runs together, without the waits between them.</summary>
-    public TimeSpan RunTime { get; private set; }
+    /// <summary>Null unless it has taken effect, or may still.</summary>
+    public WorkRun? LastRun { get; private set; }
 
-    /// <summary>The keys that the last run has looked for, and those of them that it has found.</summary>
-    public (int All, int Found) Lookups { get; private set; }
+    /// <summary>Of all its runs and listings together, without the waits between them.</summary>
+    public TimeSpan RunTime { get; set; }
 
-    /// <exception cref="NoRoomException">Call <see cref="WaitForRoomAsync"/> before the next run.</exception>
+    /// <summary>They are made once, and serve all its runs.</summary>
+    public Dictionary<ListingRequest, Listing> Listings => field ??= [];
+
+    /// <exception cref="WaitException">It has to wait before the next run.</exception>
     public void Run(Keyspace keys)
     {
         if (source.RefusalOf(beganAt) is { } refusal)
-        {
-            Reply = new Reply.Error(refusal);
-            _isRefused = true;
+            Refuse(new Reply.Error(refusal));
+        if (_isRefused)
             return;
-        }
 
-        keys.BeginWork();
+        LastRun = new(this);
+        keys.Current = LastRun;
         var began = source.Clock.GetTimestamp();
         try
         {
@@ -53,24 +92,37 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
             RunTime += source.Clock.GetElapsedTime(began);
         }
 
-        Lookups = keys.Lookups;
-        keys.Charge(keys.Scripts?.ReplyBytes ?? 0);
+        keys.Charge(LastRun.Scripts?.ReplyBytes ?? 0);
 
         // Values that are still to be fetched count too, so that many connections do not fetch large ones at once.
-        var bytes = Reply.Size() + keys.UnfetchedBytes;
+        var bytes = BufferShare.RoomFor(Reply.Size() + LastRun.UnfetchedBytes);
         keys.CheckReply(bytes);
-        Reserve(BufferShare.RoomFor(bytes));
+        if (bytes <= _reservedBytes)
+            return;
+        var hasRoom = source.Buffers.TryReserve(_reservedBytes, bytes);
+        _reservedBytes = hasRoom ? bytes : throw new NoRoomException(bytes);
     }
 
-    /// <summary>It also ends when the timeout is over or the connection is closed. The next run then refuses the command.</summary>
-    public async Task WaitForRoomAsync(TimeSpan timeout)
+    /// <summary>Waits until it has this much room. If the timeout is over or the connection is closed first, it is refused.</summary>
+    /// <returns>Whether it has the room.</returns>
+    public async Task<bool> ReserveAsync(long bytes, TimeSpan timeout)
     {
+        if (bytes <= _reservedBytes)
+            return true;
         using var late = new CancellationTokenSource(timeout, source.Clock);
-        var hasRoom = await source.Buffers.ReserveAsync(_reservedBytes, _wantedBytes, late.Token);
+        var hasRoom = await source.Buffers.ReserveAsync(_reservedBytes, bytes, late.Token);
         if (hasRoom)
-            _reservedBytes = _wantedBytes;
-        else if (source.Buffers.IsClosed)
-            source.Abandon();
+            _reservedBytes = bytes;
+        else
+            Refuse(new Reply.Error("TRYAGAIN nothing was applied, because this user's other connections hold the host's buffers"));
+        return hasRoom;
+    }
+
+    /// <summary>It is not run again, and has no effect.</summary>
+    public void Refuse(Reply error)
+    {
+        Fail(error);
+        _isRefused = true;
     }
 
     /// <summary>Its batch has failed. A refused command had no part in that, and keeps its reply.</summary>
@@ -79,6 +131,7 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
         if (_isRefused)
             return;
         Reply = error;
+        LastRun = null;
         source.OnError(error);
     }
 
@@ -86,16 +139,7 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     public Reply Finish()
     {
         source.Buffers.AddReserved(BufferShare.RoomFor(Reply!.Size()) - _reservedBytes);
-        finished(this);
+        finished?.Invoke(this);
         return Reply;
-    }
-
-    private void Reserve(long bytes)
-    {
-        if (bytes <= _reservedBytes)
-            return;
-        _wantedBytes = bytes;
-        var hasRoom = source.Buffers.TryReserve(_reservedBytes, bytes);
-        _reservedBytes = hasRoom ? bytes : throw new NoRoomException();
     }
 }

@@ -11,6 +11,9 @@ internal static class Argument
     /// <summary>No keyword is longer, and errors quote no more.</summary>
     public const int QuotedMax = 128;
 
+    private const string NoReal = "ERR value is not a valid float";
+    private const NumberStyles RealStyle = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
+
     /// <summary>One character for each byte.</summary>
     public static string Text(this byte[] bytes) => Encoding.Latin1.GetString(bytes);
 
@@ -28,6 +31,46 @@ internal static class Argument
         if (bytes.Length > 20 || (digits is [(byte)'0', ..] && bytes.Length > 1) || digits.ContainsAnyExceptInRange((byte)'0', (byte)'9'))
             return null;
         return long.TryParse(bytes, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
+
+    /// <summary>An integer that must not be negative.</summary>
+    public static long Unsigned(this byte[] bytes, string error = "ERR value is out of range, must be positive") =>
+        bytes.TryInteger() is >= 0 and var count ? count : throw new ReplyException(error);
+
+    /// <summary>A number as C's strtod reads it, but not NaN, and none that is too large for a double.</summary>
+    public static double Real(this ReadOnlySpan<byte> bytes, string error = NoReal)
+    {
+        var digits = bytes is [(byte)'-' or (byte)'+', .. var rest] ? rest : bytes;
+        if (Ascii.EqualsIgnoreCase(digits, "inf"u8) || Ascii.EqualsIgnoreCase(digits, "infinity"u8))
+            return bytes[0] == '-' ? double.NegativeInfinity : double.PositiveInfinity;
+        var isNumber = double.TryParse(bytes, RealStyle, CultureInfo.InvariantCulture, out var number);
+        return isNumber && double.IsFinite(number) && !bytes.Contains((byte)0) ? number : throw new ReplyException(error);
+    }
+
+    /// <summary>Redis adds in a long double and prints 17 decimals, so that 0.1 and 0.2 make 0.3. A decimal does the same.</summary>
+    /// <param name="error">For a value that is no number.</param>
+    public static byte[] RealSum(ReadOnlySpan<byte> value, ReadOnlySpan<byte> amount, string error)
+    {
+        const double DecimalMax = 1e27;
+        var left = value.Real(error);
+        var right = amount.Real();
+        if (!double.IsFinite(left + right))
+            throw new ReplyException("ERR increment would produce NaN or Infinity");
+        var text = Math.Abs(left) < DecimalMax && Math.Abs(right) < DecimalMax
+            ? (DecimalOf(value) + DecimalOf(amount)).ToString("F17", CultureInfo.InvariantCulture)
+            : (left + right).ToString("F17", CultureInfo.InvariantCulture);
+        var trimmed = text.TrimEnd('0').TrimEnd('.');
+        return Encoding.ASCII.GetBytes(trimmed == "-0" ? "0" : trimmed);
+
+        static decimal DecimalOf(ReadOnlySpan<byte> bytes) => decimal.Parse(bytes, RealStyle, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Two indexes that may count from the end, as the first one and the number of those that exist.</summary>
+    public static (int First, int Count) Span(long start, long end, int length)
+    {
+        var first = start < 0 ? Math.Max(0, start + length) : start;
+        var last = Math.Min(end < 0 ? end + length : end, length - 1);
+        return first > last ? (0, 0) : ((int)first, (int)(last - first + 1));
     }
 
     public static byte[] Of(long number) => Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Checkpoint.Redis;
@@ -14,6 +15,8 @@ internal abstract record Reply
     public static implicit operator Reply(long number) => new Number(number);
 
     public static implicit operator Reply(string text) => new Bulk(Encoding.Latin1.GetBytes(text));
+
+    public static Reply BulkOrNil(ReadOnlyMemory<byte>? bytes) => bytes is { } value ? new Bulk(value) : Nil;
 
     /// <summary>About the length of its encoding.</summary>
     public long Size() => HeadBytes + this switch
@@ -36,6 +39,19 @@ internal abstract record Reply
 
     public sealed record Bulk(ReadOnlyMemory<byte> Bytes) : Reply;
 
+    /// <summary>A score; a bulk string in RESP2.</summary>
+    public sealed record Real(double Value) : Reply
+    {
+        /// <summary>The shortest text that is read as the same number.</summary>
+        public string Text => Value switch
+        {
+            double.PositiveInfinity => "inf",
+            double.NegativeInfinity => "-inf",
+            _ when double.IsInteger(Value) && Math.Abs(Value) < long.MaxValue / 2 => ((long)Value).ToString(CultureInfo.InvariantCulture),
+            _ => Value.ToString("r", CultureInfo.InvariantCulture),
+        };
+    }
+
     /// <summary>Text for people; a bulk string in RESP2.</summary>
     public sealed record Verbatim(string Text) : Reply;
 
@@ -46,6 +62,13 @@ internal abstract record Reply
 
     /// <param name="Items">Keys and values in turn.</param>
     public sealed record Map(IReadOnlyList<Reply> Items) : List(Items);
+
+    /// <summary>An array in RESP2.</summary>
+    public sealed record Set(IReadOnlyList<Reply> Items) : List(Items);
+
+    /// <summary>In RESP3 each pair is an array of its own.</summary>
+    /// <param name="Items">The first and the second of each pair in turn.</param>
+    public sealed record Pairs(IReadOnlyList<Reply> Items) : List(Items);
 
     public sealed record Push(IReadOnlyList<Reply> Items) : List(Items);
 

@@ -30,6 +30,19 @@ internal sealed class ReplyEncoder(Action<ReadOnlySpan<byte>> write)
             case Reply.Verbatim text:
                 WriteBytes(IsResp3 ? '=' : '$', Encoding.Latin1.GetBytes(IsResp3 ? $"txt:{text.Text}" : text.Text));
                 break;
+            case Reply.Real real when IsResp3:
+                WriteLine(',', real.Text);
+                break;
+            case Reply.Real real:
+                WriteBytes('$', Encoding.ASCII.GetBytes(real.Text));
+                break;
+            case Reply.Pairs pairs when IsResp3:
+                Write(new Reply.List([.. pairs.Items.Chunk(2).Select(pair => new Reply.List(pair))]));
+                break;
+            case Reply.Set set when IsResp3:
+                WriteHead('~', set.Items.Count);
+                WriteAll(set.Items);
+                break;
             case Reply.Map map when IsResp3:
                 WriteHead('%', map.Items.Count / 2);
                 WriteAll(map.Items);

@@ -37,12 +37,14 @@ internal sealed class Interpreter : IDisposable
         LoadResource("sandbox.lua");
         LoadResource("library.lua");
         LoadResource("patterns.lua");
+        LoadResource("cjson.lua");
+        LoadResource("bit.lua");
         PushCallback(() => Spend(_lua.ToNumber(1)));
         PushCallback(() => _execute!(_values.Arguments()));
         PushCallback(() => Script.HashOf(_values.Arguments()[0]));
         Action<double> spend = instructions => Spend(instructions);
         PushCallback(() => PatternSearch.Run(_values.StringAt(1), _values.StringAt(2), (int)_lua.ToNumber(3), _values.StringAt(4), spend));
-        Expect(_lua.PCall(6, 1, 0)); // The function that runs a script stays at the bottom of the stack.
+        Expect(_lua.PCall(8, 1, 0)); // The function that runs a script stays at the bottom of the stack.
     }
 
     public string? SyntaxErrorOf(byte[] text)

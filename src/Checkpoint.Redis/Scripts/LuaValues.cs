@@ -24,6 +24,9 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
             case Reply.Number number:
                 lua.PushNumber(number.Value);
                 break;
+            case Reply.Real real:
+                lua.PushString(real.Text);
+                break;
             case Reply.Status status:
                 PushField("ok", status.Text);
                 break;

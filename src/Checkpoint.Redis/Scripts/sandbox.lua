@@ -1,6 +1,6 @@
 -- Returns the function that runs a script. A script sees only copies of what is in `globals`, so nothing passes from one to the next.
 -- Each host_ function returns nothing once the script has exceeded a limit.
-local make_library, make_patterns, host_spend, host_call, host_sha1, host_search = ...
+local make_library, make_patterns, make_cjson, make_bit, host_spend, host_call, host_sha1, host_search = ...
 
 local HOOK_INTERVAL = 100
 
@@ -30,6 +30,7 @@ local function search(subject, pattern, position, caller)
 end
 
 local globals, join = make_library(spend, make_patterns, search)
+globals.cjson, globals.bit = make_cjson(spend), make_bit()
 
 local function try_call(...)
   local arguments = table.pack(...)

@@ -16,6 +16,9 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     private volatile Password? _password;
     private byte[][] _arguments = [];
 
+    /// <summary>The last command whose messages may need a commit of their own.</summary>
+    private Task<Reply> _published = Task.FromResult(Reply.Ok);
+
     /// <summary>The last SELECT was refused, so the client may believe that it works on another database.</summary>
     private bool _hasRefusedSelect;
 
@@ -60,10 +63,10 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
 
     public Multi Multi => field ??= new(this, server.Options.RequestMaxBytes);
 
-    public Subscriptions Subscriptions { get; } = new();
+    public required Subscriber Subscriber { get; init; }
 
     /// <summary>In RESP2 a subscriber could not tell replies from messages.</summary>
-    public bool OnlySubscribes => !sender.IsResp3 && !Subscriptions.IsEmpty;
+    public bool OnlySubscribes => !sender.IsResp3 && !Subscriber.IsEmpty;
 
     /// <summary>No further command is read.</summary>
     public bool IsClosing { get => field || IsRevoked || source.IsAbandoned; set; }
@@ -110,10 +113,10 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     public Task<Reply> RunAsync(KeyCommand command, byte[][] arguments)
     {
         var caller = Caller;
-        return RunAsync(command.Effect, keys => command.Run(new(keys, arguments, caller)));
+        return RunAsync(command.Effect, keys => command.Run(new(keys, arguments, caller)), mayPublish: command.Effect != Effect.Writes);
     }
 
-    public Task<Reply> RunAsync(Effect effect, Func<Keyspace, Reply> run)
+    public Task<Reply> RunAsync(Effect effect, Func<Keyspace, Reply> run, bool mayPublish = true)
     {
         var work = new Work(run, source, ArrivedAt, Finished)
         {
@@ -121,30 +124,35 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
             HasScript = effect == Effect.Script,
             IsRead = effect == Effect.Reads,
         };
-        return IsQueued(effect) ? Database.Enqueue(work) : Database.ReadAsync(work);
+        var running = IsQueued(effect) ? Database.Enqueue(work) : Database.ReadAsync(work);
+        if (Caller.Channels.IsSelected || effect == Effect.Reads || !mayPublish)
+            return running;
+        _published = PublishAfterAsync(work, _published);
+        return _published;
     }
 
     /// <summary>For commands on the whole database, which do not pass through its queue.</summary>
     public Database AdmittedDatabase() => source.RefusalOf(ArrivedAt) is { } refusal ? throw new ReplyException(refusal) : Database;
 
-    /// <summary>Puts a command on the whole database into the slow log, if all its steps together take long.</summary>
-    public async Task<Reply> TimedAsync(Func<Task<Reply>> command)
-    {
-        var began = server.Host.Clock.GetTimestamp();
-        var reply = await command();
-        LogIfSlow(_arguments, server.Host.Clock.GetElapsedTime(began));
-        return reply;
-    }
-
     /// <summary>Laravel selects its cache's database, ignores a refusal, and would then flush the database that has its locks.</summary>
-    public Task<Reply> FlushAsync(byte[][] arguments)
+    /// <param name="isAll">All databases that the user may write, instead of the selected one.</param>
+    public async Task<Reply> FlushAsync(byte[][] arguments, bool isAll)
     {
-        if (!_hasRefusedSelect)
-            return DatabaseCommands.FlushAsync(AdmittedDatabase(), arguments);
         var user = Account!;
-        server.Host.Warn($"FLUSHDB of the Redis user {user.Name} is refused, because it followed a refused SELECT. "
-            + $"The user has {user.Grants.Count} database(s); 'checkpoint users set FILE {user.Name} --databases 16' gives it more");
-        throw new ReplyException($"ERR FLUSHDB would empty database {Selected}, because the last SELECT was refused");
+        var command = isAll ? "FLUSHALL" : "FLUSHDB";
+        if (_hasRefusedSelect)
+        {
+            server.Host.Warn($"{command} of the Redis user {user.Name} is refused, because it followed a refused SELECT. "
+                + $"The user has {user.Grants.Count} database(s); 'checkpoint users set FILE {user.Name} --databases 16' gives it more");
+            throw new ReplyException($"ERR {command} would empty database {Selected}, because the last SELECT was refused");
+        }
+
+        var selected = AdmittedDatabase();
+        var databases = isAll ? user.Grants.Where(grant => grant.MayWrite).Distinct().Select(server.DatabaseOf) : [selected];
+        var began = server.Host.Clock.GetTimestamp();
+        var reply = await DatabaseCommands.FlushAsync(databases, arguments);
+        LogIfSlow(arguments, server.Host.Clock.GetElapsedTime(began));
+        return reply;
     }
 
     public async Task LoginAsync(string user, byte[] password)
@@ -161,6 +169,10 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
             throw;
         }
 
+        if (verified.Account != Account && !Subscriber.IsEmpty)
+            throw new ReplyException("ERR a connection with subscriptions cannot change its user");
+        if (verified.Account != Account)
+            server.Feeds.Leave(Subscriber);
         if (verified.Account.Name != Account?.Name)
             TakePlace(verified.Account);
         var database = verified.Account == Account ? Selected : 0;
@@ -170,8 +182,11 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
 
     public void OnEnded()
     {
-        if (Account is { } account)
-            server.UserConnections.Remove(account.Name);
+        if (Account is not { } account)
+            return;
+        server.UserConnections.Remove(account.Name);
+        server.Feeds.Leave(Subscriber);
+        account.Activity.Add(UserCount.SubscribedBytes, -Subscriber.Bytes);
     }
 
     public Reply Select(byte[] argument)
@@ -182,6 +197,30 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         Use((int)index);
         _hasRefusedSelect = false;
         return Reply.Ok;
+    }
+
+    /// <summary>The channels belong to database 0, so the messages of a commit in another database need a second one.</summary>
+    /// <param name="earlier">Its messages go out first.</param>
+    private async Task<Reply> PublishAfterAsync(Work work, Task earlier)
+    {
+        var reply = await work.Task;
+        await earlier;
+        if (work.LastRun is not { LaterMessages: { Count: > 0 } messages })
+            return reply;
+
+        // A source of its own, because a TRYAGAIN would make the client repeat what has been applied.
+        var publishing = new Work(
+            keys =>
+            {
+                messages.ForEach(keys.Publish);
+                return Reply.Ok;
+            },
+            new(source.Clock, source.Buffers, () => false),
+            server.Host.Clock.GetTimestamp(),
+            finished: null);
+        return await server.DatabaseOf(Account!.Grants[0]).Enqueue(publishing) is Reply.Error error
+            ? new Reply.Error($"ERR outcome unknown: the command was applied, but its messages may be lost ({error.Text})")
+            : reply;
     }
 
     private void TakePlace(Account account)
@@ -219,10 +258,10 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     private void OnFinished(Work work)
     {
         LogIfSlow(work.Arguments, work.RunTime);
-        if (!work.IsRead)
+        if (work is not { IsRead: true, LastRun: { } run })
             return;
-        Account!.Activity.Add(UserCount.Hits, work.Lookups.Found);
-        Account.Activity.Add(UserCount.Misses, work.Lookups.All - work.Lookups.Found);
+        Account!.Activity.Add(UserCount.Hits, run.Hits);
+        Account.Activity.Add(UserCount.Misses, run.Misses);
     }
 
     private void LogIfSlow(byte[][] arguments, TimeSpan duration)
@@ -238,7 +277,14 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         Grant = grant;
         Selected = index;
         Database = server.DatabaseOf(grant);
-        Caller = new(Account.Name, grant.MayWrite, Account.Scripts);
+        var home = Account.Grants[0];
+        Caller = new(Account.Name, grant.MayWrite, Account.Scripts, new(home.MayWrite, IsSelected: grant == home, CountReceivers));
+
+        int CountReceivers(byte[] channel)
+        {
+            var name = channel.Text();
+            return server.Feeds.SubscribersOf(home.Checkpoint).Sum(subscriber => subscriber.CountMatches(name));
+        }
     }
 
     /// <summary>A read goes through the queue too if it has to see earlier writes of this connection.</summary>
@@ -258,7 +304,8 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
             throw ReplyException.Arity(name);
         if (Account is null && name is not ("auth" or "hello" or "quit"))
             throw NoLogin;
-        if ((onKeys?.Effect == Effect.Writes || name == "flushdb") && !Caller.MayWrite)
+        if (onKeys?.IsDeniedTo(Caller) == true || (name == "flushdb" && !Caller.MayWrite)
+            || (name == "flushall" && !Account!.Grants.Any(grant => grant.MayWrite)))
             throw KeyCommand.Denied(Caller, name);
         if (OnlySubscribes && name is not ("subscribe" or "psubscribe" or "unsubscribe" or "punsubscribe" or "ping" or "quit"))
             throw new ReplyException(

@@ -32,6 +32,7 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         Of("info", -1, ServerCommands.Info),
         Of("role", 1, (_, _) => new Reply.List(["master", 0, new Reply.List([])])),
         Of("config|get", -3, ServerCommands.Configuration),
+        Of("config|set", -4, (_, arguments) => ServerCommands.Configure(arguments)),
         Of("command", -1, (_, arguments) => ServerCommands.Commands(arguments)),
         Of("command|info", -2, (_, arguments) => ServerCommands.Commands(arguments)),
         Of("command|count", 2, (_, arguments) => ServerCommands.Commands(arguments).Items.Count),
@@ -40,15 +41,17 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         Of("unwatch", 1, (client, _) => client.Multi.Reset()),
         new("watch", -2, (client, arguments) => client.Multi.WatchAsync(arguments)),
         new("exec", 1, (client, _) => client.Multi.ExecuteAsync()),
-        new("scan", -2, (client, arguments) => client.TimedAsync(() => DatabaseCommands.ScanAsync(
-            client.AdmittedDatabase(), arguments, AisTime.Now(client.Server.Host.Clock), read => client.RunAsync(Effect.Reads, read)))),
         new("dbsize", 1, async (client, _) => await (await client.AdmittedDatabase().HandleAsync()).CountAsync()),
-        new("flushdb", -1, (client, arguments) => client.TimedAsync(() => client.FlushAsync(arguments))),
+        new("flushdb", -1, (client, arguments) => client.FlushAsync(arguments, isAll: false)),
+        new("flushall", -1, (client, arguments) => client.FlushAsync(arguments, isAll: true)),
         new(Fence.Name, Fence.Arity, (client, arguments) => client.RunAsync(Fence, arguments)),
-        Of("subscribe", -2, (client, arguments) => client.Subscriptions.Add(arguments, isPattern: false)),
-        Of("psubscribe", -2, (client, arguments) => client.Subscriptions.Add(arguments, isPattern: true)),
-        Of("unsubscribe", -1, (client, arguments) => client.Subscriptions.Remove(arguments, isPattern: false)),
-        Of("punsubscribe", -1, (client, arguments) => client.Subscriptions.Remove(arguments, isPattern: true)),
+        new("subscribe", -2, (client, arguments) => SubscriberCommands.SubscribeAsync(client, arguments, isPattern: false)),
+        new("psubscribe", -2, (client, arguments) => SubscriberCommands.SubscribeAsync(client, arguments, isPattern: true)),
+        Of("unsubscribe", -1, (client, arguments) => SubscriberCommands.Unsubscribe(client, arguments, isPattern: false)),
+        Of("punsubscribe", -1, (client, arguments) => SubscriberCommands.Unsubscribe(client, arguments, isPattern: true)),
+        Of("pubsub|channels", -2, SubscriberCommands.Channels),
+        Of("pubsub|numsub", -2, SubscriberCommands.CountSubscribers),
+        Of("pubsub|numpat", 2, (client, _) => SubscriberCommands.CountPatterns(client)),
         Of("sentinel|masters", 2, (client, _) => client.Server.Sentinel.Masters()),
         Of("sentinel|master", 3, (client, arguments) => client.Server.Sentinel.Master(arguments[2])),
         Of("sentinel|get-master-addr-by-name", 3, (client, arguments) => client.Server.Sentinel.Address(arguments[2])),
@@ -77,7 +80,7 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
     }
 
     private static bool HasSubcommands(string name) =>
-        name is "client" or "command" or "config" or "latency" or "memory" or "script" or "sentinel" or "slowlog";
+        name is "client" or "command" or "config" or "latency" or "memory" or "pubsub" or "script" or "sentinel" or "slowlog";
 
     private static ClientCommand Of(string name, int arity, Func<Client, byte[][], Reply> body) =>
         new(name, arity, (client, arguments) => Task.FromResult(body(client, arguments)));

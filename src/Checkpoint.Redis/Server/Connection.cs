@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Text;
 using Checkpoint.Transport.Links;
 
 namespace Checkpoint.Redis;
@@ -52,7 +53,7 @@ internal sealed class Connection : IDisposable
         _stream = server.Tls is null ? plain : new SslStream(plain);
         _source = new(server.Host.Clock, Buffers, () => TcpState.Of(socket).HasEnded);
         var sender = new ReplySender(_stream, Buffers, server.Options.UnreadMaxBytes);
-        _client = new(server, sender, _source, id, (IPEndPoint)socket.RemoteEndPoint!);
+        _client = new(server, sender, _source, id, (IPEndPoint)socket.RemoteEndPoint!) { Subscriber = new(sender, Buffers, Drop) };
         LocalAddress = (IPEndPoint)socket.LocalEndPoint!;
     }
 
@@ -132,17 +133,10 @@ internal sealed class Connection : IDisposable
 
     public void Publish(string channel, string message)
     {
-        if (_client.Subscriptions.IsEmpty)
+        if (_client.Subscriber.IsEmpty)
             return;
-        try
-        {
-            _client.Sender.Write(_client.Subscriptions.MessagesOf(channel, message));
-            _client.Sender.Flush();
-        }
-        catch (DropException limit)
-        {
-            Drop(limit.Message);
-        }
+        _client.Subscriber.Write(channel, Encoding.Latin1.GetBytes(message));
+        _client.Subscriber.Flush();
     }
 
     public void Dispose()

@@ -40,6 +40,7 @@ public sealed class RedisServer : IDisposable
         Buffers = new(host.InFlightMaxBytes);
         Accounts = new(options.UsersFile, host, _interpreters, Counters);
         Logins = new(Accounts, host, Counters);
+        Feeds = new(host, _majority, options.Timeout);
         UserConnections = new(options.ConnectionsMax);
         StartedAt = host.Clock.GetTimestamp();
         Sentinel = new(host, address);
@@ -71,6 +72,8 @@ public sealed class RedisServer : IDisposable
     internal Sentinel Sentinel { get; }
 
     internal Logins Logins { get; }
+
+    internal Feeds Feeds { get; }
 
     internal UserConnections UserConnections { get; }
 
@@ -136,6 +139,7 @@ public sealed class RedisServer : IDisposable
         _listener.Dispose();
         foreach (var connection in _connections.Keys)
             connection.Dispose();
+        Feeds.EndAll();
         _ = Task.WhenAll(_connections.Values).ContinueWith(_ => _interpreters.Dispose(), TaskScheduler.Default);
     }
 
@@ -269,6 +273,7 @@ public sealed class RedisServer : IDisposable
         foreach (var (connection, _) in _connections)
             connection.Check(Host.Clock.GetTimestamp());
         CheckDatabases();
+        Feeds.Check();
     }
 
     /// <summary>A client would stay with a host that is cut off for as long as its connection is open.</summary>

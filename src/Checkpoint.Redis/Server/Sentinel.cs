@@ -18,6 +18,10 @@ internal sealed class Sentinel(IRedisHost host, DnsEndPoint self)
 
     private bool IsDown => host.Clock.GetElapsedTime(Volatile.Read(ref _servedAt)) > DownAfter;
 
+    /// <summary>Whether libraries use this channel or pattern only to hear of a new master. StackExchange.Redis has one of its own.</summary>
+    public static bool IsOwnChannel(string name) =>
+        name is "+*" or "+sdown" or "-sdown" or "+odown" or "-odown" or "+switch-master" or "__Booksleeve_MasterChanged";
+
     public static string IdOf(DnsEndPoint endpoint) => Script.HashOf(Encoding.UTF8.GetBytes($"{endpoint.Host}:{endpoint.Port}"));
 
     /// <returns>If the master has changed, the messages that a real Sentinel publishes. Libraries listen to different ones.</returns>

@@ -65,7 +65,7 @@ internal static class ServerCommands
             ("maxmemory-policy", PolicyOf(client)),
             ("slowlog-log-slower-than", $"{(long)SlowLog.Threshold.TotalMicroseconds}"),
             ("slowlog-max-len", $"{SlowLog.EntriesMax}"),
-            ("notify-keyspace-events", ""),
+            ("notify-keyspace-events", KeyEvents.Flags),
             ("timeout", "0"),
             ("save", ""),
             ("appendonly", "no"),
@@ -73,6 +73,16 @@ internal static class ServerCommands
         var patterns = arguments.Skip(2).Select(pattern => Encoding.Latin1.GetBytes(pattern.Keyword())).ToList();
         var chosen = settings.Where(setting => patterns.Exists(pattern => Glob.Matches(pattern, Encoding.ASCII.GetBytes(setting.Name))));
         return new Reply.Map([.. chosen.SelectMany(setting => (Reply[])[setting.Name, setting.Value])]);
+    }
+
+    /// <summary>Libraries turn keyspace notifications on this way. Here a subscription does that, so there is nothing to change.</summary>
+    public static Reply Configure(byte[][] arguments)
+    {
+        if (arguments.Length != 4 || arguments[2].Keyword() != "notify-keyspace-events")
+            throw new ReplyException("ERR CONFIG SET knows only notify-keyspace-events: a host's settings are in its file");
+        return arguments[3].Quoted().All($"{KeyEvents.Flags}eA".Contains)
+            ? Reply.Ok
+            : new Reply.Error("ERR the only keyspace events are set, del and expired");
     }
 
     /// <summary>Without the positions of keys, which only clients of a Redis Cluster need.</summary>

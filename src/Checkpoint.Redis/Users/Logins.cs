@@ -40,10 +40,10 @@ internal sealed class Logins(Accounts accounts, IRedisHost host, RedisCounters c
         // An unknown name is not logged, since it may be a password.
         counters.Add(RedisCount.FailedLogins);
         var isSlowed = CountFailure(address, account?.Name) > PromptFailuresMax;
+        var delay = isSlowed ? Task.Delay(Delay, host.Clock) : Task.CompletedTask;
         host.Warn($"a Redis login of {(account is null ? "an unknown user" : $"the user {account.Name}")} from {address} has failed"
             + (isSlowed ? "; wrong logins from there are slowed down" : ""));
-        if (isSlowed)
-            await Task.Delay(Delay, host.Clock);
+        await delay;
         throw new ReplyException("WRONGPASS invalid username-password pair or user is disabled.");
     }
 

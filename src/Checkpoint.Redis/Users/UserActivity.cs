@@ -8,6 +8,9 @@ internal enum UserCount
     Errors,
     Hits,
     Misses,
+
+    /// <summary>The only count that also falls.</summary>
+    SubscribedBytes,
 }
 
 /// <summary>What one user has done on this host. Thread-safe.</summary>
@@ -19,5 +22,5 @@ internal sealed class UserActivity
 
     public long this[UserCount count] => Volatile.Read(ref _counts[(int)count]);
 
-    public void Add(UserCount count, int amount = 1) => Interlocked.Add(ref _counts[(int)count], amount);
+    public void Add(UserCount count, long amount = 1) => Interlocked.Add(ref _counts[(int)count], amount);
 }

@@ -6,7 +6,7 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
     /// <summary>Steps that each client makes between two faults.</summary>
     private const int StepsBetween = 20;
 
-    private const int ClientsPerHost = 6;
+    private const int ClientsPerHost = 8;
 
     /// <summary>It is below the default lease, so that the slow host goes on serving.</summary>
     private const int SlowLinkMilliseconds = 300;
@@ -14,6 +14,7 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
     private readonly RedisHistory _history = new();
     private readonly ExpiryHistory _expiries = new();
     private readonly ResendHistory _resends = new();
+    private readonly CollectionHistory _collections = new();
     private readonly int[] _steps = new int[ClientsPerHost * TrialSite.Hosts];
     private volatile TrialHost? _victim;
     private volatile bool _isOver;
@@ -43,9 +44,10 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
             await _history.CheckAsync(client);
             await _expiries.CheckAsync(client);
             await _resends.CheckAsync(client);
+            await _collections.CheckAsync(client);
         }
 
-        Report.Say($"{Options.Number("faults")} faults: {_history}; {_expiries}; {_resends}; "
+        Report.Say($"{Options.Number("faults")} faults: {_history}; {_expiries}; {_resends}; {_collections}; "
             + $"{Report.Total("errors")} errors at hosts that were left alone");
     }
 
@@ -56,6 +58,8 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
         2 => _history.LockAsync,
         3 => _expiries.ExtendAsync,
         4 => _expiries.LookAsync,
+        5 => _collections.ChangeAsync,
+        6 => _collections.NewSubscriber(),
         _ => _resends.NewClient(),
     };
 

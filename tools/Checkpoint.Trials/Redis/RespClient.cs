@@ -77,7 +77,7 @@ public sealed class RespClient(Stream stream) : IDisposable
         for (_byte[0] = 0; _byte[0] != '\n'; line.Append((char)_byte[0]))
             await _input.ReadExactlyAsync(_byte);
         var head = new RespValue(line[0], line.ToString(1, line.Length - 3));
-        if (head.Kind is not ('$' or '=' or '*' or '%' or '>'))
+        if (head.Kind is not ('$' or '=' or '*' or '%' or '>' or '~'))
             return head;
         if (head.Number < 0)
             return head with { Text = "(nil)" };

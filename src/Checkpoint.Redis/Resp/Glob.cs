@@ -1,6 +1,6 @@
 namespace Checkpoint.Redis;
 
-/// <summary>The patterns of SCAN and PSUBSCRIBE.</summary>
+/// <summary>The patterns of KEYS, SCAN and PSUBSCRIBE.</summary>
 internal static class Glob
 {
     public const int PatternMaxBytes = 1024;

@@ -1,0 +1,163 @@
+using System.Text;
+using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
+
+namespace Checkpoint.Tests.Protocol;
+
+/// <summary>Random changes of a collection and of a plain one. It grows and then shrinks, and is stored and opened again between them.</summary>
+public sealed class CollectionTests
+{
+    private const int Rounds = 600;
+
+    private readonly Random _random = new(1);
+    private byte _stored;
+    private byte[] _section = [];
+
+    [Fact(DisplayName = "A hash has what a dictionary has")]
+    public void Hash()
+    {
+        Dictionary<string, string> plain = [];
+        Run<FieldMap>(
+            KeyType.Hash,
+            (hash, adds) =>
+            {
+                var field = Name();
+                Assert.Equal(plain.GetValueOrDefault(field), hash.Get(BytesOf(field)) is { } old ? TextOf(old) : null);
+                Assert.Equal(plain.Remove(field), adds ? !hash.Put(BytesOf(field), BytesOf(Value(field))) : hash.Remove(BytesOf(field)));
+                if (adds)
+                    plain[field] = TextOf(hash.Get(BytesOf(field))!.Value);
+            },
+            hash => Assert.Equal(plain, hash.All.ToDictionary(entry => TextOf(entry.Key), entry => TextOf(entry.Value))));
+    }
+
+    [Fact(DisplayName = "A sorted set has the order and the ranks of a sorted dictionary")]
+    public void Sorted_set()
+    {
+        Dictionary<string, double> plain = [];
+        Run<ScoredMembers>(
+            KeyType.SortedSet,
+            (sorted, adds) =>
+            {
+                var member = Name();
+                Assert.Equal(plain.TryGetValue(member, out var old) ? old : null, sorted.ScoreOf(BytesOf(member)));
+                if (!adds)
+                {
+                    Assert.Equal(plain.Remove(member), sorted.Remove(BytesOf(member)));
+                    return;
+                }
+
+                plain[member] = _random.Next(-40, 40) / 4.0;
+                sorted.Put(BytesOf(member), plain[member]);
+            },
+            sorted =>
+            {
+                var expected = plain.OrderBy(pair => pair.Value).ThenBy(pair => pair.Key, StringComparer.Ordinal).ToList();
+                Assert.Equal(expected, sorted.Range(0, sorted.Count).Select(one => KeyValuePair.Create(TextOf(one.Member), one.Score)));
+                Assert.Equal(Enumerable.Range(0, plain.Count), expected.Select(pair => sorted.RankOf(pair.Value, BytesOf(pair.Key))));
+            });
+    }
+
+    [Fact(DisplayName = "A list has what a plain list has")]
+    public void List()
+    {
+        List<string> plain = [];
+        Run<ElementList>(
+            KeyType.List,
+            (list, adds) =>
+            {
+                var index = new[] { 0, plain.Count, _random.Next(plain.Count + 1) }[_random.Next(3)];
+                if (adds)
+                {
+                    plain.Insert(index, Value(Name()));
+                    list.Insert(index, BytesOf(plain[index]));
+                }
+                else if (index < plain.Count)
+                {
+                    plain.RemoveAt(index);
+                    list.RemoveRange(index, 1);
+                }
+            },
+            list => Assert.Equal(Enumerable.Reverse(plain), list.Range(0, list.Count, isReversed: true).Select(TextOf)));
+    }
+
+    [Fact(DisplayName = "Pages keep their bytes, so that later releases can open them")]
+    public void Pinned()
+    {
+        var sorted = (ScoredMembers)CollectionValue.Empty(KeyType.SortedSet);
+        for (var number = 0; number < 1000; number++)
+            sorted.Put(BytesOf($"member {number}"), number - 500.5);
+
+        var (stored, data) = sorted.Encode(mayPage: true);
+
+        Assert.Equal((19, "6BD152DFA23036BD"), (stored, Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(data.Span))[..16]));
+    }
+
+    [Fact(DisplayName = "Damaged pages are read, or refused as damaged, and nothing else")]
+    public void Damaged()
+    {
+        var list = (ElementList)CollectionValue.Empty(KeyType.List);
+        for (var number = 0; number < 2000; number++)
+            list.Insert(number, BytesOf($"{number}"));
+        var (stored, data) = list.Encode(mayPage: true);
+
+        var outcomes = Enumerable.Range(0, 1000).Select(_ => Record.Exception(() =>
+        {
+            var damaged = data.ToArray();
+            damaged[(_random.Next(damaged.Length / PagedTree.PageBytes) * PagedTree.PageBytes) + _random.Next(40)] = (byte)_random.Next(256);
+            var opened = (ElementList)CollectionValue.Open(stored, damaged);
+            Assert.Equal(opened.Count, opened.Range(0, opened.Count).Count());
+        }));
+
+        Assert.Equal([typeof(WireFormatException)], outcomes.OfType<Exception>().Select(thrown => thrown.GetType()).Distinct());
+    }
+
+    private static byte[] BytesOf(string text) => Encoding.ASCII.GetBytes(text);
+
+    private static string TextOf(ReadOnlyMemory<byte> bytes) => Encoding.ASCII.GetString(bytes.Span);
+
+    /// <summary>Long common beginnings make the inner nodes narrow, and so the tree deep.</summary>
+    private string Name() => _random.Next(1500) is var number && number % 3 == 0 ? $"{new string('p', 900)}{number}" : $"{number}";
+
+    private string Value(string name) => name + new string('v', _random.Next(50) == 0 ? _random.Next(20_000) : _random.Next(60));
+
+    private void Run<T>(KeyType type, Action<T, bool> change, Action<T> check)
+        where T : CollectionValue
+    {
+        _stored = (byte)type;
+        var longest = 0;
+        for (var round = 0; round < Rounds; round++)
+        {
+            var collection = (T)CollectionValue.Open(_stored, _section);
+            var grows = round < Rounds / 3;
+            for (var count = _random.Next(1, grows ? 20 : 60); count > 0; count--)
+                change(collection, grows && _random.Next(5) > 0);
+            Store(collection);
+            longest = Math.Max(longest, _section.Length);
+            if (round % 25 == 0)
+                check((T)CollectionValue.Open(_stored, _section));
+        }
+
+        check((T)CollectionValue.Open(_stored, _section));
+        Assert.InRange(longest, 50 * PagedTree.PageBytes, int.MaxValue);
+        Assert.InRange(_section.Length, 0, longest / 4);
+    }
+
+    private void Store(CollectionValue collection)
+    {
+        collection.RebuildIfSparse(long.MaxValue);
+        if (!collection.CanPatch)
+        {
+            (_stored, var data) = collection.Encode(mayPage: true);
+            _section = data.ToArray();
+            return;
+        }
+
+        foreach (var (offset, data) in collection.ToPatch())
+        {
+            Array.Resize(ref _section, Math.Max(_section.Length, (int)offset + data.Length));
+            data.CopyTo(_section.AsMemory((int)offset));
+        }
+
+        Assert.Equal(collection.Size, _section.Length);
+    }
+}

@@ -1,0 +1,159 @@
+using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
+using Checkpoint.Redis;
+using Checkpoint.Trials.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>What the comparison with a real Redis cannot show of collections: their cost, other writers, older protocols and limits.</summary>
+public sealed class RedisCollectionTests : IAsyncLifetime
+{
+    private const int Large = 20_000;
+
+    private readonly FakeRedisCluster _cluster = new(size: 2);
+    private RespClient _client = null!;
+
+    public async Task InitializeAsync() => _client = await _cluster.ConnectAsync();
+
+    public Task DisposeAsync()
+    {
+        _client.Dispose();
+        _cluster.Dispose();
+        return Task.CompletedTask;
+    }
+
+    [Fact(DisplayName = "The comparison with Redis makes every command on keys whose reply can be foreseen")]
+    public void Compared() => Assert.Equal(
+        ["eval", "memory|usage", "randomkey", "script|exists", "script|flush", "script|load", "time"],
+        KeyCommand.All.Keys.Except(RandomCommands.Names).Order(StringComparer.Ordinal));
+
+    [Theory(DisplayName = "Replies that are random, or newer than Debian's Redis")]
+    [InlineData("RANDOMKEY; SET a 1; RANDOMKEY", "$(nil); +OK; $a")]
+    [InlineData("SADD s m; SRANDMEMBER s -3; SRANDMEMBER s; SPOP s; EXISTS s", ":1; *[$m, $m, $m]; $m; $m; :0")]
+    [InlineData("HSET h f v; HRANDFIELD h; HRANDFIELD h -2 WITHVALUES", ":1; $f; *[$f, $v, $f, $v]")]
+    [InlineData("ZADD z 0.1 m; ZRANK z m WITHSCORE; ZRANDMEMBER z 2 WITHSCORES", ":1; *[:0, $0.1]; *[$m, $0.1]")]
+    [InlineData("SET a 1; SELECT 1; SET b 1; FLUSHALL; DBSIZE; SELECT 0; DBSIZE", "+OK; +OK; +OK; +OK; :0; +OK; :0")]
+    [InlineData("SET a 1; MULTI; SET b 1; DEL a; KEYS *; EXEC", "+OK; +OK; +QUEUED; +QUEUED; +QUEUED; *[+OK, :1, *[$b]]")]
+    public async Task Replies(string commands, string replies) => Assert.Equal(replies, await _client.SayAsync(commands));
+
+    [Fact(DisplayName = "The error of a script names the command that is unknown")]
+    public async Task Unknown_in_script() => Assert.Contains("xadd", await _client.SayAsync("EVAL redis.call('xadd') 0"));
+
+    [Theory(DisplayName = "A command on one element of a large collection reads and replicates only a few pages")]
+    [InlineData("HSET", "HSET key 7 new", ":0")]
+    [InlineData("SADD", "SADD key new", ":1")]
+    [InlineData("SADD", "SISMEMBER key 7", ":1")]
+    [InlineData("ZADD", "ZADD key 99999 7", ":0")]
+    [InlineData("ZADD", "ZRANK key 12345", ":12345")]
+    [InlineData("RPUSH", "LPUSH key new", ":40001")]
+    [InlineData("RPUSH", "LINDEX key 20000", "$10000")]
+    public async Task Few_pages(string fill, string command, string reply)
+    {
+        await FillAsync(fill, Large);
+        var host = _cluster.Hosts[0];
+        host.Commits.Clear();
+        var reads = 0;
+        host.OnPeek = () => reads++;
+
+        Assert.Equal(reply, await _client.SayAsync(command));
+
+        Assert.InRange(reads, 1, 10);
+        Assert.InRange(host.Commits.Sum(commit => commit.DataBytes), 0, 6 * PagedTree.PageBytes);
+    }
+
+    [Fact(DisplayName = "A read of a large collection sees one state, and ends, although another host writes the key before each of its steps")]
+    public async Task Under_writes()
+    {
+        await FillAsync("ZADD", Large);
+        using var other = await _cluster.ConnectAsync(1);
+        var writes = 0;
+        var host = _cluster.Hosts[0];
+        host.IsAlwaysPending = true;
+        host.OnPeek = Write;
+        host.OnLookup = Write;
+
+        var reply = (await _client.PipelineAsync(["MULTI"], ["ZCARD", "key"], ["ZRANK", "key", "12345"], ["EXEC"]))[^1].Items!;
+
+        Assert.InRange(writes, 2, 50);
+        Assert.Equal(Large - 12345, reply[0].Number - reply[1].Number);
+
+        void Write()
+        {
+            writes++;
+            Task.Run(() => other.SayAsync($"ZADD key -{writes} new{writes}")).GetAwaiter().GetResult();
+        }
+    }
+
+    [Fact(DisplayName = "A scan returns each field that stays exactly once, while others come and go")]
+    public async Task Scan()
+    {
+        await FillAsync("SADD", 3000);
+        List<string> seen = [];
+        var cursor = "0";
+        do
+        {
+            var page = (await _client.CallAsync("SSCAN", "key", cursor, "COUNT", "100")).Items!;
+            cursor = page[0].Text;
+            seen.AddRange(page[1].Items!.Select(member => member.Text).Where(member => !member.StartsWith('n')));
+            await _client.CallAsync(["SADD", "key", .. Enumerable.Range(0, 50).Select(number => $"n{cursor}.{number}")]);
+        }
+        while (cursor != "0");
+
+        Assert.Equal(Enumerable.Range(0, 3000), seen.Select(int.Parse).Order());
+    }
+
+    [Fact(DisplayName = "A collection keeps its expiration and its fencing number as it grows, and gives its pages back as it shrinks")]
+    public async Task Grows_and_shrinks()
+    {
+        await _client.SayAsync("RPUSH key first; EXPIRE key 1000");
+        var facts = await _client.SayAsync("TTL key; CHECKPOINT.FENCE key");
+        await FillAsync("RPUSH", Large);
+        Assert.InRange(_cluster.Content["zero"].Usage.Bytes, 400_000, 2_000_000);
+
+        Assert.Equal("+OK; *[$first, $0]", await _client.SayAsync("LTRIM key 0 1; LRANGE key 0 -1"));
+
+        Assert.InRange(_cluster.Content["zero"].Usage.Bytes, 1, 1000);
+        Assert.Equal(facts, await _client.SayAsync("TTL key; CHECKPOINT.FENCE key"));
+    }
+
+    [Fact(DisplayName = "At protocol 5 a large hash stays as release 0.4 stores it, and what is new is refused; afterwards that hash gets pages")]
+    public async Task Protocol_5()
+    {
+        _cluster.Hosts[0].Protocol = 5;
+        await FillAsync("HSET", 5000);
+        var expected = new WireWriter();
+        foreach (var text in new[] { "f", "v" })
+            expected.Bytes(System.Text.Encoding.ASCII.GetBytes(text));
+        await _client.SayAsync("HSET small f v");
+
+        Assert.All(
+            await _client.PipelineAsync(["SADD", "s", "m"], ["ZADD", "z", "1", "m"], ["LPUSH", "l", "m"], ["PUBLISH", "c", "m"]),
+            reply => Assert.Contains("checkpoint upgrade", reply.Text));
+        var changes = _cluster.Hosts[0].Commits.SelectMany(commit => commit.Changes).Select(Assert.IsType<ContentOp.Set>).ToList();
+        Assert.All(changes, change => Assert.Equal((byte)KeyType.Hash, change.Tag.Type));
+        Assert.Equal(expected.Written.ToArray(), changes[^1].Data.ToArray());
+
+        _cluster.Hosts[0].Protocol = 6;
+        Assert.Equal(":1; :5001; $4999", await _client.SayAsync("HSET key new 1; HLEN key; HGET key 4999"));
+        await _client.SayAsync("HSET key newer 1");
+        Assert.IsType<ContentOp.Patch>(_cluster.Hosts[0].Commits.Last().Changes.Single());
+    }
+
+    [Theory(DisplayName = "A command that would need too much is refused, and changes nothing")]
+    [InlineData("SRANDMEMBER key -2000000000")]
+    [InlineData("SETRANGE text 100000000 x")]
+    public async Task Too_much(string command)
+    {
+        await _client.SayAsync("SADD key m");
+
+        Assert.StartsWith("-ERR ", await _client.SayAsync(command));
+
+        Assert.Equal(":1", await _client.SayAsync("DBSIZE"));
+    }
+
+    private async Task FillAsync(string command, int count)
+    {
+        foreach (var numbers in Enumerable.Range(0, count).Chunk(5000))
+            Assert.Equal(':', (await _client.CallAsync([command, "key", .. numbers.SelectMany(number => new[] { $"{number}", $"{number}" })])).Kind);
+    }
+}

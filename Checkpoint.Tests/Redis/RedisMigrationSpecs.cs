@@ -1,0 +1,50 @@
+using Checkpoint.Tests.Cli;
+using Checkpoint.Trials.Peers;
+using Checkpoint.Trials.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+[Trait("Category", "Long")]
+public sealed class RedisMigrationSpecs
+{
+    [NeedsFact("redis-server", DisplayName = "migrate copies every type with its expiration and names what it leaves out; show and dump display them")]
+    public async Task Migrate()
+    {
+        const string Reads = "GET text; HGETALL hash; SMEMBERS set; ZRANGE sorted 0 -1 WITHSCORES; LRANGE list 0 -1; TTL text; ZRANK large 2999";
+        await using var cluster = new RedisCluster(1);
+        await cluster.StartAsync(0);
+        await using var redis = await RedisServers.StartAsync("redis-server", Path.Combine(cluster.Hosts.Directory, "r"), default);
+        using RespClient theirs = await RespClient.ConnectAsync(redis.Port), ours = await cluster.ConnectAsync();
+        await redis.FillAsync(3000, number => $"key{number}", _ => new byte[500], default);
+        await theirs.SayAsync($"ZADD large {string.Join(' ', Enumerable.Range(0, 3000))}");
+        await theirs.SayAsync(
+            "SELECT 3; SET other 1; SELECT 0; SET text \u00ff; HSET hash f v; SADD set \u001b; ZADD sorted 1.5 m; RPUSH list a b; EXPIRE list 5000; "
+            + "XADD jobs * a b; ACL SETUSER copier on >p@ss +@all -@write ~*");
+        await theirs.SayAsync("CONFIG SET requirepass closed");
+
+        var wrong = await MigrateAsync("copier:wrong");
+        var run = await MigrateAsync("copier:p%40ss");
+
+        Assert.Equal((3, ""), (wrong.ExitCode, wrong.Out));
+        Assert.Contains("the login or the TLS handshake has failed", wrong.Error);
+        var copied = (await theirs.CallAsync("DBSIZE")).Number - 1;
+        Assert.Matches($"^zero: {copied} keys copied, .*; 1 not copied\n$", run.Out);
+        Assert.Matches("not copied: jobs: the type stream is not supported\n.*keys in database 3", run.Error);
+        Assert.Equal(1, run.ExitCode);
+        Assert.Equal(await theirs.SayAsync(Reads), await ours.SayAsync(Reads));
+        Assert.InRange((await ours.CallAsync("TTL", "list")).Number, 4000, 5000);
+        Assert.Contains($"has {copied} keys; nothing was copied", (await MigrateAsync("copier:p%40ss")).Error);
+        await theirs.SayAsync("DEL jobs; SET text new");
+        Assert.Equal(0, (await MigrateAsync("copier:p%40ss", "--overwrite")).ExitCode);
+        Assert.Equal("$new", await ours.SayAsync("GET text"));
+
+        Assert.Matches("\nlarge .* zset\n", await cluster.RunAsync("show", "zero", "--sections"));
+        Assert.Matches(
+            @"(?s)section hash [^\n]* hash\n  f\tv\n.*section list [^\n]* list\n  a\n  b\n.* set\n  \\x1b\n.* zset\n  m\t1.5\n",
+            await cluster.RunAsync("dump", "zero"));
+        Assert.Matches("\"type\": \"zset\",\\s*\"elements\": \\[\\s*{\\s*\"member\": \"m\"", await cluster.RunAsync("dump", "zero", "--json"));
+
+        Task<CliRun> MigrateAsync(string login, params string[] options) => CliRun.OfAsync(
+            ["migrate", $"redis://{login}@127.0.0.1:{redis.Port}", "zero", "--socket", cluster.Hosts.SocketPath(0), "--timeout", "60s", .. options]);
+    }
+}

@@ -1,0 +1,247 @@
+namespace Checkpoint.Protocol.Collections;
+
+/// <summary>Returns exactly these bytes of one state of a section, or throws.</summary>
+public delegate ReadOnlyMemory<byte> RangeReader(long offset, int length);
+
+/// <summary>
+/// A B+ tree in the pages of one section (docs/WIRE.md, "Redis keys"). Each link counts the entries below it, so an entry is found by its
+/// rank as well as by its key. It reads only the nodes that a call needs, and reports only the bytes that have changed. Nodes are not
+/// merged: an empty one is freed, and a sparse tree is <see cref="Rebuilt"/>. Pure, and not thread-safe.
+/// </summary>
+/// <remarks>Its members throw <see cref="WireFormatException"/> if the pages are damaged.</remarks>
+public sealed class PagedTree
+{
+    public const int PageBytes = 4096;
+
+    private const byte Version = 1;
+
+    /// <summary>A tree is sparse if its section is this many times as large as its entries.</summary>
+    private const int SparseFactor = 8;
+
+    private readonly RangeReader? _read;
+    private readonly ReadOnlyMemory<byte> _header;
+    private readonly PageSpace _space = new();
+    private TreeLink _root;
+
+    /// <param name="entries">In the order of their keys, unless the tree is used by rank only.</param>
+    public PagedTree(IEnumerable<TreeEntry> entries)
+    {
+        var leaf = new TreeNode(0) { Entries = [.. entries] };
+        Bytes = leaf.Entries.Sum(entry => (long)entry.Size);
+        _root = TreeLink.To(leaf);
+        RepairRoot();
+    }
+
+    /// <summary>Opens a stored tree.</summary>
+    public PagedTree(RangeReader read)
+    {
+        _read = read;
+        _header = read(0, PageBytes);
+        var from = new WireReader(_header);
+        if (from.U8() != Version)
+            throw new WireFormatException("its header is of an unknown version");
+        Bytes = from.I64();
+        _root = TreeLink.Read(ref from);
+        _space = PageSpace.Read(ref from);
+        if (Count < 0)
+            throw new WireFormatException("its header has a negative count");
+    }
+
+    public int Count => _root.Count;
+
+    /// <summary>Of all entries, as a flat value would have them.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>It was opened from pages, so its changes can be written over them.</summary>
+    public bool IsStored => _read is not null;
+
+    /// <summary>Of the section, as of the last <see cref="Flush()"/>.</summary>
+    public long Size => (long)_space.Pages * PageBytes;
+
+    /// <summary>What <see cref="Rebuilt"/> has to read at most.</summary>
+    public long UsedBytes => (long)_space.UsedPages * PageBytes;
+
+    public bool IsSparse => Size > SparseFactor * Math.Max(Bytes, PageBytes / 2) || _space.LostPages > _space.Pages / 4;
+
+    /// <summary>The same entries in new pages.</summary>
+    public PagedTree Rebuilt() => new(Range(0, Count));
+
+    /// <returns>The number of entries whose keys are less, and the value if the key is there.</returns>
+    public (int Rank, ReadOnlyMemory<byte>? Value) Find(ReadOnlyMemory<byte> key)
+    {
+        var rank = 0;
+        var node = Load(_root, parent: null);
+        while (node.Level > 0)
+        {
+            var link = node.LinkFor(key);
+            rank += node.CountBefore(link);
+            node = Load(node.Links[link], node);
+        }
+
+        var index = node.IndexFor(key);
+        if (index < node.Entries.Count && node.Entries[index].Key.Span.SequenceEqual(key.Span))
+            return (rank + index, node.Entries[index].Value);
+        return (rank + index, null);
+    }
+
+    /// <summary>The tree must not change while this is enumerated.</summary>
+    /// <param name="isReversed">From the last of these ranks to the first.</param>
+    public IEnumerable<TreeEntry> Range(int first, int count, bool isReversed = false)
+    {
+        var step = isReversed ? -1 : 1;
+        var rank = isReversed ? first + count - 1 : first;
+        while (count > 0)
+        {
+            var (leaf, index) = Descend(rank, key: null, path: null);
+            if (index < 0 || index >= leaf.Entries.Count)
+                throw new WireFormatException("it has fewer entries than it says");
+            for (; count > 0 && index >= 0 && index < leaf.Entries.Count; index += step)
+            {
+                yield return leaf.Entries[index];
+                rank += step;
+                count--;
+            }
+        }
+    }
+
+    /// <summary>For a key that the tree does not have.</summary>
+    public void Add(TreeEntry entry) => Edit(0, entry, (entries, index) => entries.Insert(index, entry), entry.Size);
+
+    /// <summary>For a tree that is used by rank only.</summary>
+    public void Insert(int rank, TreeEntry entry) => Edit(rank, null, (entries, index) => entries.Insert(index, entry), entry.Size);
+
+    public void SetValue(int rank, ReadOnlyMemory<byte> value)
+    {
+        var old = Range(rank, 1).First();
+        Edit(rank, null, (entries, index) => entries[index] = old with { Value = value }, value.Length - old.Value.Length);
+    }
+
+    public void RemoveAt(int rank) => Edit(rank, null, (entries, index) => entries.RemoveAt(index), -Range(rank, 1).First().Size);
+
+    /// <summary>Gives the changed nodes their pages. The tree is not used afterwards.</summary>
+    /// <returns>What has to be written over the stored section, or over zeros.</returns>
+    public List<(long Offset, ReadOnlyMemory<byte> Data)> Flush()
+    {
+        List<(long Offset, ReadOnlyMemory<byte> Data)> writes = [];
+        var pagesBefore = _space.Pages;
+        Flush(_root, writes);
+        var header = new WireWriter();
+        header.U8(Version);
+        header.I64(Bytes);
+        _root.Write(header);
+        _space.Write(header);
+        AddDifference(writes, 0, _header, header.Written);
+
+        // The section must end with a whole extent, since a node is read with its extent.
+        if (_space.Pages > pagesBefore && writes.TrueForAll(write => write.Offset + write.Data.Length < Size))
+            writes.Add((Size - 1, new byte[1]));
+        return writes;
+    }
+
+    private static void AddDifference(List<(long, ReadOnlyMemory<byte>)> writes, long offset, ReadOnlyMemory<byte> old, ReadOnlyMemory<byte> bytes)
+    {
+        var start = bytes.Span.CommonPrefixLength(old.Span);
+        var end = bytes.Length;
+        while (end > start && end <= old.Length && bytes.Span[end - 1] == old.Span[end - 1])
+            end--;
+        if (end > start)
+            writes.Add((offset + start, bytes[start..end]));
+    }
+
+    /// <summary>Splits the node of a link until no part is overfull.</summary>
+    private static List<TreeLink> PartsOf(TreeLink link)
+    {
+        if (!link.Node!.IsOverfull)
+            return [link];
+        var right = link.Node.Split();
+        link.Count -= right.Count;
+        return [.. PartsOf(link), .. PartsOf(right)];
+    }
+
+    private void Flush(TreeLink link, List<(long, ReadOnlyMemory<byte>)> writes)
+    {
+        if (link.Node is not { IsChanged: true } node)
+            return;
+        node.Links.ForEach(child => Flush(child, writes));
+        var bytes = node.Encode();
+        var power = Extent.PowerFor(bytes.Length);
+        var stays = link.Place?.Power == power;
+        if (!stays)
+        {
+            _space.Free(link.Place);
+            link.Place = _space.Take(power);
+        }
+
+        AddDifference(writes, link.Place!.Value.Offset, stays ? node.Stored : default, bytes);
+    }
+
+    private TreeNode Load(TreeLink link, TreeNode? parent)
+    {
+        if (link.Node is { } loaded)
+            return loaded;
+        var node = TreeNode.Decode(_read!(link.Place!.Value.Offset, link.Place.Value.Length));
+        if (node.Count != link.Count || node.Count <= 0 || (parent is not null && node.Level != parent.Level - 1))
+            throw new WireFormatException("a page does not fit the link to it");
+        link.Node = node;
+        return node;
+    }
+
+    /// <param name="key">If it is given, it leads the way instead of the rank.</param>
+    /// <param name="path">Gets each inner node with the link that was taken.</param>
+    private (TreeNode Leaf, int Index) Descend(int rank, TreeEntry? key, Stack<(TreeNode Node, int Link)>? path)
+    {
+        var node = Load(_root, parent: null);
+        while (node.Level > 0)
+        {
+            var link = key is { } entry ? node.LinkFor(entry.Key) : node.LinkAt(rank);
+            rank -= node.CountBefore(link);
+            path?.Push((node, link));
+            node = Load(node.Links[link], node);
+        }
+
+        return (node, key is { } added ? node.IndexFor(added.Key) : rank);
+    }
+
+    private void Edit(int rank, TreeEntry? key, Action<List<TreeEntry>, int> edit, int addedBytes)
+    {
+        Stack<(TreeNode Node, int Link)> path = new();
+        var (leaf, index) = Descend(rank, key, path);
+        var countBefore = leaf.Entries.Count;
+        edit(leaf.Entries, index);
+        leaf.IsChanged = true;
+        var added = leaf.Entries.Count - countBefore;
+        Bytes += addedBytes;
+
+        // A node can only have become overfull if the one below it was split.
+        var mayBeOverfull = addedBytes > 0;
+        foreach (var (node, position) in path)
+        {
+            var link = node.Links[position];
+            node.IsChanged = true;
+            link.Count += added;
+            List<TreeLink> parts = link.Count == 0 ? [] : mayBeOverfull ? PartsOf(link) : [link];
+            mayBeOverfull = parts.Count > 1;
+            if (parts.Count == 1)
+                continue;
+            if (parts.Count == 0)
+                _space.Free(link.Place);
+            node.Links.RemoveAt(position);
+            node.Links.InsertRange(position, parts);
+        }
+
+        _root.Count += added;
+        if (mayBeOverfull || added < 0)
+            RepairRoot();
+    }
+
+    private void RepairRoot()
+    {
+        while (_root.Node!.IsOverfull)
+            _root = TreeLink.To(new(_root.Node.Level + 1) { Links = PartsOf(_root) });
+        while (_root.Node is { Level: > 0, Links.Count: < 2 } top)
+        {
+            _space.Free(_root.Place);
+            _root = top.Links is [var only] ? new(default) { Count = only.Count, Place = only.Place, Node = Load(only, top) } : TreeLink.To(new(0));
+        }
+    }
+}

@@ -1,0 +1,168 @@
+namespace Checkpoint.Protocol.Collections;
+
+/// <summary>One element of a <see cref="PagedTree"/>. It is stored as the length and bytes of its key, and then those of its value.</summary>
+public readonly record struct TreeEntry(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value)
+{
+    internal const int OverheadBytes = 2 * sizeof(uint);
+
+    internal int Size => OverheadBytes + Key.Length + Value.Length;
+
+    internal static TreeEntry Read(ref WireReader from) => new(from.Bytes(), from.Bytes());
+
+    internal void Write(WireWriter to)
+    {
+        to.Bytes(Key.Span);
+        to.Bytes(Value.Span);
+    }
+}
+
+/// <summary>Leads from an inner node, or from the header, to a node.</summary>
+/// <param name="separator">No key below the link is less. That of a node's first link means nothing.</param>
+internal sealed class TreeLink(ReadOnlyMemory<byte> separator)
+{
+    public const int OverheadBytes = sizeof(uint) + sizeof(int) + Extent.SizeBytes;
+
+    public ReadOnlyMemory<byte> Separator => separator;
+
+    /// <summary>The entries below it.</summary>
+    public int Count { get; set; }
+
+    /// <summary>Null until the node is stored.</summary>
+    public Extent? Place { get; set; }
+
+    /// <summary>Null until the node is needed.</summary>
+    public TreeNode? Node { get; set; }
+
+    public static TreeLink To(TreeNode node, ReadOnlyMemory<byte> separator = default) => new(separator) { Node = node, Count = node.Count };
+
+    public static TreeLink Read(ref WireReader from) => new(from.Bytes()) { Count = from.I32(), Place = Extent.Read(ref from) };
+
+    public void Write(WireWriter to)
+    {
+        to.Bytes(separator.Span);
+        to.I32(Count);
+        Place!.Value.Write(to);
+    }
+}
+
+/// <summary>A leaf with entries, at level 0, or an inner node with links. Not thread-safe.</summary>
+internal sealed class TreeNode(int level)
+{
+    private const int OverheadBytes = sizeof(byte) + sizeof(uint);
+
+    public int Level => level;
+
+    public List<TreeEntry> Entries { get; init; } = [];
+
+    public List<TreeLink> Links { get; init; } = [];
+
+    /// <summary>The bytes of its extent as they were read; empty for a new node.</summary>
+    public ReadOnlyMemory<byte> Stored { get; private init; }
+
+    public bool IsChanged { get; set; } = true;
+
+    public int Count => level == 0 ? Entries.Count : CountBefore(Links.Count);
+
+    /// <summary>A leaf keeps one entry and an inner node two links, however long they are.</summary>
+    public bool IsOverfull => Width >= 2 * WidthMin && SizeOfFirst(Width) > PagedTree.PageBytes - OverheadBytes;
+
+    private int Width => level == 0 ? Entries.Count : Links.Count;
+
+    private int WidthMin => level == 0 ? 1 : 2;
+
+    public static TreeNode Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var from = new WireReader(bytes);
+        var node = new TreeNode(from.U8()) { Stored = bytes, IsChanged = false };
+        var width = from.Count(TreeEntry.OverheadBytes);
+        if (node.Level == 0)
+            node.Entries.Capacity = width + 1;
+        for (var index = 0; index < width; index++)
+        {
+            if (node.Level == 0)
+                node.Entries.Add(TreeEntry.Read(ref from));
+            else
+                node.Links.Add(TreeLink.Read(ref from));
+        }
+
+        return node;
+    }
+
+    public ReadOnlyMemory<byte> Encode()
+    {
+        var to = new WireWriter(OverheadBytes + (int)SizeOfFirst(Width));
+        to.U8((byte)level);
+        to.I32(Width);
+        Entries.ForEach(entry => entry.Write(to));
+        Links.ForEach(link => link.Write(to));
+        return to.Written;
+    }
+
+    public int CountBefore(int link)
+    {
+        var count = 0;
+        for (var index = 0; index < link; index++)
+            count += Links[index].Count;
+        return count;
+    }
+
+    /// <summary>The link below which this rank lies; the last one for a rank behind all entries.</summary>
+    public int LinkAt(int rank)
+    {
+        var index = 0;
+        for (; index < Links.Count - 1 && rank >= Links[index].Count; index++)
+            rank -= Links[index].Count;
+        return index;
+    }
+
+    /// <summary>The link below which this key belongs.</summary>
+    public int LinkFor(ReadOnlyMemory<byte> key) =>
+        FirstWhere(1, Links.Count, index => Links[index].Separator.Span.SequenceCompareTo(key.Span) > 0) - 1;
+
+    /// <summary>The number of entries of a leaf whose keys are less.</summary>
+    public int IndexFor(ReadOnlyMemory<byte> key) => FirstWhere(0, Entries.Count, index => Entries[index].Key.Span.SequenceCompareTo(key.Span) >= 0);
+
+    /// <summary>Moves the second half of its bytes to a new node.</summary>
+    public TreeLink Split()
+    {
+        var half = SizeOfFirst(Width) / 2;
+        var at = Math.Clamp(FirstWhere(0, Width, count => SizeOfFirst(count) >= half), WidthMin, Width - WidthMin);
+        IsChanged = true;
+        if (level > 0)
+        {
+            var inner = new TreeNode(level) { Links = Links[at..] };
+            Links.RemoveRange(at, inner.Links.Count);
+            return TreeLink.To(inner, inner.Links[0].Separator);
+        }
+
+        var leaf = new TreeNode(0) { Entries = Entries[at..] };
+        Entries.RemoveRange(at, leaf.Entries.Count);
+
+        // The shortest beginning of the first key on the right that is above all keys on the left.
+        var first = leaf.Entries[0].Key;
+        return TreeLink.To(leaf, first[..Math.Min(first.Length, first.Span.CommonPrefixLength(Entries[^1].Key.Span) + 1)]);
+    }
+
+    /// <summary>A binary search, for a condition that holds from some index on.</summary>
+    private static int FirstWhere(int low, int high, Predicate<int> holds)
+    {
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            if (holds(middle))
+                high = middle;
+            else
+                low = middle + 1;
+        }
+
+        return low;
+    }
+
+    private long SizeOfFirst(int count)
+    {
+        var size = 0L;
+        for (var index = 0; index < count; index++)
+            size += level == 0 ? Entries[index].Size : TreeLink.OverheadBytes + Links[index].Separator.Length;
+        return size;
+    }
+}

@@ -1,0 +1,116 @@
+using System.Text;
+
+namespace Checkpoint.Redis;
+
+/// <summary>Which keys a KEYS, SCAN or RANDOMKEY wants. The listing goes on until one of its three limits is reached.</summary>
+/// <param name="Pattern">Null: all.</param>
+/// <param name="Type">As TYPE names it; null: any.</param>
+internal sealed record ListingRequest(uint Cursor, string? Pattern, string? Type)
+{
+    private readonly string _pattern = Pattern ?? "*";
+
+    public long VisitedMax { get; init; } = long.MaxValue;
+
+    public long FoundMax { get; init; } = long.MaxValue;
+
+    public int PagesMax { get; init; } = int.MaxValue;
+
+    public bool Chooses(SectionId id, KeyType type)
+    {
+        Span<byte> pattern = stackalloc byte[_pattern.Length];
+        Encoding.Latin1.GetBytes(_pattern, pattern);
+        return !id.IsDefault && (Type is null || Type == RedisKeys.NameOf(type)) && Glob.Matches(pattern, id.Bytes.Span);
+    }
+}
+
+/// <param name="Next">The cursor from which to go on; 0 at the end.</param>
+internal sealed record Listing(uint Next, IReadOnlyList<SectionId> Ids);
+
+/// <summary>A command needs a listing that has not been made.</summary>
+internal sealed class ListingException(ListingRequest request) : WaitException
+{
+    public ListingRequest Request => request;
+}
+
+/// <summary>Lists the keys of a database for one work. It goes page by page beside the queue, so it holds no write up.</summary>
+internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
+{
+    private const int KeysAtOnce = 1024;
+
+    /// <summary>Gives the work its listing, or refuses it.</summary>
+    public async Task ListAsync(ListingRequest request)
+    {
+        var began = work.Source.Clock.GetTimestamp();
+        try
+        {
+            if (await TryListAsync(request) is { } listing)
+                work.Listings[request] = listing;
+        }
+        catch (Exception refused) when (refused is ReplyException or LimitException)
+        {
+            work.Refuse(new Reply.Error(refused.Message));
+        }
+
+        work.RunTime += work.Source.Clock.GetElapsedTime(began);
+    }
+
+    private static long BytesOf(IEnumerable<SectionId> ids) => ids.Sum(id => (long)id.Length + RequestParser.ArgumentOverhead);
+
+    /// <returns>Null if the work was refused for lack of room.</returns>
+    private async Task<Listing?> TryListAsync(ListingRequest request)
+    {
+        var handle = await database.HandleAsync();
+        var bytes = work.Listings.Values.Sum(listing => BytesOf(listing.Ids));
+        var cursor = request.Cursor;
+        var visited = 0L;
+        var pages = 0;
+        List<SectionId> ids = [];
+        do
+        {
+            var page = await handle.ScanAsync(cursor);
+            var found = await ChooseAsync(request, page);
+            ids.AddRange(found);
+            cursor = page.Next;
+            visited += page.Sections.Count;
+            pages++;
+            bytes += BytesOf(found);
+            if (bytes > handle.MaxBytes)
+                throw new LimitException($"a command, script or transaction may list {handle.MaxBytes} bytes of keys, so use SCAN");
+            var hasRoom = await work.ReserveAsync(bytes, timeout);
+            if (!hasRoom)
+                return null;
+        }
+        while (cursor != 0 && visited < request.VisitedMax && ids.Count < request.FoundMax && pages < request.PagesMax);
+
+        return new(cursor, ids);
+    }
+
+    private async Task<List<SectionId>> ChooseAsync(ListingRequest request, ScanPage page)
+    {
+        var now = AisTime.Now(work.Source.Clock);
+        var chosen = page.Sections
+            .Where(section => request.Chooses(section.Id, RedisKeys.TypeOf(section.Facts.Tag.Type)))
+            .ToLookup(section => section.Facts.ExpirationTime > now, section => section.Id);
+        var ids = chosen[true].ToList();
+
+        // Only the primary can say that a key has expired, and a read of the key asks it.
+        foreach (var overdue in chosen[false].Chunk(KeysAtOnce))
+        {
+            SectionId[] living = [];
+            var read = new Work(
+                keys =>
+                {
+                    living = Array.FindAll(overdue, id => keys.Find(id.Bytes.ToArray()).Exists);
+                    return Reply.Ok;
+                },
+                work.Source,
+                work.BeganAt,
+                finished: null);
+            if (await database.ReadAsync(read) is Reply.Error error)
+                throw new ReplyException(error.Text);
+            ids.AddRange(living);
+        }
+
+        return ids;
+    }
+}
