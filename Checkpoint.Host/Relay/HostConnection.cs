@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
@@ -6,6 +7,10 @@ using Checkpoint.Transport.Links;
 using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Host.Relay;
+
+/// <param name="Address">As <c>host:port</c>.</param>
+/// <param name="Known">The IP address to use; null if the name has to be looked up.</param>
+internal sealed record HostRoute(string Address, IPAddress? Known = null);
 
 /// <summary>A relay's session at a host. R1: a read fails when the host is silent for its detection time.</summary>
 internal sealed class HostConnection : IDisposable
@@ -20,6 +25,7 @@ internal sealed class HostConnection : IDisposable
     private HostConnection(ThreadSocket socket, Hello hello)
     {
         (_socket, Frames) = (socket, new FrameBuffer(socket.Stream));
+        Peer = ((IPEndPoint)socket.Socket.RemoteEndPoint!).Address;
         var preamble = GatewayFrame.Preamble(SessionProtocol.Version);
         Write([.. preamble, .. FrameOf(hello)]);
         socket.Stream.ReadExactly(preamble);
@@ -35,6 +41,8 @@ internal sealed class HostConnection : IDisposable
     }
 
     public Welcome Welcome { get; }
+
+    public IPAddress Peer { get; }
 
     public FrameBuffer Frames { get; }
 
@@ -58,11 +66,14 @@ internal sealed class HostConnection : IDisposable
     public static string RefusalOf(Exception e) =>
         IsClosedByPeer(e) ? "it closes new connections: it is stopping, is overloaded, or no longer accepts the relay's certificate" : CauseOf(e);
 
+    public static bool IsClosedByPeer(Exception e) =>
+        e.GetBaseException() is EndOfStreamException or SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown };
+
     /// <exception cref="Exception">One for which <see cref="Ends"/> is true.</exception>
-    public static HostConnection Open(Security security, string address, Hello hello)
+    public static HostConnection Open(Security security, HostRoute route, Hello hello)
     {
-        var (host, port) = HostNames.ParseEndpoint(address) ?? throw new WireFormatException($"{address} is not host:port");
-        var socket = ThreadSocket.Connect(security, host, port, ConnectLimit, TimeProvider.System);
+        var (host, port) = HostNames.ParseEndpoint(route.Address) ?? throw new WireFormatException($"{route.Address} is not host:port");
+        var socket = ThreadSocket.Connect(security, host, port, ConnectLimit, TimeProvider.System, route.Known);
         try
         {
             return new(socket, hello);
@@ -73,23 +84,6 @@ internal sealed class HostConnection : IDisposable
             socket.Stream.Dispose();
             throw;
         }
-    }
-
-    /// <summary>Opens the relay's own session. A host that closes the connection gives no reason, so a plain hello finds it.</summary>
-    /// <inheritdoc cref="Open"/>
-    public static HostConnection OpenControl(Security security, string address, RelayHello relay)
-    {
-        var plain = new Hello(SessionProtocol.Version, $"relay {relay.Name}", AisVersion.B22, Profile.Strict);
-        var control = plain with { Relay = relay with { IsControl = true } };
-        if (OpenUnlessClosed(security, address, control) is { } connection)
-            return connection;
-        var probe = OpenUnlessClosed(security, address, plain)
-            ?? throw new IOException("it closes the connection: it is starting, has no gateway.endpoint, or needs another secret or certificate");
-        probe.Dispose();
-
-        // The host may have finished its start between the two hellos.
-        return OpenUnlessClosed(security, address, control)
-            ?? throw new IOException("it takes clients but no relay, like releases before 0.4: upgrade every host, then run 'checkpoint upgrade'");
     }
 
     /// <summary>Any thread may write whole frames.</summary>
@@ -109,19 +103,4 @@ internal sealed class HostConnection : IDisposable
         lock (_writing)
             _socket.Stream.Dispose();
     }
-
-    private static HostConnection? OpenUnlessClosed(Security security, string address, Hello hello)
-    {
-        try
-        {
-            return Open(security, address, hello);
-        }
-        catch (Exception e) when (IsClosedByPeer(e))
-        {
-            return null;
-        }
-    }
-
-    private static bool IsClosedByPeer(Exception e) =>
-        e.GetBaseException() is EndOfStreamException or SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown };
 }

@@ -1,6 +1,6 @@
+using System.Net;
 using Akka.Event;
 using Checkpoint.Transport;
-using Checkpoint.Transport.Connections;
 using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Host.Relay;
@@ -9,7 +9,7 @@ namespace Checkpoint.Host.Relay;
 /// Keeps a control session at each host, on a thread of its own. These sessions show which hosts serve, report new hosts, and carry the
 /// fences of <see cref="OldSessions"/>. The threads end with the process.
 /// </summary>
-internal sealed class KnownHosts(Security security, RelayHello relay, OldSessions old, ILoggingAdapter log, TimeProvider clock)
+internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldSessions old, ILoggingAdapter log, TimeProvider clock)
 {
     private const int FencesPerHeartbeat = 64;
 
@@ -41,12 +41,13 @@ internal sealed class KnownHosts(Security security, RelayHello relay, OldSession
     }
 
     /// <summary>The hosts that serve, in this relay's random order of preference. Those with an overdue heartbeat come last.</summary>
-    public IReadOnlyList<string> Addresses
+    /// <remarks>Each has the IP address of its control session, so no client waits for DNS.</remarks>
+    public IReadOnlyList<HostRoute> Routes
     {
         get
         {
             lock (_gate)
-                return [.. Connected.OrderBy(IsLate).DistinctBy(entry => entry.OwnAddress).Select(entry => entry.Address)];
+                return [.. Connected.OrderBy(IsLate).DistinctBy(entry => entry.OwnAddress).Select(entry => new HostRoute(entry.Address, entry.Peer))];
         }
     }
 
@@ -91,7 +92,8 @@ internal sealed class KnownHosts(Security security, RelayHello relay, OldSession
         {
             try
             {
-                using var connection = HostConnection.OpenControl(security, entry.Address, relay);
+                using var connection = OpenControl(entry);
+                entry.Peer = connection.Peer;
                 Listen(entry, connection);
             }
             catch (Exception e) when (HostConnection.Ends(e))
@@ -108,6 +110,21 @@ internal sealed class KnownHosts(Security security, RelayHello relay, OldSession
             }
 
             Task.Delay(RetryPause, clock).Wait();
+        }
+    }
+
+    /// <summary>The name comes first, because the host may have moved. Whatever is wrong with it, the last address may still work.</summary>
+    private HostConnection OpenControl(Entry entry)
+    {
+        try
+        {
+            return connector.OpenControl(new(entry.Address), relay);
+        }
+        catch (Exception e) when (HostConnection.Ends(e) && entry is { Peer: not null, IsName: true })
+        {
+            var connection = connector.OpenControl(new(entry.Address, entry.Peer), relay);
+            log.Warning("{0} cannot be used by its name ({1}), so its last address {2} is used", entry.Address, HostConnection.CauseOf(e), entry.Peer);
+            return connection;
         }
     }
 
@@ -162,6 +179,11 @@ internal sealed class KnownHosts(Security security, RelayHello relay, OldSession
         public string Address => address;
 
         public bool IsGiven => isGiven;
+
+        public bool IsName => !IPEndPoint.TryParse(address, out _);
+
+        /// <summary>The IP address of its last control session.</summary>
+        public IPAddress? Peer { get; set; }
 
         public HostConnection? Connection { get; set; }
 

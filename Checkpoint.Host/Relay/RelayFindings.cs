@@ -9,12 +9,12 @@ internal static class RelayFindings
     public static IReadOnlyList<Finding> Of(RelayOptions options)
     {
         List<Finding> findings = [.. options.Warnings.Select(warning => new Finding(warning, "docs/RELAYS.md lists the keys of a relay"))];
-        var security = options.Security(why => findings.Add(new(why, "renew the certificate's files")));
+        var connector = options.Connector(why => findings.Add(new(why, "renew the certificate's files")));
         foreach (var address in options.Hosts)
         {
             try
             {
-                HostConnection.OpenControl(security, address, new(options.Name, SessionId.New(false).FenceKey, IsControl: true)).Dispose();
+                connector.OpenControl(new(address), new(options.Name, SessionId.New(false).FenceKey, IsControl: true)).Dispose();
             }
             catch (Exception e) when (HostConnection.Ends(e))
             {

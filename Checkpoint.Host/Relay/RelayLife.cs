@@ -9,6 +9,8 @@ namespace Checkpoint.Host.Relay;
 /// <summary>A relay's process, from its start until it is told to stop. It has no actor system.</summary>
 internal static class RelayLife
 {
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(5);
+
     /// <exception cref="StartFailedException">A file, the socket or the HTTP port cannot be used.</exception>
     public static async Task<int> RunAsync(RelayOptions options, HostOrders orders)
     {
@@ -19,10 +21,10 @@ internal static class RelayLife
         var log = new Adapter(lines);
         foreach (var warning in options.Warnings)
             Warn(warning);
-        var security = options.Security(Warn);
-        using var relay = Open($"gateway.socket {options.Gateway.SocketPath}", () => new RelayServer(options, security, log, clock));
+        var connector = options.Connector(Warn);
+        using var relay = Open($"gateway.socket {options.Gateway.SocketPath}", () => new RelayServer(options, connector, log, clock));
         using var http = options.Http.Endpoint is { } endpoint
-            ? Open($"http.endpoint {endpoint}", () => new HttpEndpoint(endpoint, new RelayPages(relay, security.Tls).Answer, clock))
+            ? Open($"http.endpoint {endpoint}", () => new HttpEndpoint(endpoint, new RelayPages(relay).Answer, clock))
             : null;
         if (http is not null)
             log.Info("metrics and probes are at http://{0}", http.Address);
@@ -42,12 +44,15 @@ internal static class RelayLife
                 ready.TrySetResult();
         };
         relay.Hosts.Start(options.Hosts);
+        using var renewals = clock.CreateTimer(_ => connector.TryRenewal(relay.Hosts.Routes), null, RenewalInterval, RenewalInterval);
+
+        // The socket is there and programs wait at it, so hosts that are away need not hold up the machine's boot.
+        manager?.Ready();
         if (await Task.WhenAny(ready.Task, stop.Task) == ready.Task)
         {
             var line = $"ready relay={options.Name} pid={Environment.ProcessId} socket={options.Gateway.SocketPath}";
             readiness.Announce(line);
             StandardLines.Output.Write(LineFormat.Ready(line, options.Name, clock.GetUtcNow(), StandardLines.Output.Format), urgent: true);
-            manager?.Ready();
         }
 
         var reason = await stop.Task;

@@ -74,7 +74,8 @@ internal sealed record RelayOptions
     }
 
     /// <param name="warn">Told when renewed certificates cannot be used.</param>
-    public Security Security(Action<string> warn) => new(Tls is null ? null : new TlsSource(Tls, warn), Secret, Role.Client);
+    public HostConnector Connector(Action<string> warn) =>
+        new(new Security(Tls is null ? null : new TlsSource(Tls, warn), Secret, Role.Client), Name, warn);
 
     private static string EndpointOf(OptionsReader reader, string text)
     {

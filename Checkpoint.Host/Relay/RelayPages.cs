@@ -1,22 +1,23 @@
 using Checkpoint.Host.Http;
 using Checkpoint.Host.Metrics;
-using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Host.Relay;
 
 /// <summary>A relay's probes and metrics.</summary>
-internal sealed class RelayPages(RelayServer relay, TlsSource? tls)
+internal sealed class RelayPages(RelayServer relay)
 {
     private readonly Metric[] _metrics =
     [
         Of("checkpoint_relay_ready", MetricKind.Gauge, "1 while this relay can serve a new client.", () => relay.WhyNotReady() is null ? 1 : 0),
-        Of("checkpoint_relay_hosts", MetricKind.Gauge, "Hosts that serve this relay.", () => relay.Hosts.Addresses.Count),
+        Of("checkpoint_relay_hosts", MetricKind.Gauge, "Hosts that serve this relay.", () => relay.Hosts.Routes.Count),
         Of("checkpoint_relay_clients", MetricKind.Gauge, "Clients of this relay's socket.", () => relay.Clients),
         Of("checkpoint_relay_sessions_total", MetricKind.Counter, "Sessions begun, including reconnections.", () => relay.SessionsStarted),
         Of("checkpoint_relay_refusals_total", MetricKind.Counter, "Connections that got no session.", () => relay.ClientsRefused),
+        Of("checkpoint_relay_certificate_refused", MetricKind.Gauge, "1 while the hosts refuse the renewed certificate.",
+            () => relay.Connector.IsRenewalRefused ? 1 : 0),
         HostMetrics.All.Single(metric => metric.Name == "checkpoint_certificate_expiry_timestamp_seconds") with
         {
-            Of = _ => [new Sample(tls?.Current.Expires.ToUnixTimeSeconds() ?? 0, "")],
+            Of = _ => [new Sample(relay.Connector.InUse?.Expires.ToUnixTimeSeconds() ?? 0, "")],
         },
     ];
 

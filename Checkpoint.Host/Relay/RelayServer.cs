@@ -6,7 +6,6 @@ using Checkpoint.Host.Lifecycle;
 using Checkpoint.Host.Metrics;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
-using Checkpoint.Transport.Connections;
 using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Host.Relay;
@@ -24,7 +23,6 @@ internal sealed class RelayServer : IServiceState, IDisposable
     private static readonly TimeSpan FenceLimit = TimeSpan.FromSeconds(3);
 
     private readonly RelayOptions _options;
-    private readonly Security _security;
     private readonly TimeProvider _clock;
     private readonly RelayHello _relay;
     private readonly OldSessions _old;
@@ -39,15 +37,17 @@ internal sealed class RelayServer : IServiceState, IDisposable
     private long _refused;
 
     /// <exception cref="IOException">The socket or the data directory cannot be used.</exception>
-    public RelayServer(RelayOptions options, Security security, ILoggingAdapter log, TimeProvider clock)
+    public RelayServer(RelayOptions options, HostConnector connector, ILoggingAdapter log, TimeProvider clock)
     {
-        (_options, _security, _clock, _old, _peers) = (options, security, clock, new(clock), new(log, clock));
+        (_options, Connector, _clock, _old, _peers) = (options, connector, clock, new(clock), new(log, clock));
         _relay = new(options.Name, SessionId.New(isRelayed: false).FenceKey, IsControl: false);
         if (File.Exists(RunFile) && ulong.TryParse(File.ReadAllText(RunFile), CultureInfo.InvariantCulture, out var run) && run > long.MaxValue)
             _old.Add(run, OldSessions.AnyProcess);
-        Hosts = new(security, _relay, _old, log, clock);
+        Hosts = new(connector, _relay, _old, log, clock);
         _listener = new(options.Gateway, Greet, _peers, clock);
     }
+
+    public HostConnector Connector { get; }
 
     public KnownHosts Hosts { get; }
 
@@ -67,7 +67,8 @@ internal sealed class RelayServer : IServiceState, IDisposable
 
     public string? WhyNotReady() => Hosts.Trouble ?? (_old.Wait(OldSessions.AnyProcess, TimeSpan.Zero) ? RecordRun() : Unconfirmed);
 
-    public string Summary() => $"relaying {Clients} clients; {Hosts.Addresses.Count} hosts serve";
+    public string Summary() => $"relaying {Clients} clients; {Hosts.Routes.Count} hosts serve"
+        + (Connector.IsRenewalRefused ? "; they refuse the renewed certificate" : "");
 
     /// <summary>The sessions end with the process, without a farewell.</summary>
     public void Dispose()
@@ -159,15 +160,15 @@ internal sealed class RelayServer : IServiceState, IDisposable
     private HostConnection? Connect(Hello hello, out Farewell refusal)
     {
         refusal = new(AisStatus.TryAgain, "no host serves");
-        foreach (var address in Hosts.Addresses)
+        foreach (var route in Hosts.Routes)
         {
             try
             {
-                return HostConnection.Open(_security, address, hello);
+                return Connector.Open(route, hello);
             }
             catch (Exception e) when (HostConnection.Ends(e))
             {
-                refusal = new((e as GatewayRefusedException)?.Status ?? AisStatus.TryAgain, $"{address}: {HostConnection.RefusalOf(e)}");
+                refusal = new((e as GatewayRefusedException)?.Status ?? AisStatus.TryAgain, $"{route.Address}: {HostConnection.RefusalOf(e)}");
             }
         }
 

@@ -25,6 +25,21 @@ public sealed class ServeSpecs : IDisposable
 
     public void Dispose() => _home.Dispose();
 
+    [Fact(DisplayName = "With a home that is too long for a socket's path, serve tells programs to use the connection string")]
+    [Trait("Category", "Long")]
+    public async Task Long_home()
+    {
+        var home = Directory.CreateDirectory(_home.PathOf(new string('h', 100))).FullName;
+
+        await using var serve = CliProcess.StartIn(
+            $"HOME={home} exec \"$@\"", "serve", "--host-program", HostUnderTest.ProgramWithLongTimes(_home.PathOf("checkpointd")));
+
+        var line = "";
+        while (line?.Contains("Ctrl-C", StringComparison.Ordinal) == false)
+            line = await serve.Out.ReadLineAsync().WaitAsync(HostUnderTest.Patience);
+        Assert.StartsWith("Programs need the connection string, because the socket's path is longer", line, StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "Programs find serve with no option; it replaces a killed host, keeps content over a restart, and takes its hosts along when it is killed")]
     public async Task Serves()
     {

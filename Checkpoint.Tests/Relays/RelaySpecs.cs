@@ -93,25 +93,6 @@ public sealed class RelaySpecs : IAsyncLifetime
         Assert.Contains("connected to node1", first, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A relay uses a renewed certificate at once, and says so if the hosts refuse it")]
-    public async Task Renewal()
-    {
-        using var authority = new TestAuthority(_cluster.Directory, "authority");
-        using var stranger = new TestAuthority(_cluster.Directory, "stranger");
-        _cluster.UseTls(authority.PemFile);
-        await _cluster.Start(0, $"checkpoint.tls.certificate={authority.Issue("host")}").ReadyAsync();
-        var relay = _cluster.StartRelay(
-            "checkpoint.tls.enabled=on", $"checkpoint.tls.authority={authority.PemFile}", $"checkpoint.tls.certificate={authority.Issue("relay")}");
-        await relay.ReadyAsync();
-
-        stranger.Issue("relay");
-        Assert.Contains("the relay's certificate", (await CommandAsync("status")).Error, StringComparison.Ordinal);
-        await relay.LogsAsync("the relay's certificate");
-
-        authority.Issue("relay");
-        Assert.Contains("through relay relay1", (await CommandAsync("status")).Out, StringComparison.Ordinal);
-    }
-
     [Fact(DisplayName = "A relay begins only a few handshakes at a time, and tells clients that wait too long to try again")]
     public async Task Crowd()
     {

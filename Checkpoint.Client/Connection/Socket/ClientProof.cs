@@ -27,12 +27,16 @@ internal sealed record ClientProof(string SecretFile, string Certificate, string
         Authority = IfThere(Path.Combine(Path.GetDirectoryName(Certificate) ?? "", Authority)),
     };
 
+    public bool UsesTls => Tls is not null;
+
+    /// <summary>Those with which it proves who it is, for messages.</summary>
+    public string Files => string.Join(" and ", new[] { Tls?.Certificate, SecretFile }.Where(file => !string.IsNullOrEmpty(file)));
+
     /// <summary>The key that opens the content on the live page, in hexadecimal.</summary>
     public static string PageKeyOf(string secretFile) => Convert.ToHexStringLower(Transport.Secrets.SecretFile.Read(secretFile).PageKey());
 
-    /// <summary>Takes what it lacks from the options of a connection string.</summary>
-    public ClientProof WithFallback(CheckpointClientOptions options) =>
-        this with { SecretFile = SecretFile.Length > 0 ? SecretFile : options.SecretFile, GivenTls = options.Tls };
+    /// <summary>What the options of a connection string have.</summary>
+    public static ClientProof Of(CheckpointClientOptions options) => new(options.SecretFile, "") { GivenTls = options.Tls };
 
     /// <summary>For a client that joins the hosts' cluster.</summary>
     public CheckpointClientOptions AddTo(CheckpointClientOptions options) => options with { SecretFile = SecretFile, Tls = Tls };

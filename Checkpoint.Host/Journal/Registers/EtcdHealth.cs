@@ -17,6 +17,11 @@ public static class EtcdHealth
                 "start a majority of its members, and check the network, checkpoint.journal.etcd and the certificates. "
                 + "RECOVERY.md has the steps for machines that are lost for good",
                 []);
+        var majority = MajorityCluster(members, members.Count);
+        if (majority != 0 && members.Where(member => member.Cluster != 0 && member.Cluster != majority).ToList() is [_, ..] strays)
+            return Degraded(
+                $"{string.Join(", ", strays.Select(stray => stray.Endpoint))} is not in the etcd cluster of the other endpoints, so its answers are ignored",
+                "if it is a member that was replaced, add it to that cluster as THREE-MACHINES.md says; otherwise remove it from checkpoint.journal.etcd.endpoints");
         if (members.Select(member => member.Cluster).Where(cluster => cluster != 0).Distinct().Count() > 1)
             return Degraded("the endpoints belong to different etcd clusters, so hosts may decide different views", "list the members of one cluster in checkpoint.journal.etcd.endpoints");
         if (writeFailure is not null)
@@ -29,6 +34,10 @@ public static class EtcdHealth
             return Degraded($"etcd reports {error.Trim()}", "if it is out of space, no failover is possible: run etcdctl compact, defrag and alarm disarm");
         return missing.Length == 0 ? null : Degraded($"a member of etcd is missing: {missing}", "start or replace it before another one fails");
     }
+
+    /// <returns>The id of the cluster that more than half of all endpoints belong to; 0 if these answers show none.</returns>
+    public static ulong MajorityCluster(IEnumerable<Member> answers, int endpoints) =>
+        answers.CountBy(member => member.Cluster).FirstOrDefault(cluster => cluster.Value > endpoints / 2).Key;
 
     private static Alarm Degraded(string what, string advice) => new(Alarm.JournalDegraded, what, advice, []);
 

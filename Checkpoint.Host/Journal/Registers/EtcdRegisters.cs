@@ -11,11 +11,12 @@ namespace Checkpoint.Host.Journal;
 /// <summary>
 /// Registers as keys in etcd. A machine that has just died may have run etcd's leader, or the member that this host uses, and a request to
 /// either hangs for seconds. So requests are hedged: one that is not answered at once is repeated at the next endpoint, and the first
-/// answer wins.
+/// answer wins. A member that was replaced can start as an empty cluster of its own, so only the cluster of most endpoints is believed.
 /// </summary>
 public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IViewRegisters
 {
     private const int QuickRepeats = 20;
+    private const string Stray = "it belongs to another etcd cluster";
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan QuickRepeat = TimeSpan.FromMilliseconds(50);
@@ -25,6 +26,12 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
 
     /// <summary>The endpoint that answered last.</summary>
     private volatile int _preferred;
+
+    /// <summary>The id of the cluster of most endpoints; 0 while that is not known.</summary>
+    private ulong _cluster;
+
+    /// <summary>Null if the next request has to find <see cref="_cluster"/> first.</summary>
+    private volatile Task? _identified;
 
     /// <summary>It is never written.</summary>
     private ByteString HealthKey => ByteString.CopyFromUtf8($"{options.Prefix}health");
@@ -39,7 +46,9 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
     public async Task<Alarm?> CheckAsync()
     {
         var write = WriteFailureAsync();
-        return EtcdHealth.Evaluate(await Task.WhenAll(_channels.Select(StatusAsync)).ConfigureAwait(false), await write.ConfigureAwait(false));
+        var members = await Task.WhenAll(_channels.Select(StatusAsync)).ConfigureAwait(false);
+        TryFollow(members);
+        return EtcdHealth.Evaluate(members, await write.ConfigureAwait(false));
     }
 
     public void Dispose() => Array.ForEach(_channels, channel => channel.Dispose());
@@ -53,6 +62,8 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
 
     private static ByteString ValueOf(RangeResponse range) => range.Kvs is [var only] ? only.Value : ByteString.Empty;
 
+    private static ulong ClusterOf(object answer) => (answer is TxnResponse outcome ? outcome.Header : ((RangeResponse)answer).Header).ClusterId;
+
     private static string MessageOf(Exception failure) => failure switch
     {
         RpcException { StatusCode: StatusCode.Cancelled or StatusCode.DeadlineExceeded } => "no answer",
@@ -60,6 +71,27 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
         RpcException refusal => refusal.Status.Detail,
         _ => failure.GetBaseException().Message,
     };
+
+    /// <summary>It ends as soon as a majority has answered, so a member that hangs does not delay a start.</summary>
+    private async Task IdentifyAsync()
+    {
+        List<EtcdHealth.Member> answers = [];
+        await foreach (var status in Task.WhenEach(_channels.Select(StatusAsync)).ConfigureAwait(false))
+        {
+            answers.Add(await status.ConfigureAwait(false));
+            var isKnown = TryFollow(answers);
+            if (isKnown)
+                return;
+        }
+    }
+
+    private bool TryFollow(IEnumerable<EtcdHealth.Member> answers)
+    {
+        var majority = EtcdHealth.MajorityCluster(answers, _channels.Length);
+        if (majority != 0)
+            Volatile.Write(ref _cluster, majority);
+        return majority != 0;
+    }
 
     private Register RegisterOf(RangeRequest range, ByteString before) => new(before.Memory, (value, _) => TryReplaceAsync(range, before, UnsafeByteOperations.UnsafeWrap(value)));
 
@@ -86,6 +118,10 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
     private async Task<T> AskAsync<T>(Func<KV.KVClient, CancellationToken, AsyncUnaryCall<T>> call, bool isRead)
         where T : class
     {
+        // Of one or two endpoints, none can be outvoted.
+        if (_channels.Length > 2)
+            await (_identified ??= IdentifyAsync()).ConfigureAwait(false);
+        var cluster = _channels.Length > 2 ? Volatile.Read(ref _cluster) : 0;
         using var over = new CancellationTokenSource(RequestTimeout, clock);
         var (first, reasons) = (_preferred, Enumerable.Repeat("no answer", _channels.Length).ToArray());
         List<Task<T?>> attempts = [];
@@ -109,6 +145,9 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
             await over.CancelAsync().ConfigureAwait(false);
         }
 
+        // An etcd that was restored or was down at the start has an id that is not known yet.
+        if (cluster == 0 || reasons.Contains(Stray))
+            _identified = null;
         throw new RegisterException($"etcd does not answer: {string.Join("; ", options.Endpoints.Zip(reasons, (endpoint, why) => $"{endpoint.Authority}: {why}"))}", isRead);
 
         async Task<T?> AttemptAsync(int index, CancellationToken cancel)
@@ -117,6 +156,12 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
             {
                 using var pending = call(new(_channels[index]), cancel);
                 var answer = await pending.ConfigureAwait(false);
+                if (cluster != 0 && ClusterOf(answer) != cluster)
+                {
+                    reasons[index] = Stray;
+                    return null;
+                }
+
                 _preferred = index;
                 return answer;
             }

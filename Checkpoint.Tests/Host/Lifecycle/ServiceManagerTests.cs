@@ -72,6 +72,18 @@ public sealed class ServiceManagerTests
         Assert.True(TimeSpan.FromSeconds(int.Parse(ValueOf("TimeoutStopSec"))) > options.ShutdownTimeout);
     }
 
+    [Theory(DisplayName = "The unit pauses after a start that has failed, but not after an eviction")]
+    [InlineData(ExitCode.StartFailed, "5\n")]
+    [InlineData(ExitCode.LeftOut, "")]
+    public async Task Pause_after_failed_start(int exitCode, string pause)
+    {
+        var command = ValueOf("ExecStopPost").Replace("$$", "$", StringComparison.Ordinal).Replace("sleep", "echo", StringComparison.Ordinal);
+
+        var run = await Native.NativeRun.OfAsync("/bin/sh", ["-c", command], "", Processes.HostUnderTest.Patience, ("EXIT_STATUS", $"{exitCode}"));
+
+        Assert.Equal((0, pause), (run.ExitCode, run.Out));
+    }
+
     [Fact(DisplayName = "The socket's directory survives a stop, since containers have it mounted")]
     public void Runtime_directory_stays() => Assert.Contains("RuntimeDirectoryPreserve=yes", Unit.Split('\n'));
 

@@ -71,6 +71,23 @@ public sealed class EtcdJournalSpecs(TestEtcd etcd) : RegisterJournalSpecs([.. e
         }
     }
 
+    [Fact(DisplayName = "A host whose first endpoint is an empty etcd of its own follows the majority, and the check names that member")]
+    public async Task Stray_member()
+    {
+        await (await Registers.Views.ReadAsync("key")).TryReplaceAsync([1], mayExpire: false);
+        var own = Checkpoint.Actors.Configuration.OptionsReader.Read(Sys.Settings.Config, JournalOptions.Read).Etcd!;
+        var (stray, endpoint) = await etcd.StartStrayAsync();
+        using (stray)
+        {
+            // Without a hedge, only the first endpoint would be asked.
+            var stopped = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
+            using var starting = new EtcdRegisters(own with { Endpoints = [endpoint, .. own.Endpoints.Skip(1)] }, stopped);
+
+            Assert.Equal([1], (await starting.ReadAsync("key").WaitAsync(Processes.HostUnderTest.Patience)).Value.ToArray());
+            Assert.StartsWith($"{endpoint.Authority} is not in the etcd cluster", (await starting.CheckAsync())!.What, StringComparison.Ordinal);
+        }
+    }
+
     [Fact(DisplayName = "A certificate of another authority is refused, with the reason")]
     public async Task Stranger()
     {

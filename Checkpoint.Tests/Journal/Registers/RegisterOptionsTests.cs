@@ -36,7 +36,8 @@ public sealed class RegisterOptionsTests
         EtcdHealth.Member[] healthy = [new("a", null, 1, []), new("b", null, 1, [])];
 
         Assert.Null(EtcdHealth.Evaluate(healthy));
-        Assert.Contains("different etcd clusters", EtcdHealth.Evaluate([.. healthy, new("c", null, 2, [])])!.What, StringComparison.Ordinal);
+        Assert.Contains("different etcd clusters", EtcdHealth.Evaluate([healthy[0], new("c", null, 2, [])])!.What, StringComparison.Ordinal);
+        Assert.StartsWith("c is not in the etcd cluster", EtcdHealth.Evaluate([.. healthy, new("c", null, 2, [])])!.What, StringComparison.Ordinal);
         Assert.True(EtcdHealth.Evaluate([.. healthy, new("c", null, 1, ["alarm:NOSPACE "])]) is { Kind: Alarm.JournalDegraded, What: "etcd reports alarm:NOSPACE", StopsService: false });
     }
 }

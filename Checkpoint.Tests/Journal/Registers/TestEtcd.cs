@@ -27,6 +27,15 @@ public sealed class TestEtcd : IAsyncLifetime
         await Members.StartAsync(default);
     }
 
+    /// <summary>A member that has started as an empty cluster of its own. The caller disposes of it.</summary>
+    public async Task<(EtcdMembers Members, Uri Endpoint)> StartStrayAsync()
+    {
+        var place = new EtcdMembers.Place("127.0.0.1", HostCluster.FreePorts(3), FileOf("127.0.0.1.pem"), FileOf("127.0.0.1.key"));
+        var stray = new EtcdMembers(Path.Combine(_directory, "stray"), [place], FileOf("authority.pem")) { OnStarted = StartedProcesses.Add };
+        await stray.StartAsync(default);
+        return (stray, new(place.ClientUrl));
+    }
+
     public Task DisposeAsync()
     {
         Members?.Dispose();

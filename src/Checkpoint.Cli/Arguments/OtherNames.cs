@@ -1,8 +1,18 @@
+using System.CommandLine;
+
 namespace Checkpoint.Cli.Arguments;
 
 /// <summary>Advice for the commands of other tools, for which the nearest spelling would mislead.</summary>
 internal static class OtherNames
 {
+    /// <summary>For a line whose command exists.</summary>
+    public static string? AdviceFor(ParseResult parsed) => parsed.CommandResult.Command.Name switch
+    {
+        "put" when parsed.Tokens.Any(token => token.Value.Split('=')[0] is "--ttl" or "--ex" or "--lifetime") => "did you mean --expires?",
+        "delete" when parsed.CommandResult.Tokens.Count == 1 => "delete takes a checkpoint and its sections; did you mean unlink, for a whole checkpoint?",
+        _ => null,
+    };
+
     public static string? AdviceFor(string word) => word.ToLowerInvariant() switch
     {
         "set" or "write" or "create" or "add" => "did you mean put?",

@@ -32,6 +32,9 @@ public sealed class CommandTree
 
     private static readonly string[] Reading = ["status", "top", "list", "show", "verify", "get", "dump", "export", "watch", "doctor"];
 
+    /// <summary>They say at once why there is no service.</summary>
+    private static readonly string[] Diagnosing = ["status", "top", "doctor"];
+
     private readonly Terminal _terminal;
     private readonly HostOptions _host;
     private readonly Option<bool> _json = new("--json") { Description = "Print JSON (docs/CLI.md lists the fields)", Recursive = true };
@@ -120,7 +123,10 @@ public sealed class CommandTree
     private async Task<int> GuardAsync(ParseResult parsed, Func<Invocation, ParseResult, CancellationToken, Task<int>> run, CancellationToken cancel)
     {
         var json = parsed.GetValue(_json);
-        var invocation = new Invocation(_terminal, _host.Of(parsed), json, new TimeBudget(_timeout.Of(parsed), _terminal.Clock));
+        var invocation = new Invocation(_terminal, _host.Of(parsed), json, new TimeBudget(_timeout.Of(parsed), _terminal.Clock))
+        {
+            WaitsForWelcome = !Diagnosing.Contains(parsed.CommandResult.Command.Name),
+        };
         try
         {
             var exitCode = await run(invocation, parsed, cancel);
@@ -178,6 +184,8 @@ public sealed class CommandTree
         var command = parsed.CommandResult.Command;
         if (command == Root && parsed.UnmatchedTokens is [var first, ..] && OtherNames.AdviceFor(first) is { } advice)
             return $"{advice} ";
+        if (OtherNames.AdviceFor(parsed) is { } hint)
+            return $"{hint} ";
         var commands = command.Subcommands.Where(other => !other.Hidden).Select(other => other.Name);
         var options = command.Options.Concat(Root.Options).Where(option => !option.Hidden).Select(option => option.Name).Distinct();
         var meant = parsed.UnmatchedTokens.SelectMany(token => NearestNames.Of(token, token.StartsWith('-') ? options : commands)).ToList();

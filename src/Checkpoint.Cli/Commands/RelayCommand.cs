@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Runtime.InteropServices;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Hosts;
+using Checkpoint.Cli.Serving;
 using Checkpoint.Client;
 using Checkpoint.Launcher;
 using Checkpoint.Protocol;
@@ -28,6 +29,7 @@ public static class RelayCommand
             var socket = parsed.GetValue(listen) ?? DefaultPath(terminal.Variable);
             if (socket.Length == 0)
                 throw new CliFailure(ExitCode.Usage, "--listen needs the path of a socket");
+            RemoveLinkOfServe(Path.GetFullPath(socket), terminal.Variable("HOME"));
             var settings = SettingsOf(parsed.GetRequiredValue(hosts), Path.GetFullPath(socket), invocation).Concat(parsed.GetValue(set) ?? []);
             var start = DotNetProgram.Command(parsed.GetValue(program) ?? HostProgram.Find(terminal, prefersOwn: true));
             terminal.Flush();
@@ -43,9 +45,19 @@ public static class RelayCommand
             ? DefaultSocket.OfServe(home)
             : DefaultSocket.OfSystem;
 
+    private static void RemoveLinkOfServe(string socket, string? home)
+    {
+        if (string.IsNullOrEmpty(home) || socket != DefaultSocket.OfServe(home) || new FileInfo(socket).LinkTarget is null)
+            return;
+        using var link = new DefaultLink(home);
+        if (link.Path is null)
+            throw new CliFailure(ExitCode.LocalFile, $"{socket} cannot be used, because {link.WhyNotOwned}", "name another socket with --listen");
+        File.Delete(socket);
+    }
+
     private static IEnumerable<string> SettingsOf(string hosts, string socket, Invocation invocation)
     {
-        var places = hosts.AsSpan().ContainsAny(';', '=') ? EndpointPlace.AllOf(hosts, "HOSTS", invocation.Host.Proof) : null;
+        var places = hosts.AsSpan().ContainsAny(';', '=') ? EndpointPlace.AllOf(hosts, "HOSTS", invocation.Host.Credentials) : null;
         var addresses = places?.Select(place => place.Name) ?? hosts.Split(',', StringSplitOptions.TrimEntries);
         (string Key, string Value)[] values =
         [

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Checkpoint.Cli.Active;
+using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Commands;
 
@@ -33,7 +34,7 @@ public static class RunCommand
             tree.EndsInItsOwnTime = true; // Nobody else may begin before the program has ended.
             var plan = new RunPlan(
                 Checked(parsed.GetRequiredValue(name)),
-                await SocketAsync(invocation, cancel),
+                await SocketAsync(invocation, waits: !parsed.GetValue(tries), cancel),
                 parsed.GetValue(tries) ? Duration(invocation.Budget.Total) : null,
                 Duration(grace.Of(parsed)),
                 invocation.Json,
@@ -60,9 +61,19 @@ public static class RunCommand
         }
     }
 
-    private static async Task<string> SocketAsync(Invocation invocation, CancellationToken cancel)
+    /// <param name="waits">A standby waits however long a relay has no host.</param>
+    private static async Task<string> SocketAsync(Invocation invocation, bool waits, CancellationToken cancel)
     {
-        await using var link = await invocation.ConnectHereAsync(cancel);
-        return link.SocketPath;
+        try
+        {
+            await using var link = await (invocation with { WaitsForWelcome = !waits }).ConnectHereAsync(cancel);
+            return link.SocketPath;
+        }
+        catch (CliFailure busy) when (waits && busy.Status == AisStatus.TryAgain)
+        {
+            FailureReport.Warn(invocation.Terminal, [$"{busy.Message}; waiting"], invocation.Json);
+            await using var link = await (invocation with { Budget = invocation.Budget.AtLeast(AisTime.End) }).ConnectHereAsync(cancel);
+            return link.SocketPath;
+        }
     }
 }

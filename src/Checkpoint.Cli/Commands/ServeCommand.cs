@@ -49,6 +49,10 @@ public static class ServeCommand
     {
         var terminal = invocation.Terminal;
         var (socket, whyNotFound) = (link.Path ?? directory.SocketOf(0), link.WhyNotOwned ?? WhatWins(terminal));
+        var fits = ServeDirectory.FitsSocket(socket);
+        var advice = !fits ? $"Programs need the connection string, because the socket's path is longer than {ServeDirectory.SocketMaxBytes} bytes"
+            : whyNotFound is null ? "Your programs and commands on this machine need no option"
+            : $"Programs need the connection string or the socket, because {whyNotFound}";
         if (invocation.Json)
         {
             JsonOutput.Line(terminal, json =>
@@ -62,7 +66,7 @@ public static class ServeCommand
                 json.WriteString("socket", socket);
                 if (directory.RedisAddress is { } redis)
                     json.WriteString("redis", redis);
-                json.WriteBoolean("isDefault", whyNotFound is null);
+                json.WriteBoolean("isDefault", fits && whyNotFound is null);
                 json.WriteEndObject();
             });
         }
@@ -74,7 +78,7 @@ public static class ServeCommand
                   live page           {directory.ContentPage}
                   connection string   {directory.ConnectionString}
                   socket              {SocketCandidates.Variable}={socket}{redis}
-                {(whyNotFound is null ? "Your programs and commands on this machine need no option" : $"Programs need the connection string or the socket, because {whyNotFound}")}. Press Ctrl-C to stop.
+                {advice}. Press Ctrl-C to stop.
                 """);
         }
 

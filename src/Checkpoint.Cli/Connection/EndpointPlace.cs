@@ -20,12 +20,12 @@ internal sealed record EndpointPlace(string Host, int Port, string Source, Clien
         return new EndpointPlace(host, port, source, proof);
     }
 
-    /// <param name="text">One host, or a connection string. Credentials in <paramref name="proof"/> win over those of the string.</param>
+    /// <param name="text">One host, or a connection string.</param>
     /// <exception cref="CliFailure">It is neither.</exception>
-    public static EndpointPlace[] AllOf(string text, string source, ClientProof proof)
+    public static EndpointPlace[] AllOf(string text, string source, Credentials credentials)
     {
         if (text.IndexOfAny([',', ';', '=']) < 0)
-            return [Of(text, source, proof)];
+            return [Of(text, source, credentials.With(null))];
         List<string> faults = [];
         var options = Client.ConnectionString.Read(text, source, new(), faults);
         if (faults.Count > 0 || options.ContactPoints.Count == 0)
@@ -33,7 +33,7 @@ internal sealed record EndpointPlace(string Host, int Port, string Source, Clien
                 ExitCode.Usage,
                 Passwords.Hidden(faults.FirstOrDefault() ?? $"{source} names no host"),
                 "give HOST:PORT, or a connection string as 'checkpoint serve' prints it; use --socket for a socket");
-        proof = proof.WithFallback(options);
+        var proof = credentials.With(options);
         return [.. options.ContactPoints.Select(contact => Of(contact, source, proof))];
     }
 
@@ -50,9 +50,9 @@ internal sealed record EndpointPlace(string Host, int Port, string Source, Clien
             throw new CliFailure(
                 ExitCode.Unreachable,
                 $"{Name} ({Source}) answers, and does not let this command in{why}",
-                Proof is { Certificate: "", SecretFile: "" }
+                Proof.Files.Length == 0
                     ? "show what it asks for: --certificate FILE where its cluster has TLS, else --secret-file FILE (docs/CLI.md, \"Another machine's host\")"
-                    : $"what --certificate and --secret-file name has to be of its cluster, and the port that of its remoting or its checkpoint.gateway.endpoint ({StandardPort})");
+                    : $"this command has used {Proof.Files}, which has to be of its cluster, and the port that of its remoting or its checkpoint.gateway.endpoint ({StandardPort})");
         }
         catch (Exception fault) when (fault is IOException or WireFormatException)
         {

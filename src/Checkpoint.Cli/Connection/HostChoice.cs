@@ -7,15 +7,16 @@ public sealed class HostChoice
 {
     private readonly string? _socket;
     private readonly string? _host;
-    private readonly ClientProof _proof;
     private readonly Func<string, string?> _environment;
 
     /// <param name="socket">Of the line, as <paramref name="host"/> is; null: not named.</param>
-    /// <param name="proof">For hosts that are reached over TCP.</param>
-    internal HostChoice(string? socket, string? host, ClientProof proof, Func<string, string?> environment) =>
-        (_socket, _host, _proof, _environment) = (socket, host, proof, environment);
+    internal HostChoice(string? socket, string? host, Credentials credentials, Func<string, string?> environment) =>
+        (_socket, _host, Credentials, _environment) = (socket, host, credentials, environment);
 
-    internal ClientProof Proof => Endpoints() is [var first, ..] ? first.Proof : _proof;
+    /// <summary>For hosts that are reached over TCP.</summary>
+    internal Credentials Credentials { get; }
+
+    internal ClientProof Proof => Endpoints() is [var first, ..] ? first.Proof : Credentials.With(null);
 
     /// <summary>The first that answers is used.</summary>
     /// <exception cref="CliFailure">What is named is no address.</exception>
@@ -33,7 +34,11 @@ public sealed class HostChoice
         if (_host is not null && _socket is not null)
             throw new CliFailure(ExitCode.Usage, "--host and --socket exclude each other");
         if (_host is not null)
-            return EndpointPlace.AllOf(_host, "--host", _proof);
-        return _socket is null && _environment(HostOptions.HostVariable) is { Length: > 0 } named ? EndpointPlace.AllOf(named, HostOptions.HostVariable, _proof) : [];
+            return EndpointPlace.AllOf(_host, "--host", Credentials);
+        if (_socket is not null || _environment(HostOptions.HostVariable) is not { Length: > 0 } named)
+            return [];
+
+        // Within the environment, a variable of its own wins over the connection string.
+        return EndpointPlace.AllOf(named, HostOptions.HostVariable, Credentials with { OfOptions = Credentials.With(null) });
     }
 }

@@ -51,6 +51,19 @@ public sealed class HostLink : IAsyncDisposable
         IReadOnlyList<HostPlace> places, HostStart start, TimeBudget budget, TimeProvider clock, CancellationToken cancel, Profile profile = Profile.Strict)
     {
         using var spell = budget.Spend();
+        return await ConnectAsync(places, start, budget, spell, clock, cancel, profile);
+    }
+
+    /// <summary>The same within a wait that the caller has begun.</summary>
+    public static async Task<HostLink> ConnectAsync(
+        IReadOnlyList<HostPlace> places,
+        HostStart start,
+        TimeBudget budget,
+        TimeBudget.Spell spell,
+        TimeProvider clock,
+        CancellationToken cancel,
+        Profile profile = Profile.Strict)
+    {
         var faults = new List<string>();
         var isForbidden = false;
         foreach (var place in places)

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Checkpoint.Client.Connection;
 
 namespace Checkpoint.Cli.Connection;
 
@@ -47,11 +46,13 @@ internal sealed class HostOptions(Func<string, string?> environment)
     public HostChoice Of(ParseResult parsed) => new(
         parsed.GetValue(_socket),
         parsed.GetValue(_host),
-        new ClientProof(
-            parsed.GetValue(_secret) ?? environment(SecretVariable) ?? "",
-            parsed.GetValue(_certificate) ?? environment(CertificateVariable) ?? "",
-            parsed.GetValue(_serverName) ?? environment(ServerNameVariable) ?? ""),
+        new Credentials(
+            new(parsed.GetValue(_secret) ?? "", parsed.GetValue(_certificate) ?? "", parsed.GetValue(_serverName) ?? ""),
+            new(Inherited(parsed, _secret, SecretVariable), Inherited(parsed, _certificate, CertificateVariable), Inherited(parsed, _serverName, ServerNameVariable))),
         environment);
+
+    /// <summary>An option that is given, even as an empty text, hides its variable.</summary>
+    private string Inherited(ParseResult parsed, Option<string?> option, string variable) => parsed.GetValue(option) is null ? environment(variable) ?? "" : "";
 
     private static Option<string?> Text(string name, string value, string description) => new(name) { Description = description, HelpName = value, Recursive = true };
 }

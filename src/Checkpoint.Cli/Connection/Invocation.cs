@@ -9,14 +9,34 @@ namespace Checkpoint.Cli;
 /// <param name="Budget">What is left of --timeout.</param>
 public sealed record Invocation(Terminal Terminal, HostChoice Host, bool Json, TimeBudget Budget)
 {
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+
     /// <summary>For when no host answers here.</summary>
     public HostStart Start => new(Terminal.Variable);
 
+    /// <summary>A welcome is asked for again after TRY_AGAIN, which a relay without hosts answers, until the time is over.</summary>
+    public bool WaitsForWelcome { get; init; } = true;
+
     /// <exception cref="CliFailure">No host answers.</exception>
-    public Task<HostLink> ConnectAsync(CancellationToken cancel) =>
-        HostLink.ConnectAsync(Host.Places(), Start, Budget, Terminal.Clock, cancel);
+    public Task<HostLink> ConnectAsync(CancellationToken cancel) => ConnectAsync(Host.Places(), cancel);
 
     /// <summary>For what goes on by the host's socket, without this program's connection.</summary>
     /// <exception cref="CliFailure">No host of this machine answers, or one elsewhere is named.</exception>
-    public Task<HostLink> ConnectHereAsync(CancellationToken cancel) => HostLink.ConnectAsync(Host.Sockets(), Start, Budget, Terminal.Clock, cancel);
+    public Task<HostLink> ConnectHereAsync(CancellationToken cancel) => ConnectAsync(Host.Sockets(), cancel);
+
+    private async Task<HostLink> ConnectAsync(IReadOnlyList<HostPlace> places, CancellationToken cancel)
+    {
+        using var spell = Budget.Spend();
+        while (true)
+        {
+            try
+            {
+                return await HostLink.ConnectAsync(places, Start, Budget, spell, Terminal.Clock, cancel);
+            }
+            catch (CliFailure busy) when (busy.Status == AisStatus.TryAgain && WaitsForWelcome && spell.Left > AisTime.FromTimeSpan(2 * RetryPause))
+            {
+                await Task.Delay(RetryPause, Terminal.Clock, cancel);
+            }
+        }
+    }
 }

@@ -18,7 +18,7 @@ internal sealed class ServeDirectory(string path, int hosts, ServePorts ports, F
     /// <summary>Exists while a start with more hosts has not succeeded, and has their number before it.</summary>
     private const string GrowingName = "growing";
 
-    private const int SocketMaxBytes = 107;
+    public const int SocketMaxBytes = 107;
 
     private string? _redisLogin;
 
@@ -37,7 +37,7 @@ internal sealed class ServeDirectory(string path, int hosts, ServePorts ports, F
     /// <summary>Hosts have run here before.</summary>
     public bool HasStores { get; } = StoresIn(path) > 0;
 
-    public CheckpointClientOptions ClientOptions => Encoding.UTF8.GetByteCount(SocketOf(0)) <= SocketMaxBytes
+    public CheckpointClientOptions ClientOptions => FitsSocket(SocketOf(0))
         ? new() { Transport = ClientTransport.Socket, SocketPath = SocketOf(0) }
         : CheckpointClientOptions.Parse(ConnectionString);
 
@@ -100,6 +100,8 @@ internal sealed class ServeDirectory(string path, int hosts, ServePorts ports, F
 
     public string ConfigurationOf(int host) => Combine(path, $"{NameOf(host)}.conf");
 
+    public static bool FitsSocket(string path) => Encoding.UTF8.GetByteCount(path) <= SocketMaxBytes;
+
     public string SocketOf(int host) => Combine(path, NameOf(host), "checkpoint.sock");
 
     public string LogOf(int host) => Combine(path, $"{NameOf(host)}.log");
@@ -127,7 +129,7 @@ internal sealed class ServeDirectory(string path, int hosts, ServePorts ports, F
         checkpoint {
           node-name = {{NameOf(host)}}
           data-directory = {{HoconText.Quoted(Combine(path, NameOf(host)))}}
-          gateway.socket = {{HoconText.Quoted(Encoding.UTF8.GetByteCount(SocketOf(host)) <= SocketMaxBytes ? SocketOf(host) : $"/proc/self/cwd/{GetRelativePath(path, SocketOf(host))}")}}
+          gateway.socket = {{HoconText.Quoted(FitsSocket(SocketOf(host)) ? SocketOf(host) : $"/proc/self/cwd/{GetRelativePath(path, SocketOf(host))}")}}
           secret-file = {{HoconText.Quoted(Combine(path, "secret"))}}
           journal.file = {{HoconText.Quoted(Combine(path, "journal.db"))}}
           log.file = {{HoconText.Quoted(LogOf(host))}}

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Checkpoint.Transport.Connections;
@@ -99,13 +100,14 @@ public sealed class ThreadSocket : IDisposable
 
     /// <summary>Blocks until both sides know each other. The limit goes on until <see cref="EndLimit"/>.</summary>
     /// <exception cref="Exception">Of <see cref="Ends"/>: there is no connection.</exception>
-    internal static ThreadSocket Connect(Security security, string host, int port, TimeSpan limit, TimeProvider clock)
+    /// <param name="known">If it is given, the name is not looked up, and serves only to check the certificate.</param>
+    internal static ThreadSocket Connect(Security security, string host, int port, TimeSpan limit, TimeProvider clock, IPAddress? known = null)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
             var raw = new ThreadStream(socket, limit, clock);
-            Connect(socket, host.Trim('[', ']'), port, limit, clock);
+            Connect(socket, known?.ToString() ?? host.Trim('[', ']'), port, limit, clock);
             // Done when it returns, as the stream is.
             var (stream, peer) = security.AsClientAsync(socket, host, CancellationToken.None, raw).GetAwaiter().GetResult();
             return new ThreadSocket(socket, raw, stream, peer);
@@ -117,7 +119,7 @@ public sealed class ThreadSocket : IDisposable
         }
     }
 
-    /// <summary>The other half of <see cref="Connect(Security, string, int, TimeSpan, TimeProvider)"/>.</summary>
+    /// <summary>The other half of <see cref="Connect(Security, string, int, TimeSpan, TimeProvider, IPAddress)"/>.</summary>
     internal static ThreadSocket Accept(Security security, Socket socket, TimeSpan limit, TimeProvider clock)
     {
         var raw = new ThreadStream(socket, limit, clock);

@@ -8,7 +8,7 @@ public sealed class TlsSource
 {
     private readonly Lock _gate = new();
     private readonly Action<string> _warn;
-    private TlsFiles _files;
+    private TlsFiles? _files;
     private TlsCredentials _current;
 
     /// <param name="warn">Told when the files have changed and cannot be used, as in the middle of a renewal.</param>
@@ -17,6 +17,13 @@ public sealed class TlsSource
     {
         (_warn, _files) = (warn, new TlsFiles(options));
         _current = new TlsCredentials(_files);
+    }
+
+    /// <summary>A source that keeps these credentials, whatever becomes of their files.</summary>
+    internal TlsSource(TlsCredentials credentials)
+    {
+        _warn = _ => { };
+        _current = credentials;
     }
 
     /// <summary>Those that the next handshake uses: of the files as they are, or else the last that could be used.</summary>
@@ -43,7 +50,7 @@ public sealed class TlsSource
     {
         lock (_gate)
         {
-            if (new TlsFiles(_files.Options) is var files && !files.IsSameAs(_files))
+            if (_files is not null && new TlsFiles(_files.Options) is var files && !files.IsSameAs(_files))
                 (_current, _files) = (new TlsCredentials(files), files);
         }
     }
