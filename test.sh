@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds everything and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
 #   ./test.sh                 before each commit: the linters, and all tests but those of the category Long (up to 12 minutes on 2 cores)
-#   ./test.sh --long          the tests of the category Long (about 50 minutes more); a test that fails gets one more run
+#   ./test.sh --long          the tests of the category Long (about 40 minutes more); a test that fails gets one more run
 #   ./test.sh --quick         as ./test.sh, without the linters that are no part of the build
 #   ./test.sh --filter WORD   only tests whose full name contains WORD; of both suites, unless --quick or --long chooses one
 #   ./test.sh --mutants       does a test notice when a rule is broken? (tools/Checkpoint.Trials/mutants.sh)
