@@ -4,12 +4,12 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Client;
 
-/// <summary>Which hosts are in the cluster.</summary>
+/// <summary>Which hosts and member relays are in the cluster.</summary>
 public static class MembershipClient
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The members of the last view that has served on this client's host, by rising id.</summary>
+    /// <summary>The present members, as this client's host knows them, by rising id.</summary>
     /// <exception cref="ArgumentException">The client is not a <see cref="CheckpointClient"/>.</exception>
     public static async ValueTask<IReadOnlyList<ClusterMember>> GetMembersAsync(this ICheckpointClient client, CancellationToken cancel = default) =>
         MembersOf(await CallsOf(client).CallAsync<SessionProtocol.Members>(new SessionProtocol.GetMembers(0), cancel).ConfigureAwait(false));

@@ -161,6 +161,8 @@ internal sealed partial class EntityMachine
         yield return Record(join.StopRetention ? [new OpenedFirst(join.Life.Id)] : [], AisStatus.TryAgain);
         if (_undercounted.Contains(join.Life.Id) && State.PlaceOf(open, _lostAt) is { } taken)
             Await(join.Life.Id, _lostAt[taken.Host]); // It may be the place of another one, who is still on the way.
+        if (State.PlaceOf(open, _lostAt) is not null)
+            _reattached.Add(join.Life.Id);
         State = Vacated(open).Join(join.Life.Id, open.Opener);
         Opened(join.Life.Id, open.Opener);
     }

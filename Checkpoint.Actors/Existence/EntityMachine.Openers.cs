@@ -23,6 +23,9 @@ internal sealed partial class EntityMachine
 
     /// <summary>Somebody may come back to these, however late, for whom no place is kept.</summary>
     private readonly HashSet<IncarnationId> _undercounted = [];
+
+    /// <summary>A program that has reattached may have taken the place of another, so the lost openers of these name the wrong sessions.</summary>
+    private readonly HashSet<IncarnationId> _reattached = [];
     private readonly Queue<(SessionRegistryProtocol.Present Present, ImmutableHashSet<OpenerKey> Gone)> _answers = [];
     private readonly ClosedOpeners _closed = new();
 
@@ -58,7 +61,17 @@ internal sealed partial class EntityMachine
                 yield return (Math.Max(GraceEnd(since), _heldBackUntil), CloseOrphans);
         foreach (var (host, lostAt) in _lostAt)
             yield return (Math.Max(GraceEnd(lostAt), _lostKeptUntil), () => CloseLost(host));
+        if (_lostAt.Count > 0 && EndedOpeners() is { Count: > 0 } ended)
+            yield return (_now, () => Depart(ended.Contains, _now));
     }
+
+    /// <summary>The openers of lost hosts whose programs have ended, and so need no grace period.</summary>
+    private HashSet<CheckpointProtocol.Opener> EndedOpeners() =>
+    [
+        .. State.Lives.Values.Where(life => !_reattached.Contains(life.Id))
+            .SelectMany(life => life.Openers.Values)
+            .Where(opener => _lostAt.ContainsKey(opener.Host) && Ended?.Contains(opener.Session) == true),
+    ];
 
     /// <summary>Not held while all is open: no entity of a program that has attached its handle again would be passivated before the program's last handle.</summary>
     private long AwaitedUntil => _awaitedSince.Values.Min() is var since && State.Lives.Values.Any(life => life.Openers.IsEmpty)
@@ -223,6 +236,8 @@ internal sealed partial class EntityMachine
     private IEnumerable<Wait?> CloseLost(HostId host)
     {
         _lostAt.Remove(host, out var time);
+        if (_lostAt.Count == 0)
+            _reattached.Clear();
         _undercounted.UnionWith(State.Lives.Values.Where(life => life.HasOpenerOn(host)).Select(life => life.Id));
         return Depart(opener => opener.Host == host, time);
     }

@@ -71,6 +71,9 @@ internal sealed partial class EntityMachine
     /// <summary>That of this run's host; null where no client attaches again.</summary>
     public ReattachHold? Hold { get; init; }
 
+    /// <summary>That of this run's host; null where there are no relays.</summary>
+    public EndedPrograms? Ended { get; init; }
+
     public long ViewNumber => _view.ViewNumber;
 
     public EntityPhase Phase { get; private set; } = EntityPhase.Recovering;

@@ -3,8 +3,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Existence;
 
 /// <summary>
-/// Extends the grace period while a program reattaches many handles, which can take longer than the period itself. During such a series the
-/// host closes no lost opener: the period counts from the last attach. Thread-safe; times are monotonic.
+/// Extends the grace period while a program reattaches many handles, or many programs wait at a relay for new sessions. Either can take longer
+/// than the period itself. During such a series the host closes no lost opener: the period counts from its end. Thread-safe; times are monotonic.
 /// </summary>
 internal sealed class ReattachHold(TimeSpan grace)
 {
@@ -21,11 +21,16 @@ internal sealed class ReattachHold(TimeSpan grace)
 
     public long Until => Volatile.Read(ref _until);
 
-    public void OnReattach(long now)
+    public void OnReattach(long now) => Count(now, attaches: 1);
+
+    /// <summary>A relay reports that programs wait in line. This host may have the checkpoints of only the last of them.</summary>
+    public void OnQueue(long now) => Count(now, attaches: SeriesMin);
+
+    private void Count(long now, int attaches)
     {
         lock (_gate)
         {
-            _series = _series.Count > 0 && now - _series.Last <= _grace ? (_series.First, now, _series.Count + 1) : (now, now, 1);
+            _series = _series.Count > 0 && now - _series.Last <= _grace ? (_series.First, now, _series.Count + attaches) : (now, now, attaches);
             if (_series.Count >= SeriesMin)
                 Volatile.Write(ref _until, Math.Min(now + _grace, _series.First + (GracesMax * _grace)));
         }

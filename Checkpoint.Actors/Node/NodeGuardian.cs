@@ -76,11 +76,13 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
             new HostMachine(self, MachineOptionsOf(options) with { AwaitsShard = true }, seed, content, clocks.Hosts, options.Shown, options.Store?.Contents), clock);
         var memory = MemoryWatch.OfProcess(() => content.Bytes, options.MemoryLimit);
         var held = MapExtension.Get(Context.System).Held;
-        var members = Watched(MemberDirectory.Props(self, options.NodeName), MemberDirectory.Name);
+        var members = Watched(MemberDirectory.Props(self, options.NodeName, machine), MemberDirectory.Name);
         Context.System.EventStream.Subscribe(members, typeof(ViewAdopted)); // Here, before the agent runs, so that it misses no view.
         Context.System.EventStream.Subscribe(members, typeof(ReplicaAgentProtocol.ViewServing));
+        Context.System.EventStream.Subscribe(members, typeof(ReplicaAgent.MemberNews));
         var agent = Watched(
             ReplicaAgent.Props(machine, self, clock, options.Agent, new AgentNeighbours(views, map), options.Faults, memory, sockets), "agent");
+        members.Tell(new MemberDirectory.UseAgent(agent));
         var services = new NodeServices(self, options.NodeName, clock)
         {
             Agent = agent,

@@ -57,5 +57,7 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
 
     internal RefusedUnlinks RefusedUnlinks { get; } = new();
 
+    internal EndedPrograms EndedPrograms { get; } = new();
+
     internal ReattachHold ReattachHold { get; init; } = new(TimeSpan.Zero);
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.ClusterMembers;
 using Checkpoint.Actors.Export;
 using Checkpoint.Actors.Fencing;
 using Checkpoint.Actors.Replication;
@@ -44,6 +45,7 @@ public sealed class Session : ReceiveActor
     private bool _hasStayed;
     private bool _endsWhenSilent;
     private bool _isFenced;
+    private bool _isAdmitted;
     private View? _viewTold;
 
     public Session(SessionSetup setup)
@@ -57,6 +59,7 @@ public sealed class Session : ReceiveActor
         _state = new SessionState(setup.Id, setup.Node.Self, setup.Rules, setup.Settings.Limits, _room)
         {
             Times = setup.Settings.Times,
+            HasMemberRelay = setup.Relay?.Member is not null,
             CanMove = setup.Relay is not null || setup is { IsRemote: true, KnowsOtherHosts: true },
             HasRemoteReplicas = () => setup.IsRemote && setup.Node.Machine?.Protocol > HostProtocol.Implied,
         };
@@ -74,6 +77,9 @@ public sealed class Session : ReceiveActor
         Receive<SessionRegistry.RequestRefused>(refused => Step(now => _state.Refuse(refused.RequestId, NoMemory(refused.Reason), now, _effects)));
         Receive<SessionRegistry.ClientLost>(lost => End(lost.Reason, isClientGone: setup.Relay is null));
         Receive<FenceActor.Abandoned>(_ => End("its client has moved to another session", isClientGone: false));
+        Receive<MemberDirectory.Admitted>(_ => OnAdmitted());
+        Receive<MemberDirectory.Refused>(refused => OnRefused(refused.Reason));
+        Receive<MemberDirectory.Departed>(_ => End("its relay is no member any more", isClientGone: false));
         Receive<KeptHandles.Replaced>(replaced => Step(now => _state.Replace(replaced.Handle, now, _effects)));
         Receive<FenceActor.Done>(done => _link?.Send(new SessionProtocol.Heartbeat(done.Key, IsAnswer: true)));
         Receive<SessionRegistry.NotMoving>(OnNotMoving);
@@ -88,6 +94,8 @@ public sealed class Session : ReceiveActor
         Receive<Stays>(_ => OnStays());
     }
 
+    private bool IsControl => _setup.Relay is { IsControl: true };
+
     /// <summary>That of a client of the gateway runs on the thread that reads its connection; what others send may take long to put together.</summary>
     public static Props Props(SessionSetup setup) =>
         Akka.Actor.Props.Create(() => new Session(setup)).WithDispatcher(setup.Link is null ? Akka.Dispatch.Dispatchers.DefaultDispatcherId : Dispatcher);
@@ -98,10 +106,15 @@ public sealed class Session : ReceiveActor
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.LeftOut));
         _setup.Node.Fences?.Tell(new FenceActor.Add(_setup.Relay is { } relay ? [_setup.Id.FenceKey, relay.Run] : [_setup.Id.FenceKey]), Self);
         _link?.Opened(Self, _room);
-        if (_setup.Welcome is { } welcome)
-            _link?.Send(welcome);
-        TellView();
-        Rearm();
+        if (IsControl)
+            Greet(); // A join may take longer than the relay waits for a welcome. It is ready only with the view.
+        if (_setup.Relay is { Member: { } member } node)
+        {
+            var facts = new NodeFacts(node.Name, LocalNode.AddressOf(_link!.Address), member.BootTime);
+            _setup.Node.Members.Tell(new MemberDirectory.Enter(new(node.Run, facts), IsControl), Self);
+        }
+        else
+            OnAdmitted();
         _log.Debug("Session {0} of {1}.", _setup.Id, _setup.Client);
     }
 
@@ -116,6 +129,27 @@ public sealed class Session : ReceiveActor
     }
 
     private static Refusal NoMemory(string reason) => new(AisStatus.NoMemory, reason);
+
+    private void Greet()
+    {
+        if (_setup.Welcome is { } welcome)
+            _link?.Send(welcome);
+        Rearm();
+    }
+
+    private void OnAdmitted()
+    {
+        _isAdmitted = true;
+        if (!IsControl)
+            Greet();
+        TellView();
+    }
+
+    private void OnRefused(string reason)
+    {
+        _link?.Send(new SessionProtocol.Farewell(AisStatus.TryAgain, reason));
+        End(reason, isClientGone: true);
+    }
 
     private void OnClient(SessionProtocol.IMessage message)
     {
@@ -134,6 +168,10 @@ public sealed class Session : ReceiveActor
             remote.Confirmed(beat);
         if (message is SessionProtocol.Heartbeat { IsFence: true, IsAnswer: false } fence && _setup.Node.Fences is { } fences)
             fences.Tell(new FenceActor.Begin(fence.Number), Self);
+        else if (IsControl && message is SessionProtocol.ProgramEnded ended)
+            _setup.Node.EndedPrograms.Add(ended.Session);
+        else if (IsControl && message is SessionProtocol.ProgramsMoving)
+            _setup.Node.ReattachHold.OnQueue(_lastHeard);
         else
             Take(message);
     }
@@ -161,6 +199,8 @@ public sealed class Session : ReceiveActor
     {
         try
         {
+            if (!_isAdmitted && message is SessionProtocol.Request)
+                throw new WireFormatException("a request came before its relay was a member");
             var now = new SessionNow(_lastHeard);
             _state.Receive(message, now, _effects);
             PerformAll(now);
@@ -269,6 +309,8 @@ public sealed class Session : ReceiveActor
         Step(now =>
         {
             _state.Watch(isHeard, _setup.Node.Machine?.HasLease != false, _setup.Node.ReattachHold.Until, now, _effects);
+            if (_state.IsEnded && _setup.Node.EndedPrograms.Contains(_setup.Id))
+                _state.OnProgramEnded(_effects);
             _state.Tick(now, _effects);
         });
         TellView();
@@ -276,7 +318,7 @@ public sealed class Session : ReceiveActor
 
     private void TellView()
     {
-        if (_setup.Relay is not { IsControl: true } || _setup.Node.Machine?.ServingView is not { } view || ReferenceEquals(view, _viewTold))
+        if (!IsControl || !_isAdmitted || _setup.Node.Machine?.ServingView is not { } view || ReferenceEquals(view, _viewTold))
             return;
         _viewTold = view;
         _link?.Send(new SessionProtocol.ViewHosts(view.Cluster, [.. view.Hosts.Select(host => host.Address)]));
@@ -287,9 +329,12 @@ public sealed class Session : ReceiveActor
 
     private void LeaveFences()
     {
-        if (!_isFenced)
-            _setup.Node.Fences?.Tell(new FenceActor.Remove(), Self);
+        if (_isFenced)
+            return;
         _isFenced = true;
+        _setup.Node.Fences?.Tell(new FenceActor.Remove(), Self);
+        if (_state.HasMemberRelay)
+            _setup.Node.Members.Tell(new MemberDirectory.Leave(), Self);
     }
 
     private void Step(Action<SessionNow> step)

@@ -1,14 +1,14 @@
 namespace Checkpoint.Client;
 
 /// <summary>
-/// A new membership, and how it differs from the one before. A host that has restarted in between has both left and joined.
+/// A new membership, and how it differs from the one before. A node that has restarted in between has both left and joined.
 /// </summary>
 public sealed class MembershipChange
 {
     internal MembershipChange(long view, IReadOnlyList<ClusterMember> members, IReadOnlyList<ClusterMember> before) =>
         (View, Members, Joined, Left) = (view, members, Without(members, before), Without(before, members));
 
-    /// <summary>The view's number. All hosts report the same members for it.</summary>
+    /// <summary>A rising number, for which all nodes report the same members. It is that of the hosts' view until a relay joins.</summary>
     public long View { get; }
 
     /// <summary>All members, by rising id.</summary>

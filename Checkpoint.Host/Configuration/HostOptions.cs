@@ -108,6 +108,8 @@ public sealed record HostOptions
         options.CheckRelations(reader);
         if (reader.Texts("relay.hosts", int.MaxValue).Count > 0)
             reader.Fault("relay.hosts", "must be empty in a host: only checkpointd can start as a relay");
+        if (reader.Switch("relay.member"))
+            reader.Fault("relay.member", "must be off without checkpoint.relay.hosts: a host is always a member");
         if (reader.Text("relay.server-name").Length > 0)
             reader.Fault("relay.server-name", "must be empty without checkpoint.relay.hosts");
         return options;

@@ -9,7 +9,7 @@ namespace Checkpoint.Host.Gateway;
 /// </summary>
 internal sealed class Stranger(ThreadSocket connection, PeerIdentity peer, long since)
 {
-    /// <summary>A Hello has less than 160 bytes, and a relay adds at most 78.</summary>
+    /// <summary>A Hello has less than 160 bytes, and a relay adds at most 86.</summary>
     private const int HelloMaxBytes = 256;
 
     private readonly byte[] _buffer = new byte[1024];

@@ -25,7 +25,8 @@ internal sealed class HostConnection : IDisposable
     private HostConnection(ThreadSocket socket, Hello hello)
     {
         (_socket, Frames) = (socket, new FrameBuffer(socket.Stream));
-        Peer = ((IPEndPoint)socket.Socket.RemoteEndPoint!).Address;
+        var peer = ((IPEndPoint)socket.Socket.RemoteEndPoint!).Address;
+        Peer = peer.IsIPv4MappedToIPv6 ? peer.MapToIPv4() : peer;
         var preamble = GatewayFrame.Preamble(SessionProtocol.Version);
         Write([.. preamble, .. FrameOf(hello)]);
         socket.Stream.ReadExactly(preamble);

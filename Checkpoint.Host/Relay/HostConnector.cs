@@ -61,8 +61,9 @@ internal sealed class HostConnector(Security security, string relayName, Action<
         probe.Dispose();
 
         // The host may have finished its start between the two hellos.
+        var lack = relay.Member is null ? "no relay, like releases before 0.4" : "no member relay, like releases before 0.5";
         return OpenUnlessClosed(route, control)
-            ?? throw new IOException("it takes clients but no relay, like releases before 0.4: upgrade every host, then run 'checkpoint upgrade'");
+            ?? throw new IOException($"it takes clients but {lack}: upgrade every host, then run 'checkpoint upgrade'");
     }
 
     /// <summary>Shows a renewed certificate to a host, so that a bad one is noticed even if no program connects.</summary>

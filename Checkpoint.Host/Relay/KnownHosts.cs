@@ -66,13 +66,30 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
         HostConnection? connection;
         lock (_gate)
             connection = Connected.MaxBy(entry => entry.HeardAt)?.Connection;
+        if (connection is not null)
+            Send(connection, FenceFrame(key));
+    }
+
+    /// <summary>Sends a notice once to each host that knows such messages. A host that misses it keeps to the usual grace period.</summary>
+    public void Notify(IMessage notice)
+    {
+        List<HostConnection> connections;
+        lock (_gate)
+            connections = [.. Connected.Select(entry => entry.Connection!).Where(connection => connection.Welcome.Session.TakesRelayNotices)];
+        var frame = HostConnection.FrameOf(notice);
+        foreach (var connection in connections)
+            Send(connection, frame);
+    }
+
+    private static void Send(HostConnection connection, byte[] frame)
+    {
         try
         {
-            connection?.Write(FenceFrame(key));
+            connection.Write(frame);
         }
         catch (Exception e) when (HostConnection.Ends(e))
         {
-            connection!.Abort(); // Its thread reports it.
+            connection.Abort(); // Its thread reports it.
         }
     }
 

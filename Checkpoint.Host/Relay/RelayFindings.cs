@@ -1,5 +1,4 @@
 using Checkpoint.Host.Doctor;
-using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Relay;
 
@@ -14,7 +13,8 @@ internal static class RelayFindings
         {
             try
             {
-                connector.OpenControl(new(address), new(options.Name, SessionId.New(false).FenceKey, IsControl: true)).Dispose();
+                // A check must not join the cluster, so it connects as a plain relay.
+                connector.OpenControl(new(address), options.NewRun() with { Member = null }).Dispose();
             }
             catch (Exception e) when (HostConnection.Ends(e))
             {

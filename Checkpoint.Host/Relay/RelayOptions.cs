@@ -1,3 +1,4 @@
+using Checkpoint.Actors.ClusterMembers;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Gateway;
@@ -21,6 +22,8 @@ internal sealed record RelayOptions
 
     /// <summary>Each as <c>host:port</c>.</summary>
     public required IReadOnlyList<string> Hosts { get; init; }
+
+    public required bool IsMember { get; init; }
 
     public required string DataDirectory { get; init; }
 
@@ -52,6 +55,7 @@ internal sealed record RelayOptions
         {
             Name = reader.Text("node-name") is { Length: > 0 } name ? name : Environment.MachineName,
             Hosts = [.. reader.Texts("relay.hosts", HostsMax).Select(host => EndpointOf(reader, host)).Distinct()],
+            IsMember = reader.Switch("relay.member"),
             DataDirectory = directory,
             Gateway = gateway with { ClientsMax = clients },
             Secret = ReadSecret(reader, PathRules.File(reader, "secret-file", reader.Text("secret-file"), here)),
@@ -72,6 +76,10 @@ internal sealed record RelayOptions
         warnings.AddRange(unused.Concat(own.HasPath("akka") ? ["the block akka"] : []).Select(key => $"{key} has no effect on this relay"));
         return options;
     }
+
+    /// <summary>What a new run of this relay says about itself.</summary>
+    public SessionProtocol.RelayHello NewRun() =>
+        new(Name, SessionId.New(isRelayed: false).FenceKey, IsControl: false) { Member = IsMember ? new(LocalNode.BootTime()) : null };
 
     /// <param name="warn">Told when renewed certificates cannot be used.</param>
     public HostConnector Connector(Action<string> warn) =>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Akka.Event;
-using Checkpoint.Actors.Dispatch;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Lifecycle;
 using Checkpoint.Host.Metrics;
@@ -16,9 +15,6 @@ internal sealed class RelayServer : IServiceState, IDisposable
     private const string Unconfirmed = "the hosts have not yet confirmed the end of earlier sessions";
     private const int StackBytes = 256 * 1024;
 
-    /// <summary>All clients of a lost host return at once. Hundreds of TLS handshakes side by side would all time out, again and again.</summary>
-    private static readonly SemaphoreSlim Handshakes = new(4);
-
     /// <summary>Longer than a failover, and shorter than the C library waits for a welcome.</summary>
     private static readonly TimeSpan FenceLimit = TimeSpan.FromSeconds(3);
 
@@ -28,11 +24,17 @@ internal sealed class RelayServer : IServiceState, IDisposable
     private readonly OldSessions _old;
     private readonly PeerLog _peers;
     private readonly LocalListener _listener;
-    private readonly EventLoop _processes = new(TimeSpan.Zero);
+    private readonly ILoggingAdapter _log;
+    private readonly WatchedPrograms _programs;
+    private readonly HandshakeTurns _handshakes = new();
     private readonly HashSet<RelayedSession> _sessions = [];
     private readonly Lock _recording = new();
     private bool _isRecorded;
     private int _clients;
+    private int _hasAdvised;
+
+    /// <summary>How many sessions were lost, less those that have since begun without a queue. Guarded by <see cref="_sessions"/>.</summary>
+    private int _expected;
     private long _started;
     private long _refused;
 
@@ -40,10 +42,16 @@ internal sealed class RelayServer : IServiceState, IDisposable
     public RelayServer(RelayOptions options, HostConnector connector, ILoggingAdapter log, TimeProvider clock)
     {
         (_options, Connector, _clock, _old, _peers) = (options, connector, clock, new(clock), new(log, clock));
-        _relay = new(options.Name, SessionId.New(isRelayed: false).FenceKey, IsControl: false);
+        _log = log;
+        _relay = options.NewRun();
         if (File.Exists(RunFile) && ulong.TryParse(File.ReadAllText(RunFile), CultureInfo.InvariantCulture, out var run) && run > long.MaxValue)
+        {
             _old.Add(run, OldSessions.AnyProcess);
+            _expected = options.Gateway.ClientsMax;
+        }
+
         Hosts = new(connector, _relay, _old, log, clock);
+        _programs = new(session => Hosts.Notify(new ProgramEnded(session)));
         _listener = new(options.Gateway, Greet, _peers, clock);
     }
 
@@ -67,14 +75,14 @@ internal sealed class RelayServer : IServiceState, IDisposable
 
     public string? WhyNotReady() => Hosts.Trouble ?? (_old.Wait(OldSessions.AnyProcess, TimeSpan.Zero) ? RecordRun() : Unconfirmed);
 
-    public string Summary() => $"relaying {Clients} clients; {Hosts.Routes.Count} hosts serve"
+    public string Summary() => $"relaying {Clients} clients{(_options.IsMember ? " as a member" : "")}; {Hosts.Routes.Count} hosts serve"
         + (Connector.IsRenewalRefused ? "; they refuse the renewed certificate" : "");
 
     /// <summary>The sessions end with the process, without a farewell.</summary>
     public void Dispose()
     {
         _listener.Dispose();
-        _processes.Dispose();
+        _programs.Dispose();
     }
 
     private static bool TryStart(ThreadStart work)
@@ -142,18 +150,26 @@ internal sealed class RelayServer : IServiceState, IDisposable
         if ((Hosts.Trouble ?? (EndOldSessions(client.Peer.Pid, hello) ? RecordRun() : Unconfirmed)) is { } trouble)
             return new(AisStatus.TryAgain, trouble);
         hello = hello with { Relay = _relay, Profile = _options.Gateway.ProfileFor(hello.Profile) };
-        if (!Handshakes.Wait(TimeSpan.FromTicks(Math.Max(0, (FenceLimit - _clock.GetElapsedTime(began)).Ticks))))
+        if (!_handshakes.Wait(FenceLimit - _clock.GetElapsedTime(began)))
             return new(AisStatus.TryAgain, "too many clients are connecting");
         using var host = Connect(hello, out var refusal);
-        Handshakes.Release();
+        _handshakes.Release();
         if (host is null)
         {
             _peers.CutOff(client.Peer, refusal.Reason); // The control sessions are up, so nothing else reports this.
             return refusal;
         }
 
-        using (ProcessWatch.Watch(_processes, client.Peer.Pid, client.Connection.Dispose))
-            return Carry(new(client, host, hello, _clock));
+        return Carry(new(client, host, hello, AdviseMembership, _clock));
+    }
+
+    private void AdviseMembership()
+    {
+        if (_options.IsMember)
+            return;
+        var isFirst = Interlocked.Exchange(ref _hasAdvised, 1) == 0;
+        if (isFirst)
+            _log.Warning("a program has asked for the members of the cluster, but {0}", RelayHello.NoMember);
     }
 
     /// <param name="refusal">That of the last host that was tried.</param>
@@ -180,19 +196,38 @@ internal sealed class RelayServer : IServiceState, IDisposable
         if (!TryStart(session.CopyToHost))
             return new(AisStatus.NoResources, "no thread is left for another client");
         Interlocked.Increment(ref _started);
-        lock (_sessions)
-            _sessions.Add(session);
+        Register(session);
         session.CopyToClient();
         _old.Add(session.Key, session.Process);
         lock (_sessions)
         {
             _sessions.Remove(session);
+            if (!session.IsEndedByClient)
+                _expected = Math.Min(_expected + 1, _options.Gateway.ClientsMax);
             Monitor.PulseAll(_sessions);
         }
 
         session.Abort();
         Hosts.Fence(session.Key);
+        _programs.Remove(session);
         return null;
+    }
+
+    /// <summary>While returning clients wait in line for their handshakes, the hosts must keep their handles beyond the grace period.</summary>
+    private void Register(RelayedSession session)
+    {
+        _programs.Add(session);
+        bool isQueued;
+        lock (_sessions)
+        {
+            _sessions.Add(session);
+            isQueued = _expected > 0 && Clients - _sessions.Count >= HandshakeTurns.AtOnce;
+            if (!isQueued)
+                _expected = Math.Max(0, _expected - 1);
+        }
+
+        if (isQueued)
+            Hosts.Notify(new ProgramsMoving());
     }
 
     /// <summary>R3. A session that its client has closed ends by itself, so that its farewell comes before the fence.</summary>

@@ -9,7 +9,8 @@ namespace Checkpoint.Host.Relay;
 /// Copies frames between one client and its session at a host, with a thread for each direction. R4: it never repeats a frame. When the
 /// host is lost it closes the client's socket, and the client reconnects as after a restart of its own host.
 /// </summary>
-internal sealed class RelayedSession(Stranger client, HostConnection host, Hello hello, TimeProvider clock)
+/// <param name="onMembersCall">Told when the client asks for the members.</param>
+internal sealed class RelayedSession(Stranger client, HostConnection host, Hello hello, Action onMembersCall, TimeProvider clock)
 {
     private static readonly byte[] FarewellFrame = HostConnection.FrameOf(new Farewell(AisStatus.Ok, "the client has ended"));
 
@@ -26,7 +27,15 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, Hello
 
     public int Process => client.Peer.Pid;
 
-    public ulong Key => host.Welcome.Session.FenceKey;
+    public SessionId Id => host.Welcome.Session;
+
+    public ulong Key => Id.FenceKey;
+
+    /// <summary>The client has ended this session itself, rather than lost it.</summary>
+    public bool IsEndedByClient => Volatile.Read(ref _clientEndedAt) != 0;
+
+    /// <summary>No other session will continue this one. The .NET library also closes its socket when it wants to move.</summary>
+    public bool IsFinal => IsEndedByClient && !hello.KnowsOtherHosts;
 
     /// <summary>The client has closed its socket, though frames may be left in it.</summary>
     public bool IsClosed => !TrySend([]);
@@ -74,7 +83,12 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, Hello
         try
         {
             while (ReadClient(buffer) is { } frames)
+            {
+                if (!frames.IsEmpty && SessionCodec.AsksForMembers(frames.Span[GatewayFrame.HeaderBytes..]))
+                    onMembersCall();
                 host.Write(frames.IsEmpty ? HostConnection.HeartbeatFrame : frames.Span);
+            }
+
             host.Write(FarewellFrame);
             Volatile.Write(ref _clientEndedAt, clock.GetTimestamp());
         }
@@ -88,8 +102,10 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, Hello
     public void Abort()
     {
         host.Abort();
-        client.Connection.Dispose();
+        CloseClient();
     }
+
+    public void CloseClient() => client.Connection.Dispose();
 
     /// <returns>Empty if a heartbeat is due; null if the client has ended or sent garbage.</returns>
     private ReadOnlyMemory<byte>? ReadClient(FrameBuffer buffer)

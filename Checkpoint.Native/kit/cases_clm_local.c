@@ -66,7 +66,7 @@ KIT_CASE_WITHIN(CIN_09, "CIN-09", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "without a
 }
 
 KIT_LEFT_OUT(CIN_10, "CIN-10", KIT_CLM | KIT_N, "Initialize on an unconfigured node answers UNAVAILABLE",
-             "needs a fourth node that the information model lacks; we have no list of configured nodes");
+             "needs a node that the information model lacks; ours is a relay that is no member, and the kit controls only members");
 
 KIT_CASE_WITHIN(CDI_10, "CDI-10", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "a restart of the service wakes a tracker, whose handle then works or is BAD_HANDLE") {
     kit_on(3, "local_track %d", kit_is_so3() ? 1 : 4);

@@ -1,8 +1,18 @@
 /* Membership while other nodes leave and join. */
+#include <stdlib.h>
+
 #include "membership.h"
 #include "nodes.h"
 
 static uint32_t ids[KIT_NODES + 1];
+
+/* Members that stay throughout, and that the kit does not control. */
+static uint32_t others(void) {
+    const char *count = getenv("CKPT_KIT_OTHER_NODES");
+    return count == NULL ? 0 : (uint32_t)kit_number(count);
+}
+
+#define MEMBERS (KIT_NODES + others())
 
 static uint64_t digest_of(const struct clm_node *node) {
     uint64_t digest = ((node->id * 31ULL + (uint64_t)node->boot) * 31 + node->initial_view) * 31 + (uint64_t)node->member;
@@ -51,7 +61,7 @@ static void meet_nodes(void) {
         ids[node] = (uint32_t)kit_on(node, "clm_id");
         expect_same_view(node);
     }
-    KIT_EXPECT_EQ_I64(clm_current(own_handle()).count, KIT_NODES);
+    KIT_EXPECT_EQ_I64(clm_current(own_handle()).count, MEMBERS);
 }
 
 static uint64_t track(uint8_t flags) {
@@ -61,6 +71,7 @@ static uint64_t track(uint8_t flags) {
     return handle;
 }
 
+/* The numbers count only the kit's nodes. A single item is an answer to CHANGES_ONLY, which lists no other node. */
 struct change {
     int node, kind;
     uint32_t items, members;
@@ -69,6 +80,8 @@ struct change {
 /* The next change is this one, and the other items have not changed. */
 static struct clm_node expect(uint64_t handle, struct change change) {
     struct clm_item item = clm_next_change(handle);
+    change.items += change.items == 1 ? 0 : others();
+    change.members += others();
     if (change.kind == CLM_JOINED) /* It may come back with another id. */
         ids[change.node] = (uint32_t)kit_on(change.node, "clm_id");
     KIT_EXPECT_EQ_I64(item.node.id, ids[change.node]);
@@ -86,7 +99,7 @@ static struct clm_node expect(uint64_t handle, struct change change) {
 #define STOP(handle, node, items) (kit_node(NODE_STOP, node), EXPECT_LEFT(handle, node, items))
 #define START(handle, node, items) (kit_node(NODE_START, node), EXPECT_JOINED(handle, node, items))
 
-/* Two changes in one callback or in two, for a handle that tracks CHANGES. Returns the number of members after them. */
+/* Two changes in one callback or in two, for a handle that tracks CHANGES. Returns how many of the kit's nodes remain. */
 static uint32_t follow_two(uint64_t handle) {
     uint32_t changes = 0, members = 0, first = 0;
     while (changes < 2) {
@@ -102,14 +115,14 @@ static uint32_t follow_two(uint64_t handle) {
         KIT_EXPECT_EQ_I64(clm_seen.members, kit_is_so3() ? clm_seen.buffer.count : members);
     }
     KIT_EXPECT_EQ_I64(clm_current(handle).count, members);
-    return members;
+    return members - others();
 }
 
 KIT_CASE_WITHIN(CTC_04, "CTC-04", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "an array that is too small answers NO_SPACE, with the number of members") {
     meet_nodes();
-    struct clm_buffer buffer = {0, KIT_NODES - 1, kit_guarded((KIT_NODES - 1) * sizeof(struct clm_item))};
+    struct clm_buffer buffer = {0, MEMBERS - 1, kit_guarded((MEMBERS - 1) * sizeof(struct clm_item))};
     KIT_EXPECT(CLM.ClusterTrack(own_handle(), CLM_CURRENT, &buffer), SA_AIS_ERR_NO_SPACE);
-    KIT_EXPECT_EQ_I64(buffer.count, KIT_NODES);
+    KIT_EXPECT_EQ_I64(buffer.count, MEMBERS);
 }
 
 KIT_CASE_WITHIN(CTC_18, "CTC-18", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "all nodes report the same view and members") {
@@ -144,7 +157,7 @@ KIT_CASE_WITHIN(CTR_04, "CTR-04", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "CHANGES_O
 KIT_CASE_WITHIN(CTR_05, "CTR-05", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "CURRENT with CHANGES_ONLY gives all members first, and then increments") {
     uint64_t handle = track(CLM_CURRENT | CLM_CHANGES_ONLY);
     clm_dispatch_until(handle, 1);
-    KIT_EXPECT_EQ_I64(clm_seen.buffer.count, KIT_NODES);
+    KIT_EXPECT_EQ_I64(clm_seen.buffer.count, MEMBERS);
     KIT_EACH_NODE
         KIT_EXPECT_EQ_I64(clm_seen.buffer.items[node - 1].change, CLM_NO_CHANGE);
     STOP(handle, 3, 1);
@@ -152,9 +165,9 @@ KIT_CASE_WITHIN(CTR_05, "CTR-05", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "CURRENT w
 
 KIT_CASE_WITHIN(CTR_06, "CTR-06", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "CURRENT with CHANGES and an array fills it, and calls back only at a change") {
     meet_nodes();
-    struct clm_buffer buffer = {0, 8, kit_guarded(8 * sizeof(struct clm_item))};
+    struct clm_buffer buffer = {0, MEMBERS + 5, kit_guarded((MEMBERS + 5) * sizeof(struct clm_item))};
     KIT_OK(CLM.ClusterTrack(own_handle(), CLM_CURRENT | CLM_CHANGES, &buffer));
-    KIT_EXPECT_EQ_I64(buffer.count, KIT_NODES);
+    KIT_EXPECT_EQ_I64(buffer.count, MEMBERS);
     KIT_TRUE(!kit_poll_fd(clm_fd(own_handle()), 200), "no first callback");
     STOP(own_handle(), 3, 3);
 }

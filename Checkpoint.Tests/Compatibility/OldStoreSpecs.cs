@@ -146,6 +146,17 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
             JsonSerializer.Deserialize<JsonElement>((await host.RunAsync(command, name, "--json")).Out);
     }
 
+    private async Task AssertRefusesMemberRelayAsync(int port)
+    {
+        await using var relay = CliProcess.StartBuilt(
+            "relay", $"127.0.0.1:{port}", "--member", "--listen", $"{_directory}/relay.sock", "--secret-file", $"{_directory}/secret",
+            "--host-program", HostUnderTest.Assembly()[..^".dll".Length]);
+
+        var line = await relay.Out.ReadLineAsync().WaitAsync(FileHost.Patience);
+
+        Assert.Contains("member relays need host protocol 6, and the cluster uses 5", line, StringComparison.Ordinal);
+    }
+
     private async Task AssertRestoresFromEtcdAsync(string release, params string[] settings)
     {
         using var dead = new DeadHosts();
@@ -177,6 +188,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
                 await OldRedisKeys.AssertKeptAsync(kind, redisPort);
                 Assert.All(hosts, host => Assert.Matches("Read [1-9][0-9]* checkpoints with [0-9]+ sections from the store", host.Log));
                 Assert.Contains("protocol 5;", (await hosts[0].RunAsync("status")).Out, StringComparison.Ordinal);
+                await AssertRefusesMemberRelayAsync(ports[0]);
             }
 
             Assert.All(hosts, host => Assert.DoesNotContain(" ERROR ", host.Log, StringComparison.Ordinal));

@@ -9,6 +9,7 @@ internal sealed class ForwardedPort : IDisposable
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _stop = new();
     private readonly MemoryStream _seen = new();
+    private readonly System.Collections.Concurrent.ConcurrentQueue<TcpClient> _connections = [];
     private (int UpTo, Task Until) _stall = (0, Task.CompletedTask);
     private int _accepted;
 
@@ -23,6 +24,9 @@ internal sealed class ForwardedPort : IDisposable
     /// <summary>How many of the first connections are closed instead of passed on.</summary>
     public int Refusals { get; init; }
 
+    /// <summary>How long each new connection waits before it is passed on.</summary>
+    public TimeSpan Delay { get; set; }
+
     public byte[] Seen
     {
         get
@@ -34,6 +38,13 @@ internal sealed class ForwardedPort : IDisposable
 
     /// <summary>The connections that exist now pass nothing on until the task completes. New ones are not affected.</summary>
     public void Stall(Task until) => _stall = (_accepted, until);
+
+    /// <summary>Closes these connections, which are numbered from 0 in the order of their arrival.</summary>
+    public void Break(Range numbers)
+    {
+        foreach (var connection in _connections.Take(numbers))
+            connection.Dispose();
+    }
 
     public void Dispose()
     {
@@ -51,12 +62,14 @@ internal sealed class ForwardedPort : IDisposable
     private async Task PassAsync(TcpClient near, IPEndPoint to, CancellationToken stop)
     {
         var number = ++_accepted;
+        _connections.Enqueue(near);
         using (near)
         using (var far = new TcpClient { NoDelay = true })
         {
             if (number <= Refusals)
                 return;
             near.NoDelay = true;
+            await Task.Delay(Delay, TimeProvider.System, stop);
             await far.ConnectAsync(to, stop);
             await Task.WhenAny(CopyAsync(near.GetStream(), far.GetStream(), number, stop), CopyAsync(far.GetStream(), near.GetStream(), number, stop));
         }

@@ -77,7 +77,7 @@ public sealed partial class RedisFairnessTests : IAsyncLifetime
 
         var warning = Host.NextWarningAsync();
         await _cluster.AdvanceUntilAsync(warning);
-        Assert.Contains("of the user noisy", await warning);
+        Assert.Matches("of the user noisy.*while others wait for the buffers", await warning);
     }
 
     [Fact(DisplayName = "A reply that repeats a value beyond twice the limit is refused")]

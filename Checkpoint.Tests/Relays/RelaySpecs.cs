@@ -48,7 +48,9 @@ public sealed class RelaySpecs : IAsyncLifetime
         Assert.Contains("node1 has left", (await CommandAsync("drain", "node1")).Out, StringComparison.Ordinal);
 
         Assert.True((await checkpoint.ReadAsync("s")).Span.SequenceEqual(large));
-        Assert.Equal(AisStatus.NotSupported, await Application.StatusOfAsync(async () => await client.GetMembersAsync()));
+        var refusal = await Assert.ThrowsAsync<CheckpointException>(async () => await client.GetMembersAsync());
+        Assert.Equal((AisStatus.NotSupported, SessionProtocol.RelayHello.NoMember), (refusal.Status, refusal.Reason));
+        await relay.LogsAsync("set checkpoint.relay.member = on");
     }
 
     [Fact(DisplayName = "R3: a restarted relay has the sessions of its last run ended, for libraries that do not name theirs")]
@@ -136,14 +138,15 @@ public sealed class RelaySpecs : IAsyncLifetime
         Assert.InRange(clients.Count, 1, 8);
     }
 
-    [Fact(DisplayName = "'checkpoint relay' takes a list of hosts without ports")]
+    [Fact(DisplayName = "'checkpoint relay' takes a list of hosts without ports, and --member")]
     public async Task Host_list()
     {
         var tool = Path.Combine(AppContext.BaseDirectory, "checkpoint");
 
-        var run = await NativeRun.OfAsync(tool, ["relay", "a,b", "--host-program", "/bin/echo"], _cluster.RelaySocket, HostUnderTest.Patience);
+        var run = await NativeRun.OfAsync(tool, ["relay", "a,b", "--member", "--host-program", "/bin/echo"], _cluster.RelaySocket, HostUnderTest.Patience);
 
         Assert.Contains("checkpoint.relay.hosts=[\"a\",\"b\"]", run.Out, StringComparison.Ordinal);
+        Assert.Contains("checkpoint.relay.member=on", run.Out, StringComparison.Ordinal);
     }
 
     [Theory(DisplayName = "'config check' and 'doctor' name what is wrong with a relay's file")]

@@ -27,7 +27,8 @@ public sealed class RelaySurroundingsSpecs : IAsyncLifetime
         await File.WriteAllTextAsync(sources, "hosts: files\n");
         _cluster.Launcher =
             ["unshare", "--mount", "sh", "-c", $"mount --bind {hosts} /etc/hosts && mount --bind {sources} /etc/nsswitch.conf && exec \"$@\"", "sh"];
-        await _cluster.StartRelay($"checkpoint.relay.hosts=[\"ckpt-a.example:{_cluster.AddressOf(0).Split(':')[1]}\"]").ReadyAsync();
+        var relay = _cluster.StartRelay($"checkpoint.relay.hosts=[\"ckpt-a.example:{_cluster.AddressOf(0).Split(':')[1]}\"]");
+        await relay.ReadyAsync();
 
         foreach (var entry in new[] { "", "127.0.0.9 ckpt-a.example\n" })
         {
@@ -35,6 +36,11 @@ public sealed class RelaySurroundingsSpecs : IAsyncLifetime
             var run = await CommandAsync("status");
             Assert.True(run.ExitCode == 0, run.Error);
         }
+
+        _cluster.Started[0].Kill();
+        await _cluster.Started[0].ExitCodeAsync();
+        await _cluster.RunAsync(0);
+        await relay.LogsAsync("so its last address 127.0.0.1 is used");
     }
 
     [Fact(DisplayName = "A relay keeps its certificate, and raises an alarm, until the hosts accept the renewed one")]

@@ -27,6 +27,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   attach r at a                      a program of a lost host comes back, as r    end p     it is gone, and no close comes
 ///   passivate after 200                milliseconds, for runs that begin from now on      ping    as the waker does
 ///   many attach                        a program attaches many handles of other names again
+///   ended p                            its relay tells all hosts that it has ended
 ///   openers                            who has it open
 ///   wait 300                           milliseconds
 /// </code>
@@ -39,6 +40,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
 
     private readonly Dictionary<HostId, RefusedUnlinks> _refused = [];
     private readonly ReattachHold _hold = new(EntityRun.Options.ReattachGrace);
+    private readonly EndedPrograms _ended = new();
     private readonly TranscriptTime _time = new();
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _journal = [];
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _written = [];
@@ -131,6 +133,9 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             case ["end", var program]:
                 _programs.Remove(program);
                 break;
+            case ["ended", var program]:
+                _ended.Add(SessionOf(program));
+                break;
             case ["hold", "controls"]:
                 _areControlsLost = true;
                 break;
@@ -213,7 +218,8 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private EntityRun Start(HostId home)
     {
         _refused.TryAdd(home, new RefusedUnlinks());
-        var run = new EntityRun(home, _options, _time, () => new IncarnationId(new Guid(++_incarnations, 0, 0, new byte[8])), _refused[home], _hold, CarryOut);
+        var run = new EntityRun(
+            home, _options, _time, () => new IncarnationId(new Guid(++_incarnations, 0, 0, new byte[8])), _refused[home], _hold, _ended, CarryOut);
         run.LastSequence = _written.Keys.LastOrDefault();
         run.Tell(new EntityInput.Recovered([.. _journal.Select(row => (row.Key, row.Value))], run.LastSequence));
         return run;

@@ -28,6 +28,10 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
 
     [Fact(DisplayName = "conformance.sh runs a case of the kit on three hosts")]
     public Task Conformance() => RunAsync("conformance.sh --only libSaClm.so.3 --cases CTR-01", "libSaClm.so.3: 1 passed, 0 failed");
+
+    [Fact(DisplayName = "conformance.sh runs membership cases with member relays as the nodes")]
+    public Task Member_nodes() =>
+        RunAsync("conformance.sh --members --only libSaClm.so.0 --cases CV4-1", "libSaClm.so.0: 5 passed, 0 failed");
 }
 
 [Trait("Category", "Long")]
@@ -159,6 +163,12 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
     public Task Relays() => RunAsync(
         "relays.sh --relays 2 --minutes 0 --gap 10000",
         $"{Positive} writes, none lost.* 0 beside another",
+        "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
+
+    [Fact(DisplayName = "members.sh finds that all trackers agree when member relays and hosts are killed and paused")]
+    public Task Members() => RunAsync(
+        "members.sh --relays 2 --minutes 0",
+        $"{Positive} changes, with 0 disagreements(?s:.*); 0 wrote after their departure",
         "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
 
     [NeedsFact(Root, "ip", PostgreSql, DisplayName = "catch-up.sh loses nothing, though catching up outlasts the startup timeout")]

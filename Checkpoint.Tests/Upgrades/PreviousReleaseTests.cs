@@ -43,7 +43,8 @@ public sealed class PreviousReleaseTests
 
         Assert.True(unseen.Remove(typeof(HostMessage.GossipVerdict)), "a verdict of gossip was sent before protocol 6");
 
-        // Letters bypass the state machine, and few schedules need a fetch.
+        // Letters and the membership log bypass the state machine, and few schedules need a fetch.
+        unseen.ExceptWith([typeof(HostMessage.MemberOffer), typeof(HostMessage.MemberReport)]);
         Assert.Subset(new HashSet<Type> { typeof(HostMessage.Letter), typeof(HostMessage.Fetch), typeof(HostMessage.Fetched) }, unseen);
 
         void AssertReads(string codec, byte[] bytes) => Assert.Equal(bytes.AsSpan(), previous.RoundTrip(codec, bytes).AsSpan());

@@ -91,6 +91,7 @@ public sealed class SimSchedule : ISchedule
         World.Names.CheckAtRest(Serving());
         World.Remotes.CheckAtRest(Serving());
         World.Checker.CheckAtRest(Serving());
+        World.Remotes.Members?.CheckAtRest();
     }
 
     private void NextFault() => World.At(World.Random.Between(World.Profile.FaultInterval / 4, World.Profile.FaultInterval * 2), () =>

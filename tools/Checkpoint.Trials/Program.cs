@@ -64,6 +64,7 @@ static Trial TrialOf(string name, TrialOptions options) => name switch
     "journals" => new JournalComparison(options),
     "limits" => new LimitTrial(options),
     "machines" => new MachineTrial(options),
+    "members" => new MemberTrial(options),
     "millions" => new MillionsTrial(options),
     "neighbors" => new NeighborTrial(options),
     "partitions" => new PartitionTrial(options),

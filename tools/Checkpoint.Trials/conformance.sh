@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
 # The whole conformance kit for each of our C libraries, on three hosts. The reports are in .run/conformance.
-# usage: tools/Checkpoint.Trials/conformance.sh [--only "LIBRARY..."] [--cases "ID..."] [--relays] [--asan | --valgrind] | --planted | --kills N
+# usage: tools/Checkpoint.Trials/conformance.sh [--only "LIBRARY..."] [--cases "ID..."] [--relays | --members] [--asan | --valgrind] | --planted | --kills N
 #   --relays    the programs use relays; the membership libraries are left out
+#   --members   only the membership libraries, and the nodes are member relays
 #   --planted   instead: does the kit catch each fault of Checkpoint.Native/kit/selftest/faults.txt?
 #   --kills N   instead: the time from kill -9 of a host to the callback of a tracking program on another
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 . tools/Checkpoint.Trials/lib/hosts.bash
 
 only="libSaCkpt.so.1 libSaCkpt.so.3 libSaCkpt.so.2 openais-0.70/libSaCkpt.so.1 libckpt.so.0 libSaClm.so.0 libSaClm.so.3 libSaClm.so.2 libSaClm.so.1"
-cases="" asan="" valgrind="" relays="" planted="" kills=0 texts="only cases" failed=0
-read_options kills "asan valgrind planted relays" "$@"
+cases="" asan="" valgrind="" relays="" members="" planted="" kills=0 texts="only cases" failed=0
+read_options kills "asan valgrind planted relays members" "$@"
 prepare checkpointd checkpoint
 "$native/build.sh" ${asan:+asan}
 built=$native/build${asan:+/asan}
@@ -18,14 +19,21 @@ copy_hocon . "$run"
 export CKPT_NODES_DIRECTORY=$run CKPT_NODES_HOST=$programs/checkpointd
 export CKPT_KIT_FAULT=$run/fault CKPT_KIT_RESTART=$run/restart
 file=$native/kit/checkpoint-nodes.sh
-if [ -n "$relays" ]; then
-  [ -z "$valgrind" ] || usage_error "--relays does not go with --valgrind"
-  only=${only%% libSaClm*} file=$PWD/tools/Checkpoint.Trials/lib/relay-nodes.bash
+if [ -n "$relays$members" ]; then
+  [ -z "$valgrind" ] || usage_error "--relays and --members do not go with --valgrind"
+  if [ -z "$members" ]; then
+    only=${only%% libSaClm*} file=$PWD/tools/Checkpoint.Trials/lib/relay-nodes.bash is_member=off
+  elif [ -z "$relays" ] && [[ $only == *libSaClm* ]]; then
+    only=libSaClm${only#*libSaClm} file=$PWD/tools/Checkpoint.Trials/lib/member-nodes.bash is_member=on
+    export CKPT_KIT_OTHER_NODES=3
+  else
+    usage_error "--members needs a membership library, and does not go with --relays"
+  fi
   export CKPT_KIT_REMOTE=1
   addresses=$(grep -oh '127.0.0.1:[0-9]*"' "$run"/hocon/node[123].conf | sort -u | sed 's/^/"/' | paste -sd ,)
   for number in 4 5 6; do
-    printf 'checkpoint { node-name = relay%s, data-directory = ".run/node%s", secret-file = ".run/secret", relay.hosts = [%s] }\n' \
-      $((number - 3)) "$number" "$addresses" >"$run/hocon/node$number.conf"
+    printf 'checkpoint { node-name = relay%s, data-directory = ".run/node%s", secret-file = ".run/secret", relay { hosts = [%s], member = %s } }\n' \
+      $((number - 3)) "$number" "$addresses" "$is_member" >"$run/hocon/node$number.conf"
   done
 fi
 # shellcheck source=Checkpoint.Native/kit/checkpoint-nodes.sh
@@ -33,7 +41,9 @@ fi
 printf '#!/usr/bin/env bash\nexec %q fault "$@"\n' "$programs/checkpoint" >"$run/fault"
 printf '#!/usr/bin/env -S setsid --wait bash\n. %q && node_kill 1 && node_start 1\n' "$file" >"$run/restart"
 chmod +x "$run/fault" "$run/restart"
-trap 'node_kill 1; node_kill 2; node_kill 3' EXIT
+trap 'for number in 6 5 4 3 2 1; do node_end "$number" KILL; done' EXIT
+for number in ${members:+1 2 3}; do node_begin "$number" & done
+wait
 node_start 2 &
 node_start 3 &
 node_start 1

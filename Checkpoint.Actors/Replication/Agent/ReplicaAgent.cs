@@ -145,6 +145,9 @@ public sealed partial class ReplicaAgent : UntypedActor
             case Post post:
                 Send(post.To, new HostMessage.Letter(0, post.Manifest, post.Body));
                 break;
+            case SendToHost send:
+                Send(send.To, send.Message);
+                break;
             case TakeLetters:
                 _addressee = Sender;
                 break;
@@ -262,6 +265,8 @@ public sealed partial class ReplicaAgent : UntypedActor
             InputThread.ExpectPause();
         if (message is HostMessage.Letter letter)
             _addressee.Tell(new Delivered(frame.From, letter.Manifest, letter.Body), Self);
+        else if (message is HostMessage.MemberOffer or HostMessage.MemberReport)
+            Context.System.EventStream.Publish(new MemberNews(frame.From, message));
         else if (message is not null)
             Step(new MachineInput.FromHost(frame.From, message));
     }
@@ -334,6 +339,12 @@ public sealed partial class ReplicaAgent : UntypedActor
 
     /// <summary>To be sent to another host as a <see cref="HostMessage.Letter"/>. It may be lost; not answered.</summary>
     public sealed record Post(HostId To, string Manifest, ReadOnlyMemory<byte> Body);
+
+    /// <summary>A message of the membership log for another host. It may be lost; not answered.</summary>
+    public sealed record SendToHost(HostId To, HostMessage Message);
+
+    /// <summary>On the EventStream: another host's <see cref="SendToHost"/> has arrived.</summary>
+    public sealed record MemberNews(HostId From, HostMessage Message);
 
     /// <summary>Its sender is told each letter that comes from now on, as <see cref="Delivered"/>.</summary>
     public sealed record TakeLetters

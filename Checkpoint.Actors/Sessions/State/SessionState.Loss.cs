@@ -25,6 +25,9 @@ public sealed partial class SessionState
     /// <summary>Its client, or its relay, is on another machine and can reach other hosts.</summary>
     public bool CanMove { get; init; }
 
+    /// <summary>Its relay is a node of the cluster, so its client may ask for the members.</summary>
+    public bool HasMemberRelay { get; init; }
+
     /// <summary>R6: whether its collocated replicas belong to <see cref="HostId.Remote"/>. That changes with the protocol.</summary>
     public Func<bool> HasRemoteReplicas { get; init; } = () => false;
 
@@ -72,6 +75,13 @@ public sealed partial class SessionState
     {
         CloseKept(handle, effects);
         _closings.Proceed(NextNumber, now, effects);
+    }
+
+    /// <summary>The relay has seen the program end, so the handles that a lost session keeps need not wait for it.</summary>
+    public void OnProgramEnded(List<SessionEffect> effects)
+    {
+        foreach (var handle in _kept.Keys)
+            CloseKept(handle, effects);
     }
 
     /// <summary>R4: this farewell would end a C program's handles, so behind a relay the connection just ends.</summary>

@@ -19,9 +19,9 @@ public sealed partial class SessionState
             return;
         }
 
-        if (command is GetMembers && id.IsRelayed)
+        if (command is GetMembers && id.IsRelayed && !HasMemberRelay)
         {
-            Refuse(request.Id, new Refusal(AisStatus.NotSupported, "this machine has a relay, and only hosts are members"), call, effects);
+            Refuse(request.Id, new Refusal(AisStatus.NotSupported, RelayHello.NoMember), call, effects);
             return;
         }
 

@@ -6,10 +6,11 @@ const TAKEOVERS_MAX = 8;
 let source = location.origin; // The host whose figures are shown.
 let cluster = null;           // What that host last said at /cluster.
 const reports = new Map();    // By origin: { at, said, isAsked }.
+const names = new Map();      // By address. For a moment after its eviction, a host is in no list.
 
 const saidBy = origin => Date.now() - reports.get(origin)?.at < FRESH ? reports.get(origin).said : null;
 
-const nameOf = address => cluster?.hosts.find(host => host.address === address)?.name ?? address;
+const nameOf = address => names.get(address) ?? address;
 
 /** The host that the page came from is asked by the address that brought it: that may be a tunnel. */
 const originOf = host => host.address === reports.get(location.origin)?.said?.address ? location.origin : host.page;
@@ -28,6 +29,7 @@ async function askHost(origin) {
   report.isAsked = false;
   report.at = answer.ok ? Date.now() : 0;
   if (answer.ok) report.said = JSON.parse(answer.text);
+  for (const host of report.said?.hosts ?? []) if (host.name !== host.address) names.set(host.address, host.name);
   cluster = saidBy(source) ?? cluster;
   if (cluster) showCluster();
 }

@@ -23,9 +23,11 @@ function compare(now, before) {
   if (away !== undefined && was !== undefined && away !== was) tell(now.at, away ? "The journal is unavailable." : "The journal is back.");
 }
 
-function say(state, word, why) {
+/** Only a new state or cause is an event. The words may also change when the page learns the name of a host. */
+function say(state, word, why, cause = why) {
   const isNew = $("page").dataset.state !== state;
-  if (isNew || (state !== "away" && $("why").textContent !== why)) tell(Date.now(), state === "ready" ? "Ready." : `${word}. ${why}`);
+  if (isNew || (state !== "away" && $("page").dataset.cause !== cause)) tell(Date.now(), state === "ready" ? "Ready." : `${word}. ${why}`);
+  $("page").dataset.cause = cause;
   put($("word"), word);
   put($("why"), why);
   if (!isNew) return;
@@ -117,7 +119,7 @@ function showRedis(now, ago) {
 
 function showCodes(now) {
   const totals = sums(now, "checkpoint_call_seconds_count", "code");
-  const codes = [...totals.keys()].filter(code => code !== "OK").sort();
+  const codes = [...totals.keys()].filter(code => !USUAL.includes(code)).sort();
   rows($("codes"), "code", codes, (code, row) => {
     const points = track(`${code} count`);
     draw(row.querySelector("svg"), { codes: line(points, upTo(Math.max(4, peakOf(points)))) });

@@ -4,6 +4,7 @@ const PAUSE_MIN = 600;                 // After a slow answer: the host gives th
 const MINUTES_MAX = 5, MINUTE = 60_000; // A plot begins with one minute, and grows.
 const READINGS_MAX = 6, EVENTS_MAX = 50;               // Figures are those of the last five seconds, so that they can be read.
 const FAULTS = ["TIMEOUT", "NO_RESOURCES", "NO_MEMORY", "LIBRARY"]; // The others tell a program something that it may have expected.
+const USUAL = ["OK", "NOT_EXIST", "EXIST", "NO_SECTIONS"]; // Programs ask for these: to learn whether something exists, or that a list has ended.
 const NONE = "–";
 
 const $ = id => document.getElementById(id);

@@ -11,8 +11,8 @@ function forget() {
 const why = (reason, unheard) => `${sentence(reason)}${unheard ? " Restart the hosts that do not respond, and do not stop this host: it may be the last that has the content. If the others are gone for good, checkpoint status on this host says what to do." : ""}`;
 
 /** What is wrong although the host serves, as sentences. */
-function troublesOf(now, readyText) {
-  const missing = [...sums(now, "checkpoint_host_missing", "host").keys()].map(nameOf), unheard = value(now, "checkpoint_view_hosts_unheard");
+function troublesOf(now, readyText, name = nameOf) {
+  const missing = [...sums(now, "checkpoint_host_missing", "host").keys()].map(name), unheard = value(now, "checkpoint_view_hosts_unheard");
   const degraded = /^degraded: (.*)$/m.exec(readyText)?.[1];
   return [
     missing.length && `Missing: ${missing.join(", ")}.`, unheard && `Not responding: ${counted(unheard, "host")}.`,
@@ -38,7 +38,7 @@ function answered(text, ready) {
   if (isWhole) readings.push(now); else readings.length = 0; // What comes next is compared with nothing.
   if (readings.length > READINGS_MAX) readings.shift();
   const troubles = troublesOf(now, ready.text);
-  if (ready.ok && troubles.length) say("degraded", "Degraded", `This host is serving. ${troubles.join(" ")}`);
+  if (ready.ok && troubles.length) say("degraded", "Degraded", `This host is serving. ${troubles.join(" ")}`, troublesOf(now, ready.text, address => address).join());
   else if (ready.ok) say("ready", "Ready", "This host is serving, and has every checkpoint.");
   else say("unready", "Not ready", why(ready.text.trim(), value(now, "checkpoint_view_hosts_unheard")));
   if (isWhole) put($("age"), `Metrics as of ${clock(now.at)}.`);

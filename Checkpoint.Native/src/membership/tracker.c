@@ -1,5 +1,6 @@
 #include "membership/tracker.h"
 
+#include <errno.h>
 #include <stdlib.h>
 
 #include "base/deadline.h"
@@ -98,7 +99,8 @@ static void tell_change(struct tracker *tracker, struct notice *notice)
 /* Takes ownership of the view. */
 static void move_to(struct tracker *tracker, struct view *view)
 {
-    bool is_wanted = (tracker->flags & SA_TRACK_LOCAL) == 0 || (!tracker->self.member && view_find(view, view->self) != NULL);
+    bool was_member = tracker->view != NULL && view_find(tracker->view, view->self) != NULL;
+    bool is_wanted = (tracker->flags & SA_TRACK_LOCAL) == 0 || was_member != (view_find(view, view->self) != NULL);
     if (tracker->flags != 0 && is_wanted)
         tell_change(tracker, view_changes(tracker->view, view, tracker->flags));
     free(tracker->view);
@@ -110,9 +112,11 @@ static bool ask(struct tracker *tracker)
     struct request request;
     if (!request_init(&request, COMMAND_MEMBERS, 0))
         return false;
-    wire_put_u64(&request.fixed, tracker->self.member ? tracker->view->number : 0);
+    /* To resume, it asks for the view that it has, because that is answered at once. */
+    bool resumes = tracker->resume_by != 0;
+    wire_put_u64(&request.fixed, !tracker->is_following ? 0 : resumes ? tracker->view->number - 1 : tracker->view->number);
     request_finish(&request);
-    struct async *async = async_create(&request, PURPOSE_MEMBERS, NULL, NULL, DEADLINE_NEVER);
+    struct async *async = async_create(&request, PURPOSE_MEMBERS, NULL, NULL, resumes ? tracker->resume_by : DEADLINE_NEVER);
     request_destroy(&request);
     if (async != NULL)
         async_start(tracker->client, async);
@@ -139,25 +143,44 @@ static bool answered(struct listener *listener, struct answer *answer)
     struct tracker *tracker = (struct tracker *)listener;
     struct view *view = answer->result == RESULT_MEMBERS ? view_read(&answer->body) : NULL;
     bool is_read = view != NULL && tell_restarts(tracker, view);
-    if (is_read && (!tracker->self.member || view->number != tracker->view->number)) {
+    if (is_read && (!tracker->is_following || view->number != tracker->view->number)) {
         move_to(tracker, view);
-        tracker->self = *view_find(view, view->self);
+        const SaClmClusterNodeT_4 *self = view_find(view, view->self);
+        if (self != NULL)
+            tracker->self = *self;
+        tracker->self.member = self != NULL ? SA_TRUE : SA_FALSE;
+        tracker->is_following = true;
         pthread_cond_broadcast(&tracker->client->changed);
     } else {
         free(view);
     }
-    return is_read && ask(tracker);
+    if (!is_read)
+        return false;
+    tracker->resume_by = 0;
+    return ask(tracker);
+}
+
+static void leave_cluster(struct tracker *tracker)
+{
+    tracker->is_following = false;
+    tracker->resume_by = 0;
+    if (!tracker->self.member)
+        return;
+    tracker->self.member = SA_FALSE;
+    view_leave(tracker->view);
+    if (tracker->flags != 0)
+        tell_change(tracker, view_single(tracker->view, &tracker->self));
 }
 
 static void lost(struct listener *listener)
 {
     struct tracker *tracker = (struct tracker *)listener;
-    if (tracker->self.member) {
-        tracker->self.member = SA_FALSE;
-        view_leave(tracker->view);
-        if (tracker->flags != 0)
-            tell_change(tracker, view_single(tracker->view, &tracker->self));
-    }
+    const struct client *client = tracker->client;
+    if (tracker->resume_by == 0)
+        tracker->resume_by = deadline_after(client->default_limit);
+    bool has_relay = client->is_relayed && (client->connect_error == 0 || client->connect_error == EAGAIN);
+    if (!tracker->is_following || !has_relay || deadline_left(tracker->resume_by) == 0)
+        leave_cluster(tracker);
     if (!ask(tracker) && tracker->flags != 0)
         tell_change(tracker, NULL);
 }
@@ -179,7 +202,7 @@ SaAisErrorT tracker_start(struct client *client, const struct clm_program *progr
         return SA_AIS_ERR_NO_MEMORY;
     int64_t deadline = deadline_after(client->default_limit);
     while (tracker->view == NULL) {
-        if (client->is_relayed) /* An unconfigured node (CIN-10). */
+        if (client->is_unconfigured) /* CIN-10. */
             return program->is_b4 || client->rules.profile == PROFILE_OPENSAF ? SA_AIS_ERR_UNAVAILABLE : SA_AIS_ERR_TRY_AGAIN;
         if (!deadline_wait(&client->changed, &client->lock, deadline))
             return SA_AIS_ERR_TRY_AGAIN;

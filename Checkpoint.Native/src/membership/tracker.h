@@ -3,6 +3,9 @@
  *
  *   member --connection ends--> the own node has left --a host answers again--> member
  *
+ * A relay ends the connection whenever it moves to another host. So behind one the tracker continues where it was, and its node has
+ * left only if a host says so, if the relay is gone, or if no host answers in time.
+ *
  * Call all functions with the client's lock held.
  */
 #ifndef CLM_TRACKER_H
@@ -23,7 +26,11 @@ struct tracker {
     struct client *client;
     struct clm_program program;
     struct view *view;
-    /* Its field member is false while there is no host. */
+    /* The view is the host's, so the next one follows it. */
+    bool is_following;
+    /* Until when a host may take to answer again through the relay; 0 unless the connection has ended. */
+    int64_t resume_by;
+    /* Its field member is false while there is no host, or the view lacks it. */
     SaClmClusterNodeT_4 self;
     /* The track flags; 0 while tracking is off. */
     unsigned flags;

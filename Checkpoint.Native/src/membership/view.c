@@ -44,7 +44,7 @@ struct view *view_read(struct wire_reader *reader)
     view->self = self;
     while (view->count < count && read_node(reader, &view->nodes[view->count]))
         view->count++;
-    if (view->count == count && wire_ends(reader) && view_find(view, self) != NULL)
+    if (view->count == count && wire_ends(reader))
         return view;
     free(view);
     return NULL;

@@ -21,7 +21,7 @@ struct notice {
     SaClmClusterNotificationT_4 items[];
 };
 
-/* NULL: no memory, or the view lacks the local host. */
+/* NULL: no memory, or the bytes are no view. Behind a relay, a view may lack the local node. */
 struct view *view_read(struct wire_reader *reader);
 
 const SaClmClusterNodeT_4 *view_find(const struct view *view, SaClmNodeIdT id);

@@ -182,7 +182,10 @@ static void ended(struct client *client, struct async *async, SaAisErrorT error)
         tracking_refused(client, checkpoint, error);
     if (async->callback == NULL) /* Somebody may wait until it is over. */
         pthread_cond_broadcast(&client->changed);
+    bool is_of_listener = async->purpose == PURPOSE_MEMBERS;
     discard(client, async);
+    if (is_of_listener)
+        client->listener->lost(client->listener);
 }
 
 /* Why a request that was not answered is over. */
@@ -264,7 +267,7 @@ static bool attached(struct client *client, struct async *async, struct answer *
 static bool heard_members(struct client *client, struct async *async, struct answer *answer)
 {
     if (answer->status == SA_AIS_ERR_NOT_SUPPORTED) {
-        client->is_relayed = true;
+        client->is_unconfigured = true;
         pthread_cond_broadcast(&client->changed);
     }
     if (answer->status != SA_AIS_OK) {

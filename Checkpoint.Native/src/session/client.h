@@ -83,7 +83,7 @@ struct reason {
 struct listener {
     /* False: the answer is not understood. */
     bool (*answered)(struct listener *listener, struct answer *answer);
-    /* The connection has ended, and the request with it. */
+    /* The request is over without an answer: the connection has ended or cannot be made, or the request's deadline has passed. */
     void (*lost)(struct listener *listener);
     void (*destroy)(struct listener *listener);
 };
@@ -126,8 +126,10 @@ struct client {
     bool loss_is_told;
     struct reason reason;
     bool was_welcomed;
-    /* A host has refused to name the members, because this machine has a relay. */
+    /* The last session went through a relay. */
     bool is_relayed;
+    /* A host has refused to name the members, because this machine's relay is none of them. */
+    bool is_unconfigured;
     /* The thread has to clear up after a lost connection. */
     bool was_lost;
     /* The last session ended with the farewell of a host that had answered all that it took: what has no answer was not done. */

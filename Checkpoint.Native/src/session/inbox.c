@@ -81,6 +81,7 @@ static void link_welcomed(struct client *client, const struct welcome *welcome)
 {
     client->link = LINK_UP;
     client->is_settled = false;
+    client->is_relayed = welcome->is_relayed;
     client->outstanding_max = welcome->outstanding_max;
     if (!client->was_welcomed) /* Before the program has the handle; after that the rules stay. */
         rules_init(&client->rules, (enum profile)welcome->profile, &client->requested);

@@ -127,6 +127,8 @@ static void connect_again(struct client *client, struct attempts *attempts)
         client->link = LINK_GREETING;
         client->shown.is_expected = true;
         greeting_post(client);
+    } else if (client->listener != NULL) {
+        asyncs_lost(client); /* A tracker that waits for its relay learns that the relay itself is gone. */
     }
     client_tell_loss(client);
 }

@@ -33,7 +33,8 @@ static void read_attributes(struct wire_reader *reader, struct attributes *attri
 bool message_read_welcome(struct wire_reader *reader, struct welcome *welcome)
 {
     welcome->version = wire_u16(reader);
-    wire_raw(reader, SESSION_BYTES);
+    const uint8_t *session = wire_raw(reader, SESSION_BYTES);
+    welcome->is_relayed = session != NULL && session[7] >> 4 == 7; /* The session's id is then a UUID of version 7. */
     skip_text(reader); /* The host's name, */
     skip_text(reader); /* its address, */
     wire_i64(reader);  /* and its uid. */

@@ -95,6 +95,7 @@ struct welcome {
     uint16_t version;
     int32_t outstanding_max;
     uint8_t profile;
+    bool is_relayed;
 };
 
 struct answer {

@@ -12,7 +12,8 @@ namespace Checkpoint.Tests.Host.Http;
 [Trait("Category", "Long")]
 public sealed class LivePageSpecs
 {
-    private const string Redis = """
+    private const string Further = """
+        checkpoint_call_seconds_count{call="write",code="NO_SPACE"} 1
         checkpoint_redis_user_connections{user="shop"} 7
         checkpoint_redis_database_bytes{user="shop",db="0"} 1024
         checkpoint_redis_database_bytes{user="shop",db="1"} 2048
@@ -23,11 +24,13 @@ public sealed class LivePageSpecs
     public async Task Follows_a_host()
     {
         var reason = "";
+        string? cluster = null;
         HttpAnswer Answer(HttpRequest request) => request.Path switch
         {
             "/" => LivePage.Answer,
-            "/metrics" => new HttpAnswer(200, PrometheusText.Of(HostMetrics.All, HostMetricsTests.Reading()) + Redis),
+            "/metrics" => new HttpAnswer(200, PrometheusText.Of(HostMetrics.All, HostMetricsTests.Reading()) + Further),
             "/readyz" => reason.Length == 0 ? new HttpAnswer(200, "ready\n") : new HttpAnswer(503, reason),
+            "/cluster" when cluster is not null => new HttpAnswer(200, cluster),
             _ => new HttpAnswer(503, "it knows no cluster\n"),
         };
         using var playwright = await Playwright.CreateAsync();
@@ -45,9 +48,16 @@ public sealed class LivePageSpecs
             await page.Locator("#word", new() { HasText = "Degraded" }).WaitForAsync();
             await page.Locator("#peers", new() { HasText = "127.0.0.1:2 connected, not responding" }).WaitForAsync();
             await page.Locator("#hosts", new() { HasText = ", 1 missing" }).WaitForAsync();
-            await page.Locator("#codes", new() { HasText = "NOT_EXIST" }).WaitForAsync();
+            await page.Locator("#codes", new() { HasText = "NO_SPACE" }).WaitForAsync();
+            Assert.DoesNotContain("NOT_EXIST", await page.InnerTextAsync("#codes"), StringComparison.Ordinal);
             await page.Locator("#redis-users", new() { HasText = "3.0 KiB" }).WaitForAsync();
             Assert.Equal(360, await page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
+
+            // The page learns the name of the missing host, which is no new event.
+            var missing = HostMetricsTests.Reading().Counters!.Missing[0].Host.Address;
+            cluster = $$"""{"hosts": [{"address": "{{missing}}", "name": "late"}], "takeovers": []}""";
+            await page.Locator("#why", new() { HasText = "Missing: late." }).WaitForAsync();
+            Assert.Equal(1, await page.Locator("#events li", new() { HasText = "Degraded" }).CountAsync());
 
             reason = "it leaves: SIGTERM received\n";
             await page.Locator("#why", new() { HasText = "It leaves: SIGTERM received." }).WaitForAsync();

@@ -20,9 +20,13 @@ public static class RelayCommand
             Description = "The socket to offer [default: the one that programs use without an option]",
             HelpName = "SOCKET",
         };
+        var member = new Option<bool>("--member") { Description = "Make this machine a node of the membership service" };
         var set = new Option<string[]>("--set") { Description = "A further setting, as in a relay's file; repeatable", HelpName = "KEY=VALUE" };
         var program = HostProgram.Option();
-        var command = new Command("relay", "Offer the local socket on a machine without a host, until Ctrl-C") { hosts, listen, set, program };
+        var command = new Command("relay", "Offer the local socket on a machine without a host, until Ctrl-C")
+        {
+            hosts, listen, member, set, program,
+        };
         tree.SetAction(command, Task<int> (invocation, parsed, _) =>
         {
             var terminal = invocation.Terminal;
@@ -30,7 +34,9 @@ public static class RelayCommand
             if (socket.Length == 0)
                 throw new CliFailure(ExitCode.Usage, "--listen needs the path of a socket");
             RemoveLinkOfServe(Path.GetFullPath(socket), terminal.Variable("HOME"));
-            var settings = SettingsOf(parsed.GetRequiredValue(hosts), Path.GetFullPath(socket), invocation).Concat(parsed.GetValue(set) ?? []);
+            var settings = SettingsOf(parsed.GetRequiredValue(hosts), Path.GetFullPath(socket), invocation)
+                .Concat(parsed.GetValue(member) ? ["checkpoint.relay.member=on"] : [])
+                .Concat(parsed.GetValue(set) ?? []);
             var start = DotNetProgram.Command(parsed.GetValue(program) ?? HostProgram.Find(terminal, prefersOwn: true));
             terminal.Flush();
             Execute([.. start, "--config", "/dev/null", .. settings.SelectMany(setting => new[] { "--set", setting })]);

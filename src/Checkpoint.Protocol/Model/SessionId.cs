@@ -15,6 +15,9 @@ public readonly record struct SessionId(Guid Value) : IComparable<SessionId>
     /// </summary>
     public bool HasStaleReads => Value.Variant >= 0b1100;
 
+    /// <summary>Its host knows <see cref="SessionProtocol.ProgramEnded"/> and <see cref="SessionProtocol.ProgramsMoving"/>.</summary>
+    public bool TakesRelayNotices => HasStaleReads;
+
     /// <summary>The number of the heartbeat that ends this session: see <see cref="SessionProtocol.Heartbeat.IsFence"/>.</summary>
     public ulong FenceKey => System.Buffers.Binary.BinaryPrimitives.ReadUInt64LittleEndian(Value.ToByteArray().AsSpan(8)) | (1UL << 63);
 

@@ -54,6 +54,17 @@ public abstract record HostMessage(long View)
     /// </summary>
     public sealed record GossipVerdict(long View, HostId Unreachable) : HostMessage(View);
 
+    // ---- The membership that programs see, from protocol 6 on. The agent passes these on, and its machine never sees them. ----
+
+    /// <summary>From the first host of a started view, until a <see cref="MemberReport"/> confirms it.</summary>
+    /// <param name="Committed">The newest change that all hosts have accepted. Programs see no later one.</param>
+    public sealed record MemberOffer(long View, MemberLog Log, long Committed) : HostMessage(View);
+
+    /// <summary>To the first host of the view: after each offer and each change, and every second while there are member relays.</summary>
+    /// <param name="Accepted">The sender's newest change; 0 while a session of a departed relay can still write there.</param>
+    /// <param name="Relays">Those that have a control session at the sender.</param>
+    public sealed record MemberReport(long View, long Accepted, long Committed, IReadOnlyList<MemberRelay> Relays) : HostMessage(View);
+
     // ---- START ----
 
     /// <summary>The first host of the view asks for everybody's logs. Answered by <see cref="Logs"/>; repeated until then.</summary>

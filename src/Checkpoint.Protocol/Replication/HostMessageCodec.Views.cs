@@ -35,6 +35,15 @@ public static partial class HostMessageCodec
             case GossipVerdict verdict:
                 to.Host(verdict.Unreachable);
                 return true;
+            case MemberOffer offer:
+                MemberLogCodec.Write(to, offer.Log);
+                to.I64(offer.Committed);
+                return true;
+            case MemberReport report:
+                to.I64(report.Accepted);
+                to.I64(report.Committed);
+                MemberLogCodec.Write(to, report.Relays);
+                return true;
             case Recover recover:
                 to.U8((byte)recover.Form);
                 to.List(recover.Named, static (to, item) => to.Incarnation(item));
@@ -68,6 +77,8 @@ public static partial class HostMessageCodec
         Kind.BeatAck => new BeatAck(view, from.I64(), from.I64()),
         Kind.Row => new Row(view, ViewCodec.Read(ref from)),
         Kind.GossipVerdict => new GossipVerdict(view, from.Host()),
+        Kind.MemberOffer => new MemberOffer(view, MemberLogCodec.ReadLog(ref from), from.I64()),
+        Kind.MemberReport => new MemberReport(view, from.I64(), from.I64(), MemberLogCodec.ReadRelays(ref from)),
         Kind.Recover => new Recover(view, ReadForm(ref from)) { Named = from.List(16, static (ref from) => from.Incarnation()), WantsInventory = from.Bool() },
         Kind.Logs or Kind.LogsWithLeases => new Logs(
             view, from.List(64, static (ref from) => ReadSummary(ref from)), from.List(16, static (ref from) => from.Incarnation()))

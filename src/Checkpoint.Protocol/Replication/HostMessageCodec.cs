@@ -84,6 +84,8 @@ public static partial class HostMessageCodec
             FillPiece fill => Copied(fill.Piece.Length),
             IdleSnapshots batch => batch.Snapshots.Sum(snapshot => snapshot.WireBytes),
             Recover recover => recover.Named.Count * 16L,
+            MemberOffer offer => (offer.Log.Numbers.Count * 8L) + (offer.Log.Members.Count * 96L),
+            MemberReport report => report.Relays.Count * 64L,
             Logs logs => ((logs.Summaries.Count + (logs.Inventory?.Checkpoints.Count ?? 0)) * 160L) + (logs.Dropped.Count * 16L) + ((long)logs.Idle.Count * IdleLog.WireBytes),
             Start start => (start.Items.Count * 320L) + (start.Deleted.Count * 16L) + ((long)start.Idle.Count * IdleItem.WireBytes) + (start.States.Count * 144L),
             _ => 0,
@@ -126,6 +128,8 @@ public static partial class HostMessageCodec
         BeatAck => Kind.BeatAck,
         Row => Kind.Row,
         GossipVerdict => Kind.GossipVerdict,
+        MemberOffer => Kind.MemberOffer,
+        MemberReport => Kind.MemberReport,
         Recover => Kind.Recover,
         Logs { LeasesLeft: null } => Kind.Logs,
         Logs => Kind.LogsWithLeases,
@@ -192,5 +196,7 @@ public static partial class HostMessageCodec
         Control = 39,
         Change = 40,
         Letter = 41,
+        MemberOffer = 42,
+        MemberReport = 43,
     }
 }

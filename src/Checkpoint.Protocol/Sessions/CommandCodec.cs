@@ -8,6 +8,8 @@ namespace Checkpoint.Protocol;
 /// </summary>
 internal static class CommandCodec
 {
+    internal const byte GetMembersTag = 48;
+
     private const byte ChangeTag = 8;
     private const byte LookupTag = 18;
     public const byte ReadTag = 9;
@@ -111,7 +113,7 @@ internal static class CommandCodec
             45 => new GetNodeAlarms(),
             46 => new CompareReplicas(from.Incarnation()),
             47 => new GetNodeStore(from.Bool() ? from.Name() : null),
-            48 => new GetMembers(from.I64()),
+            GetMembersTag => new GetMembers(from.I64()),
             49 => new GetNodeHosts(),
             50 => new Upgrade(from.Bool()),
             51 => new ReadSnapshot(from.Incarnation(), from.I32(), from.Bool()),
@@ -201,7 +203,7 @@ internal static class CommandCodec
                 to.U8(44);
                 break;
             case GetMembers members:
-                to.U8(48);
+                to.U8(GetMembersTag);
                 to.I64(members.After);
                 break;
             case GetNodeHosts:

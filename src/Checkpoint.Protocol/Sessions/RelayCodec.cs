@@ -12,10 +12,12 @@ internal static class RelayCodec
         to.Text(relay.Name);
         to.U64(relay.Run);
         to.Bool(relay.IsControl);
+        if (relay.Member is not null)
+            to.I64(relay.Member.BootTime);
     }
 
     public static RelayHello ReadHello(ref WireReader from) => from.Text() is var name && HostNames.IsNodeName(name)
-        ? new(name, from.U64(), from.Bool())
+        ? new(name, from.U64(), from.Bool()) { Member = from.Remaining == 0 ? null : new(from.I64()) }
         : throw new WireFormatException("a relay's name must be a node name");
 
     public static void Write(WireWriter to, ViewHosts view)

@@ -20,6 +20,8 @@ public static class SessionCodec
     private const byte ChangeCreditTag = 9;
     private const byte CallTracedTag = 10;
     private const byte ViewHostsTag = 11;
+    private const byte ProgramEndedTag = 12;
+    private const byte ProgramsMovingTag = 13;
 
     private const byte KnowsOtherHostsFlag = 1;
     private const byte RelayFlag = 2;
@@ -42,6 +44,8 @@ public static class SessionCodec
         SessionProtocol.Welcome => "w",
         SessionProtocol.Farewell => "f",
         SessionProtocol.ViewHosts => "v",
+        SessionProtocol.ProgramEnded => "e",
+        SessionProtocol.ProgramsMoving => "m",
         _ => throw new ArgumentException($"{message.GetType().Name} has no manifest", nameof(message)),
     };
 
@@ -115,6 +119,13 @@ public static class SessionCodec
                 to.I64(traced.Duration);
                 to.Text(traced.Trace);
                 break;
+            case SessionProtocol.ProgramEnded ended:
+                to.U8(ProgramEndedTag);
+                to.Session(ended.Session);
+                break;
+            case SessionProtocol.ProgramsMoving:
+                to.U8(ProgramsMovingTag);
+                break;
             default:
                 WriteGreeting(to, message);
                 break;
@@ -141,6 +152,8 @@ public static class SessionCodec
             ChangeCreditTag => new SessionProtocol.ChangeCredit(from.U64(), from.I32()),
             CallTracedTag => new SessionProtocol.CallTraced(from.Text(), ReadStatus(ref from), from.I64(), from.Text()),
             ViewHostsTag => RelayCodec.ReadView(ref from),
+            ProgramEndedTag => new SessionProtocol.ProgramEnded(from.Session()),
+            ProgramsMovingTag => new SessionProtocol.ProgramsMoving(),
             _ => throw new WireFormatException($"message type {tag} is unknown"),
         };
         from.End();
@@ -154,6 +167,9 @@ public static class SessionCodec
             return null;
         return BinaryPrimitives.ReadUInt64LittleEndian(head.Span[1..]);
     }
+
+    /// <summary>Whether these bytes begin with a request for the members. It decodes nothing else.</summary>
+    public static bool AsksForMembers(ReadOnlySpan<byte> head) => head.Length > 17 && head[0] == RequestTag && head[17] == CommandCodec.GetMembersTag;
 
     /// <summary>
     /// At least as many bytes as the message takes, and not many more: so that a large one is known to be large before it is

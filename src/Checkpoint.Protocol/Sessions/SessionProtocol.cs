@@ -31,7 +31,23 @@ public static class SessionProtocol
     /// <param name="Name">The relay's <c>node-name</c>.</param>
     /// <param name="Run">The fence key of all sessions of this relay process.</param>
     /// <param name="IsControl">The relay's own session, which has no client.</param>
-    public sealed record RelayHello(string Name, ulong Run, bool IsControl);
+    public sealed record RelayHello(string Name, ulong Run, bool IsControl)
+    {
+        /// <summary>Why a membership call fails behind a relay without <see cref="Member"/>.</summary>
+        public const string NoMember = "this machine's relay is no member: set checkpoint.relay.member = on, or use 'checkpoint relay --member'";
+
+        /// <summary>Null unless the relay wants to be a member. A host before release 0.5 then closes the connection.</summary>
+        public RelayMembership? Member { get; init; }
+    }
+
+    /// <param name="BootTime">Of the relay's machine, in nanoseconds since 1970 UTC.</param>
+    public sealed record RelayMembership(long BootTime);
+
+    /// <summary>From a relay's control session: the program of that session has ended, so nobody will reattach its handles.</summary>
+    public sealed record ProgramEnded(SessionId Session) : IMessage;
+
+    /// <summary>From a relay's control session: programs that have lost their sessions still wait in line for new ones.</summary>
+    public sealed record ProgramsMoving : IMessage;
 
     /// <summary>Sent to a relay's control session at its start and after each view change.</summary>
     /// <param name="Addresses">The remoting addresses of the view's hosts.</param>
@@ -433,11 +449,11 @@ public static class SessionProtocol
     public sealed record RedisDatabaseRow(
         string User, int Number, string Name, ContentUsage Usage, long MaxBytes, bool IsCache, long Evicted);
 
-    /// <summary>The hosts of a view that has served, by rising id.</summary>
-    /// <param name="Self">The id of the host that answers.</param>
+    /// <summary>The hosts and member relays after one change, by rising id.</summary>
+    /// <param name="Self">The id of the asker's relay, or else of the host that answers. A relay is not listed while it was out.</param>
     public sealed record Members(long View, uint Self, IReadOnlyList<MemberRow> Rows) : Report;
 
-    /// <param name="Id">The same for each run at one address and port; neither 0 nor above 2^31.</param>
+    /// <param name="Id">The same for each run of a host at one address and port, or of a relay with one name; neither 0 nor above 2^31.</param>
     /// <param name="Address">IPv4 with dots, or IPv6 in eight groups; empty if its name does not resolve.</param>
     /// <param name="BootTime">Of its machine, in nanoseconds since 1970 UTC.</param>
     /// <param name="Since">The view in which this run joined.</param>

@@ -27,7 +27,7 @@ public enum ScheduleKind
     /// <summary>Hosts restart with the previous release or with this one, while an operator tries to raise the protocol.</summary>
     Upgrades,
 
-    /// <summary>Programs on other machines write and lead, while their connections stall, break and move to other hosts.</summary>
+    /// <summary>Programs on other machines write and lead, while their connections stall, break and move to other hosts. Member relays come and go.</summary>
     Remotes,
 
     /// <summary>Clients on all hosts commit conflicting transactions.</summary>

@@ -24,6 +24,9 @@ internal sealed class SimRemoteClient(SimWorld world, int index)
 
     public bool IsRelayed => index < Candidates || index % 2 == 0;
 
+    /// <summary>The run of its relay if that is a member, and otherwise 0.</summary>
+    public ulong MemberRun => world.Remotes.Members is not null && (index is 2 or 4) ? (ulong)index : 0;
+
     /// <summary>For each checkpoint, the last write that was acknowledged.</summary>
     public int[] Acknowledged { get; } = new int[2];
 

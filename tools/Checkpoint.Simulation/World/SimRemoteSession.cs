@@ -26,6 +26,8 @@ internal sealed class SimRemoteSession
     private int? _ticksWithoutLease;
     private bool _isClosed;
     private bool _isFinished;
+    private bool _isAdmitted;
+    private long? _memberSince;
 
     public SimRemoteSession(SimWorld world, SimHost host, SimRemoteClient client)
     {
@@ -35,6 +37,9 @@ internal sealed class SimRemoteSession
         var room = new SessionRoom(new TransitBudgets(limits.NodeInFlightBytesMax, host.Clock), new(() => (0, 1), () => { }), limits, _ => { });
         _state = new(Id, host.Id, ProfileRules.For(Profile.Strict, AisVersion.B22)!, limits, room) { Times = Times, CanMove = true };
         world.Remotes.FencesOf(host).Add(this, [Id.FenceKey]);
+        _isAdmitted = client.MemberRun == 0;
+        if (!_isAdmitted)
+            Later(() => _memberSince = world.Remotes.Members!.Enter(host, this, client.MemberRun));
         Later(Tick);
     }
 
@@ -57,7 +62,7 @@ internal sealed class SimRemoteSession
         _silentTicks = 0;
         if (message is Heartbeat { IsFence: true } fence)
             _world.Remotes.FencesOf(_host).Begin(this, fence.Number);
-        else
+        else if (_isAdmitted)
             Step((now, effects) => _state.Receive(message, now, effects));
     }));
 
@@ -65,11 +70,18 @@ internal sealed class SimRemoteSession
     {
         if (_client.IsRelayed && message is Farewell { Status: AisStatus.Unavailable } or Answer { Status: AisStatus.Unavailable })
             _world.Checker.Fail("R4", $"a client behind a relay gets {message}");
+        if (message is Answer { Status: AisStatus.Ok } && _world.Remotes.Members?.IsReportedGone(_client.MemberRun, _memberSince) == true)
+            _world.Checker.Fail("R7", $"a call of client {_client.Index} is acknowledged after its relay was reported as gone");
         if (!_isClosed)
             Transmit(() => _client.OnMessage(this, message));
     }
 
     public void Lose(string reason) => Step((now, effects) => _state.Lose(reason, now, effects));
+
+    /// <summary>The notice waits in its mailbox, while the host's other actors go on.</summary>
+    public void LoseLater(string reason) => _world.At(_world.Random.Between(0, 60) * Millisecond, () => _world.Do(_host, () => Lose(reason)));
+
+    public void Admit() => _isAdmitted = true;
 
     public void OnReply(ReplicaAgentProtocol.IReply reply) => Later(() => Step((now, effects) => _state.Receive(reply, now, effects)));
 
@@ -109,8 +121,10 @@ internal sealed class SimRemoteSession
             Perform(effect, now);
         if (_state.IsEnded && !_isClosed)
             _world.Checker.Fail("R5", "a session has ended, and its client is not told");
-        if (_state.IsFenced || _isFinished)
-            _world.Remotes.FencesOf(_host).Remove(this);
+        if (!_state.IsFenced && !_isFinished)
+            return;
+        _world.Remotes.FencesOf(_host).Remove(this);
+        _world.Remotes.Members?.Leave(_host, this);
     }
 
     private void Perform(SessionEffect effect, long now)

@@ -16,6 +16,9 @@ public sealed class SimRemotes(SimWorld world)
 
     internal List<IncarnationState> Checkpoints { get; } = [];
 
+    /// <summary>Null before protocol 6.</summary>
+    internal SimMembers? Members { get; } = world.Profile is { RemoteClients: > 0, FirstProtocol: >= HostProtocol.Sixth } ? new(world) : null;
+
     /// <summary>Writes that were acknowledged.</summary>
     public int Writes { get; internal set; }
 
@@ -36,6 +39,7 @@ public sealed class SimRemotes(SimWorld world)
             Done = (session, key) => session.ToClient(new SessionProtocol.Heartbeat(key, IsAnswer: true)),
         };
         host.Machine.Replicas.Applied += (replica, entry) => OnApplied(replica.Id, entry);
+        Members?.OnStarted(host);
         Tick(host);
         if (_fences.Count == 1)
             Prepare();
@@ -76,6 +80,8 @@ public sealed class SimRemotes(SimWorld world)
                 _witnesses = hosts;
                 _clients.AddRange(Enumerable.Range(0, world.Profile.RemoteClients).Select(index => new SimRemoteClient(world, index)));
                 _clients.ForEach(client => client.Run());
+                foreach (var client in _clients.Where(client => client.MemberRun != 0))
+                    Members!.RunRelay(client.MemberRun);
                 return;
             }
 

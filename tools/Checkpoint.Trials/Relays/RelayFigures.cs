@@ -12,7 +12,7 @@ public sealed class RelayFigures(TrialOptions options) : Trial(options)
     protected override async Task RunScenarioAsync()
     {
         await StartAsync(CreateHosts(Site));
-        var relays = Enumerable.Range(0, Options.Number("relays")).Select(Hosts[0].Relay).Select(Own).ToList();
+        var relays = Enumerable.Range(0, Options.Number("relays")).Select(index => Hosts[0].Relay(index)).Select(Own).ToList();
         var first = relays[0];
         await StartAsync(first);
         foreach (var cold in (TrialHost[])[first, Hosts[0], first, first])

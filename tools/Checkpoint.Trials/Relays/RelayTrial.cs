@@ -20,7 +20,7 @@ public sealed class RelayTrial(TrialOptions options) : Trial(options)
     {
         var time = TimeSpan.FromMinutes(Options.Number("minutes"));
         await StartAsync(CreateHosts(Site));
-        _relays = [.. Enumerable.Range(0, Options.Number("relays")).Select(Hosts[0].Relay).Select(Own)];
+        _relays = [.. Enumerable.Range(0, Options.Number("relays")).Select(index => Hosts[0].Relay(index)).Select(Own)];
         await StartInTurnAsync(_relays);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         var leading = Task.WhenAll(_relays.Take(Candidates).Select((relay, index) => CompeteAsync(relay, index, over.Token)));

@@ -84,12 +84,12 @@ public sealed class TrialHost : IAsyncDisposable
         [.. places.Select((_, index) => new TrialHost(site, places, index))];
 
     /// <summary>A relay for this host's cluster, with its credentials.</summary>
-    public TrialHost Relay(int index) => new(this, _launch with
+    public TrialHost Relay(int index, params string[] settings) => new(this, _launch with
     {
         IsRelay = true,
         Index = index,
         ConfigFile = "/dev/null",
-        Settings = [.. _launch.Settings.Where(setting => setting.StartsWith("checkpoint.tls.", StringComparison.Ordinal))],
+        Settings = [.. _launch.Settings.Where(setting => setting.StartsWith("checkpoint.tls.", StringComparison.Ordinal)), .. settings],
     });
 
     public void Start()

@@ -97,7 +97,7 @@ build_c() {
   "$native/build.sh"
   for source in "$@"; do
     gcc -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -pthread -I"$native/include" "tools/Checkpoint.Trials/$source" \
-      -o "$run/programs/$(basename "$source" .c)" -L"$native/build" -Wl,-rpath,"$native/build" -Wl,--as-needed -lSaCkpt
+      -o "$run/programs/$(basename "$source" .c)" -L"$native/build" -Wl,-rpath,"$native/build" -Wl,--as-needed -lSaCkpt -lSaClm
   done
 }
 
