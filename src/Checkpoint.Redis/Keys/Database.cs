@@ -40,12 +40,33 @@ internal sealed class Database(
     private DatabaseHandle? Current => _handle is { IsCompletedSuccessfully: true, Result: { IsStale: false } handle } ? handle : null;
 
     /// <summary>Runs it after all that its connection has enqueued before.</summary>
-    public Task<Reply> Enqueue(Work work)
+    /// <param name="isLast">Its connection has no further command, so an idle queue runs it on the calling thread.</param>
+    public Task<Reply> Enqueue(Work work, bool isLast = false)
     {
         lock (_gate)
             _queue.Add(work);
-        StartQueue();
+        StartQueue(mayRunHere: isLast && !work.HasScript);
         return work.Task;
+    }
+
+    /// <summary>Runs a read once, if this host can answer it without waiting for anything. Most reads end here.</summary>
+    /// <returns>Null if it has to go through <see cref="ReadAsync"/>.</returns>
+    public Reply? TryRead(Work work)
+    {
+        if (Current is not { } handle || work.HasScript)
+            return null;
+        var keys = new Keyspace(handle, fetched: null, AisTime.Now(host.Clock));
+        try
+        {
+            work.Run(keys);
+        }
+        catch (Exception other) when (other is WaitException or LimitException or MissingPageException)
+        {
+            return null;
+        }
+
+        // A lookup has checked the lease, unless the command has read no key.
+        return keys.Count == 0 || keys.NeedsLookup || keys.NeedsCommit ? null : work.Finish();
     }
 
     /// <summary>Runs it beside the queue. Usually it is done when this returns.</summary>
@@ -93,7 +114,7 @@ internal sealed class Database(
         }
     }
 
-    private void StartQueue()
+    private void StartQueue(bool mayRunHere = false)
     {
         lock (_gate)
         {
@@ -102,8 +123,11 @@ internal sealed class Database(
             _isRunning = true;
         }
 
-        // Behind the connections that are ready now, so that their commands join the batch.
-        ThreadPool.UnsafeQueueUserWorkItem(static database => _ = database.RunQueueAsync(), this, preferLocal: false);
+        // Connections that are ready now go first, so that their commands join the batch.
+        if (mayRunHere && ThreadPool.PendingWorkItemCount == 0)
+            _ = RunQueueAsync();
+        else
+            ThreadPool.UnsafeQueueUserWorkItem(static database => _ = database.RunQueueAsync(), this, preferLocal: false);
     }
 
     private async Task RunQueueAsync()
@@ -121,15 +145,32 @@ internal sealed class Database(
             }
 
             var done = batch.Works[..batch.Count];
-            lock (_gate)
-                done.ForEach(_queue.Remove);
+            var hasStopped = Take(done);
+            if (hasStopped)
+            {
+                Answer(done);
+                return;
+            }
 
             // One thread sends all these replies, while this one goes on with the next batch.
-            ThreadPool.UnsafeQueueUserWorkItem(static done => done.ForEach(work => work.SetResult(work.Finish())), done, preferLocal: false);
+            ThreadPool.UnsafeQueueUserWorkItem(Answer, done, preferLocal: false);
 
             // Slow commands that need no commit would keep this thread from all other connections.
             if (!hasWaited)
                 await Task.Yield();
+        }
+    }
+
+    private static void Answer(List<Work> done) => done.ForEach(static work => work.SetResult(work.Finish()));
+
+    /// <returns>True if nothing else waits. The queue has then stopped, so this thread is free for the replies.</returns>
+    private bool Take(List<Work> done)
+    {
+        lock (_gate)
+        {
+            done.ForEach(_queue.Remove);
+            _isRunning = !_queue.IsEmpty;
+            return !_isRunning;
         }
     }
 

@@ -8,6 +8,8 @@ internal sealed class WorkQueue
     /// <summary>The commands of each connection that is not paused. The first one has the next turn.</summary>
     private readonly LinkedList<List<Work>> _turns = new();
 
+    public bool IsEmpty => _turns.Count == 0;
+
     public void Add(Work work)
     {
         if (!_byConnection.ContainsKey(work.Source))

@@ -15,6 +15,9 @@ internal sealed class ReplyEncoder(Action<ReadOnlySpan<byte>> write)
             case Reply.Bulk bulk:
                 WriteBytes('$', bulk.Bytes.Span);
                 break;
+            case Reply.Status { Text: "OK" }:
+                write("+OK\r\n"u8);
+                break;
             case Reply.Status status:
                 WriteLine('+', status.Text);
                 break;

@@ -14,6 +14,9 @@ internal sealed class RequestParser
 
     private const int LineMaxBytes = 64 * 1024;
 
+    /// <summary>The list of arguments serves the next request too, unless it has grown beyond this.</summary>
+    private const int KeptArguments = 16;
+
     private List<byte>? _line;
     private List<byte[]> _arguments = [];
     private int _count;
@@ -44,7 +47,11 @@ internal sealed class RequestParser
             if (_count == 0 || _arguments.Count < _count)
                 continue;
             var request = _arguments.ToArray();
-            (_arguments, _count, _bytes) = ([], 0, 0);
+            _arguments.Clear();
+            if (_arguments.Capacity > KeptArguments)
+                _arguments = [];
+            _count = 0;
+            _bytes = 0;
             return request;
         }
 

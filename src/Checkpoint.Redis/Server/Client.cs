@@ -36,6 +36,9 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     /// <summary>When the present commands arrived. Their timeout counts from then.</summary>
     public long ArrivedAt { get; set; }
 
+    /// <summary>No further command has arrived with the present one.</summary>
+    public bool IsAtEndOfInput { get; set; }
+
     public string Name { get; set; } = "";
 
     public string LibraryName { get; set; } = "";
@@ -95,7 +98,10 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
             else if (IsQueued(onKeys!.Effect))
                 Pipeline.Add(RunAsync(onKeys, arguments));
             else
-                Pipeline.Add(await RunAsync(onKeys, arguments));
+            {
+                var read = WorkOf(onKeys.Effect, BodyOf(onKeys, arguments));
+                Pipeline.Add(Database.TryRead(read) ?? await Database.ReadAsync(read));
+            }
         }
         catch (ReplyException refused)
         {
@@ -110,21 +116,13 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
             await Pipeline.DrainAsync();
     }
 
-    public Task<Reply> RunAsync(KeyCommand command, byte[][] arguments)
-    {
-        var caller = Caller;
-        return RunAsync(command.Effect, keys => command.Run(new(keys, arguments, caller)), mayPublish: command.Effect != Effect.Writes);
-    }
+    public Task<Reply> RunAsync(KeyCommand command, byte[][] arguments) =>
+        RunAsync(command.Effect, BodyOf(command, arguments), mayPublish: command.Effect != Effect.Writes);
 
     public Task<Reply> RunAsync(Effect effect, Func<Keyspace, Reply> run, bool mayPublish = true)
     {
-        var work = new Work(run, source, ArrivedAt, Finished)
-        {
-            Arguments = _arguments,
-            HasScript = effect == Effect.Script,
-            IsRead = effect == Effect.Reads,
-        };
-        var running = IsQueued(effect) ? Database.Enqueue(work) : Database.ReadAsync(work);
+        var work = WorkOf(effect, run);
+        var running = IsQueued(effect) ? Database.Enqueue(work, IsAtEndOfInput) : Database.ReadAsync(work);
         if (Caller.Channels.IsSelected || effect == Effect.Reads || !mayPublish)
             return running;
         _published = PublishAfterAsync(work, _published);
@@ -198,6 +196,19 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         _hasRefusedSelect = false;
         return Reply.Ok;
     }
+
+    private Func<Keyspace, Reply> BodyOf(KeyCommand command, byte[][] arguments)
+    {
+        var caller = Caller;
+        return keys => command.Run(new(keys, arguments, caller));
+    }
+
+    private Work WorkOf(Effect effect, Func<Keyspace, Reply> run) => new(run, source, ArrivedAt, Finished)
+    {
+        Arguments = _arguments,
+        HasScript = effect == Effect.Script,
+        IsRead = effect == Effect.Reads,
+    };
 
     /// <summary>The channels belong to database 0, so the messages of a commit in another database need a second one.</summary>
     /// <param name="earlier">Its messages go out first.</param>

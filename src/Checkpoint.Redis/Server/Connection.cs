@@ -263,6 +263,7 @@ internal sealed class Connection : IDisposable
         _client.ArrivedAt = TimeOfArrival();
         while (!_client.IsClosing && _parser.Next(ref input) is { } request)
         {
+            _client.IsAtEndOfInput = input.IsEmpty;
             await _client.ExecuteAsync(request);
             if (_client.Account is not null)
                 _parser.MaxBytes = _server.Options.RequestMaxBytes;
