@@ -178,7 +178,8 @@ public static class ReplicaAgentProtocol
     // ---- administration ----
 
     /// <summary>Answered by <see cref="AgentStatus"/>.</summary>
-    /// <param name="ListsAll">Every incarnation is listed, which takes long where there are many. Else only those of <paramref name="Name"/>, if there is one.</param>
+    /// <param name="ListsAll">Every incarnation is listed, which takes long where there are many.</param>
+    /// <param name="Name">Otherwise only its incarnations are listed. The answer then lacks the alarms, the hosts' reports and the primaries' counts.</param>
     public sealed record GetAgentStatus(ulong Number, bool ListsAll = true, CheckpointName? Name = null) : ICommand;
 
     /// <param name="JournalAway">The last attempt at the journal failed: what needs it waits.</param>

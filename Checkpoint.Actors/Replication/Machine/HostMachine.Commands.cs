@@ -10,8 +10,11 @@ public sealed partial class HostMachine
     {
         switch (command)
         {
+            case GetAgentStatus { ListsAll: false, Name: { } name } status:
+                _context.Reply(caller, StatusOf(status.Number, _replicas.Named(name)));
+                break;
             case GetAgentStatus status:
-                _context.Reply(caller, Status(status.Number, status.ListsAll ? null : replicas => status.Name is { } name ? replicas.Named(name) : []));
+                _context.Reply(caller, Status(status.Number, status.ListsAll));
                 break;
             case GetWakeUps wakeUps:
                 _context.Reply(caller, new WakeUps(wakeUps.Number, _recovery.IsStarted ? _notes.Due(wakeUps.Before) : []));

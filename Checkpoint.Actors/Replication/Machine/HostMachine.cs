@@ -117,13 +117,23 @@ public sealed partial class HostMachine
         }.OfType<Alarm>(),
     ];
 
-    internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0, Func<Replicas, IEnumerable<Replica>>? listed = null) =>
-        StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options, listed?.Invoke(_replicas) ?? _replicas.All) with
+    internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0, bool listsAll = true)
+    {
+        _replicas.Recount();
+        return StatusOf(number, listsAll ? _replicas.All : []) with
         {
+            Ordered = StatusReport.PrimaryCounts(_keeper, _replicas),
             Alarms = Alarms,
-            Store = StoreFigures,
             Hosts = Hosts,
             MissingStores = MissingStores,
+        };
+    }
+
+    /// <summary>It visits no other replica, because an import asks once for each checkpoint.</summary>
+    private ReplicaAgentProtocol.AgentStatus StatusOf(ulong number, IEnumerable<Replica> listed) =>
+        StatusReport.Make(_context.Self, number, _keeper, _heartbeats, _journal, _replicas, _recovery, _context.Options, listed) with
+        {
+            Store = StoreFigures,
         };
 
     /// <param name="now">Monotonic nanoseconds of this host; never less than at the step before.</param>

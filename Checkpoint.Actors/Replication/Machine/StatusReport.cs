@@ -11,12 +11,7 @@ internal static class StatusReport
         IEnumerable<Replica> listed)
     {
         var hosts = keeper.Current?.Hosts ?? [];
-        replicas.Recount();
         Dictionary<IReadOnlyList<HostId>, HostId[]> sorted = new(ReferenceEqualityComparer.Instance);
-        var ordered = new int[hosts.Length];
-        foreach (var replica in replicas.All)
-            if (!replica.IsJournal && keeper.Current?.IndexOf(replica.OrdererHost) is >= 0 and { } index)
-                ordered[index]++;
         return new ReplicaAgentProtocol.AgentStatus(
             number,
             keeper.Number,
@@ -29,10 +24,20 @@ internal static class StatusReport
             options.BytesMax)
         {
             Count = replicas.Visible,
-            Ordered = hosts.Zip(ordered).ToDictionary(),
             Clocks = [.. hosts.Select(host => ClockOf(host, heartbeats)).OfType<SessionProtocol.ClockRow>()],
             Links = [.. LinksOf(self, keeper, heartbeats)],
         };
+    }
+
+    /// <summary>For each host of the view, the number of checkpoints of which it is the primary.</summary>
+    public static Dictionary<HostId, int> PrimaryCounts(ViewKeeper keeper, Replicas replicas)
+    {
+        var hosts = keeper.Current?.Hosts ?? [];
+        var counts = new int[hosts.Length];
+        foreach (var replica in replicas.All)
+            if (!replica.IsJournal && keeper.Current?.IndexOf(replica.OrdererHost) is >= 0 and { } index)
+                counts[index]++;
+        return hosts.Zip(counts).ToDictionary();
     }
 
     /// <summary>To each other host of the view and of the cluster, as far as heartbeats tell.</summary>

@@ -84,15 +84,68 @@ public sealed class ImportTests : IDisposable
         Assert.Equal(["Change", "Synchronize", "Close"], host.Received.TakeLast(3).Select(command => command.GetType().Name));
     }
 
+    [Fact(DisplayName = "Checkpoints are created side by side, and those with a short retention stay open until all are there")]
+    public async Task Side_by_side()
+    {
+        const int AtOnce = 8;
+        WriteMany(5 * AtOnce, AisTime.NanosecondsPerSecond);
+        List<SessionProtocol.Request> opens = [];
+        await using var host = new FakeGateway(request =>
+        {
+            if (request.Command is not SessionProtocol.Open || opens.Count == AtOnce)
+                return [AnswerOfEmpty(request)];
+            opens.Add(request);
+            return opens.Count == AtOnce ? [.. opens.Select(open => AnswerOfEmpty(open))] : [];
+        });
+
+        Assert.Equal(ExitCode.Ok, (await CliRun.OfAsync("import", _file.Path, "--socket", host.Path)).ExitCode);
+
+        Assert.Equal(5 * AtOnce, host.Received.OfType<SessionProtocol.Close>().Count());
+        Assert.All(host.Received.TakeLast(5 * AtOnce), command => Assert.IsType<SessionProtocol.Close>(command));
+    }
+
+    [Fact(DisplayName = "When one checkpoint is refused, all others are deleted again, also those that are closed or were being created")]
+    public async Task All_undone()
+    {
+        WriteMany(100, AisTime.End);
+        CheckpointName refused = "name50";
+        await using var host = new FakeGateway(request => request.Command is SessionProtocol.Open open && open.Name.Equals(refused)
+            ? [new SessionProtocol.Answer(request.Id, AisStatus.NoResources, "full")]
+            : [AnswerOfEmpty(request)]);
+
+        var run = await CliRun.OfAsync("import", _file.Path, "--socket", host.Path);
+
+        Assert.Equal(ExitCode.Refused, run.ExitCode);
+        Assert.NotEmpty(host.Received.OfType<SessionProtocol.Close>());
+        var made = host.Received.OfType<SessionProtocol.Open>().Select(open => open.Name).Where(name => !name.Equals(refused)).ToHashSet();
+        Assert.InRange(made.Count, 51, 80);
+        Assert.Equal(made, host.Received.OfType<SessionProtocol.Unlink>().Select(unlink => unlink.Name).ToHashSet());
+    }
+
+    private void WriteMany(int count, long retention)
+    {
+        using var stream = File.Create(_file.Path);
+        using var writer = new ExportWriter(stream);
+        for (var number = 0; number < count; number++)
+        {
+            writer.Checkpoint($"name{number}", Samples.Attributes, retention);
+            writer.Section(new SectionId("a"), AisTime.End, "x"u8);
+        }
+
+        writer.Finish();
+    }
+
     /// <summary>A host without checkpoints.</summary>
-    private static FakeGateway Empty(Func<SectionId, AisStatus> create) => new(request => [request.Command switch
+    private static FakeGateway Empty(Func<SectionId, AisStatus> create) => new(request => [AnswerOfEmpty(request, create)]);
+
+    private static SessionProtocol.Answer AnswerOfEmpty(SessionProtocol.Request request, Func<SectionId, AisStatus>? create = null) => request.Command switch
     {
         SessionProtocol.ListCheckpoints => Ok(request, new SessionProtocol.CheckpointList([])),
         SessionProtocol.ShowCheckpoint => Ok(request, Samples.Detail with { NumOpeners = 1, UsedSize = 0 }),
-        SessionProtocol.Change { Op: ContentOp.CreateSection section } when create(section.Id) is not AisStatus.Ok and var status =>
+        SessionProtocol.Change { Op: ContentOp.CreateSection section } when create?.Invoke(section.Id) is { } status and not AisStatus.Ok =>
             new SessionProtocol.Answer(request.Id, status, "full"),
         var other => Ok(request, Samples.Answer(other)),
-    }]);
+    };
 
     private static SessionProtocol.Answer Ok(SessionProtocol.Request request, SessionProtocol.Result? body) => new(request.Id, AisStatus.Ok, Body: body);
 }

@@ -23,7 +23,7 @@ public sealed class TimeBudget(long total, TimeProvider clock)
     /// <summary>A new one that each wait has for itself: for work that is as long as its user's data.</summary>
     public TimeBudget ForEach() => new(total, clock) { _isForEach = true };
 
-    /// <summary>Counts until what it returns is disposed of. One at a time.</summary>
+    /// <summary>Counts until what it returns is disposed of. One at a time, unless each wait has its own budget.</summary>
     public Spell Spend() => new(this);
 
     /// <summary>One wait.</summary>

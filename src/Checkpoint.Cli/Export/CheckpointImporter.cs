@@ -1,11 +1,12 @@
+using System.Collections.Concurrent;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Export;
 
 /// <summary>
-/// Makes the checkpoints of an export file. Each stays open until all are there, so that none is deleted by its retention meanwhile; when one cannot be
-/// made, all that were made are deleted again.
+/// Makes the checkpoints of an export file, several at a time. One with a short retention stays open until all are there, so that it is not
+/// deleted meanwhile. When one cannot be made, all that were made are deleted again.
 /// </summary>
 /// <param name="replaced">Those that exist: each is deleted as its successor is made.</param>
 /// <param name="kept">The export file that they are in.</param>
@@ -18,12 +19,13 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     /// <summary>Creates in one transaction.</summary>
     private const int BatchMax = 1024;
 
-    /// <summary>Of the data and ids in flight, unless one section is larger. The smallest hosts take that much.</summary>
-    private const int BytesMax = 512 * 1024;
+    /// <summary>Nanoseconds. No import takes that long, and an early close saves the host another start of the checkpoint's entity.</summary>
+    private const long LongRetention = 3600 * AisTime.NanosecondsPerSecond;
 
-    private readonly List<(HostLink Link, ICheckpoint Checkpoint)> _made = [];
-    private readonly List<CheckpointName> _deleted = [];
-    private readonly List<ContentOp> _batch = [];
+    private readonly ConcurrentDictionary<CheckpointName, Target> _made = [];
+    private readonly ConcurrentQueue<CheckpointName> _deleted = [];
+    private readonly ImportSteps _steps = new();
+    private List<ContentOp> _batch = [];
     private long _batchBytes;
 
     /// <summary>The hosts create many sections in one update.</summary>
@@ -43,17 +45,18 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
         try
         {
             await MakeAllAsync(file, plan, cancel);
-            foreach (var (link, checkpoint) in _made.Where(made => !made.Checkpoint.Attributes.Flags.IsSynchronous()))
-                await link.CallAsync(_ => checkpoint.SynchronizeAsync(cancel: cancel), cancel);
+            await _steps.FinishAsync();
         }
         catch
         {
+            await _steps.AbandonAsync();
             await UndoAsync();
             throw;
         }
 
-        foreach (var (link, checkpoint) in _made)
-            await link.CloseAsync(checkpoint, cancel);
+        foreach (var target in _made.Values.Where(target => target.Retention < LongRetention))
+            await _steps.StartAsync(() => target.Link.CloseAsync(target.Opened, cancel));
+        await _steps.FinishAsync();
     }
 
     private async Task MakeAllAsync(Stream file, IReadOnlyList<PlannedCheckpoint> plan, CancellationToken cancel)
@@ -61,15 +64,18 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
         using var reader = new ExportReader(file);
         using var progress = new SectionProgress(terminal, plan.Count);
         HashSet<SectionId> stale = [];
+        Target? target = null;
+        var count = 0;
         foreach (var record in reader.Records())
         {
             switch (record)
             {
                 case ExportRecord.Checkpoint checkpoint:
-                    await WriteAsync(cancel);
+                    await EndAsync(target, cancel);
                     progress.BeginCheckpoint();
-                    stale = plan[_made.Count].Changed;
-                    await MakeAsync(checkpoint, cancel);
+                    stale = plan[count].Changed;
+                    count++;
+                    target = await BeginAsync(checkpoint, cancel);
                     break;
                 case ExportRecord.Changed:
                     stale = [];
@@ -80,77 +86,101 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
                     Expired++;
                     break;
                 case ExportRecord.Section section:
-                    await AddAsync(section, cancel);
+                    await AddAsync(target!, section, cancel);
                     progress.AddSection(section.Data.Length);
                     break;
             }
         }
 
-        await WriteAsync(cancel);
+        await EndAsync(target, cancel);
     }
 
-    private async Task MakeAsync(ExportRecord.Checkpoint checkpoint, CancellationToken cancel)
+    private async Task<Target> BeginAsync(ExportRecord.Checkpoint checkpoint, CancellationToken cancel)
     {
-        var link = await host.ForAsync(checkpoint.Name, cancel);
+        var target = new Target(await host.ForAsync(checkpoint.Name, cancel), Math.Max(checkpoint.Retention, retentionMin));
+        await _steps.StartAsync(() => MakeAsync(target, checkpoint, cancel));
+        return target;
+    }
+
+    private async Task EndAsync(Target? target, CancellationToken cancel)
+    {
+        if (target is null)
+            return;
+        await FlushAsync(target, cancel);
+        await _steps.ContinueAsync(bytes: 0, async () =>
+        {
+            if (!target.Opened.Attributes.Flags.IsSynchronous())
+                await target.Link.CallAsync(_ => target.Opened.SynchronizeAsync(cancel: cancel), cancel);
+            if (target.Retention >= LongRetention)
+                await target.Link.CloseAsync(target.Opened, cancel);
+        });
+    }
+
+    private async Task MakeAsync(Target target, ExportRecord.Checkpoint checkpoint, CancellationToken cancel)
+    {
+        var link = target.Link;
         if (replaced.Contains(checkpoint.Name))
         {
             if ((await link.CallAsync(client => client.ShowAsync(checkpoint.Name, cancel), cancel)).NumOpeners > 0)
                 throw CliFailure.Refused(AisStatus.Busy, $"a program has just opened {checkpoint.Name}", "stop the programs that use it, and import again");
-            _deleted.Add(checkpoint.Name); // Also when nobody knows what came of it.
+            _deleted.Enqueue(checkpoint.Name); // Also when nobody knows what came of it.
             await link.CallAsync(client => client.UnlinkAsync(checkpoint.Name, cancel), cancel);
         }
 
         var attributes = checkpoint.Attributes;
         var made = await link.CallAsync(client => client.OpenExactlyAsync(checkpoint.Name, attributes, OpenFlags.Read | OpenFlags.Write, cancel), cancel);
-        _made.Add((link, made));
+        target.Opened = made;
+        _made[checkpoint.Name] = target;
         if ((await link.CallAsync(client => client.ShowAsync(checkpoint.Name, cancel), cancel)) is { NumOpeners: > 1 } or { UsedSize: > 0 })
         {
-            _made.Remove((link, made)); // It is not ours to delete.
+            _made.TryRemove(checkpoint.Name, out _); // It is not ours to delete.
             throw CliFailure.Refused(AisStatus.Exist, $"a program has just made {checkpoint.Name}", "stop the programs that use it, and import again");
         }
 
         if (attributes.Flags.IsCollocated() && !attributes.Flags.IsSynchronous())
             await link.CallAsync(_ => made.SetActiveReplicaAsync(cancel), cancel);
-        var retention = Math.Max(checkpoint.Retention, retentionMin);
-        if (retention != attributes.RetentionDuration)
-            await link.CallAsync(client => client.SetRetentionAsync(made, retention, cancel), cancel);
+        if (target.Retention != attributes.RetentionDuration)
+            await link.CallAsync(client => client.SetRetentionAsync(made, target.Retention, cancel), cancel);
     }
 
-    private async Task AddAsync(ExportRecord.Section section, CancellationToken cancel)
+    private async Task AddAsync(Target target, ExportRecord.Section section, CancellationToken cancel)
     {
         var bytes = section.Id.Length + section.Data.Length;
-        if (_batch.Count == (SendsBatches ? BatchMax : CallsMax) || _batchBytes + bytes > BytesMax)
-            await WriteAsync(cancel);
+        if (_batch.Count == (SendsBatches ? BatchMax : CallsMax) || _batchBytes + bytes > ImportSteps.BytesMax)
+            await FlushAsync(target, cancel);
         _batch.Add(Op(section));
         _batchBytes += bytes;
         Bytes += section.Data.Length;
     }
 
-    private async Task WriteAsync(CancellationToken cancel)
+    private async Task FlushAsync(Target target, CancellationToken cancel)
     {
-        Sections += _batch.Count;
-        if (SendsBatches && _batch.OfType<ContentOp.CreateSection>().ToList() is { Count: > 0 } creates)
+        var batch = _batch;
+        if (batch.Count == 0)
+            return;
+        Sections += batch.Count;
+        if (SendsBatches && batch.OfType<ContentOp.CreateSection>().ToList() is { Count: > 0 } creates)
         {
-            _batch.RemoveAll(op => op is ContentOp.CreateSection);
-            _batch.Add(new ContentOp.Transaction([], creates));
+            batch.RemoveAll(op => op is ContentOp.CreateSection);
+            batch.Add(new ContentOp.Transaction([], creates));
         }
 
-        if (_batch.Count > 0)
-            await _made[^1].Link.CallAsync(client => TryWriteAsync(client, cancel), cancel);
+        await _steps.ContinueAsync(_batchBytes, () => target.Link.CallAsync(client => TryWriteAsync(client, target.Opened, batch, cancel), cancel));
+        _batch = [];
         _batchBytes = 0;
     }
 
     /// <summary>All at a time. What is done leaves the batch, so the next attempt does the rest.</summary>
-    private async ValueTask TryWriteAsync(CheckpointClient client, CancellationToken cancel)
+    private static async ValueTask TryWriteAsync(CheckpointClient client, ICheckpoint checkpoint, List<ContentOp> batch, CancellationToken cancel)
     {
-        var handle = ((SessionCheckpoint)_made[^1].Checkpoint).Id;
-        var answers = await Task.WhenAll(_batch.Select(op => client.Calls.TryCallAsync(new SessionProtocol.Change(handle, op), cancel).AsTask()));
+        var handle = ((SessionCheckpoint)checkpoint).Id;
+        var answers = await Task.WhenAll(batch.Select(op => client.Calls.TryCallAsync(new SessionProtocol.Change(handle, op), cancel).AsTask()));
         var refused = answers.Where(answer => answer.Status != AisStatus.Ok).OrderBy(answer => answer.Status == AisStatus.TryAgain).FirstOrDefault();
-        for (var index = _batch.Count - 1; index >= 0; index--)
+        for (var index = batch.Count - 1; index >= 0; index--)
             if (answers[index].Status == AisStatus.Ok)
-                _batch.RemoveAt(index);
+                batch.RemoveAt(index);
         if (refused is not null)
-            throw new CheckpointException(refused.Status, $"{_made[^1].Checkpoint.Name}: {refused.Reason}");
+            throw new CheckpointException(refused.Status, $"{checkpoint.Name}: {refused.Reason}");
     }
 
     private static ContentOp Op(ExportRecord.Section section) => section.Id.IsDefault
@@ -160,19 +190,26 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     /// <summary>A part of a checkpoint would be taken for all of it.</summary>
     private async Task UndoAsync()
     {
-        foreach (var (link, checkpoint) in _made)
+        foreach (var (name, target) in _made)
         {
             try
             {
-                await link.CallAsync(client => client.UnlinkAsync(checkpoint.Name, CancellationToken.None), CancellationToken.None);
+                await target.Link.CallAsync(client => client.UnlinkAsync(name, CancellationToken.None), CancellationToken.None);
             }
             catch (Exception fault) when (fault is CheckpointException or CliFailure)
             {
-                terminal.Error.WriteLine($"checkpoint: note: {checkpoint.Name} may be there in part: delete it with 'checkpoint unlink'");
+                terminal.Error.WriteLine($"checkpoint: note: {name} may be there in part: delete it with 'checkpoint unlink'");
             }
         }
 
-        if (_deleted.Count > 0)
+        if (!_deleted.IsEmpty)
             terminal.Error.WriteLine($"checkpoint: note: what --replace has deleted is in {kept}: 'checkpoint import' makes it again: {string.Join(", ", _deleted)}");
+    }
+
+    /// <param name="Retention">Nanoseconds.</param>
+    private sealed record Target(HostLink Link, long Retention)
+    {
+        /// <summary>Set by its first step.</summary>
+        public ICheckpoint Opened { get; set; } = null!;
     }
 }
