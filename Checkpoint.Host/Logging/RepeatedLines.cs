@@ -1,12 +1,13 @@
 using System.Text.RegularExpressions;
 using Akka.Event;
+using Checkpoint.Actors.Checkpoints;
 
 namespace Checkpoint.Host.Logging;
 
 /// <summary>
 /// Bounds what repeats itself, kind by kind: the first lines of a kind at once, then their number once a minute, and once that there are no more. A kind is a
 /// line's level, class, actor and text, but for numbers that stand alone. Warnings and errors are bounded, and Akka's information, not our own: a host whose peer
-/// is away would write tens of lines a second otherwise. For one thread.
+/// is away would write tens of lines a second otherwise. The creations and deletions of all checkpoints are one more kind. For one thread.
 /// </summary>
 public sealed partial class RepeatedLines(TimeProvider clock)
 {
@@ -17,21 +18,28 @@ public sealed partial class RepeatedLines(TimeProvider clock)
 
     public const int OursAtOnce = 5;
 
+    /// <summary>Lines in each minute about creations and deletions. An operator searches them, so only a flood is cut.</summary>
+    public const int LifeCyclesAtOnce = 600;
+
     /// <summary>Above it all further kinds count as one.</summary>
     public const int KindsMax = 256;
 
     private const int KindCharsMax = 512;
+
+    private static readonly string Entities = typeof(CheckpointActor).FullName!;
 
     private readonly Dictionary<string, Kind> _kinds = [];
 
     /// <returns>Whether the line is written; if not, it is counted.</returns>
     public bool Admits(LogLine line)
     {
-        if (line.Level < (line.IsAkkas ? LogLevel.InfoLevel : LogLevel.WarningLevel))
+        var isLifeCycle = line.Level == LogLevel.InfoLevel && line.Category == Entities;
+        if (!isLifeCycle && line.Level < (line.IsAkkas ? LogLevel.InfoLevel : LogLevel.WarningLevel))
             return true;
 
-        var kind = KindOf(line);
-        if (kind.Written < (line.IsAkkas ? AkkaAtOnce : OursAtOnce))
+        var kind = KindOf(isLifeCycle ? Entities : KeyOf(LineFormat.Text(line)), line);
+        var atOnce = line.IsAkkas ? AkkaAtOnce : OursAtOnce;
+        if (kind.Written < (isLifeCycle ? LifeCyclesAtOnce : atOnce))
         {
             kind.Written++;
             return true;
@@ -50,11 +58,13 @@ public sealed partial class RepeatedLines(TimeProvider clock)
             {
                 yield return Count(kind);
                 kind.Begin(clock.GetTimestamp());
+                if (key == Entities)
+                    kind.Written = 0;
                 continue;
             }
 
             _kinds.Remove(key);
-            if (kind.HeldBefore > 0)
+            if (kind.HeldBefore > 0 && key != Entities)
                 yield return Line(kind, $"no more like this for a minute; {kind.HeldBefore} were suppressed in all");
         }
     }
@@ -62,10 +72,9 @@ public sealed partial class RepeatedLines(TimeProvider clock)
     /// <returns>The counts as they are: the log ends.</returns>
     public IEnumerable<LogLine> All() => _kinds.Values.Where(kind => kind.Held > 0).Select(Count);
 
-    private Kind KindOf(LogLine line)
+    private Kind KindOf(string key, LogLine line)
     {
-        var key = KeyOf(LineFormat.Text(line));
-        if (!_kinds.ContainsKey(key) && _kinds.Count >= KindsMax)
+        if (key != Entities && !_kinds.ContainsKey(key) && _kinds.Count >= KindsMax)
             key = "";
         if (!_kinds.TryGetValue(key, out var kind))
             _kinds[key] = kind = new Kind(clock.GetTimestamp(), line);

@@ -1,4 +1,5 @@
 using Akka.Event;
+using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Host.Logging;
 using Microsoft.Extensions.Time.Testing;
 
@@ -58,6 +59,23 @@ public sealed class RepeatedLinesTests
             Log(new Warning("s", typeof(Akka.Cluster.Member), $"no answer from host-{peer}.example"));
 
         Assert.Equal(RepeatedLines.KindsMax + 1, _written.Count);
+    }
+
+    [Fact(DisplayName = "A flood of creations is counted, hides no warning, and the next minute has its lines again")]
+    public void Creations()
+    {
+        for (var number = 0; number < RepeatedLines.LifeCyclesAtOnce + 50; number++)
+            Log(new Info("s", typeof(CheckpointActor), $"name-{number}x: created"));
+        Log(new Warning("s", typeof(CheckpointActor), "orders: was lost"));
+        _clock.Advance(RepeatedLines.Interval);
+        _written.AddRange(_lines.Due().Select(Plain));
+        Log(new Info("s", typeof(CheckpointActor), "later: created"));
+
+        Assert.Collection(
+            _written.Skip(RepeatedLines.LifeCyclesAtOnce),
+            line => Assert.EndsWith("orders: was lost", line, StringComparison.Ordinal),
+            line => Assert.EndsWith("(50 more like this in 60 s)", line, StringComparison.Ordinal),
+            line => Assert.EndsWith("later: created", line, StringComparison.Ordinal));
     }
 
     private static string Plain(LogLine line) => LineFormat.Format(line, LogFormat.Plain);
