@@ -2,8 +2,8 @@
 # Measures one figure of docs/PERFORMANCE.md. Use an otherwise quiet machine.
 # usage: tools/Checkpoint.Trials/measure.sh FIGURE [OPTION...]
 #   lifecycle     [--rounds 3] [--warm 60] [--seconds 20] [--same] [--against REVISION]     (strace, sqlite3)
-#       A C program creates, closes and unlinks checkpoints, with new names or always the --same. For each checkpoint: the times of the calls,
-#       the CPU time of three hosts above idle, their context switches and, in a run under strace, their system calls and journal rows.
+#       A C program creates, closes and unlinks checkpoints at the level background, with new names or always the --same. For each checkpoint:
+#       the times of the calls, the CPU time of three hosts above idle, their context switches and, under strace, system calls and journal rows.
 #       The default warm-up outlasts the entities of the first checkpoints, which stop after 35 s: that is part of the cost.
 #   idle          [--rounds 1] [--warm 60] [--seconds 30] [--threads] [--against REVISION]
 #       CPU time, context switches and memory of three hosts that hold 300 KiB and get no call. --threads: also by thread, for the first host.

@@ -1,13 +1,15 @@
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>
-/// What the levels cost, for synchronous writes of 1 KiB by turns: background beside memory on the same three hosts, and fsync beside etcd and beside Redis with
+/// What the levels cost, for synchronous writes of 1 KiB by turns: background beside memory on the same three hosts, both levels beside etcd, and Redis with
 /// <c>appendfsync always</c>.
 /// </summary>
 public sealed class DiskTrial(TrialOptions options) : Trial(options)
 {
     private const int Bytes = 1024;
     private const int WarmRounds = 3;
+
+    private static readonly string[] Services = ["memory", "background", "fsync", "etcd", "redis"];
 
     /// <summary>The members of etcd have its default timing, and no TLS, since the hosts have none.</summary>
     protected override async Task RunScenarioAsync()
@@ -26,13 +28,15 @@ public sealed class DiskTrial(TrialOptions options) : Trial(options)
 
     private void Write(List<(int Clients, string Service, PeerSample Sample)> samples)
     {
-        Report.Say("| clients | memory | background | background / memory | fsync | etcd | fsync / etcd | Redis, appendfsync always |");
-        Report.Say("|--:|--:|--:|--:|--:|--:|--:|--:|");
+        Report.Say("| clients | memory | background | fsync | etcd | Redis, appendfsync always | background / memory | background / etcd | fsync / etcd |");
+        Report.Say("|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
         foreach (var row in samples.GroupBy(one => one.Clients))
         {
             var rate = row.GroupBy(one => one.Service).ToDictionary(service => service.Key, service => PeerSample.MedianOf([.. service.Select(one => one.Sample)]).OperationsPerSecond);
-            Report.Say(FormattableString.Invariant(
-                $"| {row.Key} | {rate["memory"]:0} | {rate["background"]:0} | {rate["background"] / rate["memory"]:0.00} | {rate["fsync"]:0} | {rate["etcd"]:0} | {rate["fsync"] / rate["etcd"]:0.00} | {rate["redis"]:0} |"));
+            var rates = Services.Select(service => rate[service].ToString("0", CultureInfo.InvariantCulture));
+            double[] ratios = [rate["background"] / rate["memory"], rate["background"] / rate["etcd"], rate["fsync"] / rate["etcd"]];
+            var cells = rates.Concat(ratios.Select(ratio => ratio.ToString("0.00", CultureInfo.InvariantCulture)));
+            Report.Say($"| {row.Key} | {string.Join(" | ", cells)} |");
         }
 
         Report.Say("");
@@ -44,7 +48,7 @@ public sealed class DiskTrial(TrialOptions options) : Trial(options)
         List<(int Clients, string Service, PeerSample Sample)> samples = [];
         for (var round = 1 - WarmRounds; round <= Math.Max(1, rounds); round++)
             foreach (var clients in (int[])[1, 8])
-                foreach (var service in (string[])["memory", "background", "fsync", "etcd", "redis"])
+                foreach (var service in Services)
                 {
                     var row = new PeerRow($"{service}-{clients}", PeerClient.C, PeerOperation.SyncWrite, Bytes, clients);
                     var sample = service == "etcd"

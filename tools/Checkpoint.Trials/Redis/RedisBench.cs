@@ -3,7 +3,7 @@ using Checkpoint.Trials.Peers;
 namespace Checkpoint.Trials.Redis;
 
 /// <summary>
-/// The same hiredis clients against our Redis endpoint and against Redis, by turns; then idle connections and a large SCAN.
+/// The same hiredis clients against our Redis endpoint and against Redis, by turns; then pipelines, idle connections and a large SCAN.
 /// </summary>
 public sealed class RedisBench(TrialOptions options) : RedisTrial(options)
 {
@@ -11,6 +11,8 @@ public sealed class RedisBench(TrialOptions options) : RedisTrial(options)
     private const int Connections = 50;
     private const int IdleConnections = 2000;
     private const int Keys = 1_000_000;
+    private const int PipelineDepth = 16;
+    private const int PipelinedRequests = 200_000;
 
     protected override async Task RunScenarioAsync()
     {
@@ -18,8 +20,42 @@ public sealed class RedisBench(TrialOptions options) : RedisTrial(options)
         await ScopeAsync(IdleAsync);
         await using (var redis = await RedisServers.StartAsync(
             Options.Program("redis-server"), Path.Combine(Site.Directory, "redis"), Cancel))
-            await CompareAsync(Math.Max(1, Options.Number("rounds")), $"{Ports[0]}:{Password}", $"{redis.Port}");
+        {
+            var rounds = Math.Max(1, Options.Number("rounds"));
+            await CompareAsync(rounds, $"{Ports[0]}:{Password}", $"{redis.Port}");
+            await ComparePipelinesAsync(rounds, ["-p", $"{Ports[0]}", "-a", Password], ["-p", $"{redis.Port}"]);
+        }
+
         await ScanAsync();
+    }
+
+    /// <summary>A pipeline cannot wait for replicas after each command, so Redis answers here before they have the write.</summary>
+    private async Task ComparePipelinesAsync(int rounds, string[] ours, string[] theirs)
+    {
+        // SET comes first, so that GET finds its keys.
+        foreach (var command in (string[])["SET", "GET", "INCR"])
+        {
+            List<double> own = [];
+            List<double> other = [];
+            for (var round = 1 - WarmRounds; round <= rounds; round++)
+            {
+                own.Add(await PipelinedRateAsync(ours, command));
+                other.Add(await PipelinedRateAsync(theirs, command));
+                Console.Error.WriteLine($"round {round}/{rounds}  {command} in pipelines  {own[^1]:0}/s  {other[^1]:0}/s");
+            }
+
+            var rate = own.Skip(WarmRounds).Median();
+            var otherRate = other.Skip(WarmRounds).Median();
+            Report.Say($"| {command}, {PipelineDepth} in a pipeline | {rate:0} | Redis without WAIT | {otherRate:0} | {rate / otherRate:0.00} |");
+        }
+    }
+
+    private async Task<double> PipelinedRateAsync(string[] server, string command)
+    {
+        string[] load = ["-c", $"{Connections}", "-P", $"{PipelineDepth}", "-n", $"{PipelinedRequests}", "-r", "100000", "-d", "64"];
+        var table = await ProgramRun.TextOfAsync("", ["redis-benchmark", .. server, .. load, "--csv", "-t", command], Cancel);
+        var row = table.Split('\n').Last(line => line.StartsWith($"\"{command}\"", StringComparison.Ordinal));
+        return double.Parse(row.Split(',')[1].Trim('"'), CultureInfo.InvariantCulture);
     }
 
     private async Task CompareAsync(int rounds, string ours, string theirs)

@@ -6,6 +6,7 @@ need_positive rounds seconds
 need "strace sqlite3" strace sqlite3
 settle_seconds=$((warm < 10 ? warm : 10)) rest_seconds=$((seconds < 10 ? seconds : 10))
 [ "$same" = 0 ] && kind=new || kind=same
+settings=(--set=checkpoint.store.level=background)
 
 # ROOT NAME COUNT BEGIN: medians and p99 of create, close, unlink and all three, in µs; lives a second
 live() {
