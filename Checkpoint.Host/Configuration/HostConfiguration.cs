@@ -11,6 +11,7 @@ using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Store;
 using Checkpoint.Host.Compatibility;
 using Checkpoint.Host.Journal;
 using Checkpoint.Host.Limits;
@@ -75,7 +76,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
             throw new ConfigurationFaultsException([.. faults.Select(fault => OldTransportKeys.NameOldKey(fault, own))]);
 
         var seeds = own.GetStringList(NetworkRules.Seeds).Select(Address.Parse).ToImmutableList();
-        var configuration = new HostConfiguration(options, node, seeds, ForAkka(whole, options, node.Machine.Levels.AnySaved)) { Warnings = [.. warnings.Distinct()] };
+        var configuration = new HostConfiguration(options, node, seeds, ForAkka(whole, options, node.Machine.Levels)) { Warnings = [.. warnings.Distinct()] };
         if (process is not null)
             configuration = new LimitRules(process, own.HasPath, faults).Apply(configuration);
         return faults.Count == 0 ? configuration : throw new ConfigurationFaultsException(faults);
@@ -101,7 +102,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         Faults = options.Faults is { } faults ? new FaultSwitch(faults) : FaultSwitch.Off,
     };
 
-    private static Config ForAkka(Config configuration, HostOptions options, bool hasStore)
+    private static Config ForAkka(Config configuration, HostOptions options, SaveLevels levels)
     {
         var journal = options.Journal;
         var kind = journal.IsSqlite
@@ -112,10 +113,12 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
             text = $"{Registers(JournalPlugins[0], "entities")}\n{Registers(JournalPlugins[1], "views")}";
         if (journal.IsSqlite)
             text += "\nakka.persistence.journal.sql.plugin-dispatcher = checkpoint-journal-dispatcher";
-        if (hasStore)
+        if (levels.AnySaved)
             text += $"\n{DurableStore.Settings}";
-        if (hasStore && journal.IsSqlite)
-            text += string.Concat(JournalPlugins.Select(plugin => $"\n{plugin}.{SqliteJournal.SyncKey} = on"));
+
+        // D5. Without the level fsync, it is enough to sync the entities' rows before each commit of the store.
+        if (levels.AnySaved && journal.IsSqlite)
+            text += $"\n{JournalPlugins[0]}.{SqliteJournal.SyncKey} = {(levels.AnyFsync ? "on" : "off")}\n{JournalPlugins[1]}.{SqliteJournal.SyncKey} = on";
 
         return ConfigurationFactory.ParseString($"{NetworkRules.Seeds} = []\n{text}\n{Transport(options)}")
             .WithFallback(configuration)

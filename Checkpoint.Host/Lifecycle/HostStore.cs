@@ -4,6 +4,7 @@ using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Store;
 using Checkpoint.Actors.Views;
 using Checkpoint.Host.Configuration;
+using Checkpoint.Host.Journal;
 using Checkpoint.Host.Store;
 using Checkpoint.Protocol;
 
@@ -94,6 +95,9 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
             Predecessors = [required.Host];
         if (configuration.Options.HostsMoveTogether && newest?.Hosts.Any(host => host.Address == self.Address) == false)
             Predecessors = [.. newest.Hosts.Where(host => !configuration.Seeds.Any(seed => HostIds.Of(seed) == host.Address))];
+
+        if (configuration.Options.Journal is { IsSqlite: true } journal && !configuration.Node.Machine.Levels.AnyFsync)
+            _opened.Rows.BeforeCommit = () => SqliteConnections.SyncLog(journal.File);
 
         var checkpoints = _opened.Contents!.Checkpoints;
         log.Info(

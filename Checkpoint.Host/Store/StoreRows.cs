@@ -29,6 +29,9 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
 
     public long Bytes => _file.Bytes;
 
+    /// <summary>D5: makes the journal as durable as the content that is about to be committed. If it throws, the commit fails.</summary>
+    public Action BeforeCommit { get; set; } = () => { };
+
     /// <returns>Where the files are now.</returns>
     public static string MoveAside(string directory)
     {
@@ -50,7 +53,11 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
 
     public void Delete(long first, long last) => _file.Delete(first, last);
 
-    public void Commit(long number, Action write) => Guard(() => _file.Commit(number, write));
+    public void Commit(long number, Action write)
+    {
+        BeforeCommit();
+        Guard(() => _file.Commit(number, write));
+    }
 
     public bool Shrink()
     {
@@ -62,6 +69,7 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
     /// <summary>The old files stay where they are until the new ones are complete.</summary>
     public void Replace(long number, Action write)
     {
+        BeforeCommit();
         var draft = Path.Combine(directory, DraftName);
         _file.Dispose();
         Directory.CreateDirectory(directory, PrivateDirectory);

@@ -44,6 +44,19 @@ public sealed class StoreFileTests : IDisposable
         Assert.All(Directory.GetFiles(Store), file => Assert.Equal(StoreFile.Private, File.GetUnixFileMode(file)));
     }
 
+    [Fact(DisplayName = "D5: nothing is committed before the journal is on disk")]
+    public void Journal_first()
+    {
+        using (var opened = Open())
+        {
+            opened.Rows.BeforeCommit = () => throw new IOException("the journal's disk has failed");
+            Assert.Throws<IOException>(() => Commit(opened, [Create(1)]));
+        }
+
+        using var again = Open();
+        Assert.Empty(again.Contents!.Checkpoints);
+    }
+
     [Theory(DisplayName = "A deletion gives the room back in steps, also after a restart; at protocol 4 it keeps format 1")]
     [InlineData(4, 1)]
     [InlineData(5, 2)]

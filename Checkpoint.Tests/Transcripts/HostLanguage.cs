@@ -40,6 +40,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   journal in a server          before the hosts start            journal loses 2          its newest rows
 ///   stores fsync                 before the hosts start: each has a store, and saves every checkpoint at that level (or background)
 ///   disk a hangs                 no commit of its store ends       disk a works             disk a wiped: under its running host
+///   disk a commits               how many its store has made
 ///   memory a short               nothing may grow there
 ///   protocol 4                   before the hosts start            start d old              it reports the previous release
 ///   upgrade at a                 protocols: that of each host      readiness at a           how it judges the hosts of its view
@@ -130,6 +131,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["disk", var name, "hangs" or "works"]:
                 _hosts.DiskOf(name).Hangs = words[2] == "hangs";
+                break;
+            case ["disk", var name, "commits"]:
+                Say($"{name} has made {_hosts.DiskOf(name).Commits} commits");
                 break;
             case ["disk", var name, "wiped"]:
                 _hosts.DiskOf(name).Wipe();

@@ -14,6 +14,8 @@ internal sealed class TranscriptDisk(string node)
     /// <summary>No commit ends while it is set.</summary>
     public bool Hangs { get; set; }
 
+    public int Commits { get; private set; }
+
     /// <summary>Loads the store as a starting host does.</summary>
     public StoreContents Open()
     {
@@ -26,6 +28,7 @@ internal sealed class TranscriptDisk(string node)
         try
         {
             _store!.Commit(batch);
+            Commits++;
             return new(null, 0, 0);
         }
         catch (StoreDamagedException damage)

@@ -31,6 +31,9 @@ internal sealed class Saver(
     private bool _triedDeletions;
     private bool _needsRewrite;
 
+    /// <summary>A deleted checkpoint is on disk, so the next batch begins at once. One that was never saved is not worth a commit.</summary>
+    private bool _hasStoredDeletion;
+
     /// <summary>The next batch is committed even if it is empty, to learn whether the store is intact and how large it is.</summary>
     private bool _mustCommit;
 
@@ -66,11 +69,19 @@ internal sealed class Saver(
             Dispose(staged);
         if (replica.Saving is { } saving && (saving.Submitted >= 0 || replica.IsFull))
             loaded.MarkUnloaded(replica.Id);
-        replica.Saving = new() { DeferredUpTo = replica.Saving?.DeferredUpTo ?? 0 };
+        replica.Saving = new()
+        {
+            DeferredUpTo = replica.Saving?.DeferredUpTo ?? 0,
+            HasStoredEarlierTable = replica.Saving is { Submitted: >= 0 } or { HasStoredEarlierTable: true },
+        };
         barriers.End(replica);
     }
 
-    public void OnDeleted(Replica replica) => Delete(replica.Id);
+    public void OnDeleted(Replica replica)
+    {
+        _hasStoredDeletion |= replica.Saving is { HasStoredEarlierTable: true };
+        Delete(replica.Id);
+    }
 
     public void OnAdopted() => _waiting.Clear();
 
@@ -137,7 +148,7 @@ internal sealed class Saver(
             return;
         if (context.Now >= _nextAt || (_stops.Count > 0 && Failure is null))
             SubmitAll();
-        else if (Failure is null && (_waiting.Count > 0 || _deleted.Count > 0))
+        else if (Failure is null && (_waiting.Count > 0 || _hasStoredDeletion))
             Submit(CaptureEach([.. _waiting.Keys]), loaded.Metadata!);
         if (_stops.Count > 0 && _inFlight is null && _dirty.Count == 0 && !_needsRewrite)
             AnswerStops(AisStatus.Ok);
@@ -259,6 +270,7 @@ internal sealed class Saver(
             IsRewrite = _needsRewrite,
         };
         _mustCommit = false;
+        _hasStoredDeletion = false;
         _deleted.Clear();
         _inFlight = (batch, captures, captures.Count == 0 ? context.Now : captures.Min(capture => capture.Since));
         context.Out(new MachineOutput.Map(new SectionMapProtocol.Save(batch)));

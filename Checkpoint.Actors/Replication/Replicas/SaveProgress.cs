@@ -9,6 +9,9 @@ internal sealed class SaveProgress
     /// <summary>The last update of the current table that is on disk or in the batch in flight.</summary>
     public long Submitted { get; set; } = -1;
 
+    /// <summary>A table that this replica has since discarded went into a batch.</summary>
+    public bool HasStoredEarlierTable { get; init; }
+
     /// <summary>Writes up to this sequence were acknowledged without waiting for this store.</summary>
     public long DeferredUpTo { get; set; }
 

@@ -22,4 +22,25 @@ public static class SqliteConnections
         command.CommandText = Settings + (syncs ? "FULL" : "NORMAL");
         command.ExecuteNonQuery();
     }
+
+    /// <summary>
+    /// Makes all that any host has committed durable. SQLite syncs the database itself before it reuses or deletes the log, so the log is
+    /// enough. SQLite holds no lock on the log, so closing this handle ends none.
+    /// </summary>
+    /// <returns>False if there is no log, as when no host has the journal open.</returns>
+    /// <exception cref="IOException">The disk has failed.</exception>
+    public static bool SyncLog(string file)
+    {
+        try
+        {
+            var database = File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file;
+            using var log = File.OpenHandle($"{database}-wal", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            RandomAccess.FlushToDisk(log);
+            return true;
+        }
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return false;
+        }
+    }
 }

@@ -27,6 +27,18 @@ public sealed class HostConfigurationTests
         Assert.False(host.Akka.GetBoolean("akka.actor.serialization-settings.allow-unregistered-types", true));
     }
 
+    [Theory(DisplayName = "D5: with stores a view waits for the disk, and an entity's row only if a name can have the level fsync")]
+    [InlineData("checkpoint.store.level = memory", false, false)]
+    [InlineData("checkpoint.store.level = background", true, false)]
+    [InlineData("checkpoint.store.fsync = [orders]", true, true)]
+    public void Journal_syncs(string setting, bool views, bool entities)
+    {
+        var host = HostConfiguration.Load(Repository.PathOf("hocon/node1.conf"), [setting]);
+
+        Assert.Equal(views, host.Akka.GetBoolean("akka.persistence.journal.views.sync"));
+        Assert.Equal(entities, host.Akka.GetBoolean("akka.persistence.journal.sql.sync"));
+    }
+
     [Fact(DisplayName = "A host can read what members send it before it has used Akka's extensions itself")]
     public void Serializers_of_extensions()
     {

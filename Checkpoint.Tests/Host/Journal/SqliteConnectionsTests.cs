@@ -24,5 +24,25 @@ public sealed class SqliteConnectionsTests : IDisposable
         }
     }
 
+    [Fact(DisplayName = "D5: the journal's log is found behind a link, and a closed or missing journal fails no commit of the store")]
+    public void Log()
+    {
+        var link = $"{_file}.link";
+        File.CreateSymbolicLink(link, _file);
+        using (var connection = new SqliteConnection($"Data Source={link};Pooling=False"))
+        {
+            connection.Open();
+            using var command = connection.CreateCommand();
+            command.CommandText = "PRAGMA journal_mode = WAL; CREATE TABLE journal (row)";
+            command.ExecuteNonQuery();
+            Assert.True(SqliteConnections.SyncLog(link));
+            Assert.True(SqliteConnections.SyncLog(_file));
+        }
+
+        Assert.False(SqliteConnections.SyncLog(link));
+        File.Delete(link);
+        Assert.False(SqliteConnections.SyncLog(link));
+    }
+
     public void Dispose() => File.Delete(_file);
 }
