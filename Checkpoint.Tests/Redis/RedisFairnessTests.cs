@@ -35,8 +35,9 @@ public sealed partial class RedisFairnessTests : IAsyncLifetime
         var healthy = await ConnectAsync("default");
         var watcher = await ConnectAsync("noisy");
         await watcher.SayAsync($"SET big {Large}");
+        var requests = string.Concat(Enumerable.Repeat(RespClient.Encode(command.Split(' ')), 20));
         foreach (var stalled in await ConnectAsync("noisy", 20))
-            await stalled.SendAsync(string.Concat(Enumerable.Repeat(RespClient.Encode(command.Split(' ')), 20)));
+            await stalled.SendAsync(requests);
         await Eventually.TrueAsync("full buffers", async () => await BufferedAsync(watcher) > Budget - Large.Length);
 
         for (var round = 0; round < 5; round++)
@@ -44,7 +45,15 @@ public sealed partial class RedisFairnessTests : IAsyncLifetime
 
         Assert.InRange(await BufferedAsync(watcher), 0, 2 * Budget);
         var warning = Host.NextWarningAsync();
-        await _cluster.AdvanceUntilAsync(warning);
+
+        // The waiting commands can time out while the kernel still takes replies, so new ones must keep waiting for the buffers.
+        while (!warning.IsCompleted)
+        {
+            var late = await ConnectAsync("noisy");
+            await late.SendAsync(requests);
+            await _cluster.AdvanceAsync(TimeSpan.FromSeconds(2));
+        }
+
         Assert.Matches("of the user noisy from 127.0.0.1 was closed: .* unread for 3 s, while others wait", await warning);
         Assert.Equal("+PONG", await healthy.SayAsync("PING"));
     }
