@@ -51,6 +51,7 @@ public sealed partial class RedisFairnessTests : IAsyncLifetime
         {
             var late = await ConnectAsync("noisy");
             await late.SendAsync(requests);
+            await AwaitNoProgressAsync();
             await _cluster.AdvanceAsync(TimeSpan.FromSeconds(2));
         }
 
@@ -141,6 +142,18 @@ public sealed partial class RedisFairnessTests : IAsyncLifetime
 
     [GeneratedRegex(@"tot-mem=(\d+)")]
     private static partial Regex TotalMemory();
+
+    /// <summary>The kernel takes replies in real time, and the test's clock must not run ahead of that.</summary>
+    private Task AwaitNoProgressAsync()
+    {
+        const int Polls = 3;
+        List<long> seen = [];
+        return Eventually.TrueAsync("a stalled reply", () =>
+        {
+            seen.Add(_cluster.CommandsAnswered);
+            return Task.FromResult(seen.Count > Polls && seen[^1] == seen[^(Polls + 1)]);
+        });
+    }
 
     private async Task<RespClient> ConnectAsync(string user) => (await ConnectAsync(user, 1))[0];
 

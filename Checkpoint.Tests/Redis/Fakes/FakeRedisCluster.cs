@@ -70,6 +70,9 @@ internal sealed class FakeRedisCluster : IDisposable
         await Eventually.TrueAsync("the server reads", () => Task.FromResult(counters[RedisCount.Commands] > before));
     }
 
+    /// <summary>By the first host.</summary>
+    public long CommandsAnswered => _servers[0].Counters[RedisCount.Commands];
+
     /// <summary>Advances all clocks, rounded up to whole ticks of the servers, and ends when the servers have done what was due.</summary>
     public async Task AdvanceAsync(TimeSpan time)
     {
