@@ -2,8 +2,8 @@ namespace Checkpoint.Redis;
 
 /// <summary>
 /// One checkpoint, shared by this host's connections that have the same right to it. Writes and scripts wait in one queue, and those that
-/// have gathered during a commit form the next transaction. So they never conflict with each other, and share the cost of replication.
-/// Thread-safe.
+/// have gathered during a commit form the next transaction, so they share the cost of replication. During the commit of a full batch, the
+/// queue goes on with the other connections. A connection is in one commit at a time, which keeps its commands in order. Thread-safe.
 /// <code>
 ///   run --all read, changes--> commit --ok--> reply        run --all read, no change--> reply
 ///    ^  `--a read missed--> lookup --.   `--conflict--.
@@ -15,9 +15,6 @@ internal sealed class Database(
     RedisGrant grant, IRedisHost host, MajorityWatch majority, TimeSpan timeout, SemaphoreSlim scripts, RedisCounters counters,
     MemoryGuard memory)
 {
-    /// <summary>A batch ends at this many commands or keys, so that hosts apply it in one step.</summary>
-    private const int BatchMax = 100;
-
     private const int BatchMaxBytes = 64 * 1024;
     private const int ConflictsBeforePriority = 2;
 
@@ -28,12 +25,13 @@ internal sealed class Database(
 
     private readonly Lock _gate = new();
     private readonly WorkQueue _queue = new();
+    private readonly CommitsInFlight _inFlight = new();
     private volatile Task<DatabaseHandle>? _handle;
     private Task _check = Task.CompletedTask;
     private bool _isRunning;
 
     /// <summary>It shrinks while commands are refused, because finding the one in a large batch that has caused it takes many commits.</summary>
-    private int _batchMax = BatchMax;
+    private int _batchMax = Batch.CountMax;
 
     public long Evicted => memory.Evicted;
 
@@ -137,7 +135,13 @@ internal sealed class Database(
             var running = RunBatchAsync(batch);
             var hasWaited = !running.IsCompleted;
             await running;
-            _batchMax = batch.WasRefused ? Math.Max(1, batch.Count) : Math.Min(BatchMax, 2 * _batchMax);
+            if (batch.Paused is { } paused)
+            {
+                EndOverlap(batch, paused);
+                return;
+            }
+
+            _batchMax = batch.WasRefused ? Math.Max(1, batch.Count) : Math.Min(Batch.CountMax, 2 * _batchMax);
             if (batch.Count == 0)
             {
                 _ = PauseAsync(batch.Works[0], batch.Wait!);
@@ -180,8 +184,45 @@ internal sealed class Database(
         {
             var works = _queue.Peek(_batchMax);
             _isRunning = works.Count > 0;
-            return _isRunning ? new(works) : null;
+            return _isRunning ? new(works) { IsQueued = true } : null;
         }
+    }
+
+    /// <summary>A memory limit is judged by the commits that this host has applied, so a database with a limit commits one batch at a time.</summary>
+    private bool MayOverlap(Batch batch) => batch is { IsQueued: true, IsFull: true, IsFirstTry: true } && !memory.HasLimit && _inFlight.HasRoom;
+
+    /// <summary>Another run of the queue takes over, with the connections that have no command in this commit.</summary>
+    private void BeginOverlap(Batch batch, Task commit, Keyspace keys)
+    {
+        _inFlight.Add(commit, keys.ChangedIds);
+        batch.Paused = [.. batch.Works.Take(batch.Count).Select(static work => work.Source)];
+        lock (_gate)
+        {
+            foreach (var source in batch.Paused)
+                _queue.Pause(source);
+            _isRunning = false;
+        }
+
+        StartQueue();
+    }
+
+    /// <summary>If the commit has failed, its commands stay in the queue, because only one run of the queue may run commands.</summary>
+    private void EndOverlap(Batch batch, HashSet<CommandSource> paused)
+    {
+        var works = batch.Works[..batch.Count];
+        lock (_gate)
+        {
+            foreach (var source in paused)
+                _queue.Resume(source);
+            if (batch.IsDone)
+                works.ForEach(_queue.Remove);
+            else
+                works.ForEach(static work => work.IsRetried = true);
+        }
+
+        StartQueue();
+        if (batch.IsDone)
+            Answer(works);
     }
 
     /// <summary>The other connections go on while this one waits.</summary>
@@ -202,11 +243,13 @@ internal sealed class Database(
     /// <summary>Shortens the batch to the commands that have their final reply. There are none if the first has to wait.</summary>
     private async Task RunBatchAsync(Batch batch)
     {
-        Reply? error = null;
+        Reply error;
         try
         {
-            for (var isDone = false; !isDone;)
-                isDone = await TryRunAsync(batch);
+            do
+                batch.IsDone = await TryRunAsync(batch);
+            while (batch is { IsDone: false, Paused: null });
+            return;
         }
         catch (Exception refused) when (refused is ReplyException or LimitException)
         {
@@ -219,7 +262,8 @@ internal sealed class Database(
             error = new Reply.Error($"ERR outcome unknown: {bug.GetType().Name}; the host's log has the details");
         }
 
-        for (var index = 0; error is not null && index < batch.Count; index++)
+        batch.IsDone = true;
+        for (var index = 0; index < batch.Count; index++)
             batch.Works[index].Fail(error);
     }
 
@@ -237,8 +281,18 @@ internal sealed class Database(
                 return true;
             var asksPriority = keys.HasChanges && batch.Conflicts >= ConflictsBeforePriority;
             var transaction = keys.ToTransaction() with { AsksPriority = asksPriority };
+            if (batch.IsQueued && _inFlight.LastChanging(transaction.Conditions) is { } earlier)
+            {
+                // The batch of that commit reports its failure.
+                await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return false;
+            }
+
             await memory.MakeRoomAsync(handle, transaction, keys.PatchGrowth);
-            var isCommitted = await handle.CommitAsync(transaction);
+            var commit = handle.CommitAsync(transaction);
+            if (MayOverlap(batch))
+                BeginOverlap(batch, commit, keys);
+            var isCommitted = await commit;
             if (isCommitted)
                 return true;
             counters.Add(RedisCount.Conflicts, keys.HasOverdueKey ? 0 : 1); // An expiry is no sign of contention.
@@ -311,7 +365,7 @@ internal sealed class Database(
         {
             do
                 batch.Works[count++].Run(keys);
-            while (count < batch.Count && keys is { Count: < BatchMax, Bytes: < BatchMaxBytes }
+            while (count < batch.Count && keys is { Count: < Batch.CountMax, Bytes: < BatchMaxBytes }
                 && host.Clock.GetElapsedTime(began) < BatchMaxTime);
         }
         catch (Exception ended) when (ended is LimitException or MissingPageException && keys.NeedsLookup)
@@ -322,20 +376,5 @@ internal sealed class Database(
         {
             batch.Count = count;
         }
-    }
-
-    /// <summary>The first <see cref="Count"/> of the waiting commands.</summary>
-    private sealed class Batch(List<Work> works)
-    {
-        public List<Work> Works { get; } = works;
-
-        public int Count { get; set; } = works.Count;
-
-        public int Conflicts { get; set; }
-
-        public bool WasRefused { get; set; }
-
-        /// <summary>What the first command behind the batch waits for.</summary>
-        public WaitException? Wait { get; set; }
     }
 }

@@ -47,6 +47,8 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
 
     public int Count => _keys.Count;
 
+    public IEnumerable<SectionId> ChangedIds => _keys.Values.Where(static key => key.IsChanged).Select(static key => key.Id);
+
     /// <summary>Of all that was read and written.</summary>
     public long Bytes { get; private set; }
 

@@ -31,6 +31,8 @@ internal sealed class MemoryGuard(RedisGrant grant, IRedisHost host, Func<Databa
 
     public long Evicted { get; private set; }
 
+    public bool HasLimit => limitOf() is not null;
+
     /// <param name="patchGrowth">Bytes by which its patches make sections longer.</param>
     /// <exception cref="HostException">There is no room for the transaction.</exception>
     public async ValueTask MakeRoomAsync(DatabaseHandle handle, ContentOp.Transaction transaction, long patchGrowth)

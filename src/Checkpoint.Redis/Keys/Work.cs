@@ -60,6 +60,9 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
 
     public bool IsRead { get; init; }
 
+    /// <summary>It has returned to the queue from a commit that failed. The queue waits for its next commit, so that it gets through.</summary>
+    public bool IsRetried { get; set; }
+
     /// <summary>Of the last run, or why that has not taken effect.</summary>
     public Reply? Reply { get; private set; }
 
