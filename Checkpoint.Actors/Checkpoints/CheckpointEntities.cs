@@ -29,7 +29,6 @@ public static class CheckpointEntities
             throw new ArgumentException("the agent must be there before the entities", nameof(node));
 
         var own = Akka.Cluster.Cluster.Get(system).SelfAddress;
-        var resident = options with { IsResident = true };
         IActorRef? admission = null, caller = null;
         var waker = new Lazy<IActorRef>(() => system.ActorOf(CheckpointWaker.Props(node, options, caller!), "checkpoint-waker"));
         var region = HostShard.Start(system, node.Self, Entity, OnShardStarted);
@@ -41,7 +40,7 @@ public static class CheckpointEntities
 
         // No command is admitted before the caller has told of a view.
         Props Entity(string id) => CheckpointActor.Props(
-            id, node, node.Counters.Entities < options.ResidentMax ? resident : options, RegistryOf, () => new IncarnationId(Guid.NewGuid()), waker.Value, admission!);
+            id, node, options.ForRun(node.Counters.Entities), RegistryOf, () => new IncarnationId(Guid.NewGuid()), waker.Value, admission!);
 
         void OnShardStarted()
         {

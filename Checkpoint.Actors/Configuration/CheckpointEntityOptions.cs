@@ -6,6 +6,12 @@ namespace Checkpoint.Actors.Checkpoints;
 /// <summary>Typed view of the <c>checkpoint.entity</c> block; checkpoint.reference.conf says why each default.</summary>
 public sealed record CheckpointEntityOptions
 {
+    /// <summary>What a running entity takes of the managed heap.</summary>
+    private const int EntityBytes = 14 * 1024;
+
+    /// <summary>Entities that wait longer for their passivation may take <see cref="ContentMaxBytes"/> divided by this.</summary>
+    private const int BudgetDivisor = 16;
+
     /// <value>From 0 s to 10 min.</value>
     public required TimeSpan ReattachGrace { get; init; }
 
@@ -30,8 +36,14 @@ public sealed record CheckpointEntityOptions
     /// <value>Entities, 0 to 1,000,000.</value>
     public int ResidentMax { get; init; }
 
-    /// <summary>This run of an entity is not passivated while its checkpoint is open. Set for each run by <see cref="ResidentMax"/>.</summary>
+    /// <summary>The host's limit for content, from which the budget of its entities follows.</summary>
+    public long ContentMaxBytes { get; init; }
+
+    /// <summary>This run of an entity is not passivated while its checkpoint is open. Set for each run by <see cref="ForRun"/>.</summary>
     public bool IsResident { get; init; }
+
+    /// <summary>This run of an entity waits longer before it is passivated while its checkpoint is open. Set for each run by <see cref="ForRun"/>.</summary>
+    public bool IsWithinBudget { get; init; }
 
     /// <value>1 ms to 1 h.</value>
     public required TimeSpan SweepInterval { get; init; }
@@ -44,6 +56,10 @@ public sealed record CheckpointEntityOptions
 
     /// <value>Pings a second, 10 to 1,000,000.</value>
     public required int PingsPerSecond { get; init; }
+
+    /// <summary>The options of an entity that starts while this many others are running on its host.</summary>
+    public CheckpointEntityOptions ForRun(long running) =>
+        this with { IsResident = running < ResidentMax, IsWithinBudget = running * EntityBytes < ContentMaxBytes / BudgetDivisor };
 
     /// <exception cref="ConfigurationFaultsException">Names every fault of the block.</exception>
     public static CheckpointEntityOptions From(Config root) => OptionsReader.Read(root, Read);

@@ -14,6 +14,12 @@ internal sealed partial class EntityMachine
     /// <summary>Nanoseconds. If journal and note disagree by more than this on the end of a retention, the note wins.</summary>
     private const long RetentionTolerance = AisTime.NanosecondsPerSecond;
 
+    /// <summary>
+    /// An open checkpoint is going to be closed, which needs its entity. With the default times, running for this many times as long costs
+    /// about as much as a second start.
+    /// </summary>
+    private const int OpenIdleFactor = 30;
+
     private long _usedAt = long.MinValue;
 
     /// <summary>The term under which this run removed the notes; 0 if it has only created.</summary>
@@ -40,9 +46,11 @@ internal sealed partial class EntityMachine
     /// <summary>Waiting this long for the end of a retention costs less than a second start.</summary>
     private long RetentionMin => Saturating.Multiply(AisTime.FromTimeSpan(_options.PassivateAfter), 6);
 
+    private TimeSpan IdleMax => _options.IsWithinBudget && State.OpenerCount > 0 ? OpenIdleFactor * _options.PassivateAfter : _options.PassivateAfter;
+
     /// <summary>An entity is not passivated shortly before a retention ends, since it would have to start again at once.</summary>
     private long PassivationTime =>
-        IsAtRest && After(_options.PassivateAfter, _usedAt) is var at && State.NextRetentionEnd > Saturating.Add(at, RetentionMin)
+        IsAtRest && After(IdleMax, _usedAt) is var at && State.NextRetentionEnd > Saturating.Add(at, RetentionMin)
             ? Math.Max(at, _heldBackUntil)
             : AisTime.End;
 

@@ -97,7 +97,8 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
             Counters = new() { ReplicaDifferences = () => held.Differences, ContentBytes = memory.ContentBytes, Pauses = memory.Pauses },
             Transit = new TransitBudgets(options.Sessions.NodeInFlightBytesMax, clock),
         };
-        services = services with { Checkpoints = Context.Watch(CheckpointEntities.Start(Context.System, services, options.Entities)) };
+        var entities = options.Entities with { ContentMaxBytes = options.Machine.BytesMax };
+        services = services with { Checkpoints = Context.Watch(CheckpointEntities.Start(Context.System, services, entities)) };
         Watched(DigestMaker.Props(services), DigestMaker.Name);
         var settings = new SessionSettings(options.Sessions, options.Journal, options.Faults) 
         {

@@ -22,12 +22,15 @@ public sealed class EntityMachineTests
         Assert.Equal(1UL, refused.Of(new RequestId(default, 1))!.Number);
     }
 
-    [Theory(DisplayName = "A resident entity has nothing planned while its checkpoint is open; any other one is passivated")]
-    [InlineData(true, AisTime.End)]
-    [InlineData(false, 2 * Second)]
-    public void Resident(bool isResident, long due)
+    [Theory(DisplayName = "The first entities of a host stay while their checkpoints are open, those within its budget for a minute, and the others for 2 s")]
+    [InlineData(63, AisTime.End)]
+    [InlineData(64, 60 * Second)]
+    [InlineData(9_000, 60 * Second)]
+    [InlineData(10_000, 2 * Second)]
+    public void Resident(int running, long due)
     {
-        var machine = new EntityMachine(A, CheckpointEntityOptions.From(Config.Empty) with { IsResident = isResident }, () => Incarnation(1), new RefusedUnlinks());
+        var options = CheckpointEntityOptions.From(Config.Empty) with { ContentMaxBytes = 2L << 30 };
+        var machine = new EntityMachine(A, options.ForRun(running), () => Incarnation(1), new RefusedUnlinks());
         EntityInput[] creation =
         [
             new EntityInput.Recovered([], 0), new EntityInput.Asked(Create(Opener(A)), this),
