@@ -14,8 +14,8 @@ public sealed class CommandTree
 {
     private const string ExitCodes =
         "Exit codes: 0 done; 1 refused by the service (SA_AIS_ERR_...); 2 wrong command line; 3 no host answers; "
-        + "4 outcome unknown (TIMEOUT); 5 a problem with a local file; 6 and 7, from status: the host is not serving, hosts are missing or not ready; 70 internal error; "
-        + "75, of run --try: another is the leader; 77 no permission; 130 interrupted.";
+        + "4 outcome unknown (TIMEOUT); 5 a problem with a local file; 6 and 7, from status: the host is not serving, hosts are missing or not ready; "
+        + "8, from verify: replicas differ; 70 internal error; 75, of run --try: another is the leader; 77 no permission; 130 interrupted.";
 
     private static readonly (string Title, Func<CommandTree, Command>[] Builds)[] Groups =
     [

@@ -8,8 +8,9 @@ internal static class Glob
     /// <summary>Bytes of the pattern that a match may read again, for each byte of pattern and text.</summary>
     private const int BacktrackingMax = 64;
 
-    public static byte[] Checked(byte[] pattern) =>
-        pattern.Length <= PatternMaxBytes ? pattern : throw new ReplyException($"ERR a pattern may have {PatternMaxBytes} bytes");
+    /// <param name="what">What the error calls it.</param>
+    public static byte[] Checked(byte[] pattern, string what = "pattern") =>
+        pattern.Length <= PatternMaxBytes ? pattern : throw new ReplyException($"ERR a {what} may have {PatternMaxBytes} bytes");
 
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text)
     {

@@ -8,7 +8,7 @@ internal static class SubscriberCommands
 
     public static async Task<Reply> SubscribeAsync(Client client, byte[][] arguments, bool isPattern)
     {
-        var names = arguments.Skip(1).Select(name => Glob.Checked(name).Text()).ToList();
+        var names = arguments.Skip(1).Select(name => Glob.Checked(name, isPattern ? "pattern" : "channel's name").Text()).ToList();
         var account = client.Account!;
         if (account.Activity[UserCount.SubscribedBytes] + names.Sum(Subscriber.BytesOf) > UserMaxBytes)
             throw new ReplyException($"ERR the subscriptions of a user may take {UserMaxBytes >> 20} MiB on one host");
