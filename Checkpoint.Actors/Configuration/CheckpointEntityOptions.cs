@@ -10,7 +10,8 @@ public sealed record CheckpointEntityOptions
     private const int EntityBytes = 14 * 1024;
 
     /// <summary>Entities that wait longer for their passivation may take <see cref="ContentMaxBytes"/> divided by this.</summary>
-    private const int BudgetDivisor = 16;
+    /// <remarks>Each running entity has work to do in a failover, so a larger budget would delay opens then.</remarks>
+    private const int BudgetDivisor = 64;
 
     /// <value>From 0 s to 10 min.</value>
     public required TimeSpan ReattachGrace { get; init; }

@@ -25,8 +25,8 @@ public sealed class EntityMachineTests
     [Theory(DisplayName = "The first entities of a host stay while their checkpoints are open, those within its budget for a minute, and the others for 2 s")]
     [InlineData(63, AisTime.End)]
     [InlineData(64, 60 * Second)]
-    [InlineData(9_000, 60 * Second)]
-    [InlineData(10_000, 2 * Second)]
+    [InlineData(2_300, 60 * Second)]
+    [InlineData(2_400, 2 * Second)]
     public void Resident(int running, long due)
     {
         var options = CheckpointEntityOptions.From(Config.Empty) with { ContentMaxBytes = 2L << 30 };
