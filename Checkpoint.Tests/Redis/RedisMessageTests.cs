@@ -48,6 +48,12 @@ public sealed class RedisMessageTests : IAsyncLifetime
         Assert.Equal("*[$message, $news, $a]; *[$pmessage, $n*, $news, $a]", await _subscriber.ReadAsync(2));
     }
 
+    [Theory(DisplayName = "A subscription that is too long is refused with its kind")]
+    [InlineData("SUBSCRIBE", "channel's name")]
+    [InlineData("PSUBSCRIBE", "pattern")]
+    public async Task Long_subscription(string command, string kind) =>
+        Assert.Equal($"-ERR a {kind} may have 1024 bytes", await _subscriber.SayAsync($"{command} {new string('x', 1025)}"));
+
     [Fact(DisplayName = "A script that runs again after a conflict publishes once, and one whose commit fails publishes nothing")]
     public async Task Only_with_the_commit()
     {

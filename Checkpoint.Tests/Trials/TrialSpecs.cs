@@ -20,6 +20,10 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
     public Task Stores() => RunAsync(
         ["faults.sh", "--store", "--each", "1", "--kinds", "stop all"], $"{Positive} writes; .* nothing wrong");
 
+    [Fact(DisplayName = "faults.sh --store finds every saved checkpoint after a power cut, if no name has the level fsync")]
+    public Task Power_cut() => RunAsync(
+        ["faults.sh", "--store", "--no-fsync", "--each", "1", "--kinds", "power cut"], $"{Positive} writes; .* nothing wrong");
+
     [Fact(DisplayName = "failover.sh times the failover after a kill")]
     public Task Kill() => RunAsync("failover.sh --fault kill --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults");
 

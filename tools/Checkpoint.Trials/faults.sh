@@ -9,8 +9,9 @@
 # the bytes of all hosts (S2, S3, S9, S13, S17, S15, S18 of docs/PROPERTIES.md). The line "also judged" says how much of each.
 # usage: ./checkpoint faults [--minutes N | --each N] [--kinds KIND,...] [--seed S] [--nodes 2|3|5] [--profile default|carrier] [--network | --etcd]
 #        (10 minutes, all kinds, a random seed, 3 hosts)
-#        ./checkpoint faults --store [--each N] [--kinds KIND,...] [--seed S] [--nodes N]     (3 of each kind)
+#        ./checkpoint faults --store [--no-fsync] [--each N] [--kinds KIND,...] [--seed S] [--nodes N]     (3 of each kind)
 #   --store    instead, hosts with stores, which all end at once under load: kill all, stop all, power cut, store wiped, store truncated, store flipped, store full
+#   --no-fsync with --store: no name has the level fsync, as in the packages
 #   --each N   until there were N faults of each kind, however long that takes
 #   --kinds    only these, as the last line names them: --kinds "kill,two at once"
 #   --network  as on several machines: mutual TLS; a PostgreSQL server as journal, which ends or hangs; a network between the hosts that is cut, cut one way, slow,
@@ -22,16 +23,18 @@
 # broke off. Everything it writes is in .run/faults.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
-minutes=10 each=0 kinds= nodes=3 profile=default network=0 etcd=0 store=0 texts="profile kinds" options=()
-read_options "minutes each nodes" "network etcd store" "$@"
+minutes=10 each=0 kinds= nodes=3 profile=default network=0 etcd=0 store=0 no_fsync=0 texts="profile kinds" options=()
+read_options "minutes each nodes" "network etcd store no-fsync" "$@"
+[ "$no_fsync" = 0 ] || [ "$store" = 1 ] || usage_error "--no-fsync needs --store"
 [ "$etcd" = 0 ] || network=1
 
 if [ "$store" = 1 ]; then
   prepare checkpointd Checkpoint.Trials
   gcc -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -shared -fPIC tools/Checkpoint.Trials/Stores/disk.c -o "$run/programs/disk.so"
   [ "$each" != 0 ] || each=3
-  echo "this run again: ./checkpoint faults --store --each $each${kinds:+ --kinds \"$kinds\"} --nodes $nodes --seed $seed"
-  run_trial stores --each "$each" --nodes "$nodes" --kinds "$kinds"
+  [ "$no_fsync" = 0 ] || options=(--no-fsync)
+  echo "this run again: ./checkpoint faults --store${options[*]:+ ${options[*]}} --each $each${kinds:+ --kinds \"$kinds\"} --nodes $nodes --seed $seed"
+  run_trial stores --each "$each" --nodes "$nodes" --kinds "$kinds" --no-fsync "$no_fsync"
 fi
 if [ "$network" = 1 ]; then
   . tools/Checkpoint.Trials/lib/machines.bash

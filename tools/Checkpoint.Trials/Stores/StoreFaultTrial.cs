@@ -10,11 +10,12 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
 
     private static readonly string[] Kinds = ["kill all", "stop all", "power cut"];
     private static readonly string[] KindsWithPeers = ["store wiped", "store truncated", "store flipped", "store full"];
-    private static readonly string[] Names = ["background-1", "background-2", "fsync-1", "fsync-2"];
+    private static readonly string[] BackgroundNames = ["background-1", "background-2"];
+    private static readonly string[] Names = [.. BackgroundNames, "fsync-1", "fsync-2"];
     private static readonly TimeSpan BackgroundLossMax = TimeSpan.FromSeconds(2);
 
     private readonly NumberRing[] _rings =
-        [.. Names.Select(name => new NumberRing(name, heads: 3, slots: 64, SectionBytes, cellsPerSection: 1))];
+        [.. (HasFsync(options) ? Names : BackgroundNames).Select(name => new NumberRing(name, heads: 3, slots: 64, SectionBytes, cellsPerSection: 1))];
     private long _endedAt;
 
     protected override string Summary => $"{Report.Kinds("faults")}; {Hosts.Count} hosts; {Report.Total("writes")} writes; "
@@ -25,7 +26,9 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
     {
         var nodes = Options.Number("nodes", 1, 5);
         var kinds = Options.Choice("kinds", nodes > 1 ? [.. Kinds, .. KindsWithPeers] : Kinds, kind => kind);
-        var site = Site.With("checkpoint.store.level=background", "checkpoint.store.fsync=[\"fsync-*\"]");
+        var site = Site.With("checkpoint.store.level=background");
+        if (HasFsync(Options))
+            site = site.With("checkpoint.store.fsync=[\"fsync-*\"]");
         if (kinds.Exists(kind => kind is "power cut" or "store full"))
             site = site with { HostCommand = ["env", $"LD_PRELOAD={Path.GetFullPath(Options.Program("disk.so"))}", .. site.HostCommand] };
         await StartAsync(Random.Shuffled(CreateHosts(site, TrialPlace.OnLoopback(nodes))));
@@ -33,8 +36,11 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
         await UntilStoreAsync("the first commit", Hosts[0], store => store is { Lag: 0, Checkpoints: > 0 });
         for (var round = 0; round < Options.Number("each"); round++)
             foreach (var kind in kinds)
-                await StepAsync(kind, () => StrikeAsync(kind, withFsync: round % 3 != 2));
+                await StepAsync(kind, () => StrikeAsync(kind, withFsync: HasFsync(Options) && round % 3 != 2));
     }
+
+    /// <summary>Without that level, hosts sync the journal only before a commit of their store.</summary>
+    private static bool HasFsync(TrialOptions options) => options.Number("no-fsync") == 0;
 
     private static bool IsBackground(NumberRing ring) => ring.Name.StartsWith("background", StringComparison.Ordinal);
 
