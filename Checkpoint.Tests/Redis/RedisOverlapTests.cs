@@ -43,12 +43,16 @@ public sealed class RedisOverlapTests : IDisposable
         var pipelining = await ConnectAsync();
         var other = await ConnectAsync();
         var release = await HoldFullCommitAsync(pipelining);
-        var hasRun = new TaskCompletionSource();
+        var watcher = await ConnectAsync();
         Host.IsAlwaysPending = true;
+        Assert.Equal(":0", await other.SayAsync("INCRBY other 0"));
+        var hasRun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Host.OnLookup = () => hasRun.TrySetResult();
         var reply = other.SayAsync("INCRBY n 0");
         await hasRun.Task;
 
+        // Waiting has no event. A commit that did not wait would be sent before this round trip ends.
+        Assert.Contains("cmd=incrby", await watcher.SayAsync("CLIENT LIST"));
         release.SetResult();
 
         Assert.Equal(":100", await reply);
