@@ -51,7 +51,7 @@ public sealed class RedisOverlapTests : IDisposable
         var reply = other.SayAsync("INCRBY n 0");
         await hasRun.Task;
 
-        // Waiting has no event. A commit that did not wait would be sent before this round trip ends.
+        // Waiting has no event. This round trip gives a commit that does not wait the time to show itself.
         Assert.Contains("cmd=incrby", await watcher.SayAsync("CLIENT LIST"));
         release.SetResult();
 
