@@ -105,8 +105,15 @@ public sealed class SocketTransportTests : IDisposable
         foreach (var bad in Enum.GetValues<BadServer.Way>())
         {
             using var server = new BadServer(bad);
-            a.System.ActorSelection($"{scheme}://remote@127.0.0.1:{server.Port}/user/echo").Tell("x");
-            await server.Tried.WaitAsync(RemoteSystem.Patience);
+            var echo = a.System.ActorSelection($"{scheme}://remote@127.0.0.1:{server.Port}/user/echo");
+
+            // On a busy machine the short handshake timeout can end an attempt before it connects, and its message is then lost.
+            await Cluster.Eventually.TrueAsync($"the server that does {bad}", () =>
+            {
+                echo.Tell("x");
+                return Task.FromResult(server.Tried.IsCompleted);
+            });
+            await server.Tried;
             Assert.Equal("beside", await a.AskAsync(b, "beside"));
         }
 
