@@ -302,13 +302,19 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         replicas.Acknowledge(replica, new(query.WaitFor, query, ContentResult.Ok, context.Now));
     }
 
-    /// <summary>Who walks over the sections reads them next.</summary>
+    /// <summary>Fills the shared-memory cache. A read comes here whenever <see cref="TryRead"/> could not take it, as on a busy host.</summary>
     private static void Show(QueryRequest query, Replica replica)
     {
-        if (query.IsRemote || query.Body is not QueryBody.DescribeSections { Ids.Count: > 1 } describe || replica is not { IsDeleted: false, Shown: { } shown })
+        if (query.IsRemote || replica is not { IsDeleted: false, Shown: { } shown })
             return;
+        IReadOnlyList<SectionId> ids = query.Body switch
+        {
+            QueryBody.Read { Elements: [var only] } => [only.Id],
+            QueryBody.DescribeSections { Ids.Count: > 1 } describe => describe.Ids, // Who walks over the sections reads them next.
+            _ => [],
+        };
         var work = Math.Min(replica.StepWorkMax, ShownWorkMax);
-        foreach (var id in describe.Ids)
+        foreach (var id in ids)
             if (work > 0 && !replica.Pending!.Touches(id) && replica.Table!.Find(id.Bytes.Span) is { Exists: true, Outline.IsCorrupted: false } section)
             {
                 shown.Show(replica.Id, id.Bytes.Span, section, replica.State.Attributes.MaxSectionSize);

@@ -31,6 +31,21 @@ public sealed class ShownSectionsTests
         Assert.Equal(("s1", null), (Look(0, asynchronous, "s1"), Look(1, asynchronous, "s1")));
     }
 
+    [Theory(DisplayName = "A read of one section fills the cache also when the agent answers it, as it does on a busy host")]
+    [InlineData(CreationFlags.WriteAllReplicas)]
+    [InlineData(CreationFlags.WriteActiveReplica)]
+    public void Read_by_the_agent(CreationFlags flags)
+    {
+        var checkpoint = Create(flags, "s1", "s2", "s3");
+        ReadElement Whole(string id) => new(new SectionId(id), 0, ReadElement.Whole);
+
+        Assert.Equal(AisStatus.Ok, _pump.Read(0, checkpoint, Whole("s1")).Status);
+        Assert.Equal(AisStatus.Ok, _pump.Read(0, checkpoint, Whole("s2"), Whole("s3")).Status);
+
+        Assert.Equal("s1", Look(0, checkpoint, "s1"));
+        Assert.Null(Look(0, checkpoint, "s2")); // Clients never read a vector from the cache.
+    }
+
     [Fact(DisplayName = "A change hides its sections on every host before it is acknowledged, and no others; without a lease nothing is shown")]
     public void Changes()
     {
