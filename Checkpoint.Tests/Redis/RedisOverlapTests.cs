@@ -42,17 +42,15 @@ public sealed class RedisOverlapTests : IDisposable
     {
         var pipelining = await ConnectAsync();
         var other = await ConnectAsync();
-        var release = await HoldFullCommitAsync(pipelining);
         var watcher = await ConnectAsync();
-        Host.IsAlwaysPending = true;
-        Assert.Equal(":0", await other.SayAsync("INCRBY other 0"));
-        var hasRun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Host.OnLookup = () => hasRun.TrySetResult();
+        var release = await HoldFullCommitAsync(pipelining);
         var reply = other.SayAsync("INCRBY n 0");
-        await hasRun.Task;
+        await Eventually.TrueAsync("the command runs", async () => (await watcher.SayAsync("CLIENT LIST")).Contains("cmd=incrby"));
 
-        // Waiting has no event. This round trip gives a commit that does not wait the time to show itself.
-        Assert.Contains("cmd=incrby", await watcher.SayAsync("CLIENT LIST"));
+        // Waiting has no event. These round trips give a commit that does not wait the time to show itself.
+        for (var trip = 0; trip < 100; trip++)
+            Assert.Equal("+PONG", await watcher.SayAsync("PING"));
+        Assert.Equal(2, Host.Commits.Count);
         release.SetResult();
 
         Assert.Equal(":100", await reply);
