@@ -54,6 +54,18 @@ tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 put() { install -D -m "${3:-644}" "$1" "$tree/$2"; } # file path-in-the-package [mode]
 
+# The installed manual is one folder. Links are adapted to it, and one to a file that is not installed becomes that file's path.
+put_page() { # file
+  local page=usr/share/doc/checkpointd/${1##*/}
+  put "$1" "$page"
+  sed -E -i \
+    -e 's#\]\((\.\./|docs/)#](#g' \
+    -e 's#\]\(hocon/(checkpoint\.reference\.conf)#](\1#g' \
+    -e 's#\]\((hocon|packaging)/(node-production\.conf|relay\.conf)#](examples/\2#g' \
+    -e 's@\[([^]]+)\]\((CONTRIBUTING\.md|(Checkpoint\.[A-Za-z]+|packaging|samples|src)/[^)#]+)[^)]*\)@\1 (\2 in the sources)@g' \
+    "$tree/$page"
+}
+
 # What a program's folder has, with the modes that a package wants, and without tracing by LTTng, whose library few machines have.
 put_program() { # folder path-in-the-package name
   mkdir -p "$tree/$2"
@@ -124,8 +136,8 @@ put hocon/checkpoint.reference.conf usr/share/doc/checkpointd/checkpoint.referen
 for file in hocon/node-production.conf packaging/relay.conf packaging/container/laptop.conf packaging/etcd.env packaging/prometheus-alerts.yml packaging/grafana-dashboard.json; do
   put "$file" "usr/share/doc/checkpointd/examples/${file##*/}"
 done
-for file in CHANGELOG.md docs/*.md; do
-  put "$file" "usr/share/doc/checkpointd/${file##*/}"
+for file in CHANGELOG.md SECURITY.md docs/*.md; do
+  put_page "$file"
 done
 build checkpointd
 

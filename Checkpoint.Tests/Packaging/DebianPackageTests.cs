@@ -54,6 +54,7 @@ public sealed partial class DebianPackageTests : IDisposable
         Assert.DoesNotContain("peers", page, StringComparison.Ordinal);
         foreach (var file in (string[])["usr/bin/checkpoint", "usr/share/bash-completion/completions/checkpoint", "usr/include/saCkpt.h"])
             Assert.True(File.Exists(PathOf(file)), file);
+        Assert.Empty(DeadLinks(PathOf("usr/share/doc/checkpointd")));
 
         // The launcher tells the command line its caller's limit of open files, which the runtime would raise unseen.
         Assert.StartsWith(version, await RunAsync(PathOf("usr/bin/checkpoint"), "--version"), StringComparison.Ordinal);
@@ -75,12 +76,21 @@ public sealed partial class DebianPackageTests : IDisposable
 
     private string PathOf(string file) => Path.Combine(_directory.FullName, "root", file.TrimStart('/'));
 
+    private static IEnumerable<string> DeadLinks(string manual) =>
+        from page in Directory.GetFiles(manual, "*.md")
+        from link in LinkToFile().Matches(File.ReadAllText(page))
+        where !File.Exists(Path.Combine(manual, link.Groups[1].Value))
+        select $"{Path.GetFileName(page)}: {link.Groups[1].Value}";
+
     private static async Task<string> RunAsync(string program, params string[] arguments)
     {
         var run = await NativeRun.OfAsync(program, arguments, socket: "", Patience, ("DOTNET_ROOT", DotnetRoot), ("DPKG_DEB_COMPRESSOR_TYPE", "none"));
         Assert.True(run.ExitCode == 0, $"{program} ended with {run.ExitCode}: {run.Error}{run.Out}");
         return run.Out;
     }
+
+    [GeneratedRegex(@"\]\(([\w./-]+)[#)]")]
+    private static partial Regex LinkToFile();
 
     [GeneratedRegex("<Version>(.*)</Version>")]
     private static partial Regex Version();
