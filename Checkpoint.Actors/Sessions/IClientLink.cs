@@ -16,6 +16,9 @@ public interface IClientLink
     /// <summary>The client is on another machine, and may outlive its connection: <see cref="SessionRegistry.ClientLost"/> need not come, its silence ends it then.</summary>
     bool IsRemote => false;
 
+    /// <summary>The changes that the client has in flight may be applied in any order, so each is asked again by itself.</summary>
+    bool HasIndependentChanges => false;
+
     /// <summary>The IP address of a client over TCP; empty for others.</summary>
     string Address => "";
 

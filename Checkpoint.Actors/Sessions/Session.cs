@@ -61,6 +61,7 @@ public sealed class Session : ReceiveActor
             Times = setup.Settings.Times,
             HasMemberRelay = setup.Relay?.Member is not null,
             CanMove = setup.Relay is not null || setup is { IsRemote: true, KnowsOtherHosts: true },
+            HasIndependentChanges = setup.Link?.HasIndependentChanges == true,
             HasRemoteReplicas = () => setup.IsRemote && setup.Node.Machine?.Protocol > HostProtocol.Implied,
         };
         _assembler = new ParcelAssembler(setup.Settings.Limits.InFlightBytesMax, room: _requests);

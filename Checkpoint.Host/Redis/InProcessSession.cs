@@ -30,6 +30,9 @@ internal sealed class InProcessSession : IClientLink, IHostSession
 
     public long QueuedBytes => 0;
 
+    /// <summary>A Redis connection is in one commit at a time, so the commits in flight are those of different connections.</summary>
+    public bool HasIndependentChanges => true;
+
     public DirectHandles Direct { get; } = new();
 
     public bool IsEnded => _endedBecause is not null;

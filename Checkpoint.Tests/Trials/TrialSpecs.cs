@@ -160,7 +160,8 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
     public Task Redis() => RunAsync(
         "redis.sh --faults 3",
         $"{Positive} writes, none lost; {Positive} transactions, none torn; {Positive} locks"
-        + $".* {Positive} late extensions and {Positive} expiries.* {Positive} changes of four collections.* {Positive} messages",
+        + $".* {Positive} late extensions and {Positive} expiries.* {Positive} changes of four collections.* {Positive} messages"
+        + $".* {Positive} pipelines",
         "--set checkpoint.replication.detection=10s");
 
     [Fact(DisplayName = "relays.sh loses nothing when relays and hosts are killed and paused")]

@@ -1,12 +1,18 @@
 #!/usr/bin/env bash
 # Kills three hosts, pauses them and slows their links, under Redis clients on each. These write, run transactions and scripts, compete for
-# a lock, extend keys just before their end, resend after a timeout, change collections, publish and subscribe.
-# usage: tools/Checkpoint.Trials/redis.sh [--faults 50] [--seed S]
+# a lock, extend keys just before their end, resend after a timeout, change collections, send long pipelines, publish and subscribe.
+# usage: tools/Checkpoint.Trials/redis.sh [--faults 50] [--tls] [--seed S]
+#   --tls   Redis clients use TLS (openssl)
 # Exit code 0 when no acknowledged write was lost, no transaction or collection was torn, no lock had two holders, no expired key came back,
-# and no subscriber missed a message. Logs are in .run/redis.
+# each pipeline kept its order, no subscriber missed a message, and no command failed before the first fault. Logs are in .run/redis.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
-faults=50
-read_options faults "" "$@"
+faults=50 tls=0 options=()
+read_options faults tls "$@"
 prepare checkpointd Checkpoint.Trials
-run_trial redis --faults "$faults"
+if [ "$tls" = 1 ]; then
+  . tools/Checkpoint.Trials/lib/certificates.bash
+  issue node IP:127.0.0.1
+  options=(--certificates "$certificates")
+fi
+run_trial redis --faults "$faults" "${options[@]}"

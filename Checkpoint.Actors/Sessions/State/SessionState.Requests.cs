@@ -85,6 +85,14 @@ public sealed partial class SessionState
             Ask(pending, now, effects);
     }
 
+    private void JoinLane(PendingRequest change, IncarnationId incarnation)
+    {
+        if (!_lanes.TryGetValue(incarnation, out var lane))
+            _lanes.Add(incarnation, lane = new ChangeLane());
+        change.Lane = lane;
+        change.Order = ++_lastOrder;
+    }
+
     private void Prepare(PendingRequest pending, List<SessionEffect> effects)
     {
         switch (pending.Command)
@@ -97,9 +105,8 @@ public sealed partial class SessionState
                 break;
             case Change:
                 var incarnation = pending.Handle!.Incarnation;
-                if (!_lanes.TryGetValue(incarnation, out var lane))
-                    _lanes.Add(incarnation, lane = new ChangeLane());
-                (pending.Lane, pending.Order) = (lane, ++_lastOrder);
+                if (!HasIndependentChanges)
+                    JoinLane(pending, incarnation);
                 if (IsEphemeral(pending.Command) && !_owned.Contains(incarnation))
                 {
                     _owned.Add(incarnation);

@@ -51,6 +51,9 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     private bool _leavesForGood;
     private long _leaveBy;
 
+    /// <inheritdoc cref="IClientLink.HasIndependentChanges"/>
+    public bool HasIndependentChanges { get; init; }
+
     public int HandleCount => _handles.Count;
 
     /// <summary>The client is gone; only closes go on.</summary>

@@ -20,12 +20,16 @@ internal sealed class SessionDriver
     private ulong _lastRequest;
 
     /// <param name="budgets">What all clients of the host may hold; another one's bytes can be taken of it.</param>
-    public SessionDriver(ProfileRules? rules = null, SessionOptions? limits = null, TransitBudgets? budgets = null)
+    public SessionDriver(
+        ProfileRules? rules = null, SessionOptions? limits = null, TransitBudgets? budgets = null, bool hasIndependentChanges = false)
     {
         limits ??= SessionOptions.Defaults;
         Memory = new MemoryWatch(() => (HeapPercent, 100), () => { });
         Room = new SessionRoom(budgets ?? new TransitBudgets(limits.NodeInFlightBytesMax, TimeProvider.System), Memory, limits, reason => CutOff = reason);
-        State = new SessionState(Session, Host, rules ?? Rules(Profile.Strict, AisVersion.B22), limits, Room);
+        State = new SessionState(Session, Host, rules ?? Rules(Profile.Strict, AisVersion.B22), limits, Room)
+        {
+            HasIndependentChanges = hasIndependentChanges,
+        };
     }
 
     /// <summary>How much of what the host's heap may have is in use; seen at the next <see cref="MemoryWatch.Tick"/>.</summary>

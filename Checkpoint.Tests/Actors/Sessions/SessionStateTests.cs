@@ -107,6 +107,22 @@ public sealed class SessionStateTests
         Assert.False(driver.State.NeedsTicks);
     }
 
+    [Fact(DisplayName = "For a client that orders its changes itself, a change is asked again also after a later one was applied")]
+    public void Retry_of_an_independent_change()
+    {
+        var driver = new SessionDriver(hasIndependentChanges: true);
+        var handle = driver.Open().Handle;
+        var first = SendWrite(driver, handle, 1);
+        driver.FromAgent(new Agent.ChangeAnswer(first, Again));
+        var second = SendWrite(driver, handle, 2);
+        driver.FromAgent(new Agent.ChangeAnswer(second, ContentResult.Ok));
+        Assert.Equal(AisStatus.Ok, driver.Answered.Status);
+
+        driver.After(TimeSpan.FromMilliseconds(50));
+
+        Assert.Equal(1, driver.ToAgent<Agent.Change>().Op.DataBytes);
+    }
+
     [Fact(DisplayName = "An open that was given up is taken back until the entity has it, whatever comes late")]
     public void Abandoned_open()
     {

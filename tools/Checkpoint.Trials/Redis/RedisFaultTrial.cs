@@ -6,7 +6,7 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
     /// <summary>Steps that each client makes between two faults.</summary>
     private const int StepsBetween = 20;
 
-    private const int ClientsPerHost = 8;
+    private const int ClientsPerHost = 10;
 
     /// <summary>It is below the default lease, so that the slow host goes on serving.</summary>
     private const int SlowLinkMilliseconds = 300;
@@ -15,6 +15,7 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
     private readonly ExpiryHistory _expiries = new();
     private readonly ResendHistory _resends = new();
     private readonly CollectionHistory _collections = new();
+    private readonly PipelineHistory _pipelines = new();
     private readonly int[] _steps = new int[ClientsPerHost * TrialSite.Hosts];
     private volatile TrialHost? _victim;
     private volatile bool _isOver;
@@ -45,9 +46,10 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
             await _expiries.CheckAsync(client);
             await _resends.CheckAsync(client);
             await _collections.CheckAsync(client);
+            await _pipelines.CheckAsync(client);
         }
 
-        Report.Say($"{Options.Number("faults")} faults: {_history}; {_expiries}; {_resends}; {_collections}; "
+        Report.Say($"{Options.Number("faults")} faults: {_history}; {_expiries}; {_resends}; {_collections}; {_pipelines}; "
             + $"{Report.Total("errors")} errors at hosts that were left alone");
     }
 
@@ -60,8 +62,16 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
         4 => _expiries.LookAsync,
         5 => _collections.ChangeAsync,
         6 => _collections.NewSubscriber(),
-        _ => _resends.NewClient(),
+        7 => _resends.NewClient(),
+        _ => PipelineAsync,
     };
+
+    /// <summary>The pause keeps the load of a pipeline near that of the other clients.</summary>
+    private async Task PipelineAsync(RespClient client)
+    {
+        await _pipelines.AppendAsync(client);
+        await PauseAsync(0.05);
+    }
 
     private async Task SlowLinksAsync(TrialHost host, TimeSpan time)
     {
@@ -108,6 +118,7 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
             {
                 if (Hosts[host] != _victim && failure is not GaveUpException)
                 {
+                    RedisHistory.Check(_victim is not null, $"{Hosts[host].Name} has failed a command before any fault: {failure.Message}");
                     Report.Count("errors");
                     if (Report.Total("errors") <= 10)
                         Report.Say($"  at {Hosts[host].Name}: {failure.Message}");
