@@ -178,7 +178,9 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
     private async Task GiveUpAsync(SessionCheckpoint checkpoint)
     {
         var began = Calls.Clock.GetTimestamp();
-        while (_mayOwn && _session.Status == ConnectionStatus.Connected && Calls.Clock.GetElapsedTime(began) < Calls.Timeout)
+
+        // The client's status is set by another thread, and can still be Joining when the claim is already made.
+        while (_mayOwn && Calls.Connection.HasSession && Calls.Clock.GetElapsedTime(began) < Calls.Timeout)
         {
             var call = Calls.Make(new SessionProtocol.Change(checkpoint.Id, new ContentOp.DeleteEphemeral(default, [section])), GiveUpTimeout);
             var answer = await Calls.RunAsync(call, CancellationToken.None).ConfigureAwait(false);

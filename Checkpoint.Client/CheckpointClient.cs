@@ -241,6 +241,9 @@ public sealed class CheckpointClient : ICheckpointClient
     private void OnConnectionChanged(ConnectionChangedEventArgs changed)
     {
         _present = changed;
+
+        // A handler that is added after ConnectAsync has returned must not hear of that first connection.
+        var handlers = ConnectionChanged;
         if (changed.Status == ConnectionStatus.Closed)
             _ = Leaders.CloseAsync(changed.Reason);
         if (changed.Status is ConnectionStatus.Connected or ConnectionStatus.Closed)
@@ -248,7 +251,7 @@ public sealed class CheckpointClient : ICheckpointClient
         _handlerThread = Thread.CurrentThread;
         try
         {
-            ConnectionChanged?.Invoke(this, changed);
+            handlers?.Invoke(this, changed);
         }
         finally
         {

@@ -10,12 +10,17 @@ public sealed record CliRun(int ExitCode, byte[] Bytes, string Error)
 
     public static Task<CliRun> OfAsync(params string[] arguments) => OfAsync(arguments, "", CancellationToken.None);
 
-    public static async Task<CliRun> OfAsync(string[] arguments, string input, CancellationToken cancel, Dictionary<string, string>? environment = null)
+    public static Task<CliRun> OfAsync(TimeProvider clock, params string[] arguments) =>
+        OfAsync(arguments, "", CancellationToken.None, clock: clock);
+
+    public static async Task<CliRun> OfAsync(
+        string[] arguments, string input, CancellationToken cancel, Dictionary<string, string>? environment = null, TimeProvider? clock = null)
     {
         var output = new MemoryStream();
         var error = new StringWriter { NewLine = "\n" };
         var terminal = new Terminal(
-            output, error, new MemoryStream(Encoding.UTF8.GetBytes(input)), false, false, name => environment?.GetValueOrDefault(name), TimeProvider.System);
+            output, error, new MemoryStream(Encoding.UTF8.GetBytes(input)), false, false, name => environment?.GetValueOrDefault(name),
+            clock ?? TimeProvider.System);
         var exitCode = await new CommandTree(terminal).RunAsync(arguments, cancel);
         return new CliRun(exitCode, output.ToArray(), error.ToString());
     }

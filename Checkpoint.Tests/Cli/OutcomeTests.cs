@@ -89,9 +89,14 @@ public sealed class OutcomeTests
     [Fact(DisplayName = "A host that takes a request and hangs is exit code 4 when --timeout is over")]
     public async Task Unanswered()
     {
-        await using var host = new FakeGateway(_ => []);
+        var clock = new FakeTimeProvider();
+        await using var host = new FakeGateway(_ =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(1));
+            return [];
+        });
 
-        var run = await CliRun.OfAsync("list", "--timeout", "300ms", "--socket", host.Path).WaitAsync(HostUnderTest.Patience);
+        var run = await CliRun.OfAsync(clock, "list", "--timeout", "300ms", "--socket", host.Path).WaitAsync(HostUnderTest.Patience);
 
         Assert.Equal(ExitCode.OutcomeUnknown, run.ExitCode);
         Assert.StartsWith("checkpoint: SA_AIS_ERR_TIMEOUT: no answer before the deadline", run.Error);
@@ -115,7 +120,8 @@ public sealed class OutcomeTests
     {
         await using var host = FakeGateway.Refusing(AisStatus.TryAgain, "the view changes");
 
-        var run = await CliRun.OfAsync("list", "--timeout", "100ms", "--socket", host.Path);
+        var run = await CliRun.OfAsync(new FakeTimeProvider(), "list", "--timeout", "100ms", "--socket", host.Path)
+            .WaitAsync(HostUnderTest.Patience);
 
         Assert.Equal(ExitCode.Refused, run.ExitCode);
         Assert.StartsWith("checkpoint: SA_AIS_ERR_TRY_AGAIN: the view changes\n", run.Error);
@@ -171,7 +177,7 @@ public sealed class OutcomeTests
         var run = await CliRun.OfAsync("list", "--timeout", "200ms", "--socket", place.ToString()!).WaitAsync(HostUnderTest.Patience);
 
         Assert.Equal(ExitCode.Unreachable, run.ExitCode);
-        Assert.Contains("(--socket): listens, but did not answer within 0.2 s\n", run.Error);
+        Assert.Matches(@"\(--socket\): listens, but did not answer within 0\.(2|[01]\d*) s\n", run.Error); // It names the time that was left.
         directory.Delete(recursive: true);
     }
 
