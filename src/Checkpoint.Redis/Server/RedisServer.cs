@@ -245,9 +245,13 @@ public sealed class RedisServer : IDisposable
     private async Task ServeAsync(Connection connection)
     {
         Counters.Add(RedisCount.Connections);
+
+        // It is listed before it runs, so that no client is answered and yet missing from CLIENT LIST or from an event.
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _connections[connection] = ended.Task;
         try
         {
-            await (_connections[connection] = Task.Run(() => connection.RunAsync(_stop.Token)));
+            await Task.Run(() => connection.RunAsync(_stop.Token));
         }
         catch (Exception bug)
         {
@@ -257,6 +261,7 @@ public sealed class RedisServer : IDisposable
         {
             _connections.TryRemove(connection, out _);
             Counters.Add(RedisCount.Connections, -1);
+            ended.SetResult();
         }
     }
 
