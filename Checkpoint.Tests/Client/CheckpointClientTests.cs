@@ -273,7 +273,7 @@ public sealed class CheckpointClientTests : IAsyncLifetime
         await using var client = await CheckpointClient.ConnectAsync(Options(_one.Contact));
         await using var handle = await client.OpenOrCreateAsync(Name, CheckpointAttributes.Of(Attributes));
         var host = client.HostName == "node1" ? _one : _two;
-        var session = host.Sessions.Values.Last();
+        var session = host.Served;
         List<CheckpointChange> seen = [];
         await foreach (var change in Started(handle, () =>
         {
@@ -342,7 +342,9 @@ public sealed class CheckpointClientTests : IAsyncLifetime
 
         Assert.Equal(AisStatus.Timeout, (await Assert.ThrowsAsync<CheckpointException>(() => call)).Status);
         Assert.Equal(AisStatus.BadHandle, (await Assert.ThrowsAsync<CheckpointException>(() => client.UnlinkAsync(Name).AsTask())).Status);
-        Assert.True(SpinWait.SpinUntil(() => host.Left.Count == 1, Patience), "the host heard no farewell");
+        Assert.True(
+            SpinWait.SpinUntil(() => host.Left.Any(farewell => farewell.Reason == "the client was disposed of"), Patience),
+            "the host heard no farewell");
     }
 
     [Fact(DisplayName = "Nobody there: TRY_AGAIN after the connect timeout, naming the contact points")]

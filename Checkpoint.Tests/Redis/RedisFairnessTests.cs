@@ -105,9 +105,13 @@ public sealed partial class RedisFairnessTests : IAsyncLifetime
         var other = await ConnectAsync("default");
         var release = await _cluster.HoldCommitAsync(await ConnectAsync("default"), "SET n 0");
         await _cluster.SendUnansweredAsync(greedy, string.Join("; ", Enumerable.Repeat("INCR n", 200)));
-        await _cluster.SendUnansweredAsync(other, "INCR n");
+        await _cluster.SendUnansweredAsync(other, "INCR n; STRLEN other");
         var watcher = await ConnectAsync("default");
-        await Eventually.TrueAsync("both are read", async () => (await watcher.SayAsync("CLIENT LIST")).Split("cmd=incr").Length == 3);
+        await Eventually.TrueAsync("both are queued", async () =>
+        {
+            var clients = await watcher.SayAsync("CLIENT LIST");
+            return clients.Contains("cmd=incr") && clients.Contains("cmd=strlen");
+        });
 
         release.SetResult();
 

@@ -44,8 +44,8 @@ public sealed class RedisOverlapTests : IDisposable
         var other = await ConnectAsync();
         var watcher = await ConnectAsync();
         var release = await HoldFullCommitAsync(pipelining);
-        var reply = other.SayAsync("INCRBY n 0");
-        await Eventually.TrueAsync("the command runs", async () => (await watcher.SayAsync("CLIENT LIST")).Contains("cmd=incrby"));
+        await other.SendAsync("INCRBY n 0\r\nSTRLEN other\r\n");
+        await Eventually.TrueAsync("INCRBY is queued", async () => (await watcher.SayAsync("CLIENT LIST")).Contains("cmd=strlen"));
 
         // Waiting has no event. These round trips give a commit that does not wait the time to show itself.
         for (var trip = 0; trip < 100; trip++)
@@ -53,7 +53,7 @@ public sealed class RedisOverlapTests : IDisposable
         Assert.Equal(2, Host.Commits.Count);
         release.SetResult();
 
-        Assert.Equal(":100", await reply);
+        Assert.Equal(":100; :0", await other.ReadAsync(2));
         Assert.Equal($"{AllIncrements}; :1", await pipelining.ReadAsync(Increments + 1));
     }
 

@@ -20,15 +20,23 @@ public sealed class CoalescingSchedulerTests : IDisposable
     [Fact(DisplayName = "What is due sooner runs sooner, whatever was scheduled first, and nothing before its time")]
     public void Order()
     {
-        var begin = _scheduler.MonotonicClock;
         using var ran = new BlockingCollection<(int Delay, TimeSpan At)>();
+
+        // A delay counts from its own call, and this thread may be held up between two calls.
+        Dictionary<int, (TimeSpan Earliest, TimeSpan Latest)> due = [];
         foreach (var delay in new[] { 300, 20, 150 })
-            Actions.ScheduleOnce(TimeSpan.FromMilliseconds(delay), () => ran.Add((delay, _scheduler.MonotonicClock)));
+        {
+            var wait = TimeSpan.FromMilliseconds(delay);
+            var before = _scheduler.MonotonicClock;
+            Actions.ScheduleOnce(wait, () => ran.Add((delay, _scheduler.MonotonicClock)));
+            due[delay] = (before + wait, _scheduler.MonotonicClock + wait);
+        }
 
         var order = Enumerable.Range(0, 3).Select(_ => Take(ran)).ToArray();
 
-        Assert.Equal([20, 150, 300], order.Select(one => one.Delay));
-        Assert.All(order, one => Assert.True(one.At - begin >= TimeSpan.FromMilliseconds(one.Delay), $"{one.Delay} ms ran after {one.At - begin}"));
+        foreach (var (sooner, later) in order.Zip(order.Skip(1)))
+            Assert.True(due[sooner.Delay].Earliest <= due[later.Delay].Latest, $"{sooner.Delay} ms ran before {later.Delay} ms");
+        Assert.All(order, one => Assert.True(one.At >= due[one.Delay].Earliest, $"{one.Delay} ms ran too early"));
     }
 
     [Fact(DisplayName = "What repeats goes on until it is cancelled or throws")]

@@ -122,15 +122,15 @@ public sealed class CheckpointViewTests : EntityActorTests
         var one = await CreatedAsync(OnB);
         ChangeView(2, A, C);
         await SettleAsync();
-        var lostAt = Clock.GetUtcNow();
         await PassAsync(Options.ReattachGrace * 0.9);
-        Assert.Equal([OnB with { Flags = OnB.Flags | OpenFlags.Create }], await OpenersAsync());
-        await EventuallyAsync(() => Agent.Controls<ControlBody.Delete>().Count == 1, "the deletion");
-        Assert.Equal(one, Agent.Controls<ControlBody.Delete>()[0].Incarnation);
+        var described = Assert.IsType<Described>(await AskAsync(new Describe(Name, 9, NoDeadline)));
+        Assert.Equal([OnB with { Flags = OnB.Flags | OpenFlags.Create }], described.Openers);
+        Assert.Empty(Agent.Controls<ControlBody.Delete>());
 
         // Retention (10 s) is over before the grace (15 s): counted from the loss it is due when the grace ends.
-        var took = Clock.GetUtcNow() - lostAt;
-        Assert.InRange(took, Options.ReattachGrace, Options.ReattachGrace + TimeSpan.FromSeconds(2));
+        await PassAsync(Options.ReattachGrace * 0.2);
+        await HappensAsync(() => Agent.Controls<ControlBody.Delete>().Count == 1, "the deletion");
+        Assert.Equal(one, Agent.Controls<ControlBody.Delete>()[0].Incarnation);
     }
 
     [Fact(DisplayName = "Who re-attaches by incarnation within the grace keeps it, unlinked as well")]
@@ -175,7 +175,7 @@ public sealed class CheckpointViewTests : EntityActorTests
         await CreatedAsync(OnB);
         ChangeView(2, A, C);
         await RestartEntityAsync();
-        await DescribeAsync();
+        await AskAsync(new Describe(Name, 9, NoDeadline));
         await PassAsync(Options.ReattachGrace * 0.9);
         Assert.Empty(Agent.Controls<ControlBody.Delete>());
         await EventuallyAsync(() => Agent.Lives.IsEmpty, "the deletion");

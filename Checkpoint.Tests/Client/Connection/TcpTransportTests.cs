@@ -77,9 +77,12 @@ public sealed class TcpTransportTests : GatewayFixture
         await using var door = await DoorAsync(endpoint.Port);
 
         Assert.Contains("since not by its gateway: 127.0.0.1:", await ConnectedAsync(At(door)), StringComparison.Ordinal);
-        var fault = await Assert.ThrowsAsync<CheckpointException>(async () => await CheckpointClient.ConnectAsync(
-            At(door, ClientTransport.Tcp) with { ConnectTimeout = TimeSpan.FromSeconds(1) }));
-        Assert.Contains("the other side has another secret", fault.Message, StringComparison.Ordinal);
+        await using (var refused = CheckpointClient.Create(At(door, ClientTransport.Tcp)))
+        {
+            await AwaitConditionAsync(
+                () => Task.FromResult(refused.Calls.Connection.Trouble.Why.Contains("the other side has another secret", StringComparison.Ordinal)),
+                TimeSpan.FromSeconds(30));
+        }
 
         endpoint.Dispose();
         Assert.Contains("refused", await ConnectedAsync(At(door)), StringComparison.OrdinalIgnoreCase);
@@ -92,8 +95,9 @@ public sealed class TcpTransportTests : GatewayFixture
         using var endpoint = await system.Transport.ListenAsync(0, "client"); // Nobody accepts.
         await using var door = await DoorAsync(endpoint.Port);
         var reasons = Channel.CreateUnbounded<string>();
-        await using var client = CheckpointClient.Create(At(door) with { JoinTimeout = TimeSpan.FromSeconds(1) });
-        client.ConnectionChanged += (_, changed) => reasons.Writer.TryWrite($"{changed.Status}: {changed.Reason}");
+        await using var client = CheckpointClient.Create(
+            At(door) with { JoinTimeout = TimeSpan.FromSeconds(1) },
+            (_, changed) => reasons.Writer.TryWrite($"{changed.Status}: {changed.Reason}"));
 
         await client.UnlinkAsync(Name);
         Assert.EndsWith($"127.0.0.1:{endpoint.Port} did not answer within 0.5 s", await reasons.Reader.ReadAsync(), StringComparison.Ordinal);
@@ -134,12 +138,11 @@ public sealed class TcpTransportTests : GatewayFixture
     private static async Task<string> ConnectedAsync(CheckpointClientOptions options)
     {
         var reason = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var client = CheckpointClient.Create(options);
-        client.ConnectionChanged += (_, changed) =>
+        await using var client = CheckpointClient.Create(options, (_, changed) =>
         {
             if (changed.Status == ConnectionStatus.Connected)
                 reason.TrySetResult(changed.Reason);
-        };
+        });
         return await reason.Task.WaitAsync(TimeSpan.FromSeconds(30));
     }
 

@@ -61,7 +61,13 @@ public sealed class HostUnderTest : IAsyncDisposable
 
     public void Term() => Signals.Send(Pid, Signal.Term);
 
-    public void Pause() => Signals.Send(Pid, Signal.Stop);
+    /// <summary>Returns when the host has stopped. Its threads go on until one of them has taken the signal.</summary>
+    public void Pause()
+    {
+        Signals.Send(Pid, Signal.Stop);
+        if (!SpinWait.SpinUntil(IsStopped, Patience))
+            throw new TimeoutException($"{Name} ({Pid}) has not stopped within {Patience}");
+    }
 
     public void Resume() => Signals.Send(Pid, Signal.Cont);
 
@@ -107,6 +113,14 @@ public sealed class HostUnderTest : IAsyncDisposable
     /// <summary>The same with the times of <see cref="TestTimes"/>, for commands that start hosts with settings of their own.</summary>
     public static string ProgramWithLongTimes(string path) =>
         Script(path, $"dotnet exec '{Assembly()}' \"$@\" --set {string.Join(" --set ", TestTimes.Settings)}");
+
+    /// <summary>The signal reaches all threads at once when the first has taken it, and the main thread is one of them.</summary>
+    private bool IsStopped()
+    {
+        var stat = File.ReadAllText($"/proc/{Pid}/stat");
+        var state = stat[stat.LastIndexOf(')') + 2];
+        return state is 'T' or 't' or 'Z';
+    }
 
     private static string Script(string path, string command)
     {
