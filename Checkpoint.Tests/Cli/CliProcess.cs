@@ -8,18 +8,22 @@ namespace Checkpoint.Tests.Cli;
 public sealed class CliProcess : IAsyncDisposable
 {
     private readonly Process _process;
-    private readonly Task<string> _error;
+    private readonly Task _error;
+    private volatile string _errorSoFar = "";
 
     private CliProcess(Process process)
     {
         _process = process;
-        _error = process.StandardError.ReadToEndAsync();
+        _error = ReadErrorAsync();
     }
 
     public int Pid => _process.Id;
 
     /// <summary>Text as it comes.</summary>
     public StreamReader Out => _process.StandardOutput;
+
+    /// <summary>What has come of its standard error.</summary>
+    public string ErrorSoFar => _errorSoFar;
 
     /// <summary>As it was built beside the tests, not ReadyToRun.</summary>
     public static CliProcess StartBuilt(params string[] arguments) =>
@@ -57,7 +61,8 @@ public sealed class CliProcess : IAsyncDisposable
         using var late = new CancellationTokenSource(patience ?? HostUnderTest.Patience);
         var output = await _process.StandardOutput.ReadToEndAsync(late.Token);
         await _process.WaitForExitAsync(late.Token);
-        return (_process.ExitCode, output, await _error);
+        await _error;
+        return (_process.ExitCode, output, _errorSoFar);
     }
 
     public async ValueTask DisposeAsync()
@@ -65,6 +70,14 @@ public sealed class CliProcess : IAsyncDisposable
         StartedProcesses.End(_process);
         await _process.WaitForExitAsync();
         _process.Dispose();
+    }
+
+    private async Task ReadErrorAsync()
+    {
+        var error = _process.StandardError;
+        var buffer = new char[4096];
+        for (var count = await error.ReadAsync(buffer); count > 0; count = await error.ReadAsync(buffer))
+            _errorSoFar += new string(buffer, 0, count);
     }
 
     private static CliProcess Start(string program, string[] arguments)

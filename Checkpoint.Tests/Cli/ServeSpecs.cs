@@ -95,6 +95,9 @@ public sealed class ServeSpecs : IDisposable
         using var line = JsonDocument.Parse((await second.Out.ReadLineAsync().WaitAsync(HostUnderTest.Patience))!);
         Assert.Equal("hello", (await CommandAsync("get", "orders", "7")).Out);
         Assert.Contains("orders", await ContentOfAsync(new(line.RootElement.GetProperty("contentPage").GetString()!)), StringComparison.Ordinal);
+
+        // Restored content is checked after the hosts are announced, and a stop ends that check.
+        await Eventually.TrueAsync("the check", () => Task.FromResult(second.ErrorSoFar.Contains("restored", StringComparison.Ordinal)));
         Signals.Send(second.Pid, Signal.Term);
         Assert.Matches($"(?s)port {address.Port} is in use.*checkpoint retention orders forever", (await second.EndAsync()).Error);
 

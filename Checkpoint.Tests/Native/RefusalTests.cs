@@ -311,7 +311,10 @@ public sealed class RefusalTests
 
     private static async Task<string[]> RunAsync(string socket, params string[] arguments)
     {
-        var run = await NativeRun.OfAsync(NativeBuild.PathOf("refusals"), arguments, socket, Patience, ShortLimit, ("CHECKPOINT_PROFILE", "strict"));
+        // The limit also binds calls that must succeed, so only a program that waits for its end gets it.
+        (string, string)[] limit = arguments is ["leave", "1", _] or ["refuse"] or ["absent", ..] ? [ShortLimit] : [];
+        var run = await NativeRun.OfAsync(
+            NativeBuild.PathOf("refusals"), arguments, socket, Patience, [.. limit, ("CHECKPOINT_PROFILE", "strict")]);
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         return run.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }

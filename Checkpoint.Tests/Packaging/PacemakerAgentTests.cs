@@ -16,7 +16,7 @@ public sealed class PacemakerAgentTests : IDisposable
     {
         Assert.Equal((0, ""), await _agents.CallAsync("host", "start"));
         Assert.Equal((0, ""), await _agents.CallAsync("host", "monitor"));
-        Signals.Send(_agents.Started("host").Single(), Signal.Kill);
+        await KillAsync(_agents.Started("host").Single());
         var why = $"the host has ended; checkpointd.log and checkpointd.err in {_agents.PathOf("")} say why";
         Assert.Equal((7, why), await _agents.CallAsync("host", "monitor"));
 
@@ -44,7 +44,9 @@ public sealed class PacemakerAgentTests : IDisposable
         await _agents.CallAsync("active", "start");
         Assert.Equal((0, ""), await _agents.CallAsync("active", "promote"));
         var run = _agents.Started("active").Single();
-        Signals.Send(int.Parse(await File.ReadAllTextAsync($"/proc/{run}/task/{run}/children"), CultureInfo.InvariantCulture), Signal.Kill);
+        var children = $"/proc/{run}/task/{run}/children";
+        await KillAsync(int.Parse(await File.ReadAllTextAsync(children), CultureInfo.InvariantCulture));
+        await Eventually.TrueAsync("its parent has noticed", async () => await File.ReadAllTextAsync(children) == "");
         Assert.Equal((8, ""), await _agents.CallAsync("active", "monitor"));
 
         await File.WriteAllTextAsync(_agents.PathOf("checkpoint-active-x.waits"), "-60");
@@ -52,7 +54,7 @@ public sealed class PacemakerAgentTests : IDisposable
         Assert.Equal(9, exitCode);
         Assert.StartsWith("count has waited for its turn for ", why, StringComparison.Ordinal);
 
-        Signals.Send(run, Signal.Kill);
+        await KillAsync(run);
         Assert.Equal((9, $"count has ended; {_agents.PathOf("log")} says why"), await _agents.CallAsync("active", "monitor"));
     }
 
@@ -80,4 +82,21 @@ public sealed class PacemakerAgentTests : IDisposable
     }
 
     public void Dispose() => _agents.Dispose();
+
+    /// <summary>A killed process keeps its command line, by which the agents know it, until it is scheduled.</summary>
+    private static Task KillAsync(int pid)
+    {
+        Signals.Send(pid, Signal.Kill);
+        return Eventually.TrueAsync("its end", async () =>
+        {
+            try
+            {
+                return await File.ReadAllTextAsync($"/proc/{pid}/cmdline") == "";
+            }
+            catch (IOException)
+            {
+                return true; // Its parent has reaped it.
+            }
+        });
+    }
 }

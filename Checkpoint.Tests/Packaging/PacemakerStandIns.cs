@@ -22,7 +22,7 @@ public sealed class PacemakerStandIns : IDisposable
         Write("setpriv", "while [ \"$1\" != -- ]; do shift; done; shift; exec \"$@\"");
         Write("crm_attribute", "exit 0");
         Write("checkpointd", "[ \"$1\" != --check ] || exit 0; [ ! -e wrong ] || exit 2; [ -p pipe ] || mkfifo pipe; read -r _ <pipe");
-        Write("checkpoint", "[ \"$1\" = run ] || exit 3; cd \"$HA_RSCTMP\"; mkfifo pipe; sleep 1000 & wait; read -r _ <pipe"); // No host answers.
+        Write("checkpoint", "[ \"$1\" = run ] || exit 3; sleep 1000 & wait; kill -STOP $$"); // No host answers.
     }
 
     public string Program { get; init; } = "count";

@@ -23,6 +23,9 @@ public static class LoopbackPorts
 
     private static bool IsFree(int port)
     {
+        // A "checkpoint serve" beside the caller chooses its ports here, and binds them later too.
+        if (port is >= 14_711 and < 15_000)
+            return false;
         using var listener = new TcpListener(IPAddress.Loopback, port);
         try
         {

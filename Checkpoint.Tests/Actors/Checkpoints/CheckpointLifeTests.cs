@@ -20,7 +20,8 @@ public sealed class CheckpointLifeTests : EntityActorTests
     {
         StartEntity();
         var one = await OpenedAsync(Some.Create(OnA));
-        await CloseWithClockStoppedAsync(one);
+        await DoneAsync(Some.Close(one.Incarnation, OnA, number: 2));
+        await DescribeAsync();
         await PassAsync(Retention * 0.9);
         Assert.Empty(Agent.Controls<ControlBody.Delete>());
         await EventuallyAsync(() => Agent.Controls<ControlBody.Delete>().Count == 1, "the deletion");
@@ -36,7 +37,8 @@ public sealed class CheckpointLifeTests : EntityActorTests
     {
         StartEntity();
         var one = await OpenedAsync(Some.Create(OnA));
-        await CloseWithClockStoppedAsync(one);
+        await DoneAsync(Some.Close(one.Incarnation, OnA, number: 2));
+        await DescribeAsync();
         Faults.Set(FaultSettings.None with { ClockOffset = TimeSpan.FromHours(hours) });
         Assert.IsType<Described>(await AskAsync(new Describe(Name, 3, After(1))));
         await PassAsync(Retention * 0.9);
@@ -190,12 +192,5 @@ public sealed class CheckpointLifeTests : EntityActorTests
         Assert.Equal(A, Assert.Single(Agent.Controls<ControlBody.SetActive>()).Body.To);
         Agent.Answer(command => command is ReplicaAgentProtocol.Control { Body: ControlBody.SetActive } ? AisStatus.NotExist : AisStatus.Ok);
         await RefusedAsync(AisStatus.NotExist, new SetActive(Name, 3, NoDeadline, one.Incarnation, B));
-    }
-
-    /// <summary>The retention begins with the close, so time that passed during a slow journal write would shorten it.</summary>
-    private async Task CloseWithClockStoppedAsync(Opened opened)
-    {
-        Assert.IsType<Done>(await AskAsync(Some.Close(opened.Incarnation, OnA, number: 2)));
-        Assert.IsType<Described>(await AskAsync(new Describe(Name, 9, NoDeadline)));
     }
 }

@@ -123,8 +123,7 @@ public sealed class CheckpointViewTests : EntityActorTests
         ChangeView(2, A, C);
         await SettleAsync();
         await PassAsync(Options.ReattachGrace * 0.9);
-        var described = Assert.IsType<Described>(await AskAsync(new Describe(Name, 9, NoDeadline)));
-        Assert.Equal([OnB with { Flags = OnB.Flags | OpenFlags.Create }], described.Openers);
+        Assert.Equal([OnB with { Flags = OnB.Flags | OpenFlags.Create }], await OpenersAsync());
         Assert.Empty(Agent.Controls<ControlBody.Delete>());
 
         // Retention (10 s) is over before the grace (15 s): counted from the loss it is due when the grace ends.
@@ -175,7 +174,7 @@ public sealed class CheckpointViewTests : EntityActorTests
         await CreatedAsync(OnB);
         ChangeView(2, A, C);
         await RestartEntityAsync();
-        await AskAsync(new Describe(Name, 9, NoDeadline));
+        await DescribeAsync();
         await PassAsync(Options.ReattachGrace * 0.9);
         Assert.Empty(Agent.Controls<ControlBody.Delete>());
         await EventuallyAsync(() => Agent.Lives.IsEmpty, "the deletion");

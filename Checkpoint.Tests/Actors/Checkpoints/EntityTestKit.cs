@@ -96,24 +96,17 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
         StartEntity();
     }
 
+    /// <summary>The clock stands still meanwhile, so a slow journal uses up no retention and no grace.</summary>
     private protected Task<IReply> AskAsync(ICommand command) => Entity.Ask<IReply>(command, Patience);
 
-    /// <summary>As <see cref="AskAsync"/>, while time passes.</summary>
-    private protected async Task<IReply> AskInTimeAsync(ICommand command)
-    {
-        var reply = AskAsync(command);
-        await EventuallyAsync(() => reply.IsCompleted, "an answer to " + command);
-        return await reply;
-    }
-
-    private protected async Task<Opened> OpenedAsync(Open open) => Assert.IsType<Opened>(await AskInTimeAsync(open));
+    private protected async Task<Opened> OpenedAsync(Open open) => Assert.IsType<Opened>(await AskAsync(open));
 
     private protected async Task RefusedAsync(AisStatus status, ICommand command) =>
-        Assert.Equal(status, Assert.IsType<Refused>(await AskInTimeAsync(command)).Status);
+        Assert.Equal(status, Assert.IsType<Refused>(await AskAsync(command)).Status);
 
-    private protected async Task DoneAsync(ICommand command) => Assert.IsType<Done>(await AskInTimeAsync(command));
+    private protected async Task DoneAsync(ICommand command) => Assert.IsType<Done>(await AskAsync(command));
 
-    private protected Task<IReply> DescribeAsync() => AskInTimeAsync(new Describe(Some.Name, ++_number, Some.NoDeadline));
+    private protected Task<IReply> DescribeAsync() => AskAsync(new Describe(Some.Name, ++_number, Some.NoDeadline));
 
     private protected async Task<IReadOnlyList<Opener>> OpenersAsync() => Assert.IsType<Described>(await DescribeAsync()).Openers;
 

@@ -83,6 +83,8 @@ public sealed class ViewJournalTests : IAsyncLifetime
         for (var number = 1; number <= 65; number++)
             Assert.True((await Ask<Appended>(_a, new Append(Row(number, "a")))).Won);
 
+        // An append is answered before the old rows are deleted.
+        await Eventually.TrueAsync("the deletion", async () => (await Ask<Rows>(_b, Read.Instance)).Kept.Count < 65);
         var kept = (await Ask<Rows>(_b, Read.Instance)).Kept;
         Assert.InRange(kept.Count, 2, 2 * ViewRows.KeptMax);
         Assert.Equal(65, kept[^1].Number);

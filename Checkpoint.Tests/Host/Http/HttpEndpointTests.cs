@@ -60,9 +60,16 @@ public sealed class HttpEndpointTests : IDisposable
             () =>
             {
                 using var connection = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 30_000 };
-                connection.Connect(slow.Address);
-                connection.Send("GET / HTTP/1.1\r\n\r\n"u8);
-                Received(connection);
+                try
+                {
+                    connection.Connect(slow.Address);
+                    connection.Send("GET / HTTP/1.1\r\n\r\n"u8);
+                    Received(connection);
+                }
+                catch (SocketException e) when (e.SocketErrorCode is SocketError.ConnectionReset or SocketError.Shutdown)
+                {
+                    // The endpoint has closed it to make room before it could ask.
+                }
             },
             TaskCreationOptions.LongRunning));
 
