@@ -50,7 +50,7 @@ internal sealed class MemberHistory<TSession>(HostId self, RelaySessions<TSessio
         _started = view;
         foreach (var gone in _introduced.Keys.Where(host => !view.Contains(host)).ToList())
             _introduced.Remove(gone);
-        var isShared = view.Protocol >= HostProtocol.Sixth;
+        var isShared = view.Protocol >= ProtocolFor.MemberRelays;
         _sequencer = null;
         if (number <= _logView || (isShared && view.Hosts[0] != self))
             return;

@@ -45,8 +45,8 @@ public static class ReplicaAgentProtocol
 
         int ICommand.Protocol => Op switch
         {
-            ContentOp.Transaction all when all.Messages.Count > 0 || all.Changes.Any(IsOfProtocol6) => HostProtocol.Sixth,
-            ContentOp.Transaction => HostProtocol.Implied + 1,
+            ContentOp.Transaction all when all.Messages.Count > 0 || all.Changes.Any(IsOfProtocol6) => ProtocolFor.Collections,
+            ContentOp.Transaction => ProtocolFor.Transactions,
             _ => HostProtocol.Oldest,
         };
 
@@ -75,7 +75,7 @@ public static class ReplicaAgentProtocol
     /// </param>
     public sealed record Query(ulong Number, IncarnationId Incarnation, QueryBody Body, long Deadline, Reservation? Room = null) : ICommand
     {
-        int ICommand.Protocol => Body is QueryBody.Lookup or QueryBody.Scan ? HostProtocol.Implied + 1 : HostProtocol.Oldest;
+        int ICommand.Protocol => Body is QueryBody.Lookup or QueryBody.Scan ? ProtocolFor.Transactions : HostProtocol.Oldest;
     }
 
     public sealed record QueryAnswer(ulong Number, QueryResult Result, Reservation? Room = null) : IReply

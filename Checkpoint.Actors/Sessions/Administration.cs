@@ -199,7 +199,7 @@ public sealed class Administration : ReceiveActor
 
     private void CloseUnused(CheckpointName name)
     {
-        if (ClusterProtocol.Get(Context.System).Adopted < HostProtocol.Sixth)
+        if (ClusterProtocol.Get(Context.System).Adopted < ProtocolFor.RedisExports)
         {
             Finish(AisStatus.NotSupported, "this needs host protocol 6");
             return;

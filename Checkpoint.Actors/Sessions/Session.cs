@@ -62,7 +62,7 @@ public sealed class Session : ReceiveActor
             HasMemberRelay = setup.Relay?.Member is not null,
             CanMove = setup.Relay is not null || setup is { IsRemote: true, KnowsOtherHosts: true },
             HasIndependentChanges = setup.Link?.HasIndependentChanges == true,
-            HasRemoteReplicas = () => setup.IsRemote && setup.Node.Machine?.Protocol > HostProtocol.Implied,
+            HasRemoteReplicas = () => setup.IsRemote && setup.Node.Machine?.Protocol >= ProtocolFor.RemoteSessions,
         };
         _assembler = new ParcelAssembler(setup.Settings.Limits.InFlightBytesMax, room: _requests);
         _timer = setup.Node.Clock.CreateTimer(_ => self.Tell(Tick.Instance), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -435,7 +435,7 @@ public sealed class Session : ReceiveActor
 
     /// <summary>An entity on a host of release 0.3 would find that the attributes of openais 0.70 differ from equal plain ones.</summary>
     private CheckpointCommand ForProtocol(CheckpointCommand command) =>
-        command is CheckpointProtocol.Open { Create: { IsOpenAis070: true } wanted } open && _setup.Node.Machine?.Protocol <= HostProtocol.Implied
+        command is CheckpointProtocol.Open { Create: { IsOpenAis070: true } wanted } open && _setup.Node.Machine?.Protocol < ProtocolFor.OpenAis070Attributes
             ? open with { Create = wanted.AsDeclared() }
             : command;
 

@@ -154,7 +154,7 @@ public sealed class SessionRegistry : ReceiveActor
             return new(AisStatus.InvalidParam, "a relay must connect over TCP");
         if (_node.Machine is not { HasLease: true } machine)
             return new(AisStatus.TryAgain, "it does not serve");
-        var (kind, needed) = relay.Member is null ? ("relays", HostProtocol.Implied + 1) : ("member relays", HostProtocol.Sixth);
+        var (kind, needed) = relay.Member is null ? ("relays", ProtocolFor.RemoteSessions) : ("member relays", ProtocolFor.MemberRelays);
         return machine.Protocol >= needed ? null : new(
             AisStatus.NotSupported,
             $"{kind} need host protocol {needed}, and the cluster uses {machine.Protocol}: upgrade every host, then run 'checkpoint upgrade' on one");

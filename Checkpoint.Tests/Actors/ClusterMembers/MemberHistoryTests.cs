@@ -12,7 +12,7 @@ public sealed class MemberHistoryTests
     private readonly Queue<(HostId From, HostId To, HostMessage Message)> _network = [];
     private readonly HashSet<HostId> _silent = [];
     private readonly List<string> _told = [];
-    private int _protocol = HostProtocol.Sixth;
+    private int _protocol = ProtocolFor.MemberRelays;
     private int _messages;
     private long _now;
 

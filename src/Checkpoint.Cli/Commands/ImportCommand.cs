@@ -45,7 +45,7 @@ public static class ImportCommand
         var notes = replaced.Count > 0 ? await KeepAsync(link, replaced, kept, invocation.Terminal, cancel) : [];
         var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal)
         {
-            SendsBatches = protocol > HostProtocol.Implied,
+            SendsBatches = protocol >= ProtocolFor.Transactions,
         };
         try
         {

@@ -30,7 +30,7 @@ public static class MigrateCommand
         var address = RedisAddress.Parse(url, invocation.Terminal, invocation.Budget);
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
         var protocol = await link.ProtocolAsync(cancel);
-        if (protocol is null or < HostProtocol.Sixth)
+        if (protocol is null or < ProtocolFor.Collections)
             throw CliFailure.Refused(AisStatus.NotSupported, "migrate needs host protocol 6", "upgrade every host, then run 'checkpoint upgrade'");
         KeyCopier? copier = null;
         try

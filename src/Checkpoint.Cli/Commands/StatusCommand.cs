@@ -49,7 +49,7 @@ public static class StatusCommand
         var store = told is null ? null : await link.AskNewerAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(), cancel);
         var reports = store is null ? null : await link.AskNewerAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel);
         var relays = reports is null ? null : await link.AskNewerAsync<SessionProtocol.NodeRelays>(new SessionProtocol.GetNodeRelays(), cancel);
-        var knowsRedis = reports?.Rows.Any(row => row.Host == status.Host && row.Release?.NewestProtocol >= HostProtocol.Sixth) == true;
+        var knowsRedis = reports?.Rows.Any(row => row.Host == status.Host && row.Release?.NewestProtocol >= ProtocolFor.RedisLimits) == true;
         var redis = knowsRedis ? await link.AskNewerAsync<SessionProtocol.NodeRedis>(new SessionProtocol.GetNodeRedis(), cancel) : null;
         if (reports is null && store is not null && expected > 0 && status.Serving)
             reports = await new LegacyReadiness(invocation, status, hasStores: store.Figures is not null).JudgeAsync(cancel);

@@ -153,7 +153,7 @@ public static class UsersCommand
                 "name a host with --socket or --host. If no host of release 0.4 will ever read this file, add --force");
         }
 
-        if (protocol is not >= HostProtocol.Sixth)
+        if (protocol is not >= ProtocolFor.RedisLimits)
             throw CliFailure.Refused(AisStatus.NotSupported, $"{Need}; nothing was changed", "upgrade every host, then run 'checkpoint upgrade'");
     }
 

@@ -190,7 +190,7 @@ public sealed class HostLink : IAsyncDisposable
     public async Task<bool> HasRedisKeysAsync(Func<CheckpointName, bool> isChosen, CancellationToken cancel)
     {
         var protocol = await ProtocolAsync(cancel);
-        if (protocol is null or < HostProtocol.Sixth)
+        if (protocol is null or < ProtocolFor.RedisExports)
             return false;
         var tagged = await AskAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListTaggedCheckpoints(), cancel);
         return tagged.Rows.Any(row => !row.Unlinked && isChosen(row.Name));

@@ -42,7 +42,7 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file, Checkpo
         try
         {
             var hasSections = await link.CallAsync(client => HasSectionsAsync(client, opened, cancel), cancel);
-            if (opened.Attributes.Flags.IsSynchronous() && await link.ProtocolAsync(cancel) > HostProtocol.Implied)
+            if (opened.Attributes.Flags.IsSynchronous() && await link.ProtocolAsync(cancel) >= ProtocolFor.Transactions)
                 await RefuseTagsAsync((SessionCheckpoint)opened, cancel);
             file.Checkpoint(name, detail.Attributes, detail.RetentionDuration);
             var (corrupted, isOneMoment) = hasSections ? await WriteSectionsAsync(opened, cancel) : (0, true);

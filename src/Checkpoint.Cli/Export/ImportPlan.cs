@@ -34,5 +34,5 @@ public static class ImportPlan
         return plan;
     }
 
-    private static int ProtocolOf(SectionTag tag) => RedisKeys.NeedsProtocol6(tag.Type) ? HostProtocol.Sixth : HostProtocol.Implied + 1;
+    private static int ProtocolOf(SectionTag tag) => RedisKeys.NeedsProtocol6(tag.Type) ? ProtocolFor.Collections : ProtocolFor.Transactions;
 }

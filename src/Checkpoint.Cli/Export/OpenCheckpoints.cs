@@ -21,7 +21,7 @@ internal static class OpenCheckpoints
 
         // A checkpoint with a shorter retention could be deleted by its last close, before anything is saved.
         var mayClose = open.Count > 0 && open.TrueForAll(detail => detail.RetentionDuration == AisTime.End)
-            && await link.ProtocolAsync(cancel) >= HostProtocol.Sixth;
+            && await link.ProtocolAsync(cancel) >= ProtocolFor.RedisExports;
         var began = clock.GetTimestamp();
         while (mayClose && open.Count > 0 && clock.GetElapsedTime(began) < Patience)
         {

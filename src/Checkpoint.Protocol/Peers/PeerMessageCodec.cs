@@ -25,7 +25,7 @@ public static class PeerMessageCodec
     /// <summary>Encodes the message as the cluster's protocol has it.</summary>
     public static byte[] Encode(PeerMessage message, int protocol)
     {
-        if (protocol < HostProtocol.Sixth)
+        if (protocol < ProtocolFor.PeerMessages)
             return HostHelloCodec.Encode(HelloKeys.ToHello(message));
         var to = new WireWriter();
         Write(to, message);

@@ -5,16 +5,13 @@ public static class HostProtocol
 {
     /// <summary>
     /// The newest protocol of this release. A host sends and stores only what <see cref="View.Protocol"/> has. Anything that the previous
-    /// release would reject or misread belongs to this one, and waits for <c>checkpoint upgrade</c>.
+    /// release would reject or misread belongs to this one, and waits for <c>checkpoint upgrade</c>. <see cref="ProtocolFor"/> names the features.
     /// </summary>
-    public const int Version = 6;
+    public const int Version = 7;
 
     /// <summary>The oldest protocol that this release speaks.</summary>
     public const int Oldest = 4;
 
     /// <summary>The protocol of release 0.3. It is implied by views and hosts that name none, and every hello states it.</summary>
     public const int Implied = 4;
-
-    /// <summary>The protocol of release 0.5. It adds the encoding of <see cref="PeerMessage"/>, evictions by gossip, and export format 2.</summary>
-    public const int Sixth = 6;
 }

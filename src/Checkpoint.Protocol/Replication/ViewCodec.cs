@@ -34,11 +34,11 @@ public static class ViewCodec
     }
 
     /// <summary>Works for the rows of later releases too.</summary>
-    public static int ProtocolOf(ReadOnlySpan<byte> row) => row is [> HostProtocol.Implied, ..] ? row[0] : HostProtocol.Implied;
+    public static int ProtocolOf(ReadOnlySpan<byte> row) => row is [>= ProtocolFor.NumberedViews, ..] ? row[0] : HostProtocol.Implied;
 
     public static void Write(WireWriter writer, View view)
     {
-        var version = view.Protocol > HostProtocol.Implied ? checked((byte)view.Protocol)
+        var version = view.Protocol >= ProtocolFor.NumberedViews ? checked((byte)view.Protocol)
             : view.RequiredStores.IsEmpty ? VersionWithoutStores : Version;
         writer.U8(version);
         writer.Guid(view.Cluster);
@@ -51,7 +51,7 @@ public static class ViewCodec
         writer.Host(view.Proposer);
         if (version >= Version)
             StoreWire.Write(writer, view.RequiredStores);
-        if (version >= HostProtocol.Sixth)
+        if (version >= ProtocolFor.GossipEvictions)
             Write(writer, view.GossipEviction);
     }
 
@@ -60,7 +60,7 @@ public static class ViewCodec
         var version = reader.U8();
         if (version is < VersionBefore or HostProtocol.Implied or > HostProtocol.Version)
             throw new WireFormatException(
-                $"view of version {version}, this host reads {VersionBefore} to {Version} and {HostProtocol.Implied + 1} to {HostProtocol.Version}");
+                $"view of version {version}, this host reads {VersionBefore} to {Version} and {ProtocolFor.NumberedViews} to {HostProtocol.Version}");
         var cluster = version == VersionBefore ? Guid.Empty : reader.Guid();
         var number = reader.I64();
         var hosts = ReadHosts(ref reader);
@@ -72,7 +72,7 @@ public static class ViewCodec
             Cluster = cluster,
             Protocol = ProtocolOf([version]),
             RequiredStores = version >= Version ? StoreWire.ReadRequiredStores(ref reader) : [],
-            GossipEviction = version >= HostProtocol.Sixth && reader.Bool() ? new(reader.Host(), reader.I32()) : null,
+            GossipEviction = version >= ProtocolFor.GossipEvictions && reader.Bool() ? new(reader.Host(), reader.I32()) : null,
         };
     }
 

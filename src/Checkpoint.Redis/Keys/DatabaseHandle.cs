@@ -29,7 +29,7 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
 
     public IncarnationId Incarnation => opened.Incarnation;
 
-    public bool HasProtocol6 => host.Protocol >= HostProtocol.Sixth;
+    public bool HasProtocol6 => host.Protocol >= ProtocolFor.Collections;
 
     /// <summary>Of one transaction.</summary>
     public long MaxBytes { get; } = host.InFlightMaxBytes;

@@ -60,7 +60,7 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, TimeSpan ti
     }
 
     /// <summary>Anybody can publish once the checkpoint exists and the cluster has protocol 6.</summary>
-    private bool CanHaveMessages(CheckpointName name) => host.Protocol >= HostProtocol.Sixth && host.UsageOf(name) is not null;
+    private bool CanHaveMessages(CheckpointName name) => host.Protocol >= ProtocolFor.Collections && host.UsageOf(name) is not null;
 
     private bool IsOutdated(CheckpointName name, Feed feed) =>
         feed.HasEnded || feed.Started.IsFaulted || (feed.IsAwaitingCheckpoint && CanHaveMessages(name));
@@ -71,7 +71,7 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, TimeSpan ti
         lock (_gate)
         {
             feed = _feeds.GetValueOrDefault(grant.Checkpoint);
-            if (feed is null || IsOutdated(grant.Checkpoint, feed) || (feed.IsAwaitingCheckpoint && grant.MayWrite && host.Protocol > HostProtocol.Implied))
+            if (feed is null || IsOutdated(grant.Checkpoint, feed) || (feed.IsAwaitingCheckpoint && grant.MayWrite && host.Protocol >= ProtocolFor.Transactions))
             {
                 feed?.End(Replaced);
                 feed = new Feed(host);

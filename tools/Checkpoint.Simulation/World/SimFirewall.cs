@@ -68,7 +68,7 @@ public sealed class SimFirewall(SimWorld world)
         var row = world.Journal.Newest!;
         var expected = world.Profile.Firewall switch
         {
-            FirewallKind.One when row.Protocol >= HostProtocol.Sixth => Math.Max(2, hosts - 1),
+            FirewallKind.One when row.Protocol >= ProtocolFor.GossipEvictions => Math.Max(2, hosts - 1),
             FirewallKind.One or FirewallKind.All => hosts,
             _ => row.Hosts.Length,
         };

@@ -1,0 +1,39 @@
+namespace Checkpoint.Protocol;
+
+/// <summary>The first host protocol that has each feature. A host uses a feature only if <see cref="View.Protocol"/> is at least that.</summary>
+public static class ProtocolFor
+{
+    /// <summary>Transactions, the tags of sections, and the lookups and scans that Redis commands need.</summary>
+    public const int Transactions = 5;
+
+    /// <summary>Relays, and the fences and active replicas of sessions on other machines.</summary>
+    public const int RemoteSessions = 5;
+
+    /// <summary>A failover counts the lease of an evicted host from its last heartbeat.</summary>
+    public const int LeasesFromHeartbeats = 5;
+
+    /// <summary>The creation attributes of openais 0.70.</summary>
+    public const int OpenAis070Attributes = 5;
+
+    /// <summary>The first byte of a view row is the protocol.</summary>
+    public const int NumberedViews = 5;
+
+    /// <summary>Sets, sorted sets, lists, paged values and published messages.</summary>
+    public const int Collections = 6;
+
+    /// <summary>Memory limits and second passwords in the users file, and the figures of Redis users.</summary>
+    public const int RedisLimits = 6;
+
+    /// <summary>Export format 2, and the closing of a Redis database for an import.</summary>
+    public const int RedisExports = 6;
+
+    public const int MemberRelays = 6;
+
+    public const int GossipEvictions = 6;
+
+    /// <summary>The encoding of <see cref="PeerMessage"/>.</summary>
+    public const int PeerMessages = 6;
+
+    /// <summary>Transactions with more conditions or changes than <see cref="ContentOp.Transaction.CountMax"/>.</summary>
+    public const int LargeTransactions = 7;
+}
