@@ -32,6 +32,8 @@ public sealed class HostFileTests : IDisposable
     [InlineData(Release.Third, false, ".run/secret")]
     [InlineData(Release.Fourth, true, ".run/secret")]
     [InlineData(Release.Fourth, false, ".run/secret")]
+    [InlineData(Release.Fifth, true, ".run/secret")]
+    [InlineData(Release.Fifth, false, ".run/secret")]
     public void Node_files(string release, bool hasOwnIncludes, string secret)
     {
         foreach (var node in new[] { 1, 2, 3 })
@@ -76,6 +78,11 @@ public sealed class HostFileTests : IDisposable
     [InlineData(Release.Fourth, "packaged/laptop.conf", "sqlite", false)]
     [InlineData(Release.Fourth, "packaged/compose.conf", "postgresql", true)]
     [InlineData(Release.Fourth, "packaged/kubernetes.conf", "kubernetes", true)]
+    [InlineData(Release.Fifth, "hocon/node-production.conf", "etcd", true)]
+    [InlineData(Release.Fifth, "packaged/node.conf", "sqlite", false)]
+    [InlineData(Release.Fifth, "packaged/laptop.conf", "sqlite", false)]
+    [InlineData(Release.Fifth, "packaged/compose.conf", "postgresql", true)]
+    [InlineData(Release.Fifth, "packaged/kubernetes.conf", "kubernetes", true)]
     public void Packaged_files(string release, string file, string journal, bool hasTls)
     {
         using var authority = new TestAuthority(_directory, "authority");

@@ -6,8 +6,9 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>
-/// An export file of format 1 imports whole. It has binary, empty, default and expiring sections, and checkpoints without any. <c>export-shown.jsonl</c> is what
-/// the exporting release's <c>show --json</c> and <c>dump --json</c> said of each checkpoint.
+/// An export file of format 1 or 2 imports whole. Together they have binary, empty, default and expiring sections, paged values, and
+/// checkpoints without sections. <c>export-shown.jsonl</c> is what the exporting release's <c>show --json</c> and <c>dump --json</c> said
+/// of each checkpoint.
 /// </summary>
 [Collection(ExportHost.Name)]
 public sealed class OldExportTests(ExportHost host)

@@ -9,8 +9,11 @@ public abstract class OldFileCluster(string release, params string[] settings) :
 
     public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("ckpt-").FullName;
 
-    /// <summary>Remoting of the three hosts, then HTTP of each.</summary>
-    internal int[] Ports { get; } = HostCluster.FreePorts(6);
+    /// <summary>Remoting of the three hosts, then HTTP of each, then Redis of each.</summary>
+    internal int[] Ports { get; } = HostCluster.FreePorts(9);
+
+    /// <summary>Of the first host, if the release has Redis endpoints.</summary>
+    internal int RedisPort => Ports[6];
 
     internal IReadOnlyList<FileHost> Hosts => _hosts;
 
@@ -18,7 +21,7 @@ public abstract class OldFileCluster(string release, params string[] settings) :
     {
         _hosts = [.. Enumerable.Range(1, 3).Select(node => new FileHost(
             release, node, Directory, Ports[..3],
-            ["checkpoint.faults.enabled=on", $"checkpoint.http.endpoint={Ports[2 + node]}", .. settings]))];
+            ["checkpoint.faults.enabled=on", $"checkpoint.http.endpoint={Ports[2 + node]}", .. RedisSettings(node), .. settings]))];
         await Task.WhenAll(_hosts.Select(host => host.ReadyAsync()));
         await _hosts[0].RunAsync("status", "--expect", "3");
         await _hosts[0].RunAsync("put", "safCkpt=page", "text", "--text", "hello");
@@ -31,11 +34,15 @@ public abstract class OldFileCluster(string release, params string[] settings) :
         System.IO.Directory.Delete(Directory, recursive: true);
     }
 
+    private string[] RedisSettings(int node) =>
+        release is Release.First or Release.Third ? [] : OldRedisKeys.SettingsFor(release, Ports[5 + node]);
+
     public sealed class OfFirstRelease() : OldFileCluster(Release.First);
 
     public sealed class OfThirdRelease()
         : OldFileCluster(Release.Third, "checkpoint.store.level=background", "checkpoint.store.fsync=[\"sync*\"]");
 
-    public sealed class OfFourthRelease() : OldFileCluster(
-        Release.Fourth, "checkpoint.store.level=background", "checkpoint.redis.endpoint=0", OldRedisKeys.UsersSetting);
+    public sealed class OfFourthRelease() : OldFileCluster(Release.Fourth, "checkpoint.store.level=background");
+
+    public sealed class OfFifthRelease() : OldFileCluster(Release.Fifth, "checkpoint.store.level=background");
 }

@@ -30,6 +30,7 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
     [InlineData(Release.Third, "sqlite")]
     [InlineData(Release.Third, "postgresql")]
     [InlineData(Release.Fourth, "sqlite")]
+    [InlineData(Release.Fifth, "sqlite")]
     public async Task Rows(string release, string kind)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory, PostgreSql(kind), movesHosts: false);

@@ -15,6 +15,7 @@ namespace Checkpoint.Tests.Compatibility;
 /// Today's hosts restore what hosts of earlier releases left in their stores and in each kind of journal. Those with SQLite and etcd were
 /// killed, and the others were stopped. <c>*-shown.jsonl</c> and <c>*-dumped.jsonl</c> are what <c>show</c> and <c>dump</c> said before.
 /// The fourth release ran at protocol 5 with Redis keys. With SQLite, node2 was killed before it had freed a deleted checkpoint's rows.
+/// The fifth ran at protocol 6, with flat collections, and paged ones that it had changed in place.
 /// </summary>
 [Collection(nameof(DeadHosts))]
 public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
@@ -44,6 +45,14 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         await AssertRestoresAsync(Release.Fourth, "sqlite");
     }
 
+    [Fact(DisplayName = "Stores and their SQLite journal of protocol 6 give every checkpoint, collection, limit and password")]
+    public async Task Fifth_with_SQLite()
+    {
+        using var journal = await OldJournal.LoadAsync(Release.Fifth, _directory);
+
+        await AssertRestoresAsync(Release.Fifth, "sqlite");
+    }
+
     [Fact(DisplayName = "An export file of format 1 gives every Redis key with its type, expiration and fencing number")]
     [Trait("Category", "Long")]
     public async Task Fourth_export()
@@ -51,12 +60,12 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         var export = Path.Combine(_directory, "content.export");
         await File.WriteAllBytesAsync(export, Release.Bytes(Release.Fourth, "export.base64"));
         var ports = HostCluster.FreePorts(2);
-        await using var host = new FileHost(Release.Fourth, 1, _directory, ports[..1], OldRedisKeys.SettingsFor(ports[1]));
+        await using var host = new FileHost(Release.Fourth, 1, _directory, ports[..1], OldRedisKeys.SettingsFor(Release.Fourth, ports[1]));
         await host.ReadyAsync();
 
         await host.RunAsync("import", export);
 
-        await OldRedisKeys.AssertKeptAsync("sqlite", ports[1]);
+        await OldRedisKeys.AssertKeptAsync(Release.Fourth, "sqlite", ports[1]);
     }
 
     [Fact(DisplayName = "A store and its PostgreSQL journal give every saved checkpoint, attribute, section and byte")]
@@ -176,21 +185,23 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         var count = Directory.GetDirectories(_directory, "node*").Length;
         var free = HostCluster.FreePorts(count + 1);
         var (ports, redisPort) = (free[..count], free[count]);
-        var redis = release == Release.Third ? [] : OldRedisKeys.SettingsFor(redisPort);
+        var redis = release == Release.Third ? [] : OldRedisKeys.SettingsFor(release, redisPort);
         List<FileHost> hosts = [.. Enumerable.Range(1, count).Select(node => new FileHost(
             release, node, _directory, ports, ["checkpoint.store.level=background", .. settings, .. node == count ? redis : []]))];
         try
         {
             await Task.WhenAll(hosts.Select(host => host.ReadyAsync()));
             await AssertWholeAsync(release, kind, hosts[0]);
-            if (release == Release.Fourth)
+            if (release != Release.Third)
             {
-                await OldRedisKeys.AssertKeptAsync(kind, redisPort);
+                await OldRedisKeys.AssertKeptAsync(release, kind, redisPort);
                 Assert.All(hosts, host => Assert.Matches("Read [1-9][0-9]* checkpoints with [0-9]+ sections from the store", host.Log));
-                Assert.Contains("protocol 5;", (await hosts[0].RunAsync("status")).Out, StringComparison.Ordinal);
-                await AssertRefusesMemberRelayAsync(ports[0]);
+                var protocol = release == Release.Fourth ? 5 : 6;
+                Assert.Contains($"protocol {protocol};", (await hosts[0].RunAsync("status")).Out, StringComparison.Ordinal);
             }
 
+            if (release == Release.Fourth)
+                await AssertRefusesMemberRelayAsync(ports[0]);
             Assert.All(hosts, host => Assert.DoesNotContain(" ERROR ", host.Log, StringComparison.Ordinal));
         }
         finally

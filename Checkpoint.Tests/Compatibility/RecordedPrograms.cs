@@ -10,12 +10,14 @@ using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Compatibility;
 
-/// <summary>Replays what scripts and monitoring did with an earlier release. Its commands end with the drain of a host.</summary>
+/// <summary>Replays what scripts and monitoring did with an earlier release. Its commands may end with the drain of a host.</summary>
 internal sealed partial class RecordedPrograms(OldFileCluster cluster, string release)
 {
     private FileHost First => cluster.Hosts[0];
 
     private string Page => $"127.0.0.1:{cluster.Ports[3]}";
+
+    private string Redis => $"127.0.0.1:{cluster.RedisPort}";
 
     public async Task AssertCommandsAsync()
     {
@@ -27,12 +29,13 @@ internal sealed partial class RecordedPrograms(OldFileCluster cluster, string re
         List<string> faults = [];
         foreach (var recorded in RecordedStep.Read(release, "commands.txt"))
         {
-            var step = recorded with { Line = recorded.Line.Replace("{dir}", directory).Replace("{host}", program) };
+            var line = recorded.Line.Replace("{dir}", directory).Replace("{host}", program).Replace("{redis}", Redis);
+            var step = recorded with { Line = line };
             var run = await RunAsync(step);
 
-            // Round trips and clock offsets are null until the hosts have measured them.
+            // Round trips and clock offsets are null until the hosts have measured them, and stale reads find a new section late.
             var began = TimeProvider.System.GetTimestamp();
-            while (step.Words[0] is "status" or "top" && Missing().Length > 0
+            while ((step.Words[0] is "status" or "top" || step.Words.Contains("--stale")) && Missing().Length > 0
                 && TimeProvider.System.GetElapsedTime(began) < TimeSpan.FromSeconds(10))
                 run = await RunAsync(step);
             faults.AddRange(Missing().Select(fact => $"{recorded.Line}: no longer '{fact}' (exit {run.ExitCode}) {run.Error}"));

@@ -10,12 +10,13 @@ internal static class Release
     public const string Second = "79e0d2f";
     public const string Third = "11876bc4";
     public const string Fourth = "c9a503e8";
+    public const string Fifth = "6c9dda5b";
 
-    public static TheoryData<string> All => [First, Second, Third, Fourth];
+    public static TheoryData<string> All => [First, Second, Third, Fourth, Fifth];
 
-    public static TheoryData<string> SinceSecond => [Second, Third, Fourth];
+    public static TheoryData<string> SinceSecond => [Second, Third, Fourth, Fifth];
 
-    public static TheoryData<string> SinceThird => [Third, Fourth];
+    public static TheoryData<string> SinceThird => [Third, Fourth, Fifth];
 
     public static string PathOf(string release, string file) => Repository.PathOf($"Checkpoint.Tests/Compatibility/testdata/{release}/{file}");
 
