@@ -15,9 +15,7 @@ public sealed class VersionsTests
     [Fact(DisplayName = "Hosts of one protocol version say the same bytes to one another, and write the same rows")]
     public void Hosts()
     {
-        var said = File.ReadAllLines(Golden("Replication", "hosts-golden.txt"))
-            .Concat(File.ReadAllLines(Golden("Content", "content-golden.txt")))
-            .Where(line => !line.Contains("v5-", StringComparison.Ordinal) && !line.Contains("v6-", StringComparison.Ordinal))
+        var said = SamplesOf(HostProtocol.Oldest)
             .Concat(CheckpointEventCodecTests.Golden.Select(row => $"{row[0]} {row[1]}"))
             .Concat(CheckpointMessageCodecTests.Messages.Select(message => Convert.ToHexString(CheckpointMessageCodec.Encode(message, now: 0))))
             .Concat(HostConfiguration.From(NodeText.Parse(NodeText.Right)).Node.ComparedLimits().Where(limit => limit.Key != HelloRules.Release).Select(limit => limit.ToString()));
@@ -27,16 +25,25 @@ public sealed class VersionsTests
             "A released protocol never changes: add a kind that only HostProtocol.Version sends");
     }
 
-    [Fact(DisplayName = "What protocol 5 has added keeps its bytes")]
-    public void Protocol_5() => AssertPinned(
-        File.ReadAllLines(Golden("Replication", "hosts-golden.txt")).Concat(File.ReadAllLines(Golden("Content", "content-golden.txt")))
-            .Where(line => line.Contains("v5-", StringComparison.Ordinal)),
-        5, (5, "B115FA5BA10781A5"), "A released protocol never changes: add a kind that only HostProtocol.Version sends");
+    [Theory(DisplayName = "What a released protocol has added keeps its bytes")]
+    [InlineData(5, "B115FA5BA10781A5")]
+    [InlineData(6, "34E6272F5FDF0483")]
+    public void Additions(int protocol, string hash) => AssertPinned(
+        SamplesOf(protocol), protocol, (protocol, hash),
+        "A released protocol never changes: add a kind that only HostProtocol.Version sends");
 
     [Fact(DisplayName = "Programs of one protocol version say and are told the same bytes, with whatever release's library")]
     public void Sessions() => AssertPinned(
         File.ReadAllLines(Golden("Sessions", "session-golden.txt")), SessionProtocol.Version, (1, "4A967BD15E93F569"),
         "Programs run on while their host is upgraded: it has to understand them, and they it");
+
+    private static IEnumerable<string> SamplesOf(int protocol) => File.ReadAllLines(Golden("Replication", "hosts-golden.txt"))
+        .Concat(File.ReadAllLines(Golden("Content", "content-golden.txt")))
+        .Where(line => ProtocolOf(line) == protocol);
+
+    /// <summary>The name of a sample has "v6-" if protocol 6 has added it, and no such mark if the oldest protocol has it.</summary>
+    private static int ProtocolOf(string sample) => Enumerable.Range(HostProtocol.Oldest + 1, HostProtocol.Version - HostProtocol.Oldest)
+        .FirstOrDefault(protocol => sample.Contains($"v{protocol}-", StringComparison.Ordinal), HostProtocol.Oldest);
 
     private static void AssertPinned(IEnumerable<string> said, int version, (int, string) pinned, string rule)
     {

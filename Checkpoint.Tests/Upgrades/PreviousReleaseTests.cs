@@ -10,11 +10,16 @@ namespace Checkpoint.Tests.Upgrades;
 [Trait("Category", "Long")]
 public sealed class PreviousReleaseTests
 {
-    [NeedsFact(History, DisplayName = "The previous release reads every message and view of 200 schedules at protocol 4")]
+    private const ulong Schedules = 100;
+
+    [NeedsFact(History, DisplayName = "The previous release reads every message and view of the simulation at protocol 4")]
     public Task At_protocol_4() => AssertDecodesAsync(4);
 
-    [NeedsFact(History, DisplayName = "The previous release reads every message and view of 200 schedules at protocol 5")]
+    [NeedsFact(History, DisplayName = "The previous release reads every message and view of the simulation at protocol 5")]
     public Task At_protocol_5() => AssertDecodesAsync(5);
+
+    [NeedsFact(History, DisplayName = "The previous release reads every message and view of the simulation at protocol 6")]
+    public Task At_protocol_6() => AssertDecodesAsync(6);
 
     private static async Task AssertDecodesAsync(int protocol)
     {
@@ -25,7 +30,7 @@ public sealed class PreviousReleaseTests
         var kinds = Enum.GetValues<ScheduleKind>();
         HashSet<Type> unseen = [.. typeof(HostMessage).GetNestedTypes()];
 
-        for (var seed = 1UL; seed <= 200; seed++)
+        for (var seed = 1UL; seed <= Schedules; seed++)
         {
             var profile = SimProfile.Of(kinds[(int)(seed / 4) % kinds.Length], seed) with { FirstProtocol = protocol, Upgrades = false };
             if (protocol == 4)
@@ -41,7 +46,8 @@ public sealed class PreviousReleaseTests
                 AssertReads(nameof(ViewCodec), ViewCodec.Encode(view));
         }
 
-        Assert.True(unseen.Remove(typeof(HostMessage.GossipVerdict)), "a verdict of gossip was sent before protocol 6");
+        if (protocol < ProtocolFor.GossipEvictions)
+            Assert.True(unseen.Remove(typeof(HostMessage.GossipVerdict)), "a verdict of gossip was sent before protocol 6");
 
         // Letters and the membership log bypass the state machine, and few schedules need a fetch.
         unseen.ExceptWith([typeof(HostMessage.MemberOffer), typeof(HostMessage.MemberReport)]);

@@ -35,21 +35,36 @@ public sealed class ProtocolTests
         Assert.Equal(evicted.GossipEviction, ViewCodec.Decode(ViewCodec.Encode(evicted)).GossipEviction);
     }
 
+    [Fact(DisplayName = "A row of protocol 7 differs from one of protocol 6 only in its first byte")]
+    public void Row_bytes_of_protocol_7()
+    {
+        var evicted = Row with { Protocol = 6, GossipEviction = new(new("b", 2), 3) };
+
+        var bytes = ViewCodec.Encode(evicted with { Protocol = 7 });
+
+        Assert.Equal([7, .. ViewCodec.Encode(evicted)[1..]], bytes);
+        var read = ViewCodec.Decode(bytes);
+        Assert.Equal((7, evicted.GossipEviction), (read.Protocol, read.GossipEviction));
+    }
+
     [Fact(DisplayName = "A journal whose view differs only in the protocol has diverged")]
     public void Diverged() =>
         Assert.Equal(JournalStatus.Diverged, new ViewHistory().Compare([Row], Row with { Protocol = 5 }, 2, A, JournalStatus.Current));
 
-    [Fact(DisplayName = "U1 to U3: schedules with mixed releases and upgrades under faults")]
+    [Fact(DisplayName = "U1 to U3: schedules with mixed releases and upgrades from each earlier protocol under faults")]
     public void Schedules()
     {
-        var raised = 0;
+        List<int> raisedFrom = [];
         for (var seed = 1UL; seed <= 100; seed++)
         {
-            var schedule = new SimSchedule(seed, SimProfile.Of(ScheduleKind.Upgrades, seed));
+            var profile = SimProfile.Of(ScheduleKind.Upgrades, seed);
+            var schedule = new SimSchedule(seed, profile);
             schedule.Run();
-            raised += schedule.World.Journal.Newest!.Protocol == HostProtocol.Version ? 1 : 0;
+            if (schedule.World.Journal.Newest!.Protocol == HostProtocol.Version)
+                raisedFrom.Add(profile.FirstProtocol);
         }
 
-        Assert.InRange(raised, 10, 90);
+        Assert.InRange(raisedFrom.Count, 10, 90);
+        Assert.Equal(Enumerable.Range(HostProtocol.Oldest, HostProtocol.Version - HostProtocol.Oldest), raisedFrom.Distinct().Order());
     }
 }

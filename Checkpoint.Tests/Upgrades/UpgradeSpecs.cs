@@ -1,4 +1,5 @@
 using Checkpoint.Actors.Views;
+using Checkpoint.Protocol;
 using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Redis;
@@ -12,6 +13,8 @@ namespace Checkpoint.Tests.Upgrades;
 /// <summary>Real hosts of this release on a journal and a store of protocol 4.</summary>
 public sealed class UpgradeSpecs
 {
+    private const int Newest = HostProtocol.Version;
+
     [Fact(DisplayName = "An upgrade needs all hosts unless it is forced, keeps the content, and locks out a release that is too old")]
     public async Task Raise()
     {
@@ -34,8 +37,9 @@ public sealed class UpgradeSpecs
         var refused = await cluster.CommandAsync(0, "upgrade");
         Assert.Equal(CliExit.Refused, refused.ExitCode);
         Assert.Contains("a missing host could not return with an older release: node2", refused.Error, StringComparison.Ordinal);
-        Assert.Equal("raised the cluster's protocol from 4 to 6\n", (await cluster.CommandAsync(0, "upgrade", "--force")).Out);
-        Assert.StartsWith("the cluster already uses protocol 6", (await cluster.CommandAsync(0, "upgrade")).Out, StringComparison.Ordinal);
+        Assert.Equal($"raised the cluster's protocol from 4 to {Newest}\n", (await cluster.CommandAsync(0, "upgrade", "--force")).Out);
+        var repeated = await cluster.CommandAsync(0, "upgrade");
+        Assert.StartsWith($"the cluster already uses protocol {Newest}", repeated.Out, StringComparison.Ordinal);
         await StoreFixture.AssertWholeAsync(cluster);
         Assert.Equal(1, await ExportVersionAsync(cluster));
         Assert.Equal("+OK", await client.SayAsync("SET a 1"));
@@ -43,10 +47,10 @@ public sealed class UpgradeSpecs
 
         first.Term();
         await first.ExitCodeAsync();
-        MarkViewsAsProtocol7(cluster);
+        SetProtocolOfViews(cluster, Newest + 1);
         var tooOld = cluster.Start(0);
         Assert.Equal(HostExit.BadConfiguration, await tooOld.ExitCodeAsync());
-        Assert.Contains("the cluster uses host protocol 7", tooOld.Tail(), StringComparison.Ordinal);
+        Assert.Contains($"the cluster uses host protocol {Newest + 1}", tooOld.Tail(), StringComparison.Ordinal);
     }
 
     private static async Task<byte> ExportVersionAsync(HostCluster cluster) =>
@@ -55,25 +59,27 @@ public sealed class UpgradeSpecs
     private static async Task AssertCanRiseAsync(HostCluster cluster, int port)
     {
         using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}") };
-        Assert.Contains("protocol 4; 'checkpoint upgrade' can raise it to 6", (await cluster.CommandAsync(0, "status")).Out.Split('\n'));
-        Assert.Contains("\"protocol\":4,\"possibleProtocol\":6", await http.GetStringAsync("/cluster"), StringComparison.Ordinal);
+        var status = await cluster.CommandAsync(0, "status");
+        Assert.Contains($"protocol 4; 'checkpoint upgrade' can raise it to {Newest}", status.Out.Split('\n'));
+        Assert.Contains($"\"protocol\":4,\"possibleProtocol\":{Newest}", await http.GetStringAsync("/cluster"), StringComparison.Ordinal);
         HashSet<string> expected =
         [
             "checkpoint_cluster_protocol 4",
-            "checkpoint_cluster_protocol_possible 6",
+            $"checkpoint_cluster_protocol_possible {Newest}",
             $"checkpoint_host_release{{host=\"{cluster.AddressOf(1)}\",version=\"{ReleaseRole.Own.Version}\"}} 1",
         ];
         Assert.Superset(expected, (await http.GetStringAsync("/metrics")).Split('\n').ToHashSet());
     }
 
     /// <summary>A row has its number and the view's length before the view.</summary>
-    private static void MarkViewsAsProtocol7(HostCluster cluster)
+    private static void SetProtocolOfViews(HostCluster cluster, int protocol)
     {
         using var journal = new SqliteConnection($"Data Source={cluster.Directory}/journal.db;Pooling=false");
         journal.Open();
         using var update = new SqliteCommand(
-            "UPDATE journal SET message = unhex(hex(substr(message, 1, 12)) || '07' || hex(substr(message, 14))) WHERE manifest = 'V'",
+            "UPDATE journal SET message = unhex(hex(substr(message, 1, 12)) || $protocol || hex(substr(message, 14))) WHERE manifest = 'V'",
             journal);
+        update.Parameters.AddWithValue("$protocol", $"{protocol:X2}");
         Assert.NotEqual(0, update.ExecuteNonQuery());
     }
 }

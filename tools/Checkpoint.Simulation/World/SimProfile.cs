@@ -123,7 +123,7 @@ public sealed record SimProfile
             ScheduleKind.Names => drawn with { Programs = 5 },
             ScheduleKind.Disks => drawn with { Hosts = 1 + (int)(seed % 4), Disks = true, Slices = seed % 3 == 1, FaultTime = 3 * Second },
             ScheduleKind.Journals => Of(ScheduleKind.Disks, seed) with { HoldsJournal = true },
-            ScheduleKind.Upgrades => drawn with { FirstProtocol = Protocol.HostProtocol.Oldest, Upgrades = true, Crashes = 2 },
+            ScheduleKind.Upgrades => drawn with { FirstProtocol = EarlierProtocol(seed), Upgrades = true, Crashes = 2 },
             ScheduleKind.Remotes => drawn with { RemoteClients = seed % 20 == 0 ? 100 : 6, FaultTime = 3 * Second },
             ScheduleKind.Transactions => drawn with { Transactors = 2, Slices = seed % 2 == 0 },
             ScheduleKind.Firewalls => (seed % 2 == 0 ? drawn : Calm with { Hosts = drawn.Hosts, CallIntervalMax = drawn.CallIntervalMax }) with
@@ -161,4 +161,8 @@ public sealed record SimProfile
             CallIntervalMax = random.Pick([60, 150, 250, 400]) * Millisecond,
         };
     }
+
+    /// <summary>The seed is divided by three first, because its remainder already decides <see cref="Gathers"/>.</summary>
+    private static int EarlierProtocol(ulong seed) =>
+        Protocol.HostProtocol.Oldest + (int)(seed / 3 % (Protocol.HostProtocol.Version - Protocol.HostProtocol.Oldest));
 }

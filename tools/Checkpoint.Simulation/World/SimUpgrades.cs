@@ -17,7 +17,10 @@ public sealed class SimUpgrades(SimWorld world)
     /// <summary>Requests that were not refused.</summary>
     private int _requests;
 
-    public HostRelease ReleaseOf(HostId host) => _old.Contains(host) ? HostRelease.Implied : ReleaseRole.Own;
+    /// <summary>An old host speaks the protocol with which the cluster was founded, and no later one.</summary>
+    private HostRelease OldRelease => HostRelease.Implied with { Version = "old", NewestProtocol = world.Profile.FirstProtocol };
+
+    public HostRelease ReleaseOf(HostId host) => _old.Contains(host) ? OldRelease : ReleaseRole.Own;
 
     public void OnStarted(SimHost host)
     {
