@@ -160,6 +160,7 @@ wait "$native" || broken "the build of Checkpoint.Native failed"
 [ "$built" -eq 0 ] || broken "the build failed"
 
 # The tests would do this themselves, but no build may run beside those that have short leases.
+# They need only the previous release and 0.3, which founds a cluster of protocol 4.
 if [ "$suite" = long ]; then
   step "building earlier releases, and installing Redis libraries"
   logged build Checkpoint.Tests/Redis/install-libraries.sh || broken "the Redis libraries for JavaScript could not be installed"

@@ -106,16 +106,16 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     public Task Restarts() => RunAsync("restarts.sh --rounds 1", $"3 restarts: {Positive} writes, 0 errors, .* 0 faults");
 
     // The machine may be noisy, so these allow any gap that a client survives. The earlier releases take no lease above 10 s.
-    [NeedsFact(History, DisplayName = "upgrade.sh upgrades hosts of the previous release one by one, from protocol 5, with SQLite")]
+    [NeedsFact(History, DisplayName = "upgrade.sh upgrades hosts of the previous release one by one, from protocol 6, with SQLite")]
     public Task Upgrade() => RunAsync(
-        "upgrade.sh --protocol 5 --gap 10000 --lease 10000",
-        "from 5 to 6(?s:.*)0.4 is refused with exit code 2(?s:.*)nothing lost",
+        "upgrade.sh --protocol 6 --gap 10000 --lease 10000",
+        "from 6 to 7(?s:.*)0.5 is refused with exit code 2(?s:.*)nothing lost",
         hostOptions: "");
 
     [NeedsFact(History, "etcd", "openssl", DisplayName = "upgrade.sh does the same from protocol 4, with etcd and TLS")]
     public Task Upgrade_with_etcd() => RunAsync(
         "upgrade.sh --protocol 4 --etcd --gap 10000 --lease 10000",
-        "from 4 to 6(?s:.*)0.3 is refused with exit code 4(?s:.*)0.4 is refused with exit code 2(?s:.*)nothing lost",
+        "from 4 to 7(?s:.*)0.3 is refused with exit code 4(?s:.*)0.5 is refused with exit code 2(?s:.*)nothing lost",
         hostOptions: "");
 }
 

@@ -8,10 +8,14 @@ internal sealed class UpgradeKeys(string directory)
 {
     public const string Database = "redis";
 
+    /// <summary>So many elements exceed a page, so a collection is paged from its first round on.</summary>
+    private const int ElementsPerRound = 300;
+
     private readonly string _users = Path.Combine(directory, "redis-users");
     private readonly string _password = RedisUser.NewPassword();
     private readonly int[] _ports = LoopbackPorts.Free(TrialSite.Hosts);
     private readonly List<(string[] Command, string Reply)> _expected = [];
+    private int _elements;
 
     public int Rounds { get; private set; }
 
@@ -42,6 +46,25 @@ internal sealed class UpgradeKeys(string directory)
         _expected.Add((["EVAL", "return redis.call('TTL', KEYS[1]) > 0", "1", key], ":1"));
     }
 
+    /// <summary>Adds elements to a hash, a set, a sorted set and a list, whose pages the hosts of each release change in place.</summary>
+    public async Task ExtendCollectionsAsync(int host)
+    {
+        var numbers = Enumerable.Range(_elements, ElementsPerRound).ToList();
+        _elements += ElementsPerRound;
+        string[] elements = [.. numbers.Select(ElementOf)];
+        string[] pairs = [.. numbers.SelectMany(number => new[] { $"{number}", ElementOf(number) })];
+        using var client = await RespClient.ConnectAsync(_ports[host], _password);
+        await ExpectAsync(client, host, ["HSET", "paged-hash", .. pairs], $":{ElementsPerRound}");
+        await ExpectAsync(client, host, ["SADD", "paged-set", .. elements], $":{ElementsPerRound}");
+        await ExpectAsync(client, host, ["ZADD", "paged-sorted-set", .. pairs], $":{ElementsPerRound}");
+        await ExpectAsync(client, host, ["RPUSH", "paged-list", .. elements], $":{_elements}");
+        var (last, element) = (numbers[^1], elements[^1]);
+        _expected.Add((["HGET", "paged-hash", $"{last}"], $"${element}"));
+        _expected.Add((["SISMEMBER", "paged-set", element], ":1"));
+        _expected.Add((["ZRANK", "paged-sorted-set", element], $":{last}"));
+        _expected.Add((["LINDEX", "paged-list", $"{last}"], $"${element}"));
+    }
+
     public async Task CheckAsync()
     {
         for (var host = 0; host < _ports.Length; host++)
@@ -51,6 +74,8 @@ internal sealed class UpgradeKeys(string directory)
                 await ExpectAsync(client, host, command, reply);
         }
     }
+
+    private static string ElementOf(int number) => $"element-{number}";
 
     private static async Task ExpectAsync(RespClient client, int host, string[] command, string expected)
     {

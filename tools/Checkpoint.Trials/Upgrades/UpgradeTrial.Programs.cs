@@ -9,14 +9,13 @@ public sealed partial class UpgradeTrial
         await ExpectAsync(upgraded, [Tool, "status"], 0, outlook);
         await ExpectAsync(upgraded, [Tool, "upgrade", "--force"], 1, $"still runs release {_previous.Name}");
 
-        // A host of 0.4 at protocol 4 is not asked, because it would raise the protocol to 5.
+        // An old host that has a newer protocol than the cluster is not asked, because it would raise the cluster to that one.
         if (_previous.IsThird)
             await ExpectAsync(old, [Tool, "upgrade"], 1, "nothing was done");
-        if (_protocol >= Fifth)
-        {
+        else if (_protocol == _previous.NewestProtocol)
             await ExpectAsync(old, [Tool, "upgrade"], 0, $"already uses protocol {_protocol}");
+        if (_protocol >= ProtocolFor.Transactions)
             return;
-        }
 
         await ExpectNoTransactionsAsync(upgraded);
         await ExpectNoTransactionsAsync(old);
@@ -28,7 +27,7 @@ public sealed partial class UpgradeTrial
         relay.Command = Site.HostCommand;
         relay.Start();
         const string Refusal = "relays need host protocol 5";
-        if (_protocol < Fifth)
+        if (_protocol < ProtocolFor.RemoteSessions)
             await Wait.ForAsync($"the log: {Refusal}", () => Task.FromResult(relay.LineWith(Refusal) is not null), Patience, Cancel);
 
         await UnderLoadAsync("raise", null, isPlanned: true, async () =>
@@ -66,7 +65,7 @@ public sealed partial class UpgradeTrial
     private async Task ExpectOldImportAsync(TrialHost host)
     {
         var file = Path.Combine(Site.Directory, "before.export");
-        string[] names = _protocol >= Fifth ? ["backup", UpgradeKeys.Database] : ["backup"];
+        string[] names = _protocol >= ProtocolFor.Transactions ? ["backup", UpgradeKeys.Database] : ["backup"];
         await ExpectAsync(host, [Tool, "put", "backup", "note", "restored", "--retention", "forever"], 0, "");
         await ExpectAsync(host, [Tool, "export", file, .. names], 0, "");
         foreach (var name in names)
@@ -75,19 +74,19 @@ public sealed partial class UpgradeTrial
         await ExpectAsync(host, [_previous.Tool, "import", file], 0, "");
 
         await ExpectAsync(host, [Tool, "get", "backup", "note"], 0, "restored");
-        if (_protocol >= Fifth)
+        if (_protocol >= ProtocolFor.Transactions)
             await _keys.CheckAsync();
         Report.Say($"{_previous.Name} has imported an export of protocol {_protocol}, with {_keys.Rounds} rounds of Redis keys");
     }
 
-    /// <summary>A backup job on a machine that was not upgraded must not take today's file for a damaged one, and replace it.</summary>
+    /// <summary>A backup job of a release that cannot read today's file must not take it for a damaged one, and replace it.</summary>
     private async Task ExpectExportIsKeptAsync(TrialHost host)
     {
         var file = Path.Combine(Site.Directory, "after.export");
         await ExpectAsync(host, [Tool, "export", file, UpgradeKeys.Database], 0, "");
         var written = await File.ReadAllBytesAsync(file, Cancel);
 
-        foreach (var release in OldReleases)
+        foreach (var release in OldReleases.Where(release => release.NewestProtocol < ProtocolFor.RedisExports))
         {
             await ExpectAsync(host, [release.Tool, "export", file, UpgradeKeys.Database, "--replace"], 5, "written by a later release");
             var kept = await File.ReadAllBytesAsync(file, Cancel);

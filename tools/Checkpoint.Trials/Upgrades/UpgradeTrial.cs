@@ -13,9 +13,6 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
     private const string Shared = "safCkpt=history";
     private const string PlannedGap = "gap of a planned step, ms";
 
-    /// <summary>The first protocol with transactions, Redis keys, relays and fences between hosts.</summary>
-    private const int Fifth = 5;
-
     /// <summary>What a host logs when it cannot read what another release has sent or stored.</summary>
     private static readonly string[] Misreadings = ["Dropped a message", "did not take a", "could not be encoded", "serializ", "damaged"];
 
@@ -91,7 +88,7 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
             host.Command = Old(host);
         await FoundAsync();
         await StartLoadAsync();
-        if (_protocol >= Fifth)
+        if (_protocol >= ProtocolFor.RemoteSessions)
             await StartRelayedWriterAsync();
         var remote = Own(await RemoteClient.StartAsync("net", Hosts, Shared, Cancel));
         await remote.CreateAsync(Cancel);
@@ -136,8 +133,10 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
     private async Task JudgeStepAsync(TrialHost? target, bool isPlanned, Func<Task> act)
     {
         _step++;
-        if (_protocol >= Fifth)
+        if (_protocol >= ProtocolFor.Transactions)
             await _keys.WriteAsync(IndexOf(target ?? Hosts[0]));
+        if (_protocol >= ProtocolFor.Collections)
+            await _keys.ExtendCollectionsAsync(IndexOf(target ?? Hosts[0]));
         var guest = await StartRemoteWriterAsync($"guest-{_step}", [target ?? Hosts[0]]);
         var elsewhere = Load.FindAll(writer => writer.HostName != target?.Name);
         foreach (var writer in Load.Append(guest))
@@ -146,7 +145,7 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
         var gaps = await MeasureGapsAsync(elsewhere, () => RecordAsync(recorder, act));
         await EndAsync(guest);
         Load.ForEach(writer => writer.Allows = _ => false);
-        if (_protocol >= Fifth)
+        if (_protocol >= ProtocolFor.Transactions)
             await CheckKeysAndFencesAsync();
 
         var history = recorder.Operations();
