@@ -9,6 +9,9 @@ public sealed class CollectionTests
 {
     private const int Rounds = 600;
 
+    /// <summary>The check of the invariants reads everything, so a large collection gets it only in every so many rounds.</summary>
+    private const int RoundsPerCheck = 10;
+
     private readonly Random _random = new(1);
     private byte _stored;
     private byte[] _section = [];
@@ -28,6 +31,44 @@ public sealed class CollectionTests
                     plain[field] = TextOf(hash.Get(BytesOf(field))!.Value);
             },
             hash => Assert.Equal(plain, hash.All.ToDictionary(entry => TextOf(entry.Key), entry => TextOf(entry.Value))));
+    }
+
+    [Theory(DisplayName = "A flat set keeps its order while members are looked up, on both sides of the count at which it is hashed")]
+    [InlineData(128)]
+    [InlineData(129)]
+    public void Lookups_while_listing(int count)
+    {
+        var flat = new WireWriter();
+        foreach (var text in Enumerable.Range(0, count).SelectMany(number => new[] { $"user{number}", "" }))
+            flat.Bytes(BytesOf(text));
+        var set = (FieldMap)CollectionValue.Open((byte)KeyType.Set, flat.Written);
+
+        Assert.Equal(count, set.All.Count(entry => set.Get(entry.Key) is not null));
+
+        set.Verify();
+    }
+
+    [Fact(DisplayName = "A collection that loses 70% of its members, one in each commit, is rewritten once or twice and gives back a third")]
+    public void Shrinks()
+    {
+        const int Count = 3000;
+        var hash = (FieldMap)CollectionValue.Empty(KeyType.Hash);
+        for (var number = 0; number < Count; number++)
+            hash.Put(BytesOf($"{number}"), BytesOf("value"));
+        Store(hash);
+        var before = _section.Length;
+        var rewrites = 0;
+
+        for (var number = 0; number < Count * 7 / 10; number++)
+        {
+            hash = (FieldMap)CollectionValue.Open(_stored, _section);
+            hash.Remove(BytesOf($"{number}"));
+            Store(hash);
+            rewrites += hash.CanPatch ? 0 : 1;
+        }
+
+        Assert.InRange(rewrites, 1, 2);
+        Assert.InRange(_section.Length, 1, before * 2 / 3);
     }
 
     [Fact(DisplayName = "A sorted set has the order and the ranks of a sorted dictionary")]
@@ -131,10 +172,14 @@ public sealed class CollectionTests
             var grows = round < Rounds / 3;
             for (var count = _random.Next(1, grows ? 20 : 60); count > 0; count--)
                 change(collection, grows && _random.Next(5) > 0);
+            if (round % RoundsPerCheck == 0 || collection.Count < 200)
+                collection.Verify();
             Store(collection);
             longest = Math.Max(longest, _section.Length);
-            if (round % 25 == 0)
-                check((T)CollectionValue.Open(_stored, _section));
+            if (round % 25 != 0)
+                continue;
+            CollectionValue.Open(_stored, _section).Verify();
+            check((T)CollectionValue.Open(_stored, _section));
         }
 
         check((T)CollectionValue.Open(_stored, _section));

@@ -34,6 +34,9 @@ public abstract class CollectionValue
     /// <summary><see cref="ToPatch"/> can be used instead of <see cref="Encode"/>.</summary>
     public bool CanPatch => Tree.IsStored;
 
+    /// <inheritdoc cref="PagedTree.HasShrunk"/>
+    public bool HasShrunk => Tree.HasShrunk;
+
     private protected PagedTree Tree { get; set; }
 
     private protected bool IsLarge => Tree.Count > FlatEntriesMax && Tree.Bytes > PagedTree.PageBytes;
@@ -65,7 +68,6 @@ public abstract class CollectionValue
             return ((byte)Type, flat.Written);
         }
 
-        PrepareForPages();
         var tree = Tree.Rebuilt();
         var writes = tree.Flush();
         var image = new byte[tree.Size];
@@ -84,6 +86,9 @@ public abstract class CollectionValue
         if (Tree.IsStored && Tree.IsSparse && Tree.UsedBytes <= readMaxBytes)
             Tree = Tree.Rebuilt();
     }
+
+    /// <inheritdoc cref="PagedTree.Verify(bool)"/>
+    public virtual void Verify() => Tree.Verify(isOrdered: Type != KeyType.List);
 
     /// <summary>A key that begins with a hash of the name, so that a number can be the cursor of a scan.</summary>
     private protected static byte[] HashedKeyOf(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> name)
@@ -112,10 +117,6 @@ public abstract class CollectionValue
         }
 
         return (0, entries);
-    }
-
-    private protected virtual void PrepareForPages()
-    {
     }
 
     private static byte[] KeyOfHash(ReadOnlySpan<byte> prefix, uint hash) =>

@@ -2,7 +2,7 @@ namespace Checkpoint.Protocol.Collections;
 
 /// <summary>
 /// A hash, or a set, whose members are fields with empty values. A small one keeps the order in which its fields were added, and is
-/// searched from end to end. A large one is ordered by a hash of the field.
+/// searched from end to end. A large one is ordered by a hash of the field. Only a change alters the order, so reads may be interleaved.
 /// </summary>
 public sealed class FieldMap : CollectionValue
 {
@@ -11,12 +11,18 @@ public sealed class FieldMap : CollectionValue
     private bool _isHashed;
 
     internal FieldMap(KeyType type, PagedTree tree)
-        : base(type, tree) => _isHashed = tree.IsStored;
+        : base(type, tree)
+    {
+        _isHashed = tree.IsStored;
+        HashIfLarge();
+    }
 
     /// <summary>It must not change while this is enumerated.</summary>
     public IEnumerable<TreeEntry> All => Tree.Range(0, Count).Select(Plain);
 
     private protected override IEnumerable<TreeEntry> FlatEntries => All;
+
+    private bool NeedsHashes => Count > UnhashedMax || IsLarge;
 
     public TreeEntry At(int rank) => Plain(Tree.Range(rank, 1).First());
 
@@ -32,6 +38,7 @@ public sealed class FieldMap : CollectionValue
             Tree.Add(new(HashedKeyOf([], field.Span), value));
         else
             Tree.Insert(Count, new(field, value));
+        HashIfLarge();
         Version++;
         return old is null;
     }
@@ -50,9 +57,18 @@ public sealed class FieldMap : CollectionValue
     /// <summary>One without pages is listed whole.</summary>
     public (uint Next, List<TreeEntry> Entries) Scan(uint cursor, int count) => CanPatch ? ScanHashes([], Count, cursor, count) : (0, [.. All]);
 
-    private protected override void PrepareForPages()
+    public override void Verify()
     {
-        if (_isHashed)
+        Tree.Verify(isOrdered: _isHashed);
+        PagedTree.Require(_isHashed || !NeedsHashes, "a large map is not hashed");
+        PagedTree.Require(All.DistinctBy(entry => Convert.ToBase64String(entry.Key.Span)).Count() == Count, "a field occurs twice");
+        foreach (var (rank, entry) in All.Index())
+            PagedTree.Require(Find(entry.Key) is { Value: not null } found && found.Rank == rank, "a field is not where it is looked for");
+    }
+
+    private void HashIfLarge()
+    {
+        if (_isHashed || !NeedsHashes)
             return;
         var entries = All.Select(entry => entry with { Key = HashedKeyOf([], entry.Key.Span) }).ToList();
         entries.Sort((left, right) => left.Key.Span.SequenceCompareTo(right.Key.Span));
@@ -64,8 +80,6 @@ public sealed class FieldMap : CollectionValue
 
     private (int Rank, ReadOnlyMemory<byte>? Value) Find(ReadOnlyMemory<byte> field)
     {
-        if (Count > UnhashedMax)
-            PrepareForPages();
         if (_isHashed)
             return Tree.Find(HashedKeyOf([], field.Span));
         foreach (var (rank, entry) in Tree.Range(0, Count).Index())

@@ -45,6 +45,8 @@ internal sealed class PageSpace
 
     public int LostPages => Pages - UsedPages - _free.Sum(extent => extent.Pages);
 
+    public IReadOnlyList<Extent> FreeExtents => _free;
+
     public static PageSpace Read(ref WireReader from) => new()
     {
         Pages = from.I32(),
@@ -79,5 +81,14 @@ internal sealed class PageSpace
         UsedPages -= stored.Pages;
         if (_free.Count < FreeMax)
             _free.Add(stored);
+    }
+
+    /// <param name="extents">The free ones, and those of all nodes.</param>
+    public void Verify(List<Extent> extents)
+    {
+        var pages = extents.SelectMany(extent => Enumerable.Range(extent.Page, extent.Pages)).ToList();
+        PagedTree.Require(pages.Distinct().Count() == pages.Count, "a page is used twice");
+        PagedTree.Require(pages.TrueForAll(page => page < Pages), "a page lies beyond the end");
+        PagedTree.Require(1 + pages.Count + LostPages == Pages, "the header has a wrong number of used pages");
     }
 }

@@ -15,12 +15,16 @@ public sealed class PagedTree
 
     private const byte Version = 1;
 
-    /// <summary>A tree is sparse if its section is this many times as large as its entries.</summary>
+    /// <summary>A tree is sparse if its section is this many times as large as its entries. No new tree is, however long its keys are.</summary>
     private const int SparseFactor = 8;
+
+    /// <summary>A new tree of usual entries has a factor of 1 to 2, so one is also rebuilt when removals take it past this factor.</summary>
+    private const int ShrunkFactor = 3;
 
     private readonly RangeReader? _read;
     private readonly ReadOnlyMemory<byte> _header;
     private readonly PageSpace _space = new();
+    private readonly long _storedBytes;
     private TreeLink _root;
 
     /// <param name="entries">In the order of their keys, unless the tree is used by rank only.</param>
@@ -40,7 +44,8 @@ public sealed class PagedTree
         var from = new WireReader(_header);
         if (from.U8() != Version)
             throw new WireFormatException("its header is of an unknown version");
-        Bytes = from.I64();
+        _storedBytes = from.I64();
+        Bytes = _storedBytes;
         _root = TreeLink.Read(ref from);
         _space = PageSpace.Read(ref from);
         if (Count < 0)
@@ -61,7 +66,12 @@ public sealed class PagedTree
     /// <summary>What <see cref="Rebuilt"/> has to read at most.</summary>
     public long UsedBytes => (long)_space.UsedPages * PageBytes;
 
-    public bool IsSparse => Size > SparseFactor * Math.Max(Bytes, PageBytes / 2) || _space.LostPages > _space.Pages / 4;
+    /// <summary>Its entries take fewer bytes than when it was opened.</summary>
+    public bool HasShrunk => Bytes < _storedBytes;
+
+    public bool IsSparse => Exceeds(SparseFactor, Bytes)
+        || (Exceeds(ShrunkFactor, Bytes) && !Exceeds(ShrunkFactor, _storedBytes))
+        || _space.LostPages > _space.Pages / 4;
 
     /// <summary>The same entries in new pages.</summary>
     public PagedTree Rebuilt() => new(Range(0, Count));
@@ -138,6 +148,24 @@ public sealed class PagedTree
         return writes;
     }
 
+    /// <summary>Checks the invariants. It reads all pages.</summary>
+    public void Verify(bool isOrdered)
+    {
+        List<Extent> extents = [.. _space.FreeExtents];
+        Verify(_root, parent: null, extents, isOrdered);
+        var entries = Range(0, Count).ToList();
+        Require(entries.Sum(entry => (long)entry.Size) == Bytes, "the header has a wrong number of bytes");
+        for (var index = 1; isOrdered && index < entries.Count; index++)
+            Require(entries[index - 1].Key.Span.SequenceCompareTo(entries[index].Key.Span) < 0, "the keys are out of order");
+        _space.Verify(extents);
+    }
+
+    internal static void Require(bool holds, string otherwise)
+    {
+        if (!holds)
+            throw new WireFormatException(otherwise);
+    }
+
     private static void AddDifference(List<(long, ReadOnlyMemory<byte>)> writes, long offset, ReadOnlyMemory<byte> old, ReadOnlyMemory<byte> bytes)
     {
         var start = bytes.Span.CommonPrefixLength(old.Span);
@@ -156,6 +184,24 @@ public sealed class PagedTree
         var right = link.Node.Split();
         link.Count -= right.Count;
         return [.. PartsOf(link), .. PartsOf(right)];
+    }
+
+    private bool Exceeds(int factor, long bytes) => Size > factor * Math.Max(bytes, PageBytes / 2);
+
+    /// <param name="extents">Gets those of the nodes that have one.</param>
+    private void Verify(TreeLink link, TreeNode? parent, List<Extent> extents, bool isOrdered)
+    {
+        var node = Load(link, parent);
+        Require(node.Count == link.Count, "a link has a wrong count");
+        Require(parent is null || (node.Count > 0 && node.Level == parent.Level - 1), "a node is empty, or at a wrong level");
+        Require(parent is not null || node.Level == 0 || node.Links.Count > 1, "the root has only one link");
+        Require(!node.IsOverfull, "a node is overfull");
+        Require(parent is null || parent.IsChanged || !node.IsChanged, "a changed node would not be written");
+        if (link.Place is { } place)
+            extents.Add(place);
+        node.Links.ForEach(child => Verify(child, node, extents, isOrdered));
+        for (var index = 0; isOrdered && index < node.Entries.Count; index++)
+            Require(Descend(0, node.Entries[index], path: null) == (node, index), "the separators do not lead to a key");
     }
 
     private void Flush(TreeLink link, List<(long, ReadOnlyMemory<byte>)> writes)
