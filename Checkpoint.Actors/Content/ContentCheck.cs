@@ -7,6 +7,12 @@ namespace Checkpoint.Actors.Content;
 /// <param name="GrowthBytes">By which sections become longer, a new one's id and overhead included. 0: it needs no new memory in the long run.</param>
 public readonly record struct ContentVerdict(ContentResult Result, ContentOp? Concrete, long GrowthBytes)
 {
+    /// <summary>For a transaction that was checked in slices: the time by which its sections were judged to be due.</summary>
+    public long? ExpiryTime { get; init; }
+
+    /// <summary>Those that were due. This is to be ordered although the transaction is refused.</summary>
+    public ContentOp.ExpireSections? Expiry { get; init; }
+
     public static ContentVerdict Refused(ContentResult result) => new(result, null, 0);
 }
 
@@ -24,7 +30,9 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
     private int _checked;
 
     /// <summary>Sections that a transaction has created so far, less all that it deletes.</summary>
-    private int _added;
+    public int Added { get; set; }
+
+    public long GrowthBytes => _growthBytes;
 
     /// <summary>So many more elements of a vector.</summary>
     /// <returns>What came of it, or null when there are more.</returns>
@@ -40,34 +48,6 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
     {
         var result = Check(op);
         return result.Status == AisStatus.Ok ? new(result, op, _growthBytes) : ContentVerdict.Refused(result);
-    }
-
-    /// <summary>Deleting an absent section does nothing. A transaction that changes nothing is Ok, and is not ordered.</summary>
-    public ContentVerdict Run(ContentOp.Transaction transaction)
-    {
-        for (var index = 0; index < transaction.Conditions.Count; index++)
-            if (Condition(transaction.Conditions[index], attributes, sections) is { } failed)
-                return ContentVerdict.Refused(failed with { ErroneousIndex = index });
-
-        HashSet<SectionId> ids = new(transaction.Changes.Count, SectionIdBytes.Comparer);
-        List<ContentOp> changes = new(transaction.Changes.Count);
-        _added = -transaction.Changes.OfType<ContentOp.DeleteSection>().Distinct().Count(delete => sections.Outline(delete.Id) is not null);
-        for (var index = 0; index < transaction.Changes.Count; index++)
-        {
-            var change = transaction.Changes[index] is ContentOp.Set set ? Resolve(set, sections) : transaction.Changes[index];
-            var id = SectionOps.IdsOf(change).First();
-            var result = !ids.Add(id) || change is ContentOp.CreateSection { Id.IsDefault: true }
-                ? new(AisStatus.InvalidParam, $"section {id}: each change of a transaction needs a section of its own")
-                : Check(change);
-            if (result.Status == AisStatus.Ok)
-                changes.Add(change);
-            else if (result.Status != AisStatus.NotExist || change is not ContentOp.DeleteSection)
-                return ContentVerdict.Refused(result with { ErroneousIndex = index });
-            _added += change is ContentOp.CreateSection ? 1 : 0;
-        }
-
-        var concrete = new ContentOp.Transaction([], changes) { Messages = transaction.Messages };
-        return new(ContentResult.Ok, concrete.IsEmpty ? null : concrete, _growthBytes);
     }
 
     /// <summary>Why a change may not be ordered because of its condition, or null. A section that is gone has changed.</summary>
@@ -96,7 +76,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         return isKept ? new ContentOp.Overwrite(set.Id, set.Data) { Tag = set.Tag } : set;
     }
 
-    private ContentResult Check(ContentOp op) => op switch
+    public ContentResult Check(ContentOp op) => op switch
     {
         ContentOp.CreateSection create => Create(create),
         ContentOp.DeleteSection delete => NotDefault(delete.Id) ?? Present(delete.Id) ?? ContentResult.Ok,
@@ -125,7 +105,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
             return new(AisStatus.InvalidParam, "max-section-id-size 0 leaves no room for a generated id");
         if (!create.Id.IsDefault && sections.Outline(create.Id) is not null)
             return new(AisStatus.Exist, $"section {create.Id} exists");
-        if ((uint)(sections.Count + _added) >= attributes.MaxSections)
+        if ((uint)(sections.Count + Added) >= attributes.MaxSections)
             return new(AisStatus.NoSpace, $"all {attributes.MaxSections} sections of max-sections are in use");
         _growthBytes += SectionPages.FootprintOf(create.Id.Length, 0);
         return Grow(create.Id, 0, new(0, (ulong)create.Data.Length)) ?? ContentResult.Ok;

@@ -101,7 +101,7 @@ public sealed class SectionTable
     public ContentVerdict Check(ContentOp op, PendingSections pending, Func<ulong> random)
     {
         if (op is ContentOp.Transaction transaction)
-            return BeginCheck(pending).Run(transaction);
+            return new TransactionCheck(transaction, Attributes, pending, expiryTime: null).Step(long.MaxValue)!.Value;
         if (op is ContentOp.IfUnchanged conditional)
         {
             // Here a negative sequence is a position of another incarnation, which no section has.
@@ -159,13 +159,13 @@ public sealed class SectionTable
     internal long WorkOf(ContentOp op)
     {
         if (op is ContentOp.Transaction transaction)
-            return transaction.Changes.Sum(WorkOf);
+            return transaction.Changes.Count > LookedAtMax ? ContentWork.Of(op) : transaction.Changes.Sum(WorkOf);
         if (op is ContentOp.Patch patch)
             return ContentWork.Of(patch) + WorkOf(new ContentOp.Write(patch.Elements));
         var work = ContentWork.Of(op);
         if (op is ContentOp.Write write)
             return Attributes.MaxSectionIdSize < ContentWork.IdBytesPerElement ? work : work + write.Elements.Take(LookedAtMax).Sum(element => IdWorkOf(element.Id, element.Data.Length));
-        foreach (var id in SectionOps.IdsOf(op))
+        foreach (var id in SectionOps.IdsOf(op).Take(LookedAtMax))
         {
             var paged = op is ContentOp.CreateSection || Attributes.MaxSectionSize <= ContentLimits.PageSizeBytes ? 0 : SectionPages.CountOf(Outline(id)?.Size ?? 0);
             var removed = Math.Max(0, ((long)paged * ContentLimits.PageSizeBytes) - op.DataBytes);

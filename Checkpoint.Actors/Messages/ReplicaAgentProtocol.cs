@@ -45,6 +45,7 @@ public static class ReplicaAgentProtocol
 
         int ICommand.Protocol => Op switch
         {
+            ContentOp.Transaction { Count: > ContentOp.Transaction.CountMax } => ProtocolFor.LargeTransactions,
             ContentOp.Transaction all when all.Messages.Count > 0 || all.Changes.Any(IsOfProtocol6) => ProtocolFor.Collections,
             ContentOp.Transaction => ProtocolFor.Transactions,
             _ => HostProtocol.Oldest,

@@ -27,6 +27,8 @@ internal sealed partial class HostLanguage
             ["expire", var section, "in", var time, "at", var host] => (host, Change(section, host, id => new ContentOp.SetExpiration(id, _hosts.Wall + (Number(time) * Millisecond)))),
             ["confirm", var section, "as", var sequence, "at", var host] =>
                 (host, Change(section, host, id => new ContentOp.Transaction([new(id, Number(sequence))], []))),
+            ["purge", .. var sections, "as", var sequence, "at", var host] => (host, Purging(sections, sequence, host, asksPriority: false)),
+            ["purge", .. var sections, "as", var sequence, "at", var host, "with", "priority"] => (host, Purging(sections, sequence, host, asksPriority: true)),
             ["burst", var name, "of", var count, "at", var host] => (host, Change($"{name}/s", host, _ => Burst((int)Number(count)))),
             ["remove", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.DeleteSection(id))),
             ["read", .. var sections, "at", var host] => (host, Reading(sections)),
@@ -92,6 +94,16 @@ internal sealed partial class HostLanguage
 
     private ContentOp.Transaction Burst(int count) =>
         new([], [.. Enumerable.Range(0, count).Select(index => new ContentOp.CreateSection($"{_number}.{index}", _hosts.Wall, default))]);
+
+    /// <summary>Conditions on absent sections make it too long for one step.</summary>
+    private ICommand Purging(string[] sections, string sequences, string host, bool asksPriority)
+    {
+        var ids = sections.Select(section => Of(section).Section).ToList();
+        var conditions = ids.Zip(sequences.Split(','), (id, sequence) => new SectionCondition(id, Number(sequence)));
+        var padding = Enumerable.Range(0, 2 * ElementsOfVector).Select(number => new SectionCondition($"absent{number}", SectionCondition.Absent));
+        var transaction = new ContentOp.Transaction([.. padding, .. conditions], ids.ConvertAll(id => new ContentOp.DeleteSection(id)));
+        return Change(sections[0], host, _ => transaction with { AsksPriority = asksPriority });
+    }
 
     private static string[] Padded(string[] sections, string count) => [.. Enumerable.Repeat(sections[0], (int)Number(count) - sections.Length), .. sections];
 

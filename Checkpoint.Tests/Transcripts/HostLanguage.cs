@@ -25,6 +25,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   100 times CALL               all at once, and nobody waits; equal answers in a row take one line
 ///   for 100 ms CALL              once in each millisecond; one line counts the answers
 ///   burst x of 200 at a          one transaction creates so many sections, which expire at once; "create x at a deep" has room for them
+///   purge x/s x/t as 4,5 at a [with priority]     a transaction that is checked in slices deletes these, if they have those sequences
 ///   own x/s at a                 an ephemeral section              owner x/s at a           whose it is, and for how long at least
 ///   list x at a                  its sections                      synchronize x at a
 ///   track x at a      track x after 4 at a: by who was told that much elsewhere

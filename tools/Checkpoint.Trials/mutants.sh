@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Does anything notice when a rule of the replication is broken? Plants each fault of tools/Checkpoint.Trials/Mutants/mutants.txt, one at a time, in a copy of the sources, and runs the transcripts
-# (Checkpoint.Tests/Transcripts) with it; what they miss is for the simulation. Prints what found each, and which transcripts pass with the fault that they name.
+# (Checkpoint.Tests/Transcripts) with it; what they miss is for the simulation, or for CollectionTests. Prints what found each, and which transcripts pass with the fault that they name.
 # usage: tools/Checkpoint.Trials/mutants.sh [--schedules N] [--only NAME,...]     (500 schedules of each kind; a build, about a second for each fault, and up to a minute for those that transcripts miss)
 #        tools/Checkpoint.Trials/mutants.sh --harness [--only NAME]           (a build, and 1 to 10 minutes for each fault)
 #   --harness  the faults of harness.txt, which sit in what transcripts and simulation do not contain: ./checkpoint faults has to find them, on real hosts and clients (one needs its --network)
@@ -31,7 +31,31 @@ SOURCE
   env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet build "$tree/Player" -c Release -v quiet -nologo -p:RunAnalyzers=false "-clp:ErrorsOnly;NoSummary"
 }
 
+# The same for the tests of Redis collections, which no transcript contains.
+build_collection_tests() {
+  mkdir "$tree/Collections"
+  cat >"$tree/Collections/Collections.csproj" <<'SOURCE'
+<Project Sdk="Microsoft.NET.Sdk">
+  <ItemGroup>
+    <Compile Include="../Checkpoint.Tests/Protocol/Content/CollectionTests.cs" />
+    <ProjectReference Include="../src/Checkpoint.Protocol/Checkpoint.Protocol.csproj" />
+    <PackageReference Include="Microsoft.NET.Test.Sdk" />
+    <PackageReference Include="xunit" />
+    <PackageReference Include="xunit.runner.visualstudio" />
+    <Using Include="Xunit" />
+  </ItemGroup>
+</Project>
+SOURCE
+  env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet build "$tree/Collections" -c Release -v quiet -nologo -p:RunAnalyzers=false "-clp:ErrorsOnly;NoSummary"
+}
+
+collections_tested() { # NAME
+  env CHECKPOINT_MUTANT="$1" DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet test "$tree/Collections" -c Release --no-build \
+    >"$results/$1.collections" 2>&1 || echo "CollectionTests: $results/$1.collections"
+}
+
 simulated() { # NAME
+  if grep -q "^$1 K" tools/Checkpoint.Trials/Mutants/mutants.txt; then collections_tested "$1"; return; fi
   local kind=all schedules=$schedules
   if grep -q "^$1 D" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=disks schedules=$((schedules * 8)); fi
   if grep -q "^$1 J" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=journals schedules=$((schedules * 8)); fi
@@ -62,6 +86,8 @@ SOURCE
 [ "$harness" = 0 ] || . tools/Checkpoint.Trials/Mutants/harness.sh
 echo "building $(wc -l <"$results.names") faults ..."
 build_player
+build_collection_tests
+[ -z "$(collections_tested none)" ] || { echo "mutants.sh: without any fault CollectionTests fail; see $results/none.collections"; exit 1; }
 
 for name in ${only//,/ }; do
   grep -qx -- "$name" "$results.names" || { echo "mutants.sh: no fault is called $name" >&2; exit 2; }

@@ -253,6 +253,9 @@ internal sealed class Orderer
         return !MayHaveOrphans;
     }
 
+    /// <summary>Monotonic time before which only a transaction expires sections. See <see cref="RetryPriority"/>.</summary>
+    public long ExpiryPausedUntil { get; set; } = long.MinValue;
+
     /// <summary>Expiry is an ordered delete by this host's clock, a batch of sections in one update, and one round of updates at a time.</summary>
     public void Expire()
     {
@@ -271,7 +274,7 @@ internal sealed class Orderer
     {
         if (!CanOrder || !HasRoom || _replica.Pending is not { IsOpaque: false } || _replica.Job is { HoldsOrder: true })
             return false;
-        if (_replica.Table is not { } table || _replica.Mark < _expirySequence)
+        if (_replica.Table is not { } table || _replica.Mark < _expirySequence || _context.Now < ExpiryPausedUntil)
             return false;
         var paid = (int)Math.Min(_expiryDebt, ExpiryDebtPerRoundMax);
         var most = (ExpiryUpdatesMin * _context.Options.BatchMax) + paid;

@@ -48,15 +48,20 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
     }
 
     /// <summary>So many elements that they are checked in slices, by <see cref="Check"/>.</summary>
-    public static bool IsLong(Replica replica, ContentOp op) =>
-        op is ContentOp.Write write && ContentWork.Of(write.Elements.Count, 0) > replica.StepWorkMax;
-
-    /// <summary>Checks a long vector in slices.</summary>
-    /// <param name="then">Told once with the verdict to give to <see cref="Order"/>, unless the view changes before or the replica is gone.</param>
-    public void Check(Replica replica, ContentOp op, Action<ContentVerdict> then)
+    public static bool IsLong(Replica replica, ContentOp op) => op switch
     {
-        var check = replica.Table!.BeginCheck(replica.Pending!);
-        replica.Job = new CheckJob(replica, elements => Step(replica, check, (ContentOp.Write)op, elements), context.Options.SliceWork, verdict =>
+        ContentOp.Write write => ContentWork.Of(write.Elements.Count, 0) > replica.StepWorkMax,
+        ContentOp.Transaction transaction => ContentWork.Of(transaction.Count, 0) > replica.StepWorkMax,
+        _ => false,
+    };
+
+    /// <summary>Checks a long vector or transaction in slices.</summary>
+    /// <param name="then">Told once with the verdict to give to <see cref="Order"/>, unless the view changes before or the replica is gone.</param>
+    public void Check(Replica replica, ReplicaAgentProtocol.Change change, Action<ContentVerdict> then)
+    {
+        replica.Orderer?.ExpireIfBehind();
+        var step = BeginCheck(replica, change);
+        replica.Job = new CheckJob(replica, elements => Step(replica, step, elements), context.Options.SliceWork, verdict =>
         {
             then(verdict);
             replicas.OnJobEnded(replica);
@@ -68,7 +73,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
     /// Numbers the change, or says why not. A refusal follows from what is ordered before it, and who hears of it may read at a host that has yet to get
     /// that: so it waits to be stable as well.
     /// </summary>
-    /// <param name="verdict">Of a long vector; null when the change is to be checked now.</param>
+    /// <param name="verdict">Of a long vector or transaction; null when the change is to be checked now.</param>
     public void Order(Replica replica, ChangeRequest change, ContentVerdict? verdict)
     {
         var (result, sequence) = Enter(replica, change.Command, change.Peer ?? context.Self, verdict);
@@ -100,7 +105,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
             op = create with { Owner = _fencing.Owner(replica, change.Session, host) };
         }
 
-        var (result, concrete) = op is ContentOp.Transaction transaction ? Judge(replica, change.Session, transaction) : Judge(replica, op, verdict);
+        var (result, concrete) = op is ContentOp.Transaction transaction ? Judge(replica, change.Session, transaction, verdict) : Judge(replica, op, verdict);
         if (concrete is null)
             return (result, 0);
         var orderer = replica.Orderer!;
@@ -109,11 +114,25 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         return (result, entry.Sequence);
     }
 
-    private ContentVerdict? Step(Replica replica, ContentCheck check, ContentOp.Write write, long elements)
+    /// <returns>What checks so many more elements.</returns>
+    private Func<long, ContentVerdict?> BeginCheck(Replica replica, ReplicaAgentProtocol.Change change)
+    {
+        if (change.Op is not ContentOp.Transaction transaction)
+        {
+            var vector = replica.Table!.BeginCheck(replica.Pending!);
+            return elements => vector.Step((ContentOp.Write)change.Op, elements);
+        }
+
+        var expiryTime = _priority.ExpiryTimeOf(replica.Id, change.Session, transaction) ?? context.Wall;
+        var check = new TransactionCheck(transaction, replica.Table!.Attributes, replica.Pending!, expiryTime);
+        return elements => check.Step(elements) is { } verdict ? verdict with { ExpiryTime = expiryTime } : null;
+    }
+
+    private ContentVerdict? Step(Replica replica, Func<long, ContentVerdict?> step, long elements)
     {
         try
         {
-            return check.Step(write, elements);
+            return step(elements);
         }
         catch (Exception e)
         {
@@ -121,18 +140,20 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         }
     }
 
-    private (ContentResult Result, ContentOp? Concrete) Judge(Replica replica, SessionId session, ContentOp.Transaction transaction)
+    private (ContentResult Result, ContentOp? Concrete) Judge(Replica replica, SessionId session, ContentOp.Transaction transaction, ContentVerdict? verdict)
     {
         if (transaction.NeedsLink && replica.State.Unlinked)
             return (new(AisStatus.BadOperation, $"{replica.Name} is unlinked"), null);
-        if (_priority.MustYield(replica.Id, session, transaction))
-            return (new(AisStatus.TryAgain, "nothing was applied: another session is retrying a transaction on these sections"), null);
 
         // Only this host's clock ends a section. So no condition holds on one that is due here, and another host can ask whether it is.
-        if (replica.Pending!.ExpiryBefore(transaction, context.Wall, context.Options.BatchMax) is { } expiry)
+        var expiry = verdict is null ? replica.Pending!.ExpiryBefore(transaction, context.Wall, context.Options.BatchMax) : verdict.Value.Expiry;
+        if (_priority.MustYield(replica.Id, session, transaction) || (expiry is not null && _priority.MustYield(replica.Id, expiry)))
+            return (new(AisStatus.TryAgain, "nothing was applied: another session is retrying a transaction on these sections"), null);
+        if (expiry is not null)
             replica.Orderer!.Order(new LogBody.Content(expiry, default, 0, 0));
-        var judged = Judge(replica, transaction, null);
-        _priority.OnChecked(replica.Id, session, transaction, judged.Result.Status, context.Now);
+        var judged = Judge(replica, transaction, verdict);
+        _priority.OnChecked(replica.Id, session, transaction, judged.Result.Status, context.Now, verdict?.ExpiryTime);
+        replica.Orderer!.ExpiryPausedUntil = _priority.ExpiryPausedUntil(replica.Id);
         return judged;
     }
 
@@ -251,7 +272,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         return true;
     }
 
-    private void Check(Replica replica, ChangeRequest change) => Check(replica, change.Command.Op, verdict =>
+    private void Check(Replica replica, ChangeRequest change) => Check(replica, change.Command, verdict =>
     {
         if (replica.Incoming.TryPeek(out var first) && first == change && replica.Orderer is { IsClosing: false } orderer)
             Execute(replica, orderer, change, verdict);

@@ -76,7 +76,7 @@ internal sealed class Changes(
     private bool CanOrder(Replica replica) => keeper.HasLease && replica.Orderer is { CanOrder: true, HasRoom: true, Aside.IsUndecided: false };
 
     /// <summary>It stays the first of those held, unless its time is over by then.</summary>
-    private void Check(Replica replica, ChangeRequest change) => executor.Check(replica, change.Command.Op, verdict =>
+    private void Check(Replica replica, ChangeRequest change) => executor.Check(replica, change.Command, verdict =>
     {
         if (replica.Outgoing.Held.Min == change && CanOrder(replica))
             Order(replica, change, verdict);

@@ -8,24 +8,50 @@ namespace Checkpoint.Actors.Replication;
 /// win every race. A loser that asks for priority therefore gets its sections reserved until its retry. Safety does not depend on this,
 /// so only the primary knows of it.
 /// </summary>
+/// <remarks>
+/// Among very many sections one is always about to expire. So for a loser that is checked in slices, time stands still as well: nothing
+/// expires that its check has not found due. Redis does the same during a command.
+/// </remarks>
 internal sealed class RetryPriority
 {
     /// <summary>Nanoseconds after which a session that has not retried loses its priority.</summary>
     public const long Duration = 250 * AisTime.NanosecondsPerMillisecond;
 
-    private readonly Dictionary<IncarnationId, (SessionId Session, HashSet<SectionId> Ids, long Until)> _holders = [];
+    /// <summary>Nanoseconds more for each of its conditions, since it has to read them again.</summary>
+    public const long DurationPerCondition = 40_000;
 
+    private readonly Dictionary<IncarnationId, Holder> _holders = [];
+
+    /// <summary>Whether it would change a section that another session has reserved.</summary>
     public bool MustYield(IncarnationId incarnation, SessionId session, ContentOp.Transaction transaction) =>
-        _holders.TryGetValue(incarnation, out var holder)
-        && holder.Session != session
-        && SectionOps.IdsOf(transaction).Any(holder.Ids.Contains);
+        _holders.GetValueOrDefault(incarnation) is { } holder && holder.Session != session && SectionOps.IdsOf(transaction).Any(holder.Ids.Contains);
 
-    public void OnChecked(IncarnationId incarnation, SessionId session, ContentOp.Transaction transaction, AisStatus status, long now)
+    /// <summary>Whether it would delete a reserved section for which time stands still.</summary>
+    public bool MustYield(IncarnationId incarnation, ContentOp.ExpireSections expiry) =>
+        _holders.GetValueOrDefault(incarnation) is { ExpiryTime: not null } holder && expiry.Ids.Any(holder.Ids.Contains);
+
+    /// <summary>The time by which the sections of a retry expire; null if it is the present.</summary>
+    public long? ExpiryTimeOf(IncarnationId incarnation, SessionId session, ContentOp.Transaction transaction) =>
+        _holders.GetValueOrDefault(incarnation) is { } holder && holder.Session == session && transaction.AsksPriority ? holder.ExpiryTime : null;
+
+    /// <summary>Until when the primary must not expire sections by itself.</summary>
+    public long ExpiryPausedUntil(IncarnationId incarnation) =>
+        _holders.GetValueOrDefault(incarnation) is { ExpiryTime: not null } holder ? holder.Until : long.MinValue;
+
+    /// <param name="expiryTime">By which it was checked, if that was done in slices.</param>
+    public void OnChecked(IncarnationId incarnation, SessionId session, ContentOp.Transaction transaction, AisStatus status, long now, long? expiryTime)
     {
+        var holder = _holders.GetValueOrDefault(incarnation);
         if (status == AisStatus.FailedOperation && transaction.AsksPriority)
-            _holders.TryAdd(incarnation, (session, [.. transaction.Conditions.Select(condition => condition.Id)], now + Duration));
-        else if (_holders.TryGetValue(incarnation, out var holder) && holder.Session == session)
+        {
+            var until = now + Duration + (DurationPerCondition * transaction.Conditions.Count);
+            _holders[incarnation] = holder ?? new(session, [.. transaction.Conditions.Select(condition => condition.Id)], until, expiryTime);
+        }
+        else if (holder?.Session == session && (holder.ExpiryTime is null || expiryTime is not null || !transaction.IsEmpty))
+        {
+            // A short read of the same session, which only asks whether a section has expired, is not the retry of a long transaction.
             _holders.Remove(incarnation);
+        }
     }
 
     public void Tick(long now)
@@ -34,4 +60,6 @@ internal sealed class RetryPriority
             if (now >= holder.Until)
                 _holders.Remove(incarnation);
     }
+
+    private sealed record Holder(SessionId Session, HashSet<SectionId> Ids, long Until, long? ExpiryTime);
 }

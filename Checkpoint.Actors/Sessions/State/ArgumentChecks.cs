@@ -84,8 +84,8 @@ public static class ArgumentChecks
     {
         if (transaction.Messages.Count > ContentOp.Transaction.CountMax)
             return Refusal.Invalid($"a transaction of {transaction.Messages.Count} messages, at most {ContentOp.Transaction.CountMax}");
-        if (Math.Max(transaction.Conditions.Count, transaction.Changes.Count) is > ContentOp.Transaction.CountMax and var count)
-            return Refusal.Invalid($"a transaction of {count} conditions or changes, at most {ContentOp.Transaction.CountMax} of each");
+        if (transaction.Count > ContentOp.Transaction.LargeCountMax)
+            return Refusal.Invalid($"a transaction of {transaction.Count} conditions or changes, at most {ContentOp.Transaction.LargeCountMax} of each");
         for (var index = 0; index < transaction.Changes.Count; index++)
         {
             var change = transaction.Changes[index];

@@ -33,8 +33,14 @@ public abstract record ContentOp
     /// <param name="Changes">Each creates, sets, patches or deletes an ordinary section, or sets its expiration time.</param>
     public sealed record Transaction(IReadOnlyList<SectionCondition> Conditions, IReadOnlyList<ContentOp> Changes) : ContentOp
     {
-        /// <summary>Of the conditions, and of the changes. The primary checks them in one step.</summary>
+        /// <summary>Of the messages; and before host protocol 7, whose primaries check in slices, of the conditions and of the changes.</summary>
         public const int CountMax = 10_240;
+
+        /// <summary>Of the conditions, and of the changes.</summary>
+        public const int LargeCountMax = ContentOpCodec.ElementsMax;
+
+        /// <summary>The number of its conditions or of its changes, whichever is larger.</summary>
+        public int Count => Math.Max(Conditions.Count, Changes.Count);
 
         /// <summary>It ends in BAD_OPERATION if the checkpoint is unlinked.</summary>
         public bool NeedsLink { get; init; }

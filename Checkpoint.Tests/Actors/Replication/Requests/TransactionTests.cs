@@ -59,6 +59,42 @@ public sealed class TransactionTests
             1, (number, deadline) => new ReplicaAgentProtocol.Change(number, _checkpoint, loser, 1, transaction, deadline)).Status;
     }
 
+    [Theory(DisplayName = "A transaction that is checked in slices is applied whole, or is refused with the index of its fault")]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Long(int host)
+    {
+        var names = Names(20_000);
+        var absent = names.ConvertAll(name => new SectionCondition(name, SectionCondition.Absent));
+        var sets = names.ConvertAll(ContentOp (name) => Set(name));
+
+        Assert.Equal((AisStatus.FailedOperation, 20_000), Outcome(new([.. absent, new("last", 7)], sets)));
+        Assert.Equal((AisStatus.InvalidParam, 20_000), Outcome(new(absent, [.. sets, sets[0]])));
+        Assert.Equal((AisStatus.Ok, -1), Outcome(new(absent, sets)));
+
+        Assert.Equal(Lookup(names[0]).Facts.Sequence, Lookup(names[^1]).Facts.Sequence);
+        Assert.Equal((AisStatus.FailedOperation, 0), Outcome(new(absent, sets)));
+
+        (AisStatus, int) Outcome(ContentOp.Transaction transaction)
+        {
+            var result = _pump.Change(host, _checkpoint, transaction);
+            return (result.Status, result.ErroneousIndex);
+        }
+    }
+
+    [Fact(DisplayName = "Only protocol 7 has transactions of more than 10,240 conditions or changes")]
+    public void Long_needs_protocol_7()
+    {
+        Assert.Equal((ProtocolFor.Transactions, ProtocolFor.LargeTransactions), (ProtocolOf(10_240), ProtocolOf(10_241)));
+
+        int ProtocolOf(int count)
+        {
+            ReplicaAgentProtocol.ICommand change = new ReplicaAgentProtocol.Change(
+                1, _checkpoint, default, 1, new ContentOp.Transaction([], Names(count).ConvertAll(name => new ContentOp.DeleteSection(name))), 0);
+            return change.Protocol;
+        }
+    }
+
     [Fact(DisplayName = "A scan lists each lasting section once, on changing hosts, while the table grows and shrinks")]
     public void Scan()
     {
@@ -77,6 +113,8 @@ public sealed class TransactionTests
 
         Assert.Equal(lasting.Order(), listed.Where(id => id[0] == 'a').Order());
     }
+
+    private static List<string> Names(int count) => [.. Enumerable.Range(0, count).Select(number => $"{number}")];
 
     private static ContentOp.Set Set(string id, int bytes = 1) => new(id, new byte[bytes], AisTime.End) { Tag = new(1, SectionTag.Kept) };
 
