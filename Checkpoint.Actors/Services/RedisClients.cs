@@ -7,6 +7,8 @@ public sealed class RedisClients
 {
     public Func<SessionProtocol.NodeRedis> Report { get; set; } = () => new([], []);
 
+    public Func<SessionProtocol.RedisRefusals> Refusals { get; set; } = () => new([]);
+
     /// <summary>See <see cref="PeerMessage.CloseUnused"/>.</summary>
     public Action<CheckpointName> CloseUnused { get; set; } = _ => { };
 }

@@ -108,6 +108,9 @@ public sealed class Administration : ReceiveActor
             case SessionProtocol.GetNodeRedis:
                 Finish(AisStatus.Ok, body: _setup.Node.Redis.Report());
                 break;
+            case SessionProtocol.GetRedisRefusals:
+                Finish(AisStatus.Ok, body: _setup.Node.Redis.Refusals());
+                break;
             case SessionProtocol.CloseUnused close:
                 CloseUnused(close.Name);
                 break;

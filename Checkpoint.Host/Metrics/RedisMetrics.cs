@@ -29,6 +29,8 @@ internal static class RedisMetrics
         OfUsers("checkpoint_redis_user_buffered_bytes", "By", "A user's unfinished requests and unread replies.", user => user.BufferedBytes),
         new("checkpoint_redis_command_seconds", Histogram, "s", "From the arrival of a Redis command to its reply, by user.",
             reading => reading.Counters?.RedisCommands.SelectMany(user => HostMetrics.OfSpread(user.Value.Read(), UserLabel(user.Key))) ?? []),
+        new("checkpoint_redis_refusals_total", Counter, "", "Errors that Redis would not have given, by user and command.",
+            reading => reading.Redis?.Refusals().Rows.Select(row => new Sample(row.Count, "", UserLabel(row.User), new("command", row.Command))) ?? []),
         OfDatabases("checkpoint_redis_database_keys", Gauge, "", "Keys of a user's database.", database => database.Usage.Sections),
         OfDatabases("checkpoint_redis_database_bytes", Gauge, "By", "Memory of a user's database.", database => database.Usage.Bytes),
         OfDatabases("checkpoint_redis_database_limit_bytes", Gauge, "By", "Its limit; 0: it has none.", database => database.MaxBytes),

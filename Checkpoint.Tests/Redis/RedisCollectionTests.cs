@@ -1,6 +1,8 @@
+using System.Text.Json;
 using Checkpoint.Protocol;
 using Checkpoint.Protocol.Collections;
 using Checkpoint.Redis;
+using Checkpoint.Tests.Tidy;
 using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
@@ -22,10 +24,64 @@ public sealed class RedisCollectionTests : IAsyncLifetime
         return Task.CompletedTask;
     }
 
-    [Fact(DisplayName = "The comparison with Redis makes every command on keys whose reply can be foreseen")]
+    [Fact(DisplayName = "The comparison with Redis makes every command that an ordinary Redis has too, except those that log in and out")]
     public void Compared() => Assert.Equal(
-        ["eval", "memory|usage", "randomkey", "script|exists", "script|flush", "script|load", "time"],
-        KeyCommand.All.Keys.Except(RandomCommands.Names).Order(StringComparer.Ordinal));
+        ["auth", "checkpoint.fence", "quit", "sentinel"],
+        KeyCommand.All.Keys.Concat(ClientCommand.All.Keys).Except(RandomCommands.Names).Select(name => name.Split('|')[0]).Distinct().Order());
+
+    [Theory(DisplayName = "Sets are combined rightly on both sides of the count at which a flat set is hashed")]
+    [InlineData(128, "user0000")]
+    [InlineData(129, "user0000")]
+    [InlineData(200, "user0000")]
+    [InlineData(200, "0")]
+    public async Task Combined(int count, string format)
+    {
+        var members = string.Join(' ', Enumerable.Range(1, count).Select(number => number.ToString(format)));
+        await _client.SayAsync($"SADD a {members}; SADD b {members}");
+
+        foreach (var command in new[] { "SINTERSTORE c a b", "SINTERSTORE c a a", "ZINTERSTORE c 2 a b", "SDIFFSTORE c a absent" })
+            Assert.Equal($":{count}", await _client.SayAsync(command));
+        Assert.Equal("*[]", await _client.SayAsync("SDIFF a a"));
+    }
+
+    [Theory(DisplayName = "HKEYS and HVALS have one order, whatever is read or committed between them")]
+    [InlineData(129, 1)]
+    [InlineData(100, 50)]
+    public async Task Order_of_fields(int count, int length)
+    {
+        var fields = string.Join(' ', Enumerable.Range(0, count).Select(number => $"{number}".PadLeft(length, '0')).Select(name => $"{name} {name}"));
+
+        var keys = (await _client.PipelineAsync(["MULTI"], $"HSET h {fields}".Split(' '), ["HKEYS", "h"], ["EXEC"]))[^1].Items![1];
+        var values = (await _client.PipelineAsync(["MULTI"], ["HGET", "h", "0"], ["HVALS", "h"], ["EXEC"]))[^1].Items![1];
+
+        Assert.Equal($"{keys}", $"{values}");
+    }
+
+    [Fact(DisplayName = "Transactions over several collections with long entries end after a few lookups")]
+    public async Task Several_paged_collections()
+    {
+        var lookups = 0;
+        _cluster.Hosts[0].OnLookup = () => Assert.InRange(Interlocked.Increment(ref lookups), 1, 20);
+
+        foreach (var line in File.ReadLines(Repository.PathOf("Checkpoint.Tests/Redis/testdata/paged-transactions.jsonl")))
+        {
+            // <2048*p> stands for 2,048 times the letter p.
+            var command = line.Replace("<2048*p>", new('p', 2048)).Replace("<33000*p>", new('p', 33_000));
+            lookups = 0;
+            Assert.NotEqual('-', (await _client.CallAsync(JsonSerializer.Deserialize<string[]>(command)!)).Kind);
+        }
+    }
+
+    [Fact(DisplayName = "A bug in one command fails only that command, which is not applied, and the log has the details")]
+    public async Task Bug_in_a_command()
+    {
+        await FillAsync("SADD", Large);
+        _cluster.Hosts[0].OnPeek = () => throw new InvalidOperationException("planted");
+
+        Assert.Matches("^:1; -ERR [^:]*nothing was applied; :2$", await _client.SayAsync("INCR n; SADD key new; INCR n"));
+        Assert.Matches("^-ERR .*; \\$2$", await _client.SayAsync("SISMEMBER key 7; GET n"));
+        Assert.Contains("SetCommands", await _cluster.Hosts[0].WarningWithAsync("planted"));
+    }
 
     [Theory(DisplayName = "Replies that are random, or newer than Debian's Redis")]
     [InlineData("RANDOMKEY; SET a 1; RANDOMKEY", "$(nil); +OK; $a")]

@@ -99,8 +99,8 @@ public sealed class RedisCommandTests : IAsyncLifetime
     }
 
     [Theory(DisplayName = "A malformed or too large request gets an error after the replies before it, and ends the connection")]
-    [InlineData("*65537\r\n", "invalid multibulk length: at most 65536 arguments")]
-    [InlineData("*1\r\n$3000000\r\n", "invalid bulk length: this connection's requests may have 2097152 bytes")]
+    [InlineData("*2147483648\r\n", "invalid multibulk length")]
+    [InlineData("*1\r\n$3000000\r\n", "invalid bulk length: this connection's requests may have 2097152 bytes and 65536 arguments")]
     [InlineData("*1\r\n$-1\r\n", "invalid bulk length")]
     [InlineData("*1\r\n:1\r\n", "expected '$', got ':'")]
     [InlineData("GET \"a\r\n", "unbalanced quotes in request")]
@@ -110,16 +110,6 @@ public sealed class RedisCommandTests : IAsyncLifetime
 
         Assert.Equal($":1; -ERR Protocol error: {error}", $"{await _client.ReadAsync()}; {await _client.ReadAsync()}");
         await _client.ExpectEndAsync();
-    }
-
-    [Fact(DisplayName = "A command may use 10,240 keys; with more it changes nothing")]
-    public async Task Many_keys()
-    {
-        var keys = Enumerable.Range(0, 10_241).Select(number => $"k{number}").ToArray();
-
-        Assert.Equal("OK", (await _client.CallAsync(["MSET", .. keys[1..].SelectMany(key => new[] { key, "v" })])).Text);
-        Assert.Contains("may use 10240 keys", (await _client.CallAsync(["DEL", .. keys])).Text);
-        Assert.Equal(10_240, (await _client.CallAsync(["DEL", .. keys[1..]])).Number);
     }
 
     [Fact(DisplayName = "SCAN refuses a pattern that would backtrack for long")]

@@ -25,7 +25,7 @@ public sealed class RedisDatabaseTests : IDisposable
         Assert.Equal(
             "-ERR FLUSHDB would empty database 0, because the last SELECT was refused; $mine", await client.SayAsync("FLUSHDB; GET lock"));
 
-        Assert.Contains("FLUSHDB of the Redis user default is refused", await _cluster.Hosts[0].NextWarningAsync());
+        Assert.Contains("followed a refused SELECT", await _cluster.Hosts[0].WarningWithAsync("FLUSHDB of the Redis user default is refused"));
         Assert.Equal("+OK; +OK; $(nil)", await client.SayAsync("SELECT 0; FLUSHDB; GET lock"));
     }
 

@@ -1,5 +1,6 @@
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Cluster;
 using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
@@ -89,6 +90,58 @@ public sealed class RedisMemoryTests : IDisposable
         for (var key = 500; key < 700; key++)
             Assert.Equal("+OK", await client.SayAsync($"SET k{key} {Value}"));
         Assert.InRange(Used, 0, Limit / 4);
+    }
+
+    [Fact(DisplayName = "A collection in a cache grows only to the cache's limit, and can then be shortened")]
+    public async Task Collection_in_a_cache()
+    {
+        await _cluster.LimitAsync("zero", "1MiB", "--cache");
+        using var client = await _cluster.ConnectAsync();
+
+        var replies = await client.PipelineAsync([.. Enumerable.Repeat<string[]>(["RPUSH", "list", Value], 1500)]);
+
+        Assert.StartsWith("OOM ", replies[^1].Text);
+        Assert.InRange(Used, Limit - 20_000, Limit);
+        Assert.Equal("+OK; :1", await client.SayAsync("LTRIM list 0 0; LLEN list"));
+    }
+
+    [Fact(DisplayName = "A cache that nobody uses shrinks to a lowered limit, and not much further")]
+    public async Task Idle_cache()
+    {
+        using (var client = await _cluster.ConnectAsync())
+            await WriteAsync(client, 0, 900, Value);
+
+        await _cluster.LimitAsync("zero", "256KiB", "--cache");
+
+        await Eventually.TrueAsync("the cache is within its limit", () => Task.FromResult(Used <= Limit / 4));
+        Assert.InRange(Used, Limit / 4 * 0.9, Limit / 4);
+    }
+
+    [Theory(DisplayName = "A collection that has filled its database frees memory for other keys when 70% of it are removed")]
+    [InlineData("ZADD", "ZREM")]
+    [InlineData("HSET", "HDEL")]
+    public async Task Freed(string add, string remove)
+    {
+        await _cluster.LimitAsync("zero", "1MiB");
+        using var client = await _cluster.ConnectAsync();
+        var count = 0;
+        while ((await client.CallAsync([add, "key", .. Enumerable.Range(count, 50).SelectMany(number => new[] { $"{number}", $"{number}" })])).Kind == ':')
+            count += 50;
+
+        foreach (var members in Enumerable.Range(0, count * 7 / 10).Chunk(100))
+            Assert.Equal(members.Length, (await client.CallAsync([remove, "key", .. members.Select(number => $"{number}")])).Number);
+
+        Assert.All(await WriteAsync(client, 0, 250, Value), reply => Assert.Equal("OK", reply.Text));
+    }
+
+    [Fact(DisplayName = "A database above its limit lets a value of a collection become shorter, even if its page has to move for that")]
+    public async Task Shorter_above_the_limit()
+    {
+        using var client = await _cluster.ConnectAsync();
+        await client.CallAsync(["RPUSH", "key", .. Enumerable.Repeat(new string('v', 33_000), 10)]);
+        await _cluster.LimitAsync("zero", "64KiB");
+
+        Assert.Equal("+OK", await client.SayAsync($"LSET key 5 {new string('v', 5000)}"));
     }
 
     [Theory(DisplayName = "No command writes a users file that release 0.4 cannot read, unless the cluster has protocol 6")]

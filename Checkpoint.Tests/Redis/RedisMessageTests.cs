@@ -103,6 +103,75 @@ public sealed class RedisMessageTests : IAsyncLifetime
         Assert.DoesNotContain(heard, message => message.Contains("unseen", StringComparison.Ordinal));
     }
 
+    [Theory(DisplayName = "A pattern that can match a keyspace notification hears it")]
+    [InlineData("__keyevent*expired", "__keyevent@0__:expired")]
+    [InlineData("__key*:b", "__keyspace@0__:b")]
+    [InlineData("*__keyevent@0__?expired", "__keyevent@0__:expired")]
+    [InlineData("__[k]eyspace@[0-9]__:?", "__keyspace@0__:b")]
+    public async Task Keyspace_patterns(string pattern, string channel)
+    {
+        await _subscriber.SayAsync($"PSUBSCRIBE {pattern}");
+
+        await _publisher.SayAsync("SET b 1 PX 100");
+        _cluster.Content.Clock.Advance(TimeSpan.FromSeconds(1));
+        _cluster.Content["zero"].DeleteExpired();
+        await _publisher.SayAsync("PUBLISH news end");
+
+        Assert.Equal(channel, (await _subscriber.ReadAsync()).Items![^2].Text);
+    }
+
+    [Fact(DisplayName = "Subscribers that do not read a large message delay no other message, and get theirs when they read")]
+    public async Task Slow_subscribers()
+    {
+        using var cluster = new FakeRedisCluster(1, "checkpoint.sessions.in-flight-max=32MiB", "checkpoint.redis.request-max=16MiB");
+        var clients = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => cluster.ConnectAsync()));
+        foreach (var slow in clients[2..])
+            await slow.SayAsync("SUBSCRIBE large");
+        await clients[1].SayAsync("SUBSCRIBE small");
+
+        await clients[0].PipelineAsync(["PUBLISH", "large", new('x', 15 << 20)], ["PUBLISH", "small", "soon"]);
+
+        Assert.Equal("*[$message, $small, $soon]", await clients[1].ReadAsync(1));
+        foreach (var slow in clients[2..])
+            Assert.Equal(15 << 20, (await slow.ReadAsync()).Items![2].Text.Length);
+        Array.ForEach(clients, client => client.Dispose());
+    }
+
+    [Fact(DisplayName = "When unread messages fill the host's buffers, the subscriber of the oldest is closed, and the log says why")]
+    public async Task Oldest_unread_message()
+    {
+        using var cluster = new FakeRedisCluster(1, "checkpoint.sessions.in-flight-max=32MiB", "checkpoint.redis.request-max=16MiB");
+        var clients = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => cluster.ConnectAsync()));
+        for (var number = 1; number < clients.Length; number++)
+            await clients[number].SayAsync($"SUBSCRIBE c{number}");
+
+        for (var number = 1; number < clients.Length; number++)
+            await clients[0].CallAsync("PUBLISH", $"c{number}", new('x', 15 << 20));
+
+        Assert.Contains("oldest", await cluster.Hosts[0].NextWarningAsync());
+        await clients[1].ExpectEndAsync();
+        foreach (var kept in clients[2..])
+            Assert.Equal(15 << 20, (await kept.ReadAsync()).Items![2].Text.Length);
+        Array.ForEach(clients, client => client.Dispose());
+    }
+
+    [Fact(DisplayName = "Small messages count with their own size toward the limit of a subscriber that has paused")]
+    public async Task Paused_subscriber()
+    {
+        using var reading = await _cluster.ConnectAsync(1);
+        await reading.SayAsync("SUBSCRIBE news");
+
+        // The large messages fill the socket, and then each small one is flushed by itself.
+        var payloads = Enumerable.Range(0, 2010).Select(number => number < 10 ? new string('x', 1 << 20) : $"{number}").ToList();
+        foreach (var payload in payloads)
+        {
+            await _publisher.CallAsync("PUBLISH", "news", payload);
+            await reading.ReadAsync();
+        }
+
+        Assert.Equal(payloads, await PayloadsAsync(payloads.Count));
+    }
+
     [Fact(DisplayName = "A subscriber is closed, and the log says why, when its host has lost track of the messages")]
     public async Task Gap()
     {

@@ -54,6 +54,12 @@ public sealed class RedisOperatorSpecs
         Assert.Contains("checkpoint_redis_database_keys{user=\"default\",db=\"0\"} 3\n", metrics);
         Assert.Matches("checkpoint_redis_command_seconds_count{user=\"default\"} [1-9]", metrics);
 
+        await client.SayAsync("GEOADD k");
+        Assert.Matches(@"\n  geoadd of default: 1, the last at \S+Z\n    ERR unknown command\n", await cluster.RunAsync("status"));
+        Assert.Matches(@"""refusals"": ?\[\s*{\s*""command"": ?""geoadd"",\s*""count"": ?1,", await cluster.RunAsync("status", "--json"));
+        Assert.Contains(
+            "checkpoint_redis_refusals_total{user=\"default\",command=\"geoadd\"} 1\n", await web.GetStringAsync($"http://127.0.0.1:{ports[0]}/metrics"));
+
         // redis-cli prints for ever, so it is ended after its first line of figures.
         var script = $"exec 3< <(exec stdbuf -oL redis-cli -p {cluster.Ports[0]} -a {RedisCluster.Password} --stat); head -n 3 <&3; kill $!";
         var stat = await NativeRun.OfAsync("bash", ["-c", script], socket: "", HostUnderTest.Patience);

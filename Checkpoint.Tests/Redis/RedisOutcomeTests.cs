@@ -80,6 +80,30 @@ public sealed class RedisOutcomeTests : IDisposable
         Assert.Equal("*[$1, $(nil)]", await client.SayAsync("MGET sent unsent"));
     }
 
+    [Fact(DisplayName = "A FLUSHDB whose client has given up does not go on to delete later writes")]
+    public async Task Abandoned_flush()
+    {
+        using var client = await _cluster.ConnectAsync();
+        var keys = Enumerable.Range(0, 5000).Select(number => $"k{number}").ToList();
+        await client.CallAsync(["MSET", .. keys.SelectMany(key => new[] { key, "old" })]);
+        TaskCompletionSource release;
+        using (var impatient = await _cluster.ConnectAsync())
+        {
+            release = await _cluster.HoldCommitAsync(impatient, "FLUSHDB");
+            await _cluster.AdvanceAsync(Long);
+        }
+
+        Host.CommitDelay = Task.CompletedTask;
+        using var later = await _cluster.ConnectAsync();
+        var written = later.CallAsync(["MSET", .. keys.SelectMany(key => new[] { key, "new" })]);
+        await Eventually.TrueAsync("the host reads the MSET", async () => (await client.SayAsync("CLIENT LIST")).Contains("cmd=mset"));
+        release.SetResult();
+
+        Assert.Equal("OK", (await written).Text);
+        await OnlyConnectionsAsync(client, 2);
+        Assert.Equal(":5000", await client.SayAsync("DBSIZE"));
+    }
+
     [Fact(DisplayName = "A client that sends its commands and closes at once has them all applied")]
     public async Task Send_and_close()
     {

@@ -47,14 +47,32 @@ public sealed class RedisOverlapTests : IDisposable
         await other.SendAsync("INCRBY n 0\r\nSTRLEN other\r\n");
         await Eventually.TrueAsync("INCRBY is queued", async () => (await watcher.SayAsync("CLIENT LIST")).Contains("cmd=strlen"));
 
-        // Waiting has no event. These round trips give a commit that does not wait the time to show itself.
-        for (var trip = 0; trip < 100; trip++)
-            Assert.Equal("+PONG", await watcher.SayAsync("PING"));
+        await PassTimeAsync();
         Assert.Equal(2, Host.Commits.Count);
         release.SetResult();
 
         Assert.Equal(":100; :0", await other.ReadAsync(2));
         Assert.Equal($"{AllIncrements}; :1", await pipelining.ReadAsync(Increments + 1));
+    }
+
+    [Theory(DisplayName = "A write of a client that has given up does not replace a later one, although its commit is late")]
+    [InlineData("SET n later", "$later")]
+    [InlineData("FLUSHDB", "$(nil)")]
+    public async Task Abandoned(string later, string value)
+    {
+        var impatient = await ConnectAsync();
+        var release = await HoldFullCommitAsync(impatient, command: "SET n 0");
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(2));
+        impatient.Dispose();
+        var other = await ConnectAsync();
+
+        var reply = other.SayAsync(later);
+        await PassTimeAsync();
+        release.SetResult();
+
+        Assert.Equal("+OK", await reply);
+        await Eventually.TrueAsync("the late commit ends", async () => !(await other.SayAsync("CLIENT LIST")).Contains("cmd=append"));
+        Assert.Equal(value, await other.SayAsync("GET n"));
     }
 
     [Theory(DisplayName = "If a full commit conflicts or is refused, its commands run again in their order, and none counts twice")]
@@ -97,14 +115,22 @@ public sealed class RedisOverlapTests : IDisposable
         Assert.Equal("*[$(nil), $(nil)]", await pipelining.SayAsync("MGET n last"));
     }
 
+    /// <summary>Waiting has no event. These round trips give a commit that does not wait the time to show itself.</summary>
+    private async Task PassTimeAsync()
+    {
+        var watcher = await ConnectAsync();
+        for (var trip = 0; trip < 100; trip++)
+            Assert.Equal("+PONG", await watcher.SayAsync("PING"));
+    }
+
     /// <summary>Sends the increments and an APPEND, and holds only the commit of their first batch.</summary>
     /// <param name="failure">How that commit is to end, unless it is applied.</param>
     /// <returns>What releases it.</returns>
-    private async Task<TaskCompletionSource> HoldFullCommitAsync(RespClient client, AisStatus? failure = null)
+    private async Task<TaskCompletionSource> HoldFullCommitAsync(RespClient client, AisStatus? failure = null, string command = "INCR n")
     {
         var watcher = await ConnectAsync();
         var gathering = await _cluster.HoldCommitAsync(await ConnectAsync(), "SET first 1");
-        await client.SendAsync($"{string.Concat(Enumerable.Repeat("INCR n\r\n", Increments))}APPEND last x\r\n");
+        await client.SendAsync($"{string.Concat(Enumerable.Repeat($"{command}\r\n", Increments))}APPEND last x\r\n");
         await Eventually.TrueAsync("all are queued", async () => (await watcher.SayAsync("CLIENT LIST")).Contains("cmd=append"));
 
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

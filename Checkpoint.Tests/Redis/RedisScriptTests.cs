@@ -26,6 +26,9 @@ public sealed class RedisScriptTests : IDisposable
     [InlineData("redis.call('set', 'k', ('x'):rep(1e6)) local t = {} for i = 1, 99 do t[i] = redis.call('get', 'k') end", Memory)]
     [InlineData("local t = {1} for i = 1, 50 do t = {t, t} end return t", Memory)]
     [InlineData("local t = {} t[1] = t return t", "nested")]
+    [InlineData("local t = {('x'):rep(99)} for i = 1, 50 do t = {t, t} end pcall(cjson.encode, t)", Memory)]
+    [InlineData("pcall(cjson.decode, '[' .. ('{},'):rep(3e5) .. '1]')", Memory)]
+    [InlineData("local text = cjson.encode({('x'):rep(1e5)}) while true do cjson.decode(text) end", Instructions)]
     public async Task Limits(string script, string limit)
     {
         using var client = await _cluster.ConnectAsync();
@@ -76,6 +79,35 @@ public sealed class RedisScriptTests : IDisposable
         var text = string.Concat(Enumerable.Repeat("name=Ann Black, ", 4096));
 
         Assert.Equal($":{result}", $"{await client.CallAsync("EVAL", $"local text = ARGV[1] {script}", "0", text)}");
+    }
+
+    [Fact(DisplayName = "A script decodes and encodes a job of 2 MB that is full of escapes, as Laravel's queue does")]
+    public async Task Large_json()
+    {
+        const string Script = "local job = cjson.decode(ARGV[1]) job.attempts = job.attempts + 1 return #cjson.encode(job)";
+        using var cluster = new FakeRedisCluster(1, "checkpoint.redis.request-max=16MiB", "checkpoint.redis.script-memory-max=16MiB");
+        using var client = await cluster.ConnectAsync();
+        var job = $$"""{"attempts":0,"command":"{{string.Concat(Enumerable.Repeat("""s:1:\"a\";""", 200_000))}}"}""";
+
+        Assert.Equal($":{job.Length}", $"{await client.CallAsync("EVAL", Script, "0", job)}");
+    }
+
+    [Theory(DisplayName = "Numbers and tables are converted as in Redis 7.2")]
+    [InlineData("redis.call('set', 'k', 0.1) return redis.call('get', 'k')", "$0.1", "$0.1")]
+    [InlineData("return redis.call('incrby', 'k', 1e17)", ":100000000000000000", ":200000000000000000")]
+    [InlineData("return redis.call('echo', 1e21) .. redis.call('echo', 1.5e-7)", "$1e+211.5e-7", "$1e+211.5e-7")]
+    [InlineData("return {double = 1.5}", "$1.5", ",1.5")]
+    [InlineData("return {big_number = '12'}", "$12", "(12")]
+    [InlineData("return {map = {a = 1}}", "*[$a, :1]", "%[$a, :1]")]
+    [InlineData("return {set = {a = true}}", "*[$a]", "~[$a]")]
+    [InlineData("return {verbatim_string = {format = 'md', string = 'a'}}", "$a", "=md :a")]
+    public async Task Conversions(string script, string inResp2, string inResp3)
+    {
+        using var client = await _cluster.ConnectAsync();
+
+        var replies = await client.PipelineAsync(["EVAL", script, "0"], ["HELLO", "3"], ["EVAL", script, "0"]);
+
+        Assert.Equal((inResp2, inResp3), ($"{replies[0]}", $"{replies[2]}"));
     }
 
     [Theory(DisplayName = "Scripts follow Lua 5.1 where 5.4 differs")]

@@ -48,7 +48,7 @@ public sealed class RequestParserTests
                 for (ReadOnlyMemory<byte> rest = piece; parser.Next(ref rest) is { } request;)
                     requests.Add(string.Join('|', request.Select(Encoding.Latin1.GetString)));
         }
-        catch (WireFormatException refused)
+        catch (Exception refused) when (refused is WireFormatException or ReplyException)
         {
             requests.Add(refused.Message);
         }

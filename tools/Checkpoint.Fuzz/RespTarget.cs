@@ -44,7 +44,7 @@ public sealed class RespTarget : Target
                 }
             }
         }
-        catch (WireFormatException refused)
+        catch (Exception refused) when (refused is WireFormatException or ReplyException)
         {
             outcome.Add(refused.Message);
         }

@@ -107,6 +107,7 @@ internal static class SessionSamples
         new ListTaggedCheckpoints(),
         new GetNodeRedis(),
         new CloseUnused(Name),
+        new GetRedisRefusals(),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -141,5 +142,6 @@ internal static class SessionSamples
         new NodeRelays("r1", [new("r1", "::1", 2)]),
         new StaleSection(Incarnation, new(1, 2, 3), Bytes),
         new NodeRedis([new("u", 1, 2, 3, 4, 5)], [new("u", 1, "d", new(2, 3, 4), 5, true, 6)]),
+        new RedisRefusals([new("u", "c", 1, 2, "r")]),
     ];
 }

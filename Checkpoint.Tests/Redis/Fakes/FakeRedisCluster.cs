@@ -70,6 +70,9 @@ internal sealed class FakeRedisCluster : IDisposable
         await Eventually.TrueAsync("the server reads", () => Task.FromResult(counters[RedisCount.Commands] > before));
     }
 
+    /// <summary>Of the first host, each as "user command count".</summary>
+    public IEnumerable<string> Refusals => _servers[0].Refusals().Rows.Select(row => $"{row.User} {row.Command} {row.Count}");
+
     /// <summary>By the first host.</summary>
     public long CommandsAnswered => _servers[0].Counters[RedisCount.Commands];
 

@@ -49,8 +49,11 @@ public static class StatusCommand
         var store = told is null ? null : await link.AskNewerAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(), cancel);
         var reports = store is null ? null : await link.AskNewerAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel);
         var relays = reports is null ? null : await link.AskNewerAsync<SessionProtocol.NodeRelays>(new SessionProtocol.GetNodeRelays(), cancel);
-        var knowsRedis = reports?.Rows.Any(row => row.Host == status.Host && row.Release?.NewestProtocol >= ProtocolFor.RedisLimits) == true;
-        var redis = knowsRedis ? await link.AskNewerAsync<SessionProtocol.NodeRedis>(new SessionProtocol.GetNodeRedis(), cancel) : null;
+        var newest = reports?.Rows.FirstOrDefault(row => row.Host == status.Host)?.Release?.NewestProtocol;
+        var redis = newest >= ProtocolFor.RedisLimits ? await link.AskNewerAsync<SessionProtocol.NodeRedis>(new SessionProtocol.GetNodeRedis(), cancel) : null;
+        var refusals = newest >= ProtocolFor.RedisRefusals && redis is { Users.Count: > 0 }
+            ? await link.AskNewerAsync<SessionProtocol.RedisRefusals>(new SessionProtocol.GetRedisRefusals(), cancel)
+            : null;
         if (reports is null && store is not null && expected > 0 && status.Serving)
             reports = await new LegacyReadiness(invocation, status, hasStores: store.Figures is not null).JudgeAsync(cancel);
         var alarms = told?.Rows ?? [];
@@ -60,7 +63,7 @@ public static class StatusCommand
             Alarms = alarms,
             Store = store,
             Relays = new RelaysView(relays),
-            Redis = new RedisView(redis),
+            Redis = new RedisView(redis) { Refusals = refusals?.Rows ?? [] },
             Hosts = new HostsView(status, reports, missing?.Count ?? 0),
         };
         if (mayWait && view.Hosts.Ready < expected && view.Hosts.Ready + view.Hosts.Settling >= expected)

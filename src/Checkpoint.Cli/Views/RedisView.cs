@@ -8,6 +8,8 @@ namespace Checkpoint.Cli.Views;
 /// <param name="redis">Null: the host is older than the question.</param>
 public sealed class RedisView(SessionProtocol.NodeRedis? redis)
 {
+    public IReadOnlyList<SessionProtocol.RedisRefusalRow> Refusals { get; init; } = [];
+
     public void WriteText(TextWriter to, Style style)
     {
         if (redis is not { Users.Count: > 0 })
@@ -17,6 +19,7 @@ public sealed class RedisView(SessionProtocol.NodeRedis? redis)
         foreach (var user in redis.Users)
             users.Add(user.Name, Number(user.Connections), SizeText.Of(user.BufferedBytes), Number(user.Commands), Time(user.Median), Time(user.P99));
         users.Write(to, style);
+        WriteRefusals(to);
         if (redis.Databases.Count == 0)
             return;
 
@@ -55,6 +58,10 @@ public sealed class RedisView(SessionProtocol.NodeRedis? redis)
             foreach (var database in redis.Databases.Where(database => database.User == user.Name))
                 WriteDatabase(json, database);
             json.WriteEndArray();
+            json.WriteStartArray("refusals");
+            foreach (var refusal in Refusals.Where(refusal => refusal.User == user.Name))
+                WriteRefusal(json, refusal);
+            json.WriteEndArray();
             json.WriteEndObject();
         }
 
@@ -74,7 +81,34 @@ public sealed class RedisView(SessionProtocol.NodeRedis? redis)
         json.WriteEndObject();
     }
 
+    private static void WriteRefusal(Utf8JsonWriter json, SessionProtocol.RedisRefusalRow refusal)
+    {
+        json.WriteStartObject();
+        json.WriteString("command", refusal.Command);
+        json.WriteNumber("count", refusal.Count);
+        json.WriteString("lastTime", TimeOf(refusal));
+        json.WriteString("lastReason", refusal.LastReason);
+        json.WriteEndObject();
+    }
+
+    private static string TimeOf(SessionProtocol.RedisRefusalRow refusal) =>
+        DateTimeOffset.FromUnixTimeSeconds(refusal.LastTime / AisTime.NanosecondsPerSecond).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     private static string Time(long nanoseconds) => nanoseconds == 0 ? "" : DurationText.Of(nanoseconds);
+
+    /// <summary>The reason has a line of its own, because a table would cut it.</summary>
+    private void WriteRefusals(TextWriter to)
+    {
+        if (Refusals.Count == 0)
+            return;
+        to.WriteLine();
+        to.WriteLine("Redis commands that this host has refused:");
+        foreach (var refusal in Refusals)
+        {
+            to.WriteLine($"  {refusal.Command} of {refusal.User}: {Number(refusal.Count)}, the last at {TimeOf(refusal)}");
+            to.WriteLine($"    {refusal.LastReason}");
+        }
+    }
 }

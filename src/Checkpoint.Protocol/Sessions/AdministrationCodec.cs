@@ -88,6 +88,10 @@ internal static class AdministrationCodec
                 to.U8(49);
                 RedisReportCodec.Write(to, redis);
                 break;
+            case RedisRefusals refusals:
+                to.U8(50);
+                RedisReportCodec.Write(to, refusals);
+                break;
             case NodeLoss loss:
                 to.U8(41);
                 to.Bool(loss.Last is not null);
@@ -120,6 +124,7 @@ internal static class AdministrationCodec
         StaleSection stale => 48L + stale.Bytes.Length,
         NodeRelays relays => RelayCodec.SizeOf(relays),
         NodeRedis redis => RedisReportCodec.SizeOf(redis),
+        RedisRefusals refusals => RedisReportCodec.SizeOf(refusals),
         NodeAlarms alarms => AlarmCodec.SizeOf(alarms),
         ReplicasCompared compared => 16L + compared.Replicas.Sum(replica => 96L + (4L * replica.NodeName.Length)),
         NodeStore store => 40L + (4L * store.Directory.Length),

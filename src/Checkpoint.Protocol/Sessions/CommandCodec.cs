@@ -121,6 +121,7 @@ internal static class CommandCodec
             53 => new ListTaggedCheckpoints(),
             54 => new GetNodeRedis(),
             55 => new CloseUnused(from.Name()),
+            56 => new GetRedisRefusals(),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -217,6 +218,9 @@ internal static class CommandCodec
                 break;
             case GetNodeRedis:
                 to.U8(54);
+                break;
+            case GetRedisRefusals:
+                to.U8(56);
                 break;
             case CloseUnused close:
                 to.U8(55);

@@ -2,11 +2,12 @@ using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Protocol;
 
-/// <summary>The bytes of <see cref="NodeRedis"/>.</summary>
+/// <summary>The bytes of <see cref="NodeRedis"/> and <see cref="RedisRefusals"/>.</summary>
 internal static class RedisReportCodec
 {
     private const int UserMinBytes = 40;
     private const int DatabaseMinBytes = 45;
+    private const int RefusalMinBytes = 28;
 
     public static void Write(WireWriter to, NodeRedis redis)
     {
@@ -42,4 +43,20 @@ internal static class RedisReportCodec
     public static long SizeOf(NodeRedis redis) => 16
         + redis.Users.Sum(user => UserMinBytes + (4L * user.Name.Length))
         + redis.Databases.Sum(database => DatabaseMinBytes + (4L * (database.User.Length + database.Name.Length)));
+
+    public static void Write(WireWriter to, RedisRefusals refusals) => to.List(refusals.Rows, static (to, row) =>
+    {
+        to.Text(row.User);
+        to.Text(row.Command);
+        to.I64(row.Count);
+        to.I64(row.LastTime);
+        to.Text(row.LastReason);
+    });
+
+    public static RedisRefusals ReadRefusals(ref WireReader from) => new(
+        from.List(RefusalMinBytes, static (ref from) => new RedisRefusalRow(from.Text(), from.Text(), from.I64(), from.I64(), from.Text())));
+
+    /// <inheritdoc cref="SizeOf(NodeRedis)"/>
+    public static long SizeOf(RedisRefusals refusals) =>
+        8 + refusals.Rows.Sum(row => RefusalMinBytes + (4L * (row.User.Length + row.Command.Length + row.LastReason.Length)));
 }

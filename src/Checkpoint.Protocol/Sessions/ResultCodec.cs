@@ -104,6 +104,7 @@ internal static class ResultCodec
             47 => new SnapshotChunk(from.Bytes(), from.Bool()),
             48 => RelayCodec.ReadRelays(ref from),
             49 => RedisReportCodec.Read(ref from),
+            50 => RedisReportCodec.ReadRefusals(ref from),
             _ => throw new WireFormatException($"result {tag} is unknown"),
         };
     }

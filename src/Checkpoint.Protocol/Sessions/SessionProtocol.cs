@@ -249,6 +249,9 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="NodeRedis"/>. Likewise.</summary>
     public sealed record GetNodeRedis : Command;
 
+    /// <summary>Ok with <see cref="RedisRefusals"/>. Likewise.</summary>
+    public sealed record GetRedisRefusals : Command;
+
     /// <summary>Sends <see cref="PeerMessage.CloseUnused"/> to all hosts, and does not wait for them. NOT_SUPPORTED before protocol 6.</summary>
     public sealed record CloseUnused(CheckpointName Name) : Command;
 
@@ -448,6 +451,13 @@ public static class SessionProtocol
     /// <param name="Evicted">Keys that the answering host has evicted.</param>
     public sealed record RedisDatabaseRow(
         string User, int Number, string Name, ContentUsage Usage, long MaxBytes, bool IsCache, long Evicted);
+
+    /// <summary>The errors that the answering host has given since its start, and that Redis would not have given.</summary>
+    public sealed record RedisRefusals(IReadOnlyList<RedisRefusalRow> Rows) : Report;
+
+    /// <param name="Command">In lower case; a subcommand follows a bar.</param>
+    /// <param name="LastTime">Nanoseconds since 1970 UTC.</param>
+    public sealed record RedisRefusalRow(string User, string Command, long Count, long LastTime, string LastReason);
 
     /// <summary>The hosts and member relays after one change, by rising id.</summary>
     /// <param name="Self">The id of the asker's relay, or else of the host that answers. A relay is not listed while it was out.</param>

@@ -78,7 +78,7 @@ internal static class CombiningCommands
                         sources[index] = sources[index] with { Weight = words.Dequeue().Real("ERR weight value is not a float") };
                     break;
                 case "aggregate" when operation != Operation.Difference && words.Count > 0:
-                    aggregate = words.Dequeue().Keyword() switch { "sum" => Sum, "min" => Math.Min, "max" => Math.Max, _ => throw ReplyException.Syntax };
+                    aggregate = words.Dequeue().Keyword() switch { "sum" => Sum, "min" => Least, "max" => Greatest, _ => throw ReplyException.Syntax };
                     break;
                 case "withscores" when !stores:
                     withScores = true;
@@ -95,26 +95,33 @@ internal static class CombiningCommands
     {
         if (operation == Operation.Difference)
             return [.. sources[0].Members(call).Where(member => sources.Skip(1).All(other => other.ScoreOf(call, member.Member) is null))];
+
+        // A sum depends on the order of its terms, and Redis begins with the smallest set.
+        var bySize = sources.OrderBy(source => source.Elements.Count).ToList();
         if (operation == Operation.Union)
             return
             [
-                .. sources.SelectMany(source => source.Members(call))
+                .. bySize.SelectMany(source => source.Members(call))
                     .GroupBy(member => Encoding.Latin1.GetString(member.Member.Span))
                     .Select(same => same.Aggregate((all, next) => all with { Score = aggregate(all.Score, next.Score) })),
             ];
 
         List<ScoredMember> common = [];
-        foreach (var (member, _) in sources.MinBy(source => source.Elements.Count)!.Members(call))
+        foreach (var (member, first) in bySize[0].Members(call))
         {
-            var scores = sources.Select(source => source.ScoreOf(call, member)).TakeWhile(score => score is not null).ToList();
-            if (scores.Count == sources.Length)
-                common.Add(new(member, scores.Select(score => score!.Value).Aggregate(aggregate)));
+            var scores = bySize.Skip(1).Select(source => source.ScoreOf(call, member)).TakeWhile(score => score is not null).ToList();
+            if (scores.Count == sources.Length - 1)
+                common.Add(new(member, scores.Select(score => score!.Value).Aggregate(first, aggregate)));
         }
 
         return common;
     }
 
     private static double Sum(double left, double right) => NumberOf(left + right);
+
+    private static double Least(double left, double right) => right < left ? right : left;
+
+    private static double Greatest(double left, double right) => right > left ? right : left;
 
     /// <summary>Redis takes 0 where infinities leave no number.</summary>
     private static double NumberOf(double value) => double.IsNaN(value) ? 0 : value;
@@ -125,11 +132,12 @@ internal static class CombiningCommands
             ? sorted.Range(0, sorted.Count).Select(member => member with { Score = NumberOf(member.Score * Weight) })
             : ((FieldMap)Elements).All.Select(entry => new ScoredMember(entry.Key, Weight)));
 
+        /// <summary>It is NaN if the weight has made no number of it, which each way to aggregate treats as Redis does.</summary>
         public double? ScoreOf(Call call, ReadOnlyMemory<byte> member)
         {
             call.Keys.Charge(RequestParser.ArgumentOverhead);
             var score = Elements is ScoredMembers sorted ? sorted.ScoreOf(member) : ((FieldMap)Elements).Get(member) is null ? null : 1;
-            return score is { } found ? NumberOf(found * Weight) : null;
+            return score * Weight;
         }
     }
 }

@@ -5,7 +5,9 @@ internal static class DatabaseCommands
 {
     private const int KeysAtOnce = 1024;
 
-    public static async Task<Reply> FlushAsync(IEnumerable<Database> databases, byte[][] arguments)
+    /// <summary>Its steps go through the queue, so it keeps its order with the writes of clients that have given up, and ends if its own does.</summary>
+    /// <param name="arrivedAt">A timestamp of the host's clock.</param>
+    public static async Task<Reply> FlushAsync(IEnumerable<Database> databases, byte[][] arguments, CommandSource source, long arrivedAt)
     {
         if (arguments.Length > 2 || (arguments.Length == 2 && arguments[1].Keyword() is not ("sync" or "async")))
             throw ReplyException.Syntax;
@@ -13,27 +15,36 @@ internal static class DatabaseCommands
         try
         {
             foreach (var database in databases)
-                await FlushAsync(await database.HandleAsync());
+                await FlushAsync(database);
             return Reply.Ok;
         }
-        catch (ReplyException failed) when (hasDeleted && failed is not HostException { IsUnknown: true })
+        catch (ReplyException failed) when (hasDeleted)
         {
             return new Reply.Error($"ERR outcome unknown: some keys have been deleted ({failed.Message})");
         }
 
-        async Task FlushAsync(DatabaseHandle handle)
+        async Task FlushAsync(Database database)
         {
+            await database.AfterEarlierCommitsAsync(source, source.Clock.GetTimestamp());
+            var handle = await database.HandleAsync();
             var cursor = 0u;
             do
             {
                 (cursor, var sections) = await handle.ScanAsync(cursor);
-                foreach (var some in sections.Where(section => !section.Id.IsDefault).Chunk(KeysAtOnce))
+                foreach (var some in sections.Select(section => section.Id).Where(id => !id.IsDefault).Chunk(KeysAtOnce))
                 {
-                    await handle.CommitAsync(new([], [.. some.Select(section => new ContentOp.DeleteSection(section.Id))]));
+                    source.Check(arrivedAt);
+                    await database.ApplyAsync(keys => Delete(keys, some), source, source.Clock.GetTimestamp());
                     hasDeleted = true;
                 }
             }
             while (cursor != 0);
         }
+    }
+
+    private static void Delete(Keyspace keys, SectionId[] ids)
+    {
+        foreach (var id in ids)
+            keys.Replace(id.Bytes.ToArray()).Delete();
     }
 }

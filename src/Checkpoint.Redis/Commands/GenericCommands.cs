@@ -43,7 +43,7 @@ internal static class GenericCommands
     public static Reply Copy(Call call)
     {
         if (call.Arguments.Skip(3).FirstOrDefault(option => option.Keyword() != "replace") is { } other)
-            throw other.Keyword() == "db" ? new ReplyException("ERR COPY cannot leave the selected database") : ReplyException.Syntax;
+            throw other.Keyword() == "db" ? ReplyException.Refusal("COPY cannot leave the selected database") : ReplyException.Syntax;
         if (call[1].SequenceEqual(call[2]))
             throw new ReplyException("ERR source and destination objects are the same");
         var source = call.Keys.Read(call[1]);

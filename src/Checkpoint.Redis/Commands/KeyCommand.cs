@@ -66,7 +66,7 @@ internal sealed record KeyCommand(string Name, int Arity, Effect Effect, Func<Ca
         }
         catch (ReplyException error)
         {
-            return error.Reply;
+            return call.Keys.Current.OnError(Name, error.Reply);
         }
         catch (WireFormatException damaged)
         {

@@ -160,7 +160,7 @@ internal static class ListCommands
             switch (pair.Length == 2 ? pair[0].Keyword() : "")
             {
                 case "rank":
-                    rank = pair[1].Integer() is not 0 and var given ? given : throw new ReplyException(
+                    rank = pair[1].Negatable() is not 0 and var given ? given : throw new ReplyException(
                         "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list");
                     break;
                 case "count":
@@ -175,7 +175,7 @@ internal static class ListCommands
         }
 
         var indexes = Search(call, ListOf(call, call[1]), call[2], fromRight: rank < 0, visitedMax == 0 ? long.MaxValue : visitedMax)
-            .Skip(int.CreateSaturating(Int128.Abs(rank) - 1))
+            .Skip(int.CreateSaturating(Math.Abs(rank) - 1))
             .Take(count == 0 ? int.MaxValue : int.CreateSaturating(count ?? 1))
             .Select(Reply (index) => index)
             .ToList();

@@ -34,7 +34,9 @@ internal static class RandomRanks
             return null;
         if (word is null && call.Count > 3)
             throw ReplyException.Syntax;
-        var count = call[2].Integer();
-        return call.Count > 4 || (call.Count == 4 && call[3].Keyword() != word) ? throw ReplyException.Syntax : count;
+        var count = call[2].Negatable();
+        if (call.Count > 4 || (call.Count == 4 && call[3].Keyword() != word))
+            throw ReplyException.Syntax;
+        return call.Count == 4 && Math.Abs(count) > long.MaxValue / 2 ? throw new ReplyException("ERR value is out of range") : count;
     }
 }

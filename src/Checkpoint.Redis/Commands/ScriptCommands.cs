@@ -25,7 +25,10 @@ internal static class ScriptCommands
         var script = find(call[1]);
         var current = call.Keys.Current;
         current.Scripts ??= new();
-        var input = new ScriptInput(call.Arguments[3..(3 + keys)], call.Arguments[(3 + keys)..], current.Random.Next(), current.Scripts);
+        var input = new ScriptInput(call.Arguments[3..(3 + keys)], call.Arguments[(3 + keys)..], current.Random.Next(), current.Scripts)
+        {
+            OnMissing = name => current.OnError(call[0].Keyword(), new($"ERR scripts have no {name}", ErrorKind.Refusal)),
+        };
         return call.Caller.Scripts.Interpreters.Use(
             lua => lua.Run(script, input, arguments => Execute(call with { Arguments = arguments, IsInScript = true })));
     }
@@ -41,12 +44,20 @@ internal static class ScriptCommands
         return Reply.Ok;
     }
 
-    private static Reply Execute(Call call) => KeyCommand.All.GetValueOrDefault(call[0].Keyword()) switch
+    private static Reply Execute(Call call)
     {
-        null => new Reply.Error($"ERR Unknown Redis command called from script: '{call[0].Quoted()}'"),
-        var command when !KeyCommand.Fits(command.Arity, call.Count) =>
-            new Reply.Error("ERR Wrong number of args calling Redis command from script"),
-        { Effect: Effect.Script } => new Reply.Error("ERR This Redis command is not allowed from script"),
-        var command => command.Run(call),
-    };
+        var name = call[0].Keyword();
+        var run = call.Keys.Current;
+        if (KeyCommand.All.GetValueOrDefault(name) is not { } command)
+            return run.OnError(name, new($"ERR Unknown Redis command called from script: '{call[0].Quoted()}'", ErrorKind.UnknownCommand));
+        if (!KeyCommand.Fits(command.Arity, call.Count))
+            return new Reply.Error("ERR Wrong number of args calling Redis command from script");
+        if (command.Effect == Effect.Script)
+            return new Reply.Error("ERR This Redis command is not allowed from script");
+
+        var keysBefore = call.Keys.Count;
+        var reply = command.Run(call);
+        run.Scripts!.Keys += call.Keys.Count - keysBefore;
+        return reply;
+    }
 }

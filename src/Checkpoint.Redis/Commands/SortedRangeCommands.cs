@@ -93,7 +93,7 @@ internal static class SortedRangeCommands
     private static Func<ScoredMembers, int> ScoreBound(byte[] bound, bool isUpper)
     {
         var isOpen = bound is [(byte)'(', ..];
-        var score = ((ReadOnlySpan<byte>)bound)[(isOpen ? 1 : 0)..].Real("ERR min or max is not a float");
+        var score = ((ReadOnlySpan<byte>)bound)[(isOpen ? 1 : 0)..].Bound();
         return isOpen == isUpper ? set => set.RankOf(score, []) : set => set.CountUpTo(score);
     }
 

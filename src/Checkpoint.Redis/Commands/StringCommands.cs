@@ -166,7 +166,7 @@ internal static class StringCommands
     private static long WriteAt(Call call, Key key, long offset, byte[] bytes)
     {
         if (offset > RedisKeys.ValueMaxBytes - bytes.Length)
-            throw new ReplyException("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+            throw ReplyException.Refusal("string exceeds maximum allowed size (proto-max-bulk-len)");
         var length = Math.Max(key.Size, offset + bytes.Length);
         call.Keys.Charge(length);
         var value = new byte[length];

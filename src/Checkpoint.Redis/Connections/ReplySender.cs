@@ -9,15 +9,22 @@ namespace Checkpoint.Redis;
 /// </summary>
 internal sealed class ReplySender
 {
-    private const int ChunkBytes = 16 * 1024;
+    public const int ChunkBytes = 16 * 1024;
 
     private readonly Lock _gate = new();
     private readonly Stream _stream;
     private readonly BufferShare _buffers;
     private readonly long _unreadMaxBytes;
     private readonly ReplyEncoder _encoder;
+    private readonly Queue<Part> _parts = new();
+
+    /// <summary>It goes on filling while earlier parts are sent, so small replies share a chunk even if each is flushed.</summary>
     private byte[]? _chunk;
+
     private int _length;
+    private long _queuedBytes;
+    private bool _isChunkFlushed;
+    private bool _isSending;
 
     public ReplySender(Stream stream, BufferShare buffers, long unreadMaxBytes)
     {
@@ -46,18 +53,34 @@ internal sealed class ReplySender
             _encoder.Write(reply);
     }
 
-    /// <inheritdoc cref="Write"/>
+    /// <summary>Writes a push that ends with the channel and the payload of a message.</summary>
+    /// <param name="encoded">Those two items.</param>
+    /// <param name="hold">If it is given, they are not copied. It is called when they are queued, and its result when they are sent.</param>
+    /// <inheritdoc cref="Write(Reply)" path="/exception"/>
+    public void Write(Reply[] start, ReadOnlyMemory<byte> encoded, Func<Action>? hold)
+    {
+        lock (_gate)
+        {
+            _encoder.WritePushStart(start, further: 2);
+            if (hold is null)
+            {
+                Append(encoded.Span);
+                return;
+            }
+
+            EnqueueChunk();
+            Enqueue(new(encoded, Chunk: null, hold()));
+        }
+    }
+
+    /// <inheritdoc cref="Write(Reply)"/>
     public void Flush()
     {
         lock (_gate)
         {
-            if (_chunk is not { } chunk)
-                return;
-            _buffers.AddUnsent(ChunkBytes);
-            Sent = SendAsync(Sent, chunk, _length);
-            (_chunk, _length) = (null, 0);
-            if (_buffers.UnsentBytes > _unreadMaxBytes)
-                throw new DropException($"its unread replies exceed checkpoint.redis.unread-max = {_unreadMaxBytes} bytes");
+            _isChunkFlushed = _chunk is not null;
+            if (!_isSending)
+                EnqueueChunk();
         }
     }
 
@@ -69,28 +92,87 @@ internal sealed class ReplySender
             var count = Math.Min(bytes.Length, ChunkBytes - _length);
             bytes[..count].CopyTo(_chunk.AsSpan(_length));
             bytes = bytes[count..];
-            if ((_length += count) == ChunkBytes)
-                Flush();
+            _length += count;
+            if (_length == ChunkBytes)
+                EnqueueChunk();
         }
     }
 
-    private async Task SendAsync(Task before, byte[] chunk, int length)
+    private void EnqueueChunk()
     {
-        await before;
-        try
+        if (_chunk is not null)
+            Enqueue(TakeChunk());
+    }
+
+    private Part TakeChunk()
+    {
+        var part = new Part(_chunk.AsMemory(0, _length), _chunk, Release: null);
+        _buffers.AddUnsent(ChunkBytes);
+        _chunk = null;
+        _length = 0;
+        _isChunkFlushed = false;
+        return part;
+    }
+
+    private void Enqueue(Part part)
+    {
+        _parts.Enqueue(part);
+        _queuedBytes += part.Bytes.Length;
+        if (!_isSending)
         {
-            if (_stream.CanWrite)
-                await _stream.WriteAsync(chunk.AsMemory(0, length));
-            ChunksSent++;
+            _isSending = true;
+            Sent = SendAllAsync();
         }
-        catch (Exception broken) when (ThreadSocket.Ends(broken))
+
+        if (_queuedBytes > _unreadMaxBytes)
+            throw new DropException($"its unread replies exceed checkpoint.redis.unread-max = {_unreadMaxBytes} bytes");
+    }
+
+    private async Task SendAllAsync()
+    {
+        while (Next() is { } part)
         {
-            await _stream.DisposeAsync(); // That ends the connection's reader too.
-        }
-        finally
-        {
-            _buffers.AddUnsent(-ChunkBytes);
-            ArrayPool<byte>.Shared.Return(chunk);
+            try
+            {
+                for (var at = 0; at < part.Bytes.Length && _stream.CanWrite; at += 4 * ChunkBytes)
+                {
+                    await _stream.WriteAsync(part.Bytes.Slice(at, Math.Min(4 * ChunkBytes, part.Bytes.Length - at)));
+                    ChunksSent++;
+                }
+            }
+            catch (Exception broken) when (ThreadSocket.Ends(broken))
+            {
+                await _stream.DisposeAsync(); // That ends the connection's reader too.
+            }
+
+            Release(part);
         }
     }
+
+    private Part? Next()
+    {
+        lock (_gate)
+        {
+            if (_parts.Count > 0)
+            {
+                _queuedBytes -= _parts.Peek().Bytes.Length;
+                return _parts.Dequeue();
+            }
+
+            _isSending = _isChunkFlushed;
+            return _isSending ? TakeChunk() : null;
+        }
+    }
+
+    private void Release(Part part)
+    {
+        part.Release?.Invoke();
+        if (part.Chunk is not { } chunk)
+            return;
+        _buffers.AddUnsent(-ChunkBytes);
+        ArrayPool<byte>.Shared.Return(chunk);
+    }
+
+    /// <summary>A chunk of this connection, or a message that it shares with others.</summary>
+    private readonly record struct Part(ReadOnlyMemory<byte> Bytes, byte[]? Chunk, Action? Release);
 }

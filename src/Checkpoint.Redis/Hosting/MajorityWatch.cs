@@ -35,7 +35,7 @@ internal sealed class MajorityWatch(IRedisHost host)
         while (!host.HasLease)
         {
             if (_isCutOff || host.Clock.GetElapsedTime(beganAt) > timeout)
-                throw new ReplyException(Refusal);
+                throw new ReplyException(new Reply.Error(Refusal, ErrorKind.TryAgain));
             await Task.Delay(PollInterval, host.Clock);
         }
     }

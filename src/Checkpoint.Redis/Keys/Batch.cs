@@ -18,6 +18,9 @@ internal sealed class Batch(List<Work> works)
 
     public int Conflicts { get; set; }
 
+    /// <summary>Its last commit has asked for priority.</summary>
+    public bool HasAskedPriority { get; set; }
+
     public bool WasRefused { get; set; }
 
     /// <summary>None of its commands has been in a commit that failed.</summary>

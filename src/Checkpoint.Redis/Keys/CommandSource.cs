@@ -25,7 +25,7 @@ internal sealed class CommandSource(TimeProvider clock, BufferShare buffers, Fun
 
     public void OnError(Reply reply)
     {
-        if (reply is Reply.Error error && error.Text.StartsWith("TRYAGAIN ", StringComparison.Ordinal))
+        if (reply is Reply.Error { Kind: ErrorKind.TryAgain })
             _isAfterTryAgain = true;
     }
 
@@ -42,11 +42,11 @@ internal sealed class CommandSource(TimeProvider clock, BufferShare buffers, Fun
 
     /// <summary>The error for a command that must not be applied, or null.</summary>
     /// <inheritdoc cref="Check" path="/param"/>
-    public string? RefusalOf(long arrivedAt)
+    public Reply.Error? RefusalOf(long arrivedAt)
     {
         Check(arrivedAt);
         if (_isAbandoned)
-            return "TRYAGAIN nothing was applied, because the connection was closed while the command waited";
-        return _isAfterTryAgain ? "TRYAGAIN nothing was applied, because an earlier command of the pipeline got TRYAGAIN" : null;
+            return Reply.Error.TryAgain("the connection was closed while the command waited");
+        return _isAfterTryAgain ? Reply.Error.TryAgain("an earlier command of the pipeline got TRYAGAIN") : null;
     }
 }

@@ -16,13 +16,20 @@ internal sealed class CommitsInFlight
         _commits.Add((commit, [.. changed]));
     }
 
-    /// <summary>The last commit that changes a key of these conditions, and so would make them fail; null if there is none.</summary>
-    public Task? LastChanging(IReadOnlyList<SectionCondition> conditions)
+    /// <summary>Ends when all have ended, in whatever way.</summary>
+    public async Task EndedAsync() =>
+        await Task.WhenAll(_commits.ConvertAll(static entry => entry.Commit)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>
+    /// The last commit that changes one of these keys; null if there is none. A commit that reads the key would conflict with it. One that
+    /// writes the key could be overwritten by it, because the session repeats each refused commit by itself.
+    /// </summary>
+    public Task? LastChanging(IEnumerable<SectionId> ids)
     {
         for (var index = _commits.Count - 1; index >= 0; index--)
         {
             var (commit, changed) = _commits[index];
-            if (!commit.IsCompleted && conditions.Any(condition => changed.Contains(condition.Id)))
+            if (!commit.IsCompleted && changed.Overlaps(ids))
                 return commit;
         }
 

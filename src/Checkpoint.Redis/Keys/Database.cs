@@ -58,7 +58,7 @@ internal sealed class Database(
         {
             work.Run(keys);
         }
-        catch (Exception other) when (other is WaitException or LimitException or MissingPageException)
+        catch (Exception) // The next run meets the same, and deals with it.
         {
             return null;
         }
@@ -90,10 +90,37 @@ internal sealed class Database(
         return await OpenAsync();
     }
 
-    /// <summary>Closes the checkpoint if it was unlinked, which frees its memory. Called by one timer.</summary>
+    /// <summary>Ends when all commits have ended that began before. Their clients may have given up, so nothing else waits for them.</summary>
+    public async Task AfterEarlierCommitsAsync(CommandSource source, long beganAt)
+    {
+        var inFlight = Task.CompletedTask;
+        await ApplyAsync(_ => inFlight = _inFlight.EndedAsync(), source, beganAt);
+        await inFlight;
+    }
+
+    /// <summary>Puts one step of a command on the whole database through the queue.</summary>
+    /// <exception cref="ReplyException">It has failed.</exception>
+    public async Task ApplyAsync(Action<Keyspace> step, CommandSource source, long beganAt)
+    {
+        var reply = await Enqueue(new(Run, source, beganAt, finished: null));
+        if (reply is Reply.Error error)
+            throw new ReplyException(error);
+
+        Reply Run(Keyspace keys)
+        {
+            step(keys);
+            return Reply.Ok;
+        }
+    }
+
+    /// <summary>Shrinks a cache to its limit, and closes the checkpoint if it was unlinked, which frees its memory. Called by one timer.</summary>
     public void Check()
     {
-        if (_check.IsCompleted && Current is { } handle)
+        if (!_check.IsCompleted)
+            return;
+        if (memory.Excess > 0 && host.HasLease)
+            _check = TrimAsync();
+        else if (Current is { } handle)
             _check = handle.CheckAsync();
     }
 
@@ -109,6 +136,18 @@ internal sealed class Database(
             if (_handle is not { IsCompleted: false } && Current is null)
                 _handle = DatabaseHandle.OpenAsync(grant, host, timeout);
             return new(_handle!);
+        }
+    }
+
+    private async Task TrimAsync()
+    {
+        try
+        {
+            await memory.TrimAsync(await HandleAsync());
+        }
+        catch (Exception failure) // The next check tries again.
+        {
+            host.Warn($"the cache {grant.Checkpoint} is above its limit, and keys could not be evicted: {failure.Message}");
         }
     }
 
@@ -166,6 +205,10 @@ internal sealed class Database(
     }
 
     private static void Answer(List<Work> done) => done.ForEach(static work => work.SetResult(work.Finish()));
+
+    /// <summary>A run of very many keys takes seconds, so it cannot afford many conflicts.</summary>
+    private static bool NeedsPriority(Batch batch, Keyspace keys) =>
+        keys.HasChanges && batch.Conflicts >= (keys.Count > ContentOp.Transaction.CountMax ? 1 : ConflictsBeforePriority);
 
     /// <returns>True if nothing else waits. The queue has then stopped, so this thread is free for the replies.</returns>
     private bool Take(List<Work> done)
@@ -251,9 +294,13 @@ internal sealed class Database(
             while (batch is { IsDone: false, Paused: null });
             return;
         }
-        catch (Exception refused) when (refused is ReplyException or LimitException)
+        catch (LimitException exceeded)
         {
-            error = new Reply.Error(refused.Message);
+            error = exceeded.Reply;
+        }
+        catch (ReplyException refused)
+        {
+            error = refused.Reply;
             counters.Add(RedisCount.UnknownOutcomes, refused is HostException { IsUnknown: true } ? batch.Count : 0);
         }
         catch (Exception bug) // The queue must go on, and its clients must hear of it.
@@ -272,24 +319,25 @@ internal sealed class Database(
     {
         await majority.WaitForLeaseAsync(batch.Works[0].BeganAt, timeout);
         var handle = await OpenAsync();
+        Task<bool>? commit = null;
         try
         {
             var keys = await RunUntilReadAsync(batch, handle);
 
             // A session that has priority gives it back with its next transaction, even an empty one.
-            if (!keys.NeedsCommit && batch.Conflicts <= ConflictsBeforePriority)
+            if (!keys.NeedsCommit && !batch.HasAskedPriority)
                 return true;
-            var asksPriority = keys.HasChanges && batch.Conflicts >= ConflictsBeforePriority;
-            var transaction = keys.ToTransaction() with { AsksPriority = asksPriority };
-            if (batch.IsQueued && _inFlight.LastChanging(transaction.Conditions) is { } earlier)
+            if (batch.IsQueued && _inFlight.LastChanging(keys.Ids) is { } earlier)
             {
                 // The batch of that commit reports its failure.
                 await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 return false;
             }
 
-            await memory.MakeRoomAsync(handle, transaction, keys.PatchGrowth);
-            var commit = handle.CommitAsync(transaction);
+            var transaction = keys.ToTransaction() with { AsksPriority = NeedsPriority(batch, keys) };
+            await memory.MakeRoomAsync(handle, transaction, keys);
+            batch.HasAskedPriority = transaction.AsksPriority;
+            commit = handle.CommitAsync(transaction);
             if (MayOverlap(batch))
                 BeginOverlap(batch, commit, keys);
             var isCommitted = await commit;
@@ -297,7 +345,7 @@ internal sealed class Database(
                 return true;
             counters.Add(RedisCount.Conflicts, keys.HasOverdueKey ? 0 : 1); // An expiry is no sign of contention.
             if (++batch.Conflicts >= ConflictsMax)
-                throw new HostException(AisStatus.FailedOperation, "TRYAGAIN nothing was applied, because others keep changing the keys");
+                throw new HostException(AisStatus.FailedOperation, Reply.Error.TryAgain("others keep changing the keys"));
         }
         catch (HostException refused) when (refused.Status == AisStatus.TryAgain && handle.IsStale)
         {
@@ -320,6 +368,13 @@ internal sealed class Database(
                 throw;
             batch.Count /= 2; // Only the command that has caused the refusal may get it.
         }
+        catch (Exception bug) when (commit is null && bug is not (ReplyException or LimitException))
+        {
+            host.Warn($"a Redis command on {grant.Checkpoint} failed: {bug}");
+            if (batch.Count == 1)
+                throw new LimitException($"{bug.GetType().Name} in the host, whose log has the details");
+            batch.Count--; // As after a limit.
+        }
 
         return false;
     }
@@ -333,7 +388,7 @@ internal sealed class Database(
             if (host.Clock.GetElapsedTime(batch.Works[0].BeganAt) > timeout)
             {
                 batch.Count = 1;
-                throw new ReplyException($"TRYAGAIN nothing was applied within {timeout.TotalSeconds:0.#} s");
+                throw new ReplyException(new Reply.Error($"TRYAGAIN nothing was applied within {timeout.TotalSeconds:0.#} s", ErrorKind.TryAgain));
             }
 
             var hasScript = batch.Works.Exists(static work => work.HasScript);
@@ -368,7 +423,7 @@ internal sealed class Database(
             while (count < batch.Count && keys is { Count: < Batch.CountMax, Bytes: < BatchMaxBytes }
                 && host.Clock.GetElapsedTime(began) < BatchMaxTime);
         }
-        catch (Exception ended) when (ended is LimitException or MissingPageException && keys.NeedsLookup)
+        catch (Exception ended) when (ended is not WaitException && keys.NeedsLookup)
         {
             // It has run on wrong values, or lacks some. The run after the lookup decides.
         }

@@ -1,23 +1,26 @@
 namespace Checkpoint.Redis;
 
 /// <summary>A call that the host has refused, or whose outcome is unknown.</summary>
-internal sealed class HostException(AisStatus status, string error) : ReplyException(error)
+internal sealed class HostException(AisStatus status, Reply.Error error) : ReplyException(error)
 {
     public AisStatus Status => status;
 
     public bool IsUnknown { get; private init; }
 
     public static HostException OutOfMemory(string? reason) =>
-        new(AisStatus.NoResources, $"OOM command not allowed when used memory > 'maxmemory'. ({reason})");
+        Refused(AisStatus.NoResources, $"OOM command not allowed when used memory > 'maxmemory'. ({reason})");
+
+    public static HostException Refused(AisStatus status, string error) => new(status, new(error, ErrorKind.Refusal));
 
     public static HostException Of(SessionProtocol.Answer answer, bool isChange) => answer.Status switch
     {
-        AisStatus.Timeout when isChange => new(answer.Status, $"ERR outcome unknown: {answer.Reason}") { IsUnknown = true },
+        AisStatus.Timeout when isChange => new(answer.Status, new($"ERR outcome unknown: {answer.Reason}")) { IsUnknown = true },
 
         // A host answers UNAVAILABLE only to a call that it has not begun.
-        AisStatus.Timeout or AisStatus.Unavailable or AisStatus.TryAgain => new(AisStatus.TryAgain, $"TRYAGAIN {answer.Reason}"),
+        AisStatus.Timeout or AisStatus.Unavailable or AisStatus.TryAgain =>
+            new(AisStatus.TryAgain, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
         AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace => OutOfMemory(answer.Reason),
-        _ => new(answer.Status, $"ERR {answer.Reason}"),
+        _ => Refused(answer.Status, $"ERR {answer.Reason}"),
     };
 }
 
@@ -31,6 +34,8 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
 
     public bool HasProtocol6 => host.Protocol >= ProtocolFor.Collections;
 
+    public bool HasLargeTransactions => host.Protocol >= ProtocolFor.LargeTransactions;
+
     /// <summary>Of one transaction.</summary>
     public long MaxBytes { get; } = host.InFlightMaxBytes;
 
@@ -40,7 +45,7 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
     public static async Task<DatabaseHandle> OpenAsync(RedisGrant grant, IRedisHost host, TimeSpan timeout)
     {
         if (host.Protocol == HostProtocol.Implied)
-            throw new HostException(
+            throw HostException.Refused(
                 AisStatus.NotSupported, "ERR the Redis protocol needs host protocol 5: upgrade every host, then run 'checkpoint upgrade'");
         var (session, name) = (host.StartSession(), grant.Checkpoint);
         var open = new SessionProtocol.Open(name, grant.MayWrite ? OpenFlags.Read | OpenFlags.Write : OpenFlags.Read, null);
@@ -53,7 +58,7 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
             return new(host, session, opened, timeout);
         session.Dispose();
         throw answer.Status == AisStatus.Ok
-            ? new HostException(AisStatus.BadFlags, $"ERR {name} is asynchronous or collocated, so a failover could lose its keys")
+            ? HostException.Refused(AisStatus.BadFlags, $"ERR {name} is asynchronous or collocated, so a failover could lose its keys")
             : HostException.Of(answer, isChange: false);
     }
 

@@ -46,9 +46,9 @@ internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
             if (await TryListAsync(request) is { } listing)
                 work.Listings[request] = listing;
         }
-        catch (Exception refused) when (refused is ReplyException or LimitException)
+        catch (ReplyException refused)
         {
-            work.Refuse(new Reply.Error(refused.Message));
+            work.Refuse(refused.Reply);
         }
 
         work.RunTime += work.Source.Clock.GetElapsedTime(began);
@@ -75,7 +75,7 @@ internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
             pages++;
             bytes += BytesOf(found);
             if (bytes > handle.MaxBytes)
-                throw new LimitException($"a command, script or transaction may list {handle.MaxBytes} bytes of keys, so use SCAN");
+                throw ReplyException.Refusal($"a command, script or transaction may list {handle.MaxBytes} bytes of keys, so use SCAN; nothing was applied");
             var hasRoom = await work.ReserveAsync(bytes, timeout);
             if (!hasRoom)
                 return null;
@@ -107,7 +107,7 @@ internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
                 work.BeganAt,
                 finished: null);
             if (await database.ReadAsync(read) is Reply.Error error)
-                throw new ReplyException(error.Text);
+                throw new ReplyException(error);
             ids.AddRange(living);
         }
 

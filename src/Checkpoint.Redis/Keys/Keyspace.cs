@@ -31,6 +31,8 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     /// <summary>Stands for the state that the lookup has seen.</summary>
     private const long FetchedState = -1;
 
+    private const string UpgradeAdvice = "upgrade every host, then run 'checkpoint upgrade'";
+
     private readonly Dictionary<SectionId, Key> _keys = [];
     private readonly List<Key> _opened = [];
     private readonly List<ChannelMessage> _messages = [];
@@ -46,6 +48,8 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     public bool HasProtocol6 { get; } = handle.HasProtocol6;
 
     public int Count => _keys.Count;
+
+    public IEnumerable<SectionId> Ids => _keys.Keys;
 
     public IEnumerable<SectionId> ChangedIds => _keys.Values.Where(static key => key.IsChanged).Select(static key => key.Id);
 
@@ -77,19 +81,22 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     /// <summary>A commit validates the reads. Without one, they must all be of one state.</summary>
     public bool NeedsLookup => HasMissed || (_hasSeenSeveralStates && !NeedsCommit);
 
-    /// <summary>By which the patches of <see cref="ToTransaction"/> make their sections longer.</summary>
+    /// <summary>By which the patches of <see cref="ToTransaction"/> make their sections longer. A removal is free, even if a page moves.</summary>
     public long PatchGrowth { get; private set; }
+
+    /// <summary>What the run's keys take of the hosts' memory once the result of <see cref="ToTransaction"/> is committed.</summary>
+    public long FootprintAfter { get; private set; }
 
     private static ReplyException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
 
     public void RequireProtocol6(string what)
     {
         if (!HasProtocol6)
-            throw new ReplyException($"ERR {what} host protocol 6: upgrade every host, then run 'checkpoint upgrade'");
+            throw ReplyException.Refusal($"{what} host protocol 6: {UpgradeAdvice}");
     }
 
-    /// <summary>For the key's existence, type and expiration.</summary>
-    public Key Find(byte[] name) => Load(name, PeekBytes);
+    /// <summary>For the key's existence, type and expiration. A run of very many keys would spend its limit on bytes that it does not need.</summary>
+    public Key Find(byte[] name) => Load(name, Count < ContentOp.Transaction.CountMax ? PeekBytes : 0);
 
     /// <summary>For the key's whole value too, of whatever type.</summary>
     public Key Read(byte[] name)
@@ -223,11 +230,13 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
         {
             if (key.Stored is { } stored)
                 conditions.Add(new(id, stored.Sequence));
-            if (!key.IsChanged)
-                continue;
-            changes.Add(key.ToChange(HasProtocol6));
-            if (changes[^1] is ContentOp.Patch)
+            var change = key.IsChanged ? key.ToChange(HasProtocol6) : null;
+            if (change is not null)
+                changes.Add(change);
+            if (change is ContentOp.Patch && !key.Elements!.HasShrunk)
                 PatchGrowth += key.Size - key.Stored!.Value.Size;
+            if (key.Exists)
+                FootprintAfter += handle.FootprintOf(id.Length, change is ContentOp.Set set ? set.Data.Length : key.Size);
         }
 
         return new(conditions, changes) { Messages = _messages };
@@ -250,6 +259,9 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
             Charge(found?.Data.Length ?? 0);
             key = Add(Key.Of(id, found ?? new(SectionFacts.Absent, default)));
             HasOverdueKey |= key.ExpirationTime <= now;
+
+            // A further lookup must fetch again what the last one has. Otherwise two collections could take turns for ever.
+            key.WantedBytes = key.Data.Length;
         }
 
         key.WantedBytes = Math.Max(key.WantedBytes, bytes);
@@ -259,8 +271,11 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
 
     private Key Add(Key key)
     {
-        if (_keys.Count == ContentOp.Transaction.CountMax)
-            throw new LimitException($"a command, script or transaction may use {ContentOp.Transaction.CountMax} keys");
+        if (_keys.Count == ContentOp.Transaction.CountMax && !handle.HasLargeTransactions)
+            throw new LimitException(
+                $"a command, script or transaction on more than {Count} keys needs host protocol {ProtocolFor.LargeTransactions}: {UpgradeAdvice}");
+        if (_keys.Count == ContentOp.Transaction.LargeCountMax)
+            throw new LimitException($"a command, script or transaction may use {Count} keys");
         Charge(key.Id.Length);
         _keys[key.Id] = key;
         return key;

@@ -14,7 +14,15 @@ internal sealed class NoRoomException(long bytes) : WaitException
 /// <summary>What one run of a <see cref="Redis.Work"/> uses and finds.</summary>
 internal sealed class WorkRun(Work work)
 {
+    /// <summary>A script can meet the same refusal without end.</summary>
+    private const int RefusalsMax = 100;
+
+    private List<(string Command, Reply.Error Error)>? _refusals;
+
     public Work Work => work;
+
+    /// <summary>Those of its commands. They may be nested in the reply, or a script may have swallowed them.</summary>
+    public IReadOnlyList<(string Command, Reply.Error Error)> Refusals => (IReadOnlyList<(string, Reply.Error)>?)_refusals ?? [];
 
     /// <summary>Null before its first script.</summary>
     public ScriptUsage? Scripts { get; set; }
@@ -31,6 +39,16 @@ internal sealed class WorkRun(Work work)
 
     /// <summary>Messages that cannot be part of the commit, because their channels belong to another database.</summary>
     public List<ChannelMessage> LaterMessages => field ??= [];
+
+    /// <returns>The error.</returns>
+    public Reply OnError(string command, Reply.Error error)
+    {
+        if (error.Kind == ErrorKind.Ordinary || Refusals.Count == RefusalsMax)
+            return error;
+        _refusals ??= [];
+        _refusals.Add((command, error));
+        return error;
+    }
 
     public void CountLookup(bool isFound)
     {
@@ -79,7 +97,7 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     public void Run(Keyspace keys)
     {
         if (source.RefusalOf(beganAt) is { } refusal)
-            Refuse(new Reply.Error(refusal));
+            Refuse(refusal);
         if (_isRefused)
             return;
 
@@ -117,7 +135,7 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
         if (hasRoom)
             _reservedBytes = bytes;
         else
-            Refuse(new Reply.Error("TRYAGAIN nothing was applied, because this user's other connections hold the host's buffers"));
+            Refuse(Reply.Error.TryAgain("this user's other connections hold the host's buffers"));
         return hasRoom;
     }
 

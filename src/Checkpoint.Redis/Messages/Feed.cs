@@ -1,24 +1,26 @@
-using System.Collections.Immutable;
-using System.Text;
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 
 namespace Checkpoint.Redis;
-
-/// <summary>One subscriber's interest in a checkpoint.</summary>
-/// <param name="Number">Its user's number for that database, if it wants keyspace notifications. Null if it wants the channels.</param>
-internal sealed record Listener(Subscriber Subscriber, int? Number);
 
 /// <summary>
 /// Tracks one checkpoint, and passes its messages and changes on to this host's subscribers. Messages are part of the checkpoint's
 /// updates, so all hosts have them in one order, and a failover loses none. If the tracking has a gap, the subscribers are closed, so
 /// that they subscribe again and drop what they have cached. Thread-safe.
 /// </summary>
-internal sealed class Feed(IRedisHost host)
+internal sealed class Feed(IRedisHost host, UnreadMessages unread)
 {
     private const int UpdateOverheadBytes = 128;
 
     private readonly Channel<SessionProtocol.Changed> _updates = Channel.CreateUnbounded<SessionProtocol.Changed>();
-    private ImmutableHashSet<Listener> _listeners = [];
+    private readonly ConcurrentDictionary<Subscriber, bool> _subscribers = new();
+
+    /// <summary>By the number that the subscribers' user has for this database.</summary>
+    private readonly ConcurrentDictionary<int, Subscriptions> _keyEvents = new();
+
+    /// <summary>Those that have got a message since the last flush.</summary>
+    private readonly HashSet<Subscriber> _unflushed = [];
+
     private volatile DatabaseHandle? _handle;
     private volatile string? _whyEnded;
     private long _backlogBytes;
@@ -32,7 +34,13 @@ internal sealed class Feed(IRedisHost host)
 
     public bool HasEnded => _whyEnded is not null || _handle is { IsStale: true };
 
-    public IReadOnlyCollection<Listener> Listeners => _listeners;
+    public bool IsUsed => !_subscribers.IsEmpty;
+
+    /// <summary>Those to the messages that clients publish.</summary>
+    public Subscriptions Channels { get; } = new();
+
+    /// <summary>Those to keyspace notifications, of users who have this number for the database.</summary>
+    public Subscriptions KeyEventsOf(int number) => _keyEvents.GetOrAdd(number, static _ => new());
 
     /// <param name="open">It returns null if there is no checkpoint, and throws <see cref="ReplyException"/>.</param>
     public void Start(Func<Task<DatabaseHandle?>> open) => Started = StartAsync(open);
@@ -44,15 +52,14 @@ internal sealed class Feed(IRedisHost host)
             _check = handle.CheckAsync();
     }
 
-    public void Add(Listener listener)
+    public void Add(Subscriber subscriber)
     {
-        ImmutableInterlocked.Update(ref _listeners, all => all.Add(listener));
+        _subscribers[subscriber] = true;
         if (_whyEnded is { } why)
             End(why);
     }
 
-    public void Remove(Subscriber subscriber) =>
-        ImmutableInterlocked.Update(ref _listeners, all => all.Except(all.Where(listener => listener.Subscriber == subscriber)));
+    public void Remove(Subscriber subscriber) => _subscribers.TryRemove(subscriber, out _);
 
     /// <summary>Closes its subscribers and its checkpoint.</summary>
     public void End(string why)
@@ -60,8 +67,8 @@ internal sealed class Feed(IRedisHost host)
         _whyEnded ??= why;
         _updates.Writer.TryComplete();
         _handle?.Dispose();
-        foreach (var listener in _listeners)
-            listener.Subscriber.Drop($"it may have missed messages, because {_whyEnded}");
+        foreach (var (subscriber, _) in _subscribers)
+            subscriber.Drop($"it may have missed messages, because {_whyEnded}");
     }
 
     private static long BytesOf(SessionProtocol.Changed update) =>
@@ -114,30 +121,38 @@ internal sealed class Feed(IRedisHost host)
         {
             for (var count = _updates.Reader.Count; count > 0 && _updates.Reader.TryRead(out var update); count--)
             {
-                await DeliverAsync(update);
+                Deliver(update);
                 Interlocked.Add(ref _backlogBytes, -BytesOf(update));
             }
 
-            foreach (var listener in _listeners)
-                listener.Subscriber.Flush();
+            foreach (var subscriber in _unflushed)
+                subscriber.Flush();
+            _unflushed.Clear();
         }
 
         End(_whyEnded!);
     }
 
-    private async Task DeliverAsync(SessionProtocol.Changed update)
+    private void Deliver(SessionProtocol.Changed update)
     {
-        var listeners = _listeners;
-        foreach (var (subscriber, number) in listeners.Where(listener => listener.Number is not null))
-            foreach (var change in update.Changes.DistinctBy(change => change.Id))
-                foreach (var (channel, payload) in KeyEvents.MessagesOf(change, number!.Value))
-                    await subscriber.DeliverAsync(channel, payload);
-
+        foreach (var (number, subscriptions) in _keyEvents)
+            foreach (var message in update.Changes.DistinctBy(change => change.Id).SelectMany(change => KeyEvents.MessagesOf(change, number)))
+                Deliver(message, subscriptions);
         foreach (var message in update.Messages)
+            Deliver(message, Channels);
+    }
+
+    private void Deliver(ChannelMessage message, Subscriptions subscriptions)
+    {
+        var receivers = subscriptions.ReceiversOf(message.Channel.Span);
+        if (receivers.Count == 0)
+            return;
+        var encoded = Subscriber.Encode(message.Channel, message.Payload);
+        var hold = encoded.Length > ReplySender.ChunkBytes ? unread.Admit(encoded.Length) : null;
+        foreach (var (subscriber, subscription) in receivers)
         {
-            var channel = Encoding.Latin1.GetString(message.Channel.Span);
-            foreach (var listener in listeners.Where(listener => listener.Number is null))
-                await listener.Subscriber.DeliverAsync(channel, message.Payload);
+            subscriber.Deliver(subscription, encoded, hold);
+            _unflushed.Add(subscriber);
         }
     }
 }

@@ -9,22 +9,23 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, TimeSpan ti
 
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<CheckpointName, Feed> _feeds = new();
+    private readonly UnreadMessages _unread = new(host.InFlightMaxBytes);
 
-    /// <summary>Ends when the listener gets all later updates of the checkpoint, or is closed if there are any.</summary>
+    /// <summary>Ends when the subscriber can get all later updates of the checkpoint, or is closed if there are any.</summary>
     /// <exception cref="ReplyException">The checkpoint cannot be tracked now.</exception>
-    public async Task JoinAsync(RedisGrant grant, Listener listener)
+    public async Task<Feed> JoinAsync(RedisGrant grant, Subscriber subscriber)
     {
         var feed = await StartedFeedAsync(grant);
         lock (_gate)
         {
             if (_feeds.GetValueOrDefault(grant.Checkpoint) == feed)
             {
-                feed.Add(listener);
-                return;
+                feed.Add(subscriber);
+                return feed;
             }
         }
 
-        await JoinAsync(grant, listener);
+        return await JoinAsync(grant, subscriber);
     }
 
     public void Leave(Subscriber subscriber)
@@ -33,9 +34,8 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, TimeSpan ti
             feed.Remove(subscriber);
     }
 
-    /// <summary>Those that get the messages of this checkpoint's channels.</summary>
-    public IEnumerable<Subscriber> SubscribersOf(CheckpointName name) =>
-        _feeds.GetValueOrDefault(name)?.Listeners.Where(listener => listener.Number is null).Select(listener => listener.Subscriber) ?? [];
+    /// <summary>Those to this checkpoint's channels; null if there are none.</summary>
+    public Subscriptions? SubscriptionsOf(CheckpointName name) => _feeds.GetValueOrDefault(name)?.Channels;
 
     /// <summary>Ends the feeds that nobody needs, and those that may be missing messages. Called by the server's timer.</summary>
     public void Check()
@@ -45,7 +45,7 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, TimeSpan ti
             foreach (var (name, feed) in _feeds.Where(pair => pair.Value.Started.IsCompleted))
             {
                 feed.Check();
-                if (feed.Listeners.Count > 0 && !IsOutdated(name, feed))
+                if (feed.IsUsed && !IsOutdated(name, feed))
                     continue;
                 feed.End(Replaced);
                 _feeds.TryRemove(name, out _);
@@ -74,7 +74,7 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, TimeSpan ti
             if (feed is null || IsOutdated(grant.Checkpoint, feed) || (feed.IsAwaitingCheckpoint && grant.MayWrite && host.Protocol >= ProtocolFor.Transactions))
             {
                 feed?.End(Replaced);
-                feed = new Feed(host);
+                feed = new Feed(host, _unread);
                 feed.Start(() => OpenAsync(grant));
                 _feeds[grant.Checkpoint] = feed;
             }

@@ -8,20 +8,31 @@ internal static class KeyEvents
     /// <summary>As notify-keyspace-events of Redis would say what is sent.</summary>
     public const string Flags = "g$xKE";
 
-    private const string Start = "__key";
+    /// <summary>For a client that asks for others.</summary>
+    public static readonly Reply.Error OnlyThese = new("ERR the only keyspace events are set, del and expired", ErrorKind.Refusal);
 
-    /// <summary>Whether a subscription names the notifications of the database with this number.</summary>
-    public static bool IsFor(string name, bool isPattern, int number)
+    private const string EventsStart = "__keyevent";
+
+    private static readonly string[] Kinds = ["set", "del", "expired"];
+
+    /// <summary>Whether a subscription names notifications of the database with this number. A pattern such as * names none.</summary>
+    public static bool IsFor(Subscription subscription, int number)
     {
-        if (!name.StartsWith(Start, StringComparison.Ordinal))
+        var (name, isPattern) = subscription;
+        if (!name.StartsWith("__", StringComparison.Ordinal) && !name.Contains("__key", StringComparison.Ordinal))
             return false;
-        var head = name.Split(':')[0];
-        string[] heads = [SpaceOf(number), EventsOf(number)];
-        return heads.Any(one => isPattern ? Glob.Matches(Encoding.Latin1.GetBytes(head), Encoding.Latin1.GetBytes(one)) : head == one);
+        if (!isPattern)
+            return name.StartsWith(SpaceOf(number), StringComparison.Ordinal) || Kinds.Any(kind => name == EventsOf(number) + kind);
+        var pattern = BytesOf(name);
+        return Glob.MatchesBeginning(pattern, BytesOf(SpaceOf(number))) || Kinds.Any(kind => Glob.Matches(pattern, BytesOf(EventsOf(number) + kind)));
     }
 
+    /// <summary>Whether it names events of Redis, and none of them is ever sent here.</summary>
+    public static bool IsSilent(Subscription subscription, int databases) =>
+        subscription.Name.StartsWith(EventsStart, StringComparison.Ordinal) && !Enumerable.Range(0, databases).Any(number => IsFor(subscription, number));
+
     /// <summary>An update does not tell which command has made it, so every write is a "set".</summary>
-    public static (string Channel, ReadOnlyMemory<byte> Payload)[] MessagesOf(SectionChange change, int number)
+    public static ChannelMessage[] MessagesOf(SectionChange change, int number)
     {
         var kind = change.Kind switch
         {
@@ -30,10 +41,13 @@ internal static class KeyEvents
             _ => "set",
         };
         var key = change.Id.Bytes;
-        return [($"{SpaceOf(number)}:{Encoding.Latin1.GetString(key.Span)}", Encoding.ASCII.GetBytes(kind)), ($"{EventsOf(number)}:{kind}", key)];
+        byte[] ofKey = [.. BytesOf(SpaceOf(number)), .. key.Span];
+        return [new(ofKey, BytesOf(kind)), new(BytesOf(EventsOf(number) + kind), key)];
     }
 
-    private static string SpaceOf(int number) => $"__keyspace@{number}__";
+    private static byte[] BytesOf(string text) => Encoding.Latin1.GetBytes(text);
 
-    private static string EventsOf(int number) => $"__keyevent@{number}__";
+    private static string SpaceOf(int number) => $"__keyspace@{number}__:";
+
+    private static string EventsOf(int number) => $"{EventsStart}@{number}__:";
 }

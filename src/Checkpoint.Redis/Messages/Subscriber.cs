@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace Checkpoint.Redis;
@@ -12,14 +13,14 @@ internal sealed class Subscriber(ReplySender sender, BufferShare buffers, Action
     /// <summary>It is held while a confirmation or a message is written, so that no message comes before the one or after the other.</summary>
     private readonly Lock _gate = new();
 
-    private readonly HashSet<string> _channels = [];
-    private readonly Dictionary<string, byte[]> _patterns = [];
+    /// <summary>Each subscription, and where it is listed.</summary>
+    private readonly Dictionary<Subscription, Subscriptions[]> _own = [];
 
-    public int ChannelCount => _channels.Count;
+    public int ChannelCount => _own.Count - PatternCount;
 
-    public int PatternCount => _patterns.Count;
+    public int PatternCount { get; private set; }
 
-    public bool IsEmpty => Count == 0;
+    public bool IsEmpty => _own.Count == 0;
 
     /// <summary>What its subscriptions take of the host's memory.</summary>
     public long Bytes { get; private set; }
@@ -27,29 +28,22 @@ internal sealed class Subscriber(ReplySender sender, BufferShare buffers, Action
     /// <summary>It gets no further message, because it may have missed one.</summary>
     public bool IsDropped { get; private set; }
 
-    private int Count => ChannelCount + PatternCount;
-
     public static long BytesOf(string name) => 64 + (sizeof(char) * name.Length);
-
-    public List<string> Names(bool isPattern)
-    {
-        lock (_gate)
-            return isPattern ? [.. _patterns.Keys] : [.. _channels];
-    }
 
     /// <summary>Writes the confirmations itself.</summary>
     /// <param name="command">SUBSCRIBE or PSUBSCRIBE, in lower case.</param>
-    public void Add(string command, List<string> names, bool isPattern)
+    /// <param name="listsOf">Where a subscription is to be listed.</param>
+    public void Add(string command, List<Subscription> subscriptions, Func<Subscription, Subscriptions[]> listsOf)
     {
         lock (_gate)
         {
-            if (isPattern && _patterns.Keys.Union(names).Count() > PatternsMax)
-                throw new ReplyException($"ERR a connection may have {PatternsMax} patterns");
-            foreach (var name in names)
+            if (PatternCount + subscriptions.Distinct().Count(one => one.IsPattern && !_own.ContainsKey(one)) > PatternsMax)
+                throw ReplyException.Refusal($"a connection may have {PatternsMax} patterns");
+            foreach (var subscription in subscriptions)
             {
-                var isNew = isPattern ? _patterns.TryAdd(name, Encoding.Latin1.GetBytes(name)) : _channels.Add(name);
-                Bytes += isNew ? BytesOf(name) : 0;
-                sender.Write(new Reply.Push([command, name, Count]));
+                if (!_own.ContainsKey(subscription))
+                    Add(subscription, listsOf(subscription));
+                sender.Write(new Reply.Push([command, subscription.Name, _own.Count]));
             }
         }
     }
@@ -60,51 +54,44 @@ internal sealed class Subscriber(ReplySender sender, BufferShare buffers, Action
         lock (_gate)
         {
             var command = arguments[0].Keyword();
-            var names = arguments.Length > 1 ? [.. arguments.Skip(1).Select(Argument.Text)] : Names(isPattern);
-            if (names.Count == 0)
-                return new Reply.Push([command, Reply.Nil, Count]);
-            return new Reply.Several(names.ConvertAll(name =>
+            List<Subscription> removed = arguments.Length > 1
+                ? [.. arguments.Skip(1).Select(name => new Subscription(name.Text(), isPattern))]
+                : [.. _own.Keys.Where(one => one.IsPattern == isPattern)];
+            if (removed.Count == 0)
+                return new Reply.Push([command, Reply.Nil, _own.Count]);
+            return new Reply.Several(removed.ConvertAll(subscription =>
             {
-                var wasThere = isPattern ? _patterns.Remove(name) : _channels.Remove(name);
-                Bytes -= wasThere ? BytesOf(name) : 0;
-                return new Reply.Push([command, name, Count]);
+                Remove(subscription);
+                return new Reply.Push([command, subscription.Name, _own.Count]);
             }));
         }
     }
 
-    /// <summary>How often it would get a message to this channel.</summary>
-    public int CountMatches(string channel)
+    /// <summary>The connection has ended.</summary>
+    public void Clear()
     {
         lock (_gate)
-            return (_channels.Contains(channel) ? 1 : 0) + PatternsFor(channel).Count;
+            _own.Keys.ToList().ForEach(Remove);
     }
 
-    /// <summary>Call <see cref="Flush"/> after the last message. If the buffers are full, it waits, or drops a subscriber that is behind.</summary>
-    public async ValueTask DeliverAsync(string channel, ReadOnlyMemory<byte> payload)
+    /// <summary>It never waits. Call <see cref="Flush"/> after the last message.</summary>
+    /// <param name="message">From <see cref="Encode"/>.</param>
+    /// <param name="hold">For a large message, from <see cref="UnreadMessages"/>. Null for one that is to be copied.</param>
+    public void Deliver(Subscription subscription, ReadOnlyMemory<byte> message, Func<Subscriber, Action>? hold) => Send(() =>
     {
-        var bytes = CountMatches(channel) * (long)(channel.Length + payload.Length + Reply.HeadBytes);
-        if (bytes == 0 || IsDropped)
-            return;
-        var hasRoom = buffers.TryReserve(0, bytes);
-        if (!hasRoom && buffers.UnsentBytes <= BufferBudget.FreeBytes)
-            hasRoom = await buffers.ReserveAsync(0, bytes, CancellationToken.None);
-        if (!hasRoom)
-        {
-            Drop("it has left messages unread while the host's buffers are full");
-            return;
-        }
+        if (buffers.UnsentBytes > BufferBudget.FreeBytes && buffers.IsOverBudget)
+            throw new DropException("it has left messages unread while the host's buffers are full");
+        if (_own.ContainsKey(subscription))
+            sender.Write(subscription.IsPattern ? ["pmessage", subscription.Name] : ["message"], message, hold is null ? null : () => hold(this));
+    });
 
-        Write(channel, payload);
-        buffers.AddReserved(-bytes);
-    }
-
-    /// <summary>For a short message, which needs no room.</summary>
-    public void Write(string channel, ReadOnlyMemory<byte> payload) => Send(() =>
+    /// <summary>For a message of Sentinel, which belongs to no database.</summary>
+    public void Notify(string channel, string payload) => Send(() =>
     {
-        if (_channels.Contains(channel))
-            sender.Write(new Reply.Push(["message", channel, new Reply.Bulk(payload)]));
-        foreach (var pattern in PatternsFor(channel))
-            sender.Write(new Reply.Push(["pmessage", pattern, channel, new Reply.Bulk(payload)]));
+        var name = Encoding.Latin1.GetBytes(channel);
+        foreach (var subscription in _own.Keys.Where(one => one.IsPattern ? Glob.Matches(Encoding.Latin1.GetBytes(one.Name), name) : one.Name == channel))
+            Deliver(subscription, Encode(name, Encoding.Latin1.GetBytes(payload)), hold: null);
+        sender.Flush();
     });
 
     public void Flush() => Send(sender.Flush);
@@ -115,6 +102,32 @@ internal sealed class Subscriber(ReplySender sender, BufferShare buffers, Action
         IsDropped = true;
         if (!wasDropped && !buffers.IsClosed)
             drop(why);
+    }
+
+    /// <summary>The part of a message that is the same for all subscribers.</summary>
+    public static ReadOnlyMemory<byte> Encode(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> payload)
+    {
+        var bytes = new ArrayBufferWriter<byte>(channel.Length + payload.Length + (2 * Reply.HeadBytes));
+        new ReplyEncoder(part => bytes.Write(part)).Write(new Reply.Several([new Reply.Bulk(channel), new Reply.Bulk(payload)]));
+        return bytes.WrittenMemory;
+    }
+
+    private void Add(Subscription subscription, Subscriptions[] lists)
+    {
+        _own[subscription] = lists;
+        Array.ForEach(lists, list => list.Add(subscription, this));
+        PatternCount += subscription.IsPattern ? 1 : 0;
+        Bytes += BytesOf(subscription.Name);
+    }
+
+    private void Remove(Subscription subscription)
+    {
+        if (_own.GetValueOrDefault(subscription) is not { } lists)
+            return;
+        _own.Remove(subscription);
+        Array.ForEach(lists, list => list.Remove(subscription, this));
+        PatternCount -= subscription.IsPattern ? 1 : 0;
+        Bytes -= BytesOf(subscription.Name);
     }
 
     private void Send(Action write)
@@ -128,22 +141,6 @@ internal sealed class Subscriber(ReplySender sender, BufferShare buffers, Action
         catch (DropException limit)
         {
             Drop(limit.Message);
-        }
-    }
-
-    private List<string> PatternsFor(string channel)
-    {
-        if (_patterns.Count == 0)
-            return [];
-        var bytes = Encoding.Latin1.GetBytes(channel);
-        try
-        {
-            return [.. _patterns.Where(pattern => Glob.Matches(pattern.Value, bytes)).Select(pattern => pattern.Key)];
-        }
-        catch (ReplyException)
-        {
-            Drop("one of its patterns needs too much backtracking");
-            return [];
         }
     }
 }

@@ -37,14 +37,26 @@ internal static class Argument
     public static long Unsigned(this byte[] bytes, string error = "ERR value is out of range, must be positive") =>
         bytes.TryInteger() is >= 0 and var count ? count : throw new ReplyException(error);
 
-    /// <summary>A number as C's strtod reads it, but not NaN, and none that is too large for a double.</summary>
+    /// <summary>An integer whose sign can be changed.</summary>
+    public static long Negatable(this byte[] bytes) => bytes.Integer() is > long.MinValue and var number
+        ? number
+        : throw new ReplyException($"ERR value is out of range, value must between {-long.MaxValue} and {long.MaxValue}");
+
+    /// <summary>A number as C's strtod reads it, but not NaN, and none that is too large or too small for a double.</summary>
     public static double Real(this ReadOnlySpan<byte> bytes, string error = NoReal)
     {
-        var digits = bytes is [(byte)'-' or (byte)'+', .. var rest] ? rest : bytes;
-        if (Ascii.EqualsIgnoreCase(digits, "inf"u8) || Ascii.EqualsIgnoreCase(digits, "infinity"u8))
-            return bytes[0] == '-' ? double.NegativeInfinity : double.PositiveInfinity;
-        var isNumber = double.TryParse(bytes, RealStyle, CultureInfo.InvariantCulture, out var number);
-        return isNumber && double.IsFinite(number) && !bytes.Contains((byte)0) ? number : throw new ReplyException(error);
+        var (number, length, isOutOfRange) = NumberText.Read(bytes);
+        return length > 0 && length == bytes.Length && !isOutOfRange && !double.IsNaN(number) ? number : throw new ReplyException(error);
+    }
+
+    /// <summary>The end of a range of scores. Redis checks it less than a score: an empty text is 0, for example.</summary>
+    public static double Bound(this ReadOnlySpan<byte> bytes)
+    {
+        var text = bytes.IndexOf((byte)0) is >= 0 and var end ? bytes[..end] : bytes;
+        var trimmed = text.TrimStart(" \t\n\v\f\r"u8);
+        var (number, length, _) = NumberText.Read(trimmed);
+        var isNumber = text.IsEmpty || (length > 0 && length == trimmed.Length && !double.IsNaN(number));
+        return isNumber ? number : throw new ReplyException("ERR min or max is not a float");
     }
 
     /// <summary>Redis adds in a long double and prints 17 decimals, so that 0.1 and 0.2 make 0.3. A decimal does the same.</summary>
@@ -57,12 +69,14 @@ internal static class Argument
         if (!double.IsFinite(left + right))
             throw new ReplyException("ERR increment would produce NaN or Infinity");
         var text = Math.Abs(left) < DecimalMax && Math.Abs(right) < DecimalMax
-            ? (DecimalOf(value) + DecimalOf(amount)).ToString("F17", CultureInfo.InvariantCulture)
+            ? (DecimalOf(value, left) + DecimalOf(amount, right)).ToString("F17", CultureInfo.InvariantCulture)
             : (left + right).ToString("F17", CultureInfo.InvariantCulture);
         var trimmed = text.TrimEnd('0').TrimEnd('.');
         return Encoding.ASCII.GetBytes(trimmed == "-0" ? "0" : trimmed);
 
-        static decimal DecimalOf(ReadOnlySpan<byte> bytes) => decimal.Parse(bytes, RealStyle, CultureInfo.InvariantCulture);
+        // Only a hexadecimal number is not read.
+        static decimal DecimalOf(ReadOnlySpan<byte> bytes, double number) =>
+            decimal.TryParse(bytes, RealStyle, CultureInfo.InvariantCulture, out var exact) ? exact : (decimal)number;
     }
 
     /// <summary>Two indexes that may count from the end, as the first one and the number of those that exist.</summary>

@@ -10,7 +10,7 @@ internal static class Glob
 
     /// <param name="what">What the error calls it.</param>
     public static byte[] Checked(byte[] pattern, string what = "pattern") =>
-        pattern.Length <= PatternMaxBytes ? pattern : throw new ReplyException($"ERR a {what} may have {PatternMaxBytes} bytes");
+        pattern.Length <= PatternMaxBytes ? pattern : throw ReplyException.Refusal($"a {what} may have {PatternMaxBytes} bytes");
 
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text)
     {
@@ -27,10 +27,26 @@ internal static class Glob
             else if ((budget -= at - afterStar) >= 0)
                 (at, index) = (afterStar, ++starEnd);
             else
-                throw new ReplyException("ERR the pattern needs too much backtracking");
+                throw ReplyException.Refusal("the pattern needs too much backtracking");
         }
 
         return !pattern[at..].ContainsAnyExcept((byte)'*');
+    }
+
+    /// <summary>Whether the pattern matches some text that is longer than this beginning.</summary>
+    public static bool MatchesBeginning(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> beginning)
+    {
+        var at = 0;
+        foreach (var value in beginning)
+        {
+            if (at == pattern.Length || pattern[at] == '*')
+                break;
+            var isTaken = Takes(pattern, ref at, value);
+            if (!isTaken)
+                return false;
+        }
+
+        return at < pattern.Length;
     }
 
     /// <summary>Consumes one element of the pattern.</summary>

@@ -1,7 +1,22 @@
-using System.Globalization;
 using System.Text;
 
 namespace Checkpoint.Redis;
+
+/// <summary>Libraries swallow errors, so the operator is shown all but the ordinary ones.</summary>
+internal enum ErrorKind
+{
+    /// <summary>Redis would answer the same, or the outcome is unknown.</summary>
+    Ordinary,
+
+    /// <summary>Its text quotes the arguments, so it must not be logged.</summary>
+    UnknownCommand,
+
+    /// <summary>One of our limits, or something that only Redis can do.</summary>
+    Refusal,
+
+    /// <summary>Nothing was applied, and the client may send the command again.</summary>
+    TryAgain,
+}
 
 /// <summary>A reply, independent of the protocol's version. Each character of a text stands for one byte.</summary>
 internal abstract record Reply
@@ -27,13 +42,17 @@ internal abstract record Reply
         Status status => status.Text.Length,
         Error error => error.Text.Length,
         Verbatim verbatim => verbatim.Text.Length,
+        BigNumber number => number.Text.Length,
         _ => 0,
     };
 
     public sealed record Status(string Text) : Reply;
 
     /// <param name="Text">Begins with a code such as ERR.</param>
-    public sealed record Error(string Text) : Reply;
+    public sealed record Error(string Text, ErrorKind Kind = ErrorKind.Ordinary) : Reply
+    {
+        public static Error TryAgain(string because) => new($"TRYAGAIN nothing was applied, because {because}", ErrorKind.TryAgain);
+    }
 
     public sealed record Number(long Value) : Reply;
 
@@ -42,18 +61,15 @@ internal abstract record Reply
     /// <summary>A score; a bulk string in RESP2.</summary>
     public sealed record Real(double Value) : Reply
     {
-        /// <summary>The shortest text that is read as the same number.</summary>
-        public string Text => Value switch
-        {
-            double.PositiveInfinity => "inf",
-            double.NegativeInfinity => "-inf",
-            _ when double.IsInteger(Value) && Math.Abs(Value) < long.MaxValue / 2 => ((long)Value).ToString(CultureInfo.InvariantCulture),
-            _ => Value.ToString("r", CultureInfo.InvariantCulture),
-        };
+        public string Text => NumberText.Shortest(Value);
     }
 
     /// <summary>Text for people; a bulk string in RESP2.</summary>
-    public sealed record Verbatim(string Text) : Reply;
+    /// <param name="Format">Three characters.</param>
+    public sealed record Verbatim(string Text, string Format = "txt") : Reply;
+
+    /// <summary>A bulk string in RESP2.</summary>
+    public sealed record BigNumber(string Text) : Reply;
 
     /// <param name="IsList">RESP2 has a null array beside the null string.</param>
     public sealed record Null(bool IsList) : Reply;
@@ -77,14 +93,25 @@ internal abstract record Reply
 }
 
 /// <summary>Ends a command with an error reply, before it has changed anything.</summary>
-internal class ReplyException(string error) : Exception(error)
+internal class ReplyException(Reply.Error reply) : Exception(reply.Text)
 {
+    public ReplyException(string error)
+        : this(new Reply.Error(error))
+    {
+    }
+
     public static ReplyException Syntax => new("ERR syntax error");
 
-    public Reply Reply => new Reply.Error(Message);
+    public Reply.Error Reply => reply;
 
     public static ReplyException Arity(string command) => new($"ERR wrong number of arguments for '{command}' command");
+
+    /// <inheritdoc cref="ErrorKind.Refusal"/>
+    public static ReplyException Refusal(string what) => new(new Reply.Error($"ERR {what}", ErrorKind.Refusal));
 }
 
 /// <summary>A command, script or EXEC has exceeded a limit. All its changes are discarded, and a script cannot catch this.</summary>
-internal sealed class LimitException(string what) : Exception($"ERR {what}; nothing was applied");
+internal sealed class LimitException(string what) : Exception($"ERR {what}; nothing was applied")
+{
+    public Reply.Error Reply => new(Message, ErrorKind.Refusal);
+}

@@ -31,7 +31,13 @@ internal sealed class ReplyEncoder(Action<ReadOnlySpan<byte>> write)
                 WriteLine('-', error.Text);
                 break;
             case Reply.Verbatim text:
-                WriteBytes(IsResp3 ? '=' : '$', Encoding.Latin1.GetBytes(IsResp3 ? $"txt:{text.Text}" : text.Text));
+                WriteBytes(IsResp3 ? '=' : '$', Encoding.Latin1.GetBytes(IsResp3 ? $"{text.Format}:{text.Text}" : text.Text));
+                break;
+            case Reply.BigNumber number when IsResp3:
+                WriteLine('(', number.Text);
+                break;
+            case Reply.BigNumber number:
+                WriteBytes('$', Encoding.Latin1.GetBytes(number.Text));
                 break;
             case Reply.Real real when IsResp3:
                 WriteLine(',', real.Text);
@@ -58,6 +64,13 @@ internal sealed class ReplyEncoder(Action<ReadOnlySpan<byte>> write)
                 WriteAll(((Reply.Several)reply).Replies);
                 break;
         }
+    }
+
+    /// <summary>Begins a push whose last items the caller writes.</summary>
+    public void WritePushStart(IReadOnlyList<Reply> first, int further)
+    {
+        WriteHead(IsResp3 ? '>' : '*', first.Count + further);
+        WriteAll(first);
     }
 
     private void WriteAll(IReadOnlyList<Reply> replies)

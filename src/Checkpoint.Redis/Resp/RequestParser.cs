@@ -7,8 +7,6 @@ namespace Checkpoint.Redis;
 /// </summary>
 internal sealed class RequestParser
 {
-    public const int ArgumentsMax = 65_536;
-
     /// <summary>What an argument costs besides its bytes.</summary>
     public const int ArgumentOverhead = 32;
 
@@ -25,17 +23,21 @@ internal sealed class RequestParser
     private int _taken;
     private long _bytes;
 
-    /// <summary>Of one request, with <see cref="ArgumentOverhead"/>.</summary>
+    /// <summary>Of the arguments of one request. Their <see cref="ArgumentOverhead"/> may take as much again.</summary>
     public required int MaxBytes { get; set; }
 
+    /// <summary>The first argument of an incomplete request, if that has come.</summary>
+    public byte[]? Command => _arguments.FirstOrDefault();
+
     /// <summary>The memory of an incomplete request.</summary>
-    public long Bytes => _bytes + (_argument?.Length ?? 0) + (_line?.Count ?? 0);
+    public long Bytes => _bytes + (ArgumentOverhead * (long)_arguments.Count) + (_argument?.Length ?? 0) + (_line?.Count ?? 0);
 
     public static long BytesOf(byte[][] request) => request.Sum(argument => (long)argument.Length + ArgumentOverhead);
 
     /// <summary>Consumes input up to the end of the next request.</summary>
     /// <returns>At least one argument; null if all input was consumed.</returns>
     /// <exception cref="WireFormatException">Nothing more can be read from this client.</exception>
+    /// <exception cref="ReplyException">The request is too large, and nothing more can be read either.</exception>
     public byte[][]? Next(ref ReadOnlyMemory<byte> input)
     {
         while (!input.IsEmpty)
@@ -85,8 +87,7 @@ internal sealed class RequestParser
         else if (line is [(byte)'*', .. var digits])
             _count = digits.TryInteger() switch
             {
-                null => throw new WireFormatException("invalid multibulk length"),
-                > ArgumentsMax => throw new WireFormatException($"invalid multibulk length: at most {ArgumentsMax} arguments"),
+                null or > int.MaxValue => throw new WireFormatException("invalid multibulk length"),
                 var count => (int)Math.Max(0, count.Value),
             };
         else
@@ -99,9 +100,9 @@ internal sealed class RequestParser
             throw new WireFormatException($"expected '$', got '{(line.IsEmpty ? ' ' : (char)line[0])}'");
         if (digits.TryInteger() is not (>= 0 and var length))
             throw new WireFormatException("invalid bulk length");
-        _bytes += ArgumentOverhead;
-        if (length > MaxBytes - _bytes)
-            throw new WireFormatException($"invalid bulk length: this connection's requests may have {MaxBytes} bytes");
+        if (length > MaxBytes - _bytes || _arguments.Count == MaxBytes / ArgumentOverhead)
+            throw ReplyException.Refusal(
+                $"Protocol error: invalid bulk length: this connection's requests may have {MaxBytes} bytes and {MaxBytes / ArgumentOverhead} arguments");
         (_argument, _length, _taken) = ([], (int)length, 0);
     }
 

@@ -15,6 +15,12 @@ internal sealed class Interpreter : IDisposable
     /// <summary>One instruction can copy megabytes, so their number alone does not bound the time.</summary>
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(5);
 
+    /// <summary>Each key raises the limits by this much, so that a script can delete a whole tag and an endless loop still ends soon.</summary>
+    private const int InstructionsPerKey = 250;
+
+    /// <inheritdoc cref="InstructionsPerKey"/>
+    private static readonly TimeSpan TimePerKey = TimeSpan.FromMicroseconds(50);
+
     private readonly LuaMemory _memory;
     private readonly Lua _lua;
     private readonly LuaValues _values;
@@ -25,6 +31,7 @@ internal sealed class Interpreter : IDisposable
     private readonly List<LuaFunction> _callbacks = [];
 
     private Func<byte[][], Reply>? _execute;
+    private Action<string>? _onMissing;
     private ExceptionDispatchInfo? _failure;
     private ScriptUsage _usage = new();
 
@@ -37,14 +44,17 @@ internal sealed class Interpreter : IDisposable
         LoadResource("sandbox.lua");
         LoadResource("library.lua");
         LoadResource("patterns.lua");
-        LoadResource("cjson.lua");
         LoadResource("bit.lua");
         PushCallback(() => Spend(_lua.ToNumber(1)));
-        PushCallback(() => _execute!(_values.Arguments()));
-        PushCallback(() => Script.HashOf(_values.Arguments()[0]));
+        PushCallback(CallCommand);
+        PushCallback(() => Script.HashOf(_values.Arguments()![0]));
         Action<double> spend = instructions => Spend(instructions);
         PushCallback(() => PatternSearch.Run(_values.StringAt(1), _values.StringAt(2), (int)_lua.ToNumber(3), _values.StringAt(4), spend));
-        Expect(_lua.PCall(8, 1, 0)); // The function that runs a script stays at the bottom of the stack.
+        PushCallback(() => Convert(() => _values.Push(new Reply.Bulk(new JsonEncoder(_lua, _values, _memory, spend).Encode()))));
+        PushCallback(() => Convert(() => new JsonDecoder(_lua, _values, spend).Decode()));
+        PushCallback(ReportMissing);
+        _lua.PushLightUserData(0);
+        Expect(_lua.PCall(11, 1, 0)); // The function that runs a script stays at the bottom of the stack.
     }
 
     public string? SyntaxErrorOf(byte[] text)
@@ -59,7 +69,9 @@ internal sealed class Interpreter : IDisposable
     /// <exception cref="LimitException">The interpreter cannot be used again.</exception>
     public Reply Run(Script script, ScriptInput input, Func<byte[][], Reply> execute)
     {
-        (_execute, _usage) = (execute, input.Usage);
+        _execute = execute;
+        _onMissing = input.OnMissing;
+        _usage = input.Usage;
         Spend(0);
         _lua.PushCopy(1);
         _lua.PushBuffer(script.Source);
@@ -69,7 +81,9 @@ internal sealed class Interpreter : IDisposable
         _lua.PushInteger(input.Seed);
         _memory.Refuses = true;
         var status = _lua.PCall(5, 1, 0);
-        (_memory.Refuses, _execute) = (false, null);
+        _memory.Refuses = false;
+        _execute = null;
+        _onMissing = null;
         _failure?.Throw();
 
         // The sandbox turns all other errors into replies.
@@ -92,11 +106,43 @@ internal sealed class Interpreter : IDisposable
 
     private Reply Spend(double instructions)
     {
-        if ((_usage.Instructions += instructions) > _instructionsMax)
+        _usage.Instructions += instructions;
+        _usage.BeganAt ??= _clock.GetTimestamp();
+        if (_usage.Instructions > _instructionsMax + ((long)InstructionsPerKey * _usage.Keys))
             throw new LimitException($"the script needs more than checkpoint.redis.script-instructions-max = {_instructionsMax}");
-        if (_clock.GetElapsedTime(_usage.BeganAt ??= _clock.GetTimestamp()) > TimeMax)
-            throw new LimitException($"the script has run for {TimeMax.TotalSeconds} s");
+        var timeMax = TimeMax + (TimePerKey * _usage.Keys);
+        if (_clock.GetElapsedTime(_usage.BeganAt.Value) > timeMax)
+            throw new LimitException($"the script has run for {timeMax.TotalSeconds:0} s");
         return Reply.Nil;
+    }
+
+    private Reply CallCommand() => _values.Arguments() switch
+    {
+        null => new Reply.Error("ERR Lua redis lib command arguments must be strings or integers"),
+        [] => new Reply.Error("ERR Please specify at least one argument for this redis lib call"),
+        var arguments => _execute!(arguments),
+    };
+
+    private Reply ReportMissing()
+    {
+        _onMissing!(_values.Arguments()![0].Quoted());
+        return Reply.Nil;
+    }
+
+    /// <summary>In Lua the function returns the value that the conversion has pushed and then false, or false and the text of an error.</summary>
+    private Reply Convert(Action push)
+    {
+        var arguments = _lua.GetTop();
+        try
+        {
+            push();
+            return Reply.Nil;
+        }
+        catch (JsonException malformed)
+        {
+            _lua.SetTop(arguments);
+            return new Reply.Several([Reply.Nil, malformed.Message]);
+        }
     }
 
     /// <summary>In Lua the function returns nothing once any callback has failed.</summary>

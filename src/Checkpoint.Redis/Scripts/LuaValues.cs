@@ -5,7 +5,7 @@ using KeraLua;
 namespace Checkpoint.Redis;
 
 /// <summary>
-/// Converts between Lua values and replies by Redis's rules for RESP2. It uses raw access, so it runs no code of the script.
+/// Converts between Lua values and replies by Redis's rules for a script that uses RESP2. It uses raw access, so it runs no code of the script.
 /// </summary>
 internal sealed class LuaValues(Lua lua, LuaMemory memory)
 {
@@ -19,7 +19,7 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
         switch (reply)
         {
             case Reply.Bulk bulk:
-                lua.PushBuffer(bulk.Bytes.ToArray());
+                Push(bulk.Bytes.Span);
                 break;
             case Reply.Number number:
                 lua.PushNumber(number.Value);
@@ -47,10 +47,22 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
                 break;
         }
 
+        CheckMemory();
+    }
+
+    /// <summary>The allocator refuses nothing during a callback, so whoever pushes values calls this.</summary>
+    public void CheckMemory()
+    {
         if (memory.Bytes > memory.MaxBytes)
             lua.GarbageCollector(LuaGC.Collect, 0);
         if (memory.Bytes > memory.MaxBytes)
             throw memory.Exceeded;
+    }
+
+    public unsafe void Push(ReadOnlySpan<byte> text)
+    {
+        fixed (byte* bytes = text)
+            lua_pushlstring(lua.Handle, bytes, (nuint)text.Length);
     }
 
     public void Push(IEnumerable<Reply> items)
@@ -63,14 +75,23 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
         }
     }
 
-    /// <summary>The arguments of the current callback, which are all strings.</summary>
-    public byte[][] Arguments()
+    /// <summary>The arguments of the current callback; null unless all are strings or numbers.</summary>
+    public byte[][]? Arguments()
     {
         _left = memory.MaxBytes;
-        return [.. Enumerable.Range(1, lua.GetTop()).Select(BytesAt)];
+        var arguments = new byte[lua.GetTop()][];
+        for (var index = 1; index <= arguments.Length; index++)
+        {
+            var type = lua.Type(index);
+            if (type is not (LuaType.String or LuaType.Number))
+                return null;
+            arguments[index - 1] = type == LuaType.String ? BytesAt(index) : Encoding.ASCII.GetBytes(NumberText.Shortest(lua.ToNumber(index)));
+        }
+
+        return arguments;
     }
 
-    /// <summary>A string argument of the current callback, without a copy. It is valid until the callback returns.</summary>
+    /// <summary>A string on the stack, without a copy. It is valid while the string is there.</summary>
     public unsafe ReadOnlySpan<byte> StringAt(int index)
     {
         var bytes = lua_tolstring(lua.Handle, index, out var length);
@@ -90,6 +111,10 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern nint lua_tolstring(nint state, int index, out nuint length);
 
+    [DllImport("lua54")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern unsafe nint lua_pushlstring(nint state, byte* bytes, nuint length);
+
     private Reply Pop(int depth)
     {
         Charge(0);
@@ -107,12 +132,21 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
 
     private Reply OfTable(int depth)
     {
-        if (depth == DepthMax || !lua.CheckStack(2))
+        if (depth == DepthMax || !lua.CheckStack(4))
             throw new LimitException($"a script's reply may be nested {DepthMax} levels deep");
         if (FieldOf("err") is { } error)
             return new Reply.Error(error);
         if (FieldOf("ok") is { } status)
             return new Reply.Status(status);
+        if (FieldOf("double", LuaType.Number, () => new Reply.Real(lua.ToNumber(-1))) is { } real)
+            return real;
+        if (FieldOf("big_number") is { } digits)
+            return new Reply.BigNumber(digits);
+        var typed = FieldOf("verbatim_string", LuaType.Table, Verbatim)
+            ?? FieldOf("map", LuaType.Table, () => (Reply)new Reply.Map(Entries(depth, withValues: true)))
+            ?? FieldOf("set", LuaType.Table, () => (Reply)new Reply.Set(Entries(depth, withValues: false)));
+        if (typed is not null)
+            return typed;
         List<Reply> items = [];
         while (lua.RawGetInteger(-1, items.Count + 1) != LuaType.Nil)
             items.Add(Pop(depth + 1));
@@ -120,12 +154,37 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
         return new Reply.List(items);
     }
 
-    private string? FieldOf(string name)
+    private Reply? Verbatim() => FieldOf("format") is { } format && FieldOf("string") is { } text
+        ? new Reply.Verbatim(text, format.PadRight(3)[..3])
+        : null;
+
+    /// <summary>The keys of the table on top of the stack, each followed by its value if that is wanted.</summary>
+    private List<Reply> Entries(int depth, bool withValues)
+    {
+        List<Reply> items = [];
+        for (lua.PushNil(); lua.Next(-2); lua.Pop(1))
+        {
+            lua.PushCopy(-2);
+            items.Add(Pop(depth + 1));
+            if (!withValues)
+                continue;
+            lua.PushCopy(-1);
+            items.Add(Pop(depth + 1));
+        }
+
+        return items;
+    }
+
+    private string? FieldOf(string name) => FieldOf(name, LuaType.String, () => BytesAt(-1).Text());
+
+    /// <param name="read">Called with the field on top of the stack, if it has that type.</param>
+    private T? FieldOf<T>(string name, LuaType type, Func<T?> read)
+        where T : class
     {
         lua.PushString(name);
-        var text = lua.RawGet(-2) == LuaType.String ? BytesAt(-1).Text() : null;
+        var value = lua.RawGet(-2) == type ? read() : null;
         lua.Pop(1);
-        return text;
+        return value;
     }
 
     private void PushField(string name, string text)
@@ -138,7 +197,7 @@ internal sealed class LuaValues(Lua lua, LuaMemory memory)
     private byte[] BytesAt(int index)
     {
         Charge(lua.RawLen(index));
-        return lua.ToBuffer(index, callMetamethod: false);
+        return StringAt(index).ToArray();
     }
 
     private void Charge(long bytes)

@@ -18,7 +18,11 @@ internal sealed record Script(string Hash, byte[] Source)
 }
 
 /// <param name="Seed">Of <c>math.random</c>.</param>
-internal sealed record ScriptInput(byte[][] Keys, byte[][] Arguments, int Seed, ScriptUsage Usage);
+internal sealed record ScriptInput(byte[][] Keys, byte[][] Arguments, int Seed, ScriptUsage Usage)
+{
+    /// <summary>Told the name of a library or function of Redis that the script has looked for in vain.</summary>
+    public required Action<string> OnMissing { get; init; }
+}
 
 /// <summary>What the scripts of one command or EXEC have used together.</summary>
 internal sealed class ScriptUsage
@@ -26,6 +30,9 @@ internal sealed class ScriptUsage
     public long? BeganAt { get; set; }
 
     public double Instructions { get; set; }
+
+    /// <summary>The different keys of their commands.</summary>
+    public int Keys { get; set; }
 
     public long ReplyBytes { get; set; }
 }

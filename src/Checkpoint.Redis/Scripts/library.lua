@@ -94,8 +94,15 @@ end
 
 local maths = pick(math, 'abs acos asin atan cos deg exp fmod huge log modf pi rad sin sqrt tan')
 maths.atan2 = math.atan
-function maths.floor(number) return float(math.floor(number)) end
-function maths.ceil(number) return float(math.ceil(number)) end
+
+-- Lua 5.4 returns an integer, and its zero has no sign.
+for name, plain in pairs(pick(math, 'floor ceil')) do
+  maths[name] = function(number)
+    local rounded = plain(number)
+    return rounded == 0 and number * 0.0 or float(rounded)
+  end
+end
+
 function maths.pow(base, exponent) return base ^ exponent end
 function maths.log10(number) return math.log(number, 10) end
 function maths.randomseed(seed) math.randomseed(whole(seed) or 0) end

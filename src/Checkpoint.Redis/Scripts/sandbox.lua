@@ -1,6 +1,7 @@
 -- Returns the function that runs a script. A script sees only copies of what is in `globals`, so nothing passes from one to the next.
 -- Each host_ function returns nothing once the script has exceeded a limit.
-local make_library, make_patterns, make_cjson, make_bit, host_spend, host_call, host_sha1, host_search = ...
+local make_library, make_patterns, make_bit = ...
+local host_spend, host_call, host_sha1, host_search, host_encode, host_decode, host_missing, null = select(4, ...)
 
 local HOOK_INTERVAL = 100
 
@@ -30,32 +31,27 @@ local function search(subject, pattern, position, caller)
 end
 
 local globals, join = make_library(spend, make_patterns, search)
-globals.cjson, globals.bit = make_cjson(spend), make_bit()
+globals.bit = make_bit()
 
-local function try_call(...)
-  local arguments = table.pack(...)
-  if arguments.n == 0 then
-    return { err = 'ERR Please specify at least one argument for this redis lib call' }
-  end
-  for index = 1, arguments.n do
-    local argument = arguments[index]
-    if type(argument) == 'number' then
-      arguments[index] = string.format('%.17g', argument)
-    elseif type(argument) ~= 'string' then
-      return { err = 'ERR Lua redis lib command arguments must be strings or integers' }
-    end
-  end
-  return checked(host_call(table.unpack(arguments)))
+local function converted(value, problem)
+  if checked(problem) then error(problem, 0) end
+  return value
 end
+
+globals.cjson = {
+  null = null,
+  encode = function(...) return converted(host_encode(...)) end,
+  decode = function(...) return converted(host_decode(...)) end,
+}
 
 local function text_reply(field, text)
   return type(text) == 'string' and { [field] = text } or { err = 'ERR wrong number or type of arguments' }
 end
 
 globals.redis = {
-  pcall = try_call,
+  pcall = function(...) return checked(host_call(...)) end,
   call = function(...)
-    local reply = try_call(...)
+    local reply = checked(host_call(...))
     if type(reply) == 'table' and reply.err then error(reply) end
     return reply
   end,
@@ -77,16 +73,31 @@ globals.redis = {
   REDIS_VERSION_NUM = 0x070200,
 }
 
+-- Redis has these too. The operator is told of a script that looks for one, because its client may swallow the error.
+local MISSING = { cmsgpack = true, struct = true, coroutine = true, loadstring = true, load = true, collectgarbage = true, gcinfo = true, os = true }
+
+-- The same holds for a function that a library lacks.
+local metatables = {}
+for library, members in next, globals do
+  metatables[library] = type(members) == 'table' and {
+    __metatable = library,
+    __index = function(_, name)
+      if type(name) == 'string' and #name <= 32 and not string.find(name, '[^%l_]') then checked(host_missing(library .. '.' .. name)) end
+    end,
+  }
+end
+
 local environment = {
   __metatable = false,
   __index = function(own, name)
     local value = globals[name]
     if value == nil then
+      if MISSING[name] then checked(host_missing(name)) end
       error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
     elseif type(value) == 'table' then
       local copy = {}
       for key, member in next, value do copy[key] = member end
-      value = copy
+      value = setmetatable(copy, metatables[name])
     end
     rawset(own, name, value)
     return value

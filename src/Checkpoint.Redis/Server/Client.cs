@@ -62,7 +62,9 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
 
     public Caller Caller { get => field ?? throw NoLogin; private set; }
 
-    public Pipeline Pipeline => field ??= new(sender, source.Buffers, OnAnswered);
+    public Pipeline Pipeline => field ??= new(sender, source.Buffers, Statistics.OnAnswered);
+
+    public ClientStatistics Statistics => field ??= new(this);
 
     public Multi Multi => field ??= new(this, server.Options.RequestMaxBytes);
 
@@ -78,7 +80,7 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
 
     private Database Database { get => field ?? throw NoLogin; set; }
 
-    private Action<Work> Finished => field ??= OnFinished;
+    private Action<Work> Finished => field ??= Statistics.OnFinished;
 
     /// <summary>Ends when the next command may begin. The reply goes to the pipeline.</summary>
     public async ValueTask ExecuteAsync(byte[][] arguments)
@@ -108,6 +110,7 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
             Multi.Fail();
             _hasRefusedSelect |= arguments[0].Keyword() == "select";
             source.OnError(refused.Reply);
+            Statistics.OnError(arguments, refused.Reply);
             Pipeline.Add(refused.Reply);
         }
 
@@ -142,14 +145,14 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         {
             server.Host.Warn($"{command} of the Redis user {user.Name} is refused, because it followed a refused SELECT. "
                 + $"The user has {user.Grants.Count} database(s); 'checkpoint users set FILE {user.Name} --databases 16' gives it more");
-            throw new ReplyException($"ERR {command} would empty database {Selected}, because the last SELECT was refused");
+            throw ReplyException.Refusal($"{command} would empty database {Selected}, because the last SELECT was refused");
         }
 
         var selected = AdmittedDatabase();
         var databases = isAll ? user.Grants.Where(grant => grant.MayWrite).Distinct().Select(server.DatabaseOf) : [selected];
         var began = server.Host.Clock.GetTimestamp();
-        var reply = await DatabaseCommands.FlushAsync(databases, arguments);
-        LogIfSlow(arguments, server.Host.Clock.GetElapsedTime(began));
+        var reply = await DatabaseCommands.FlushAsync(databases, arguments, source, ArrivedAt);
+        Statistics.OnRun(arguments, server.Host.Clock.GetElapsedTime(began));
         return reply;
     }
 
@@ -168,7 +171,7 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         }
 
         if (verified.Account != Account && !Subscriber.IsEmpty)
-            throw new ReplyException("ERR a connection with subscriptions cannot change its user");
+            throw ReplyException.Refusal("a connection with subscriptions cannot change its user");
         if (verified.Account != Account)
             server.Feeds.Leave(Subscriber);
         if (verified.Account.Name != Account?.Name)
@@ -185,13 +188,16 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         server.UserConnections.Remove(account.Name);
         server.Feeds.Leave(Subscriber);
         account.Activity.Add(UserCount.SubscribedBytes, -Subscriber.Bytes);
+        Subscriber.Clear();
     }
 
     public Reply Select(byte[] argument)
     {
+        const string OutOfRange = "DB index is out of range";
+        const int DatabasesOfRedis = 16;
         var index = argument.Integer();
         if (index < 0 || index >= Account!.Grants.Count)
-            throw new ReplyException("ERR DB index is out of range");
+            throw index is >= 0 and < DatabasesOfRedis ? ReplyException.Refusal(OutOfRange) : new ReplyException($"ERR {OutOfRange}");
         Use((int)index);
         _hasRefusedSelect = false;
         return Reply.Ok;
@@ -252,35 +258,6 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         source.Buffers.User = account.Name;
     }
 
-    private void OnAnswered(Reply reply)
-    {
-        server.Counters.Add(RedisCount.Commands);
-        if (reply is Reply.Error)
-            server.Counters.Add(RedisCount.Errors);
-        if (Account is not { } account)
-            return;
-        account.Activity.Add(UserCount.Commands);
-        if (reply is Reply.Error)
-            account.Activity.Add(UserCount.Errors);
-        server.Host.RecordLatency(account.Name, server.Host.Clock.GetElapsedTime(ArrivedAt));
-    }
-
-    /// <summary>It may run on the thread of the database's queue. The user cannot change meanwhile, because a login waits for it.</summary>
-    private void OnFinished(Work work)
-    {
-        LogIfSlow(work.Arguments, work.RunTime);
-        if (work is not { IsRead: true, LastRun: { } run })
-            return;
-        Account!.Activity.Add(UserCount.Hits, run.Hits);
-        Account.Activity.Add(UserCount.Misses, run.Misses);
-    }
-
-    private void LogIfSlow(byte[][] arguments, TimeSpan duration)
-    {
-        if (duration >= SlowLog.Threshold)
-            Account!.Activity.SlowLog.Add(server.Host.Clock.GetUtcNow(), duration, arguments, $"{address}", Name);
-    }
-
     /// <summary>The only way to a database: by its place in the user's own list.</summary>
     private void Use(int index)
     {
@@ -291,11 +268,7 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         var home = Account.Grants[0];
         Caller = new(Account.Name, grant.MayWrite, Account.Scripts, new(home.MayWrite, IsSelected: grant == home, CountReceivers));
 
-        int CountReceivers(byte[] channel)
-        {
-            var name = channel.Text();
-            return server.Feeds.SubscribersOf(home.Checkpoint).Sum(subscriber => subscriber.CountMatches(name));
-        }
+        int CountReceivers(byte[] channel) => server.Feeds.SubscriptionsOf(home.Checkpoint)?.ReceiversOf(channel).Count ?? 0;
     }
 
     /// <summary>A read goes through the queue too if it has to see earlier writes of this connection.</summary>
@@ -304,7 +277,7 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     private KeyCommand WithinMulti(ClientCommand command, byte[][] arguments) =>
         command.Name == "unwatch" || (command.Name == "select" && arguments[1].TryInteger() == Selected)
             ? NoEffect
-            : throw new ReplyException("ERR Command not allowed inside a transaction");
+            : throw ReplyException.Refusal("Command not allowed inside a transaction");
 
     /// <summary>The checks are in Redis's order.</summary>
     private (KeyCommand? OnKeys, ClientCommand? OnClient) Admit(byte[][] arguments)

@@ -32,7 +32,7 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         Of("info", -1, ServerCommands.Info),
         Of("role", 1, (_, _) => new Reply.List(["master", 0, new Reply.List([])])),
         Of("config|get", -3, ServerCommands.Configuration),
-        Of("config|set", -4, (_, arguments) => ServerCommands.Configure(arguments)),
+        Of("config|set", -4, ServerCommands.Configure),
         Of("command", -1, (_, arguments) => ServerCommands.Commands(arguments)),
         Of("command|info", -2, (_, arguments) => ServerCommands.Commands(arguments)),
         Of("command|count", 2, (_, arguments) => ServerCommands.Commands(arguments).Items.Count),
@@ -72,12 +72,14 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         if (arguments[0].Keyword() is var name && HasSubcommands(name))
             return arguments.Length == 1
                 ? ReplyException.Arity(name)
-                : new($"ERR unknown subcommand '{arguments[1].Quoted()}'. Try {name.ToUpperInvariant()} HELP.");
+                : Unknown($"ERR unknown subcommand '{arguments[1].Quoted()}'. Try {name.ToUpperInvariant()} HELP.");
         var quoted = "";
         for (var index = 1; index < arguments.Length && quoted.Length < Argument.QuotedMax; index++)
-            quoted += $"'{arguments[index].Quoted(Argument.QuotedMax - quoted.Length)}' ";
-        return new($"ERR unknown command '{arguments[0].Quoted()}', with args beginning with: {quoted}");
+            quoted += $"'{arguments[index].Quoted(Argument.QuotedMax - quoted.Length).Split('\0')[0]}' ";
+        return Unknown($"ERR unknown command '{arguments[0].Quoted()}', with args beginning with: {quoted}");
     }
+
+    private static ReplyException Unknown(string error) => new(new Reply.Error(error, ErrorKind.UnknownCommand));
 
     private static bool HasSubcommands(string name) =>
         name is "client" or "command" or "config" or "latency" or "memory" or "pubsub" or "script" or "sentinel" or "slowlog";

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Text;
 using Checkpoint.Transport.Links;
 
 namespace Checkpoint.Redis;
@@ -133,10 +132,8 @@ internal sealed class Connection : IDisposable
 
     public void Publish(string channel, string message)
     {
-        if (_client.Subscriber.IsEmpty)
-            return;
-        _client.Subscriber.Write(channel, Encoding.Latin1.GetBytes(message));
-        _client.Subscriber.Flush();
+        if (!_client.Subscriber.IsEmpty)
+            _client.Subscriber.Notify(channel, message);
     }
 
     public void Dispose()
@@ -194,11 +191,12 @@ internal sealed class Connection : IDisposable
         }
         catch (WireFormatException wrong)
         {
-            _server.Counters.Add(RedisCount.Dropped);
-            _client.Pipeline.Add(new Reply.Error($"ERR Protocol error: {wrong.Message}"));
-            await _client.Pipeline.DrainAsync();
-            _client.Sender.Flush();
-            await DiscardInputAsync(small);
+            await EndWithAsync(new($"ERR Protocol error: {wrong.Message}"), small);
+        }
+        catch (ReplyException tooLarge)
+        {
+            _client.Statistics.OnError([_parser.Command ?? []], tooLarge.Reply);
+            await EndWithAsync(tooLarge.Reply, small);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -249,9 +247,13 @@ internal sealed class Connection : IDisposable
         return reading;
     }
 
-    /// <summary>A client that is still sending would get a reset instead of the error.</summary>
-    private async Task DiscardInputAsync(byte[] buffer)
+    /// <summary>It discards the input for a while, because a client that is still sending would get a reset instead of the error.</summary>
+    private async Task EndWithAsync(Reply.Error error, byte[] buffer)
     {
+        _server.Counters.Add(RedisCount.Dropped);
+        _client.Pipeline.Add(error);
+        await _client.Pipeline.DrainAsync();
+        _client.Sender.Flush();
         await EndOutputAsync();
         using var late = new CancellationTokenSource(DiscardTime, _server.Host.Clock);
         while (await _socket.ReceiveAsync(buffer, late.Token) > 0)

@@ -52,7 +52,7 @@ internal static class ConnectionCommands
             throw new ReplyException("ERR Client names cannot contain spaces, newlines or special characters.");
         client.Name = name.Length <= NameMaxBytes
             ? name.Text()
-            : throw new ReplyException($"ERR a client name may have {NameMaxBytes} bytes");
+            : throw ReplyException.Refusal($"a client name may have {NameMaxBytes} bytes");
         return Reply.Ok;
     }
 

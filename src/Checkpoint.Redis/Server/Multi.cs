@@ -6,6 +6,7 @@ internal sealed class Multi(Client client, int maxBytes)
 {
     private List<(KeyCommand Command, byte[][] Arguments)>? _queued;
     private List<(byte[] Key, SectionPosition? Position)> _watched = [];
+    private long _arguments;
     private bool _hasFailed;
     private bool _hasFailedWatch;
 
@@ -38,7 +39,11 @@ internal sealed class Multi(Client client, int maxBytes)
 
     public Reply Reset()
     {
-        (_queued, _watched, _hasFailedWatch, Bytes) = (null, [], false, 0);
+        _queued = null;
+        _watched = [];
+        _hasFailedWatch = false;
+        _arguments = 0;
+        Bytes = 0;
         return Reply.Ok;
     }
 
@@ -79,9 +84,13 @@ internal sealed class Multi(Client client, int maxBytes)
 
     private void Charge(byte[][] arguments)
     {
+        var count = _arguments + arguments.Length;
         var bytes = Bytes + RequestParser.BytesOf(arguments);
-        Bytes = bytes <= maxBytes
-            ? bytes
-            : throw new ReplyException($"ERR a transaction may have checkpoint.redis.request-max = {maxBytes} bytes");
+        var overhead = count * RequestParser.ArgumentOverhead;
+        if (Math.Max(overhead, bytes - overhead) > maxBytes)
+            throw ReplyException.Refusal(
+                $"a transaction may have checkpoint.redis.request-max = {maxBytes} bytes, and {maxBytes / RequestParser.ArgumentOverhead} arguments");
+        _arguments = count;
+        Bytes = bytes;
     }
 }

@@ -123,6 +123,10 @@ public sealed class RedisServer : IDisposable
         return new(users, [.. accounts.SelectMany(DatabasesOf)]);
     }
 
+    /// <inheritdoc cref="Report"/>
+    public SessionProtocol.RedisRefusals Refusals() =>
+        new([.. Accounts.All.OrderBy(account => account.Name, StringComparer.Ordinal).SelectMany(account => account.Activity.Refusals.Rows())]);
+
     /// <summary>Closes a checkpoint unless a client has selected it. The next command would open it again.</summary>
     public void CloseUnused(CheckpointName name)
     {
@@ -299,6 +303,10 @@ public sealed class RedisServer : IDisposable
         lock (_databases)
         {
             var granted = Accounts.All.SelectMany(account => account.Grants).ToHashSet();
+
+            // A cache is trimmed even if no client has selected it.
+            foreach (var grant in granted.Where(grant => Accounts.LimitOf(grant) is { IsCache: true }))
+                DatabaseOf(grant);
             foreach (var (grant, database) in _databases)
             {
                 if (granted.Contains(grant))

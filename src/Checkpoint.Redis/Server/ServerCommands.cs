@@ -76,13 +76,17 @@ internal static class ServerCommands
     }
 
     /// <summary>Libraries turn keyspace notifications on this way. Here a subscription does that, so there is nothing to change.</summary>
-    public static Reply Configure(byte[][] arguments)
+    /// <remarks>Spring Session does not start unless "Egx" is accepted, so only the operator hears of the events that will not come.</remarks>
+    public static Reply Configure(Client client, byte[][] arguments)
     {
         if (arguments.Length != 4 || arguments[2].Keyword() != "notify-keyspace-events")
-            throw new ReplyException("ERR CONFIG SET knows only notify-keyspace-events: a host's settings are in its file");
-        return arguments[3].Quoted().All($"{KeyEvents.Flags}eA".Contains)
-            ? Reply.Ok
-            : new Reply.Error("ERR the only keyspace events are set, del and expired");
+            throw ReplyException.Refusal("CONFIG SET knows only notify-keyspace-events: a host's settings are in its file");
+        var flags = arguments[3].Quoted();
+        if (!flags.All($"{KeyEvents.Flags}eA".Contains))
+            throw new ReplyException(KeyEvents.OnlyThese);
+        if (!flags.All("xKE".Contains))
+            client.Statistics.OnError(arguments, KeyEvents.OnlyThese);
+        return Reply.Ok;
     }
 
     /// <summary>Without the positions of keys, which only clients of a Redis Cluster need.</summary>

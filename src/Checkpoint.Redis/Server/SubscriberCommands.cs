@@ -8,22 +8,19 @@ internal static class SubscriberCommands
 
     public static async Task<Reply> SubscribeAsync(Client client, byte[][] arguments, bool isPattern)
     {
-        var names = arguments.Skip(1).Select(name => Glob.Checked(name, isPattern ? "pattern" : "channel's name").Text()).ToList();
+        var what = isPattern ? "pattern" : "channel's name";
+        var subscriptions = arguments.Skip(1).Select(name => new Subscription(Glob.Checked(name, what).Text(), isPattern)).ToList();
         var account = client.Account!;
-        if (account.Activity[UserCount.SubscribedBytes] + names.Sum(Subscriber.BytesOf) > UserMaxBytes)
-            throw new ReplyException($"ERR the subscriptions of a user may take {UserMaxBytes >> 20} MiB on one host");
+        if (account.Activity[UserCount.SubscribedBytes] + subscriptions.Sum(one => Subscriber.BytesOf(one.Name)) > UserMaxBytes)
+            throw ReplyException.Refusal($"the subscriptions of a user may take {UserMaxBytes >> 20} MiB on one host");
+        if (subscriptions.Exists(one => KeyEvents.IsSilent(one, account.Grants.Count)))
+            client.Statistics.OnError(arguments, KeyEvents.OnlyThese);
 
-        // Sentinel's clients must be able to subscribe at a host that does not serve.
-        var feeds = client.Server.Feeds;
-        if (!names.TrueForAll(Sentinel.IsOwnChannel))
-            await feeds.JoinAsync(account.Grants[0], new(client.Subscriber, Number: null));
-        foreach (var (number, grant) in account.Grants.Index())
-            if (names.Exists(name => KeyEvents.IsFor(name, isPattern, number)))
-                await feeds.JoinAsync(grant, new(client.Subscriber, number));
+        var listsOf = await JoinFeedsAsync(client, subscriptions);
         var before = client.Subscriber.Bytes;
         try
         {
-            client.Subscriber.Add(arguments[0].Keyword(), names, isPattern);
+            client.Subscriber.Add(arguments[0].Keyword(), subscriptions, listsOf);
         }
         finally
         {
@@ -46,21 +43,40 @@ internal static class SubscriberCommands
     public static Reply Channels(Client client, byte[][] arguments)
     {
         if (arguments.Length > 3)
-            throw ReplyException.Arity("pubsub|channels");
+            throw new ReplyException($"ERR unknown subcommand or wrong number of arguments for '{arguments[1].Quoted()}'. Try PUBSUB HELP.");
         var pattern = arguments.Length == 3 ? Glob.Checked(arguments[2]) : "*"u8.ToArray();
-        var names = NamesOf(client, isPattern: false).Distinct().Select(System.Text.Encoding.Latin1.GetBytes);
+        var names = (SubscriptionsOf(client)?.Channels ?? []).Select(System.Text.Encoding.Latin1.GetBytes);
         return new Reply.List([.. names.Where(name => Glob.Matches(pattern, name)).Select(name => new Reply.Bulk(name))]);
     }
 
     public static Reply CountSubscribers(Client client, byte[][] arguments)
     {
-        var counts = NamesOf(client, isPattern: false).CountBy(name => name).ToDictionary();
-        return new Reply.List([.. arguments.Skip(2).SelectMany(name => (Reply[])[new Reply.Bulk(name), counts.GetValueOrDefault(name.Text())])]);
+        var subscriptions = SubscriptionsOf(client);
+        return new Reply.List([.. arguments.Skip(2).SelectMany(name => (Reply[])[new Reply.Bulk(name), subscriptions?.CountOf(name.Text()) ?? 0])]);
     }
 
-    public static Reply CountPatterns(Client client) => NamesOf(client, isPattern: true).Distinct().Count();
+    public static Reply CountPatterns(Client client) => SubscriptionsOf(client)?.PatternCount ?? 0;
 
     /// <summary>Of the connections on this host that share the caller's channels.</summary>
-    private static IEnumerable<string> NamesOf(Client client, bool isPattern) =>
-        client.Server.Feeds.SubscribersOf(client.Account!.Grants[0].Checkpoint).SelectMany(subscriber => subscriber.Names(isPattern));
+    private static Subscriptions? SubscriptionsOf(Client client) => client.Server.Feeds.SubscriptionsOf(client.Account!.Grants[0].Checkpoint);
+
+    /// <returns>What tells where each of the subscriptions is to be listed.</returns>
+    private static async Task<Func<Subscription, Subscriptions[]>> JoinFeedsAsync(Client client, List<Subscription> subscriptions)
+    {
+        var feeds = client.Server.Feeds;
+        var grants = client.Account!.Grants;
+        List<(Subscriptions List, Predicate<Subscription> Takes)> joined = [];
+
+        // Sentinel's clients must be able to subscribe at a host that does not serve.
+        if (!subscriptions.TrueForAll(one => Sentinel.IsOwnChannel(one.Name)))
+            joined.Add(((await feeds.JoinAsync(grants[0], client.Subscriber)).Channels, _ => true));
+        foreach (var (number, grant) in grants.Index())
+        {
+            Predicate<Subscription> takes = one => KeyEvents.IsFor(one, number);
+            if (subscriptions.Exists(takes))
+                joined.Add(((await feeds.JoinAsync(grant, client.Subscriber)).KeyEventsOf(number), takes));
+        }
+
+        return subscription => [.. joined.Where(one => one.Takes(subscription)).Select(one => one.List)];
+    }
 }

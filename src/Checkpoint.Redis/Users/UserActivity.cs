@@ -20,6 +20,8 @@ internal sealed class UserActivity
 
     public SlowLog SlowLog { get; } = new();
 
+    public Refusals Refusals { get; } = new();
+
     public long this[UserCount count] => Volatile.Read(ref _counts[(int)count]);
 
     public void Add(UserCount count, long amount = 1) => Interlocked.Add(ref _counts[(int)count], amount);

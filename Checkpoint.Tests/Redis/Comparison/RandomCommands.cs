@@ -1,0 +1,192 @@
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>Commands on a few keys, valid or nearly so. No expiration time is near, so no reply depends on a race with the clock.</summary>
+/// <remarks>They leave out the differences that REDIS.md lists. A new command needs a shape here.</remarks>
+internal sealed class RandomCommands
+{
+    /// <summary>A lower-case word stands for one of <see cref="Words"/>. What follows a bar is repeated zero to three times.</summary>
+    private static readonly string[] Shapes =
+    [
+        "GET k", "GETDEL k", "GETEX k|o", "MGET k|k", "SET tk v", "SET tk n", "SET k v|o", "SETEX tk s v", "PSETEX tk m v", "SETNX k v",
+        "MSET tk v|tk v", "INCR k", "DECR k", "INCRBY k n", "DECRBY k n", "DEL k|k", "UNLINK k", "EXISTS k|k", "TYPE k", "RENAME k k",
+        "EXPIRE k s", "PEXPIRE k m", "EXPIREAT k t|c", "PEXPIREAT k u|c", "PERSIST k", "TTL k", "PTTL k", "PING|v", "ECHO v",
+        "GETSET k v", "MSETNX k v|k v", "STRLEN k", "GETRANGE k i i", "SUBSTR k i i", "SETRANGE k offset v", "APPEND k v",
+        "INCRBYFLOAT fk exact", "TOUCH k|k", "RENAMENX k k", "COPY k k", "COPY k k REPLACE", "EXPIRETIME k", "PEXPIRETIME k", "PUBLISH f v",
+        "MSET keyed", "MGET keys", "DEL keys", "TIME", "RANDOMKEY", "KEYS glob",
+
+        "HSET hk f v|f n", "HSET hk pairs", "HSET hk pairs", "HMSET hk f n", "HGET hk f", "HMGET hk f|f", "HMGET hk members", "HGETALL hk",
+        "HDEL hk f|f", "HDEL hk members", "HINCRBY hk f n", "HKEYS hk", "HVALS hk", "HLEN hk", "HEXISTS hk f", "HSTRLEN hk f",
+        "HSETNX hk f v", "HINCRBYFLOAT fh f exact", "HRANDFIELD hk|count", "HRANDFIELD hk count WITHVALUES",
+
+        "SADD sk f|f", "SADD sk members", "SADD sk members", "SREM sk f|f", "SREM sk members", "SMOVE sk sk f", "SPOP sk all", "SCARD sk",
+        "SISMEMBER sk f", "SMISMEMBER sk f|f", "SMISMEMBER sk members", "SMEMBERS sk", "SRANDMEMBER sk|count", "SUNION sk|sk",
+        "SINTER sk|sk", "SDIFF sk|sk", "SUNIONSTORE sk sk|sk", "SINTERSTORE sk sk|sk", "SDIFFSTORE sk sk|sk",
+
+        "ZADD zk d f|d f", "ZADD zk scored", "ZADD zk scored", "ZADD zk a scored", "ZADD zk a d f", "ZADD zk a a d f|d f", "ZINCRBY zk d f",
+        "ZREM zk f|f", "ZREM zk members", "ZPOPMIN zk|i", "ZPOPMAX zk|i", "ZCARD zk", "ZSCORE zk f", "ZMSCORE zk f|f", "ZRANK zk f",
+        "ZREVRANK zk f", "ZRANK zk f WITHSCORE", "ZREVRANK zk f WITHSCORE", "ZRANDMEMBER zk|count", "ZRANDMEMBER zk count WITHSCORES",
+        "ZRANGE zk i i|r", "ZRANGE zk b b BYSCORE|r", "ZREVRANGE zk i i", "ZREVRANGE zk i i WITHSCORES", "ZRANGEBYSCORE zk b b|q",
+        "ZREVRANGEBYSCORE zk b b|q", "ZRANGESTORE zk zk i i|r", "ZRANGESTORE zk zk b b BYSCORE|r", "ZCOUNT zk b b", "ZREMRANGEBYRANK zk i i",
+        "ZREMRANGEBYSCORE zk b b", "ZADD lex 0 f|0 f", "ZADD lex unscored", "ZRANGEBYLEX lex l l|q", "ZREVRANGEBYLEX lex l l|q",
+        "ZRANGE lex l l BYLEX|r", "ZLEXCOUNT lex l l", "ZREMRANGEBYLEX lex l l", "ZUNION sources|g", "ZINTER sources|g", "ZDIFF sources|g",
+        "ZUNIONSTORE zk sources|g", "ZINTERSTORE zk sources|g", "ZDIFFSTORE zk sources",
+
+        "LPUSH lk f|f", "RPUSH lk v|f", "RPUSH lk members", "LPUSH lk members", "LPUSHX lk f", "RPUSHX lk f|f", "LPOP lk|i", "RPOP lk|i",
+        "LMOVE lk lk e e", "RPOPLPUSH lk lk", "LSET lk i v", "LINSERT lk w f f", "LREM lk i f", "LTRIM lk i i", "LLEN lk", "LINDEX lk i",
+        "LRANGE lk i i", "LPOS lk f|j",
+    ];
+
+    private static readonly string[] OutsideTransactions =
+    [
+        "DBSIZE", "FLUSHDB|y", "FLUSHALL y", "SELECT 0", "SELECT 0", "SELECT 1", "EXEC", "DISCARD", "UNWATCH", "NOSUCH|f", "EVALSHA f 0",
+        "EVAL return i|k", "SCAN cursor|p", "HSCAN hk cursor|p", "SSCAN sk cursor|p", "ZSCAN zk cursor|p", "MEMORY USAGE k",
+        "MEMORY USAGE k SAMPLES i", "CLIENT SETNAME name", "CLIENT GETNAME", "CLIENT SETINFO LIB-NAME name1", "CLIENT ID", "CLIENT INFO",
+        "CLIENT LIST", "CLIENT KILL ID 999999999", "CLIENT NOSUCH", "CONFIG", "CONFIG GET timeout", "CONFIG SET notify-keyspace-events Ex",
+        "HELLO version", "SCRIPT EXISTS f", "SCRIPT LOAD RETURN=1", "SCRIPT FLUSH|y", "PUBSUB NUMSUB|f", "PUBSUB CHANNELS|glob",
+        "PUBSUB NUMPAT", "INFO", "ROLE", "COMMAND", "COMMAND COUNT", "COMMAND INFO GET", "SLOWLOG GET", "SLOWLOG LEN", "SLOWLOG RESET",
+        "LATENCY LATEST",
+    ];
+
+    /// <summary>Redis also aborts a transaction after some commands that have changed nothing, so these always change their key.</summary>
+    private static readonly string[] AfterWatch = ["GET k", "SET k v", "DEL k", "RPUSH lk f", "HSET hk f v", "EXPIRE k 1000000"];
+
+    private static readonly string[] Subscriptions =
+        ["SUBSCRIBE channel|channel", "PSUBSCRIBE glob|glob", "UNSUBSCRIBE channel|channel", "PUNSUBSCRIBE glob|glob", "PING|name"];
+
+    private static readonly Dictionary<string, string[]> Words = new()
+    {
+        ["k"] = ["tk", "tk", "tk", "tk", "hk", "sk", "zk", "lk"],
+        ["tk"] = ["k1", "k2", "k3", "k*", "\0\u00ff\r\n", new('k', 1100)],
+        ["hk"] = ["h1", "h1", "h1", "h2", "h2", "h2", "k"],
+        ["sk"] = ["s1", "s1", "s1", "s2", "s2", "s2", "s3", "k"],
+        ["zk"] = ["z1", "z1", "z1", "z2", "z2", "z2", "k"],
+        ["lk"] = ["l1", "l1", "l1", "l2", "l2", "l2", "k"],
+        ["fk"] = ["float", "float", "lex"],
+        ["fh"] = ["floats", "floats", "lex"],
+        ["source"] = ["zk", "zk", "sk"],
+        ["sources"] = ["1 source", "2 source source", "2 source source", "3 source source source", "i source"],
+
+        // Sums of these are exact in every precision.
+        ["exact"] = ["0", "1", "-1.5", "0.25", "1e2", "+3", ".5", "5.", "0x10", "inf", "nan", "x", "", "\t1", "1\t"],
+        ["d"] = ["0", "1", "2", "-1.5", "0.25", "1e2", "0.1", "103", "extreme"],
+        ["extreme"] =
+        [
+            "inf", "-inf", "+Infinity", "nan", "x", "", "-0", "1e15", "1e17", "1e21", "4611686018427387904", "9223372036854775807", "1e308",
+            "1e309", "5e-324", "1e-400", "0.000001", "1.5e-7", "1234567.125", "123456789012345678901234", "0x1p4", "\t1", "1\t", "1\0", "1e",
+        ],
+        ["i"] = ["0", "0", "0", "1", "2", "-1", "-1", "-1", "-3", "50", "-70", "128", "999", "far"],
+        ["far"] = ["2147483647", "2147483648", "-2147483649", "4294967296", "9223372036854775807", "-9223372036854775808", "x", "", "1.0"],
+        ["offset"] = ["0", "1", "255", "4096", "70000", "-1", "9223372036854775807", "x"],
+        ["count"] = ["0", "1", "2", "-1", "-5", "130", "-300", "9999", "9223372036854775807", "-9223372036854775808", "x"],
+        ["all"] = ["0", "99999", "9223372036854775807", "-1", "x"],
+        ["b"] = ["-inf", "+inf", "-inf", "+inf", "(-inf", "(inf", "0", "1", "(1", "(0.1", "102", "(104", "(", "extreme"],
+        ["l"] = ["-", "+", "bound", "bound", "bound", "x", "", "+x"],
+        ["a"] = ["NX", "XX", "GT", "lt", "CH", "INCR"],
+        ["r"] = ["REV", "q"],
+        ["q"] = ["WITHSCORES", "WITHSCORES", "LIMIT i i", "LIMIT i i", "x"],
+        ["g"] = ["WEIGHTS d d", "WEIGHTS d d d", "AGGREGATE MIN", "AGGREGATE max", "WITHSCORES", "WITHSCORES", "x"],
+        ["e"] = ["LEFT", "right", "LEFT", "right", "x"],
+        ["w"] = ["BEFORE", "after", "x"],
+        ["j"] = ["RANK i", "COUNT i", "MAXLEN i", "x"],
+        ["v"] = ["n", "n", "text", "", "\0\r\n\u0080", "f", "long"],
+        ["n"] = ["0", "1", "-7", "42", "007", "+1", "-0", "1.5", "\t1", "9223372036854775807", "-9223372036854775808", "9223372036854775808"],
+        ["s"] = ["1000000", "2000000", "0", "-1", "x", "9223372036854775807", "-9223372036854775808"],
+        ["m"] = ["1000000000", "0", "-1", "x", "9223372036854775807", "-9223372036854775808"],
+        ["t"] = ["7000000000", "8000000000", "1", "0", "9223372036854775807", "-9223372036854775808"],
+        ["u"] = ["7000000000000", "8000000000000", "1", "-1", "-9223372036854775808"],
+        ["o"] = ["NX", "xx", "GET", "KEEPTTL", "PERSIST", "EX s", "PX m", "EXAT t", "PXAT u", "EX", "x"],
+        ["c"] = ["NX", "XX", "gt", "LT", "x"],
+        ["glob"] = ["*", "k*", "k\\*", "?[1-2]", "*[^1]", "k[3", "[h-l]?", "*1*", "[z-a]1", "**2", "c?", ""],
+        ["p"] = ["MATCH glob", "TYPE hash", "TYPE STRING", "COUNT i", "x"],
+        ["cursor"] = ["0", "0", "0", "x", "18446744073709551616"],
+        ["y"] = ["SYNC", "async", "x"],
+        ["name"] = ["name1", "", "a\tb"],
+        ["version"] = ["2", "3", "4", "x"],
+        ["channel"] = ["c1", "c2", "k1", "h2", "k*"],
+    };
+
+    private readonly Random _random;
+    private readonly RandomData _data;
+
+    public RandomCommands(int seed)
+    {
+        _random = new(seed);
+        _data = new(seed, _random);
+    }
+
+    /// <summary>The names of all commands that it makes, as the server's tables have them.</summary>
+    public static IEnumerable<string> Names => Shapes.Concat(OutsideTransactions).Concat(Subscriptions).Concat(["MULTI", "WATCH"])
+        .Select(shape => shape.ToLowerInvariant().Split(' ', '|'))
+        .SelectMany(words => new[] { words[0], string.Join('|', words.Take(2)) });
+
+    /// <summary>Whether a command may be sent, which depends on the version of Redis.</summary>
+    public required Predicate<string[]> Admits { get; init; }
+
+    /// <summary>One command, or a whole transaction.</summary>
+    public string[][] Next() => _random.Next(20) switch
+    {
+        // A refused SELECT is followed by a right one, since FLUSHDB differs from Redis in between.
+        0 when _random.Next(OutsideTransactions.Length) == 0 => [["SELECT", Pick(["x", "-1", "16"])], OnKeys(), ["SELECT", "0"]],
+        0 => [Draw(OutsideTransactions)],
+        1 or 2 => [CommandScript.Of(Pick(["call", "pcall"]), Several())],
+        3 => [["MULTI"], .. Several(), CommandScript.Of("pcall", Several()), ["EXEC"]],
+        4 => [["MULTI"], .. Several(), ["EXEC"]],
+        5 => [["MULTI"], OnKeys(), Draw(["MULTI", "WATCH k", "UNWATCH", "NOSUCH"]), OnKeys(), [Pick(["EXEC", "DISCARD"])]],
+        6 => [Draw(["WATCH k|k"]), Draw(AfterWatch), ["MULTI"], OnKeys(), ["EXEC"]],
+        _ => [OnKeys()],
+    };
+
+    public string[] Subscription() => Draw(Subscriptions);
+
+    public string[] Publication() => Draw(["PUBLISH channel v", "PUBLISH channel v", "PUBSUB NUMSUB|channel", "PUBSUB CHANNELS|glob"]);
+
+    /// <summary>A command whose reply is random, in a form that is valid unless the key has another type.</summary>
+    public string[] Choice() => [.. Draw(["SPOP sk", "SRANDMEMBER sk", "HRANDFIELD hk", "ZRANDMEMBER zk"]), Pick(["1", "3", "100"])];
+
+    /// <summary>A scan that begins, and whose steps are small enough to be several.</summary>
+    public string[] Scan() => [.. Draw(["SCAN", "HSCAN hk", "SSCAN sk", "ZSCAN zk"]), "0", .. Fill("COUNT 40|MATCH glob")];
+
+    private string[][] Several() => [.. Enumerable.Range(0, 1 + _random.Next(_random.Next(2) == 0 ? 2 : 12)).Select(_ => OnKeys())];
+
+    /// <summary>Now and then it has one argument too few or too many.</summary>
+    private string[] OnKeys()
+    {
+        var command = Draw(Shapes);
+
+        // SPOP without its count would take different members on the two sides.
+        if (_random.Next(30) > 0 || command[0] == "SPOP")
+            return command;
+        string[] changed = command.Length > 1 && _random.Next(2) == 0 ? command[..^1] : [.. command, "extra"];
+        return Admits(changed) ? changed : command;
+    }
+
+    private string[] Draw(string[] shapes)
+    {
+        var command = Fill(Pick(shapes));
+        return Admits(command) ? command : Draw(shapes);
+    }
+
+    private string[] Fill(string shape) => shape.Split('|') is [var start, var repeated]
+        ? [.. Fill(start), .. Enumerable.Repeat(repeated, _random.Next(4)).SelectMany(Fill)]
+        : [.. shape.Split(' ').SelectMany(Expand)];
+
+    private IEnumerable<string> Expand(string word) => word switch
+    {
+        "f" => [_data.Member()],
+        "long" => [_data.LongValue()],
+        "bound" => [Pick(["(", "["]) + _data.Member()],
+        "members" => _data.Members(),
+        "pairs" => _data.Members().SelectMany(member => new[] { member, $"{_random.Next(100)}" }),
+        "scored" => _data.Members().SelectMany(member => new[] { $"{100 + _random.Next(7)}", member }),
+        "unscored" => _data.Members().SelectMany(member => new[] { "0", member }),
+        "keys" => ManyKeys(),
+        "keyed" => ManyKeys().SelectMany(key => new[] { key, "1" }),
+        _ => Words.TryGetValue(word, out var choices) ? Fill(Pick(choices)) : [word],
+    };
+
+    /// <summary>Around the sizes at which a batch ends, and at which the primary works in slices.</summary>
+    private IEnumerable<string> ManyKeys() =>
+        Enumerable.Range(0, Pick([99, 100, 101, 128, 129, 300])).Select(number => $"n{number}");
+
+    private T Pick<T>(T[] choices) => choices[_random.Next(choices.Length)];
+}

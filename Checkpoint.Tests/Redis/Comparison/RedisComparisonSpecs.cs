@@ -1,0 +1,134 @@
+using System.Diagnostics;
+using Checkpoint.Tests.Cluster;
+using Checkpoint.Trials.Peers;
+using Checkpoint.Trials.Redis;
+using Xunit.Abstractions;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>
+/// Sends the same commands to three hosts and to a real Redis, and compares the replies and the content. The oracle is Redis 7.2, whose
+/// program CHECKPOINT_REDIS_SERVER names; without that variable it is Debian's 7.0. With CHECKPOINT_REDIS_MINUTES the test goes on with
+/// further seeds for that long, and CHECKPOINT_REDIS_FIRST_SEED sets the first one.
+/// </summary>
+[Trait("Category", "Long")]
+public sealed class RedisComparisonSpecs(ITestOutputHelper output) : IAsyncLifetime
+{
+    private const int Hosts = 3;
+
+    /// <summary>One for each style of <see cref="RandomData"/>.</summary>
+    private const int SeedsMin = 7;
+
+    private const int PipelinesPerSeed = 300;
+    private const int DifferencesMax = 40;
+
+    private readonly RedisCluster _cluster = new(Hosts);
+    private RedisServers? _redis;
+    private ReplyRules _rules = null!;
+    private long _commands;
+
+    public async Task InitializeAsync()
+    {
+        for (var host = 0; host < Hosts; host++)
+            await _cluster.StartAsync(host);
+    }
+
+    public async Task DisposeAsync()
+    {
+        if (_redis is not null)
+            await _redis.DisposeAsync();
+        await _cluster.DisposeAsync();
+    }
+
+    [NeedsFact("redis-server", DisplayName = "Random commands, transactions and scripts get Redis's replies and leave its content")]
+    public async Task Same_replies()
+    {
+        var version = await StartRedisAsync();
+        var first = NumberOf("CHECKPOINT_REDIS_FIRST_SEED", 0);
+        var duration = TimeSpan.FromMinutes(NumberOf("CHECKPOINT_REDIS_MINUTES", 0));
+        var clock = Stopwatch.StartNew();
+        List<string> differences = [];
+        var seed = first;
+        for (; (seed < first + SeedsMin || clock.Elapsed < duration) && differences.Count < DifferencesMax; seed++)
+            differences.AddRange((await DifferencesAsync(seed)).Select(difference => $"seed {seed}: {difference}"));
+
+        output.WriteLine($"Redis {version}: seeds {first} to {seed - 1}, {_commands} commands in {clock.Elapsed.TotalMinutes:0.0} minutes");
+        Assert.True(differences.Count == 0, string.Join('\n', differences));
+    }
+
+    private static int NumberOf(string variable, int usual) => int.Parse(Environment.GetEnvironmentVariable(variable) ?? $"{usual}");
+
+    private static async Task CompareCommandsAsync(RandomCommands random, RedisPair[] pairs, RedisPair subscriber)
+    {
+        for (var pipeline = 0; pipeline < PipelinesPerSeed; pipeline++)
+        {
+            var pair = pairs[pipeline % Hosts];
+            await pair.CompareAsync([.. Enumerable.Range(0, 1 + (pipeline % 10)).SelectMany(_ => random.Next())]);
+            if (pipeline % 10 != 9)
+                continue;
+            await pair.CompareChoiceAsync(random.Choice());
+            await pair.CompareScanAsync(random.Scan());
+            await pairs[(pipeline + 1) % Hosts].CompareContentAsync();
+        }
+
+        // A host counts only its own subscribers, so they come last, and the publisher is on their host.
+        for (var round = 0; round < 20; round++)
+            await subscriber.CompareMessagesAsync(random.Subscription(), pairs[0], [random.Publication(), random.Publication()]);
+    }
+
+    private async Task<string> StartRedisAsync()
+    {
+        var program = Environment.GetEnvironmentVariable("CHECKPOINT_REDIS_SERVER") ?? "redis-server";
+        _redis = await RedisServers.StartAsync(program, Path.Combine(_cluster.Hosts.Directory, "r"), default);
+        using var client = await RespClient.ConnectAsync(_redis.Port);
+        var version = (await client.CallAsync("INFO", "server")).Text.Split("redis_version:")[1].Split('\r')[0];
+        _rules = new(isOld: version.StartsWith("7.0.", StringComparison.Ordinal));
+        return version;
+    }
+
+    private async Task<List<string>> DifferencesAsync(int seed)
+    {
+        await Eventually.TrueAsync("the last subscriber has gone", HasNoSubscribersAsync);
+        using var subscriber = await ConnectAsync(0, seed);
+        var pairs = await Task.WhenAll(Enumerable.Range(0, Hosts).Select(host => ConnectAsync(host, seed + host)));
+        await pairs[0].CompareAsync(["FLUSHALL"]);
+        var scripts = new RandomScripts(seed);
+        List<Func<Task>> steps =
+        [
+            .. scripts.All().Where(_rules.Admits).Select(Func<Task> (script) => () => pairs[seed % Hosts].CompareAsync(script)),
+            () => pairs[0].CompareAsync(["FLUSHALL"]),
+            () => CompareCommandsAsync(new(seed) { Admits = _rules.Admits }, pairs, subscriber),
+        ];
+        List<string> differences = [];
+        foreach (var step in steps)
+        {
+            try
+            {
+                await step();
+            }
+            catch (DifferenceException difference)
+            {
+                differences.Add(difference.Message);
+            }
+        }
+
+        _commands += pairs.Sum(pair => pair.Commands);
+        Array.ForEach(pairs, pair => pair.Dispose());
+        return differences;
+    }
+
+    private async Task<bool> HasNoSubscribersAsync()
+    {
+        using var ours = await _cluster.ConnectAsync();
+        using var theirs = await RespClient.ConnectAsync(_redis!.Port);
+        return await ours.SayAsync("PUBSUB CHANNELS") == "*[]" && await theirs.SayAsync("PUBSUB CHANNELS") == "*[]";
+    }
+
+    /// <param name="number">An even one chooses RESP2, and an odd one RESP3.</param>
+    private async Task<RedisPair> ConnectAsync(int host, int number)
+    {
+        var pair = new RedisPair(await _cluster.ConnectAsync(host), await RespClient.ConnectAsync(_redis!.Port), _rules);
+        await pair.CompareAsync(["HELLO", $"{2 + (number % 2)}"]);
+        return pair;
+    }
+}

@@ -1,0 +1,72 @@
+using System.Globalization;
+using Checkpoint.Trials.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>Decides whether a reply is that of Redis. Replies must be equal, except for what Redis leaves open and what REDIS.md lists.</summary>
+/// <param name="isOld">The oracle is Redis 7.0, and not 7.2.</param>
+internal sealed class ReplyRules(bool isOld)
+{
+    /// <summary>What Redis 7.0 lacks, or answers differently from 7.2.</summary>
+    public bool Admits(string[] command) => !isOld || command switch
+    {
+        ["ZRANK" or "ZREVRANK", _, _, _, ..] or ["CLIENT", "SETINFO", ..] => false,
+        ["EVAL", var script, ..] => !script.Contains("'echo'", StringComparison.Ordinal),
+        _ => true,
+    };
+
+    public bool AreSame(string[] command, RespValue ours, RespValue theirs)
+    {
+        if (ours.Kind != theirs.Kind || ours.IsNil != theirs.IsNil)
+            return false;
+        if (ours.IsNil || ours.Kind == '-' || ours.Text == "QUEUED")
+            return ours.Text == theirs.Text || (command[0] == "EVAL" && ours.Text == theirs.Text.Replace("ERR user_script:1: ", "ERR "));
+        if (CommandScript.CommandsOf(command) is { } inner)
+            return AreSame(inner, ours, theirs);
+        return command switch
+        {
+            ["SMEMBERS" or "SUNION" or "SINTER" or "SDIFF" or "SPOP" or "HKEYS" or "HVALS" or "KEYS", ..] or ["PUBSUB", "CHANNELS", ..] =>
+                Sorted(ours, width: 1).SequenceEqual(Sorted(theirs, width: 1)),
+            ["HGETALL", ..] => Sorted(ours, width: 2).SequenceEqual(Sorted(theirs, width: 2)),
+            ["TTL" or "PTTL" or "EXPIRETIME" or "PEXPIRETIME", ..] => AreSameTime(ours.Number, theirs.Number, command[0][0] == 'P' ? 1000 : 1),
+
+            // Their content is random, or depends on the server. RedisPair checks that of choices and scans in steps of their own.
+            ["SRANDMEMBER" or "HRANDFIELD" or "ZRANDMEMBER" or "RANDOMKEY" or "TIME" or "HELLO" or "ROLE", ..]
+                or ["SCAN" or "HSCAN" or "SSCAN" or "ZSCAN", ..] => ours.Items?.Count == theirs.Items?.Count,
+            ["INFO" or "MEMORY" or "COMMAND" or "SLOWLOG", ..] or ["CLIENT", "ID" or "INFO" or "LIST"] => true,
+            [['Z', ..], ..] => AreEqual(ours, theirs, AreSameScore),
+            ["EVAL", var script, ..] when script.Contains("'echo'", StringComparison.Ordinal) => AreEqual(ours, theirs, AreSameScore),
+            _ => AreEqual(ours, theirs, string.Equals),
+        };
+    }
+
+    /// <summary>For the reply to EXEC, or to a script that returns the replies of its commands.</summary>
+    public bool AreSame(List<string[]> commands, RespValue ours, RespValue theirs) =>
+        ours.Items?.Count == theirs.Items?.Count && commands.Zip(ours.Items!, theirs.Items!).All(one => AreSame(one.First, one.Second, one.Third));
+
+    /// <summary>Redis may print a sign before 0, and a digit more than a number needs. Before 7.2 it always prints 17 digits.</summary>
+    public bool AreSameScore(string ours, string theirs)
+    {
+        if (ours == theirs)
+            return true;
+        var mayDiffer = isOld || theirs == "-0" || theirs.Count(char.IsAsciiDigit) >= 16;
+        return mayDiffer && NumberOf(ours) is { } number && number == NumberOf(theirs);
+    }
+
+    private static double? NumberOf(string text) => double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    /// <summary>The two servers have computed it at different moments.</summary>
+    private static bool AreSameTime(long ours, long theirs, int perSecond) =>
+        ours == theirs || (ours > 0 && theirs > 0 && Math.Abs(ours - theirs) < 60 * perSecond);
+
+    private static bool AreEqual(RespValue ours, RespValue theirs, Func<string, string, bool> areSameText) => (ours.Items, theirs.Items) switch
+    {
+        _ when ours.Kind != theirs.Kind => false,
+        (null, null) => areSameText(ours.Text, theirs.Text),
+        ({ } left, { } right) => left.Count == right.Count && left.Zip(right, (our, their) => AreEqual(our, their, areSameText)).All(same => same),
+        _ => false,
+    };
+
+    private static IEnumerable<string> Sorted(RespValue list, int width) =>
+        list.Items!.Chunk(width).Select(entry => string.Join('=', entry.AsEnumerable())).Order(StringComparer.Ordinal);
+}
