@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using Checkpoint.Actors.Store;
+using Checkpoint.Protocol;
 using Microsoft.Win32.SafeHandles;
 
 namespace Checkpoint.Host.Store;
@@ -112,7 +113,7 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
         using var handle = new SafeFileHandle(open(Encoding.UTF8.GetBytes($"{path}\0"), 0), ownsHandle: true);
         if (handle.IsInvalid)
             throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
-        RandomAccess.FlushToDisk(handle);
+        FileSync.Sync(handle, path);
     }
 
     [DllImport("libc", SetLastError = true)]

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Journal;
 
@@ -35,7 +36,7 @@ public static class SqliteConnections
         {
             var database = File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file;
             using var log = File.OpenHandle($"{database}-wal", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-            RandomAccess.FlushToDisk(log);
+            FileSync.Sync(log, $"{database}-wal");
             return true;
         }
         catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)

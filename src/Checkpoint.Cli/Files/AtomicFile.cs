@@ -50,7 +50,7 @@ internal sealed class AtomicFile : IDisposable
     /// <param name="replaces">Whether a file of that name may exist.</param>
     public void Commit(bool replaces)
     {
-        FileCalls.Sync(FileCalls.DescriptorOf(_file));
+        FileSync.Sync(FileCalls.DescriptorOf(_file));
         _onCancel.Dispose();
         _cancel.ThrowIfCancellationRequested();
         File.Move(PartialPath, _path, replaces);

@@ -15,8 +15,8 @@ internal sealed class DescriptorStream(int number) : UnseekableStream
 
     public override bool CanWrite => true;
 
-    /// <inheritdoc cref="FileCalls.Sync"/>
-    public void Sync() => FileCalls.Sync(number);
+    /// <inheritdoc cref="FileSync.Sync(int)"/>
+    public void Sync() => FileSync.Sync(number);
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 

@@ -11,8 +11,6 @@ namespace Checkpoint.Cli.Files;
 internal static class FileCalls
 {
     private const int NoSuchFile = 2; // ENOENT
-    private const int Interrupted = 4; // EINTR
-    private const int Invalid = 22; // EINVAL
     private const int WriteOnly = 0x1;
     private const int NoControllingTerminal = 0x100;
     private const int CloseOnExec = 0x80000;
@@ -50,16 +48,6 @@ internal static class FileCalls
 
     public static int DescriptorOf(FileStream file) => (int)file.SafeFileHandle.DangerousGetHandle();
 
-    /// <summary>Waits until what was written is on the disk. Pipes and terminals have nothing to wait for.</summary>
-    public static void Sync(int descriptor)
-    {
-        while (fsync(descriptor) != 0 && Marshal.GetLastPInvokeError() is var error && error != Invalid)
-        {
-            if (error != Interrupted)
-                throw LastError();
-        }
-    }
-
     /// <summary>
     /// Waits until the name of <paramref name="file"/> is on the disk. A directory that may not be read cannot be opened, so its whole file
     /// system is synchronized.
@@ -69,7 +57,7 @@ internal static class FileCalls
         var descriptor = open(directory, CloseOnExec);
         using var handle = new SafeFileHandle(descriptor, ownsHandle: descriptor >= 0);
         if (descriptor >= 0)
-            Sync(descriptor);
+            FileSync.Sync(descriptor);
         else if (syncfs(DescriptorOf(file)) != 0)
             throw LastError();
     }
@@ -105,9 +93,6 @@ internal static class FileCalls
 
     [DllImport("libc", SetLastError = true)]
     private static extern int open(string path, int flags);
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern int fsync(int descriptor);
 
     [DllImport("libc", SetLastError = true)]
     private static extern int syncfs(int descriptor);
