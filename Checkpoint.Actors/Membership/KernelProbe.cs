@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Checkpoint.Protocol;
+using Checkpoint.Transport.Tcp;
 using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Actors.Replication;
@@ -36,7 +37,7 @@ public static class KernelProbe
         WorkerThreads.Shared.Queue(() =>
         {
             using (late)
-                Answer(outcome, host, late.Token);
+                Answer(outcome, host, timeout, clock);
         });
         return outcome.Task;
     }
@@ -49,13 +50,13 @@ public static class KernelProbe
         TaskContinuationOptions.ExecuteSynchronously,
         TaskScheduler.Default);
 
-    private static void Answer(TaskCompletionSource<Outcome> outcome, HostId host, CancellationToken late)
+    private static void Answer(TaskCompletionSource<Outcome> outcome, HostId host, TimeSpan timeout, TimeProvider clock)
     {
         try
         {
-            outcome.TrySetResult(EndpointOf(host) is { } endpoint ? Connect(endpoint, late) : Outcome.Unknown);
+            outcome.TrySetResult(EndpointOf(host) is { } endpoint ? Connect(endpoint, timeout, clock) : Outcome.Unknown);
         }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        catch (Exception e) when (e is SocketException or TimeoutException)
         {
             outcome.TrySetResult(Outcome.Unknown);
         }
@@ -65,30 +66,28 @@ public static class KernelProbe
         }
     }
 
-    private static Outcome Connect(EndPoint endpoint, CancellationToken late)
+    private static Outcome Connect(DnsEndPoint endpoint, TimeSpan timeout, TimeProvider clock)
     {
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        using var end = late.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket);
         try
         {
-            socket.Connect(endpoint);
+            TcpConnector.Connect(endpoint.Host, endpoint.Port, timeout, clock).Dispose();
             return Outcome.Listens;
         }
-        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused && !late.IsCancellationRequested)
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused)
         {
-            return endpoint is IPEndPoint { Address: var address } && IsOnThisMachine(address) ? Outcome.KnownDead : Outcome.Refuses;
+            return IPAddress.TryParse(endpoint.Host, out var address) && IsOnThisMachine(address) ? Outcome.KnownDead : Outcome.Refuses;
         }
     }
 
-    private static EndPoint? EndpointOf(HostId host)
+    private static DnsEndPoint? EndpointOf(HostId host)
     {
         if (IPEndPoint.TryParse(host.Address, out var endpoint))
-            return endpoint;
+            return new(endpoint.Address.ToString(), endpoint.Port);
         var colon = host.Address.LastIndexOf(':');
         if (colon <= 0 || !ushort.TryParse(host.Address.AsSpan(colon + 1), out var port))
             return null;
         var name = host.Address[..colon];
-        return name == "localhost" ? new IPEndPoint(IPAddress.Loopback, port) : new DnsEndPoint(name, port);
+        return new(name == "localhost" ? IPAddress.Loopback.ToString() : name, port);
     }
 
     public static bool IsOnThisMachine(IPAddress address) =>

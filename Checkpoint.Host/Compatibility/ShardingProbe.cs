@@ -6,6 +6,7 @@ using System.Security.Authentication;
 using System.Text;
 using Akka.Actor;
 using Checkpoint.Transport.Inbound;
+using Checkpoint.Transport.Tcp;
 using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Host.Compatibility;
@@ -37,13 +38,12 @@ internal static class ShardingProbe
     {
         using var late = new CancellationTokenSource(limit, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(host.Host!.Trim('[', ']'), host.Port!.Value, either.Token);
+            using var socket = await TcpConnector.ConnectAsync(host.Host!, host.Port!.Value, either.Token);
             await using Stream stream = tls is null ? new NetworkStream(socket) : new SslStream(new NetworkStream(socket));
             if (stream is SslStream secured)
-                await secured.AuthenticateAsClientAsync(tls!.ForClient(host.Host), either.Token);
+                await secured.AuthenticateAsClientAsync(tls!.ForClient(host.Host!), either.Token);
             return await AskAsync(stream, host, (IPEndPoint)socket.LocalEndPoint!, clock, either.Token);
         }
         catch (Exception e) when (e is SocketException or IOException or AuthenticationException or OperationCanceledException)

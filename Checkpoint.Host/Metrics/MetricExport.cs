@@ -1,4 +1,6 @@
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Checkpoint.Transport.Tcp;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
@@ -33,8 +35,14 @@ public static class MetricExport
         })
         .Build();
 
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
+    {
+        var socket = await TcpConnector.ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, cancel).ConfigureAwait(false);
+        return new NetworkStream(socket, ownsSocket: true);
+    }
+
     /// <summary>The exporter keeps its failures to itself.</summary>
-    private sealed class Outcomes(Uri endpoint, Action<string> say) : DelegatingHandler(new SocketsHttpHandler())
+    private sealed class Outcomes(Uri endpoint, Action<string> say) : DelegatingHandler(new SocketsHttpHandler { ConnectCallback = ConnectAsync })
     {
         private string _last = "";
 

@@ -11,6 +11,7 @@ using Checkpoint.Transport.Connections;
 using Checkpoint.Transport.Inbound;
 using Checkpoint.Transport.Links;
 using Checkpoint.Transport.Secrets;
+using Checkpoint.Transport.Tcp;
 using Checkpoint.Transport.Threads;
 using Checkpoint.Transport.Tls;
 
@@ -138,11 +139,10 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     {
         using var late = new CancellationTokenSource(limit, _clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         ReadTrackingStream? heard = null;
         try
         {
-            await socket.ConnectAsync(host.Trim('[', ']'), port, either.Token).ConfigureAwait(false);
+            using var socket = await TcpConnector.ConnectAsync(host, port, either.Token).ConfigureAwait(false);
             if (Equals(socket.LocalEndPoint, socket.RemoteEndPoint)) // TCP can connect a socket to itself, where nobody listens.
                 return new ConnectionProbe(ProbeOutcome.Absent, "connection refused");
             heard = new ReadTrackingStream(socket);
@@ -227,10 +227,9 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
 
     private async Task<(IFrameConnection Connection, Role? Peer)> ConnectAsync(string host, int port, CancellationToken stop)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = await TcpConnector.ConnectAsync(host, port, stop).ConfigureAwait(false);
         try
         {
-            await socket.ConnectAsync(host.Trim('[', ']'), port, stop).ConfigureAwait(false);
             var (stream, peer) = await _security.AsClientAsync(socket, host, stop).ConfigureAwait(false);
             return (new FrameConnection(socket, stream, _options.Connections, _clock), peer);
         }

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Net.Sockets;
+using Checkpoint.Transport.Tcp;
 
 namespace Checkpoint.Host.Journal;
 
@@ -22,10 +23,9 @@ internal static class TlsHandler
 
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, Func<string, SslClientAuthenticationOptions>? tlsFor, CancellationToken cancel)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = await TcpConnector.ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, cancel).ConfigureAwait(false);
         try
         {
-            await socket.ConnectAsync(context.DnsEndPoint, cancel).ConfigureAwait(false);
             var plain = new NetworkStream(socket, ownsSocket: true);
             if (tlsFor is null)
                 return plain;

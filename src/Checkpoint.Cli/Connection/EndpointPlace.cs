@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Checkpoint.Client.Connection;
@@ -64,12 +65,12 @@ internal sealed record EndpointPlace(string Host, int Port, string Source, Clien
         }
     }
 
-    public override async Task<bool> IsOpenAsync(CancellationToken cancel)
+    public override async Task<bool> IsOpenAsync(EndPoint reached, CancellationToken cancel)
     {
         using var probe = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await probe.ConnectAsync(Host.Trim('[', ']'), Port, cancel);
+            await probe.ConnectAsync(reached, cancel);
             return true;
         }
         catch (SocketException)

@@ -1,3 +1,4 @@
+using System.Net;
 using Checkpoint.Cli.Hosts;
 using Checkpoint.Client;
 
@@ -26,12 +27,14 @@ public sealed class HostLink : IAsyncDisposable
     private readonly TimeBudget _budget;
     private readonly HostStart _start;
     private readonly SessionProtocol.Welcome _welcome;
+    private readonly EndPoint _reached;
     private HostLink? _forLongNames;
     private Task<int?>? _protocol;
 
     private HostLink(GatewayGreeting greeting, HostPlace place, HostStart start, TimeBudget budget, TimeProvider clock)
     {
         (HostName, _place, _start, _budget, _clock) = (greeting.Welcome.HostName, place, start, budget, clock);
+        _reached = greeting.Socket.RemoteEndPoint!;
         _client = CheckpointClient.Of(greeting, clock);
         _welcome = greeting.Welcome;
     }
@@ -256,7 +259,7 @@ public sealed class HostLink : IAsyncDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
         try
         {
-            while (await (_welcome.Session.IsRelayed ? IsMemberAsync(either.Token) : _place.IsOpenAsync(either.Token)))
+            while (await (_welcome.Session.IsRelayed ? IsMemberAsync(either.Token) : _place.IsOpenAsync(_reached, either.Token)))
                 await Task.Delay(FirstPause, _clock, either.Token);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)

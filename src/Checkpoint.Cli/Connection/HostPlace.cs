@@ -1,3 +1,4 @@
+using System.Net;
 using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Connection;
@@ -17,8 +18,9 @@ public abstract record HostPlace(string Name, string Source)
     /// <exception cref="OperationCanceledException"><paramref name="cancel"/>.</exception>
     public abstract Task<GatewayGreeting> GreetAsync(SessionProtocol.Hello hello, TimeSpan patience, TimeProvider clock, CancellationToken cancel);
 
+    /// <param name="reached">Where a greeting there has led. Another address of the same name might never answer.</param>
     /// <returns>False: nobody listens there.</returns>
-    public abstract Task<bool> IsOpenAsync(CancellationToken cancel);
+    public abstract Task<bool> IsOpenAsync(EndPoint reached, CancellationToken cancel);
 }
 
 /// <param name="message">Why, without the place.</param>

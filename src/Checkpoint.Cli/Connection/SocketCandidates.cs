@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Checkpoint.Client;
@@ -36,7 +37,7 @@ public sealed record SocketCandidate(string Path, string Source) : HostPlace(Pat
         }
     }
 
-    public override async Task<bool> IsOpenAsync(CancellationToken cancel)
+    public override async Task<bool> IsOpenAsync(EndPoint reached, CancellationToken cancel)
     {
         using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Checkpoint.Transport.Connections;
 using Checkpoint.Transport.Secrets;
+using Checkpoint.Transport.Tcp;
 
 namespace Checkpoint.Transport.Links;
 
@@ -103,11 +104,11 @@ public sealed class ThreadSocket : IDisposable
     /// <param name="known">If it is given, the name is not looked up, and serves only to check the certificate.</param>
     internal static ThreadSocket Connect(Security security, string host, int port, TimeSpan limit, TimeProvider clock, IPAddress? known = null)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var began = clock.GetTimestamp();
+        var socket = TcpConnector.Connect(known?.ToString() ?? host, port, limit, clock);
         try
         {
-            var raw = new ThreadStream(socket, limit, clock);
-            Connect(socket, known?.ToString() ?? host.Trim('[', ']'), port, limit, clock);
+            var raw = new ThreadStream(socket, limit, clock, began);
             // Done when it returns, as the stream is.
             var (stream, peer) = security.AsClientAsync(socket, host, CancellationToken.None, raw).GetAwaiter().GetResult();
             return new ThreadSocket(socket, raw, stream, peer);
@@ -125,20 +126,5 @@ public sealed class ThreadSocket : IDisposable
         var raw = new ThreadStream(socket, limit, clock);
         var (stream, peer) = security.AsServerAsync(socket, CancellationToken.None, raw).GetAwaiter().GetResult();
         return new ThreadSocket(socket, raw, stream, peer);
-    }
-
-    /// <summary>Not asynchronously: who reads such a socket later has the runtime's event thread before it.</summary>
-    private static void Connect(Socket socket, string host, int port, TimeSpan limit, TimeProvider clock)
-    {
-        using var late = new CancellationTokenSource(limit, clock);
-        using var end = late.Token.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket);
-        try
-        {
-            socket.Connect(host, port);
-        }
-        catch (Exception e) when (late.IsCancellationRequested && Ends(e))
-        {
-            throw new TimeoutException($"no connection within {limit.TotalSeconds:0.#} s", e);
-        }
     }
 }

@@ -16,8 +16,15 @@ internal sealed class ThreadStream(Socket socket) : Stream
     private bool _isLimited;
 
     /// <param name="limit">How long reads and writes may take in all, until <see cref="EndLimit"/>.</param>
-    public ThreadStream(Socket socket, TimeSpan limit, TimeProvider clock)
-        : this(socket) => (_limit, _clock, _began, _isLimited) = (limit, clock, clock.GetTimestamp(), true);
+    /// <param name="began">The timestamp from which the limit counts; now by default.</param>
+    public ThreadStream(Socket socket, TimeSpan limit, TimeProvider clock, long? began = null)
+        : this(socket)
+    {
+        _limit = limit;
+        _clock = clock;
+        _began = began ?? clock.GetTimestamp();
+        _isLimited = true;
+    }
 
     /// <summary>Writes send what the kernel takes at once, and keep the rest for the next one that may wait.</summary>
     public bool IsPrompt { get; set; }

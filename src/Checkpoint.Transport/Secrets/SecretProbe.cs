@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Checkpoint.Transport.Tcp;
 
 namespace Checkpoint.Transport.Secrets;
 
@@ -12,8 +13,7 @@ public static class SecretProbe
         using var late = new CancellationTokenSource(limit);
         try
         {
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(host.Trim('[', ']'), port, late.Token).ConfigureAwait(false);
+            using var socket = await TcpConnector.ConnectAsync(host, port, late.Token).ConfigureAwait(false);
             using var stream = new NetworkStream(socket);
             return await SecretHandshake.IsAnsweredAsync(stream, late.Token).ConfigureAwait(false);
         }
