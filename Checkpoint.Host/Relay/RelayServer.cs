@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Event;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Lifecycle;
@@ -22,6 +21,7 @@ internal sealed class RelayServer : IServiceState, IDisposable
     private readonly TimeProvider _clock;
     private readonly RelayHello _relay;
     private readonly OldSessions _old;
+    private readonly LastRun _lastRun;
     private readonly PeerLog _peers;
     private readonly LocalListener _listener;
     private readonly ILoggingAdapter _log;
@@ -44,7 +44,8 @@ internal sealed class RelayServer : IServiceState, IDisposable
         (_options, Connector, _clock, _old, _peers) = (options, connector, clock, new(clock), new(log, clock));
         _log = log;
         _relay = options.NewRun();
-        if (File.Exists(RunFile) && ulong.TryParse(File.ReadAllText(RunFile), CultureInfo.InvariantCulture, out var run) && run > long.MaxValue)
+        _lastRun = LastRun.In(options.DataDirectory);
+        if (_lastRun.Read() is { } run)
         {
             _old.Add(run, OldSessions.AnyProcess);
             _expected = options.Gateway.ClientsMax;
@@ -66,9 +67,6 @@ internal sealed class RelayServer : IServiceState, IDisposable
     public long ClientsRefused => Volatile.Read(ref _refused);
 
     public bool WaitsForOthers => true;
-
-    /// <summary>Names the last run that had clients. It need not survive a power cut, because those clients do not.</summary>
-    private string RunFile => Path.Combine(_options.DataDirectory, "relay-run");
 
     /// <summary>A restart repairs nothing that a relay can wait for.</summary>
     public string? WhyNotLive() => null;
@@ -106,13 +104,13 @@ internal sealed class RelayServer : IServiceState, IDisposable
             try
             {
                 if (!_isRecorded)
-                    File.WriteAllText(RunFile, _relay.Run.ToString(CultureInfo.InvariantCulture));
+                    _lastRun.Write(_relay.Run);
                 _isRecorded = true;
                 return null;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                return $"{RunFile} cannot be written: {e.Message}";
+                return $"{_options.DataDirectory} cannot be written: {e.Message}";
             }
         }
     }

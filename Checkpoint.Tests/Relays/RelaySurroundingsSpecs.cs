@@ -43,6 +43,28 @@ public sealed class RelaySurroundingsSpecs : IAsyncLifetime
         await relay.LogsAsync("so its last address 127.0.0.1 is used");
     }
 
+    [Fact(DisplayName = "A relay that starts on a copy of a running relay's data directory leaves the original's sessions alone")]
+    public async Task Copied_directory()
+    {
+        await _cluster.RunAsync(0);
+        var original = Path.Combine(_cluster.Directory, "original");
+        var copy = Directory.CreateDirectory(Path.Combine(_cluster.Directory, "copy")).FullName;
+        var relay = _cluster.StartRelay(
+            $"checkpoint.data-directory={original}", $"checkpoint.gateway.socket={_cluster.RelaySocket}", "checkpoint.http.endpoint=0");
+        using var http = new HttpClient { BaseAddress = new((await relay.LogsAsync("metrics and probes")).Split(' ')[^1]) };
+        await relay.ReadyAsync();
+        await using var client = await CheckpointClient.ConnectAsync(
+            new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = _cluster.RelaySocket, CallTimeout = HostUnderTest.Patience });
+        var checkpoint = await client.OpenOrCreateAsync("calls", new());
+        foreach (var file in Directory.GetFiles(original, "relay-*"))
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+
+        await _cluster.StartRelay($"checkpoint.data-directory={copy}", $"checkpoint.gateway.socket={copy}/sock").ReadyAsync();
+
+        await checkpoint.SetAsync("later", new byte[1]);
+        Assert.Contains("checkpoint_relay_sessions_total 1\n", await http.GetStringAsync("/metrics"), StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "A relay keeps its certificate, and raises an alarm, until the hosts accept the renewed one")]
     public async Task Renewal()
     {

@@ -1,0 +1,72 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text;
+using Checkpoint.Actors.ClusterMembers;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Host.Relay;
+
+/// <summary>
+/// Records in the data directory the last run that had clients, whose sessions the next run must end (R3). A copy of the directory names a
+/// run that may still live, so the record counts only in the same directory and the same boot of the machine. It needs no sync, because no
+/// client outlives a boot.
+/// </summary>
+/// <param name="boot">Identifies this boot of the machine.</param>
+public sealed class LastRun(string directory, string boot)
+{
+    private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
+    private const int WorkingDirectory = -100; // AT_FDCWD
+    private const uint InodeOnly = 0x100; // STATX_INO
+
+    private string RunFile => Path.Combine(directory, "relay-run");
+
+    /// <summary>A file of its own, because releases up to 0.5 accept nothing but the number in the other.</summary>
+    private string OriginFile => Path.Combine(directory, "relay-origin");
+
+    /// <summary>A sandbox may hide the id of the boot. The directory alone then decides.</summary>
+    public static LastRun In(string directory) => new(directory, File.Exists(BootIdFile) ? File.ReadAllText(BootIdFile).Trim() : "");
+
+    /// <returns>Null if there is none, or it was not a run of this directory in this boot.</returns>
+    /// <exception cref="IOException">The files cannot be read.</exception>
+    public ulong? Read()
+    {
+        var text = File.Exists(RunFile) ? File.ReadAllText(RunFile) : "";
+        if (!ulong.TryParse(text, CultureInfo.InvariantCulture, out var run) || run <= long.MaxValue)
+            return null;
+        var origin = File.Exists(OriginFile) ? File.ReadAllText(OriginFile) : "";
+        if (origin.StartsWith($"{run} ", StringComparison.Ordinal))
+            return origin == OriginOf(run) ? run : null;
+
+        // An earlier release has recorded this run, so only the file's age can show that it is of another boot.
+        return File.GetLastWriteTimeUtc(RunFile) >= AisTime.ToUtc(LocalNode.BootTime()).UtcDateTime ? run : null;
+    }
+
+    /// <exception cref="IOException">The files cannot be written.</exception>
+    public void Write(ulong run)
+    {
+        File.WriteAllText(RunFile, run.ToString(CultureInfo.InvariantCulture));
+        File.WriteAllText(OriginFile, OriginOf(run));
+    }
+
+    /// <summary>A cloned machine has another boot id, a copy another inode, and a snapshot of the file system another device.</summary>
+    private string OriginOf(ulong run)
+    {
+        var result = statx(WorkingDirectory, Encoding.UTF8.GetBytes($"{directory}\0"), 0, InodeOnly, out var status);
+        return result == 0
+            ? $"{run} {boot} {status.Device} {status.Inode}"
+            : throw new IOException($"{directory}: {Marshal.GetLastPInvokeErrorMessage()}");
+    }
+
+    [DllImport("libc", SetLastError = true)]
+    private static extern int statx(int from, byte[] path, int flags, uint mask, out Status status);
+
+    [StructLayout(LayoutKind.Explicit, Size = 256)]
+    private readonly struct Status
+    {
+        [FieldOffset(32)]
+        public readonly ulong Inode;
+
+        [FieldOffset(136)]
+        public readonly ulong Device;
+    }
+}
