@@ -1,3 +1,4 @@
+using Checkpoint.Protocol;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Trials.Redis;
 
@@ -156,6 +157,29 @@ public sealed class RedisUserTests : IDisposable
         (await _cluster.ConnectAsync(user: "two")).Dispose();
     }
 
+    [Theory(DisplayName = "A right with quotes or an invisible character keeps its meaning, and the host and users list warn of each")]
+    [InlineData("write:\"sessions\"", "quotation mark")]
+    [InlineData("write:'sessions'", "quotation mark")]
+    [InlineData("write:\u201csessions\u201d", "quotation mark")]
+    [InlineData("write:sessions\u00a0", "U+00A0")]
+    [InlineData("write:a\u00a0read:b", "U+00A0")]
+    [InlineData("write:\u200bsessions", "U+200B")]
+    [InlineData("write:sessions\ufffd", "U+FFFD")]
+    [InlineData("write:sessions%20", "space")]
+    [InlineData("write:sessions;", "semicolon")]
+    public async Task Misleading_right(string right, string cause)
+    {
+        var hash = UsersFile.Read(_cluster.Users).Users[0].PasswordHash;
+        await File.AppendAllTextAsync(_cluster.Users, $"pasted {hash} write:safCkpt=caf\u00e9%20d'or {right} {right}\n");
+
+        var listed = await CliRun.OfAsync("users", "list", _cluster.Users);
+
+        Assert.Equal(2, listed.Error.Split('\n').Count(line => line.Contains("line 2: ") && line.Contains(cause)));
+        Assert.Equal(Uri.UnescapeDataString(right), $"{UsersFile.Read(_cluster.Users).Users[1].Grants[1]}");
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(7));
+        Assert.Contains(cause, await _cluster.Hosts[0].NextWarningAsync());
+    }
+
     [Theory(DisplayName = "users set refuses the service's own checkpoints and malformed input, and leaves the file alone")]
     [InlineData("x read:safCkpt=checkpoint-active", "belongs to the service")]
     [InlineData("x write:safCkpt=checkpoint-journal", "belongs to the service")]
@@ -163,9 +187,12 @@ public sealed class RedisUserTests : IDisposable
     [InlineData("x", "1 to 64 checkpoints")]
     [InlineData("#x read:zero", "a user's name")]
     [InlineData("x read:zero --password-stdin", "12 to 64 bytes")]
-    [InlineData("x write:a,read:b", "would be one right")]
-    [InlineData("x write:a,b", "would be one right")]
-    [InlineData("x write:a;read:b", "would be one right")]
+    [InlineData("x write:a,read:b", "is one right")]
+    [InlineData("x write:a,b", "is one right")]
+    [InlineData("x write:a;read:b", "is one right")]
+    [InlineData("x write:\"sessions\"", "quotation mark")]
+    [InlineData("x write:sessions\u00a0", "U+00A0")]
+    [InlineData("x\u00a0 write:sessions", "a user's name")]
     [InlineData("default --keep-old-password", "needs --new-password")]
     [InlineData("x read:zero --new-password --keep-old-password --force", "there is no old password")]
     public async Task Refused(string arguments, string error)

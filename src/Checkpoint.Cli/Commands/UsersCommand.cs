@@ -36,7 +36,7 @@ public static class UsersCommand
         };
         var keeps = new Option<bool>("--keep-old-password") { Description = "With a new password: the present one works too" };
         var drops = new Option<bool>("--drop-old-password") { Description = "End a change that began with --keep-old-password" };
-        var force = new Option<bool>("--force") { Description = "Accept a name that looks like a list, and ask no host for the protocol" };
+        var force = new Option<bool>("--force") { Description = "Accept a name that looks like a mistake, and ask no host for the protocol" };
         var command = new Command("set", "Add or change a user; hosts notice within a second")
         {
             file, name, rights, databases, renews, reads, keeps, drops, force,
@@ -53,7 +53,7 @@ public static class UsersCommand
                 Password = parsed.GetValue(reads) ? await ReadPasswordAsync(invocation.Terminal, cancel) : null,
                 KeepsOldPassword = parsed.GetValue(keeps),
                 DropsOldPassword = parsed.GetValue(drops),
-                AcceptsAmbiguous = parsed.GetValue(force),
+                AcceptsAnyName = parsed.GetValue(force),
             };
             if (change.KeepsOldPassword && !parsed.GetValue(force))
                 await RequireProtocol6Async(invocation, path, cancel);

@@ -11,7 +11,7 @@ internal sealed record UserChange(string Name, string[] Rights, int? Databases)
 
     public bool DropsOldPassword { get; init; }
 
-    public bool AcceptsAmbiguous { get; init; }
+    public bool AcceptsAnyName { get; init; }
 
     /// <param name="old">Null for a new user, who needs a <see cref="Password"/>.</param>
     /// <exception cref="CliFailure">The change is not valid.</exception>
@@ -33,12 +33,10 @@ internal sealed record UserChange(string Name, string[] Rights, int? Databases)
     private RedisGrant GrantOf(string right)
     {
         var grant = RedisGrant.Parse(right);
-        return AcceptsAmbiguous || !grant.IsAmbiguous
+        return AcceptsAnyName || grant.Mistake is not { } mistake
             ? grant
             : throw new CliFailure(
-                ExitCode.Usage,
-                $"'{right}' would be one right, to a checkpoint named '{grant.Name}'",
-                "give each right as an argument of its own, as in write:a read:b. If that name is meant, add --force");
+                ExitCode.Usage, mistake, "give each right as an argument of its own, as in write:a read:b. If that name is meant, add --force");
     }
 
     private string? SecondHashOf(RedisUser? old)

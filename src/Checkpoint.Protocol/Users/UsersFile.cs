@@ -49,8 +49,7 @@ public sealed record UsersFile(IReadOnlyList<RedisUser> Users, IReadOnlyList<Dat
 
                 var user = RedisUser.Parse(line);
                 AddOnce(users, user.Name, user, "the user");
-                if (user.Grants.FirstOrDefault(grant => grant.IsAmbiguous) is { } list)
-                    warnings.Add($"{place}: '{list}' is one right, to a checkpoint named '{list.Name}'. Spaces separate several rights");
+                warnings.AddRange(user.Grants.Select(grant => grant.Mistake).OfType<string>().Select(mistake => $"{place}: {mistake}"));
             }
             catch (FormatException wrong)
             {
