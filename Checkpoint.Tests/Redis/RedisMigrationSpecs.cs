@@ -26,7 +26,7 @@ public sealed class RedisMigrationSpecs
         var run = await MigrateAsync("copier:p%40ss");
 
         Assert.Equal((3, ""), (wrong.ExitCode, wrong.Out));
-        Assert.Contains("the login or the TLS handshake has failed", wrong.Error);
+        Assert.Contains("the login has failed: WRONGPASS", wrong.Error);
         var copied = (await theirs.CallAsync("DBSIZE")).Number - 1;
         Assert.Matches($"^zero: {copied} keys copied, .*; 1 not copied\n$", run.Out);
         Assert.Matches("not copied: jobs: the type stream is not supported\n.*keys in database 3", run.Error);

@@ -1,19 +1,19 @@
 using System.CommandLine;
-using System.Text.Json;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Export;
 using Checkpoint.Cli.Migration;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 using Checkpoint.Protocol.Collections;
-using StackExchange.Redis;
-using Command = System.CommandLine.Command;
 
 namespace Checkpoint.Cli.Commands;
 
 /// <summary>Copies one database of a running Redis into a checkpoint.</summary>
 public static class MigrateCommand
 {
+    /// <summary>A socket's timeout has to fit into 31 bits of milliseconds.</summary>
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(1);
+
     public static Command Build(CommandTree tree)
     {
         var url = new Argument<string>("URL") { Description = $"redis://HOST:PORT/DATABASE, or rediss://. The password may be in {RedisAddress.PasswordVariable}" };
@@ -27,51 +27,68 @@ public static class MigrateCommand
 
     private static async Task<int> RunAsync(Invocation invocation, string url, CheckpointName name, bool overwrites, CancellationToken cancel)
     {
-        var address = RedisAddress.Parse(url, invocation.Terminal, invocation.Budget);
+        var address = RedisAddress.Parse(url, invocation.Terminal);
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
         var protocol = await link.ProtocolAsync(cancel);
         if (protocol is null or < ProtocolFor.Collections)
             throw CliFailure.Refused(AisStatus.NotSupported, "migrate needs host protocol 6", "upgrade every host, then run 'checkpoint upgrade'");
-        KeyCopier? copier = null;
+        var clock = invocation.Terminal.Clock;
+        var report = new MigrationReport(name);
+        ICheckpoint? target = null;
         try
         {
-            await using var redis = await ConnectionMultiplexer.ConnectAsync(address);
-            var server = redis.GetServer(address.EndPoints[0]);
-            if (server.ServerType != ServerType.Standalone)
-                throw new CliFailure(ExitCode.Usage, "URL names a Sentinel or a Redis Cluster", "name one Redis that has all keys");
-            var source = new RedisSource(server, address.DefaultDatabase!.Value, invocation.Terminal.Clock);
-            var others = await source.OtherDatabasesAsync();
-            var target = await OpenAsync(link, name, overwrites, cancel);
-            using (var progress = new SectionProgress(invocation.Terminal, 1))
-            {
-                progress.BeginCheckpoint();
-                copier = new(link, target, progress);
-                await copier.CopyAsync(source.ReadAllAsync(), cancel);
-            }
-
-            await link.CloseAsync(target, cancel);
-            Report(invocation, name, copier, others);
-            return copier.LeftOut.Count == 0 ? ExitCode.Ok : ExitCode.Refused;
+            using var redis = RedisConnection.Open(address, TimeoutOf(invocation.Budget), clock, cancel);
+            var source = new RedisSource(redis, address, clock);
+            target = await OpenAsync(link, name, overwrites, cancel);
+            await MigrateAsync(invocation.Terminal, source, link, target, report, cancel);
         }
-        catch (Exception failed) when (failed is RedisException or RedisTimeoutException)
+        catch (RedisSourceException failed) when (target is null)
         {
-            throw new CliFailure(ExitCode.Unreachable, $"Redis cannot be read: {CauseOf(failed)}; {Copied()}", "check the URL and the password");
+            throw new CliFailure(ExitCode.Unreachable, $"Redis cannot be read: {failed.Message}; 0 keys were copied", failed.Next);
         }
-        catch (CheckpointException refused) when (copier is not null)
+        catch (RedisSourceException failed)
         {
-            throw CliFailure.Refused(refused.Status, $"{refused.Reason}; {Copied()}", "remove the cause, and run this again with --overwrite");
+            throw new CliFailure(
+                ExitCode.Unreachable,
+                $"Redis cannot be read: {failed.Message}; {report.Copied.Count} keys were copied, and not compared",
+                "a restarted Redis may have lost writes. If it has the values that you want, run this again with --overwrite");
+        }
+        catch (CheckpointException refused) when (target is not null)
+        {
+            throw CliFailure.Refused(
+                refused.Status, $"{refused.Reason}; {report.Copied.Count} keys were copied", "remove the cause, and run this again with --overwrite");
         }
 
-        string Copied() => $"{copier?.Copied ?? 0} keys were copied";
+        await link.CloseAsync(target, cancel);
+        if (invocation.Json)
+            JsonOutput.Document(invocation.Terminal, report.WriteJson);
+        else
+            report.WriteText(invocation.Terminal);
+        return report.IsComplete ? ExitCode.Ok : ExitCode.Refused;
     }
 
-    /// <summary>For a failed connection, the library's own message advises options that this command does not have.</summary>
-    private static string CauseOf(Exception failed) => failed switch
+    private static TimeSpan TimeoutOf(TimeBudget budget) =>
+        TimeSpan.FromMilliseconds(Math.Clamp(budget.Total / AisTime.NanosecondsPerMillisecond, 1, (long)TimeoutMax.TotalMilliseconds));
+
+    private static async Task MigrateAsync(
+        Terminal terminal, RedisSource source, HostLink link, ICheckpoint target, MigrationReport report, CancellationToken cancel)
     {
-        RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure } => "the login or the TLS handshake has failed",
-        RedisConnectionException => "it does not answer, or has closed the connection",
-        _ => failed.Message,
-    };
+        using (var progress = new SectionProgress(terminal, 1))
+        {
+            progress.BeginCheckpoint();
+            await new KeyCopier(link, target, report, progress).CopyAsync(source, cancel);
+        }
+
+        using (var progress = new SectionProgress(terminal, 1))
+        {
+            progress.BeginCheckpoint();
+            await new KeyComparer(link, target, source, report, terminal.Clock).CompareAsync(progress, cancel);
+        }
+
+        report.EvictedKeys = source.CountEvictedKeys();
+        report.OtherDatabases = source.OtherDatabases;
+        report.Notes.AddRange(source.Notes);
+    }
 
     private static async Task<ICheckpoint> OpenAsync(HostLink link, CheckpointName name, bool overwrites, CancellationToken cancel)
     {
@@ -81,44 +98,6 @@ public static class MigrateCommand
         if (existing is { NumSections: > 0 } && !overwrites)
             throw CliFailure.Refused(AisStatus.Exist, $"{name} has {existing.NumSections} keys; nothing was copied", "add --overwrite to replace those that Redis has too");
         var attributes = existing?.Attributes ?? RedisKeys.Attributes;
-        return await link.CallAsync(client => client.OpenExactlyAsync(name, attributes, OpenFlags.Write, cancel), cancel);
-    }
-
-    private static void Report(Invocation invocation, CheckpointName name, KeyCopier copier, List<string> others)
-    {
-        var terminal = invocation.Terminal;
-        if (invocation.Json)
-        {
-            JsonOutput.Document(terminal, json => WriteJson(json, name, copier, others));
-            return;
-        }
-
-        foreach (var (key, reason) in copier.LeftOut)
-            terminal.Error.WriteLine($"checkpoint: not copied: {EscapedText.Quoted(key)}: {reason}");
-        foreach (var number in others)
-            terminal.Error.WriteLine($"checkpoint: note: Redis also has keys in database {number}, which needs a run and a checkpoint of its own");
-        terminal.Out.WriteLine($"{name}: {copier.Copied} keys copied, {SizeText.Of(copier.Bytes)}; {copier.LeftOut.Count} not copied");
-    }
-
-    private static void WriteJson(Utf8JsonWriter json, CheckpointName name, KeyCopier copier, List<string> others)
-    {
-        json.WriteStartObject();
-        json.WriteString("safCkpt", name.ToString());
-        json.WriteNumber("keys", copier.Copied);
-        json.WriteNumber("bytes", copier.Bytes);
-        json.WriteStartArray("notCopied");
-        foreach (var (key, reason) in copier.LeftOut)
-        {
-            json.WriteStartObject();
-            json.WriteString("key", key);
-            json.WriteString("reason", reason);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteStartArray("otherDatabases");
-        others.ForEach(json.WriteStringValue);
-        json.WriteEndArray();
-        json.WriteEndObject();
+        return await link.CallAsync(client => client.OpenExactlyAsync(name, attributes, OpenFlags.Read | OpenFlags.Write, cancel), cancel);
     }
 }

@@ -5,65 +5,45 @@ using Checkpoint.Client;
 namespace Checkpoint.Cli.Migration;
 
 /// <summary>Writes the keys of a Redis into a checkpoint, many in one update.</summary>
-internal sealed class KeyCopier(HostLink link, ICheckpoint target, SectionProgress progress)
+internal sealed class KeyCopier(HostLink link, ICheckpoint target, MigrationReport report, SectionProgress progress)
 {
-    private const int BatchMax = 1024;
-
-    /// <summary>Of one update, unless one key is larger. The smallest hosts take that much.</summary>
-    private const int BytesMax = 512 * 1024;
-
-    private readonly Dictionary<SectionId, ContentOp.Set> _batch = [];
-    private long _batchBytes;
-
-    public long Copied { get; private set; }
-
-    public long Bytes { get; private set; }
-
-    public List<(string Key, string Reason)> LeftOut { get; } = [];
-
-    public async Task CopyAsync(IAsyncEnumerable<SourceKey> keys, CancellationToken cancel)
+    public async Task CopyAsync(RedisSource source, CancellationToken cancel)
     {
-        await foreach (var key in keys)
+        foreach (var batch in KeyBatches.Of(ChangesOf(source)))
+            await WriteAsync([.. batch.DistinctBy(change => change.Id)], cancel);
+    }
+
+    private IEnumerable<ContentOp.Set> ChangesOf(RedisSource source)
+    {
+        foreach (var key in source.ReadAll())
         {
-            cancel.ThrowIfCancellationRequested();
             if (key.Change is null)
-                LeftOut.Add((ByteText.Of(key.Name), key.Problem!));
-            else
-                await AddAsync(key.Change, cancel);
+            {
+                report.NotCopied[key.Text] = key.Problem!;
+            }
+            else if (!report.Copied.Contains(key.Change.Id))
+            {
+                progress.AddSection(key.Change.Data.Length);
+                yield return key.Change;
+            }
         }
-
-        await WriteAsync(cancel);
     }
 
-    private async Task AddAsync(ContentOp.Set change, CancellationToken cancel)
+    private async Task WriteAsync(List<ContentOp.Set> batch, CancellationToken cancel)
     {
-        var bytes = change.Id.Length + change.Data.Length;
-        if (_batch.Count == BatchMax || _batchBytes + bytes > BytesMax)
-            await WriteAsync(cancel);
-        _batch[change.Id] = change;
-        _batchBytes += bytes;
-        progress.AddSection(change.Data.Length);
-    }
-
-    private async Task WriteAsync(CancellationToken cancel)
-    {
-        if (_batch.Count == 0)
-            return;
-        var transaction = new ContentOp.Transaction([], [.. _batch.Values]) { NeedsLink = true };
+        var transaction = new ContentOp.Transaction([], [.. batch]) { NeedsLink = true };
         var change = new SessionProtocol.Change(((SessionCheckpoint)target).Id, transaction);
+        var isLarge = KeyBatches.BytesOf(batch[0]) > KeyBatches.BytesMax;
         try
         {
             await link.CallAsync(client => client.Calls.CallAsync(change, cancel), cancel);
-            Copied += _batch.Count;
-            Bytes += transaction.DataBytes;
+            report.Copied.UnionWith(batch.Select(key => key.Id));
+            report.Bytes += transaction.DataBytes;
         }
-        catch (CheckpointException refused) when (_batchBytes > BytesMax && refused.Status is not (AisStatus.Timeout or AisStatus.TryAgain))
+        catch (CheckpointException refused) when (isLarge && refused.Status is not (AisStatus.Timeout or AisStatus.TryAgain))
         {
             // The hosts may still take the keys that are smaller than this one.
-            LeftOut.Add(($"{_batch.Keys.Single()}", refused.Reason ?? $"{refused.Status}"));
+            report.NotCopied[$"{batch.Single().Id}"] = refused.Reason ?? $"{refused.Status}";
         }
-
-        _batch.Clear();
-        _batchBytes = 0;
     }
 }

@@ -1,113 +1,112 @@
-using Checkpoint.Protocol.Collections;
-using StackExchange.Redis;
-
 namespace Checkpoint.Cli.Migration;
 
-/// <summary>One key of a Redis, as the change that stores it, or with the reason why there is none.</summary>
-internal sealed record SourceKey(byte[] Name, ContentOp.Set? Change, string? Problem);
-
-/// <summary>Reads the keys of one database of a running Redis, and changes nothing there.</summary>
-internal sealed class RedisSource(IServer server, int database, TimeProvider clock)
+/// <summary>One database of a running Redis. It changes nothing there. Its members throw <see cref="RedisSourceException"/>.</summary>
+internal sealed class RedisSource
 {
-    private const int KeysAtOnce = 256;
+    private const int KeysPerScan = 256;
 
-    /// <summary>What PTTL answers for a key without an expiration, and for an absent one.</summary>
-    private const long Forever = -1;
+    /// <summary>What a connection and its replies may take in Redis, with room to spare.</summary>
+    private const long HeadroomBytes = 1 << 20;
 
-    private const long Absent = -2;
+    private readonly RedisConnection _redis;
+    private readonly int _database;
+    private readonly KeyReader _reader;
+    private readonly Dictionary<string, string>? _infoAtStart;
+
+    /// <summary>Logs in, selects the database, and checks that its keys can be listed.</summary>
+    /// <exception cref="CliFailure">The server has only a part of the keys, or none.</exception>
+    public RedisSource(RedisConnection redis, RedisAddress address, TimeProvider clock)
+    {
+        _redis = redis;
+        _database = address.Database;
+        if (address.Login.Length > 0)
+            LogIn(address.Login);
+        _infoAtStart = ReadInfo();
+        var mode = AskMode();
+        if (mode is "cluster" or "sentinel")
+            throw new CliFailure(ExitCode.Usage, "URL names a Sentinel or a Redis Cluster", "name one Redis that has all keys");
+        if (_database != 0)
+            Require($"database {_database} cannot be selected", "SELECT", _database);
+        Require("its keys cannot be listed", "SCAN", 0, "COUNT", 1);
+        if (IsNearlyFull(_infoAtStart))
+            Notes.Add("Redis was within 1 MiB of its maxmemory, so even connecting to it may have evicted keys");
+        _reader = new(redis, clock);
+    }
+
+    /// <summary>What the user should know, though it makes no copy wrong.</summary>
+    public List<string> Notes { get; } = [];
+
+    /// <inheritdoc cref="KeyReader.ExpirationError"/>
+    public long ExpirationError => _reader.ExpirationError;
+
+    /// <summary>The other databases that have keys, by their numbers. Null if Redis refuses INFO.</summary>
+    public List<string>? OtherDatabases => _infoAtStart?
+        .Where(line => line.Key.StartsWith("db", StringComparison.Ordinal) && line.Value.StartsWith("keys=", StringComparison.Ordinal))
+        .Select(line => line.Key["db".Length..])
+        .Where(number => number != $"{_database}")
+        .ToList();
 
     /// <summary>Keys that are deleted or expire meanwhile are left out. A key can come twice, as in SCAN.</summary>
-    public async IAsyncEnumerable<SourceKey> ReadAllAsync()
+    public IEnumerable<SourceKey> ReadAll()
     {
         var cursor = "0";
         do
         {
-            var page = await CallAsync("SCAN", cursor, "COUNT", KeysAtOnce);
-            cursor = (string)page[0]!;
-            var keys = await Task.WhenAll(((byte[][])page[1]!).Select(ReadAsync));
-            foreach (var key in keys.OfType<SourceKey>())
+            var page = _redis.Call("SCAN", cursor, "COUNT", KeysPerScan);
+            cursor = page.Cursor;
+            foreach (var key in _reader.Read(page.Items[1].Strings))
                 yield return key;
         }
         while (cursor != "0");
     }
 
-    /// <summary>The other databases that have keys, by their numbers.</summary>
-    public async Task<List<string>> OtherDatabasesAsync()
+    /// <summary>Since this was opened, in all databases. Null if Redis does not tell.</summary>
+    public long? CountEvictedKeys() => _infoAtStart is null ? null : NumberOf(ReadInfo(), "evicted_keys") - NumberOf(_infoAtStart, "evicted_keys");
+
+    private static long? NumberOf(Dictionary<string, string>? info, string name) =>
+        long.TryParse(info?.GetValueOrDefault(name), out var number) ? number : null;
+
+    /// <summary>Redis evicts before it answers the first INFO, so no count shows those keys.</summary>
+    private static bool IsNearlyFull(Dictionary<string, string>? info) =>
+        info?.GetValueOrDefault("maxmemory_policy") is not (null or "noeviction")
+        && NumberOf(info, "maxmemory") is > 0 and var limit
+        && limit - NumberOf(info, "used_memory") < HeadroomBytes;
+
+    private void Require(string failure, params object[] command)
     {
-        var sections = await server.InfoAsync("keyspace");
-        return [.. sections.SelectMany(section => section, (_, line) => line.Key["db".Length..]).Where(number => number != $"{database}")];
+        var reply = _redis.Call(command);
+        if (reply.Error is not null)
+            throw new RedisSourceException($"{failure}: {reply.Error}", "check the URL, the login and its rights");
     }
 
-    private static FieldMap FieldsOf(KeyType type, IEnumerable<(byte[] Field, byte[] Value)> fields)
+    /// <summary>The variable with the password may be meant for another Redis, so a server that needs none is read all the same.</summary>
+    private void LogIn(string[] login)
     {
-        var map = (FieldMap)CollectionValue.Empty(type);
-        foreach (var (field, value) in fields)
-            map.Put(field, value);
-        return map;
+        var refusal = _redis.Call(["AUTH", .. login]).Error;
+        if (refusal is null)
+            return;
+        var scan = _redis.Call("SCAN", 0, "COUNT", 1);
+        if (scan.Error is not null)
+            throw new RedisSourceException($"the login has failed: {refusal}", "check the user and the password");
+        Notes.Add($"Redis was read without a login, because it has refused this one: {refusal}");
     }
 
-    private static ScoredMembers SortedSetOf(SortedSetEntry[] entries)
+    /// <summary>Every user may run HELLO, and releases before Redis 6 have only INFO.</summary>
+    private string? AskMode()
     {
-        var members = (ScoredMembers)CollectionValue.Empty(KeyType.SortedSet);
-        foreach (var entry in entries)
-            members.Put((byte[])entry.Element!, entry.Score);
-        return members;
+        var hello = _redis.Call("HELLO", 2);
+        if (hello.Error is not null)
+            return _infoAtStart?.GetValueOrDefault("redis_mode");
+        return hello.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == "mode")?[^1].Text;
     }
 
-    private static ElementList ListOf(RedisValue[] values)
+    /// <returns>Null if Redis refuses.</returns>
+    private Dictionary<string, string>? ReadInfo()
     {
-        var list = (ElementList)CollectionValue.Empty(KeyType.List);
-        foreach (var value in values)
-            list.Insert(list.Count, (byte[])value!);
-        return list;
-    }
-
-    private Task<RedisResult> CallAsync(string command, params object[] arguments) => server.ExecuteAsync(database, command, arguments);
-
-    /// <returns>Null if the key is gone.</returns>
-    private async Task<SourceKey?> ReadAsync(byte[] name)
-    {
-        if (name.Length is 0 or > SectionId.LengthMaxBytes)
-            return new(name, null, $"a key must have 1 to {SectionId.LengthMaxBytes} bytes");
-        try
-        {
-            var type = (string)(await CallAsync("TYPE", name))!;
-            if (type is not ("string" or "hash" or "set" or "zset" or "list"))
-                return type == "none" ? null : new(name, null, $"the type {type} is not supported");
-            var value = await ValueAsync(name, type);
-            var now = AisTime.Now(clock);
-            var life = (long)await CallAsync("PTTL", name);
-            if (life == Absent || value is not { } stored)
-                return null;
-            if (stored.Data.Length > RedisKeys.ValueMaxBytes)
-                return new(name, null, $"a key may take {RedisKeys.ValueMaxBytes >> 20} MiB");
-            var lifeMax = (AisTime.End - 1 - now) / AisTime.NanosecondsPerMillisecond;
-            var end = life == Forever ? AisTime.End : now + (Math.Min(life, lifeMax) * AisTime.NanosecondsPerMillisecond);
-            return new(name, new(new(name), stored.Data, end) { Tag = new(stored.Type, SectionTag.New) }, null);
-        }
-        catch (RedisServerException refused)
-        {
-            return new(name, null, $"Redis answered {refused.Message}");
-        }
-    }
-
-    /// <returns>Null if the key is gone.</returns>
-    private async Task<(byte Type, ReadOnlyMemory<byte> Data)?> ValueAsync(byte[] name, string type)
-    {
-        var keys = server.Multiplexer.GetDatabase(database);
-        if (type == "string")
-        {
-            var text = await keys.StringGetAsync(name);
-            return text.IsNull ? null : ((byte)KeyType.Text, (byte[])text!);
-        }
-
-        CollectionValue collection = type switch
-        {
-            "hash" => FieldsOf(KeyType.Hash, (await keys.HashGetAllAsync(name)).Select(entry => ((byte[])entry.Name!, (byte[])entry.Value!))),
-            "set" => FieldsOf(KeyType.Set, (await keys.SetMembersAsync(name)).Select(member => ((byte[])member!, Array.Empty<byte>()))),
-            "zset" => SortedSetOf(await keys.SortedSetRangeByRankWithScoresAsync(name)),
-            _ => ListOf(await keys.ListRangeAsync(name)),
-        };
-        return collection.Count == 0 ? null : collection.Encode(mayPage: true);
+        var info = _redis.Call("INFO");
+        if (info.Error is not null)
+            return null;
+        var lines = info.Text.Split("\r\n").Select(line => line.Split(':', 2)).Where(line => line.Length == 2);
+        return lines.DistinctBy(line => line[0]).ToDictionary(line => line[0], line => line[1]);
     }
 }

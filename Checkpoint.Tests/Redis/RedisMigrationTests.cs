@@ -1,0 +1,168 @@
+using System.Text.Json;
+using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Cli.Export;
+using Checkpoint.Trials.Redis;
+
+namespace Checkpoint.Tests.Redis;
+
+/// <summary>What <c>checkpoint migrate</c> makes of a source that changes or fails.</summary>
+[Collection(ExportHost.Name)]
+public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
+{
+    private readonly FakeRedisSource _redis = new()
+    {
+        Keys = { ["a"] = ["1"], ["b"] = ["f", "1", "g", "2"], ["c"] = [""], ["d"] = ["4"] },
+    };
+
+    public Task InitializeAsync() => host.EmptyAsync();
+
+    public async Task DisposeAsync() => await _redis.DisposeAsync();
+
+    [Fact(DisplayName = "migrate ends with its connection, because a cursor means nothing to a restarted Redis")]
+    public async Task Closed()
+    {
+        _redis.Script = command => command.StartsWith("SCAN 2", StringComparison.Ordinal) ? FakeRedisSource.Close : null;
+
+        var run = await MigrateAsync();
+
+        Assert.Equal((3, "", 1), (run.ExitCode, run.Out, _redis.Connections));
+        Assert.Contains("it has closed the connection", run.Error);
+    }
+
+    [Fact(DisplayName = "migrate names the keys that a scan has missed, as after a restart behind a proxy, and counts no key twice")]
+    public async Task Missed()
+    {
+        _redis.Keys["e"] = ["5"];
+        var hasRestarted = false;
+        _redis.Script = command =>
+        {
+            if (hasRestarted || !command.StartsWith("SCAN 2", StringComparison.Ordinal))
+                return null;
+            hasRestarted = true;
+            return $"*2\r\n{FakeRedisSource.Bulk("4")}{RespClient.Encode("a", "b")}";
+        };
+
+        var run = await MigrateAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Matches("^copy: 3 keys copied, .*; 0 not copied; 2 differ\n$", run.Out);
+        Assert.Matches("differs: c: only Redis has it\n.*differs: d: only Redis has it\n", run.Error);
+    }
+
+    [Theory(DisplayName = "migrate compares both sides at the end, and names each key that has changed meanwhile")]
+    [InlineData("a", "2", "the value is different")]
+    [InlineData("a", "11", "the value is different")]
+    [InlineData("b", "f 2 g 1", "the value is different")]
+    [InlineData("c", "f 1", "the type is different")]
+    [InlineData("e", "5", "only Redis has it")]
+    [InlineData("a", null, "Redis no longer has it")]
+    public async Task Changed(string key, string? elements, string reason)
+    {
+        AfterCopy(() =>
+        {
+            if (elements is null)
+                _redis.Keys.Remove(key);
+            else
+                _redis.Keys[key] = elements.Split(' ');
+        });
+
+        var run = await MigrateAsync("--json");
+
+        Assert.Equal(1, run.ExitCode);
+        var difference = Assert.Single(JsonElement.Parse(run.Out).GetProperty("differences").EnumerateArray());
+        Assert.Equal((key, reason), (difference.GetProperty("key").GetString(), difference.GetProperty("reason").GetString()));
+    }
+
+    [Fact(DisplayName = "migrate names a key whose expiration has changed meanwhile")]
+    public async Task Expiration()
+    {
+        AfterCopy(() => _redis.Script = command => command == "PTTL a" ? ":900000\r\n" : null);
+
+        var run = await MigrateAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("differs: a: the expiration is different", run.Error);
+    }
+
+    [Fact(DisplayName = "A key that expires during the copy and a new order of a hash's fields are no differences")]
+    public async Task Same()
+    {
+        AfterCopy(() =>
+        {
+            _redis.Keys.Remove("a");
+            _redis.Keys["b"] = ["g", "2", "f", "1"];
+        });
+        var script = _redis.Script;
+        _redis.Script = command => command == "PTTL a" ? ":1\r\n" : script(command);
+
+        var run = await MigrateAsync();
+
+        Assert.Equal((0, ""), (run.ExitCode, run.Error));
+    }
+
+    [Fact(DisplayName = "migrate --overwrite says how many keys only the checkpoint has")]
+    public async Task Other_keys()
+    {
+        await MigrateAsync();
+        _redis.Keys.Remove("a");
+
+        var run = await MigrateAsync("--overwrite");
+
+        Assert.Equal((0, "checkpoint: note: copy also has 1 keys that Redis does not have\n"), (run.ExitCode, run.Error));
+    }
+
+    [Theory(DisplayName = "migrate leaves out and names a hash whose fields expire, or may do so")]
+    [InlineData("*2\r\n:-1\r\n:5000\r\n", "some of its fields expire")]
+    [InlineData("-NOPERM no hpttl\r\n", "Redis answered NOPERM no hpttl")]
+    public async Task Field_expirations(string reply, string reason)
+    {
+        _redis.Script = command => command.StartsWith("HPTTL", StringComparison.Ordinal) ? reply : null;
+
+        var run = await MigrateAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains($"not copied: b: {reason}", run.Error);
+        Assert.Matches("^copy: 3 keys copied, .*; 1 not copied\n$", run.Out);
+    }
+
+    [Fact(DisplayName = "migrate fails if Redis has evicted keys meanwhile, because no comparison shows those")]
+    public async Task Evicted()
+    {
+        var evicted = 5;
+        AfterCopy(() => evicted = 7);
+        var script = _redis.Script;
+        const string Memory = "used_memory:9000000\r\nmaxmemory:9100000\r\nmaxmemory_policy:allkeys-lru\r\n";
+        _redis.Script = command => command == "INFO" ? FakeRedisSource.Bulk($"{Memory}evicted_keys:{evicted}\r\n") : script(command);
+
+        var run = await MigrateAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("Redis has evicted 2 keys", run.Error);
+        Assert.Contains("note: Redis was within 1 MiB of its maxmemory", run.Error);
+    }
+
+    [Theory(DisplayName = "migrate refuses a source that it cannot read whole, and creates no checkpoint")]
+    [InlineData("HELLO", "*2\r\n$4\r\nmode\r\n$7\r\ncluster\r\n", 2, "a Sentinel or a Redis Cluster")]
+    [InlineData("SCAN", "-NOPERM no scan\r\n", 3, "NOPERM no scan")]
+    [InlineData("SCAN", "HTTP/1.1 400 Bad Request\r\n", 3, "does not speak the Redis protocol")]
+    public async Task Unusable(string name, string reply, int exitCode, string error)
+    {
+        _redis.Script = command => command.StartsWith(name, StringComparison.Ordinal) ? reply : null;
+
+        var run = await MigrateAsync();
+
+        Assert.Contains(error, run.Error);
+        Assert.Equal(exitCode, run.ExitCode);
+        Assert.DoesNotContain("copy", (await host.OkAsync("list")).Out);
+    }
+
+    private Task<CliRun> MigrateAsync(params string[] options) => host.RunAsync(["migrate", _redis.Url, "copy", .. options]);
+
+    /// <summary>The expiration of the last key is the last thing that the copy asks for.</summary>
+    private void AfterCopy(Action change) => _redis.Script = command =>
+    {
+        if (command == "PTTL d")
+            change();
+        return null;
+    };
+}

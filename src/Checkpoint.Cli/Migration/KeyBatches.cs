@@ -1,0 +1,33 @@
+namespace Checkpoint.Cli.Migration;
+
+/// <summary>Groups keys into calls to a host.</summary>
+internal static class KeyBatches
+{
+    /// <summary>Of one call, unless one key is larger. The smallest hosts take that much.</summary>
+    public const int BytesMax = 512 * 1024;
+
+    private const int CountMax = 1024;
+
+    public static int BytesOf(ContentOp.Set key) => key.Id.Length + key.Data.Length;
+
+    public static IEnumerable<List<ContentOp.Set>> Of(IEnumerable<ContentOp.Set> keys)
+    {
+        List<ContentOp.Set> batch = [];
+        long bytes = 0;
+        foreach (var key in keys)
+        {
+            if (batch.Count == CountMax || (batch.Count > 0 && bytes + BytesOf(key) > BytesMax))
+            {
+                yield return batch;
+                batch = [];
+                bytes = 0;
+            }
+
+            batch.Add(key);
+            bytes += BytesOf(key);
+        }
+
+        if (batch.Count > 0)
+            yield return batch;
+    }
+}

@@ -1,0 +1,213 @@
+using Checkpoint.Protocol.Collections;
+
+namespace Checkpoint.Cli.Migration;
+
+/// <summary>
+/// Reads keys with their types and expirations. Replies count against the <c>maxmemory</c> of Redis, and could make it evict keys. So it
+/// first asks for the sizes, and then for about <see cref="ReplyBytes"/> at a time.
+/// </summary>
+internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
+{
+    private const int ReplyBytes = 256 * 1024;
+    private const int FieldsPerCommand = 1000;
+
+    /// <summary>What PTTL answers for a key without an expiration, and for an absent one.</summary>
+    private const long Forever = -1;
+
+    private const long Absent = -2;
+
+    private static readonly string TooLarge = $"a key may take {RedisKeys.ValueMaxBytes >> 20} MiB";
+
+    /// <summary>Fields can expire from Redis 7.4 on. Any other error leaves it open, so each hash is then asked.</summary>
+    private readonly bool _fieldsMayExpire =
+        redis.Call("HPTTL", "", "FIELDS", 1, "").Error?.StartsWith("ERR unknown command", StringComparison.Ordinal) != true;
+
+    /// <summary>The nanoseconds by which an expiration time may be early, because Redis tells only how long a key has left.</summary>
+    public long ExpirationError { get; private set; }
+
+    /// <summary>It leaves out the keys that are gone.</summary>
+    public IEnumerable<SourceKey> Read(IEnumerable<byte[]> names)
+    {
+        List<Key> keys = [.. names.Select(name => new Key(name))];
+        Ask(keys, key => ["TYPE", key.Name], TakeType);
+        ReadSizes([.. keys.Where(key => key.IsReadable)]);
+        foreach (var group in GroupsOf(keys))
+        {
+            if (group is [{ IsReadable: true, Size: > ReplyBytes } large])
+                ReadInChunks(large);
+            else
+                Ask(group, key => key.Type!.WholeCommand(key.Name), (key, reply) => key.Add(reply.Strings));
+            if (_fieldsMayExpire)
+                FindExpiringFields(group);
+            ReadExpirations(group);
+            foreach (var key in group.Where(key => !key.IsGone))
+                yield return key.Finish();
+        }
+    }
+
+    private static void TakeType(Key key, RedisReply reply)
+    {
+        key.Type = SourceType.Named(reply.Text);
+        key.IsGone = reply.Text == "none";
+        if (key.Type is null)
+            key.Problem = $"the type {ByteText.Of(reply.Bytes)} is not supported";
+    }
+
+    /// <summary>A key that is larger than <see cref="ReplyBytes"/> is alone in its group.</summary>
+    private static IEnumerable<List<Key>> GroupsOf(List<Key> keys)
+    {
+        List<Key> group = [];
+        long bytes = 0;
+        foreach (var key in keys)
+        {
+            if (group.Count > 0 && bytes + key.Size > ReplyBytes)
+            {
+                yield return group;
+                group = [];
+                bytes = 0;
+            }
+
+            group.Add(key);
+            bytes += key.Size;
+        }
+
+        yield return group;
+    }
+
+    /// <summary>Some services disable MEMORY. A key of unknown size is read whole, and with no other value.</summary>
+    private void ReadSizes(List<Key> keys)
+    {
+        var replies = redis.Pipeline([.. keys.Select(key => key.Type!.SizeCommand(key.Name))]);
+        foreach (var (key, reply) in keys.Zip(replies))
+            key.Size = reply.Error is not null || reply.IsNil ? ReplyBytes : reply.Number;
+    }
+
+    private void ReadInChunks(Key key)
+    {
+        var type = key.Type!;
+        long length = 0;
+        Ask([key], _ => [type.LengthCommand, key.Name], (_, reply) => length = reply.Number);
+        var step = Math.Max(1, length * ReplyBytes / key.Size);
+        if (type.HasCursor)
+        {
+            Scan(key, step);
+            return;
+        }
+
+        for (long first = 0; first < length && key.IsReadable; first += step)
+            Ask([key], _ => type.RangeCommand(key.Name, first, first + step - 1), (_, reply) => key.Add(reply.Strings));
+    }
+
+    private void Scan(Key key, long count)
+    {
+        var cursor = "0";
+        do
+        {
+            Ask([key], _ => [key.Type!.ChunkCommand, key.Name, cursor, "COUNT", count], (_, page) =>
+            {
+                cursor = page.Cursor;
+                key.Add(page.Items[1].Strings);
+            });
+        }
+        while (cursor != "0" && key.IsReadable);
+    }
+
+    /// <summary>Each round asks for some fields of every hash, so that a large hash causes no large replies.</summary>
+    private void FindExpiringFields(List<Key> keys)
+    {
+        var hashes = keys.FindAll(key => key is { IsReadable: true, Type.Type: KeyType.Hash });
+        for (var first = 0; ; first += FieldsPerCommand)
+        {
+            hashes.RemoveAll(hash => hash.Strings.Count / 2 <= first);
+            if (hashes.Count == 0)
+                return;
+            Ask(hashes, CommandOf, (hash, lives) =>
+            {
+                if (!lives.IsNil && lives.Items.Any(life => life.Number >= 0))
+                    hash.Problem = "some of its fields expire, which is not supported";
+            });
+
+            object[] CommandOf(Key hash)
+            {
+                var fields = hash.Strings.Skip(2 * first).Chunk(2).Take(FieldsPerCommand).Select(pair => pair[0]).ToList();
+                return ["HPTTL", hash.Name, "FIELDS", fields.Count, .. fields];
+            }
+        }
+    }
+
+    private void ReadExpirations(List<Key> keys)
+    {
+        var now = AisTime.Now(clock);
+        var lifeMax = (AisTime.End - 1 - now) / AisTime.NanosecondsPerMillisecond;
+        Ask(keys, key => ["PTTL", key.Name], (key, reply) =>
+        {
+            var life = reply.Number;
+            key.IsGone = life == Absent || key.Strings.Count == 0;
+            key.ExpirationTime = life == Forever ? AisTime.End : now + (Math.Min(life, lifeMax) * AisTime.NanosecondsPerMillisecond);
+        });
+        ExpirationError = Math.Max(ExpirationError, AisTime.Now(clock) - now);
+    }
+
+    /// <summary>Sends one command for each key that is still readable. A refusal becomes the key's problem.</summary>
+    private void Ask(List<Key> keys, Func<Key, object[]> commandOf, Action<Key, RedisReply> take)
+    {
+        var readable = keys.FindAll(key => key.IsReadable);
+        var replies = redis.Pipeline([.. readable.Select(commandOf)]);
+        foreach (var (key, reply) in readable.Zip(replies))
+        {
+            if (reply.Error is null)
+                take(key, reply);
+            else
+                key.Problem = $"Redis answered {reply.Error}";
+        }
+    }
+
+    /// <summary>What is known of a key so far.</summary>
+    private sealed class Key(byte[] name)
+    {
+        private long _bytesRead;
+
+        public byte[] Name => name;
+
+        public SourceType? Type { get; set; }
+
+        /// <summary>About how many bytes its value has.</summary>
+        public long Size { get; set; }
+
+        public List<byte[]> Strings { get; private set; } = [];
+
+        public long ExpirationTime { get; set; }
+
+        public bool IsGone { get; set; }
+
+        public string? Problem { get; set; } =
+            name.Length is 0 or > SectionId.LengthMaxBytes ? $"a key must have 1 to {SectionId.LengthMaxBytes} bytes" : null;
+
+        public bool IsReadable => !IsGone && Problem is null;
+
+        public void Add(IEnumerable<byte[]> strings)
+        {
+            foreach (var bytes in strings)
+            {
+                Strings.Add(bytes);
+                _bytesRead += bytes.Length;
+            }
+
+            if (_bytesRead > RedisKeys.ValueMaxBytes)
+                Problem = TooLarge;
+        }
+
+        /// <summary>It releases the strings, because the keys of one SCAN may be too large for memory together.</summary>
+        public SourceKey Finish()
+        {
+            var strings = Strings;
+            Strings = [];
+            if (Problem is not null)
+                return new(name, null, Problem);
+            var (stored, data) = Type!.Encode(strings);
+            return data.Length > RedisKeys.ValueMaxBytes
+                ? new(name, null, TooLarge)
+                : new(name, new(new(name), data, ExpirationTime) { Tag = new(stored, SectionTag.New) }, null);
+        }
+    }
+}

@@ -1,0 +1,8 @@
+namespace Checkpoint.Cli.Migration;
+
+/// <summary>One key of a Redis, as the change that stores it, or with the reason why there is none.</summary>
+internal sealed record SourceKey(byte[] Name, ContentOp.Set? Change, string? Problem)
+{
+    /// <summary>The name as reports show it.</summary>
+    public string Text => ByteText.Of(Name);
+}
