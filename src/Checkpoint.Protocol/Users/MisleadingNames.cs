@@ -8,15 +8,16 @@ namespace Checkpoint.Protocol;
 internal static partial class MisleadingNames
 {
     /// <returns>The mistake and its remedy, as words that follow the right; null if there is none.</returns>
-    public static string? MistakeIn(string name)
+    public static string? MistakeIn(RedisGrant grant)
     {
+        var name = grant.Name;
         foreach (var character in name.EnumerateRunes())
         {
             if (IsUnreadable(character))
                 return $"has the character U+{character.Value:X4} in its checkpoint's name, as pasted text may. Type the right again";
         }
 
-        if (ListInName().IsMatch(name))
+        if (grant.IsAmbiguous)
             return $"is one right, to a checkpoint named '{name}'. Spaces separate several rights";
         if (QuoteAtEnd().IsMatch(name))
             return "has a quotation mark in its checkpoint's name. Rights are not quoted";
@@ -30,10 +31,6 @@ internal static partial class MisleadingNames
         (Rune.IsWhiteSpace(character) && character.Value != ' ')
         || Rune.GetUnicodeCategory(character) == UnicodeCategory.Format
         || character == Rune.ReplacementChar;
-
-    /// <summary>A comma before an attribute, as in <c>safCkpt=a,safApp=b</c>, is no list.</summary>
-    [GeneratedRegex(@"[,; ](read|write):|,[^,=]*(,|\z)")]
-    private static partial Regex ListInName();
 
     [GeneratedRegex("""\A["'`\p{Pi}\p{Pf}\u201a\u201e]|["'`\p{Pi}\p{Pf}]\z""")]
     private static partial Regex QuoteAtEnd();

@@ -7,13 +7,16 @@ namespace Checkpoint.Protocol;
 
 /// <summary>A user's right to one checkpoint.</summary>
 /// <param name="Name">The checkpoint's name as text.</param>
-public sealed record RedisGrant(string Name, bool MayWrite)
+public sealed partial record RedisGrant(string Name, bool MayWrite)
 {
     /// <summary>The checkpoint.</summary>
     public CheckpointName Checkpoint { get; } = new(Name);
 
+    /// <summary>The name looks like a list of rights or names. A comma before an attribute, as in <c>safCkpt=a,safApp=b</c>, does not.</summary>
+    public bool IsAmbiguous => ListInName().IsMatch(Name);
+
     /// <summary>Why the name is probably not what its author meant, as a sentence; null if it looks right.</summary>
-    public string? Mistake => MisleadingNames.MistakeIn(Name) is { } mistake ? $"'{this}' {mistake}" : null;
+    public string? Mistake => MisleadingNames.MistakeIn(this) is { } mistake ? $"'{this}' {mistake}" : null;
 
     /// <summary>Reads <c>read:NAME</c> or <c>write:NAME</c>.</summary>
     /// <exception cref="FormatException">It is neither, or the checkpoint is the service's own.</exception>
@@ -31,6 +34,9 @@ public sealed record RedisGrant(string Name, bool MayWrite)
 
     /// <summary>What <see cref="Parse"/> reads.</summary>
     public override string ToString() => $"{(MayWrite ? "write" : "read")}:{Name}";
+
+    [GeneratedRegex(@"[,; ](read|write):|,[^,=]*(,|\z)")]
+    private static partial Regex ListInName();
 }
 
 /// <summary>One line of a <see cref="UsersFile"/>.</summary>
