@@ -32,7 +32,7 @@ internal sealed class RandomCommands
         "ZUNIONSTORE zk sources|g", "ZINTERSTORE zk sources|g", "ZDIFFSTORE zk sources",
 
         "LPUSH lk f|f", "RPUSH lk v|f", "RPUSH lk members", "LPUSH lk members", "LPUSHX lk f", "RPUSHX lk f|f", "LPOP lk|i", "RPOP lk|i",
-        "LMOVE lk lk e e", "RPOPLPUSH lk lk", "LSET lk i v", "LINSERT lk w f f", "LREM lk i f", "LTRIM lk i i", "LLEN lk", "LINDEX lk i",
+        "LMOVE lk lk e e", "RPOPLPUSH lk lk", "LSET lk index v", "LINSERT lk w f f", "LREM lk i f", "LTRIM lk i i", "LLEN lk", "LINDEX lk i",
         "LRANGE lk i i", "LPOS lk f|j",
     ];
 
@@ -76,6 +76,9 @@ internal sealed class RandomCommands
         ],
         ["i"] = ["0", "0", "0", "1", "2", "-1", "-1", "-1", "-3", "50", "-70", "128", "999", "far"],
         ["far"] = ["2147483647", "2147483648", "-2147483649", "4294967296", "9223372036854775807", "-9223372036854775808", "x", "", "1.0"],
+
+        // Redis 7.2 cuts the index of LSET to 32 bits.
+        ["index"] = ["0", "1", "-1", "50", "-70", "999", "2147483647", "x"],
         ["offset"] = ["0", "1", "255", "4096", "70000", "-1", "9223372036854775807", "x"],
         ["count"] = ["0", "1", "2", "-1", "-5", "130", "-300", "9999", "9223372036854775807", "-9223372036854775808", "x"],
         ["all"] = ["0", "99999", "9223372036854775807", "-1", "x"],

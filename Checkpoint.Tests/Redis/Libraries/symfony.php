@@ -30,5 +30,14 @@ $cache = new RedisTagAwareAdapter($connect(), 'symfony');
 $check($cache->invalidateTags(['fruit']), 'the tag was not invalidated');
 $check($cache->get('pear', $tagged('fruit', 'new')) === 'new', 'an invalidated item was kept');
 $check($cache->get('leek', $tagged('vegetable', 'new')) === 'old', 'an item was lost');
+
+// More items than a transaction could have before host protocol 7. The library throws nothing if the host refuses.
+$names = array_map(fn (int $number) => "item$number", range(1, 11000));
+foreach ($cache->getItems($names) as $item) {
+    $cache->saveDeferred($item->set('old')->tag('many'));
+}
+$check($cache->commit() && $cache->hasItem('item11000'), 'the items were not saved');
+$cache->invalidateTags(['many']);
+$check(!array_filter(iterator_to_array($cache->getItems($names)), fn ($item) => $item->isHit()), 'an item of a large tag was kept');
 $check($cache->clear() && !$cache->hasItem('leek'), 'the cache was not cleared');
 echo "done\n";

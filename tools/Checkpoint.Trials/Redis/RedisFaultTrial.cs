@@ -16,25 +16,34 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
     private readonly ResendHistory _resends = new();
     private readonly CollectionHistory _collections = new();
     private readonly PipelineHistory _pipelines = new();
+    private readonly AbandonedHistory _abandoned = new();
     private readonly int[] _steps = new int[ClientsPerHost * TrialSite.Hosts];
     private volatile TrialHost? _victim;
     private volatile bool _isOver;
 
+    protected override IEnumerable<string> Users => [LineOf(RedisUser.DefaultName, "redis", "abandoned")];
+
+    private double DetectionSeconds => Options.Number("detection") / 1000.0;
+
     protected override async Task RunScenarioAsync()
     {
-        await StartHostsAsync("checkpoint.faults.enabled=on");
+        await StartHostsAsync("checkpoint.faults.enabled=on", $"checkpoint.replication.detection={Options.Number("detection")}ms");
         Task[] clients = [.. _steps.Select((_, index) => RepeatAsync(index, index / ClientsPerHost, StepOf(index % ClientsPerHost)))];
         await ProgressAsync(clients);
+        for (var host = 0; host < Hosts.Count; host++)
+            await GiveUpAsync(host, TimeSpan.Zero, Patience); // Each host opens that database before the first fault.
         for (var fault = 0; fault < Options.Number("faults"); fault++)
         {
             _victim = Random.Pick(Hosts);
             var isKill = fault % 3 == 0;
+            var givingUp = GiveUpDuringFaultAsync();
             if (fault % 3 == 2)
                 await SlowLinksAsync(_victim, Random.Seconds(3, 4));
             else
-                await InterruptAsync(_victim, isKill, Random.Seconds(0.2, isKill ? 0.5 : 3));
+                await InterruptAsync(_victim, isKill, isKill ? Random.Seconds(0.2, 0.5) : Random.Seconds(0.2, 3 * DetectionSeconds));
             _victim.Continue();
             await ProgressAsync(clients);
+            await givingUp;
         }
 
         _isOver = true;
@@ -47,9 +56,10 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
             await _resends.CheckAsync(client);
             await _collections.CheckAsync(client);
             await _pipelines.CheckAsync(client);
+            await _abandoned.CheckAsync(client);
         }
 
-        Report.Say($"{Options.Number("faults")} faults: {_history}; {_expiries}; {_resends}; {_collections}; {_pipelines}; "
+        Report.Say($"{Options.Number("faults")} faults: {_history}; {_expiries}; {_resends}; {_collections}; {_pipelines}; {_abandoned}; "
             + $"{Report.Total("errors")} errors at hosts that were left alone");
     }
 
@@ -65,6 +75,35 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
         7 => _resends.NewClient(),
         _ => PipelineAsync,
     };
+
+    /// <summary>One client at each host that is left alone. It waits for more than the second after which a host takes it to have given up.</summary>
+    private Task GiveUpDuringFaultAsync() => Task.WhenAll(Enumerable.Range(0, Hosts.Count)
+        .Where(host => Hosts[host] != _victim)
+        .Select(host => GiveUpAsync(host, Random.Seconds(0.01, DetectionSeconds / 5), Random.Seconds(1.1, Math.Max(1.1, 0.8 * DetectionSeconds))))
+        .ToList());
+
+    private async Task GiveUpAsync(int host, TimeSpan delay, TimeSpan patience)
+    {
+        await PauseAsync(delay);
+        try
+        {
+            await _abandoned.GiveUpAsync(() => ConnectAsync(host), patience);
+        }
+        catch (IOException failure)
+        {
+            OnFailure(host, failure);
+        }
+    }
+
+    private void OnFailure(int host, IOException failure)
+    {
+        if (Hosts[host] == _victim || failure is GaveUpException)
+            return;
+        RedisHistory.Check(_victim is not null, $"{Hosts[host].Name} has failed a command before any fault: {failure.Message}");
+        Report.Count("errors");
+        if (Report.Total("errors") <= 10)
+            Report.Say($"  at {Hosts[host].Name}: {failure.Message}");
+    }
 
     /// <summary>The pause keeps the load of a pipeline near that of the other clients.</summary>
     private async Task PipelineAsync(RespClient client)
@@ -116,14 +155,7 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
             }
             catch (IOException failure)
             {
-                if (Hosts[host] != _victim && failure is not GaveUpException)
-                {
-                    RedisHistory.Check(_victim is not null, $"{Hosts[host].Name} has failed a command before any fault: {failure.Message}");
-                    Report.Count("errors");
-                    if (Report.Total("errors") <= 10)
-                        Report.Say($"  at {Hosts[host].Name}: {failure.Message}");
-                }
-
+                OnFailure(host, failure);
                 await PauseAsync(Wait.Interval);
             }
         }
