@@ -52,6 +52,7 @@ public sealed class RedisLargeCommandTests : IAsyncLifetime
     }
 
     [Theory(DisplayName = "A script or one DEL deletes 200,000 keys in one commit")]
+    [Trait("Category", "Long")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Deleted(bool byScript)

@@ -239,6 +239,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
     public void OnAdopted()
     {
         _ahead.Clear();
+        _priority.OnAdopted();
         foreach (var replica in replicas.Active)
             while (replica.Incoming.TryDequeue(out var incoming))
                 Forget(incoming);

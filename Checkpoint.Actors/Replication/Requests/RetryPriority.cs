@@ -18,7 +18,7 @@ internal sealed class RetryPriority
     public const long Duration = 250 * AisTime.NanosecondsPerMillisecond;
 
     /// <summary>Nanoseconds more for each of its conditions, since it has to read them again.</summary>
-    public const long DurationPerCondition = 40_000;
+    public const long DurationPerCondition = 80_000;
 
     private readonly Dictionary<IncarnationId, Holder> _holders = [];
 
@@ -53,6 +53,9 @@ internal sealed class RetryPriority
             _holders.Remove(incarnation);
         }
     }
+
+    /// <summary>A holder's host may be gone.</summary>
+    public void OnAdopted() => _holders.Clear();
 
     public void Tick(long now)
     {

@@ -206,10 +206,6 @@ internal sealed class Database(
 
     private static void Answer(List<Work> done) => done.ForEach(static work => work.SetResult(work.Finish()));
 
-    /// <summary>A run of very many keys takes seconds, so it cannot afford many conflicts.</summary>
-    private static bool NeedsPriority(Batch batch, Keyspace keys) =>
-        keys.HasChanges && batch.Conflicts >= (keys.Count > ContentOp.Transaction.CountMax ? 1 : ConflictsBeforePriority);
-
     /// <returns>True if nothing else waits. The queue has then stopped, so this thread is free for the replies.</returns>
     private bool Take(List<Work> done)
     {
@@ -334,9 +330,10 @@ internal sealed class Database(
                 return false;
             }
 
-            var transaction = keys.ToTransaction() with { AsksPriority = NeedsPriority(batch, keys) };
+            var asksPriority = keys.HasChanges && (keys.IsLarge || batch.Conflicts >= ConflictsBeforePriority);
+            var transaction = keys.ToTransaction() with { AsksPriority = asksPriority };
             await memory.MakeRoomAsync(handle, transaction, keys);
-            batch.HasAskedPriority = transaction.AsksPriority;
+            batch.HasAskedPriority = asksPriority;
             commit = handle.CommitAsync(transaction);
             if (MayOverlap(batch))
                 BeginOverlap(batch, commit, keys);

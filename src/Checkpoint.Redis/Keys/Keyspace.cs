@@ -28,6 +28,9 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
 
     private const int LookupsMax = 6;
 
+    /// <summary>Each waits for a millisecond at most.</summary>
+    private const int PeekAttemptsMax = 100;
+
     /// <summary>Stands for the state that the lookup has seen.</summary>
     private const long FetchedState = -1;
 
@@ -38,6 +41,12 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     private readonly List<ChannelMessage> _messages = [];
     private long? _state;
     private bool _hasSeenSeveralStates;
+
+    /// <summary>A key was read as this host has committed it, although it may have changed.</summary>
+    private bool _hasGuessed;
+
+    /// <summary>A read was answered wrongly, so the run's results are void.</summary>
+    private bool _hasMissed;
 
     /// <summary>The same for all commands of the run.</summary>
     public long Now => now;
@@ -59,8 +68,8 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     /// <summary>Of the <see cref="Work"/> that is running.</summary>
     public WorkRun Current { get; set; } = null!;
 
-    /// <summary>A read was answered wrongly, so the run's results are void.</summary>
-    public bool HasMissed { get; private set; }
+    /// <summary>It takes seconds, so it should not have to be repeated.</summary>
+    public bool IsLarge => Count > ContentOp.Transaction.CountMax;
 
     public bool HasChanges
     {
@@ -78,8 +87,11 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
 
     public bool NeedsCommit => HasOverdueKey || HasChanges;
 
-    /// <summary>A commit validates the reads. Without one, they must all be of one state.</summary>
-    public bool NeedsLookup => HasMissed || (_hasSeenSeveralStates && !NeedsCommit);
+    /// <summary>
+    /// A commit validates the reads. Without one, they must all be of one state. A guess is likely to make the commit fail, which is still
+    /// cheaper than a second large run.
+    /// </summary>
+    public bool NeedsLookup => _hasMissed || (_hasGuessed && !IsLarge) || ((_hasSeenSeveralStates || _hasGuessed) && !NeedsCommit);
 
     /// <summary>By which the patches of <see cref="ToTransaction"/> make their sections longer. A removal is free, even if a page moves.</summary>
     public long PatchGrowth { get; private set; }
@@ -96,7 +108,7 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     }
 
     /// <summary>For the key's existence, type and expiration. A run of very many keys would spend its limit on bytes that it does not need.</summary>
-    public Key Find(byte[] name) => Load(name, Count < ContentOp.Transaction.CountMax ? PeekBytes : 0);
+    public Key Find(byte[] name) => Load(name, IsLarge ? 0 : PeekBytes);
 
     /// <summary>For the key's whole value too, of whatever type.</summary>
     public Key Read(byte[] name)
@@ -253,8 +265,9 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
         {
             var state = FetchedState;
             var found = fetched?.At(id, 0) ?? handle.TryLookup(id, bytes, out state);
-            HasMissed |= found is null;
-            found ??= handle.TryPeek(id, 0, bytes);
+            _hasGuessed |= found is null;
+            found ??= TryPeek(id, 0, bytes);
+            _hasMissed |= found is null;
             _hasSeenSeveralStates |= (_state ??= state) != state;
             Charge(found?.Data.Length ?? 0);
             key = Add(Key.Of(id, found ?? new(SectionFacts.Absent, default)));
@@ -295,7 +308,7 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
             return;
         }
 
-        HasMissed = true;
+        _hasMissed = true;
         Current.UnfetchedBytes += size + Reply.HeadBytes;
         key.Delete();
     }
@@ -324,15 +337,25 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
             return range.Data;
         if (TryPeek(key, offset, length) is { } data)
             return data;
-        HasMissed = true;
+        _hasMissed = true;
         throw new MissingPageException();
     }
 
     /// <returns>Null unless this host has the section in the state that the run has read before.</returns>
     private ReadOnlyMemory<byte>? TryPeek(Key key, long offset, int length)
     {
-        if (handle.TryPeek(key.Id, offset, length) is { } found && found.Facts.Sequence == key.Stored!.Value.Sequence)
+        if (TryPeek(key.Id, offset, length) is { } found && found.Facts.Sequence == key.Stored!.Value.Sequence)
             return found.Data;
         return null;
+    }
+
+    /// <summary>Among thousands of reads, one is sure to find the host busy for a moment.</summary>
+    private FoundSection? TryPeek(SectionId id, long offset, int length)
+    {
+        var attempts = Count > Batch.CountMax && !_hasMissed ? PeekAttemptsMax : 1;
+        FoundSection? found = null;
+        for (; attempts > 0 && found is null; attempts--)
+            found = handle.TryPeek(id, offset, length);
+        return found;
     }
 }

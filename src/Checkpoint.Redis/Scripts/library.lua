@@ -56,8 +56,11 @@ end
 local tables = { getn = rawlen }
 
 function tables.insert(list, ...)
+  if select('#', ...) == 1 then
+    rawset(list, rawlen(list) + 1, ...)
+    return
+  end
   local position, value = ...
-  if select('#', ...) == 1 then position, value = rawlen(list) + 1, position end
   for index = rawlen(list), whole(position), -1 do rawset(list, index + 1, rawget(list, index)) end
   rawset(list, whole(position), value)
 end

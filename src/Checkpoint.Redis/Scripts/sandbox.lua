@@ -3,7 +3,7 @@
 local make_library, make_patterns, make_bit = ...
 local host_spend, host_call, host_sha1, host_search, host_encode, host_decode, host_missing, null = select(4, ...)
 
-local HOOK_INTERVAL = 100
+local HOOK_INTERVAL = 1000
 
 -- From here on every instruction fails, so pcall does not save the script.
 local function stop()
