@@ -2,7 +2,8 @@ namespace Checkpoint;
 
 /// <summary>
 /// Conditions on sections of one checkpoint, and changes that <see cref="ICheckpoint.CommitAsync"/> makes in one update if they all hold.
-/// It may have 10,240 of each, and one change for each section. Its methods return the transaction itself. Not thread-safe.
+/// It may have 262,144 of each (10,240 before host protocol 7), and one change for each section.
+/// Its methods return the transaction itself. Not thread-safe.
 /// </summary>
 public sealed class CheckpointTransaction
 {
