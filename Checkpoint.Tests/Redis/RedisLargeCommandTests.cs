@@ -1,4 +1,5 @@
 using Checkpoint.Protocol;
+using Checkpoint.Tests.Cluster;
 using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
@@ -65,6 +66,23 @@ public sealed class RedisLargeCommandTests : IAsyncLifetime
         Assert.Equal(byScript ? "$(nil)" : ":200001", $"{reply}");
         Assert.Equal(200_001, Assert.Single(_cluster.Hosts[0].Commits).Changes.Count);
         Assert.Equal(":0", await _client.SayAsync("DBSIZE"));
+    }
+
+    [Fact(DisplayName = "A large command asks for priority at once, and marks its retry as such even if nothing is left to change")]
+    public async Task Priority()
+    {
+        await FillAsync(_client, 10_241);
+        _cluster.Hosts[0].Commits.Clear();
+        var release = new TaskCompletionSource();
+        _cluster.Hosts[0].CommitDelay = release.Task;
+        var invalidating = _client.CallAsync("EVAL", Invalidate, "1", "tag", Prefix);
+        await Eventually.TrueAsync("the commit begins", () => Task.FromResult(!_cluster.Hosts[0].Commits.IsEmpty));
+
+        _cluster.Content["zero"].Execute(new SessionProtocol.Change(0, new ContentOp.DeleteSection("tag")));
+        release.SetResult();
+
+        Assert.True((await invalidating).IsNil);
+        Assert.Equal([(true, false), (true, true)], _cluster.Hosts[0].Commits.Select(commit => (commit.AsksPriority, commit.IsEmpty)));
     }
 
     [Fact(DisplayName = "Before protocol 7 a command on more than 10,240 keys is refused, with the advice to upgrade")]

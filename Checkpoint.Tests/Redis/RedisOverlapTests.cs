@@ -56,9 +56,10 @@ public sealed class RedisOverlapTests : IDisposable
     }
 
     [Theory(DisplayName = "A write of a client that has given up does not replace a later one, although its commit is late")]
-    [InlineData("SET n later", "$later")]
-    [InlineData("FLUSHDB", "$(nil)")]
-    public async Task Abandoned(string later, string value)
+    [InlineData("SET n later", "+OK", "$later")]
+    [InlineData("DEL n", ":1", "$(nil)")]
+    [InlineData("FLUSHDB", "+OK", "$(nil)")]
+    public async Task Abandoned(string later, string answer, string value)
     {
         var impatient = await ConnectAsync();
         var release = await HoldFullCommitAsync(impatient, command: "SET n 0");
@@ -70,7 +71,7 @@ public sealed class RedisOverlapTests : IDisposable
         await PassTimeAsync();
         release.SetResult();
 
-        Assert.Equal("+OK", await reply);
+        Assert.Equal(answer, await reply);
         await Eventually.TrueAsync("the late commit ends", async () => !(await other.SayAsync("CLIENT LIST")).Contains("cmd=append"));
         Assert.Equal(value, await other.SayAsync("GET n"));
     }

@@ -34,6 +34,7 @@ public sealed class RedisRefusalTests : IAsyncLifetime
     [InlineData("EVAL string.rep('x',1e9) 0", "eval", "script-memory-max")]
     [InlineData("EVAL pcall(function()return(coroutine)end) 0", "eval", "no coroutine")]
     [InlineData("EVAL redis.setresp(3) 0", "eval", "no redis.setresp")]
+    [InlineData("WATCH k; SELECT 1; MULTI; EXEC", "exec", "another database")]
     [InlineData("SELECT 2", "select", "out of range")]
     [InlineData("CONFIG SET maxmemory 1", "config|set", "knows only")]
     [InlineData("CONFIG SET notify-keyspace-events Egx", "config|set", "only keyspace events")]
@@ -76,9 +77,9 @@ public sealed class RedisRefusalTests : IAsyncLifetime
     public async Task Ordinary()
     {
         var replies = await _client.SayAsync(
-            "SET k v; INCR k; LPUSH k x; GET; SELECT 16; EVALSHA x 0; EVAL return(typo) 0; CONFIG SET notify-keyspace-events Ex");
+            "SET k v; INCR k; LPUSH k x; GET; SELECT 16; EVALSHA x 0; EVAL return(typo) 0; EVAL table.unpack() 0; CONFIG SET notify-keyspace-events Ex");
 
-        Assert.Matches(@"^\+OK(; -[^;]*){6}; \+OK$", replies);
+        Assert.Matches(@"^\+OK(; -[^;]*){7}; \+OK$", replies);
         Assert.Empty(_cluster.Refusals);
     }
 

@@ -147,7 +147,8 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
 
         // Only this host's clock ends a section. So no condition holds on one that is due here, and another host can ask whether it is.
         var expiry = verdict is null ? replica.Pending!.ExpiryBefore(transaction, context.Wall, context.Options.BatchMax) : verdict.Value.Expiry;
-        if (_priority.MustYield(replica.Id, session, transaction) || (expiry is not null && _priority.MustYield(replica.Id, expiry)))
+        var isRetry = _priority.ExpiryTimeOf(replica.Id, session, transaction) is not null;
+        if (_priority.MustYield(replica.Id, session, transaction) || (expiry is not null && !isRetry && _priority.MustYield(replica.Id, expiry)))
             return (new(AisStatus.TryAgain, "nothing was applied: another session is retrying a transaction on these sections"), null);
         if (expiry is not null)
             replica.Orderer!.Order(new LogBody.Content(expiry, default, 0, 0));

@@ -47,7 +47,7 @@ internal sealed class RetryPriority
             var until = now + Duration + (DurationPerCondition * transaction.Conditions.Count);
             _holders[incarnation] = holder ?? new(session, [.. transaction.Conditions.Select(condition => condition.Id)], until, expiryTime);
         }
-        else if (holder?.Session == session && (holder.ExpiryTime is null || expiryTime is not null || !transaction.IsEmpty))
+        else if (holder?.Session == session && (holder.ExpiryTime is null || transaction.AsksPriority || !transaction.IsEmpty))
         {
             // A short read of the same session, which only asks whether a section has expired, is not the retry of a long transaction.
             _holders.Remove(incarnation);

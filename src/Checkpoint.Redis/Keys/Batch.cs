@@ -18,7 +18,7 @@ internal sealed class Batch(List<Work> works)
 
     public int Conflicts { get; set; }
 
-    /// <summary>Its last commit has asked for priority.</summary>
+    /// <summary>One of its commits has asked for priority, and so all later ones do.</summary>
     public bool HasAskedPriority { get; set; }
 
     public bool WasRefused { get; set; }

@@ -119,7 +119,7 @@ internal sealed class Database(
         if (!_check.IsCompleted)
             return;
         if (memory.Excess > 0 && host.HasLease)
-            _check = TrimAsync();
+            _check = Task.Run(TrimAsync);
         else if (Current is { } handle)
             _check = handle.CheckAsync();
     }
@@ -319,10 +319,6 @@ internal sealed class Database(
         try
         {
             var keys = await RunUntilReadAsync(batch, handle);
-
-            // A session that has priority gives it back with its next transaction, even an empty one.
-            if (!keys.NeedsCommit && !batch.HasAskedPriority)
-                return true;
             if (batch.IsQueued && _inFlight.LastChanging(keys.Ids) is { } earlier)
             {
                 // The batch of that commit reports its failure.
@@ -330,7 +326,10 @@ internal sealed class Database(
                 return false;
             }
 
-            var asksPriority = keys.HasChanges && (keys.IsLarge || batch.Conflicts >= ConflictsBeforePriority);
+            // A session that has priority gives it back with its retry, even an empty one.
+            if (!keys.NeedsCommit && !batch.HasAskedPriority)
+                return true;
+            var asksPriority = batch.HasAskedPriority || (keys.HasChanges && (keys.IsLarge || batch.Conflicts >= ConflictsBeforePriority));
             var transaction = keys.ToTransaction() with { AsksPriority = asksPriority };
             await memory.MakeRoomAsync(handle, transaction, keys);
             batch.HasAskedPriority = asksPriority;

@@ -57,6 +57,7 @@ internal ref struct JsonDecoder(Lua lua, LuaValues values, Action<double> spend)
         else if (_token.Name is not ("T_STRING" or "T_NUMBER" or "T_BOOLEAN" or "T_NULL"))
             throw Unexpected("value");
         values.CheckMemory();
+        spend(0); // That may have collected garbage, which takes time.
     }
 
     private void PushTable(int depth, bool isObject)

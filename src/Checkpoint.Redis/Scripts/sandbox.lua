@@ -3,7 +3,7 @@
 local make_library, make_patterns, make_bit = ...
 local host_spend, host_call, host_sha1, host_search, host_encode, host_decode, host_missing, null = select(4, ...)
 
-local HOOK_INTERVAL = 1000
+local HOOK_INTERVAL = 100
 
 -- From here on every instruction fails, so pcall does not save the script.
 local function stop()
@@ -74,17 +74,24 @@ globals.redis = {
 }
 
 -- Redis has these too. The operator is told of a script that looks for one, because its client may swallow the error.
-local MISSING = { cmsgpack = true, struct = true, coroutine = true, loadstring = true, load = true, collectgarbage = true, gcinfo = true, os = true }
+local MISSING = {}
+for name in string.gmatch([[
+  cmsgpack struct coroutine loadstring load collectgarbage gcinfo os
+  redis.setresp redis.set_repl redis.acl_check_cmd redis.breakpoint redis.debug
+  cjson.new cjson.encode_sparse_array cjson.encode_max_depth cjson.decode_max_depth cjson.encode_number_precision
+  cjson.encode_keep_buffer cjson.encode_invalid_numbers cjson.decode_invalid_numbers
+  table.maxn table.foreach table.foreachi string.gfind string.dump math.frexp math.ldexp math.mod math.sinh math.cosh math.tanh
+]], '%S+') do MISSING[name] = true end
 
--- The same holds for a function that a library lacks.
+local function report_missing(prefix, name)
+  if type(name) == 'string' and MISSING[prefix .. name] then checked(host_missing(prefix .. name)) end
+end
+
 local metatables = {}
 for library, members in next, globals do
-  metatables[library] = type(members) == 'table' and {
-    __metatable = library,
-    __index = function(_, name)
-      if type(name) == 'string' and #name <= 32 and not string.find(name, '[^%l_]') then checked(host_missing(library .. '.' .. name)) end
-    end,
-  }
+  if type(members) == 'table' then
+    metatables[library] = { __metatable = library, __index = function(_, name) report_missing(library .. '.', name) end }
+  end
 end
 
 local environment = {
@@ -92,7 +99,7 @@ local environment = {
   __index = function(own, name)
     local value = globals[name]
     if value == nil then
-      if MISSING[name] then checked(host_missing(name)) end
+      report_missing('', name)
       error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
     elseif type(value) == 'table' then
       local copy = {}

@@ -7,6 +7,7 @@ internal sealed class Multi(Client client, int maxBytes)
     private List<(KeyCommand Command, byte[][] Arguments)>? _queued;
     private List<(byte[] Key, SectionPosition? Position)> _watched = [];
     private long _arguments;
+    private int? _watchedDatabase;
     private bool _hasFailed;
     private bool _hasFailedWatch;
 
@@ -41,6 +42,7 @@ internal sealed class Multi(Client client, int maxBytes)
     {
         _queued = null;
         _watched = [];
+        _watchedDatabase = null;
         _hasFailedWatch = false;
         _arguments = 0;
         Bytes = 0;
@@ -63,6 +65,7 @@ internal sealed class Multi(Client client, int maxBytes)
             return Reply.Ok;
         });
         _watched.AddRange(found);
+        _watchedDatabase ??= client.Selected;
         _hasFailedWatch = hadFailed || reply is Reply.Error;
         return reply;
     }
@@ -71,6 +74,8 @@ internal sealed class Multi(Client client, int maxBytes)
     {
         if (_queued is not { } queued)
             return new Reply.Error("ERR EXEC without MULTI");
+        if (_watchedDatabase is { } database && database != client.Selected)
+            client.Statistics.OnError([[.. "exec"u8]], new("ERR EXEC aborts, because keys of another database are watched", ErrorKind.Refusal));
         var (watched, caller, hasFailed) = (_watched, client.Caller, _hasFailed || _hasFailedWatch);
         Reset();
         if (hasFailed)

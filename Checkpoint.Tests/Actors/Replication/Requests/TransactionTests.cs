@@ -82,6 +82,22 @@ public sealed class TransactionTests
         }
     }
 
+    [Fact(DisplayName = "The retry of a long transaction ends its priority, even if it is short and changes nothing")]
+    public void Short_retry()
+    {
+        var loser = SessionId.New(isRelayed: false);
+        var conditions = Names(1000).ConvertAll(name => new SectionCondition(name, 99));
+        Assert.Equal(AisStatus.FailedOperation, AsLoser(new(conditions, [Set("0")])));
+        Assert.Equal(AisStatus.TryAgain, Commit(Set("1")));
+
+        Assert.Equal(AisStatus.Ok, AsLoser(new([new("0", SectionCondition.Absent)], [])));
+
+        Assert.Equal(AisStatus.Ok, Commit(Set("1")));
+
+        AisStatus AsLoser(ContentOp.Transaction transaction) => _pump.Ask<ReplicaAgentProtocol.ChangeAnswer>(
+            1, (number, deadline) => new ReplicaAgentProtocol.Change(number, _checkpoint, loser, 1, transaction with { AsksPriority = true }, deadline)).Status;
+    }
+
     [Fact(DisplayName = "Only protocol 7 has transactions of more than 10,240 conditions or changes")]
     public void Long_needs_protocol_7()
     {
