@@ -117,6 +117,7 @@ public sealed class RedisScriptTests : IDisposable
     [InlineData("return {('a\\0b'):find('%z')}", "*[:2, :2]")]
     [InlineData("return tostring(9223372036854775807 + 1)", "$9.2233720368548e+18")]
     [InlineData("return tostring('4294967296' * '4294967296')", "$1.844674407371e+19")]
+    [InlineData("return math.max(-0, -1) .. math.ceil(-0.5)", "$-0-0")]
     [InlineData("local remainder = 1 % 0 return remainder ~= remainder", ":1")]
     public async Task Version(string script, string reply)
     {

@@ -8,7 +8,7 @@ local function text(value)
 end
 
 local function float(value)
-  return value and value + 0.0
+  return value and value * 1.0
 end
 
 local function whole(value)
