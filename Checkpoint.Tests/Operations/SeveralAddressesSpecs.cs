@@ -16,7 +16,7 @@ public sealed class SeveralAddressesSpecs : IAsyncLifetime
     private static readonly string[] Names = ["ckpt-a.example", "ckpt-b.example"];
 
     private readonly HostCluster _cluster = HostCluster.Of(2);
-    private readonly IReadOnlyList<int> _linkPorts = HostCluster.FreePorts(2);
+    private readonly int[] _linkPorts = HostCluster.FreePorts(2);
     private readonly List<DroppingPort> _dropping = [];
 
     public Task InitializeAsync()

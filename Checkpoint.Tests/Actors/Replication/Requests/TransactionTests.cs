@@ -62,7 +62,7 @@ public sealed class TransactionTests
     [Theory(DisplayName = "A transaction that is checked in slices is applied whole, or is refused with the index of its fault")]
     [InlineData(0)]
     [InlineData(1)]
-    public void Long(int host)
+    public void Sliced(int host)
     {
         var names = Names(20_000);
         var absent = names.ConvertAll(name => new SectionCondition(name, SectionCondition.Absent));
