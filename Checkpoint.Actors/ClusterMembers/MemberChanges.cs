@@ -14,7 +14,10 @@ internal static class MemberChanges
     /// <summary>Departed members count too, so this bounds the size of a log in which many relays come and go at once.</summary>
     private const int MembersMax = 4 * RelaysMax;
 
-    /// <summary>Once a relay has joined, each view of the hosts has so many numbers. So no number is used twice, even if all hosts restart.</summary>
+    /// <summary>
+    /// Each view of the hosts has so many numbers. The log does not outlive the hosts, and the views do, so the numbers still rise after all
+    /// hosts have restarted.
+    /// </summary>
     private const long NumbersPerView = 1_000_000;
 
     /// <param name="hosts">Has all hosts of the view.</param>
@@ -35,7 +38,8 @@ internal static class MemberChanges
         if (staying.Count == before.Count && newHosts.Count == 0 && newRelays.Count == 0)
             return null;
 
-        var followsViews = log.Last < view.Number && newRelays.Count == 0;
+        // Earlier protocols use the view's own number until a relay has joined.
+        var followsViews = view.Protocol < ProtocolFor.RisingMemberViews && log.Last < view.Number && newRelays.Count == 0;
         var number = followsViews ? view.Number : Math.Max(log.Last + 1, view.Number * NumbersPerView);
         var leaving = before.Except(staying).ToHashSet();
         var members = log.Members.Select(member => leaving.Contains(member) ? member with { Until = number } : member).ToList();

@@ -34,6 +34,25 @@ public sealed class MemberHistoryTests
         Assert.Null(_hosts[B].History.TickAfter);
     }
 
+    [Theory(DisplayName = "From protocol 7 on, the number rises with each change, also across a restart of all hosts after a relay had joined")]
+    [InlineData(6, false)]
+    [InlineData(7, true)]
+    public void Rising(int protocol, bool rises)
+    {
+        _protocol = protocol;
+        Start(1, A);
+        var first = Next(A, 0)!.View;
+        _hosts[A].Relays.AddControl("control", Relay);
+        Run();
+        var withRelay = Next(A, 0)!.View;
+
+        _hosts.Clear();
+        Start(2, B);
+
+        Assert.True(withRelay > first);
+        Assert.Equal(rises, Next(B, 0)!.View > withRelay);
+    }
+
     [Fact(DisplayName = "A view is reported once it serves and all its hosts are known")]
     public void Unknown_hosts()
     {

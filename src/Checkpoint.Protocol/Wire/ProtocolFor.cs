@@ -37,6 +37,9 @@ public static class ProtocolFor
     /// <summary>Transactions with more conditions or changes than <see cref="ContentOp.Transaction.CountMax"/>.</summary>
     public const int LargeTransactions = 7;
 
+    /// <summary>The view numbers of the membership do not fall when all hosts restart.</summary>
+    public const int RisingMemberViews = 7;
+
     /// <summary>A host that speaks it can be asked for its refusals of Redis commands, whatever the protocol of its view is.</summary>
     public const int RedisRefusals = 7;
 }
