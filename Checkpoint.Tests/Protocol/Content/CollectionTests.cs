@@ -121,6 +121,21 @@ public sealed class CollectionTests
             list => Assert.Equal(Enumerable.Reverse(plain), list.Range(0, list.Count, isReversed: true).Select(TextOf)));
     }
 
+    [Fact(DisplayName = "A paged list that loses all but one element in one command is a valid tree of one node")]
+    public void Trimmed()
+    {
+        var list = (ElementList)CollectionValue.Empty(KeyType.List);
+        for (var number = 0; number < 2000; number++)
+            list.Insert(number, BytesOf($"{number}"));
+        Store(list);
+        var stored = (ElementList)CollectionValue.Open(_stored, _section);
+
+        stored.RemoveRange(1, 1999);
+
+        stored.Verify();
+        Assert.Equal(["0"], stored.Range(0, stored.Count).Select(TextOf));
+    }
+
     [Fact(DisplayName = "Pages keep their bytes, so that later releases can open them")]
     public void Pinned()
     {
