@@ -29,8 +29,9 @@ public sealed class RedisComparisonSpecs(ITestOutputHelper output) : IAsyncLifet
 
     public async Task InitializeAsync()
     {
+        // A script may read a large value hundreds of times, and Redis does not limit its memory.
         for (var host = 0; host < Hosts; host++)
-            await _cluster.StartAsync(host);
+            await _cluster.StartAsync(host, "checkpoint.redis.script-memory-max=256MiB");
     }
 
     public async Task DisposeAsync()

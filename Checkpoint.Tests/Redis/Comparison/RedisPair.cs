@@ -64,7 +64,7 @@ internal sealed partial class RedisPair(RespClient ours, RespClient theirs, Repl
     {
         var our = await ScanAsync(ours, command);
         var their = await ScanAsync(theirs, command);
-        Func<string, string, bool> areSameValue = command[0] == "ZSCAN" ? rules.AreSameScore : string.Equals;
+        Func<string, string, bool> areSameValue = command[0] == "ZSCAN" ? ReplyRules.AreSameNumber : string.Equals;
         var isSame = our.Keys.SequenceEqual(their.Keys) && our.Values.Zip(their.Values, areSameValue).All(same => same);
         Check(isSame, command, string.Join(", ", our), string.Join(", ", their));
     }

@@ -1,11 +1,12 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>Decides whether a reply is that of Redis. Replies must be equal, except for what Redis leaves open and what REDIS.md lists.</summary>
 /// <param name="isOld">The oracle is Redis 7.0, and not 7.2.</param>
-internal sealed class ReplyRules(bool isOld)
+internal sealed partial class ReplyRules(bool isOld)
 {
     /// <summary>What Redis 7.0 lacks, or answers differently from 7.2.</summary>
     public bool Admits(string[] command) => !isOld || command switch
@@ -36,6 +37,7 @@ internal sealed class ReplyRules(bool isOld)
             ["INFO" or "MEMORY" or "COMMAND" or "SLOWLOG", ..] or ["CLIENT", "ID" or "INFO" or "LIST"] => true,
             [['Z', ..], ..] => AreEqual(ours, theirs, AreSameScore),
             ["EVAL", var script, ..] when script.Contains("'echo'", StringComparison.Ordinal) => AreEqual(ours, theirs, AreSameScore),
+            ["EVAL", ..] => AreEqual(ours, theirs, (our, their) => SignOfZero().Replace(our, "") == SignOfZero().Replace(their, "")),
             _ => AreEqual(ours, theirs, string.Equals),
         };
     }
@@ -44,14 +46,19 @@ internal sealed class ReplyRules(bool isOld)
     public bool AreSame(List<string[]> commands, RespValue ours, RespValue theirs) =>
         ours.Items?.Count == theirs.Items?.Count && commands.Zip(ours.Items!, theirs.Items!).All(one => AreSame(one.First, one.Second, one.Third));
 
+    /// <summary>For ZSCAN, in which Redis prints the scores of a large set in another format than elsewhere.</summary>
+    public static bool AreSameNumber(string ours, string theirs) => ours == theirs || (NumberOf(ours) is { } number && number == NumberOf(theirs));
+
     /// <summary>Redis may print a sign before 0, and a digit more than a number needs. Before 7.2 it always prints 17 digits.</summary>
-    public bool AreSameScore(string ours, string theirs)
+    private bool AreSameScore(string ours, string theirs)
     {
-        if (ours == theirs)
-            return true;
         var mayDiffer = isOld || theirs == "-0" || theirs.Count(char.IsAsciiDigit) >= 16;
-        return mayDiffer && NumberOf(ours) is { } number && number == NumberOf(theirs);
+        return mayDiffer ? AreSameNumber(ours, theirs) : ours == theirs;
     }
+
+    /// <summary>Lua 5.1 keeps one constant for 0 and -0, so the sign depends on which of them comes first in a function.</summary>
+    [GeneratedRegex(@"-(?=0(?!\.0*[1-9]))")]
+    private static partial Regex SignOfZero();
 
     private static double? NumberOf(string text) => double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
