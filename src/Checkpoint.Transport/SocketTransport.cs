@@ -150,6 +150,10 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
             await stream.DisposeAsync().ConfigureAwait(false);
             return new ConnectionProbe(ProbeOutcome.Admitted);
         }
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.TooManyOpenSockets or SocketError.NoBufferSpaceAvailable)
+        {
+            throw; // This process could make no socket, which says nothing about the other side.
+        }
         catch (Exception e) when (Fails(e) && !stop.IsCancellationRequested)
         {
             var outcome = heard is null ? ProbeOutcome.Absent
