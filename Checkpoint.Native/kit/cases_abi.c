@@ -4,7 +4,7 @@
 #define KIT_NAME_OF(name, parameters, arguments) "saCkpt" #name,
 #define COMMON_NAMES KIT_COMMON_CALLS(KIT_NAME_OF) "saCkptSectionCreate"
 
-KIT_CASE_REMARKED(ABI_01, "ABI-01", KIT_S | KIT_VACUOUS, KIT_DEFAULT_SECONDS,
+KIT_CASE_REMARKED(ABI_01, "ABI-01", KIT_S | KIT_VACUOUS | KIT_OF_BOTH, KIT_DEFAULT_SECONDS,
                   "the library exports the functions of its family, under the family's version node, and nothing else", "reads the file and calls nothing") {
     if (kit_is_so3())
         KIT_EXPECT_EXPORTS("OPENAIS_CKPT_B.01.01", COMMON_NAMES);
@@ -50,7 +50,7 @@ static void only_openais(void) {
         kit_not_applicable("about libraries of the B.01.01 family (.so.3)");
 }
 
-KIT_CASE(ABI_04, "ABI-04", KIT_S, "StatusGet of the openais family writes 56 bytes, memoryUsed as 32 bits at 52, and no byte more") {
+KIT_CASE(ABI_04, "ABI-04", KIT_S | KIT_OF_OPENAIS, "StatusGet of the openais family writes 56 bytes, memoryUsed as 32 bits at 52, and no byte more") {
     only_openais();
     _Alignas(16) unsigned char area[192];
     SaUint32T used;
@@ -60,7 +60,7 @@ KIT_CASE(ABI_04, "ABI-04", KIT_S, "StatusGet of the openais family writes 56 byt
     status_into(kit_guarded(56), 56, 0, 56);
 }
 
-KIT_CASE(ABI_05, "ABI-05", KIT_S, "SectionCreate of the openais family takes 32 bits of size and ignores what else the register holds") {
+KIT_CASE(ABI_05, "ABI-05", KIT_S | KIT_OF_OPENAIS, "SectionCreate of the openais family takes 32 bits of size and ignores what else the register holds") {
     only_openais();
     SaCkptSectionCreateStandardFn create = NULL;
     void *symbol = kit_vendor_symbol("saCkptSectionCreate");
@@ -72,8 +72,8 @@ KIT_CASE(ABI_05, "ABI-05", KIT_S, "SectionCreate of the openais family takes 32 
     kit_expect_content(f.h, "s", "12345", 5);
 }
 
-KIT_LEFT_OUT(ABI_06, "ABI-06", KIT_S, "a program linked against an openais library loads without a message about versions",
+KIT_LEFT_OUT(ABI_06, "ABI-06", KIT_S | KIT_OF_OPENAIS, "a program linked against an openais library loads without a message about versions",
              "needs a linker at hand: Checkpoint.Native/tests/openais-linked.sh, beside the kit");
-KIT_LEFT_OUT(ABI_08, "ABI-08", KIT_S, "no finding under AddressSanitizer, UndefinedBehaviorSanitizer and valgrind",
+KIT_LEFT_OUT(ABI_08, "ABI-08", KIT_S | KIT_OWN, "no finding under AddressSanitizer, UndefinedBehaviorSanitizer and valgrind",
              "not a case but a way to run all of them: tools/Checkpoint.Trials/conformance.sh with --asan or --valgrind");
 KIT_LEFT_OUT(ABI_16, "ABI-16", KIT_S, "reserved", "the specification's list reserves the number and states no rule");

@@ -32,7 +32,7 @@ static void *leave_and_end(void *given) {
     pthread_exit(NULL);
 }
 
-KIT_CASE(ABI_19, "ABI-19", KIT_S, "a callback may be left by longjmp, as by a C++ exception: Dispatch works again, the thread can end, and Finalize is OK") {
+KIT_CASE(ABI_19, "ABI-19", KIT_S | KIT_OWN, "a callback may be left by longjmp, as by a C++ exception: Dispatch works again, the thread can end, and Finalize is OK") {
     struct kit_f f = KIT_F();
     kit_on_callback = leave;
     kit_thread_join(kit_thread_start(leave_and_end, &f), 15000);

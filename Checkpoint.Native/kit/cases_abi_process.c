@@ -50,7 +50,7 @@ static void expect_own_handlers(void) {
     }
 }
 
-KIT_CASE(ABI_09, "ABI-09", KIT_S, "the program's own signal handlers stay installed") {
+KIT_CASE(ABI_09, "ABI-09", KIT_S | KIT_OWN, "the program's own signal handlers stay installed") {
     struct sigaction action = {.sa_handler = on_signal};
     sigset_t mask, mask_now;
     for (int i = 0; i < 4; i++)
@@ -77,7 +77,7 @@ static void survives(SaAisErrorT code) {
 
 #define OWN 8
 
-KIT_CASE(ABI_10, "ABI-10", KIT_S, "a program that closes its descriptors by number, and once too often, gets its work done or LIBRARY, no crash and no hang") {
+KIT_CASE(ABI_10, "ABI-10", KIT_S | KIT_OWN, "a program that closes its descriptors by number, and once too often, gets its work done or LIBRARY, no crash and no hang") {
     for (int fd = 3; fd < 100; fd++)
         close(fd);
     int own[OWN];
@@ -119,7 +119,7 @@ static void *symbol_of(void *library, const char *name) {
     return found != NULL ? found : dlvsym(library, name, "OPENAIS_CKPT_B.01.01");
 }
 
-KIT_CASE(ABI_11, "ABI-11", KIT_S, "dlopen, use and dlclose, twice, and once more than it was opened here: no crash, and the code stays") {
+KIT_CASE(ABI_11, "ABI-11", KIT_S | KIT_OWN, "dlopen, use and dlclose, twice, and once more than it was opened here: no crash, and the code stays") {
     for (int round = 0; round < 3; round++) {
         void *library = dlopen(kit_vendor_path(), RTLD_NOW | RTLD_LOCAL);
         InitializeFn initialize = NULL;
@@ -152,7 +152,7 @@ static void *run_session(void *unused) {
     return NULL;
 }
 
-KIT_CASE(ABI_12, "ABI-12", KIT_S, "a thread with a stack of 64 KiB can do everything") {
+KIT_CASE(ABI_12, "ABI-12", KIT_S | KIT_OWN, "a thread with a stack of 64 KiB can do everything") {
     pthread_attr_t attributes;
     pthread_t thread;
     struct timespec until;
@@ -197,7 +197,7 @@ KIT_ROLE(abi_daemon) {
     kit_say("worked");
 }
 
-KIT_CASE(ABI_13, "ABI-13", KIT_P, "after Initialize and a daemon's fork the child's calls fail at once, and a new Initialize is OK") {
+KIT_CASE(ABI_13, "ABI-13", KIT_P | KIT_OWN, "after Initialize and a daemon's fork the child's calls fail at once, and a new Initialize is OK") {
     const SaNameT *name = kit_name();
     struct kit_peer *peer = kit_peer_start("abi_daemon", kit_name_text(name));
     kit_peer_expect_line(peer, "refused");
@@ -234,7 +234,7 @@ KIT_ROLE(abi_leaver) {
     exit(0);
 }
 
-KIT_CASE(ABI_14, "ABI-14", KIT_S, "exit() with calls on their way and a thread in BLOCKING ends the process within 2 s") {
+KIT_CASE(ABI_14, "ABI-14", KIT_S | KIT_OWN, "exit() with calls on their way and a thread in BLOCKING ends the process within 2 s") {
     struct kit_peer *peer = kit_peer_start("abi_leaver", kit_name_text(kit_name()));
     kit_peer_expect_line(peer, "leaving");
     int64_t from = kit_mono();
@@ -255,7 +255,7 @@ static long resident_kib(void) {
 
 #define HANDLES 50
 
-KIT_CASE(ABI_15, "ABI-15", KIT_S, "Initialize takes at most 50 ms, and a library handle at most 256 KiB of memory and one thread") {
+KIT_CASE(ABI_15, "ABI-15", KIT_S | KIT_OWN, "Initialize takes at most 50 ms, and a library handle at most 256 KiB of memory and one thread") {
     int64_t best = INT64_MAX;
     for (int i = 0; i < 20; i++) {
         int64_t from = kit_mono();

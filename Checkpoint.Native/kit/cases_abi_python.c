@@ -50,6 +50,6 @@ void kit_expect_python(const char *text, const char *argument) {
         kit_fail("the script ends with \"done\"", "exit code %d, it said: %s", code, said);
 }
 
-KIT_CASE(ABI_07, "ABI-07", KIT_S | KIT_B2, "a ctypes script that loads the library works") {
+KIT_CASE(ABI_07, "ABI-07", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "a ctypes script that loads the library works") {
     kit_expect_python(script, kit_name_text(kit_name()));
 }

@@ -32,7 +32,7 @@ KIT_CASE(ACT_04, "ACT-04", KIT_S, "a handle opened for reading only may not set 
     KIT_EXPECT(K.ActiveReplicaSet(reader), SA_AIS_ERR_ACCESS);
 }
 
-KIT_CASE(ACT_05, "ACT-05", KIT_S, "the open mode is looked at before the kind: ACCESS for a reader of a synchronous checkpoint") {
+KIT_CASE(ACT_05, "ACT-05", KIT_S | KIT_OF_BOTH, "the open mode is looked at before the kind: ACCESS for a reader of a synchronous checkpoint") {
     struct kit_f f = KIT_F(KIND(KIT_SYNC));
     SaCkptCheckpointHandleT reader = kit_open(f.handle, f.name, KIT_READ);
     KIT_EXPECT(K.ActiveReplicaSet(reader), SA_AIS_ERR_ACCESS);
@@ -43,7 +43,7 @@ KIT_CASE(ACT_06, "ACT-06", KIT_S, "on a wild, closed or finalized handle: BAD_HA
         KIT_EXPECT(K.ActiveReplicaSet(bad), SA_AIS_ERR_BAD_HANDLE);
 }
 
-KIT_CASE(ACT_07, "ACT-07", KIT_S, "setting it again on the same node: OK, and nothing is lost") {
+KIT_CASE(ACT_07, "ACT-07", KIT_S | KIT_OWN, "setting it again on the same node: OK, and nothing is lost") {
     struct kit_f f = KIT_F(KIND(KIT_ASYNC | KIT_COLLOC), .no_active = true);
     KIT_OK(K.ActiveReplicaSet(f.h));
     kit_section(f.h, "s", "data", 4);
@@ -100,7 +100,7 @@ KIT_CASE(ACT_09, "ACT-09", KIT_S, "without an active replica RetentionDurationSe
     kit_expect_absent(f.handle, f.name);
 }
 
-KIT_CASE(ACT_10, "ACT-10", KIT_S, "a refused ActiveReplicaSet changes nothing") {
+KIT_CASE(ACT_10, "ACT-10", KIT_S | KIT_OWN, "a refused ActiveReplicaSet changes nothing") {
     struct kit_f f = KIT_F(KIND(KIT_ASYNC | KIT_COLLOC), .no_active = true);
     SaCkptCheckpointHandleT reader = kit_open(f.handle, f.name, KIT_READ);
     KIT_EXPECT(K.ActiveReplicaSet(reader), SA_AIS_ERR_ACCESS);
@@ -118,7 +118,7 @@ KIT_CASE(ACT_17, "ACT-17", KIT_S, "a synchronous collocated checkpoint needs no 
     k_use_everything(f.h);
 }
 
-KIT_CASE(ACT_18, "ACT-18", KIT_S, "profile opensaf: SynchronizeAsync without an active replica answers NOT_EXIST in the call, and no callback comes") {
+KIT_CASE(ACT_18, "ACT-18", KIT_S | KIT_OF_OPENSAF, "profile opensaf: SynchronizeAsync without an active replica answers NOT_EXIST in the call, and no callback comes") {
     struct kit_f f = KIT_F(KIND(KIT_ASYNC | KIT_COLLOC), .no_active = true);
     kit_callbacks_clear();
     if (kit_profile() != KIT_OPENSAF) {

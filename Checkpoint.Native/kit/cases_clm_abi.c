@@ -6,12 +6,12 @@
 
 #define NAME_OF(name) "saClm" #name
 
-KIT_CASE_REMARKED(CAB_01, "CAB-01", KIT_CLM | KIT_S | KIT_B2 | KIT_VACUOUS, KIT_DEFAULT_SECONDS, "OpenSAF's flavour exports its 15 functions without a version",
+KIT_CASE_REMARKED(CAB_01, "CAB-01", KIT_CLM | KIT_S | KIT_B2 | KIT_VACUOUS | KIT_OF_OPENSAF, KIT_DEFAULT_SECONDS, "OpenSAF's flavour exports its 15 functions without a version",
                   "reads the file and calls nothing") {
     KIT_EXPECT_EXPORTS("", CLM_CALLS(NAME_OF), CLM_CALLS_4(NAME_OF), "saAisNameLend", "saAisNameBorrow");
 }
 
-KIT_CASE_REMARKED(CAB_02, "CAB-02", KIT_CLM | KIT_S | KIT_VACUOUS, KIT_DEFAULT_SECONDS, "the flavour of openais exports its 8 functions under its version node",
+KIT_CASE_REMARKED(CAB_02, "CAB-02", KIT_CLM | KIT_S | KIT_VACUOUS | KIT_OF_OPENAIS, KIT_DEFAULT_SECONDS, "the flavour of openais exports its 8 functions under its version node",
                   "reads the file and calls nothing") {
     if (!kit_is_so3())
         kit_not_applicable("about libraries of the openais family");
@@ -44,14 +44,14 @@ KIT_CASE(CAB_03, "CAB-03", KIT_CLM | KIT_S, "nodes, items and buffers have the s
     KIT_EXPECT_AT(wide, 608, uint64_t, node.initial_view);
 }
 
-KIT_CASE_REMARKED(CAB_04, "CAB-04", KIT_CLM | KIT_S, KIT_DEFAULT_SECONDS, "a ctypes script loads the library without a message",
+KIT_CASE_REMARKED(CAB_04, "CAB-04", KIT_CLM | KIT_S | KIT_OF_BOTH, KIT_DEFAULT_SECONDS, "a ctypes script loads the library without a message",
                   "linked programs need a linker: Checkpoint.Native/tests/install.sh") {
     kit_expect_python("import sys\nfrom ctypes import *\n"
                       "code = CDLL(sys.argv[1]).saClmInitialize(byref(c_uint64()), None, create_string_buffer(b'B\\1\\1'))\n"
                       "print('done' if code == 1 else 'Initialize answered %d' % code)\n", "");
 }
 
-KIT_CASE(CAB_05, "CAB-05", KIT_CLM | KIT_S, "libSaClm and libSaCkpt work in one process") {
+KIT_CASE(CAB_05, "CAB-05", KIT_CLM | KIT_S | KIT_OWN, "libSaClm and libSaCkpt work in one process") {
     uint64_t handle = clm_initialize();
     KIT_TRUE(dlopen(kit_vendor_file(), RTLD_NOW | RTLD_GLOBAL) != NULL, "its symbols in the global scope");
     clm_load_checkpoints();

@@ -15,15 +15,15 @@ KIT_CASE(CNG_03, "CNG-03", KIT_CLM | KIT_S, "an unknown id answers NOT_EXIST, an
         KIT_EXPECT(CLM.ClusterNodeGet_4(clm_initialize_4(), CLM_UNKNOWN_NODE, SA_TIME_MAX, &(struct clm_node_4){0}), SA_AIS_ERR_NOT_EXIST);
 }
 
-KIT_CASE(CNG_05, "CNG-05", KIT_CLM | KIT_S, "id 0 answers INVALID_PARAM") {
+KIT_CASE(CNG_05, "CNG-05", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "id 0 answers INVALID_PARAM") {
     KIT_EXPECT(CLM.ClusterNodeGet(clm_initialize(), 0, SA_TIME_MAX, &(struct clm_node){0}), SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(CNG_06, "CNG-06", KIT_CLM | KIT_S, "NodeGet refuses NULL") {
+KIT_CASE(CNG_06, "CNG-06", KIT_CLM | KIT_S | KIT_OF_BOTH, "NodeGet refuses NULL") {
     KIT_EXPECT(CLM.ClusterNodeGet(clm_initialize(), CLM_LOCAL_NODE, SA_TIME_MAX, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(CNG_07, "CNG-07", KIT_CLM | KIT_S, "timeout 0 is accepted") {
+KIT_CASE(CNG_07, "CNG-07", KIT_CLM | KIT_S | KIT_OWN, "timeout 0 is accepted") {
     KIT_OK(CLM.ClusterNodeGet(clm_initialize(), CLM_LOCAL_NODE, 0, &(struct clm_node){0}));
 }
 
@@ -32,7 +32,7 @@ KIT_CASE(CNG_08, "CNG-08", KIT_CLM | KIT_S, "a negative timeout is refused, and 
     KIT_EXPECT_ANY(CLM.ClusterNodeGet(clm_initialize(), CLM_LOCAL_NODE, 1, &(struct clm_node){0}), SA_AIS_OK, SA_AIS_ERR_TIMEOUT);
 }
 
-KIT_CASE(CNG_09, "CNG-09", KIT_CLM | KIT_S, "NodeGet refuses bad handles") {
+KIT_CASE(CNG_09, "CNG-09", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "NodeGet refuses bad handles") {
     CLM_EACH_BAD_HANDLE
         KIT_EXPECT(CLM.ClusterNodeGet(clm_bad_handle(bad), CLM_LOCAL_NODE, SA_TIME_MAX, &(struct clm_node){0}), SA_AIS_ERR_BAD_HANDLE);
 }
@@ -66,21 +66,21 @@ KIT_CASE(CNG_13, "CNG-13", KIT_CLM | KIT_S, "an unknown id is reported once") {
     KIT_TRUE(!kit_poll_fd(clm_fd(handle), 100), "no further callback");
 }
 
-KIT_CASE(CNG_14, "CNG-14", KIT_CLM | KIT_S, "only the openais family accepts invocation 0") {
+KIT_CASE(CNG_14, "CNG-14", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "only the openais family accepts invocation 0") {
     KIT_EXPECT(CLM.ClusterNodeGetAsync(clm_initialize(), 0, CLM_LOCAL_NODE), kit_is_so3() ? SA_AIS_OK : SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(CNG_15, "CNG-15", KIT_CLM | KIT_S, "NodeGetAsync refuses bad handles") {
+KIT_CASE(CNG_15, "CNG-15", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "NodeGetAsync refuses bad handles") {
     CLM_EACH_BAD_HANDLE
         KIT_EXPECT(CLM.ClusterNodeGetAsync(clm_bad_handle(bad), 1, CLM_LOCAL_NODE), SA_AIS_ERR_BAD_HANDLE);
 }
 
-KIT_CASE(CNG_16, "CNG-16", KIT_CLM | KIT_S, "a node's name ends with a NUL") {
+KIT_CASE(CNG_16, "CNG-16", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "a node's name ends with a NUL") {
     struct clm_node self = clm_self(clm_initialize());
     KIT_EXPECT_EQ_I64(strnlen((const char *)self.name.value, SA_MAX_NAME_LENGTH), self.name.length);
 }
 
-KIT_CASE(CV4_02, "CV4-02", KIT_CLM | KIT_S | KIT_B2, "a function of the other version answers VERSION") {
+KIT_CASE(CV4_02, "CV4-02", KIT_CLM | KIT_S | KIT_B2 | KIT_OF_OPENSAF, "a function of the other version answers VERSION") {
     KIT_EXPECT(CLM.ClusterNodeGet(clm_initialize_4(), CLM_LOCAL_NODE, SA_TIME_MAX, &(struct clm_node){0}), SA_AIS_ERR_VERSION);
     KIT_EXPECT(CLM.ClusterNodeGet_4(clm_initialize(), CLM_LOCAL_NODE, SA_TIME_MAX, &(struct clm_node_4){0}), SA_AIS_ERR_VERSION);
     KIT_EXPECT(CLM.ClusterNotificationFree_4(clm_initialize(), &(struct clm_item_4){0}), SA_AIS_ERR_VERSION);

@@ -25,17 +25,17 @@ KIT_CASE(CIN_03, "CIN-03", KIT_CLM | KIT_S, "other versions answer VERSION, with
         expect_version(versions[i], false, SA_AIS_ERR_VERSION);
 }
 
-KIT_CASE(CIN_04, "CIN-04", KIT_CLM | KIT_S | KIT_B2, "each Initialize refuses the version of the other") {
+KIT_CASE(CIN_04, "CIN-04", KIT_CLM | KIT_S | KIT_B2 | KIT_OF_OPENSAF, "each Initialize refuses the version of the other") {
     expect_version((SaVersionT){'B', 4, 1}, false, SA_AIS_ERR_VERSION);
     expect_version((SaVersionT){'B', 1, 1}, true, SA_AIS_ERR_VERSION);
 }
 
-KIT_CASE(CIN_05, "CIN-05", KIT_CLM | KIT_S | KIT_B2, "Initialize_4 accepts B.2 to B.4") {
+KIT_CASE(CIN_05, "CIN-05", KIT_CLM | KIT_S | KIT_B2 | KIT_OF_OPENSAF, "Initialize_4 accepts B.2 to B.4") {
     for (uint8_t major = 2; major <= 4; major++)
         expect_version((SaVersionT){'B', major, major < 4}, true, SA_AIS_OK);
 }
 
-KIT_CASE(CIN_06, "CIN-06", KIT_CLM | KIT_S, "Initialize refuses NULL") {
+KIT_CASE(CIN_06, "CIN-06", KIT_CLM | KIT_S | KIT_OF_BOTH, "Initialize refuses NULL") {
     KIT_EXPECT(CLM.Initialize(NULL, NULL, &(SaVersionT){'B', 1, 1}), SA_AIS_ERR_INVALID_PARAM);
     KIT_EXPECT(CLM.Initialize(&(uint64_t){0}, NULL, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
@@ -73,7 +73,7 @@ KIT_CASE(CDI_01, "CDI-01", KIT_CLM | KIT_S, "the descriptor stays the same") {
     KIT_EXPECT_EQ_I64(clm_fd(handle), clm_fd(handle));
 }
 
-KIT_CASE(CDI_02, "CDI-02", KIT_CLM | KIT_S, "SelectionObjectGet refuses NULL and bad handles") {
+KIT_CASE(CDI_02, "CDI-02", KIT_CLM | KIT_S | KIT_OF_BOTH, "SelectionObjectGet refuses NULL and bad handles") {
     KIT_EXPECT(CLM.SelectionObjectGet(clm_initialize(), NULL), SA_AIS_ERR_INVALID_PARAM);
     CLM_EACH_BAD_HANDLE
         KIT_EXPECT(CLM.SelectionObjectGet(clm_bad_handle(bad), &(uint64_t){0}), SA_AIS_ERR_BAD_HANDLE);

@@ -82,7 +82,7 @@ KIT_CASE(CDI_09, "CDI-09", KIT_CLM | KIT_S, "Track and TrackStop work inside a c
     clm_dispatch_until(handle, 1);
 }
 
-KIT_CASE_WITHIN(CTC_20, "CTC-20", KIT_CLM | KIT_S, 60, "10,000 allocated lists that are freed leave no memory behind") {
+KIT_CASE_WITHIN(CTC_20, "CTC-20", KIT_CLM | KIT_S | KIT_OWN, 60, "10,000 allocated lists that are freed leave no memory behind") {
     initialize();
     size_t before = mallinfo2().uordblks;
     for (int i = 0; i < 10000; i++) {

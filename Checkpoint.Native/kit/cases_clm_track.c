@@ -144,12 +144,12 @@ KIT_CASE(CTS_03, "CTS-03", KIT_CLM | KIT_S, "CURRENT alone starts no tracking") 
     KIT_EXPECT(CLM.ClusterTrackStop(handle), SA_AIS_ERR_NOT_EXIST);
 }
 
-KIT_CASE(CTS_04, "CTS-04", KIT_CLM | KIT_S, "TrackStop refuses bad handles") {
+KIT_CASE(CTS_04, "CTS-04", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "TrackStop refuses bad handles") {
     CLM_EACH_BAD_HANDLE
         KIT_EXPECT(CLM.ClusterTrackStop(clm_bad_handle(bad)), SA_AIS_ERR_BAD_HANDLE);
 }
 
-KIT_CASE(CTS_06, "CTS-06", KIT_CLM | KIT_S, "TrackStop keeps a pending node callback") {
+KIT_CASE(CTS_06, "CTS-06", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "TrackStop keeps a pending node callback") {
     uint64_t handle = clm_initialize();
     KIT_OK(CLM.ClusterTrack(handle, CLM_CHANGES, NULL));
     KIT_OK(CLM.ClusterNodeGetAsync(handle, 1, CLM_LOCAL_NODE));
@@ -166,7 +166,7 @@ KIT_CASE(CTS_07, "CTS-07", KIT_CLM | KIT_S, "tracking can start again") {
     }
 }
 
-KIT_CASE(CV4_01, "CV4-01", KIT_CLM | KIT_S | KIT_B2, "a buffer of the other version answers VERSION") {
+KIT_CASE(CV4_01, "CV4-01", KIT_CLM | KIT_S | KIT_B2 | KIT_OF_OPENSAF, "a buffer of the other version answers VERSION") {
     KIT_EXPECT(CLM.ClusterTrack(clm_initialize_4(), CLM_CURRENT, &(struct clm_buffer){0}), SA_AIS_ERR_VERSION);
     KIT_EXPECT(CLM.ClusterTrack_4(clm_initialize(), CLM_CURRENT, &(struct clm_buffer_4){0}), SA_AIS_ERR_VERSION);
 }
@@ -178,12 +178,12 @@ KIT_CASE(CV4_03, "CV4-03", KIT_CLM | KIT_S | KIT_B2, "LOCAL lists only the local
     KIT_EXPECT_EQ_I64(buffer.items->change, CLM_NO_CHANGE);
 }
 
-KIT_CASE(CV4_04, "CV4-04", KIT_CLM | KIT_S | KIT_B2, "a flag of B.4 alone answers BAD_FLAGS") {
+KIT_CASE(CV4_04, "CV4-04", KIT_CLM | KIT_S | KIT_B2 | KIT_OF_OPENSAF, "a flag of B.4 alone answers BAD_FLAGS") {
     for (int flags = CLM_LOCAL; flags <= CLM_VALIDATE_STEP; flags *= 2)
         KIT_EXPECT(CLM.ClusterTrack_4(clm_initialize_4(), flags, NULL), SA_AIS_ERR_BAD_FLAGS);
 }
 
-KIT_CASE(CV4_05, "CV4-05", KIT_CLM | KIT_S | KIT_B2, "NotificationFree_4 takes any block of malloc") {
+KIT_CASE(CV4_05, "CV4-05", KIT_CLM | KIT_S | KIT_B2 | KIT_OF_OPENSAF, "NotificationFree_4 takes any block of malloc") {
     uint64_t handle = clm_initialize_4();
     struct clm_buffer_4 buffer = {0};
     KIT_OK(CLM.ClusterTrack_4(handle, CLM_CURRENT, &buffer));
@@ -194,7 +194,7 @@ KIT_CASE(CV4_05, "CV4-05", KIT_CLM | KIT_S | KIT_B2, "NotificationFree_4 takes a
     KIT_EXPECT(CLM.ClusterNotificationFree_4(handle, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(CV4_06, "CV4-06", KIT_CLM | KIT_S | KIT_B2, "Response_4 refuses what nobody asked for") {
+KIT_CASE(CV4_06, "CV4-06", KIT_CLM | KIT_S | KIT_B2 | KIT_OF_OPENSAF, "Response_4 refuses what nobody asked for") {
     uint64_t handle = clm_initialize_4();
     KIT_EXPECT(CLM.Response_4(handle, 0, 1), SA_AIS_ERR_INVALID_PARAM);
     KIT_EXPECT(CLM.Response_4(handle, 1, 0), SA_AIS_ERR_INVALID_PARAM);
@@ -204,7 +204,7 @@ KIT_CASE(CV4_06, "CV4-06", KIT_CLM | KIT_S | KIT_B2, "Response_4 refuses what no
         KIT_EXPECT(CLM.Response_4(clm_bad_handle(bad), 1, 1), SA_AIS_ERR_BAD_HANDLE);
 }
 
-KIT_CASE(CV4_16, "CV4-16", KIT_CLM | KIT_S | KIT_B2, "the root cause is a node's name or empty") {
+KIT_CASE(CV4_16, "CV4-16", KIT_CLM | KIT_S | KIT_B2 | KIT_OWN, "the root cause is a node's name or empty") {
     uint64_t handle = clm_initialize_4();
     KIT_OK(CLM.ClusterTrack_4(handle, CLM_CURRENT, NULL));
     clm_dispatch_until(handle, 1);

@@ -81,7 +81,7 @@ KIT_CASE(CLO_08, "CLO-08", KIT_S, "with retention duration 0 the checkpoint is g
     struct kit_f f = KIT_F(.attributes.retentionDuration = 0);
     kit_section(f.h, "s", "data", 4);
     KIT_OK(K.CheckpointClose(f.h));
-    kit_expect_absent(f.handle, f.name);
+    kit_expect_released(f.handle, f.name);
 }
 
 KIT_CASE(CLO_09, "CLO-09", KIT_S | KIT_T, "with retention duration SA_TIME_END it never expires and keeps its data") {
@@ -155,7 +155,7 @@ KIT_CASE(CLO_12, "CLO-12", KIT_S | KIT_T, "after its expiry the name is free for
     kit_expect_no_section(h, "s");
 }
 
-KIT_CASE(CLO_13, "CLO-13", KIT_S, "profile opensaf: the timer of a retention duration below 10 ms counts as 0, so that Unlink after Close answers NOT_EXIST") {
+KIT_CASE(CLO_13, "CLO-13", KIT_S | KIT_OF_OPENSAF, "profile opensaf: the timer of a retention duration below 10 ms counts as 0, so that Unlink after Close answers NOT_EXIST") {
     for (int round = 0; round < 5; round++) {
         struct kit_f f = KIT_F(.attributes.retentionDuration = 10 * SA_TIME_ONE_MICROSECOND);
         KIT_OK(K.CheckpointClose(f.h));

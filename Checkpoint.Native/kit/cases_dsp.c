@@ -1,5 +1,5 @@
-/* Selection object and Dispatch (ais-ckpt 5.2). What completes a request here is mostly an OpenAsync of a checkpoint that does not
- * exist: it ends in exactly one callback with NOT_EXIST and leaves nothing behind. */
+/* Selection object and Dispatch (ais-ckpt 5.2). What completes a request here is mostly an OpenAsync that creates or opens one
+ * checkpoint. */
 #include <fcntl.h>
 #include <sys/select.h>
 #include <unistd.h>
@@ -13,12 +13,13 @@
 /* So long a thread that was released may take to return. */
 #define RETURNS_MS 5000
 
-static const SaNameT *absent_name;
+static const SaNameT *requested_name;
 
 static void request(SaCkptHandleT handle, SaInvocationT invocation) {
-    if (absent_name == NULL)
-        absent_name = kit_name();
-    KIT_OK(K.CheckpointOpenAsync(handle, invocation, absent_name, NULL, KIT_READ));
+    SaCkptCheckpointCreationAttributesT attributes = kit_attributes();
+    if (requested_name == NULL)
+        requested_name = kit_name();
+    KIT_GIVEN("OPA-01", KIT_OK(K.CheckpointOpenAsync(handle, invocation, requested_name, &attributes, KIT_ALL_MODES)));
 }
 
 /* The requests 1 .. count; returns when the first is pending, and most likely all. */
@@ -75,7 +76,7 @@ KIT_CASE(DSP_02, "DSP-02", KIT_S, "SelectionObjectGet answers the same value eve
     KIT_OK(K.Finalize(handle));
 }
 
-KIT_CASE(DSP_03, "DSP-03", KIT_S, "SelectionObjectGet without a place for the descriptor answers INVALID_PARAM") {
+KIT_CASE(DSP_03, "DSP-03", KIT_S | KIT_OF_BOTH, "SelectionObjectGet without a place for the descriptor answers INVALID_PARAM") {
     SaCkptHandleT handle = kit_initialize();
     KIT_EXPECT(K.SelectionObjectGet(handle, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
@@ -86,7 +87,7 @@ KIT_CASE(DSP_04, "DSP-04", KIT_S, "SelectionObjectGet on a wild, zero or finaliz
         KIT_EXPECT(K.SelectionObjectGet(bad, &fd), SA_AIS_ERR_BAD_HANDLE);
 }
 
-KIT_CASE(DSP_05, "DSP-05", KIT_S, "a handle without callbacks has a valid selection object too") {
+KIT_CASE(DSP_05, "DSP-05", KIT_S | KIT_OF_OPENSAF, "a handle without callbacks has a valid selection object too") {
     SaCkptHandleT handle = kit_initialize_with(kit_version().majorVersion, kit_version().minorVersion, NULL);
     SaSelectionObjectT fd = kit_fd(handle);
     KIT_TRUE(fcntl((int)fd, F_GETFD) >= 0, "an open descriptor (it is %d)", (int)fd);
@@ -315,7 +316,7 @@ KIT_CASE(DSP_20, "DSP-20", KIT_S, "closing one of three checkpoint handles with 
     }
 }
 
-KIT_CASE(DSP_21, "DSP-21", KIT_S, "bad flags on a wild handle: INVALID_PARAM comes first (profile opensaf: BAD_HANDLE)") {
+KIT_CASE(DSP_21, "DSP-21", KIT_S | KIT_OF_BOTH, "bad flags on a wild handle: INVALID_PARAM comes first (profile opensaf: BAD_HANDLE)") {
     SaAisErrorT first = KIT_BY_PROFILE(SA_AIS_ERR_INVALID_PARAM, SA_AIS_ERR_BAD_HANDLE, SA_AIS_ERR_INVALID_PARAM);
     KIT_EXPECT(K.Dispatch(KIT_WILD, (SaDispatchFlagsT)99), first);
 }
@@ -373,7 +374,7 @@ static void wait_for_other(const struct kit_callback *callback) {
         atomic_store(&overlapped, kit_event_wait(&second_ran, RETURNS_MS));
 }
 
-KIT_CASE(DSP_25, "DSP-25", KIT_S, "callbacks in two dispatching threads may overlap: the first may wait for the second") {
+KIT_CASE(DSP_25, "DSP-25", KIT_S | KIT_OWN, "callbacks in two dispatching threads may overlap: the first may wait for the second") {
     kit_on_callback = wait_for_other;
     SaCkptHandleT handle = kit_initialize();
     struct kit_thread *a = kit_thread_start(block, &handle), *b = kit_thread_start(block, &handle);
@@ -419,7 +420,7 @@ static void request_another(const struct kit_callback *callback) {
     request(hooked, callback->invocation + 1);
 }
 
-KIT_CASE(DSP_27, "DSP-27", KIT_S, "Dispatch(ALL) returns although each callback requests another, which stays pending") {
+KIT_CASE(DSP_27, "DSP-27", KIT_S | KIT_OWN, "Dispatch(ALL) returns although each callback requests another, which stays pending") {
     hooked = kit_initialize();
     kit_on_callback = request_another;
     make_pending(hooked, 1, 0);

@@ -5,7 +5,7 @@
 
 #include "kit.h"
 
-KIT_CASE(DSP_30, "DSP-30", KIT_S, "a program without standard descriptors gets a selection object above them, so what it prints does not come there") {
+KIT_CASE(DSP_30, "DSP-30", KIT_S | KIT_OWN, "a program without standard descriptors gets a selection object above them, so what it prints does not come there") {
     close(STDIN_FILENO);
     SaCkptHandleT handle = kit_initialize();
     SaSelectionObjectT fd = kit_fd(handle);
@@ -31,7 +31,7 @@ static int next_event(int epoll) {
     return epoll_wait(epoll, &event, 1, 10000 * kit_patience());
 }
 
-KIT_CASE(DSP_31, "DSP-31", KIT_S, "with edge-triggered epoll one Dispatch(ALL) for each event is enough: a callback that came meanwhile is an event") {
+KIT_CASE(DSP_31, "DSP-31", KIT_S | KIT_OWN, "with edge-triggered epoll one Dispatch(ALL) for each event is enough: a callback that came meanwhile is an event") {
     struct epoll_event event = {.events = EPOLLIN | EPOLLET};
     loop = KIT_F();
     kit_on_callback = request_a_third;

@@ -121,7 +121,7 @@ KIT_CASE(FIN_08, "FIN-08", KIT_P, "Finalize closes what is open: with retention 
     kit_peer_expect_line(peer, "open");
     kit_peer_send(peer, "finalize");
     kit_peer_expect_line(peer, "finalized");
-    kit_expect_absent(handle, name);
+    kit_expect_released(handle, name);
     kit_peer_send(peer, "end");
     kit_peer_wait(peer);
 }
@@ -158,7 +158,7 @@ KIT_CASE(FIN_10, "FIN-10", KIT_P, "a process that Finalizes one of two library h
     const SaNameT *first = kit_name(), *second = kit_name();
     struct kit_peer *peer = kit_peer_start("fin_two_handles", kit_name_text(first), kit_name_text(second));
     kit_peer_expect_line(peer, "one left");
-    kit_expect_absent(handle, first);
+    kit_expect_released(handle, first);
     kit_expect_present(handle, second);
     kit_peer_send(peer, "end");
     kit_peer_wait(peer);

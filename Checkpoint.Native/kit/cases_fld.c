@@ -44,7 +44,7 @@ static void expect_status(SaCkptCheckpointHandleT h, SaUint32T sections) {
     KIT_EXPECT_EQ_U64(seen, sections);
 }
 
-KIT_CASE(FLD_01, "FLD-01", KIT_S, "a lock manager without locks: all sizes 0, one section, which is there at once, unlinked and read to the end") {
+KIT_CASE(FLD_01, "FLD-01", KIT_S | KIT_OF_OPENAIS, "a lock manager without locks: all sizes 0, one section, which is there at once, unlinked and read to the end") {
     SaCkptCheckpointCreationAttributesT attributes = {KIT_SYNC, 0, 0, 1, 0, 0};
     SaCkptHandleT handle = initialize_plainly();
     const SaNameT *name = kit_name();
@@ -85,7 +85,7 @@ KIT_ROLE(fld_predecessor) {
     close_plainly(handle, h);
 }
 
-KIT_CASE(FLD_02, "FLD-02", KIT_P, "a hand-over: open read-only until it is there, then walk and read it while it is unlinked under the reader") {
+KIT_CASE(FLD_02, "FLD-02", KIT_P | KIT_OF_OPENAIS, "a hand-over: open read-only until it is there, then walk and read it while it is unlinked under the reader") {
     const SaNameT *name = kit_name();
     struct kit_peer *peer = kit_peer_start("fld_predecessor", kit_name_text(name));
     SaCkptHandleT handle = initialize_plainly();
@@ -128,7 +128,7 @@ static void put(SaCkptCheckpointHandleT h, const char *text) {
     (void)KIT_CALL_RAW(K.CheckpointSynchronize(h, SA_TIME_ONE_SECOND));
 }
 
-KIT_CASE(FLD_03, "FLD-03", KIT_S, "a resource manager: create or open, create or write, Synchronize a sync checkpoint, close, and all over again") {
+KIT_CASE(FLD_03, "FLD-03", KIT_S | KIT_OF_OPENAIS, "a resource manager: create or open, create or write, Synchronize a sync checkpoint, close, and all over again") {
     SaCkptCheckpointCreationAttributesT attributes = {KIT_SYNC, 4096, SA_TIME_MAX, 2, 2048, 16};
     const SaNameT *name = kit_name();
     for (unsigned k = 0; k < 5; k++) {
@@ -169,7 +169,7 @@ static void select_until(SaCkptHandleT handle, size_t count) {
     }
 }
 
-KIT_CASE(FLD_04, "FLD-04", KIT_S, "an event loop: version too new, then the one written back; open errors by callback; Finalize ends all handles") {
+KIT_CASE(FLD_04, "FLD-04", KIT_S | KIT_OF_OPENAIS, "an event loop: version too new, then the one written back; open errors by callback; Finalize ends all handles") {
     SaCkptHandleT handle = 0;
     SaVersionT too_new = kit_version_of(9, 9), *version = KIT_GUARDED(too_new);
     SaCkptCallbacksT *callbacks = KIT_GUARDED(kit_callbacks);

@@ -37,7 +37,7 @@ KIT_CASE(AAB_02, "AAB-02", KIT_A01 | KIT_S, "status, descriptor and element have
     KIT_EXPECT_AT(element, 32, int32_t, 11);
 }
 
-KIT_CASE(AAB_03, "AAB-03", KIT_A01 | KIT_S, "no argument is touched after its call has returned") {
+KIT_CASE(AAB_03, "AAB-03", KIT_A01 | KIT_S | KIT_OWN, "no argument is touched after its call has returned") {
     struct ha_f f = ha_fixture();
     struct ha_element *element = ha_element("", 14, 0);
     void *given[] = {KIT_GUARDED(f.library), KIT_GUARDED(*f.name), KIT_GUARDED(f.attributes), KIT_GUARDED(f.h), element->data, element};
@@ -76,7 +76,7 @@ KIT_CASE(AAB_04, "AAB-04", KIT_A01 | KIT_S, "SIGUSR1 and SIGTERM reach the progr
     }
 }
 
-KIT_CASE(AAB_05, "AAB-05", KIT_A01 | KIT_S, "normal use prints nothing") {
+KIT_CASE(AAB_05, "AAB-05", KIT_A01 | KIT_S | KIT_OWN, "normal use prints nothing") {
     int output = memfd_create("output", 0);
     KIT_TRUE(dup2(output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0, "a file for the output");
     struct ha_f f = ha_fixture();

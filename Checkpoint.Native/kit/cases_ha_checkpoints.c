@@ -83,7 +83,7 @@ KIT_CASE(AOP_11, "AOP-11", KIT_A01 | KIT_S, "five opens give five handles") {
         KIT_OK(HA.CheckpointClose(handles[i]));
 }
 
-KIT_CASE(AOP_13, "AOP-13", KIT_A01 | KIT_S, "all 32 bytes of a name count") {
+KIT_CASE(AOP_13, "AOP-13", KIT_A01 | KIT_S | KIT_OWN, "all 32 bytes of a name count") {
     struct ha_f f = ha_fixture();
     struct ha_name name = *f.name;
     name.value[HA_NAME_MAX - 1] = 'x';
@@ -91,7 +91,7 @@ KIT_CASE(AOP_13, "AOP-13", KIT_A01 | KIT_S, "all 32 bytes of a name count") {
     KIT_EXPECT(ha_try_open(&f, HA_READ), SA_AIS_ERR_TIMEOUT);
 }
 
-KIT_CASE(AOP_14, "AOP-14", KIT_A01 | KIT_S, "a name of 33 bytes answers INVALID_PARAM") {
+KIT_CASE(AOP_14, "AOP-14", KIT_A01 | KIT_S | KIT_OWN, "a name of 33 bytes answers INVALID_PARAM") {
     struct ha_f f = ha_fixture();
     struct ha_name *name = ha_name();
     name->length++;
@@ -107,14 +107,14 @@ KIT_CASE(AOP_17, "AOP-17", KIT_A01 | KIT_S, "OpenAsync delivers a usable handle"
     KIT_OK(ha_create(&ha_last.checkpoint, "a", SA_TIME_END));
 }
 
-KIT_CASE(AOP_18, "AOP-18", KIT_A01 | KIT_S, "a failed OpenAsync delivers its error and a readable pointer") {
+KIT_CASE(AOP_18, "AOP-18", KIT_A01 | KIT_S | KIT_OWN, "a failed OpenAsync delivers its error and a readable pointer") {
     struct ha_f f = ha_fixture();
     KIT_OK(HA.CheckpointOpenAsync(&f.library, 1, ha_name(), &f.attributes, HA_READ));
     ha_dispatch(&f.library, 1);
     KIT_TRUE(ha_last.error != SA_AIS_OK, "an error in the callback");
 }
 
-KIT_CASE(AOP_19, "AOP-19", KIT_A01 | KIT_S, "OpenAsync without its callback answers INIT") {
+KIT_CASE(AOP_19, "AOP-19", KIT_A01 | KIT_S | KIT_OWN, "OpenAsync without its callback answers INIT") {
     struct ha_f f = ha_fixture();
     KIT_OK(HA.Initialize(&f.library, NULL, &ha_version));
     KIT_EXPECT(HA.CheckpointOpenAsync(&f.library, 1, f.name, &f.attributes, HA_READ), SA_AIS_ERR_INIT);
@@ -175,7 +175,7 @@ KIT_CASE(AUN_04, "AUN-04", KIT_A01 | KIT_S, "a handle works after Unlink") {
     ha_expect(&f.h, "a", HA_DATA, 14);
 }
 
-KIT_CASE(AUN_05, "AUN-05", KIT_A01 | KIT_S, "after Unlink and the last Close the name is free") {
+KIT_CASE(AUN_05, "AUN-05", KIT_A01 | KIT_S | KIT_OWN, "after Unlink and the last Close the name is free") {
     struct ha_f f = ha_fixture();
     KIT_OK(ha_create(&f.h, "a", SA_TIME_END));
     KIT_OK(HA.CheckpointUnlink(&f.library, f.name));
@@ -217,7 +217,7 @@ KIT_CASE_REMARKED(ART_04, "ART-04", KIT_A01 | KIT_S, KIT_DEFAULT_SECONDS, "with 
     ha_expect(ha_open(&f, HA_READ), "a", HA_DATA, 14);
 }
 
-KIT_CASE(ART_05, "ART-05", KIT_A01 | KIT_S | KIT_T, "a checkpoint stays during its retention") {
+KIT_CASE(ART_05, "ART-05", KIT_A01 | KIT_S | KIT_T | KIT_OWN, "a checkpoint stays during its retention") {
     struct ha_f f = ha_fixture();
     KIT_OK(HA.CheckpointRetentionDurationSet(&f.h, 3 * SA_TIME_ONE_SECOND * kit_patience()));
     KIT_OK(HA.CheckpointClose(&f.h));

@@ -85,13 +85,13 @@ KIT_CASE(ADI_03, "ADI-03", KIT_A01 | KIT_S, "a callback carries its invocation")
     ha_dispatch(&f.library, -7);
 }
 
-KIT_CASE(ADI_04, "ADI-04", KIT_A01 | KIT_S, "Dispatch with nothing pending answers OK") {
+KIT_CASE(ADI_04, "ADI-04", KIT_A01 | KIT_S | KIT_OWN, "Dispatch with nothing pending answers OK") {
     int library = ha_initialize();
     KIT_OK(HA.Dispatch(&library, SA_DISPATCH_ONE));
     KIT_OK(HA.Dispatch(&library, SA_DISPATCH_ALL));
 }
 
-KIT_CASE(ADI_05, "ADI-05", KIT_A01 | KIT_S, "each library handle gets its own callbacks") {
+KIT_CASE(ADI_05, "ADI-05", KIT_A01 | KIT_S | KIT_OWN, "each library handle gets its own callbacks") {
     struct ha_f f = ha_fixture();
     int other = ha_initialize();
     KIT_OK(HA.CheckpointOpenAsync(&f.library, 1, f.name, &f.attributes, HA_READ));

@@ -67,7 +67,7 @@ KIT_CASE(ASC_06, "ASC-06", KIT_A01 | KIT_S, "a generated id names its section") 
     free(id.bytes);
 }
 
-KIT_CASE(ASC_07, "ASC-07", KIT_A01 | KIT_S, "generated ids differ") {
+KIT_CASE(ASC_07, "ASC-07", KIT_A01 | KIT_S | KIT_OWN, "generated ids differ") {
     struct ha_f f = ha_fixture();
     f.name = ha_name();
     f.attributes.max_sections = 21;
@@ -149,7 +149,7 @@ KIT_CASE(AEX_02, "AEX-02", KIT_A01 | KIT_S, "ExpirationTimeSet refuses the past,
     HA_REFUSED(HA.SectionExpirationTimeSet(&f.h, ha_id("b"), kit_now() + SA_TIME_ONE_HOUR));
 }
 
-KIT_CASE(AEX_03, "AEX-03", KIT_A01 | KIT_S | KIT_T, "a section expires") {
+KIT_CASE(AEX_03, "AEX-03", KIT_A01 | KIT_S | KIT_T | KIT_OWN, "a section expires") {
     struct ha_f f = ha_fixture();
     KIT_OK(ha_create(&f.h, "a", SA_TIME_END));
     KIT_OK(HA.SectionExpirationTimeSet(&f.h, ha_id("a"), kit_now() + 2 * SA_TIME_ONE_SECOND));
@@ -195,7 +195,7 @@ KIT_CASE(AIT_08, "AIT-08", KIT_A01 | KIT_S, "an iterator is finalized once") {
     HA_REFUSED(HA.SectionIteratorFinalize(&(int){-1}));
 }
 
-KIT_CASE(AIT_09, "AIT-09", KIT_A01 | KIT_S, "a copy of an iterator works") {
+KIT_CASE(AIT_09, "AIT-09", KIT_A01 | KIT_S | KIT_OWN, "a copy of an iterator works") {
     struct ha_f f = ha_fixture();
     KIT_OK(ha_create(&f.h, "a", SA_TIME_END));
     int *original = kit_guarded(sizeof *original);

@@ -9,7 +9,9 @@ static void expect_version(SaUint8T release, unsigned major, unsigned minor, SaA
     SaVersionT version = {release, (SaUint8T)major, (SaUint8T)minor}, highest = kit_highest_version();
     kit_step("release 0x%02x, major %u, minor %u", release, major, minor);
     KIT_EXPECT(K.Initialize(&handle, &kit_callbacks, &version), code);
-    KIT_EXPECT_BYTES(&version, sizeof version, &highest, sizeof highest);
+    /* Which minor version it has is each vendor's own matter. */
+    size_t compared = kit_is_ours() ? sizeof version : sizeof version - sizeof version.minorVersion;
+    KIT_EXPECT_BYTES(&version, compared, &highest, compared);
     if (code == SA_AIS_OK)
         KIT_OK(K.Finalize(handle));
 }
@@ -19,7 +21,7 @@ static SaAisErrorT for_major_2(void) {
     return kit_is_so3() ? SA_AIS_ERR_VERSION : SA_AIS_OK;
 }
 
-KIT_CASE(INI_01, "INI-01", KIT_S, "a B.1.1 client is accepted and told the highest version") {
+KIT_CASE(INI_01, "INI-01", KIT_S | KIT_BASIC, "a B.1.1 client is accepted and told the highest version") {
     expect_version('B', 1, 1, SA_AIS_OK);
 }
 
@@ -28,17 +30,17 @@ KIT_CASE(INI_02, "INI-02", KIT_S, "B.2.1 to B.2.3 are accepted by a B.2 library 
         expect_version('B', 2, minor, for_major_2());
 }
 
-KIT_CASE(INI_03, "INI-03", KIT_S, "Initialize without a place for the handle answers INVALID_PARAM") {
+KIT_CASE(INI_03, "INI-03", KIT_S | KIT_OF_BOTH, "Initialize without a place for the handle answers INVALID_PARAM") {
     SaVersionT version = kit_version();
     KIT_EXPECT(K.Initialize(NULL, &kit_callbacks, &version), SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(INI_04, "INI-04", KIT_S, "Initialize without a version answers INVALID_PARAM") {
+KIT_CASE(INI_04, "INI-04", KIT_S | KIT_OF_BOTH, "Initialize without a version answers INVALID_PARAM") {
     SaCkptHandleT handle = 0;
     KIT_EXPECT(K.Initialize(&handle, &kit_callbacks, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(INI_05, "INI-05", KIT_S, "Initialize without handle and version answers INVALID_PARAM") {
+KIT_CASE(INI_05, "INI-05", KIT_S | KIT_OF_BOTH, "Initialize without handle and version answers INVALID_PARAM") {
     KIT_EXPECT(K.Initialize(NULL, &kit_callbacks, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
 
@@ -71,8 +73,8 @@ KIT_CASE(INI_10, "INI-10", KIT_S, "a major above the supported ones is refused w
     expect_version('B', 3, 1, SA_AIS_ERR_VERSION);
 }
 
-KIT_CASE(INI_11, "INI-11", KIT_S, "major 0 is accepted where a supported major is not lower (profile opensaf refuses it)") {
-    expect_version('B', 0, 1, KIT_BY_PROFILE(SA_AIS_OK, SA_AIS_ERR_VERSION, SA_AIS_OK));
+KIT_CASE(INI_11, "INI-11", KIT_S | KIT_NOT_IN_OPENSAF, "major 0 is accepted where a supported major is not lower") {
+    expect_version('B', 0, 1, SA_AIS_OK);
 }
 
 KIT_CASE(INI_12, "INI-12", KIT_S, "the minor version asked for does not matter") {
@@ -101,7 +103,7 @@ KIT_CASE(INI_14, "INI-14", KIT_S, "two library handles of one process are differ
     KIT_OK(K.Finalize(second));
 }
 
-KIT_CASE(INI_15, "INI-15", KIT_S, "200 rounds of Initialize and Finalize leave no descriptor and no thread behind") {
+KIT_CASE(INI_15, "INI-15", KIT_S | KIT_OWN, "200 rounds of Initialize and Finalize leave no descriptor and no thread behind") {
     unsigned descriptors = kit_open_descriptors(), threads = kit_running_threads();
     for (int i = 0; i < 200; i++) {
         SaCkptHandleT handle = kit_initialize();
@@ -112,15 +114,14 @@ KIT_CASE(INI_15, "INI-15", KIT_S, "200 rounds of Initialize and Finalize leave n
 }
 
 KIT_CASE_WITHIN(INI_16, "INI-16", KIT_S, 40, "without a reachable service Initialize answers TRY_AGAIN or TIMEOUT in bounded time") {
-    bool ours = getenv("CHECKPOINT_SOCKET") != NULL;
+    if (!kit_is_ours())
+        kit_not_applicable("the kit can hide the service only from a library that obeys CHECKPOINT_SOCKET");
     setenv("CHECKPOINT_SOCKET", "/nonexistent/checkpoint.sock", 1);
     setenv("CHECKPOINT_TIMEOUT_MS", "1000", 1);
     SaCkptHandleT handle = 0;
     SaVersionT version = kit_version();
     int64_t begun = kit_mono();
     SaAisErrorT code = KIT_CALL_RAW(K.Initialize(&handle, &kit_callbacks, &version));
-    if (code == SA_AIS_OK && !ours)
-        kit_not_applicable("this library does not take the place of its service from CHECKPOINT_SOCKET");
     KIT_TRUE(code == SA_AIS_ERR_TRY_AGAIN || code == SA_AIS_ERR_TIMEOUT, "TRY_AGAIN or TIMEOUT (seen: %s)", kit_code_name(code));
     KIT_TRUE(kit_mono() - begun < 30 * SA_TIME_ONE_SECOND, "an answer within 30 s (it took %ld ms)", KIT_MS(kit_mono() - begun));
 }
@@ -131,7 +132,7 @@ static void on_track(SaCkptCheckpointHandleT h, SaCkptIOVectorElementT *elements
 
 static const SaCkptCallbacksT_2 track_callbacks = {NULL, NULL, on_track};
 
-KIT_CASE(INI_17, "INI-17", KIT_S | KIT_B2, "Initialize_2 with B.2.3 and a track callback is accepted") {
+KIT_CASE(INI_17, "INI-17", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "Initialize_2 with B.2.3 and a track callback is accepted") {
     SaCkptHandleT handle = 0;
     SaVersionT version = kit_version_of(2, 3), highest = kit_highest_version();
     KIT_OK(K.Initialize_2(&handle, &track_callbacks, &version));
@@ -139,14 +140,14 @@ KIT_CASE(INI_17, "INI-17", KIT_S | KIT_B2, "Initialize_2 with B.2.3 and a track 
     KIT_OK(K.Finalize(handle));
 }
 
-KIT_CASE(INI_18, "INI-18", KIT_S | KIT_B2, "Initialize_2 below B.2.3 is refused with VERSION; B.2.3 is written back") {
+KIT_CASE(INI_18, "INI-18", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "Initialize_2 below B.2.3 is refused with VERSION; B.2.3 is written back") {
     SaCkptHandleT handle = 0;
     SaVersionT version = kit_version_of(2, 2), highest = kit_highest_version();
     KIT_EXPECT(K.Initialize_2(&handle, &track_callbacks, &version), SA_AIS_ERR_VERSION);
     KIT_EXPECT_BYTES(&version, sizeof version, &highest, sizeof highest);
 }
 
-KIT_CASE(INI_19, "INI-19", KIT_S | KIT_B2, "Initialize_2 without a handle or a version answers INVALID_PARAM") {
+KIT_CASE(INI_19, "INI-19", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "Initialize_2 without a handle or a version answers INVALID_PARAM") {
     SaCkptHandleT handle = 0;
     SaVersionT version = kit_version_of(2, 3);
     KIT_EXPECT(K.Initialize_2(NULL, &track_callbacks, &version), SA_AIS_ERR_INVALID_PARAM);

@@ -68,7 +68,7 @@ KIT_CASE(ITR_07, "ITR-07", KIT_S, "CORRUPTED chooses nothing while all sections 
     k_walk_expect(&walk, "");
 }
 
-KIT_CASE(ITR_08, "ITR-08", KIT_S, "no place for the iteration, or no such choice: INVALID_PARAM") {
+KIT_CASE(ITR_08, "ITR-08", KIT_S | KIT_OF_BOTH, "no place for the iteration, or no such choice: INVALID_PARAM") {
     struct kit_f f = KIT_F();
     SaCkptSectionIterationHandleT it = 0;
     KIT_EXPECT(K.SectionIterationInitialize(f.h, SA_CKPT_SECTIONS_ANY, 0, NULL), SA_AIS_ERR_INVALID_PARAM);
@@ -93,13 +93,13 @@ static void expect_from_writer(bool b1, SaAisErrorT code) {
         KIT_OK(K.SectionIterationNext(it, &section));
 }
 
-KIT_CASE(ITR_10, "ITR-10", KIT_S, "on a handle opened for writing only: ACCESS for B.2 clients, OK for B.1 clients") {
+KIT_CASE(ITR_10, "ITR-10", KIT_S | KIT_OF_OPENSAF, "on a handle opened for writing only: ACCESS for B.2 clients, OK for B.1 clients") {
     if (!kit_is_so3())
         expect_from_writer(false, kit_b2_rules() ? SA_AIS_ERR_ACCESS : SA_AIS_OK);
     expect_from_writer(true, SA_AIS_OK);
 }
 
-KIT_CASE(ITR_11, "ITR-11", KIT_S, "Next without a descriptor: INVALID_PARAM, and no section is passed over; a wild iteration: BAD_HANDLE") {
+KIT_CASE(ITR_11, "ITR-11", KIT_S | KIT_OF_BOTH, "Next without a descriptor: INVALID_PARAM, and no section is passed over; a wild iteration: BAD_HANDLE") {
     struct kit_f f = KIT_F();
     SaCkptSectionDescriptorT section;
     k_fill(f.h, 1);
@@ -122,7 +122,7 @@ KIT_CASE(ITR_12, "ITR-12", KIT_S, "after IterationFinalize: BAD_HANDLE from Iter
     KIT_EXPECT(K.SectionIterationNext(walk.it, &section), SA_AIS_ERR_BAD_HANDLE);
 }
 
-KIT_CASE(ITR_23, "ITR-23", KIT_S, "a negative time: ignored where none is needed, but INVALID_PARAM in profile opensaf; refused where it is needed") {
+KIT_CASE(ITR_23, "ITR-23", KIT_S | KIT_OF_BOTH, "a negative time: ignored where none is needed, but INVALID_PARAM in profile opensaf; refused where it is needed") {
     struct kit_f f = KIT_F();
     const SaCkptSectionsChosenT unused[] = {SA_CKPT_SECTIONS_ANY, SA_CKPT_SECTIONS_FOREVER, SA_CKPT_SECTIONS_CORRUPTED};
     SaCkptSectionIterationHandleT it = 0;

@@ -70,7 +70,7 @@ KIT_CASE(ITR_16, "ITR-16", KIT_S, "of sections created meanwhile each comes at m
     KIT_TRUE(begun.walk.count <= 15, "at most the fifteen sections that there are");
 }
 
-KIT_CASE(ITR_17, "ITR-17", KIT_S, "a section whose expiration time changes meanwhile comes once, with the time it then has") {
+KIT_CASE(ITR_17, "ITR-17", KIT_S | KIT_OWN, "a section whose expiration time changes meanwhile comes once, with the time it then has") {
     struct kit_f f = KIT_F();
     SaTimeT first = kit_now() + 3600 * SA_TIME_ONE_SECOND, second = first + SA_TIME_ONE_MINUTE;
     const char *ids[] = {"a", "b", "c", "d", "e"};
@@ -183,7 +183,7 @@ static void tick_off(bool *came, const SaCkptSectionDescriptorT *section) {
     came[number] = true;
 }
 
-KIT_CASE_WITHIN(ITR_22, "ITR-22", KIT_S | KIT_ALONE, 120, "over 10000 sections the iteration is complete, and no Next takes longer because of the others") {
+KIT_CASE_WITHIN(ITR_22, "ITR-22", KIT_S | KIT_ALONE | KIT_OWN, 120, "over 10000 sections the iteration is complete, and no Next takes longer because of the others") {
     static bool came[MASS];
     struct kit_f f = KIT_F(.attributes.maxSections = MASS, .attributes.maxSectionSize = 16, .attributes.checkpointSize = 16 * MASS);
     SaCkptSectionDescriptorT section;

@@ -24,7 +24,7 @@ static struct kit_callback only_callback(SaCkptHandleT handle) {
     return kit_callback_at(0);
 }
 
-KIT_CASE(OPA_01, "OPA-01", KIT_S, "OpenAsync ends in one callback with its invocation and a handle that works") {
+KIT_CASE(OPA_01, "OPA-01", KIT_S | KIT_BASIC, "OpenAsync ends in one callback with its invocation and a handle that works") {
     SaCkptHandleT handle = kit_initialize();
     attributes_t attributes = kit_attributes();
     KIT_OK(K.CheckpointOpenAsync(handle, 0x123456789ABCDEF0, kit_name(), &attributes, KIT_ALL_MODES));
@@ -110,7 +110,7 @@ KIT_CASE(OPA_05, "OPA-05", KIT_S, "wrong arguments of OpenAsync are told by INVA
     expect_no_callback(handle);
 }
 
-KIT_CASE(OPA_06, "OPA-06", KIT_S, "wrong open flags of OpenAsync are told by BAD_FLAGS at once") {
+KIT_CASE(OPA_06, "OPA-06", KIT_S | KIT_OWN, "wrong open flags of OpenAsync are told by BAD_FLAGS at once") {
     struct kit_f f = KIT_F();
     ask_with_wrong_flags(f.handle, f.name);
     expect_no_callback(f.handle);
@@ -137,7 +137,7 @@ KIT_CASE(OPA_08, "OPA-08", KIT_S, "100 OpenAsync with any invocations, 0 and 2^6
     }
 }
 
-KIT_CASE(OPA_09, "OPA-09", KIT_S, "name and attributes may be overwritten as soon as OpenAsync has returned") {
+KIT_CASE(OPA_09, "OPA-09", KIT_S | KIT_OWN, "name and attributes may be overwritten as soon as OpenAsync has returned") {
     SaCkptHandleT handle = kit_initialize();
     const SaNameT *name = kit_name();
     SaNameT *given_name = kit_guarded_copy(name, sizeof *name);

@@ -10,7 +10,7 @@ static SaAisErrorT open_with(SaCkptHandleT handle, const SaNameT *name, const at
     return K.CheckpointOpen(handle, name, attributes, flags, KIT_OPEN_TIMEOUT, &h);
 }
 
-KIT_CASE(OPN_01, "OPN-01", KIT_S, "Open with CREATE, READ and WRITE creates a checkpoint") {
+KIT_CASE(OPN_01, "OPN-01", KIT_S | KIT_BASIC, "Open with CREATE, READ and WRITE creates a checkpoint") {
     SaCkptHandleT handle = kit_initialize();
     attributes_t attributes = kit_attributes();
     SaCkptCheckpointHandleT h = 0;
@@ -33,14 +33,14 @@ KIT_CASE(OPN_03, "OPN-03", KIT_S, "Open of an existing checkpoint without CREATE
     kit_expect_content(h, "s", "shared", 6);
 }
 
-KIT_CASE(OPN_04, "OPN-04", KIT_S, "Open without a name answers INVALID_PARAM") {
+KIT_CASE(OPN_04, "OPN-04", KIT_S | KIT_OF_BOTH, "Open without a name answers INVALID_PARAM") {
     SaCkptHandleT handle = kit_initialize();
     attributes_t attributes = kit_attributes();
     KIT_EXPECT(open_with(handle, NULL, NULL, KIT_READ), SA_AIS_ERR_INVALID_PARAM);
     KIT_EXPECT(open_with(handle, NULL, &attributes, KIT_ALL_MODES), SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(OPN_05, "OPN-05", KIT_S, "Open without a place for the handle answers INVALID_PARAM and creates nothing") {
+KIT_CASE(OPN_05, "OPN-05", KIT_S | KIT_OF_BOTH, "Open without a place for the handle answers INVALID_PARAM and creates nothing") {
     SaCkptHandleT handle = kit_initialize();
     attributes_t attributes = kit_attributes();
     const SaNameT *name = kit_name();
@@ -60,7 +60,7 @@ KIT_CASE(OPN_07, "OPN-07", KIT_S, "Open without CREATE and with attributes answe
     KIT_EXPECT(open_with(f.handle, kit_name(), &f.attributes, KIT_READ), SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(OPN_08, "OPN-08", KIT_S, "Open with flags 0 answers BAD_FLAGS") {
+KIT_CASE(OPN_08, "OPN-08", KIT_S | KIT_OF_OPENSAF, "Open with flags 0 answers BAD_FLAGS") {
     struct kit_f f = KIT_F();
     KIT_EXPECT(open_with(f.handle, f.name, NULL, 0), SA_AIS_ERR_BAD_FLAGS);
 }
@@ -118,7 +118,7 @@ KIT_CASE(OPN_13, "OPN-13", KIT_S, "a checkpointSize below maxSections x maxSecti
     KIT_OK(open_with(handle, kit_name(), &attributes, KIT_ALL_MODES));
 }
 
-KIT_CASE(OPN_14, "OPN-14", KIT_S, "maxSections x maxSectionSize is compared truly when it does not fit into 64 bits") {
+KIT_CASE(OPN_14, "OPN-14", KIT_S | KIT_OWN, "maxSections x maxSectionSize is compared truly when it does not fit into 64 bits") {
     SaCkptHandleT handle = kit_initialize();
     attributes_t attributes = kit_attributes();
     /* 2^64, which wraps to 0. */
@@ -195,7 +195,7 @@ static SaAisErrorT read_default(SaCkptCheckpointHandleT h) {
     return K.CheckpointRead(h, &element, 1, &index);
 }
 
-KIT_CASE(OPN_19, "OPN-19", KIT_S, "Open with CREATE alone is legal; Read and Write then answer ACCESS") {
+KIT_CASE(OPN_19, "OPN-19", KIT_S | KIT_OF_BOTH, "Open with CREATE alone is legal; Read and Write then answer ACCESS") {
     struct kit_f f = KIT_DS(.open_flags = KIT_CREATE);
     KIT_EXPECT(read_default(f.h), SA_AIS_ERR_ACCESS);
     KIT_EXPECT(write_default(f.h), SA_AIS_ERR_ACCESS);
@@ -226,7 +226,7 @@ static void open_with_timeout(SaTimeT timeout, SaAisErrorT code) {
         kit_expect_absent(handle, name);
 }
 
-KIT_CASE(OPN_28, "OPN-28", KIT_S, "Open with timeout 0 works: it means the library's own limit") {
+KIT_CASE(OPN_28, "OPN-28", KIT_S | KIT_OF_BOTH, "Open with timeout 0 works: it means the library's own limit") {
     open_with_timeout(0, SA_AIS_OK);
 }
 
@@ -295,7 +295,7 @@ KIT_CASE_WITHIN(OPN_36, "OPN-36", KIT_S, 120, "1000 opens give 1000 handles; the
     kit_expect_content(opened[OPENS - 1], "s", "kept", 4);
     kit_expect_present(f.handle, f.name);
     KIT_OK(K.CheckpointClose(opened[OPENS - 1]));
-    kit_expect_absent(f.handle, f.name);
+    kit_expect_released(f.handle, f.name);
 }
 
 /* NAME MAX-SECTIONS SECTION: waits for "go", creates the checkpoint, tells the code, adds its section. */

@@ -23,7 +23,7 @@ static void expect_apart(SaCkptHandleT handle, const SaNameT *first, const SaNam
     expect_marked(handle, second, "second");
 }
 
-KIT_CASE(OPN_22, "OPN-22", KIT_S, "a name of length 0 is refused with INVALID_PARAM") {
+KIT_CASE(OPN_22, "OPN-22", KIT_S | KIT_OF_OPENSAF, "a name of length 0 is refused with INVALID_PARAM") {
     SaCkptHandleT handle = kit_initialize();
     SaNameT empty = *kit_name();
     SaCkptCheckpointCreationAttributesT attributes = kit_attributes();
@@ -65,7 +65,7 @@ KIT_CASE(OPN_24, "OPN-24", KIT_S, "a name of more than 256 bytes is refused with
     }
 }
 
-KIT_CASE(OPN_25, "OPN-25", KIT_S, "names that differ after a NUL are two names (profile opensaf: one)") {
+KIT_CASE(OPN_25, "OPN-25", KIT_S | KIT_OF_OPENSAF, "names that differ after a NUL are two names (profile opensaf: one)") {
     SaCkptHandleT handle = kit_initialize();
     char bytes[128];
     size_t used = (size_t)snprintf(bytes, sizeof bytes, "%s%s", kit_prefix(), kit_unique());
@@ -83,7 +83,7 @@ KIT_CASE(OPN_25, "OPN-25", KIT_S, "names that differ after a NUL are two names (
     expect_marked(handle, second, "one");
 }
 
-KIT_CASE(OPN_26, "OPN-26", KIT_S | KIT_B2, "a B.2 client's name must begin with safCkpt=, or INVALID_PARAM (profile openais: any name)") {
+KIT_CASE(OPN_26, "OPN-26", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "a B.2 client's name must begin with safCkpt=, or INVALID_PARAM (profile openais: any name)") {
     SaCkptHandleT handle = kit_initialize();
     SaCkptCheckpointCreationAttributesT attributes = kit_attributes();
     SaAisErrorT bare = KIT_BY_PROFILE(SA_AIS_ERR_INVALID_PARAM, SA_AIS_ERR_INVALID_PARAM, SA_AIS_OK);
@@ -118,7 +118,7 @@ KIT_CASE(OPN_43, "OPN-43", KIT_S, "a name of several parts, and one in UTF-8, ar
     expect_apart(handle, parts, utf8);
 }
 
-KIT_CASE(OPN_44, "OPN-44", KIT_S, "names are compared byte for byte and never normalised: blanks, long values, control bytes") {
+KIT_CASE(OPN_44, "OPN-44", KIT_S | KIT_OWN, "names are compared byte for byte and never normalised: blanks, long values, control bytes") {
     SaCkptHandleT handle = kit_initialize();
     char bytes[256];
     size_t used = (size_t)snprintf(bytes, sizeof bytes, "%s%s,safApp=b", kit_prefix(), kit_unique());
@@ -190,7 +190,7 @@ static void expect_usable(SaCkptHandleT handle, size_t length) {
     KIT_OK(K.CheckpointClose(h));
 }
 
-KIT_CASE(OPN_47, "OPN-47", KIT_S | KIT_B2, "names of 257 to 2048 bytes, lent, only in profile opensaf and when SA_ENABLE_EXTENDED_NAMES=1; longer ones are TOO_BIG") {
+KIT_CASE(OPN_47, "OPN-47", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "names of 257 to 2048 bytes, lent, only in profile opensaf and when SA_ENABLE_EXTENDED_NAMES=1; longer ones are TOO_BIG") {
     unsetenv("SA_ENABLE_EXTENDED_NAMES");
     SaCkptHandleT handle = kit_initialize();
     expect_usable(handle, 100); /* A short one is a plain name. */

@@ -33,7 +33,7 @@ KIT_CASE(OVW_03, "OVW-03", KIT_S, "an Overwrite with no bytes empties the sectio
     kit_expect_content(f.h, "s", NULL, 0);
 }
 
-KIT_CASE(OVW_04, "OVW-04", KIT_S, "an Overwrite without an id or without data, whatever the size: INVALID_PARAM") {
+KIT_CASE(OVW_04, "OVW-04", KIT_S | KIT_OF_BOTH, "an Overwrite without an id or without data, whatever the size: INVALID_PARAM") {
     struct kit_f f = KIT_F();
     kit_section(f.h, "s", "old", 3);
     KIT_EXPECT(K.SectionOverwrite(f.h, NULL, "new", 3), SA_AIS_ERR_INVALID_PARAM);
@@ -110,7 +110,7 @@ KIT_CASE(OVW_09, "OVW-09", KIT_P, "a reader beside Overwrites of 10 'a' and 1000
 
 #define LARGE ((size_t)25000000)
 
-KIT_CASE_WITHIN(OVW_10, "OVW-10", KIT_S | KIT_ALONE, 60, "25 MB are overwritten in a checkpoint that declares 4096 bytes") {
+KIT_CASE_WITHIN(OVW_10, "OVW-10", KIT_S | KIT_ALONE | KIT_OF_BOTH, 60, "25 MB are overwritten in a checkpoint that declares 4096 bytes") {
     struct kit_f f = KIT_DS(.attributes.checkpointSize = 4096, .attributes.maxSectionSize = LARGE);
     const void *data = kit_pattern(1, LARGE);
     KIT_OK(overwrite(f.h, "", data, LARGE));

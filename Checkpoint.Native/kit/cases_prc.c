@@ -279,7 +279,7 @@ KIT_ROLE(prc_worker) {
     }
 }
 
-KIT_CASE(PRC_13, "PRC-13", KIT_P | KIT_T, "a process that was stopped for a while finds its handles valid") {
+KIT_CASE(PRC_13, "PRC-13", KIT_P | KIT_T | KIT_OWN, "a process that was stopped for a while finds its handles valid") {
     struct kit_f f = KIT_F(.attributes.retentionDuration = 0);
     kit_section(f.h, "s", NULL, 0);
     struct kit_peer *peer = kit_peer_start("prc_worker", kit_name_text(f.name));
@@ -334,7 +334,7 @@ KIT_ROLE(prc_exec_second) {
     kit_expect_content(f.h, "s", "data", 4);
 }
 
-KIT_CASE(PRC_22, "PRC-22", KIT_P, "a process that execs over itself loses its opens, and the new program can initialize") {
+KIT_CASE(PRC_22, "PRC-22", KIT_P | KIT_OWN, "a process that execs over itself loses its opens, and the new program can initialize") {
     const SaNameT *name = kit_name();
     SaCkptHandleT handle = kit_initialize();
     struct kit_peer *peer = kit_peer_start("prc_exec_first", kit_name_text(name));

@@ -56,7 +56,7 @@ static void cancel_one(const struct kit_f *f, int what, int round) {
     KIT_TRUE(!atomic_load(&worker.ended_in_call), "the call of the library completed first");
 }
 
-KIT_CASE(PRC_17, "PRC-17", KIT_S, "a thread cancelled inside Open, Write or Read completes the call first, and no lock is lost") {
+KIT_CASE(PRC_17, "PRC-17", KIT_S | KIT_OWN, "a thread cancelled inside Open, Write or Read completes the call first, and no lock is lost") {
     struct kit_f f = KIT_F();
     kit_section(f.h, "s", "data", 4);
     struct worker other = {.f = &f, .what = 1};
@@ -92,7 +92,7 @@ static void *block(void *given) {
     return NULL;
 }
 
-KIT_CASE(PRC_18, "PRC-18", KIT_S, "threads cancelled while idle in BLOCKING or in a callback end; others dispatch on, and Finalize is OK") {
+KIT_CASE(PRC_18, "PRC-18", KIT_S | KIT_OWN, "threads cancelled while idle in BLOCKING or in a callback end; others dispatch on, and Finalize is OK") {
     struct kit_f f = KIT_F();
     struct kit_thread *threads[3];
     kit_on_callback = sleep_in_first;

@@ -32,7 +32,7 @@ static void expect_refused(SaAisErrorT code) {
     KIT_EXPECT_ANY_(code, "a call of a forked child on its parent's handle", SA_AIS_ERR_BAD_HANDLE, SA_AIS_ERR_LIBRARY);
 }
 
-KIT_CASE(PRC_12, "PRC-12", KIT_P, "a forked child's calls on inherited handles fail, and its exit leaves the parent's as they are") {
+KIT_CASE(PRC_12, "PRC-12", KIT_P | KIT_OWN, "a forked child's calls on inherited handles fail, and its exit leaves the parent's as they are") {
     struct kit_f f = KIT_F(.attributes.retentionDuration = 0);
     kit_section(f.h, "s", "data", 4);
     SaSelectionObjectT fd = kit_fd(f.handle);
@@ -142,7 +142,7 @@ KIT_CASE(PRC_21, "PRC-21", KIT_P | KIT_T, "a killed process's opens are released
     kill(child, SIGKILL);
 }
 
-KIT_CASE(PRC_24, "PRC-24", KIT_P, "a forked child may close its parent's selection object, or wait for it: no file of its own has that number, and nothing comes") {
+KIT_CASE(PRC_24, "PRC-24", KIT_P | KIT_OWN, "a forked child may close its parent's selection object, or wait for it: no file of its own has that number, and nothing comes") {
     struct kit_f f = KIT_F();
     SaSelectionObjectT fd = kit_fd(f.handle);
     pid_t child = start_child();

@@ -10,7 +10,7 @@ static void *restart(void *unused) {
     return NULL;
 }
 
-KIT_CASE_WITHIN(PRC_15, "PRC-15", KIT_S | KIT_RESTART, 90, "while the local service restarts calls answer TRY_AGAIN, then OK again; handles and data are kept") {
+KIT_CASE_WITHIN(PRC_15, "PRC-15", KIT_S | KIT_RESTART | KIT_OWN, 90, "while the local service restarts calls answer TRY_AGAIN, then OK again; handles and data are kept") {
     struct kit_f f = KIT_F();
     SaCkptCheckpointHandleT reader = kit_open(f.handle, f.name, KIT_READ);
     uint32_t zero = 0, last = 0;

@@ -55,7 +55,7 @@ static int compare_handles(const void *left, const void *right) {
 
 #define OPENS 10000
 
-KIT_CASE_WITHIN(PRC_08, "PRC-08", KIT_S, 90, "the value of a closed handle is not issued again within 10 000 opens") {
+KIT_CASE_WITHIN(PRC_08, "PRC-08", KIT_S | KIT_OWN, 90, "the value of a closed handle is not issued again within 10 000 opens") {
     struct kit_f f = KIT_F();
     static uint64_t values[OPENS];
     for (int i = 0; i < OPENS; i++) {
@@ -236,7 +236,7 @@ static void on_signal(int number) {
     atomic_fetch_add(&signals_seen, 1);
 }
 
-KIT_CASE(PRC_14, "PRC-14", KIT_S, "in a storm of signals without SA_RESTART every call does its work, and none answers INTERRUPT") {
+KIT_CASE(PRC_14, "PRC-14", KIT_S | KIT_OWN, "in a storm of signals without SA_RESTART every call does its work, and none answers INTERRUPT") {
     struct sigaction action = {.sa_handler = on_signal}, before;
     struct itimerval storm = {{0, 1000}, {0, 1000}}, calm = {{0, 0}, {0, 0}};
     sigaction(SIGALRM, &action, &before);

@@ -43,7 +43,7 @@ static struct kit_f fixture_with(const void *data, size_t size) {
     return f;
 }
 
-KIT_CASE(RDD_01, "RDD-01", KIT_S, "a Read into a buffer of the section's size delivers all of it") {
+KIT_CASE(RDD_01, "RDD-01", KIT_S | KIT_BASIC, "a Read into a buffer of the section's size delivers all of it") {
     const void *data = kit_pattern(1, 100);
     expect_read(fixture_with(data, 100).h, 100, 0, data, 100);
 }
@@ -53,7 +53,7 @@ KIT_CASE(RDD_02, "RDD-02", KIT_S, "a Read into a shorter buffer delivers the beg
     expect_read(fixture_with(data, 100).h, 40, 0, data, 40);
 }
 
-KIT_CASE(RDD_03, "RDD-03", KIT_S, "a Read into a longer buffer delivers the section and leaves the rest") {
+KIT_CASE(RDD_03, "RDD-03", KIT_S | KIT_OF_BOTH, "a Read into a longer buffer delivers the section and leaves the rest") {
     const void *data = kit_pattern(1, 100);
     struct kit_f f = fixture_with(data, 100);
     expect_read(f.h, 101, 0, data, 100);
@@ -67,12 +67,12 @@ KIT_CASE(RDD_04, "RDD-04", KIT_S, "a Read at an offset delivers to the beginning
     expect_read(f.h, 900, 99, data + 99, 1);
 }
 
-KIT_CASE(RDD_05, "RDD-05", KIT_S, "a Read at the end of the section delivers nothing and is OK") {
+KIT_CASE(RDD_05, "RDD-05", KIT_S | KIT_OF_BOTH, "a Read at the end of the section delivers nothing and is OK") {
     struct kit_f f = fixture_with(kit_pattern(1, 100), 100);
     expect_read(f.h, 20, 100, "", 0);
 }
 
-KIT_CASE(RDD_06, "RDD-06", KIT_S, "a Read behind the end of the section: INVALID_PARAM with the element's index") {
+KIT_CASE(RDD_06, "RDD-06", KIT_S | KIT_OF_BOTH, "a Read behind the end of the section: INVALID_PARAM with the element's index") {
     struct kit_f f = fixture_with(kit_pattern(1, 100), 100);
     static const SaOffsetT offsets[] = {101, 500, (SaOffsetT)1 << 40, UINT64_MAX};
     for (unsigned i = 0; i < sizeof offsets / sizeof *offsets; i++) {
@@ -107,7 +107,7 @@ KIT_CASE(RDD_12, "RDD-12", KIT_S, "the index pointer of Read may be NULL, in suc
     KIT_EXPECT_BYTES(buffer[0], elements[0].readSize, "data", 4);
 }
 
-KIT_CASE(RDD_13, "RDD-13", KIT_S, "a Read without a vector, or of no elements: INVALID_PARAM") {
+KIT_CASE(RDD_13, "RDD-13", KIT_S | KIT_OF_OPENSAF, "a Read without a vector, or of no elements: INVALID_PARAM") {
     struct kit_f f = fixture_with("data", 4);
     char buffer[4];
     SaUint32T index = 0;
@@ -159,7 +159,7 @@ KIT_CASE(RDD_16, "RDD-16", KIT_S, "a Read through a wild, closed or finalized ha
 
 #define MANY 1000
 
-KIT_CASE_WITHIN(RDD_17, "RDD-17", KIT_S, 40, "1000 sections of 1 KB are read by one call") {
+KIT_CASE_WITHIN(RDD_17, "RDD-17", KIT_S | KIT_OWN, 40, "1000 sections of 1 KB are read by one call") {
     struct kit_f f = KIT_F(.attributes.maxSections = MANY, .attributes.checkpointSize = MANY * 1024);
     static char ids[MANY][16];
     static SaCkptIOVectorElementT elements[MANY];
@@ -188,7 +188,7 @@ static void *overwrite_often(void *given) {
     return NULL;
 }
 
-KIT_CASE(RDD_18, "RDD-18", KIT_S, "several elements of one Read that name one section show one state of it") {
+KIT_CASE(RDD_18, "RDD-18", KIT_S | KIT_OWN, "several elements of one Read that name one section show one state of it") {
     unsigned char zeros[1024] = {0}, parts[3][1024];
     struct kit_f f = fixture_with(zeros, sizeof zeros);
     struct kit_thread *writer = kit_thread_start(overwrite_often, &f.h);
@@ -207,7 +207,7 @@ KIT_CASE(RDD_18, "RDD-18", KIT_S, "several elements of one Read that name one se
     kit_thread_join(writer, 10000);
 }
 
-KIT_CASE(RDD_22, "RDD-22", KIT_S, "a Read into a buffer of size 0 delivers nothing and is OK (opensaf: INVALID_PARAM)") {
+KIT_CASE(RDD_22, "RDD-22", KIT_S | KIT_OF_BOTH, "a Read into a buffer of size 0 delivers nothing and is OK (opensaf: INVALID_PARAM)") {
     struct kit_f f = fixture_with("data", 4);
     struct guarded_buffer buffer;
     fill(&buffer);
@@ -219,7 +219,7 @@ KIT_CASE(RDD_22, "RDD-22", KIT_S, "a Read into a buffer of size 0 delivers nothi
     expect_only(&buffer, "", 0);
 }
 
-KIT_CASE(RDD_23, "RDD-23", KIT_S, "offset + size of a Read above maxSectionSize is a short read (opensaf: INVALID_PARAM)") {
+KIT_CASE(RDD_23, "RDD-23", KIT_S | KIT_OF_BOTH, "offset + size of a Read above maxSectionSize is a short read (opensaf: INVALID_PARAM)") {
     const unsigned char *data = kit_pattern(1, 20);
     struct kit_f f = fixture_with(data, 20);
     SaAisErrorT past = KIT_BY_PROFILE(SA_AIS_OK, SA_AIS_ERR_INVALID_PARAM, SA_AIS_OK);

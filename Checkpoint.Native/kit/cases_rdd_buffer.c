@@ -30,7 +30,7 @@ static void expect_supplied(SaCkptCheckpointHandleT h, SaSizeT data_size, size_t
     give_back(h, element.dataBuffer);
 }
 
-KIT_CASE(RDD_07, "RDD-07", KIT_S, "without a buffer the library supplies one for all from the offset on, and the caller can free it") {
+KIT_CASE(RDD_07, "RDD-07", KIT_S | KIT_BASIC, "without a buffer the library supplies one for all from the offset on, and the caller can free it") {
     const unsigned char *data = kit_pattern(1, 300);
     struct kit_f f = fixture_with(data, 300);
     expect_supplied(f.h, 0, 0, data, 300);
@@ -46,7 +46,7 @@ KIT_CASE(RDD_08, "RDD-08", KIT_S, "without a buffer the element's dataSize is ig
     expect_supplied(f.h, UINT64_MAX, 299, data + 299, 1);
 }
 
-KIT_CASE(RDD_09, "RDD-09", KIT_S, "without a buffer an empty section leaves it NULL; DataFree of NULL: INVALID_PARAM") {
+KIT_CASE(RDD_09, "RDD-09", KIT_S | KIT_OF_OPENSAF, "without a buffer an empty section leaves it NULL; DataFree of NULL: INVALID_PARAM") {
     struct kit_f f = fixture_with(NULL, 0);
     SaCkptIOVectorElementT element = kit_element("s", NULL, 0, 0);
     element.readSize = 12345;
@@ -100,7 +100,7 @@ KIT_CASE(RDD_11, "RDD-11", KIT_S, "an absent section in the vector of a Read: NO
     expect_constant_memory(before, 4096);
 }
 
-KIT_CASE(RDD_19, "RDD-19", KIT_S | KIT_B2, "DataFree of NULL: INVALID_PARAM; through a bad handle: BAD_HANDLE") {
+KIT_CASE(RDD_19, "RDD-19", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "DataFree of NULL: INVALID_PARAM; through a bad handle: BAD_HANDLE") {
     struct kit_f f = fixture_with("data", 4);
     KIT_EXPECT(K.IOVectorElementDataFree(f.h, NULL), SA_AIS_ERR_INVALID_PARAM);
     KIT_EACH_BAD_CHECKPOINT_HANDLE(bad) {
@@ -131,7 +131,7 @@ KIT_CASE(RDD_20, "RDD-20", KIT_S, "a B.1 client gives the library's buffers back
     }
 }
 
-KIT_CASE_WITHIN(RDD_21, "RDD-21", KIT_S, 60, "10 000 Reads into buffers of the library, each given back, use constant memory") {
+KIT_CASE_WITHIN(RDD_21, "RDD-21", KIT_S | KIT_OWN, 60, "10 000 Reads into buffers of the library, each given back, use constant memory") {
     struct kit_f f = fixture_with(kit_pattern(1, 1024), 1024);
     long before = 0;
     for (int i = 0; i < 10000; i++) {

@@ -8,7 +8,7 @@ static void expect_duration(SaCkptCheckpointHandleT h, SaTimeT duration) {
     KIT_EXPECT_EQ_I64(status.attributes.retentionDuration, duration);
 }
 
-KIT_CASE(RET_01, "RET-01", KIT_S, "a new retention duration is what StatusGet then shows") {
+KIT_CASE(RET_01, "RET-01", KIT_S | KIT_OF_BOTH, "a new retention duration is what StatusGet then shows") {
     struct kit_f f = KIT_F();
     const SaTimeT durations[] = {0, SA_TIME_ONE_SECOND, 90 * SA_TIME_ONE_SECOND + 1000, SA_TIME_END, SA_TIME_ONE_MINUTE};
     for (size_t i = 0; i < sizeof durations / sizeof durations[0]; i++) {
@@ -39,7 +39,7 @@ KIT_CASE(RET_04, "RET-04", KIT_S, "set to 0 it is gone at Close") {
     struct kit_f f = KIT_F();
     KIT_OK(K.CheckpointRetentionDurationSet(f.h, 0));
     KIT_OK(K.CheckpointClose(f.h));
-    kit_expect_absent(f.handle, f.name);
+    kit_expect_released(f.handle, f.name);
 }
 
 KIT_CASE(RET_05, "RET-05", KIT_S, "for an unlinked checkpoint: BAD_OPERATION") {
@@ -64,7 +64,7 @@ static void expect_from_reader(bool b1, SaAisErrorT code) {
     expect_duration(reader, code == SA_AIS_OK ? 5 * SA_TIME_ONE_SECOND : f.attributes.retentionDuration);
 }
 
-KIT_CASE(RET_07, "RET-07", KIT_S, "on a handle opened for reading only: ACCESS for B.2 clients, OK for B.1 clients") {
+KIT_CASE(RET_07, "RET-07", KIT_S | KIT_OF_OPENSAF, "on a handle opened for reading only: ACCESS for B.2 clients, OK for B.1 clients") {
     if (!kit_is_so3())
         expect_from_reader(false, kit_b2_rules() ? SA_AIS_ERR_ACCESS : SA_AIS_OK);
     expect_from_reader(true, SA_AIS_OK);
@@ -82,7 +82,7 @@ KIT_ROLE(ret_setter) {
     kit_expect_hear("end");
 }
 
-KIT_CASE(RET_09, "RET-09", KIT_P, "what one process sets another sees") {
+KIT_CASE(RET_09, "RET-09", KIT_P | KIT_OF_BOTH, "what one process sets another sees") {
     struct kit_f f = KIT_F();
     struct kit_peer *peer = kit_peer_start("ret_setter", kit_name_text(f.name));
     kit_peer_expect_line(peer, "set");
@@ -91,7 +91,7 @@ KIT_CASE(RET_09, "RET-09", KIT_P, "what one process sets another sees") {
     kit_peer_wait(peer);
 }
 
-KIT_CASE(RET_10, "RET-10", KIT_S, "a duration below 10 ms is read back as it was given, at creation and when set, also in profile opensaf") {
+KIT_CASE(RET_10, "RET-10", KIT_S | KIT_OWN, "a duration below 10 ms is read back as it was given, at creation and when set, also in profile opensaf") {
     const SaTimeT durations[] = {1, 100, 100 * SA_TIME_ONE_MICROSECOND, 10 * SA_TIME_ONE_MILLISECOND - 1, 10 * SA_TIME_ONE_MILLISECOND};
     for (size_t i = 0; i < sizeof durations / sizeof durations[0]; i++) {
         struct kit_f f = KIT_F(.attributes.retentionDuration = durations[i]);
@@ -101,7 +101,7 @@ KIT_CASE(RET_10, "RET-10", KIT_S, "a duration below 10 ms is read back as it was
     }
 }
 
-KIT_CASE(RET_11, "RET-11", KIT_S, "profile opensaf: set below 10 ms it is gone at Close") {
+KIT_CASE(RET_11, "RET-11", KIT_S | KIT_OF_OPENSAF, "profile opensaf: set below 10 ms it is gone at Close") {
     struct kit_f f = KIT_F();
     KIT_OK(K.CheckpointRetentionDurationSet(f.h, 10 * SA_TIME_ONE_MILLISECOND - 1));
     KIT_OK(K.CheckpointClose(f.h));

@@ -3,13 +3,13 @@
 
 #include <stdlib.h>
 
-KIT_CASE(SEC_01, "SEC-01", KIT_S, "a created section holds what it was created with") {
+KIT_CASE(SEC_01, "SEC-01", KIT_S | KIT_BASIC, "a created section holds what it was created with") {
     struct kit_f f = KIT_F();
     KIT_OK(k_create(f.h, "s1", SA_TIME_END, "0123456789", 10));
     kit_expect_content(f.h, "s1", "0123456789", 10);
 }
 
-KIT_CASE(SEC_02, "SEC-02", KIT_S, "no data and size 0: an empty section; profile openais: INVALID_PARAM") {
+KIT_CASE(SEC_02, "SEC-02", KIT_S | KIT_OF_BOTH, "no data and size 0: an empty section; profile openais: INVALID_PARAM") {
     struct kit_f f = KIT_F();
     if (kit_profile() == KIT_OPENAIS) {
         KIT_EXPECT(k_create(f.h, "s1", SA_TIME_END, NULL, 0), SA_AIS_ERR_INVALID_PARAM);
@@ -22,13 +22,13 @@ KIT_CASE(SEC_02, "SEC-02", KIT_S, "no data and size 0: an empty section; profile
     }
 }
 
-KIT_CASE(SEC_03, "SEC-03", KIT_S, "no data and a size: INVALID_PARAM") {
+KIT_CASE(SEC_03, "SEC-03", KIT_S | KIT_OF_BOTH, "no data and a size: INVALID_PARAM") {
     struct kit_f f = KIT_F();
     KIT_EXPECT(k_create(f.h, "s1", SA_TIME_END, NULL, 5), SA_AIS_ERR_INVALID_PARAM);
     kit_expect_no_section(f.h, "s1");
 }
 
-KIT_CASE(SEC_04, "SEC-04", KIT_S, "no attributes, or no id in them: INVALID_PARAM") {
+KIT_CASE(SEC_04, "SEC-04", KIT_S | KIT_OF_OPENSAF, "no attributes, or no id in them: INVALID_PARAM") {
     struct kit_f f = KIT_F();
     SaCkptSectionCreationAttributesT attributes = {NULL, SA_TIME_END};
     KIT_EXPECT(k_section_create(f.h, NULL, "data", 4), SA_AIS_ERR_INVALID_PARAM);
@@ -54,7 +54,7 @@ KIT_CASE(SEC_06, "SEC-06", KIT_S, "an id as long as maxSectionIdSize: OK; one by
     k_walk_expect(&walk, longest);
 }
 
-KIT_CASE(SEC_07, "SEC-07", KIT_S, "a length without bytes, or bytes without a length: INVALID_PARAM") {
+KIT_CASE(SEC_07, "SEC-07", KIT_S | KIT_OF_OPENSAF, "a length without bytes, or bytes without a length: INVALID_PARAM") {
     struct kit_f f = KIT_F();
     SaUint8T bytes[] = "abc";
     SaCkptSectionIdT no_bytes = {3, NULL}, no_length = {0, bytes};
@@ -82,7 +82,7 @@ KIT_CASE(SEC_09, "SEC-09", KIT_S, "when there are maxSections sections: NO_SPACE
     k_walk_expect(&walk, "s0 s1 s2 s3 s4 s5 s6 s7");
 }
 
-KIT_CASE(SEC_10, "SEC-10", KIT_S, "full, and the id is there: EXIST; profile openais: NO_SPACE") {
+KIT_CASE(SEC_10, "SEC-10", KIT_S | KIT_OF_BOTH, "full, and the id is there: EXIST; profile openais: NO_SPACE") {
     struct kit_f f = KIT_F();
     k_fill(f.h, 8);
     KIT_EXPECT(k_create(f.h, "s3", SA_TIME_END, "data", 4), KIT_BY_PROFILE(SA_AIS_ERR_EXIST, SA_AIS_ERR_EXIST, SA_AIS_ERR_NO_SPACE));
@@ -167,7 +167,7 @@ KIT_CASE(SEC_26, "SEC-26", KIT_S, "deleting an absent section, or one twice: NOT
     KIT_EXPECT(K.SectionDelete(f.h, &there), SA_AIS_ERR_NOT_EXIST);
 }
 
-KIT_CASE(SEC_27, "SEC-27", KIT_S, "deleting without an id: INVALID_PARAM") {
+KIT_CASE(SEC_27, "SEC-27", KIT_S | KIT_OF_BOTH, "deleting without an id: INVALID_PARAM") {
     struct kit_f f = KIT_F();
     KIT_EXPECT(K.SectionDelete(f.h, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
@@ -216,7 +216,7 @@ KIT_CASE(SEC_31, "SEC-31", KIT_S, "the bytes of the id and the data are copied: 
     k_walk_expect(&walk, "s1");
 }
 
-KIT_CASE(SEC_33, "SEC-33", KIT_S, "deleting another id where there is only the default section: NOT_EXIST; profile opensaf: INVALID_PARAM") {
+KIT_CASE(SEC_33, "SEC-33", KIT_S | KIT_OF_BOTH, "deleting another id where there is only the default section: NOT_EXIST; profile opensaf: INVALID_PARAM") {
     struct kit_f f = KIT_DS();
     SaCkptSectionIdT id = kit_id("x");
     KIT_EXPECT(K.SectionDelete(f.h, &id), KIT_BY_PROFILE(SA_AIS_ERR_NOT_EXIST, SA_AIS_ERR_INVALID_PARAM, SA_AIS_ERR_NOT_EXIST));

@@ -17,16 +17,8 @@ static SaCkptSectionIdT generate(SaCkptCheckpointHandleT h, const void *data, si
     SaCkptSectionIdT id = SA_CKPT_GENERATED_SECTION_ID;
     SaCkptSectionCreationAttributesT attributes = {&id, SA_TIME_END};
     KIT_OK(k_section_create(h, &attributes, data, size));
-    KIT_TRUE(id.idLen > 0 && id.id != NULL, "the struct filled with the generated id");
+    KIT_GIVEN("SEC-16", KIT_TRUE(id.idLen > 0 && id.id != NULL, "the struct filled with the generated id"));
     return id;
-}
-
-static void expect_content_of(SaCkptCheckpointHandleT h, SaCkptSectionIdT id, const void *data, size_t size) {
-    SaCkptIOVectorElementT element = {id, NULL, 0, 0, 0};
-    SaUint32T index = 0;
-    KIT_OK(K.CheckpointRead(h, &element, 1, &index));
-    KIT_EXPECT_BYTES(element.dataBuffer, element.readSize, data, size);
-    free(element.dataBuffer);
 }
 
 /* count sections; each one's content tells which it is, so that two with one id cannot hide. */
@@ -34,16 +26,16 @@ static void generate_many(SaCkptCheckpointHandleT h, SaCkptSectionIdT *ids, unsi
     for (unsigned i = 0; i < count; i++)
         ids[i] = generate(h, &i, sizeof i);
     for (unsigned i = 0; i < count; i++)
-        expect_content_of(h, ids[i], &i, sizeof i);
+        kit_expect_content_of(h, ids[i], &i, sizeof i);
 }
 
-KIT_CASE(SEC_16, "SEC-16", KIT_S, "with an empty id the library makes one of 1 to maxSectionIdSize bytes, and it can be used") {
+KIT_CASE(SEC_16, "SEC-16", KIT_S | KIT_BASIC, "with an empty id the library makes one of 1 to maxSectionIdSize bytes, and it can be used") {
     struct kit_f f = KIT_F();
     SaCkptSectionIdT id = generate(f.h, "data", 4);
     KIT_TRUE(id.idLen <= 32, "at most 32 bytes, not %u", id.idLen);
-    expect_content_of(f.h, id, "data", 4);
+    kit_expect_content_of(f.h, id, "data", 4);
     KIT_OK(K.SectionOverwrite(f.h, &id, "other", 5));
-    expect_content_of(f.h, id, "other", 5);
+    kit_expect_content_of(f.h, id, "other", 5);
     struct k_walk walk = k_walk_all(f.h, SA_CKPT_SECTIONS_ANY, 0);
     KIT_EXPECT_EQ_U64(walk.count, 1);
     KIT_EXPECT_BYTES(walk.sections[0].id, walk.sections[0].id_length, id.id, id.idLen);
@@ -76,7 +68,7 @@ static void expect_to_avoid(unsigned id_size_max) {
     }
     generate_many(f.h, ids, COUNT);
     for (unsigned i = 0; i < COUNT; i++) {
-        expect_content_of(f.h, likely[i], "user", 4);
+        kit_expect_content_of(f.h, likely[i], "user", 4);
         free(ids[i].id);
         free(likely[i].id);
     }
@@ -97,7 +89,7 @@ KIT_CASE(SEC_19, "SEC-19", KIT_S, "where ids may have 1 byte, 8 generated ones h
     }
 }
 
-KIT_CASE(SEC_20, "SEC-20", KIT_S, "a refused creation with a generated id leaves the struct alone and leaks nothing") {
+KIT_CASE(SEC_20, "SEC-20", KIT_S | KIT_OWN, "a refused creation with a generated id leaves the struct alone and leaks nothing") {
     enum { ROUNDS = 600, SLACK = 8192 };
     struct kit_f f = KIT_F();
     k_fill(f.h, 8);
@@ -129,7 +121,7 @@ KIT_CASE(SEC_21, "SEC-21", KIT_S, "a generated id is released by SectionIdFree (
     KIT_EXPECT_EQ_U64(walk.count, 8);
 }
 
-KIT_CASE(SEC_22, "SEC-22", KIT_S | KIT_B2, "SectionIdFree without an id: INVALID_PARAM; on a wild handle: BAD_HANDLE") {
+KIT_CASE(SEC_22, "SEC-22", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "SectionIdFree without an id: INVALID_PARAM; on a wild handle: BAD_HANDLE") {
     struct kit_f f = KIT_F();
     SaCkptSectionIdT id = generate(f.h, "data", 4);
     KIT_EXPECT(K.SectionIdFree(f.h, NULL), SA_AIS_ERR_INVALID_PARAM);
@@ -173,7 +165,7 @@ static void expect_flat_row(const char *what, SaCkptCheckpointHandleT h, void (*
     k_expect_flat(what, parts[0], parts[9]);
 }
 
-KIT_CASE_WITHIN(SEC_32, "SEC-32", KIT_S | KIT_ALONE, 180, "100000 sections can be created and deleted, and no call takes longer because of the others") {
+KIT_CASE_WITHIN(SEC_32, "SEC-32", KIT_S | KIT_ALONE | KIT_OWN, 180, "100000 sections can be created and deleted, and no call takes longer because of the others") {
     struct kit_f f = KIT_F(.attributes.maxSections = MASS, .attributes.maxSectionSize = 16, .attributes.checkpointSize = 16 * MASS);
     struct kit_status status;
     expect_flat_row("create", f.h, create_one);
@@ -204,7 +196,7 @@ KIT_ROLE(sec_generator) {
     for (int i = 0; i < count; i++) {
         char content[32];
         snprintf(content, sizeof content, "%s/%d", argv[1], i);
-        expect_content_of(h, ids[i], content, strlen(content));
+        kit_expect_content_of(h, ids[i], content, strlen(content));
         free(ids[i].id);
     }
     free(ids);

@@ -50,7 +50,7 @@ KIT_CASE(STA_04, "STA-04", KIT_S, "after an overwrite by 5 bytes and a deletion:
     expect_counts(f.h, 2, 35);
 }
 
-KIT_CASE(STA_05, "STA-05", KIT_S, "without a descriptor: INVALID_PARAM") {
+KIT_CASE(STA_05, "STA-05", KIT_S | KIT_OF_BOTH, "without a descriptor: INVALID_PARAM") {
     struct kit_f f = KIT_F();
     KIT_EXPECT(k_status_get(f.h, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
@@ -68,7 +68,7 @@ static void expect_from_writer(bool b1, SaAisErrorT code) {
     KIT_EXPECT(k_status_get(writer, &status), code);
 }
 
-KIT_CASE(STA_07, "STA-07", KIT_S, "on a handle opened for writing only: ACCESS for B.2 clients, OK for B.1 clients") {
+KIT_CASE(STA_07, "STA-07", KIT_S | KIT_OF_OPENSAF, "on a handle opened for writing only: ACCESS for B.2 clients, OK for B.1 clients") {
     if (!kit_is_so3())
         expect_from_writer(false, kit_b2_rules() ? SA_AIS_ERR_ACCESS : SA_AIS_OK);
     expect_from_writer(true, SA_AIS_OK);

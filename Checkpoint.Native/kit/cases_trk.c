@@ -127,7 +127,7 @@ static void expect_marker(size_t i, SaCkptCheckpointHandleT h) {
     expect_element(i, 0, "s", 3, 0);
 }
 
-KIT_CASE(TRK_01, "TRK-01", KIT_P | KIT_B2, "a tracker with READ is told of another's Write once, with all elements and no data") {
+KIT_CASE(TRK_01, "TRK-01", KIT_P | KIT_B2 | KIT_OF_OPENSAF, "a tracker with READ is told of another's Write once, with all elements and no data") {
     struct tracked t = track(KIT_READ);
     kit_peer_wait(kit_peer_start("trk_writer", kit_name_text(t.f.name), "vector", "marker"));
     dispatch_until_told(t.handle, 2);
@@ -137,7 +137,7 @@ KIT_CASE(TRK_01, "TRK-01", KIT_P | KIT_B2, "a tracker with READ is told of anoth
     expect_marker(1, t.h);
 }
 
-KIT_CASE(TRK_02, "TRK-02", KIT_P | KIT_B2, "a tracker is told of overwrite, create with data and delete, the last with size 0") {
+KIT_CASE(TRK_02, "TRK-02", KIT_P | KIT_B2 | KIT_OF_OPENSAF, "a tracker is told of overwrite, create with data and delete, the last with size 0") {
     struct tracked t = track(KIT_READ);
     kit_peer_wait(kit_peer_start("trk_writer", kit_name_text(t.f.name), "overwrite", "create", "create-empty", "delete", "marker"));
     dispatch_until_told(t.handle, 4);
@@ -149,7 +149,7 @@ KIT_CASE(TRK_02, "TRK-02", KIT_P | KIT_B2, "a tracker is told of overwrite, crea
     expect_marker(3, t.h);
 }
 
-KIT_CASE(TRK_03, "TRK-03", KIT_S | KIT_B2, "the handle that writes is not told, another one of the same program is") {
+KIT_CASE(TRK_03, "TRK-03", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "the handle that writes is not told, another one of the same program is") {
     struct tracked t = track_two(KIT_READ | KIT_WRITE, KIT_READ | KIT_WRITE);
     overwrite(t.h, "s", "by the first");
     dispatch_until_told(t.handle, 1);
@@ -166,7 +166,7 @@ KIT_CASE(TRK_03, "TRK-03", KIT_S | KIT_B2, "the handle that writes is not told, 
     KIT_EXPECT_EQ_U64(told[2].h + told[3].h, t.h + t.second);
 }
 
-KIT_CASE(TRK_04, "TRK-04", KIT_P | KIT_B2, "a handle without READ is not told") {
+KIT_CASE(TRK_04, "TRK-04", KIT_P | KIT_B2 | KIT_OF_OPENSAF, "a handle without READ is not told") {
     struct tracked t = track_two(KIT_WRITE, KIT_READ);
     kit_peer_wait(kit_peer_start("trk_writer", kit_name_text(t.f.name), "vector", "marker"));
     dispatch_until_told(t.handle, 2);
@@ -175,7 +175,7 @@ KIT_CASE(TRK_04, "TRK-04", KIT_P | KIT_B2, "a handle without READ is not told") 
     KIT_TRUE(!kit_poll_fd(kit_fd(t.handle), 50), "nothing more to dispatch");
 }
 
-KIT_CASE(TRK_05, "TRK-05", KIT_S | KIT_B2, "Track of a B.2.2 handle: VERSION; without track callback: INIT; of a bad handle: BAD_HANDLE") {
+KIT_CASE(TRK_05, "TRK-05", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "Track of a B.2.2 handle: VERSION; without track callback: INIT; of a bad handle: BAD_HANDLE") {
     static const SaCkptCallbacksT_2 no_track = {NULL, NULL, NULL};
     SaCkptHandleT older = kit_initialize_with(2, 2, &kit_callbacks);
     KIT_EXPECT(K.Track(older), SA_AIS_ERR_VERSION);
@@ -190,7 +190,7 @@ KIT_CASE(TRK_05, "TRK-05", KIT_S | KIT_B2, "Track of a B.2.2 handle: VERSION; wi
     }
 }
 
-KIT_CASE(TRK_06, "TRK-06", KIT_S | KIT_B2, "after TrackStop nothing is told; TrackStop again: NOT_EXIST") {
+KIT_CASE(TRK_06, "TRK-06", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "after TrackStop nothing is told; TrackStop again: NOT_EXIST") {
     struct tracked t = track(KIT_READ);
     overwrite(t.f.h, "s", "before");
     dispatch_until_told(t.handle, 1);
@@ -209,13 +209,13 @@ KIT_CASE(TRK_06, "TRK-06", KIT_S | KIT_B2, "after TrackStop nothing is told; Tra
     KIT_EXPECT(K.TrackStop(t.handle), SA_AIS_ERR_NOT_EXIST);
 }
 
-KIT_CASE(TRK_07, "TRK-07", KIT_S | KIT_B2, "CheckpointTrack and CheckpointTrackStop: NOT_SUPPORTED") {
+KIT_CASE(TRK_07, "TRK-07", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "CheckpointTrack and CheckpointTrackStop: NOT_SUPPORTED") {
     struct tracked t = track(KIT_READ);
     KIT_EXPECT(K.CheckpointTrack(t.h), SA_AIS_ERR_NOT_SUPPORTED);
     KIT_EXPECT(K.CheckpointTrackStop(t.h), SA_AIS_ERR_NOT_SUPPORTED);
 }
 
-KIT_CASE(TRK_10, "TRK-10", KIT_P | KIT_B2, "of a Write that failed nobody is told") {
+KIT_CASE(TRK_10, "TRK-10", KIT_P | KIT_B2 | KIT_OWN, "of a Write that failed nobody is told") {
     struct tracked t = track(KIT_READ);
     kit_peer_wait(kit_peer_start("trk_writer", kit_name_text(t.f.name), "refused", "marker"));
     dispatch_until_told(t.handle, 1);
@@ -223,7 +223,7 @@ KIT_CASE(TRK_10, "TRK-10", KIT_P | KIT_B2, "of a Write that failed nobody is tol
     KIT_TRUE(!kit_poll_fd(kit_fd(t.handle), 50), "nothing more to dispatch");
 }
 
-KIT_CASE(TRK_11, "TRK-11", KIT_S | KIT_B2, "registering for arrivals: NULL is INVALID_PARAM, a bad handle BAD_HANDLE; registered, one is told") {
+KIT_CASE(TRK_11, "TRK-11", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "registering for arrivals: NULL is INVALID_PARAM, a bad handle BAD_HANDLE; registered, one is told") {
     struct kit_f f = KIT_F();
     KIT_EXPECT(K.ncsCkptRegisterCkptArrivalCallback(f.handle, NULL), SA_AIS_ERR_INVALID_PARAM);
     KIT_EACH_BAD_HANDLE(bad) {

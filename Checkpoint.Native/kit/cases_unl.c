@@ -30,7 +30,7 @@ KIT_CASE(UNL_03, "UNL-03", KIT_S, "unlinking twice while it is open: NOT_EXIST t
     k_use_everything(f.h);
 }
 
-KIT_CASE(UNL_04, "UNL-04", KIT_S, "without a name: INVALID_PARAM") {
+KIT_CASE(UNL_04, "UNL-04", KIT_S | KIT_OF_BOTH, "without a name: INVALID_PARAM") {
     SaCkptHandleT handle = kit_initialize();
     KIT_EXPECT(K.CheckpointUnlink(handle, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
@@ -190,5 +190,6 @@ KIT_CASE(UNL_13, "UNL-13", KIT_S | KIT_T, "during retention Unlink deletes at on
 KIT_CASE(UNL_14, "UNL-14", KIT_S, "unlinking what was deleted at its last Close: NOT_EXIST") {
     struct kit_f f = KIT_F(.attributes.retentionDuration = 0);
     KIT_OK(K.CheckpointClose(f.h));
+    kit_expect_released(f.handle, f.name);
     KIT_EXPECT(K.CheckpointUnlink(f.handle, f.name), SA_AIS_ERR_NOT_EXIST);
 }

@@ -13,7 +13,7 @@
         KIT_EXPECT_EQ_U64(index, at);                                                                                                    \
     } while (0)
 
-KIT_CASE(WRI_01, "WRI-01", KIT_S, "a Write at 0 of an empty section gives it that size") {
+KIT_CASE(WRI_01, "WRI-01", KIT_S | KIT_BASIC, "a Write at 0 of an empty section gives it that size") {
     struct kit_f f = KIT_F();
     const void *data = kit_pattern(1, 100);
     kit_section(f.h, "s", NULL, 0);
@@ -41,7 +41,7 @@ KIT_CASE(WRI_03, "WRI-03", KIT_S, "a Write across the end makes the section offs
     kit_expect_content(f.h, "s", expected, 130);
 }
 
-KIT_CASE(WRI_04, "WRI-04", KIT_S, "a Write beyond the end fills the gap with zeros") {
+KIT_CASE(WRI_04, "WRI-04", KIT_S | KIT_OWN, "a Write beyond the end fills the gap with zeros") {
     struct kit_f f = KIT_F();
     unsigned char expected[300] = {0};
     memcpy(expected, kit_pattern(1, 50), 50);
@@ -84,14 +84,14 @@ KIT_CASE(WRI_06, "WRI-06", KIT_S, "where elements of one Write overlap, the late
     kit_expect_content(f.h, "s", "aaaaaaaa", 8);
 }
 
-KIT_CASE(WRI_07, "WRI-07", KIT_S, "a Write without a vector: INVALID_PARAM") {
+KIT_CASE(WRI_07, "WRI-07", KIT_S | KIT_OF_BOTH, "a Write without a vector: INVALID_PARAM") {
     struct kit_f f = KIT_F();
     SaUint32T index = 0;
     KIT_EXPECT(K.CheckpointWrite(f.h, NULL, 1, &index), SA_AIS_ERR_INVALID_PARAM);
     KIT_EXPECT(K.CheckpointWrite(f.h, NULL, 0, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(WRI_08, "WRI-08", KIT_S, "a Write of no elements: INVALID_PARAM") {
+KIT_CASE(WRI_08, "WRI-08", KIT_S | KIT_OF_OPENSAF, "a Write of no elements: INVALID_PARAM") {
     struct kit_f f = KIT_F();
     kit_section(f.h, "s", "old", 3);
     SaCkptIOVectorElementT element = kit_element("s", "new", 3, 0);
@@ -133,7 +133,7 @@ KIT_CASE(WRI_10, "WRI-10", KIT_S, "offset + size above maxSectionSize is refused
     kit_write(f.h, "s", "e", 1, 1023);
 }
 
-KIT_CASE(WRI_11, "WRI-11", KIT_S, "offset + size above 64 bits is refused like any other that is too large") {
+KIT_CASE(WRI_11, "WRI-11", KIT_S | KIT_OWN, "offset + size above 64 bits is refused like any other that is too large") {
     expect_past_max(UINT64_MAX - 3, 10);
     expect_past_max(UINT64_MAX, 1);
     expect_past_max((SaOffsetT)1 << 63, 1024);
@@ -193,7 +193,7 @@ KIT_CASE(WRI_17, "WRI-17", KIT_S, "with maxSections 1 the default section can be
     kit_expect_content(f.h, "", "datamore", 8);
 }
 
-KIT_CASE(WRI_18, "WRI-18", KIT_S, "an element of no bytes changes nothing, not even at a large offset (openais: INVALID_PARAM)") {
+KIT_CASE(WRI_18, "WRI-18", KIT_S | KIT_OF_BOTH, "an element of no bytes changes nothing, not even at a large offset (openais: INVALID_PARAM)") {
     struct kit_f f = KIT_F();
     kit_section(f.h, "s", "old", 3);
     static const SaOffsetT offsets[] = {0, 2, 3, 500, 1024, 1 << 20, INT64_MAX, UINT64_MAX};
@@ -208,7 +208,7 @@ KIT_CASE(WRI_18, "WRI-18", KIT_S, "an element of no bytes changes nothing, not e
     }
 }
 
-KIT_CASE(WRI_19, "WRI-19", KIT_S, "an element with a size but without data: INVALID_PARAM with its index") {
+KIT_CASE(WRI_19, "WRI-19", KIT_S | KIT_OF_OPENAIS, "an element with a size but without data: INVALID_PARAM with its index") {
     struct kit_f f = KIT_F();
     kit_section(f.h, "s", "old", 3);
     SaCkptIOVectorElementT elements[] = {kit_element("s", "new", 3, 0), kit_element("s", NULL, 3, 0)};
@@ -226,7 +226,7 @@ KIT_CASE(WRI_20, "WRI-20", KIT_S, "Write neither reads nor writes an element's r
     kit_expect_content(f.h, "s", "data", 4);
 }
 
-KIT_CASE(WRI_21, "WRI-21", KIT_S, "sections may together hold far more than checkpointSize") {
+KIT_CASE(WRI_21, "WRI-21", KIT_S | KIT_OF_BOTH, "sections may together hold far more than checkpointSize") {
     struct kit_f f = KIT_F(.attributes.checkpointSize = 100);
     static const char *const ids[] = {"a", "b", "c"};
     for (unsigned i = 0; i < 3; i++) {
@@ -239,14 +239,14 @@ KIT_CASE(WRI_21, "WRI-21", KIT_S, "sections may together hold far more than chec
 
 #define LARGE ((size_t)64 << 20)
 
-KIT_CASE_WITHIN(WRI_22, "WRI-22", KIT_S | KIT_ALONE, 60, "64 MiB are written and read in one call each") {
+KIT_CASE_WITHIN(WRI_22, "WRI-22", KIT_S | KIT_ALONE | KIT_OWN, 60, "64 MiB are written and read in one call each") {
     struct kit_f f = KIT_DS(.attributes.checkpointSize = LARGE, .attributes.maxSectionSize = LARGE);
     const void *data = kit_pattern(1, LARGE);
     kit_write(f.h, "", data, LARGE, 0);
     kit_expect_content(f.h, "", data, LARGE);
 }
 
-KIT_CASE(WRI_28, "WRI-28", KIT_S, "a Write that succeeds leaves the index alone (opensaf: sets it to 0)") {
+KIT_CASE(WRI_28, "WRI-28", KIT_S | KIT_OF_BOTH, "a Write that succeeds leaves the index alone (opensaf: sets it to 0)") {
     struct kit_f f = KIT_F();
     kit_section(f.h, "s", NULL, 0);
     SaCkptIOVectorElementT elements[] = {kit_element("s", "data", 4, 0), kit_element("s", "data", 4, 4)};

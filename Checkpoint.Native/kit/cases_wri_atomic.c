@@ -91,7 +91,7 @@ static void *write_own_pair(void *given) {
     return NULL;
 }
 
-KIT_CASE(WRI_24, "WRI-24", KIT_P, "two threads write through one handle: OK, or TRY_AGAIN and nothing applied") {
+KIT_CASE(WRI_24, "WRI-24", KIT_P | KIT_OWN, "two threads write through one handle: OK, or TRY_AGAIN and nothing applied") {
     struct kit_f f = KIT_F();
     static const char *const ids[] = {"a1", "b1", "a2", "b2", "shared"};
     uint32_t zero = 0;

@@ -76,16 +76,21 @@ static struct results take_area(struct results *rest) {
 }
 
 static void put_junit_counts(FILE *file, struct results results) {
-    put(file, " tests=\"%u\" failures=\"%u\" errors=\"%u\"", (unsigned)(results.to - results.from), count_of(results, KIT_FAIL), count_of(results, KIT_ERROR));
+    unsigned failures = count_of(results, KIT_FAIL), against = 0, all = (unsigned)(results.to - results.from);
+    for (const struct kit_result *one = results.from; one < results.to; one++)
+        against += kit_counts_against(one);
+    put(file, " tests=\"%u\" failures=\"%u\" errors=\"%u\" skipped=\"%u\"", all, failures, against - failures, all - against - count_of(results, KIT_PASS));
 }
 
 static void put_junit_case(FILE *file, const struct kit_result *one) {
     const char *element = one->outcome == KIT_FAIL ? "failure" : "error";
     put(file, "<testcase classname=\"%s\" name=\"%s %s\" time=\"%f\">", kit_area_of(one->c->id), one->c->id, one->c->rule, one->seconds);
-    if (one->outcome == KIT_NOT_APPLICABLE)
-        put(file, "<skipped message=\"%s\"/>", one->seen);
-    else if (one->outcome != KIT_PASS)
+    if (kit_counts_against(one))
         put(file, "<%s message=\"expected: %s; seen: %s\">%s</%s>", element, one->expected, one->seen, one->where, element);
+    else if (one->outcome == KIT_DIFFERS)
+        put(file, "<skipped message=\"differs (source: %s); expected: %s; seen: %s\"/>", kit_source_of(one->c), one->expected, one->seen);
+    else if (one->outcome != KIT_PASS)
+        put(file, "<skipped message=\"%s\"/>", one->seen);
     put(file, "</testcase>\n");
 }
 
@@ -97,7 +102,7 @@ static void put_junit(FILE *file, const struct fact *facts, struct results rest)
         struct results area = take_area(&rest);
         put(file, "<testsuite name=\"%s\"", kit_area_of(area.from->c->id));
         put_junit_counts(file, area);
-        put(file, " skipped=\"%u\">\n<properties>", count_of(area, KIT_NOT_APPLICABLE));
+        put(file, ">\n<properties>");
         for (int i = 0; i < FACTS; i++)
             put(file, "<property name=\"%s\" value=\"%s\"/>", facts[i].name, facts[i].value);
         put(file, "</properties>\n");
@@ -110,7 +115,7 @@ static void put_junit(FILE *file, const struct fact *facts, struct results rest)
 
 static void put_html_counts(FILE *file, const char *name, struct results results) {
     put(file, "<tr><th scope=\"row\">%s</th>", name);
-    for (enum kit_outcome outcome = KIT_PASS; outcome <= KIT_ERROR; outcome++) {
+    for (enum kit_outcome outcome = KIT_PASS; outcome < KIT_OUTCOMES; outcome++) {
         bool is_bad = (outcome == KIT_FAIL || outcome == KIT_ERROR) && count_of(results, outcome) > 0;
         put(file, "<td class=\"count%s\">%u</td>", is_bad ? " bad" : "", count_of(results, outcome));
     }
@@ -120,15 +125,15 @@ static void put_html_counts(FILE *file, const char *name, struct results results
 static void put_html_cases(FILE *file, const char *heading, struct results results, enum kit_outcome outcome) {
     if (count_of(results, outcome) == 0)
         return;
-    put(file, "<h2>%s</h2>\n<dl>\n", heading);
+    put(file, "<h3>%s</h3>\n<dl>\n", heading);
     for (const struct kit_result *one = results.from; one < results.to; one++) {
         if (one->outcome != outcome)
             continue;
         put(file, "<dt>%s</dt><dd>%s", one->c->id, one->c->rule);
-        if (outcome == KIT_FAIL)
+        if (outcome == KIT_FAIL || outcome == KIT_DIFFERS)
             put(file, "<br><b>Expected:</b> %s", one->expected);
         if (outcome != KIT_PASS)
-            put(file, "<br><b>%s:</b> %s", outcome == KIT_NOT_APPLICABLE ? "Reason" : "Seen", one->seen);
+            put(file, "<br><b>%s:</b> %s", outcome == KIT_NOT_APPLICABLE || outcome == KIT_BLOCKED ? "Reason" : "Seen", one->seen);
         if (one->where[0] != '\0')
             put(file, "<br><b>At:</b> <code>%s</code>", one->where);
         if (outcome == KIT_PASS && one->c->reason != NULL)
@@ -136,6 +141,31 @@ static void put_html_cases(FILE *file, const char *heading, struct results resul
         put(file, "</dd>\n");
     }
     put(file, "</dl>\n");
+}
+
+static void put_html_source(FILE *file, const char *source, struct results all) {
+    struct kit_result *chosen = kit_keep((size_t)(all.to - all.from) * sizeof *chosen);
+    size_t count = 0;
+    for (const struct kit_result *one = all.from; one < all.to; one++)
+        if (strcmp(kit_source_of(one->c), source) == 0)
+            chosen[count++] = *one;
+    if (count == 0)
+        return;
+    struct results results = {chosen, chosen + count};
+    put(file, "<h2>Source: %s</h2>\n<table><tr><th>Area</th><th>Passed</th><th>Failed</th><th>Not applicable</th><th>Errors</th>"
+              "<th>Differ</th><th>Blocked</th></tr>\n", source);
+    put_html_counts(file, "All", results);
+    for (struct results rest = results; rest.from < rest.to;) {
+        struct results area = take_area(&rest);
+        put_html_counts(file, kit_area_of(area.from->c->id), area);
+    }
+    put(file, "</table>\n");
+    put_html_cases(file, "Failed", results, KIT_FAIL);
+    put_html_cases(file, "Errors", results, KIT_ERROR);
+    put_html_cases(file, "Differ", results, KIT_DIFFERS);
+    put_html_cases(file, "Blocked", results, KIT_BLOCKED);
+    put_html_cases(file, "Not applicable", results, KIT_NOT_APPLICABLE);
+    put_html_cases(file, "Passed", results, KIT_PASS);
 }
 
 static void put_html(FILE *file, const struct fact *facts, struct results all) {
@@ -148,17 +178,10 @@ static void put_html(FILE *file, const struct fact *facts, struct results all) {
               "</style></head><body><main>\n<h1>AIS conformance report</h1>\n<dl>\n");
     for (int i = 0; i < FACTS; i++)
         put(file, "<dt>%s</dt><dd>%s</dd>\n", facts[i].name, facts[i].value);
-    put(file, "</dl>\n<h2>By area</h2>\n<table><tr><th>Area</th><th>Passed</th><th>Failed</th><th>Not applicable</th><th>Errors</th></tr>\n");
-    put_html_counts(file, "All", all);
-    for (struct results rest = all; rest.from < rest.to;) {
-        struct results area = take_area(&rest);
-        put_html_counts(file, kit_area_of(area.from->c->id), area);
-    }
-    put(file, "</table>\n");
-    put_html_cases(file, "Failed", all, KIT_FAIL);
-    put_html_cases(file, "Errors", all, KIT_ERROR);
-    put_html_cases(file, "Not applicable", all, KIT_NOT_APPLICABLE);
-    put_html_cases(file, "Passed", all, KIT_PASS);
+    put(file, "</dl>\n<p>Only the standard's rules can fail another vendor's library. The other sources are a vendor's practice and Checkpoint's own promises.</p>\n");
+    const unsigned sources[] = {0, KIT_A01, KIT_OF_BOTH, KIT_OF_OPENSAF, KIT_OF_OPENAIS, KIT_OWN};
+    for (size_t i = 0; i < sizeof sources / sizeof *sources; i++)
+        put_html_source(file, kit_source_of(&(struct kit_case){.flags = sources[i]}), all);
     put(file, "</main></body></html>\n");
 }
 
@@ -190,7 +213,7 @@ bool kit_write_reports(const struct kit_run *run, const struct kit_result *resul
     const char *nodes = getenv(KIT_NODES_VARIABLE);
     const struct fact facts[FACTS] = {
         {"Library", kit_vendor_file()}, {"Soname", kit_vendor_soname()}, {"SHA-256", sum}, {"Profile", kit_profile_name()},
-        {"Cases", run->filters[0] == NULL ? "all" : "a selection (--filter)"}, {"Nodes file", nodes != NULL ? nodes : "none"}, {"Deadlines", slower}, {"Date", date},
+        {"Cases", run->filters[0] == NULL && run->excluded[0] == NULL ? "all" : "a selection (--filter, --exclude)"}, {"Nodes file", nodes != NULL ? nodes : "none"}, {"Deadlines", slower}, {"Date", date},
     };
     struct results all = {results, results + count};
     bool has_junit = write_to(run->junit, put_junit, facts, all);

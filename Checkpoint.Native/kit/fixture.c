@@ -110,7 +110,7 @@ SaVersionT kit_highest_version(void) {
 SaCkptHandleT kit_initialize_with(unsigned major, unsigned minor, const SaCkptCallbacksT *callbacks) {
     SaCkptHandleT handle = 0;
     SaVersionT version = kit_version_of(major, minor);
-    KIT_OK(K.Initialize(&handle, callbacks, &version));
+    KIT_GIVEN("INI-01", KIT_OK(K.Initialize(&handle, callbacks, &version)));
     return handle;
 }
 
@@ -134,7 +134,7 @@ struct kit_f kit_fixture(struct kit_options options) {
     SaVersionT version = options.b1 ? kit_version_of(1, 1) : kit_version();
     f.handle = kit_initialize_with(version.majorVersion, version.minorVersion, options.no_callbacks ? NULL : options.callbacks);
     bool create = (options.open_flags & KIT_CREATE) != 0;
-    KIT_OK(K.CheckpointOpen(f.handle, f.name, create ? &f.attributes : NULL, options.open_flags, KIT_OPEN_TIMEOUT, &f.h));
+    KIT_GIVEN("OPN-01", KIT_OK(K.CheckpointOpen(f.handle, f.name, create ? &f.attributes : NULL, options.open_flags, KIT_OPEN_TIMEOUT, &f.h)));
     SaCkptCheckpointCreationFlagsT kind = f.attributes.creationFlags;
     bool needs_active = (kind & KIT_COLLOC) != 0 && (kind & KIT_SYNC) == 0;
     if (create && needs_active && !options.no_active && (options.open_flags & KIT_WRITE) != 0)
@@ -150,7 +150,7 @@ SaCkptCheckpointHandleT kit_open(SaCkptHandleT handle, const SaNameT *name, SaCk
 
 SaCkptCheckpointHandleT kit_create(SaCkptHandleT handle, const SaNameT *name, const SaCkptCheckpointCreationAttributesT *attributes) {
     SaCkptCheckpointHandleT h = 0;
-    KIT_OK(K.CheckpointOpen(handle, name, attributes, KIT_ALL_MODES, KIT_OPEN_TIMEOUT, &h));
+    KIT_GIVEN("OPN-01", KIT_OK(K.CheckpointOpen(handle, name, attributes, KIT_ALL_MODES, KIT_OPEN_TIMEOUT, &h)));
     return h;
 }
 
@@ -175,6 +175,13 @@ void kit_expect_absent_within(SaCkptHandleT handle, const SaNameT *name, int ms)
             kit_fail("the checkpoint gone (NOT_EXIST)", "it can still be opened after %d ms", ms);
         kit_sleep_ms(20);
     }
+}
+
+void kit_expect_released(SaCkptHandleT handle, const SaNameT *name) {
+    if (kit_is_ours())
+        kit_expect_absent(handle, name);
+    else
+        kit_expect_absent_within(handle, name, 1000 * kit_patience());
 }
 
 void kit_expect_present(SaCkptHandleT handle, const SaNameT *name) {
@@ -226,21 +233,33 @@ void kit_section(SaCkptCheckpointHandleT h, const char *id, const void *data, si
     SaCkptSectionIdT section = kit_id(id);
     SaCkptSectionCreationAttributesT attributes = {&section, SA_TIME_END};
     /* The openais profile refuses a NULL pointer even with size 0. */
-    KIT_OK(k_section_create(h, &attributes, data != NULL ? data : "", size));
+    KIT_GIVEN("SEC-01", KIT_OK(k_section_create(h, &attributes, data != NULL ? data : "", size)));
 }
 
 void kit_write(SaCkptCheckpointHandleT h, const char *id, const void *data, size_t size, size_t offset) {
     SaCkptIOVectorElementT element = kit_element(id, data, size, offset);
     SaUint32T index = 0;
-    KIT_OK(K.CheckpointWrite(h, &element, 1, &index));
+    KIT_GIVEN("WRI-01", KIT_OK(K.CheckpointWrite(h, &element, 1, &index)));
+}
+
+/* A buffer that is too large shows a section that is too long, but none may be larger than maxSectionSize. */
+void kit_expect_content_of(SaCkptCheckpointHandleT h, SaCkptSectionIdT id, const void *data, size_t size) {
+    SaCkptIOVectorElementT element = {id, malloc(size + 1), size + 1, 0, 0};
+    SaUint32T index = 0;
+    if (element.dataBuffer == NULL)
+        kit_error("no memory for %zu bytes", size);
+    SaAisErrorT code = KIT_CALL(K.CheckpointRead(h, &element, 1, &index));
+    if (code == SA_AIS_ERR_INVALID_PARAM && size > 0) {
+        element.dataSize = size;
+        code = KIT_CALL(K.CheckpointRead(h, &element, 1, &index));
+    }
+    KIT_GIVEN("RDD-01", KIT_EXPECT_CODE_(code, "K.CheckpointRead of the whole section", SA_AIS_OK));
+    KIT_EXPECT_BYTES(element.dataBuffer, element.readSize, data, size);
+    free(element.dataBuffer);
 }
 
 void kit_expect_content(SaCkptCheckpointHandleT h, const char *id, const void *data, size_t size) {
-    SaCkptIOVectorElementT element = kit_element(id, NULL, 0, 0);
-    SaUint32T index = 0;
-    KIT_OK(K.CheckpointRead(h, &element, 1, &index));
-    KIT_EXPECT_BYTES(element.dataBuffer, element.readSize, data, size);
-    free(element.dataBuffer);
+    kit_expect_content_of(h, kit_id(id), data, size);
 }
 
 void kit_expect_no_section(SaCkptCheckpointHandleT h, const char *id) {

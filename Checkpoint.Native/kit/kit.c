@@ -126,6 +126,17 @@ void kit_fail(const char *expected, const char *seen, ...) {
     end_with(KIT_FAIL, NULL, 0, expected, seen, arguments);
 }
 
+void kit_needs(const char *id) {
+    snprintf(kit_report->needs, sizeof kit_report->needs, "%s", id);
+}
+
+void kit_blocked(const char *id, const char *format, ...) {
+    va_list arguments;
+    va_start(arguments, format);
+    kit_needs(id);
+    end_with(KIT_BLOCKED, NULL, 0, "", format, arguments);
+}
+
 void kit_error(const char *format, ...) {
     va_list arguments;
     va_start(arguments, format);
@@ -305,15 +316,15 @@ void kit_expect_bytes(const char *file, int line, const char *text, const void *
 void kit_expect_true(const char *file, int line, const char *text, bool seen, const char *format, ...) {
     char expected[KIT_REPORT_TEXT];
     va_list arguments;
-    if (seen && !begin_met())
+    /* The format may be worded for a failure, so a case that passes shows the condition. */
+    if (seen) {
+        met(text, "true", "true");
         return;
+    }
     va_start(arguments, format);
-    vsnprintf(seen ? kit_report->met_expected : expected, KIT_REPORT_TEXT, format, arguments);
+    vsnprintf(expected, sizeof expected, format, arguments);
     va_end(arguments);
-    if (!seen)
-        fail_at(file, line, text, expected, "it is not so");
-    snprintf(kit_report->met_seen, sizeof kit_report->met_seen, "it is so");
-    end_met();
+    fail_at(file, line, text, expected, "it is not so");
 }
 
 /* --- time */

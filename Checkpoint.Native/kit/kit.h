@@ -38,7 +38,20 @@ enum kit_flags {
     KIT_RESTART = 1 << 7, /* needs CKPT_KIT_RESTART; runs alone */
     KIT_ALONE = 1 << 8,   /* would disturb, or be disturbed by, other cases */
     KIT_A01 = 1 << 9,     /* for Linux-HA's libckpt */
-    KIT_CLM = 1 << 10     /* for libSaClm */
+    KIT_CLM = 1 << 10,    /* for libSaClm */
+
+    /* The source of the rule. Without one of these it is the standard (for libckpt: Linux-HA), and only then can the case fail another vendor. */
+    KIT_OF_OPENSAF = 1 << 11,
+    KIT_OF_OPENAIS = 1 << 12,
+    KIT_OWN = 1 << 13,
+    KIT_OF_BOTH = KIT_OF_OPENSAF | KIT_OF_OPENAIS,
+    KIT_SOURCES = KIT_OF_BOTH | KIT_OWN,
+
+    /* That vendor breaks the rule, and our profile of it does the same. */
+    KIT_NOT_IN_OPENSAF = 1 << 14,
+    KIT_NOT_IN_OPENAIS = 1 << 15,
+
+    KIT_BASIC = 1 << 16 /* other cases name it in KIT_GIVEN, so it runs before them */
 };
 
 struct kit_case {
@@ -113,6 +126,16 @@ __attribute__((noreturn, format(printf, 1, 2))) void kit_not_applicable(const ch
 __attribute__((noreturn, format(printf, 2, 3))) void kit_fail(const char *expected, const char *seen, ...);
 /* Something beside the library went wrong: fork, mmap, a file. */
 __attribute__((noreturn, format(printf, 1, 2))) void kit_error(const char *format, ...);
+/* A precondition does not hold, and the case with this id shows why. */
+__attribute__((noreturn, format(printf, 2, 3))) void kit_blocked(const char *id, const char *format, ...);
+/* A step that the case needs but is not about. If it fails, and the case with this id has failed too, this case is blocked. */
+#define KIT_GIVEN(id, ...)                                                                                                               \
+    do {                                                                                                                                 \
+        kit_needs(id);                                                                                                                   \
+        __VA_ARGS__;                                                                                                                     \
+        kit_needs("");                                                                                                                   \
+    } while (0)
+void kit_needs(const char *id);
 /* A line in the list of what the case did; shown when it fails. */
 __attribute__((format(printf, 1, 2))) void kit_step(const char *format, ...);
 
@@ -283,6 +306,8 @@ SaCkptCheckpointHandleT kit_create(SaCkptHandleT handle, const SaNameT *name, co
 void kit_expect_absent(SaCkptHandleT handle, const SaNameT *name);
 /* The same, but waits up to so many ms for it (retention, process end). */
 void kit_expect_absent_within(SaCkptHandleT handle, const SaNameT *name, int ms);
+/* The same after the last Close with retention 0. The standard allows a moment for that; we promise to need none. */
+void kit_expect_released(SaCkptHandleT handle, const SaNameT *name);
 void kit_expect_present(SaCkptHandleT handle, const SaNameT *name);
 
 /* "wild / 0 / finalized": KIT_EACH_BAD_HANDLE(bad) KIT_EXPECT(K.Finalize(bad), SA_AIS_ERR_BAD_HANDLE); */
@@ -308,6 +333,7 @@ void kit_section(SaCkptCheckpointHandleT h, const char *id, const void *data, si
 /* Write, and Read of exactly that, each expecting OK. */
 void kit_write(SaCkptCheckpointHandleT h, const char *id, const void *data, size_t size, size_t offset);
 void kit_expect_content(SaCkptCheckpointHandleT h, const char *id, const void *data, size_t size);
+void kit_expect_content_of(SaCkptCheckpointHandleT h, SaCkptSectionIdT id, const void *data, size_t size);
 /* Reading the section answers NOT_EXIST. */
 void kit_expect_no_section(SaCkptCheckpointHandleT h, const char *id);
 /* size bytes that differ from seed to seed; lives as long as the process. */

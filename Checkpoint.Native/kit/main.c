@@ -1,6 +1,6 @@
 /* conformance: does this library do what the standard says? Loads any vendor's library and tries it, rule by rule.
  * The program starts itself again for each case ("@case"), for each peer process of a case ("@peer"), to clean up ("@clean") and
- * to see whether there is a service ("@probe"). On other nodes it runs as "@node". */
+ * to restart a service that no longer answers ("@restart"). On other nodes it runs as "@node". */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -12,26 +12,27 @@
 #include "report.h"
 
 #define FILTERS_MAX 64
-#define JOBS_DEFAULT 4
+#define JOBS_FOR_OURS 4
 #define JOBS_MAX 32
 #define SLOWER_MAX 100
 
 static const char usage[] =
-    "usage: conformance --lib PATH [--profile strict|opensaf|openais] [--prefix NAME] [--filter ID]... [--jobs N] [--slower N] [--json]\n"
-    "                   [--nodes FILE] [--junit FILE] [--html FILE]\n"
+    "usage: conformance --lib PATH [--profile strict|opensaf|openais] [--prefix NAME] [--filter ID]... [--exclude ID]...\n"
+    "                   [--jobs N] [--slower N] [--json] [--nodes FILE] [--junit FILE] [--html FILE]\n"
     "       conformance --list\n"
     "  --lib PATH      the library under test: a libSaCkpt, libckpt or libSaClm with its service running\n"
-    "  --profile P     which reading of the standard to expect; by default openais for a .so.3, else opensaf\n"
+    "  --profile P     whose practice to expect where the standard is silent; by default openais for a .so.3, else opensaf\n"
     "  --prefix NAME   how the names of checkpoints begin (default safCkpt=)\n"
     "  --filter ID     only this case, or all whose ids begin so; may be given again\n"
-    "  --jobs N        cases that run at once (default 4)\n"
+    "  --exclude ID    leave out this case, or all whose ids begin so; may be given again\n"
+    "  --jobs N        cases that run at once (default 1; 4 for Checkpoint's libraries)\n"
     "  --slower N      deadlines N times as long, for a library under a sanitizer (default 1)\n"
     "  --json          one JSON document instead of lines\n"
     "  --nodes FILE    shell functions that control three nodes, for the cases of class N; these stop and kill nodes 2 and 3\n"
     "  --junit FILE    also write the results as JUnit XML\n"
     "  --html FILE     also write a report as one HTML page\n"
     "  --list          the table of all cases, as Markdown\n"
-    "Exit code 0: nothing failed; 1: something did; 2: it could not be tried.\n";
+    "Exit code 0: nothing failed; 1: a case failed or was blocked; 2: it could not be tried.\n";
 
 static bool profile_from(const char *word) {
     if (strcmp(word, "strict") == 0)
@@ -85,50 +86,6 @@ static int peer_process(int argc, char **argv) {
     return 0;
 }
 
-/* In a process of its own: whatever the case did to itself does not matter here. */
-static int clean_process(void) {
-    kit_cleaning = true;
-    unsigned count = atomic_load(&kit_report->name_count), left = 0;
-    if (atomic_load(&kit_report->fault_given) != 0)
-        kit_fault("none");
-    kit_nodes_restore();
-    SaCkptHandleT handle = 0;
-    SaVersionT version = kit_version_of(1, 1);
-    if (count == 0)
-        return 0;
-    if (kit_interface() == KIT_A01)
-        return ha_unlink_all(kit_report->names, count < KIT_NAMES_MAX ? count : KIT_NAMES_MAX) ? 0 : 1;
-    if (kit_interface() == KIT_CLM)
-        clm_load_checkpoints();
-    if (KIT_CALL(K.Initialize(&handle, NULL, &version)) != SA_AIS_OK)
-        return 0; /* A library that cannot even be initialised has made nothing. */
-    for (unsigned i = 0; i < count && i < KIT_NAMES_MAX; i++) {
-        if (kit_report->names[i].length == 0)
-            continue;
-        SaAisErrorT code = KIT_CALL(K.CheckpointUnlink(handle, &kit_report->names[i]));
-        left += code == SA_AIS_ERR_TRY_AGAIN || code == SA_AIS_ERR_TIMEOUT;
-    }
-    (void)KIT_CALL(K.Finalize(handle));
-    return left == 0 ? 0 : 1;
-}
-
-/* Is there a service at all? Without it every case would wait in vain. */
-static int probe_process(void) {
-    SaCkptHandleT handle = 0;
-    SaVersionT version = kit_version_of(1, 1);
-    kit_cleaning = true;
-    SaAisErrorT code = kit_interface() == KIT_A01   ? KIT_CALL(HA.Initialize(&(int){0}, NULL, &ha_version))
-                       : kit_interface() == KIT_CLM ? KIT_CALL(CLM.Initialize(&handle, NULL, &version))
-                                                    : KIT_CALL(K.Initialize(&handle, NULL, &version));
-    if (code == SA_AIS_OK && kit_interface() == 0)
-        KIT_CALL(K.Finalize(handle));
-    bool absent = code == SA_AIS_ERR_TRY_AGAIN || code == SA_AIS_ERR_TIMEOUT || (code == SA_AIS_ERR_LIBRARY && kit_interface() == KIT_A01);
-    if (absent)
-        fprintf(stderr, "conformance: no service: Initialize answers %s\n", kit_code_name(code));
-    fflush(NULL);
-    _exit(absent ? KIT_NO_SERVICE : 0);
-}
-
 static int inner_process(int argc, char **argv) {
     if (argc < 7)
         return 2;
@@ -137,13 +94,12 @@ static int inner_process(int argc, char **argv) {
         return case_process();
     if (strcmp(argv[1], "@node") == 0)
         kit_agent_serve();
-    if (strcmp(argv[1], "@probe") == 0)
-        return probe_process();
     if (strcmp(argv[1], "@peer") == 0 && argc >= 9)
         return peer_process(argc, argv);
-    if (strcmp(argv[1], "@clean") != 0)
+    if (strcmp(argv[1], "@clean") != 0 && strcmp(argv[1], "@restart") != 0)
         return 2;
-    int code = clean_process();
+    kit_cleaning = true;
+    int code = strcmp(argv[1], "@clean") == 0 ? kit_clean() : kit_restart();
     fflush(NULL);
     _exit(code); /* Whether memory leaks is judged where the case runs. */
 }
@@ -166,6 +122,20 @@ static unsigned number_from(const char *word, unsigned most) {
         exit(2);
     }
     return (unsigned)value;
+}
+
+static void add_id(const char **ids, const char *id) {
+    bool is_known = false;
+    for (const struct kit_case *c = kit_cases; c != NULL; c = c->next)
+        is_known |= kit_begins_with_any(c->id, (const char *[]){id, NULL});
+    size_t count = 0;
+    while (ids[count] != NULL)
+        count++;
+    if (!is_known || count == FILTERS_MAX) {
+        fprintf(stderr, "conformance: %s: %s\n", id, is_known ? "too many ids are given" : "no case has such an id");
+        exit(2);
+    }
+    ids[count] = id;
 }
 
 /* Checked before the cases take their minutes. */
@@ -191,10 +161,9 @@ int main(int argc, char **argv) {
         return inner_process(argc, argv);
 
     unsetenv(KIT_NODES_VARIABLE);
-    const char *filters[FILTERS_MAX + 1] = {NULL};
-    struct kit_run run = {.prefix = "safCkpt=", .filters = filters, .jobs = JOBS_DEFAULT, .slower = 1};
+    const char *filters[FILTERS_MAX + 1] = {NULL}, *excluded[FILTERS_MAX + 1] = {NULL};
+    struct kit_run run = {.prefix = "safCkpt=", .filters = filters, .excluded = excluded, .slower = 1};
     const char *profile = NULL;
-    unsigned filter_count = 0;
     for (int i = 1; i < argc; i++) {
         if (strcmp(argv[i], "--lib") == 0)
             run.library = word_after(argc, argv, &i);
@@ -202,8 +171,10 @@ int main(int argc, char **argv) {
             profile = word_after(argc, argv, &i);
         else if (strcmp(argv[i], "--prefix") == 0)
             run.prefix = word_after(argc, argv, &i);
-        else if (strcmp(argv[i], "--filter") == 0 && filter_count < FILTERS_MAX)
-            filters[filter_count++] = word_after(argc, argv, &i);
+        else if (strcmp(argv[i], "--filter") == 0)
+            add_id(filters, word_after(argc, argv, &i));
+        else if (strcmp(argv[i], "--exclude") == 0)
+            add_id(excluded, word_after(argc, argv, &i));
         else if (strcmp(argv[i], "--jobs") == 0)
             run.jobs = number_from(word_after(argc, argv, &i), JOBS_MAX);
         else if (strcmp(argv[i], "--slower") == 0)
@@ -235,6 +206,9 @@ int main(int argc, char **argv) {
         fprintf(stderr, "conformance: profile %s? strict, opensaf or openais\n", profile);
         return 2;
     }
+    /* One case at a time lets the kit name the case that has ended a service. */
+    if (run.jobs == 0)
+        run.jobs = kit_is_ours() ? JOBS_FOR_OURS : 1;
     /* Our own library takes its profile from here; another vendor's does not know it. */
     setenv("CHECKPOINT_PROFILE", kit_profile_name(), 1);
     char slower[16];

@@ -4,7 +4,9 @@
 #include "kit.h"
 #include "report.h"
 
-static const char *const outcome_words[] = {"running", "pass", "fail", "not-applicable", "error"};
+const char *kit_outcome_name(enum kit_outcome outcome) {
+    return (const char *[]){"running", "pass", "fail", "not-applicable", "error", "differs", "blocked"}[outcome];
+}
 
 static void print_indented(const char *label, const char *text) {
     printf("         %-9s ", label);
@@ -40,12 +42,13 @@ static void print_passed(const struct kit_result *result, const struct kit_repor
 }
 
 void kit_print_result(const struct kit_result *result, const struct kit_report *report, const char *output) {
-    printf("%-7s %-14s %6.2f s  %s\n", result->c->id, outcome_words[result->outcome], result->seconds, result->c->rule);
-    if (result->outcome == KIT_NOT_APPLICABLE)
+    printf("%-7s %-14s %6.2f s  %s\n", result->c->id, kit_outcome_name(result->outcome), result->seconds, result->c->rule);
+    if (result->outcome == KIT_NOT_APPLICABLE || result->outcome == KIT_BLOCKED)
         print_indented("because:", result->seen);
     if (result->outcome == KIT_PASS)
         print_passed(result, report);
-    if (result->outcome == KIT_FAIL || result->outcome == KIT_ERROR) {
+    if (result->outcome == KIT_FAIL || result->outcome == KIT_ERROR || result->outcome == KIT_DIFFERS) {
+        print_indented("source:", kit_source_of(result->c));
         print_steps(report);
         if (report->where[0] != '\0')
             print_indented("at:", report->where);
@@ -82,13 +85,24 @@ void kit_print_json(const struct kit_run *run, const struct kit_result *results,
         print_json_text(results[i].c->id);
         printf(",\"rule\":");
         print_json_text(results[i].c->rule);
-        printf(",\"outcome\":\"%s\",\"seconds\":%.3f,\"expected\":", outcome_words[results[i].outcome], results[i].seconds);
+        printf(",\"source\":\"%s\",\"outcome\":\"%s\",\"seconds\":%.3f,\"expected\":", kit_source_of(results[i].c), kit_outcome_name(results[i].outcome),
+               results[i].seconds);
         print_json_text(results[i].expected);
         printf(",\"seen\":");
         print_json_text(results[i].seen);
         putchar('}');
     }
     printf("\n]}\n");
+}
+
+void kit_print_summary(FILE *file, const struct kit_result *results, size_t count) {
+    unsigned all[KIT_OUTCOMES] = {0};
+    for (size_t i = 0; i < count; i++)
+        all[results[i].outcome]++;
+    fprintf(file, "%u passed, %u failed, %u not applicable, %u errors", all[KIT_PASS], all[KIT_FAIL], all[KIT_NOT_APPLICABLE], all[KIT_ERROR]);
+    if (all[KIT_DIFFERS] + all[KIT_BLOCKED] > 0)
+        fprintf(file, ", %u differ, %u blocked", all[KIT_DIFFERS], all[KIT_BLOCKED]);
+    fprintf(file, "\n");
 }
 
 /* --- the list */
@@ -140,15 +154,6 @@ struct kit_case **kit_sorted_cases(void) {
     return sorted;
 }
 
-bool kit_filter_takes(const char *const *filters, const char *id) {
-    if (filters[0] == NULL)
-        return true;
-    for (; *filters != NULL; filters++)
-        if (strncmp(id, *filters, strlen(*filters)) == 0)
-            return true;
-    return false;
-}
-
 static void print_class(unsigned flags) {
     const char *class = (flags & KIT_N) != 0 ? "N" : (flags & KIT_P) != 0 ? "P" : "S";
     printf("%s%s", class, (flags & KIT_T) != 0 ? ",T" : "");
@@ -156,7 +161,7 @@ static void print_class(unsigned flags) {
 
 void kit_print_list(void) {
     struct kit_case **cases = kit_sorted_cases();
-    printf("| id | class | rule | remarks |\n|---|---|---|---|\n");
+    printf("| id | class | rule | remarks | source |\n|---|---|---|---|---|\n");
     for (struct kit_case **c = cases; *c != NULL; c++) {
         unsigned flags = (*c)->flags;
         printf("| %s | ", (*c)->id);
@@ -169,6 +174,8 @@ void kit_print_list(void) {
         } remarks[] = {
             {(*c)->reason != NULL, (*c)->reason},
             {(flags & KIT_VACUOUS) != 0, "vacuous"},
+            {(flags & KIT_NOT_IN_OPENSAF) != 0, "not so in OpenSAF and our profile of it"},
+            {(flags & KIT_NOT_IN_OPENAIS) != 0, "not so in openais and our profile of it"},
             {(flags & KIT_B2) != 0, (flags & KIT_CLM) != 0 ? "B.4 libraries only" : "B.2 libraries only"},
             {(flags & KIT_FAULT) != 0, "needs CKPT_KIT_FAULT"},
             {(flags & KIT_RESTART) != 0, "needs CKPT_KIT_RESTART"},
@@ -179,7 +186,7 @@ void kit_print_list(void) {
                 printf("%s%s", between, remarks[i].text);
                 between = "; ";
             }
-        printf(" |\n");
+        printf(" | %s |\n", kit_source_of(*c));
     }
     free(cases);
 }

@@ -9,7 +9,8 @@
 #include "kit.h"
 #include "nodes.h"
 
-enum kit_outcome { KIT_RUNNING = 0, KIT_PASS, KIT_FAIL, KIT_NOT_APPLICABLE, KIT_ERROR };
+/* KIT_DIFFERS is a failure that does not count against this library. KIT_BLOCKED says nothing about the rule. */
+enum kit_outcome { KIT_RUNNING = 0, KIT_PASS, KIT_FAIL, KIT_NOT_APPLICABLE, KIT_ERROR, KIT_DIFFERS, KIT_BLOCKED, KIT_OUTCOMES };
 
 #define KIT_STEPS 48
 #define KIT_STEP_TEXT 240
@@ -23,6 +24,7 @@ struct kit_report {
     char expected[KIT_REPORT_TEXT];
     char seen[KIT_REPORT_TEXT];
     char current[KIT_STEP_TEXT]; /* the call that has not returned */
+    char needs[16];              /* the case that covers the current step; see KIT_GIVEN */
     /* The last expectation that was met, for a case that passes. Whoever finds it being written leaves it out. */
     atomic_flag met_is_written;
     char met_expected[KIT_REPORT_TEXT];
@@ -61,8 +63,13 @@ extern bool kit_cleaning;
 /* How this program is started again. */
 extern const char *kit_program;
 
-/* The exit code of a probe that found no service. */
-#define KIT_NO_SERVICE 3
+/* Exit codes of the process that cleans up after a case. */
+enum { KIT_NO_SERVICE = 3, KIT_NOT_UNLINKED = 4 };
+/* Undoes what the case did, and asks whether the service still answers. Returns 0 or one of the codes above. */
+int kit_clean(void);
+bool kit_can_restart(void);
+/* Restarts the service, and then does the same. */
+int kit_restart(void);
 
 /* --- the runner */
 
@@ -70,7 +77,7 @@ struct kit_run {
     const char *library;
     const char *prefix;
     const char *const *filters; /* ids or beginnings of ids; NULL at the end; none: all cases */
-    enum kit_profile profile;
+    const char *const *excluded;
     unsigned jobs;
     unsigned slower; /* all deadlines of the runner are so many times as long */
     bool json;
@@ -78,7 +85,9 @@ struct kit_run {
 };
 /* Runs the cases and prints what came of them; the exit code of the program. */
 int kit_run_cases(const struct kit_run *run);
-bool kit_filter_takes(const char *const *filters, const char *id);
+bool kit_begins_with_any(const char *id, const char *const *beginnings);
+const char *kit_outcome_name(enum kit_outcome outcome);
+const char *kit_source_of(const struct kit_case *c);
 const char *kit_area_of(const char *id);
 /* All cases in the order of the specification's list; NULL at the end. */
 struct kit_case **kit_sorted_cases(void);
@@ -91,8 +100,17 @@ struct kit_result {
     const char *seen;
     const char *where;
 };
+/* Applies the source of the rule: returns KIT_DIFFERS for a failure that does not count against this library. */
+enum kit_outcome kit_judged(const struct kit_case *c, enum kit_outcome outcome);
+/* Whether the result makes the run fail. */
+bool kit_counts_against(const struct kit_result *result);
+/* Why the case cannot run here, or NULL. */
+const char *kit_reason_against(const struct kit_run *run, const struct kit_case *c);
+
+/* The report is NULL for a case that was not run. */
 void kit_print_result(const struct kit_result *result, const struct kit_report *report, const char *output);
 void kit_print_json(const struct kit_run *run, const struct kit_result *results, size_t count);
+void kit_print_summary(FILE *file, const struct kit_result *results, size_t count);
 /* False, with a message, when one could not be written. */
 bool kit_write_reports(const struct kit_run *run, const struct kit_result *results, size_t count);
 void kit_print_list(void);

@@ -10,6 +10,7 @@ bool k_is_linked(SaCkptHandleT handle, const SaNameT *name) {
     SaCkptCheckpointHandleT h = 0;
     if (KIT_EXPECT_ANY(K.CheckpointOpen(handle, name, &odd, KIT_ALL_MODES, KIT_OPEN_TIMEOUT, &h), SA_AIS_OK, SA_AIS_ERR_EXIST) == SA_AIS_ERR_EXIST)
         return true;
+    KIT_OK(K.CheckpointUnlink(handle, name));
     KIT_OK(K.CheckpointClose(h));
     return false;
 }

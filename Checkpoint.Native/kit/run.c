@@ -1,4 +1,4 @@
-/* The runner: one process and one deadline a case, several at once, and after each the names it took are unlinked. */
+/* The runner: one process and one deadline a case, several at once, and after each a process that cleans up and asks whether the service lives. */
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -13,8 +13,7 @@
 #include "report.h"
 
 #define OUTPUT_SHOWN 6000
-#define CLEAN_SECONDS 60
-#define PROBE_SECONDS 15
+#define CLEAN_SECONDS 90
 /* Descriptors of ours that a case inherits lie above what a library under test may look at. */
 #define FIRST_DESCRIPTOR 200
 
@@ -40,7 +39,7 @@ static int high_memfd(const char *name, off_t size) {
     return fd;
 }
 
-/* Starts this program again as "@case" or "@clean", in a process group of its own. */
+/* Starts this program again as "@case", "@clean" or "@restart", in a process group of its own. */
 static void start(struct job *job, const struct kit_run *run, const char *what, unsigned seconds) {
     char report[16];
     snprintf(report, sizeof report, "%d", job->report_fd);
@@ -124,7 +123,8 @@ static struct kit_result conclude(struct job *job) {
         snprintf(report->expected, sizeof report->expected, "the case ends within %u s", job->c->seconds);
         snprintf(report->seen, sizeof report->seen, "it still ran%s%s", report->current[0] != '\0' ? ", in " : "", report->current);
     } else if (WIFSIGNALED(job->status)) {
-        result.outcome = KIT_ERROR;
+        /* A crash is the library's doing, so it is judged as a failure is. */
+        result.outcome = kit_judged(job->c, KIT_FAIL) == KIT_FAIL ? KIT_ERROR : KIT_DIFFERS;
         snprintf(report->seen, sizeof report->seen, "the process was killed by SIG%s%s%s", sigabbrev_np(WTERMSIG(job->status)),
                  report->current[0] != '\0' ? ", in " : "", report->current);
     } else {
@@ -142,53 +142,6 @@ static void read_output(const struct job *job, char *text, size_t room) {
     text[got > 0 ? got : 0] = '\0';
 }
 
-struct tally {
-    unsigned passed, failed, not_applicable, errors;
-};
-
-static void count(struct tally *tally, enum kit_outcome outcome) {
-    tally->passed += outcome == KIT_PASS;
-    tally->failed += outcome == KIT_FAIL;
-    tally->not_applicable += outcome == KIT_NOT_APPLICABLE;
-    tally->errors += outcome == KIT_ERROR;
-}
-
-static void finish(struct job *job, const struct kit_run *run, struct kit_result *result) {
-    char output[OUTPUT_SHOWN];
-    read_output(job, output, sizeof output);
-    if (!run->json)
-        kit_print_result(result, job->report, output);
-    /* The texts outlive the report. */
-    result->expected = strdup(result->expected);
-    result->seen = strdup(result->seen);
-    result->where = strdup(result->where);
-    close_job(job);
-    *job = (struct job){0};
-}
-
-static bool needs_cleaning(const struct job *job) {
-    return atomic_load(&job->report->name_count) > 0 || atomic_load(&job->report->fault_given) != 0 || (job->c->flags & KIT_N) != 0;
-}
-
-/* Not run at all, and why; NULL: to be run. */
-static const char *reason_against(const struct kit_case *c) {
-    if (c->run == NULL)
-        return c->reason;
-    if ((c->flags & KIT_B2) != 0 && kit_is_so3())
-        return "needs a later version than the B.01.01 of this library";
-    if ((c->flags & KIT_N) != 0 && getenv(KIT_NODES_VARIABLE) == NULL)
-        return "needs three nodes, and --nodes is not given";
-    if ((c->flags & KIT_FAULT) != 0 && getenv("CKPT_KIT_FAULT") == NULL)
-        return "needs a fault, and CKPT_KIT_FAULT is not set";
-    if ((c->flags & KIT_RESTART) != 0 && getenv("CKPT_KIT_RESTART") == NULL)
-        return "needs a restart of the service, and CKPT_KIT_RESTART is not set";
-    return NULL;
-}
-
-static bool runs_alone(const struct kit_case *c) {
-    return (c->flags & (KIT_N | KIT_ALONE | KIT_FAULT | KIT_RESTART)) != 0;
-}
-
 struct plan {
     const struct kit_run *run;
     struct kit_case **cases;
@@ -196,9 +149,107 @@ struct plan {
     size_t count;
     struct job *jobs;
     unsigned running;
-    bool has_lost_nodes; /* later cases would blame the library for it */
-    struct tally tally;
+    sigset_t signals;
+    int interruption;                /* the signal, or 0 */
+    char obstacle[KIT_REPORT_TEXT];  /* why no further case can run, or "" */
 };
+
+static void wait_for_change(struct plan *plan) {
+    struct timespec limit = {0, 100000000};
+    int got = sigtimedwait(&plan->signals, NULL, &limit);
+    if (got > 0 && got != SIGCHLD) {
+        plan->interruption = got;
+        snprintf(plan->obstacle, sizeof plan->obstacle, "not run: the kit was interrupted");
+    }
+}
+
+static int exit_code_of(const struct job *job) {
+    return job->late ? KIT_NO_SERVICE : WIFEXITED(job->status) ? WEXITSTATUS(job->status) : KIT_NOT_UNLINKED;
+}
+
+static void start_cleaning(struct plan *plan, struct job *job, const char *what) {
+    job->cleaning = true;
+    job->late = false;
+    start(job, plan->run, what, (job->c->flags & KIT_N) != 0 || strcmp(what, "@restart") == 0 ? KIT_NODES_SECONDS : CLEAN_SECONDS);
+}
+
+static int clean_now(struct plan *plan, struct job *job, const char *what) {
+    start_cleaning(plan, job, what);
+    while (!has_ended(job)) {
+        enforce_deadline(job);
+        wait_for_change(plan);
+    }
+    return exit_code_of(job);
+}
+
+static void end_now(struct job *job) {
+    kill(-job->pid, SIGKILL);
+    waitpid(job->pid, &job->status, 0);
+}
+
+static bool has_failed(const struct plan *plan, const char *id) {
+    for (const struct kit_result *one = plan->results; one < plan->results + plan->count; one++)
+        if (one->c != NULL && strcmp(one->c->id, id) == 0)
+            return one->outcome == KIT_FAIL || one->outcome == KIT_ERROR || one->outcome == KIT_DIFFERS;
+    return false;
+}
+
+static void finish(struct plan *plan, struct job *job) {
+    struct kit_result *result = &plan->results[job->place];
+    const char *needs = job->report->needs;
+    char output[OUTPUT_SHOWN], seen[2 * KIT_REPORT_TEXT];
+    if (strcmp(needs, job->c->id) != 0 && has_failed(plan, needs) && has_failed(plan, job->c->id))
+        result->outcome = KIT_BLOCKED;
+    if (result->outcome == KIT_BLOCKED && needs[0] != '\0')
+        snprintf(seen, sizeof seen, "%s shows why: %s", needs, result->seen);
+    else
+        snprintf(seen, sizeof seen, "%s", result->seen);
+    /* The texts outlive the report. */
+    *result = (struct kit_result){job->c, kit_judged(job->c, result->outcome), result->seconds, strdup(result->expected), strdup(seen), strdup(result->where)};
+    read_output(job, output, sizeof output);
+    if (!plan->run->json)
+        kit_print_result(result, job->report, output);
+    close_job(job);
+    *job = (struct job){0};
+    plan->running--;
+}
+
+/* Every case that was running may be the cause. If there was only one, it fails. */
+static void lose_service(struct plan *plan, struct job *noticer) {
+    struct job *end = plan->jobs + plan->run->jobs;
+    char ids[KIT_STEP_TEXT] = "";
+    bool is_alone = plan->running == 1;
+    for (struct job *job = plan->jobs; job < end; job++) {
+        if (job->c != NULL)
+            snprintf(ids + strlen(ids), sizeof ids - strlen(ids), "%s%s", ids[0] != '\0' ? ", " : "", job->c->id);
+        if (job->c != NULL && job != noticer)
+            end_now(job);
+    }
+    bool is_back = kit_can_restart() && plan->interruption == 0 && clean_now(plan, noticer, "@restart") != KIT_NO_SERVICE;
+    if (!is_back)
+        snprintf(plan->obstacle, sizeof plan->obstacle, "not run: the service stopped answering during %s, and %s", ids,
+                 kit_can_restart() ? "did not come back" : "the kit needs --nodes or CKPT_KIT_RESTART to restart it");
+    for (struct job *job = plan->jobs; job < end; job++) {
+        if (job->c == NULL)
+            continue;
+        struct kit_result *result = &plan->results[job->place];
+        char seen[2 * KIT_REPORT_TEXT];
+        bool has_finding = has_failed(plan, job->c->id);
+        snprintf(seen, sizeof seen, "the service stopped answering during %s%s%s%s", ids, is_alone ? "" : " (--jobs 1 names the cause)",
+                 has_finding ? "; before that: " : "", has_finding ? result->seen : "");
+        *result = (struct kit_result){job->c, is_alone ? KIT_FAIL : KIT_ERROR, result->seconds, has_finding ? result->expected : "a service that goes on", seen,
+                                      job->report->where};
+        job->report->needs[0] = '\0';
+        finish(plan, job);
+    }
+}
+
+static bool lacks_nodes(struct kit_report *report) {
+    unsigned repairs = 0;
+    KIT_EACH_NODE
+        repairs |= atomic_load(&report->node_repairs[node]);
+    return repairs != 0;
+}
 
 /* One look at a running case: its deadline, its end, the cleaning after it. */
 static void look_at(struct plan *plan, struct job *job) {
@@ -211,22 +262,23 @@ static void look_at(struct plan *plan, struct job *job) {
     if (!job->cleaning) {
         job->ended = kit_mono();
         *result = conclude(job);
-        if (needs_cleaning(job)) {
-            job->cleaning = true;
-            job->late = false;
-            start(job, plan->run, "@clean", (job->c->flags & KIT_N) != 0 ? KIT_NODES_SECONDS : CLEAN_SECONDS);
-            return;
-        }
-    } else if (job->late || !WIFEXITED(job->status) || WEXITSTATUS(job->status) != 0)
-        fprintf(stderr, "conformance: %s: its checkpoints could not all be unlinked\n", job->c->id);
-    if ((atomic_load(&job->report->node_repairs[2]) | atomic_load(&job->report->node_repairs[3])) != 0) {
-        plan->has_lost_nodes = true;
-        if (result->outcome != KIT_FAIL && result->outcome != KIT_ERROR)
-            *result = (struct kit_result){job->c, KIT_ERROR, result->seconds, "", "the nodes file could not bring the nodes back afterwards", ""};
+        start_cleaning(plan, job, "@clean");
+        return;
     }
-    count(&plan->tally, result->outcome);
-    finish(job, plan->run, result);
-    plan->running--;
+    if (exit_code_of(job) == KIT_NO_SERVICE) {
+        lose_service(plan, job);
+        return;
+    }
+    if (lacks_nodes(job->report))
+        clean_now(plan, job, "@restart");
+    if (lacks_nodes(job->report)) {
+        snprintf(plan->obstacle, sizeof plan->obstacle, "not run: a node did not come back after %s", job->c->id);
+        if (!has_failed(plan, job->c->id))
+            *result = (struct kit_result){job->c, KIT_ERROR, result->seconds, "", "the nodes file could not bring the nodes back afterwards", ""};
+    } else if (exit_code_of(job) != 0) {
+        fprintf(stderr, "conformance: %s: its checkpoints could not all be unlinked\n", job->c->id);
+    }
+    finish(plan, job);
 }
 
 static struct job *free_job(struct plan *plan) {
@@ -236,78 +288,85 @@ static struct job *free_job(struct plan *plan) {
     return job;
 }
 
-static void wait_for_change(const sigset_t *signals) {
-    struct timespec limit = {0, 100000000};
-    int got = sigtimedwait(signals, NULL, &limit);
-    if (got == SIGINT || got == SIGTERM) {
-        /* The cases die with this process. */
-        fprintf(stderr, "conformance: interrupted; checkpoints of the running cases are left to their retention%s\n",
-                getenv(KIT_NODES_VARIABLE) != NULL ? ", and a node may still be stopped, paused or cut off" : "");
-        exit(128 + got);
-    }
+/* The standard comes before the other sources, so that a case which it does not demand cannot end the service before it has been tested. */
+enum { GROUPS = 5 };
+static int group_of(const struct kit_case *c) {
+    if ((c->flags & KIT_BASIC) != 0)
+        return 0;
+    return 1 + ((c->flags & KIT_SOURCES) != 0 ? 2 : 0) + ((c->flags & (KIT_N | KIT_ALONE | KIT_FAULT | KIT_RESTART)) != 0);
 }
 
-static void skip_case(struct plan *plan, size_t i, enum kit_outcome outcome, const char *reason) {
-    static struct kit_report empty; /* not const: it is large, and zero costs nothing only outside the read-only data */
-    plan->results[i] = (struct kit_result){plan->cases[i], outcome, 0, "", reason, ""};
-    count(&plan->tally, outcome);
-    if (!plan->run->json)
-        kit_print_result(&plan->results[i], &empty, "");
-}
-
-/* Runs those that may, or may not, run beside others. */
-static void run_group(struct plan *plan, bool alone, const sigset_t *signals) {
+static void run_group(struct plan *plan, int group) {
     size_t next = 0;
-    unsigned most = alone ? 1 : plan->run->jobs;
-    while (next < plan->count || plan->running > 0) {
-        while (next < plan->count && plan->running < most) {
-            struct kit_case *c = plan->cases[next];
-            bool is_due = reason_against(c) == NULL && runs_alone(c) == alone;
-            if (is_due && plan->has_lost_nodes) {
-                skip_case(plan, next, KIT_ERROR, "not run: a node did not come back after an earlier case");
-            } else if (is_due) {
-                start_case(free_job(plan), plan->run, c, next);
-                plan->running++;
-            }
-            next++;
+    unsigned most = group % 2 == 0 ? 1 : plan->run->jobs;
+    while (plan->interruption == 0 && (next < plan->count || plan->running > 0)) {
+        for (; next < plan->count && plan->running < most; next++) {
+            if (plan->results[next].outcome != KIT_RUNNING || group_of(plan->cases[next]) != group || plan->obstacle[0] != '\0')
+                continue;
+            start_case(free_job(plan), plan->run, plan->cases[next], next);
+            plan->running++;
         }
         if (plan->running > 0)
-            wait_for_change(signals);
+            wait_for_change(plan);
         for (unsigned i = 0; i < plan->run->jobs; i++)
             look_at(plan, &plan->jobs[i]);
     }
 }
 
-static void skip_cases(struct plan *plan) {
-    for (size_t i = 0; i < plan->count; i++)
-        if (reason_against(plan->cases[i]) != NULL)
-            skip_case(plan, i, KIT_NOT_APPLICABLE, reason_against(plan->cases[i]));
+static void skip_case(struct plan *plan, size_t i, enum kit_outcome outcome, const char *reason) {
+    plan->results[i] = (struct kit_result){plan->cases[i], outcome, 0, "", reason, ""};
+    if (!plan->run->json)
+        kit_print_result(&plan->results[i], NULL, "");
 }
 
-/* False, told by the probe on standard error, when a service is missing. What else is wrong with a library the cases will tell. */
-static bool has_service(const struct kit_run *run, const sigset_t *signals) {
-    static struct kit_case probe = {.id = "probe", .seconds = PROBE_SECONDS};
+/* What else is wrong with a library, the cases will tell. */
+static bool has_service(struct plan *plan) {
+    static struct kit_case probe = {.id = "probe"};
     struct job job = {.c = &probe};
     open_job(&job);
     job.output_fd = dup(STDERR_FILENO);
-    start(&job, run, "@probe", probe.seconds);
-    while (!has_ended(&job)) {
-        enforce_deadline(&job);
-        wait_for_change(signals);
-    }
+    bool is_absent = clean_now(plan, &job, "@clean") == KIT_NO_SERVICE;
     close_job(&job);
-    return !WIFEXITED(job.status) || WEXITSTATUS(job.status) != KIT_NO_SERVICE;
+    if (is_absent) {
+        fprintf(stderr, "conformance: no service answers; start it first\n");
+        snprintf(plan->obstacle, sizeof plan->obstacle, "not run: no service answered");
+    }
+    return !is_absent;
+}
+
+/* A run under nohup must outlive its terminal. */
+static bool is_ignored(int signal) {
+    struct sigaction action;
+    return signal == SIGHUP && sigaction(signal, NULL, &action) == 0 && action.sa_handler == SIG_IGN;
+}
+
+/* Returns the exit code. */
+static int report_all(struct plan *plan) {
+    bool has_failure = false;
+    for (size_t i = 0; i < plan->count; i++) {
+        if (plan->results[i].outcome == KIT_RUNNING)
+            plan->results[i] = (struct kit_result){plan->cases[i], KIT_BLOCKED, 0, "", plan->obstacle, ""};
+        has_failure |= kit_counts_against(&plan->results[i]);
+    }
+    FILE *summary = plan->run->json ? stderr : stdout;
+    if (plan->run->json)
+        kit_print_json(plan->run, plan->results, plan->count);
+    if (plan->obstacle[0] != '\0')
+        fprintf(summary, "The remaining cases were %s.\n", plan->obstacle);
+    kit_print_summary(summary, plan->results, plan->count);
+    if (!kit_write_reports(plan->run, plan->results, plan->count))
+        return 2;
+    return has_failure ? 1 : 0;
 }
 
 int kit_run_cases(const struct kit_run *run) {
     static struct plan plan; /* Its results live as long as the process. */
     plan = (struct plan){.run = run, .cases = kit_sorted_cases()};
     for (size_t i = 0; plan.cases[i] != NULL; i++)
-        if ((plan.cases[i]->flags & (KIT_A01 | KIT_CLM)) == kit_interface() && kit_filter_takes(run->filters, plan.cases[i]->id))
+        if ((plan.cases[i]->flags & (KIT_A01 | KIT_CLM)) == kit_interface() && (run->filters[0] == NULL || kit_begins_with_any(plan.cases[i]->id, run->filters)))
             plan.cases[plan.count++] = plan.cases[i];
-    plan.cases[plan.count] = NULL;
     if (plan.count == 0) {
-        fprintf(stderr, "conformance: no case has such an id\n");
+        fprintf(stderr, "conformance: no case for this library has such an id\n");
         return 2;
     }
     plan.results = calloc(plan.count, sizeof *plan.results);
@@ -315,23 +374,28 @@ int kit_run_cases(const struct kit_run *run) {
     if (plan.results == NULL || plan.jobs == NULL)
         return 2;
 
-    sigset_t signals;
-    sigemptyset(&signals);
-    sigaddset(&signals, SIGCHLD);
-    sigaddset(&signals, SIGINT);
-    sigaddset(&signals, SIGTERM);
-    sigprocmask(SIG_BLOCK, &signals, NULL);
+    /* SIGPIPE comes when the reader of the output has been interrupted first. */
+    const int signals[] = {SIGCHLD, SIGINT, SIGTERM, SIGHUP, SIGPIPE};
+    sigemptyset(&plan.signals);
+    for (size_t i = 0; i < sizeof signals / sizeof *signals; i++)
+        if (!is_ignored(signals[i]))
+            sigaddset(&plan.signals, signals[i]);
+    sigprocmask(SIG_BLOCK, &plan.signals, NULL);
 
-    if (!has_service(run, &signals))
-        return 2;
-    skip_cases(&plan);
-    run_group(&plan, false, &signals);
-    run_group(&plan, true, &signals);
-    if (run->json)
-        kit_print_json(run, plan.results, plan.count);
-    fprintf(run->json ? stderr : stdout, "%u passed, %u failed, %u not applicable, %u errors\n", plan.tally.passed, plan.tally.failed,
-            plan.tally.not_applicable, plan.tally.errors);
-    if (!kit_write_reports(run, plan.results, plan.count))
-        return 2;
-    return plan.tally.failed == 0 && plan.tally.errors == 0 ? 0 : 1;
+    bool is_served = has_service(&plan);
+    for (size_t i = 0; is_served && i < plan.count; i++)
+        if (kit_reason_against(run, plan.cases[i]) != NULL)
+            skip_case(&plan, i, KIT_NOT_APPLICABLE, kit_reason_against(run, plan.cases[i]));
+    for (int group = 0; group < GROUPS; group++)
+        run_group(&plan, group);
+
+    /* After an interruption the reports come first, since it may take minutes to bring the nodes back. */
+    for (struct job *job = plan.jobs; job < plan.jobs + run->jobs; job++)
+        if (job->c != NULL)
+            end_now(job);
+    int code = report_all(&plan);
+    for (struct job *job = plan.jobs; job < plan.jobs + run->jobs; job++)
+        if (job->c != NULL && clean_now(&plan, job, "@clean") != 0)
+            fprintf(stderr, "conformance: %s may have left checkpoints, or a node that is stopped, paused or cut off\n", job->c->id);
+    return plan.interruption != 0 ? 128 + plan.interruption : is_served ? code : 2;
 }

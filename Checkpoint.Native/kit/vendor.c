@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "command.h"
 #include "kit.h"
 
 struct kit_calls K;
@@ -124,6 +125,14 @@ unsigned kit_interface(void) {
     if (kit_vendor_symbol("saCkptActiveCheckpointSet") != NULL)
         return KIT_A01;
     return kit_vendor_symbol("saCkptInitialize") == NULL && kit_vendor_symbol("saClmInitialize") != NULL ? KIT_CLM : 0;
+}
+
+/* Our libraries export only what their originals do, so they are known by the name of a variable that they read. */
+bool kit_is_ours(void) {
+    static atomic_int found = -1;
+    if (found < 0)
+        found = kit_command_wait(kit_command_start((const char *[]){"grep", "-qF", "CHECKPOINT_SOCKET", kit_vendor_file(), NULL}, -1)) == 0;
+    return found;
 }
 
 const char *kit_vendor_path(void) {

@@ -25,6 +25,8 @@ const char *kit_vendor_file(void);
 const char *kit_vendor_soname(void);
 /* The layout of the openais family: 56-byte checkpoint descriptor, 32-bit size in SectionCreate. */
 bool kit_is_so3(void);
+/* One of Checkpoint's libraries, which must also keep what the standard does not demand. */
+bool kit_is_ours(void);
 /* KIT_A01, KIT_CLM, or 0 for a libSaCkpt. Only the cases of that interface run. */
 unsigned kit_interface(void);
 /* Stores the vendor's function in the slot; false when there is none. */

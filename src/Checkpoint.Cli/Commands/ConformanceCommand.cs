@@ -9,11 +9,14 @@ public static class ConformanceCommand
     private const string Kit = "conformance";
     private const string OwnLibrary = "libSaCkpt.so.1";
 
+    /// <summary>An interrupted kit writes its reports, and then brings back the nodes that its case has stopped.</summary>
+    private static readonly TimeSpan EndPatience = TimeSpan.FromMinutes(5);
+
     public static Command Build(CommandTree tree)
     {
         var arguments = new Argument<string[]>("ARGUMENT")
         {
-            Description = "Options: --lib PATH [--profile strict|opensaf|openais] [--prefix NAME] [--filter ID]... [--jobs N] [--slower N] [--nodes FILE] [--junit FILE] [--html FILE] [--json], or --list",
+            Description = "Options: --lib PATH [--profile strict|opensaf|openais] [--prefix NAME] [--filter ID]... [--exclude ID]... [--jobs N] [--slower N] [--nodes FILE] [--junit FILE] [--html FILE] [--json], or --list",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var command = new Command("conformance", "Test any vendor's libSaCkpt, libckpt or libSaClm against the specification; without --lib, our libSaCkpt") { arguments };
@@ -32,10 +35,6 @@ public static class ConformanceCommand
 
         // Another vendor's library knows nothing of a socket, so nobody is asked whether a host listens.
         var socket = sockets.Count == 1 ? sockets[0] : sockets.FirstOrDefault(candidate => File.Exists(candidate.Path));
-
-        // The kit expects a library to obey CHECKPOINT_SOCKET once that is set (INI-16). Ours find the default host without it.
-        if (!testsOwn && socket is { IsDefault: true })
-            socket = null;
-        return await programs.RunAsync(Kit, [.. library, .. arguments, .. json], socket?.PathToUse, null, cancel);
+        return await programs.RunAsync(Kit, [.. library, .. arguments, .. json], socket?.PathToUse, null, cancel, EndPatience);
     }
 }

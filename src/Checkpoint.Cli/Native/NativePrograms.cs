@@ -54,13 +54,13 @@ public sealed class NativePrograms
     /// <param name="line">Takes what it prints on standard output instead, line by line.</param>
     /// <returns>Its exit code, 128 and the signal when one ended it.</returns>
     /// <exception cref="CliFailure">It cannot be run.</exception>
-    public Task<int> RunAsync(string name, IEnumerable<string> arguments, string? socket, Action<string>? line, CancellationToken cancel)
+    public Task<int> RunAsync(string name, IEnumerable<string> arguments, string? socket, Action<string>? line, CancellationToken cancel, TimeSpan endPatience = default)
     {
         var start = new ProcessStartInfo(PathOf(name), arguments) { RedirectStandardOutput = line is not null };
         if (socket is not null)
             start.Environment[SocketCandidates.Variable] = socket;
         _terminal.Flush();
-        return RunAsync(start, line, null, cancel);
+        return RunAsync(start, line, null, cancel, endPatience);
     }
 
     /// <summary>Runs a program to its end, or ends it with all that it started.</summary>
