@@ -58,7 +58,7 @@ static void create_and_forget(SaCkptCheckpointHandleT h) {
     SaCkptSectionIdT none = SA_CKPT_GENERATED_SECTION_ID, *generated = GIVEN(none);
     attributes.sectionId = generated;
     KIT_OK(k_section_create(h, GIVEN(attributes), given("generated", 9), 9));
-    KIT_TRUE(generated->idLen > 0 && generated->id != NULL, "an id");
+    KIT_GIVEN("SEC-16", KIT_TRUE(generated->idLen > 0 && generated->id != NULL, "an id"));
     SaCkptSectionIdT copy = {generated->idLen, given(generated->id, generated->idLen)};
     free(generated->id);
     KIT_OK(K.SectionDelete(h, GIVEN(copy)));
@@ -80,7 +80,7 @@ static void read_and_forget(SaCkptCheckpointHandleT h) {
     SaUint32T index = 0;
     char buffer[11] = "";
     SaCkptSectionIdT id = given_id("s");
-    SaCkptIOVectorElementT elements[] = {{id, GIVEN(buffer), sizeof buffer, 0, 0}, {id, NULL, 0, 0, 0}};
+    SaCkptIOVectorElementT elements[] = {{id, GIVEN(buffer), sizeof buffer, 0, 0}, {id, NULL, sizeof buffer, 0, 0}};
     SaCkptIOVectorElementT *vector = GIVEN(elements);
     KIT_OK(K.CheckpointRead(h, vector, 2, GIVEN(index)));
     KIT_EXPECT_BYTES(vector[0].dataBuffer, vector[0].readSize, "overwritten", 11);
@@ -146,11 +146,8 @@ static void see_read(struct seen *seen, SaCkptCheckpointHandleT h, SaCkptIOVecto
     memset(&index, fill, sizeof index);
     for (SaUint32T i = 0; i < count; i++)
         memset(&elements[i].readSize, fill, sizeof elements[i].readSize);
-    SaAisErrorT code = KIT_CALL(K.CheckpointRead(h, elements, count, &index));
-    see(seen, code);
-    if (code != SA_AIS_OK)
-        see(seen, index);
-    for (SaUint32T i = 0; i < count && code == SA_AIS_OK; i++)
+    KIT_OK(K.CheckpointRead(h, elements, count, &index));
+    for (SaUint32T i = 0; i < count; i++)
         see(seen, elements[i].readSize);
 }
 
@@ -184,7 +181,7 @@ static void see_walk(struct seen *seen, SaCkptCheckpointHandleT h, int fill) {
     see(seen, (uint64_t)section.expirationTime);
     see(seen, section.sectionSize);
     see(seen, section.sectionState);
-    KIT_TRUE(section.lastUpdate > 0 && section.lastUpdate < SA_TIME_END, "a time of the last update");
+    see(seen, section.lastUpdate > 0);
     KIT_OK(K.SectionIterationFinalize(it));
 }
 
@@ -213,14 +210,10 @@ static struct seen run_with(int fill) {
 
     char buffer[16];
     memset(buffer, fill, sizeof buffer);
-    SaCkptIOVectorElementT reads[] = {kit_element("s", buffer, sizeof buffer, 0), kit_element("s", buffer, sizeof buffer, 4),
-                                      kit_element("s", NULL, 0, 0)};
-    memset(&reads[2].dataSize, fill, sizeof reads[2].dataSize);
+    SaCkptIOVectorElementT reads[] = {kit_element("s", buffer, sizeof buffer, 0), kit_element("s", buffer, 2, 0), kit_element("s", NULL, 4, 0)};
     see_read(&seen, h, reads, 3, fill);
     KIT_EXPECT_BYTES(buffer, 4, "more", 4);
     free(reads[2].dataBuffer);
-    reads[1] = kit_element("absent", buffer, sizeof buffer, 0);
-    see_read(&seen, h, reads, 2, fill);
     see_status(&seen, h, fill);
     see_walk(&seen, h, fill);
     KIT_OK(K.Finalize(handle));

@@ -36,7 +36,7 @@ KIT_CASE(CLO_04, "CLO-04", KIT_S, "Close ends the iterations on its handle: BAD_
     KIT_EXPECT(K.SectionIterationFinalize(walk.it), SA_AIS_ERR_BAD_HANDLE);
 }
 
-KIT_CASE(CLO_05, "CLO-05", KIT_S, "Close cancels the callbacks of its handle that have not run") {
+KIT_CASE(CLO_05, "CLO-05", KIT_S | KIT_BASIC, "Close cancels the callbacks of its handle that have not run") {
     enum { ROUNDS = 20 };
     struct kit_f f = KIT_F(.attributes.creationFlags = KIT_ASYNC);
     kit_section(f.h, "s", "data", 4);

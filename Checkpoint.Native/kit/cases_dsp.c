@@ -54,7 +54,9 @@ static void *block(void *handle) {
 
 static void expect_released(struct kit_thread *thread) {
     SaAisErrorT blocking_dispatch = (SaAisErrorT)(uintptr_t)kit_thread_join(thread, RETURNS_MS);
-    KIT_EXPECT_CODE(blocking_dispatch, SA_AIS_OK);
+    /* The standard leaves open what it returns. */
+    if (kit_is_ours())
+        KIT_EXPECT_CODE(blocking_dispatch, SA_AIS_OK);
 }
 
 static void expect_still_blocking(const struct kit_thread *thread) {
@@ -171,7 +173,7 @@ KIT_CASE(DSP_13, "DSP-13", KIT_S, "a thread in Dispatch(BLOCKING) runs what anot
     expect_released(thread);
 }
 
-KIT_CASE(DSP_14, "DSP-14", KIT_S, "Finalize releases a thread from Dispatch(BLOCKING), which answers OK") {
+KIT_CASE(DSP_14, "DSP-14", KIT_S, "Finalize releases a thread from Dispatch(BLOCKING)") {
     SaCkptHandleT handle = kit_initialize();
     struct kit_thread *thread = kit_thread_start(block, &handle);
     expect_still_blocking(thread);
@@ -298,7 +300,7 @@ static size_t dispatch_around_closed(int settle_ms) {
     size_t at_once = kit_callback_count();
     kit_sleep_ms(50);
     KIT_OK(K.Dispatch(f.handle, SA_DISPATCH_ALL));
-    KIT_EXPECT_EQ_U64(kit_callback_count_of(2), 0);
+    KIT_GIVEN("CLO-05", KIT_EXPECT_EQ_U64(kit_callback_count_of(2), 0));
     KIT_OK(K.Finalize(f.handle));
     return at_once;
 }
@@ -340,7 +342,7 @@ KIT_CASE(DSP_23, "DSP-23", KIT_S, "two library handles have different selection 
     KIT_TRUE(kit_fd(first) != kit_fd(second), "two descriptors (both are %d)", (int)kit_fd(first));
     make_pending(first, 1, 0);
     KIT_TRUE(!kit_poll_fd(kit_fd(second), 100), "the other handle's selection object not readable");
-    EXPECT_AT_ONCE(K.Dispatch(second, SA_DISPATCH_ONE));
+    KIT_GIVEN("DSP-07", EXPECT_AT_ONCE(K.Dispatch(second, SA_DISPATCH_ONE)));
     KIT_EXPECT_EQ_U64(kit_callback_count(), 0);
     KIT_OK(K.Dispatch(first, SA_DISPATCH_ONE));
     expect_each_once(1);
@@ -411,7 +413,7 @@ KIT_CASE(DSP_26, "DSP-26", KIT_S, "who finds that another thread has taken the c
     make_pending(handle, 1, 0);
     kit_thread_join(kit_thread_start(dispatch_one, &handle), RETURNS_MS);
     expect_each_once(1);
-    EXPECT_AT_ONCE(K.Dispatch(handle, SA_DISPATCH_ONE));
+    KIT_GIVEN("DSP-07", EXPECT_AT_ONCE(K.Dispatch(handle, SA_DISPATCH_ONE)));
     EXPECT_AT_ONCE(K.Dispatch(handle, SA_DISPATCH_ALL));
     expect_each_once(1);
 }
@@ -458,6 +460,6 @@ KIT_CASE(DSP_29, "DSP-29", KIT_S, "a callback that Finalizes releases two more t
         expect_still_blocking(threads[i]);
     request(hooked, 1);
     for (int i = 0; i < 3; i++)
-        expect_released(threads[i]);
+        KIT_GIVEN("DSP-15", expect_released(threads[i]));
     expect_each_once(1);
 }

@@ -2,8 +2,6 @@
 #include "sections.h"
 
 #define MS SA_TIME_ONE_MILLISECOND
-/* Within so long after its time a section must be gone, on a machine that is busy with other cases. */
-#define LATE_MS 1000
 /* Two clocks read one after the other, and a tick of the service's timer. */
 #define EARLY_MS 10
 
@@ -17,7 +15,7 @@ static bool is_there(SaCkptCheckpointHandleT h, const char *id) {
 /* It is there until its time and gone soon after. */
 static void expect_expiry_at(SaCkptCheckpointHandleT h, const char *id, SaTimeT time) {
     while (is_there(h, id)) {
-        if (kit_now() > time + LATE_MS * kit_patience() * MS)
+        if (kit_now() > time + KIT_LATE_MS * MS)
             kit_fail("the section deleted at its expiration time", "\"%s\" is still there %ld ms later", id, KIT_MS(kit_now() - time));
         kit_sleep_ms(10);
     }
@@ -74,14 +72,14 @@ KIT_CASE(EXP_04, "EXP-04", KIT_S | KIT_T, "set to SA_TIME_END a section stays, a
     SaTimeT time = kit_now() + SA_TIME_ONE_SECOND;
     KIT_OK(k_create(f.h, "s", time, "data", 4));
     KIT_OK(K.SectionExpirationTimeSet(f.h, &id, SA_TIME_END));
-    KIT_EXPECT_EQ_I64(shown_expiration(f.h, "s"), SA_TIME_END);
+    KIT_GIVEN("EXP-05", KIT_EXPECT_EQ_I64(shown_expiration(f.h, "s"), SA_TIME_END));
     while (kit_now() < time + 500 * MS)
         kit_sleep_ms(50);
     kit_expect_content(f.h, "s", "data", 4);
     KIT_EXPECT_EQ_I64(shown_expiration(f.h, "s"), SA_TIME_END);
 }
 
-KIT_CASE(EXP_05, "EXP-05", KIT_S, "the iteration shows exactly the expiration time that was given") {
+KIT_CASE(EXP_05, "EXP-05", KIT_S | KIT_BASIC, "the iteration shows exactly the expiration time that was given") {
     struct kit_f f = KIT_F();
     SaCkptSectionIdT id = kit_id("set");
     /* An odd nanosecond: a service that rounds, or keeps what remains instead of the time, shows another. */
@@ -93,10 +91,10 @@ KIT_CASE(EXP_05, "EXP-05", KIT_S, "the iteration shows exactly the expiration ti
     KIT_EXPECT_EQ_I64(shown_expiration(f.h, "set"), second);
 }
 
-KIT_CASE(EXP_06, "EXP-06", KIT_S, "no id, the default section, a negative time: INVALID_PARAM; a past time: gone, or INVALID_PARAM in profile opensaf") {
+KIT_CASE(EXP_06, "EXP-06", KIT_S, "no id, the default section, a negative time: INVALID_PARAM") {
     struct kit_f f = KIT_F(), ds = KIT_DS();
     SaCkptSectionIdT id = kit_id("s"), none = SA_CKPT_DEFAULT_SECTION_ID;
-    const SaTimeT negative[] = {-1, -SA_TIME_ONE_SECOND, SA_TIME_UNKNOWN}, past[] = {SA_TIME_BEGIN, SA_TIME_ONE_SECOND, kit_now() - SA_TIME_ONE_SECOND};
+    const SaTimeT negative[] = {-1, -SA_TIME_ONE_SECOND, SA_TIME_UNKNOWN};
     kit_section(f.h, "s", "data", 4);
     KIT_EXPECT(K.SectionExpirationTimeSet(f.h, NULL, SA_TIME_END), SA_AIS_ERR_INVALID_PARAM);
     KIT_EXPECT(K.SectionExpirationTimeSet(ds.h, &none, kit_now() + SA_TIME_ONE_MINUTE), SA_AIS_ERR_INVALID_PARAM);
@@ -104,6 +102,13 @@ KIT_CASE(EXP_06, "EXP-06", KIT_S, "no id, the default section, a negative time: 
     kit_expect_content(ds.h, "", NULL, 0);
     for (int i = 0; i < 3; i++)
         KIT_EXPECT(K.SectionExpirationTimeSet(f.h, &id, negative[i]), SA_AIS_ERR_INVALID_PARAM);
+}
+
+KIT_CASE(EXP_18, "EXP-18", KIT_S | KIT_OF_BOTH, "set to a past time a section is gone; profile opensaf: INVALID_PARAM") {
+    struct kit_f f = KIT_F();
+    SaCkptSectionIdT id = kit_id("s");
+    const SaTimeT past[] = {SA_TIME_BEGIN, SA_TIME_ONE_SECOND, kit_now() - SA_TIME_ONE_SECOND};
+    kit_section(f.h, "s", "data", 4);
     for (int i = 0; i < 3; i++) {
         if (kit_profile() == KIT_OPENSAF) {
             KIT_EXPECT(K.SectionExpirationTimeSet(f.h, &id, past[i]), SA_AIS_ERR_INVALID_PARAM);
@@ -112,7 +117,7 @@ KIT_CASE(EXP_06, "EXP-06", KIT_S, "no id, the default section, a negative time: 
             continue;
         }
         KIT_OK(K.SectionExpirationTimeSet(f.h, &id, past[i]));
-        KIT_TRUE(KIT_WAIT(!is_there(f.h, "s"), LATE_MS), "a section that is due at once gone within %d ms", LATE_MS);
+        KIT_TRUE(KIT_WAIT(!is_there(f.h, "s"), KIT_LATE_MS), "a section that is due at once gone within %d ms", KIT_LATE_MS);
         kit_section(f.h, "s", "data", 4);
     }
 }
@@ -142,7 +147,7 @@ KIT_CASE(EXP_10, "EXP-10", KIT_S | KIT_OF_BOTH, "created with a time long past: 
     struct kit_f f = KIT_F();
     KIT_OK(k_create(f.h, "s", 0xFFFFFFFF, "data", 4));
     if (kit_profile() == KIT_STRICT) {
-        KIT_TRUE(KIT_WAIT(!is_there(f.h, "s"), LATE_MS), "a section that is due at once gone within %d ms", LATE_MS);
+        KIT_TRUE(KIT_WAIT(!is_there(f.h, "s"), KIT_LATE_MS), "a section that is due at once gone within %d ms", KIT_LATE_MS);
         return;
     }
     kit_sleep_ms(300);
@@ -182,7 +187,7 @@ KIT_CASE(EXP_15, "EXP-15", KIT_S | KIT_T, "sections expire during the retention 
     KIT_OK(k_create(f.h, "s", time, "data", 4));
     kit_section(f.h, "other", "data", 4);
     KIT_OK(K.CheckpointClose(f.h));
-    while (kit_now() < time + 500 * MS)
+    while (kit_now() < time + (kit_is_ours() ? 500 : KIT_LATE_MS) * MS)
         kit_sleep_ms(50);
     SaCkptCheckpointHandleT again = kit_open(f.handle, f.name, KIT_READ);
     kit_expect_no_section(again, "s");

@@ -177,7 +177,6 @@ KIT_CASE(INI_21, "INI-21", KIT_S, "minor 0 is accepted as \"any\"") {
 static void wrong_opens(const struct kit_f *f) {
     SaCkptCheckpointHandleT h = 0;
     SaCkptCheckpointCreationAttributesT other = f->attributes, bad = f->attributes;
-    SaNameT longer = {257, {0}}, empty = {0, {0}};
     other.maxSections++;
     bad.creationFlags = 3;
     EXPECT_OLD_CODE(K.CheckpointOpen(f->handle, kit_name(), NULL, KIT_READ, KIT_OPEN_TIMEOUT, &h));
@@ -186,8 +185,6 @@ static void wrong_opens(const struct kit_f *f) {
     EXPECT_OLD_CODE(K.CheckpointOpen(f->handle, f->name, NULL, 0, KIT_OPEN_TIMEOUT, &h));
     EXPECT_OLD_CODE(K.CheckpointOpen(f->handle, f->name, NULL, 0x10, KIT_OPEN_TIMEOUT, &h));
     EXPECT_OLD_CODE(K.CheckpointOpen(f->handle, f->name, NULL, KIT_READ, -1, &h));
-    EXPECT_OLD_CODE(K.CheckpointOpen(f->handle, &longer, NULL, KIT_READ, KIT_OPEN_TIMEOUT, &h));
-    EXPECT_OLD_CODE(K.CheckpointOpen(f->handle, &empty, NULL, KIT_READ, KIT_OPEN_TIMEOUT, &h));
     EXPECT_OLD_CODE(K.CheckpointOpen(f->handle, NULL, NULL, KIT_READ, KIT_OPEN_TIMEOUT, &h));
     EXPECT_OLD_CODE(K.CheckpointOpen(KIT_WILD, f->name, NULL, KIT_READ, KIT_OPEN_TIMEOUT, &h));
     EXPECT_OLD_CODE(K.CheckpointOpenAsync(f->handle, 1, f->name, NULL, 0));

@@ -46,7 +46,7 @@ KIT_CASE(ITR_04, "ITR-04", KIT_S, "FOREVER chooses those that never expire") {
     k_walk_expect(&walk, "never");
     KIT_OK(K.SectionExpirationTimeSet(f.h, &at, SA_TIME_END));
     walk = k_walk_all(f.h, SA_CKPT_SECTIONS_FOREVER, time); /* The time is ignored. */
-    k_walk_expect(&walk, "at never");
+    KIT_GIVEN("EXP-05", k_walk_expect(&walk, "at never"));
 }
 
 KIT_CASE(ITR_05, "ITR-05", KIT_S, "LEQ chooses those that expire at the time or before") {

@@ -51,7 +51,7 @@ KIT_CASE(ITR_15, "ITR-15", KIT_S, "deleting all sections that have come does not
     for (int i = 0; i < 3; i++)
         delete_section(begun.f.h, begun.walk.sections[i].id, begun.walk.sections[i].id_length);
     k_walk_rest(&begun.walk);
-    expect_all_ten(&begun.walk);
+    KIT_GIVEN("ITR-14", expect_all_ten(&begun.walk));
 }
 
 KIT_CASE(ITR_16, "ITR-16", KIT_S, "of sections created meanwhile each comes at most once, and the others all come") {

@@ -49,53 +49,45 @@ KIT_CASE(OPA_02, "OPA-02", KIT_S, "OpenAsync without an open callback answers IN
     kit_expect_absent(none, name);
 }
 
-KIT_CASE(OPA_03, "OPA-03", KIT_S, "OpenAsync of an absent checkpoint without CREATE is accepted; its callback tells NOT_EXIST") {
-    SaCkptHandleT handle = kit_initialize();
-    KIT_OK(K.CheckpointOpenAsync(handle, 5, kit_name(), NULL, KIT_READ));
+/* The standard lists these codes for the call and for its callback. Ours use the callback. */
+static void expect_told_once(SaCkptHandleT handle, SaAisErrorT returned, SaAisErrorT code) {
+    KIT_EXPECT_ANY_(returned, "K.CheckpointOpenAsync", SA_AIS_OK, kit_is_ours() ? SA_AIS_OK : code);
+    if (returned != SA_AIS_OK) {
+        expect_no_callback(handle);
+        return;
+    }
     struct kit_callback callback = only_callback(handle);
     KIT_EXPECT_EQ_U64(callback.invocation, 5);
-    KIT_EXPECT_CODE(callback.error, SA_AIS_ERR_NOT_EXIST);
+    KIT_EXPECT_CODE(callback.error, code);
 }
 
-KIT_CASE(OPA_04, "OPA-04", KIT_S, "OpenAsync with other attributes than the checkpoint's is accepted; its callback tells EXIST") {
+KIT_CASE(OPA_03, "OPA-03", KIT_S, "OpenAsync of an absent checkpoint without CREATE tells NOT_EXIST once: by its callback, or by its return") {
+    SaCkptHandleT handle = kit_initialize();
+    expect_told_once(handle, KIT_CALL(K.CheckpointOpenAsync(handle, 5, kit_name(), NULL, KIT_READ)), SA_AIS_ERR_NOT_EXIST);
+}
+
+KIT_CASE(OPA_04, "OPA-04", KIT_S, "OpenAsync with other attributes than the checkpoint's tells EXIST once") {
     struct kit_f f = KIT_F();
     attributes_t other = f.attributes;
     other.maxSections++;
-    KIT_OK(K.CheckpointOpenAsync(f.handle, 6, f.name, &other, KIT_ALL_MODES));
-    struct kit_callback callback = only_callback(f.handle);
-    KIT_EXPECT_EQ_U64(callback.invocation, 6);
-    KIT_EXPECT_CODE(callback.error, SA_AIS_ERR_EXIST);
+    KIT_GIVEN("OPA-03", expect_told_once(f.handle, KIT_CALL(K.CheckpointOpenAsync(f.handle, 5, f.name, &other, KIT_ALL_MODES)), SA_AIS_ERR_EXIST));
 }
 
-/* Every wrong argument of OpenAsync: INVALID_PARAM by return. */
+/* Wrong arguments that no other case shows a vendor to accept: INVALID_PARAM by return. */
 static void ask_with_wrong_arguments(SaCkptHandleT handle, const SaNameT *name) {
-    attributes_t good = kit_attributes(), bad;
-    SaNameT empty = {0, {0}}, longer = {257, {'s'}};
+    attributes_t good = kit_attributes(), bad = good;
+    bad.checkpointSize = 8193;
     KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, NULL, &good, KIT_ALL_MODES), SA_AIS_ERR_INVALID_PARAM);
-    KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, &empty, &good, KIT_ALL_MODES), SA_AIS_ERR_INVALID_PARAM);
-    KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, &longer, &good, KIT_ALL_MODES), SA_AIS_ERR_INVALID_PARAM);
     KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, name, NULL, KIT_ALL_MODES), SA_AIS_ERR_INVALID_PARAM);
     KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, name, &good, KIT_READ), SA_AIS_ERR_INVALID_PARAM);
-    const unsigned kinds[] = {0, 3, 7, 8, 13, 16};
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-        bad = good;
-        bad.creationFlags = kinds[i];
-        kit_step("creation flags %u", kinds[i]);
-        KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, name, &bad, KIT_ALL_MODES), SA_AIS_ERR_INVALID_PARAM);
-    }
-    bad = good;
-    bad.checkpointSize = 8193;
-    KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, name, &bad, KIT_ALL_MODES), SA_AIS_ERR_INVALID_PARAM);
-    bad = good;
-    bad.retentionDuration = -1;
     KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, name, &bad, KIT_ALL_MODES), SA_AIS_ERR_INVALID_PARAM);
 }
 
-static void ask_with_wrong_flags(SaCkptHandleT handle, const SaNameT *name) {
-    attributes_t attributes = kit_attributes();
-    KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, name, NULL, 0), SA_AIS_ERR_BAD_FLAGS);
-    KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, name, NULL, 0x10), SA_AIS_ERR_BAD_FLAGS);
-    KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, name, &attributes, 0xFFFFFFFFu), SA_AIS_ERR_BAD_FLAGS);
+/* What Open refuses for its arguments, OpenAsync refuses too, and what Open accepts, it accepts. */
+static void expect_as_open(SaCkptHandleT handle, const SaNameT *name, const attributes_t *attributes, SaCkptCheckpointOpenFlagsT flags) {
+    SaAisErrorT code = KIT_CALL(K.CheckpointOpen(handle, name, attributes, flags, KIT_OPEN_TIMEOUT, &(SaCkptCheckpointHandleT){0}));
+    KIT_EXPECT_ANY_(code, "K.CheckpointOpen", SA_AIS_OK, SA_AIS_ERR_INVALID_PARAM, SA_AIS_ERR_BAD_FLAGS);
+    KIT_EXPECT(K.CheckpointOpenAsync(handle, 1, name, attributes, flags), code);
 }
 
 static void ask_on_bad_handles(const SaNameT *name) {
@@ -110,10 +102,19 @@ KIT_CASE(OPA_05, "OPA-05", KIT_S, "wrong arguments of OpenAsync are told by INVA
     expect_no_callback(handle);
 }
 
-KIT_CASE(OPA_06, "OPA-06", KIT_S | KIT_OWN, "wrong open flags of OpenAsync are told by BAD_FLAGS at once") {
+KIT_CASE(OPA_06, "OPA-06", KIT_S | KIT_OWN, "OpenAsync judges open flags, attributes and names as Open does, and tells it by its return") {
     struct kit_f f = KIT_F();
-    ask_with_wrong_flags(f.handle, f.name);
-    expect_no_callback(f.handle);
+    attributes_t bad = f.attributes;
+    expect_as_open(f.handle, f.name, NULL, 0);
+    expect_as_open(f.handle, f.name, NULL, 0x10);
+    expect_as_open(f.handle, f.name, &f.attributes, 0xFFFFFFFFu);
+    for (bad.creationFlags = 0; bad.creationFlags <= 16; bad.creationFlags++)
+        expect_as_open(f.handle, kit_name(), &bad, KIT_ALL_MODES);
+    bad = f.attributes;
+    bad.retentionDuration = -1;
+    expect_as_open(f.handle, kit_name(), &bad, KIT_ALL_MODES);
+    expect_as_open(f.handle, &(SaNameT){0, {0}}, &f.attributes, KIT_ALL_MODES);
+    expect_as_open(f.handle, &(SaNameT){257, {'s'}}, &f.attributes, KIT_ALL_MODES);
 }
 
 KIT_CASE(OPA_07, "OPA-07", KIT_S, "OpenAsync on a wild, zero or finalized handle answers BAD_HANDLE") {
@@ -185,8 +186,7 @@ KIT_CASE(OPA_12, "OPA-12", KIT_S, "a value other than OK cancels the request: no
     attributes_t attributes = kit_attributes();
     SaVersionT version = kit_version();
     SaCkptHandleT silent = kit_initialize_with(version.majorVersion, version.minorVersion, NULL);
-    ask_with_wrong_arguments(f.handle, name);
-    ask_with_wrong_flags(f.handle, name);
+    KIT_GIVEN("OPA-05", ask_with_wrong_arguments(f.handle, name));
     ask_on_bad_handles(name);
     KIT_EXPECT(K.CheckpointOpenAsync(silent, 1, name, &attributes, KIT_ALL_MODES), SA_AIS_ERR_INIT);
     expect_no_callback(f.handle);
@@ -197,7 +197,9 @@ KIT_CASE(OPA_12, "OPA-12", KIT_S, "a value other than OK cancels the request: no
 KIT_CASE_WITHIN(OPA_13, "OPA-13", KIT_S, 60, "1000 accepted requests, half of them failing, end in exactly 1000 callbacks") {
     struct kit_f f = KIT_F();
     const SaNameT *absent = kit_name();
-    for (unsigned i = 0; i < 1000; i++)
+    if (KIT_EXPECT_ANY(K.CheckpointOpenAsync(f.handle, 999, absent, NULL, KIT_READ), SA_AIS_OK, SA_AIS_ERR_NOT_EXIST) != SA_AIS_OK)
+        kit_not_applicable("this library does not accept a request that fails");
+    for (unsigned i = 0; i < 999; i++)
         KIT_OK(K.CheckpointOpenAsync(f.handle, i, i % 2 == 0 ? f.name : absent, NULL, KIT_READ));
     kit_dispatch_until(f.handle, 1000);
     kit_sleep_ms(NEVER_MS);

@@ -177,7 +177,7 @@ KIT_CASE(OPN_17, "OPN-17", KIT_S, "CREATE with another retentionDuration alone: 
 KIT_CASE(OPN_18, "OPN-18", KIT_S, "CREATE compares with the attributes of the creation: a later RetentionDurationSet does not matter") {
     struct kit_f f = KIT_F();
     KIT_OK(K.CheckpointRetentionDurationSet(f.h, 2 * SA_TIME_ONE_MINUTE));
-    KIT_OK(open_with(kit_initialize_b1(), f.name, &f.attributes, KIT_ALL_MODES));
+    KIT_GIVEN("OPN-40", KIT_OK(open_with(kit_initialize_b1(), f.name, &f.attributes, KIT_ALL_MODES)));
     KIT_OK(open_with(f.handle, f.name, &f.attributes, KIT_ALL_MODES));
     KIT_EXPECT_EQ_I64(shown_retention(f.h), 2 * SA_TIME_ONE_MINUTE);
 }
@@ -362,7 +362,7 @@ KIT_CASE_WITHIN(OPN_38, "OPN-38", KIT_P, 60, "processes that CREATE one name wit
     KIT_EXPECT_EQ_U64(exist[1 - winner], 5);
 }
 
-KIT_CASE(OPN_40, "OPN-40", KIT_S, "for a B.1 client CREATE with the value of a later RetentionDurationSet answers EXIST") {
+KIT_CASE(OPN_40, "OPN-40", KIT_S | KIT_BASIC, "for a B.1 client CREATE with the value of a later RetentionDurationSet answers EXIST") {
     struct kit_f f = KIT_F(.b1 = true);
     attributes_t changed = f.attributes;
     changed.retentionDuration = 2 * SA_TIME_ONE_MINUTE;

@@ -114,7 +114,7 @@ static void kill_unlinker(SaCkptHandleT handle, const SaNameT *name, const SaCkp
 }
 
 /* What is never freed makes the service grow in every part by all that came and went; a heap that takes the size it needs stops growing. */
-KIT_CASE_WITHIN(PRC_04, "PRC-04", KIT_P | KIT_ALONE, 120, "an unlinked checkpoint whose last opener is killed is deleted, its memory freed, and its name free") {
+KIT_CASE_WITHIN(PRC_04, "PRC-04", KIT_P | KIT_ALONE | KIT_OWN, 120, "an unlinked checkpoint whose last opener is killed is deleted, its memory freed, and its name free") {
     enum { ROUNDS = 6, PARTS = 5, MIB = ROUNDS * UNLINKED, GROWTH_MAX_MIB = MIB * 2 / 3 };
     SaCkptHandleT handle = kit_initialize();
     SaCkptCheckpointCreationAttributesT attributes = kit_attributes();
@@ -199,7 +199,7 @@ static bool many_present(SaCkptHandleT handle, const char *base, unsigned i) {
     return code == SA_AIS_OK;
 }
 
-KIT_CASE_REMARKED(PRC_05, "PRC-05", KIT_P | KIT_T | KIT_ALONE, 200,
+KIT_CASE_REMARKED(PRC_05, "PRC-05", KIT_P | KIT_T | KIT_ALONE | KIT_OWN, 200,
                   "the 30 000 opens of processes that ended, retention 1 s, are all released in bounded time, and meanwhile the service answers",
                   "30,000 opens by 4 processes, 20 of each of 1,500 checkpoints, instead of 30,000 checkpoints of one process") {
     char base[200];

@@ -95,7 +95,7 @@ static unsigned number_from(struct kit_peer *peer) {
     return (unsigned)atoi(line);
 }
 
-KIT_CASE(PRC_20, "PRC-20", KIT_P, "a child that execs a client at once inherits no descriptor of the library, works, and does not disturb") {
+KIT_CASE(PRC_20, "PRC-20", KIT_P | KIT_OWN, "a child that execs a client at once inherits no descriptor of the library, works, and does not disturb") {
     struct kit_peer *before = kit_peer_start_plain("prc_child");
     unsigned descriptors = number_from(before);
     kit_peer_wait(before);
@@ -130,7 +130,7 @@ KIT_ROLE(prc_forker) {
     kit_expect_hear("never");
 }
 
-KIT_CASE(PRC_21, "PRC-21", KIT_P | KIT_T, "a killed process's opens are released within 2 s although a forked child keeps its descriptors") {
+KIT_CASE(PRC_21, "PRC-21", KIT_P | KIT_T | KIT_OWN, "a killed process's opens are released within 2 s although a forked child keeps its descriptors") {
     const SaNameT *name = kit_name();
     SaCkptHandleT handle = kit_initialize();
     struct kit_peer *peer = kit_peer_start("prc_forker", kit_name_text(name));

@@ -95,7 +95,7 @@ static void walk(const char *own) {
     while (KIT_EXPECT_ANY(K.SectionIterationNext(it, &section), SA_AIS_OK, SA_AIS_ERR_NO_SECTIONS) == SA_AIS_OK)
         seen += section.sectionId.idLen == strlen(own) && memcmp(section.sectionId.id, own, strlen(own)) == 0;
     KIT_OK(K.SectionIterationFinalize(it));
-    KIT_EXPECT_EQ_U64(seen, 1);
+    KIT_GIVEN("ITR-14", KIT_EXPECT_EQ_U64(seen, 1));
 }
 
 static void *mixed_work(void *given) {

@@ -32,7 +32,7 @@ static void expect_read(SaCkptCheckpointHandleT h, size_t size, size_t offset, c
     SaCkptIOVectorElementT element = kit_element("s", buffer.bytes, size, offset);
     element.readSize = 12345;
     KIT_OK(K.CheckpointRead(h, &element, 1, NULL));
-    KIT_EXPECT_EQ_U64(element.readSize, length);
+    KIT_GIVEN(length == 0 ? "RDD-24" : "", KIT_EXPECT_EQ_U64(element.readSize, length));
     KIT_TRUE(element.dataBuffer == buffer.bytes, "the caller's buffer stays in the element");
     expect_only(&buffer, data, length);
 }
@@ -93,7 +93,6 @@ KIT_CASE(RDD_10, "RDD-10", KIT_S, "the default section can be read before it was
     struct kit_f f = KIT_DS();
     char buffer[10];
     SaCkptIOVectorElementT element = kit_element("", buffer, sizeof buffer, 0);
-    element.readSize = 12345;
     KIT_OK(K.CheckpointRead(f.h, &element, 1, NULL));
     KIT_EXPECT_EQ_U64(element.readSize, 0);
 }
@@ -131,7 +130,10 @@ static void expect_read_of(SaSizeT max_section_size, SaSizeT data_size, SaAisErr
 
 KIT_CASE(RDD_14, "RDD-14", KIT_S, "a Read into a buffer of more than maxSectionSize: INVALID_PARAM") {
     expect_read_of(1024, 1025, SA_AIS_ERR_INVALID_PARAM);
-    /* The whole of the type counts: none of these is cut to a smaller number. */
+}
+
+KIT_CASE(RDD_25, "RDD-25", KIT_S | KIT_OWN, "all 64 bits of dataSize, offset and maxSectionSize count in a Read") {
+    SaAisErrorT past = KIT_BY_PROFILE(SA_AIS_OK, SA_AIS_ERR_INVALID_PARAM, SA_AIS_OK);
     expect_read_of(1024, UINT64_MAX, SA_AIS_ERR_INVALID_PARAM);
     expect_read_of(INT64_MAX, (SaSizeT)INT64_MAX + 1, SA_AIS_ERR_INVALID_PARAM);
     expect_read_of(INT64_MAX, (SaSizeT)INT64_MAX + 2, SA_AIS_ERR_INVALID_PARAM);
@@ -140,6 +142,10 @@ KIT_CASE(RDD_14, "RDD-14", KIT_S, "a Read into a buffer of more than maxSectionS
     expect_read_of(UINT64_MAX - 1, UINT64_MAX, SA_AIS_ERR_INVALID_PARAM);
     expect_read_of(UINT64_MAX - 1, UINT64_MAX - 1, SA_AIS_OK);
     expect_read_of(UINT64_MAX, UINT64_MAX, SA_AIS_OK);
+    expect_read_at(UINT64_MAX, 1, UINT64_MAX - 1, SA_AIS_OK);
+    expect_read_at(UINT64_MAX, 1, UINT64_MAX, past);
+    expect_read_at(UINT64_MAX, 2, UINT64_MAX - 1, past);
+    expect_read_at(UINT64_MAX, 4, UINT64_MAX, past);
 }
 
 KIT_CASE(RDD_15, "RDD-15", KIT_S, "a Read through a handle without READ: ACCESS") {
@@ -222,11 +228,6 @@ KIT_CASE(RDD_22, "RDD-22", KIT_S | KIT_OF_BOTH, "a Read into a buffer of size 0 
 KIT_CASE(RDD_23, "RDD-23", KIT_S | KIT_OF_BOTH, "offset + size of a Read above maxSectionSize is a short read (opensaf: INVALID_PARAM)") {
     const unsigned char *data = kit_pattern(1, 20);
     struct kit_f f = fixture_with(data, 20);
-    SaAisErrorT past = KIT_BY_PROFILE(SA_AIS_OK, SA_AIS_ERR_INVALID_PARAM, SA_AIS_OK);
-    expect_read_at(UINT64_MAX, 1, UINT64_MAX - 1, SA_AIS_OK);
-    expect_read_at(UINT64_MAX, 1, UINT64_MAX, past);
-    expect_read_at(UINT64_MAX, 2, UINT64_MAX - 1, past);
-    expect_read_at(UINT64_MAX, 4, UINT64_MAX, past);
     if (kit_profile() != KIT_OPENSAF) {
         expect_read(f.h, 1024, 10, data + 10, 10);
         return;
@@ -237,7 +238,7 @@ KIT_CASE(RDD_23, "RDD-23", KIT_S | KIT_OF_BOTH, "offset + size of a Read above m
     KIT_EXPECT(K.CheckpointRead(f.h, &element, 1, NULL), SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(RDD_24, "RDD-24", KIT_S, "readSize is written also when it is 0") {
+KIT_CASE(RDD_24, "RDD-24", KIT_S | KIT_BASIC, "readSize is written also when it is 0") {
     struct kit_f f = fixture_with("data", 4);
     char buffer[10];
     kit_section(f.h, "empty", NULL, 0);

@@ -196,9 +196,6 @@ KIT_CASE(SEC_30, "SEC-30", KIT_S, "a section that is created again has only its 
     KIT_OK(K.SectionDelete(f.h, &id));
     kit_section(f.h, "s1", "new", 3);
     kit_expect_content(f.h, "s1", "new", 3);
-    /* Growing it must not bring the old bytes back. */
-    kit_write(f.h, "s1", "!", 1, 8);
-    kit_expect_content(f.h, "s1", "new\0\0\0\0\0!", 9);
 }
 
 KIT_CASE(SEC_31, "SEC-31", KIT_S, "the bytes of the id and the data are copied: scribbling over them afterwards changes nothing") {

@@ -117,7 +117,7 @@ KIT_CASE(UNL_09, "UNL-09", KIT_S, "when the namesake is unlinked too and both ar
 
 /* What is not released either becomes NO_MEMORY or NO_RESOURCES, or is seen where the service's process can be.
  * A service with a garbage collector swings by some 100 MiB under this load without losing a byte. So several times as much comes and goes. */
-KIT_CASE_WITHIN(UNL_10, "UNL-10", KIT_S | KIT_ALONE, 120, "the last Close of an unlinked checkpoint releases its memory") {
+KIT_CASE_WITHIN(UNL_10, "UNL-10", KIT_S | KIT_ALONE | KIT_OWN, 120, "the last Close of an unlinked checkpoint releases its memory") {
     enum { FIRST = 12, ROUNDS = 72, MIB = 8, GROWTH_MAX_MIB = ROUNDS * MIB / 3 };
     SaCkptHandleT handle = kit_initialize();
     SaCkptCheckpointCreationAttributesT large = {KIT_SYNC, MIB << 20, SA_TIME_ONE_MINUTE, 2, MIB << 20, 8};

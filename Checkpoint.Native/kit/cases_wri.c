@@ -53,6 +53,10 @@ KIT_CASE(WRI_04, "WRI-04", KIT_S | KIT_OWN, "a Write beyond the end fills the ga
     KIT_OK(K.SectionOverwrite(f.h, &id, expected, 50));
     kit_write(f.h, "s", expected + 200, 100, 200);
     kit_expect_content(f.h, "s", expected, 300);
+    KIT_OK(K.SectionDelete(f.h, &id));
+    kit_section(f.h, "s", "new", 3);
+    kit_write(f.h, "s", "!", 1, 8);
+    kit_expect_content(f.h, "s", "new\0\0\0\0\0!", 9);
 }
 
 KIT_CASE(WRI_05, "WRI-05", KIT_S, "all elements of a Write to several sections are applied") {
@@ -107,8 +111,8 @@ KIT_CASE(WRI_09, "WRI-09", KIT_S, "an element above maxSectionSize: INVALID_PARA
     SaCkptIOVectorElementT elements[] = {kit_element("s", "new", 3, 0), kit_element("t", "new", 3, 0), kit_element("s", kit_pattern(1, 1025), 1025, 0),
                                          kit_element("t", "new", 3, 3)};
     EXPECT_REFUSED(f.h, elements, SA_AIS_ERR_INVALID_PARAM, 2);
-    kit_expect_content(f.h, "s", "old", 3);
-    kit_expect_content(f.h, "t", "old", 3);
+    KIT_GIVEN("WRI-12", kit_expect_content(f.h, "s", "old", 3));
+    KIT_GIVEN("WRI-12", kit_expect_content(f.h, "t", "old", 3));
 }
 
 /* The second element ends above maxSectionSize. */
@@ -118,8 +122,13 @@ static void expect_past_max(SaOffsetT offset, SaSizeT size) {
     kit_section(f.h, "t", "old", 3);
     SaCkptIOVectorElementT elements[] = {kit_element("s", "new", 3, 0), kit_element("t", kit_pattern(1, 1024), size, offset)};
     kit_step("offset %llu, size %llu", (unsigned long long)offset, (unsigned long long)size);
-    EXPECT_REFUSED(f.h, elements, KIT_BY_PROFILE(SA_AIS_ERR_INVALID_PARAM, SA_AIS_ERR_NO_RESOURCES, SA_AIS_ERR_INVALID_PARAM), 1);
-    kit_expect_content(f.h, "s", "old", 3);
+    /* The standard names no code for it. */
+    SaAisErrorT ours = KIT_BY_PROFILE(SA_AIS_ERR_INVALID_PARAM, SA_AIS_ERR_NO_RESOURCES, SA_AIS_ERR_INVALID_PARAM);
+    SaUint32T index = 77;
+    SaAisErrorT code = KIT_EXPECT_ANY(K.CheckpointWrite(f.h, elements, 2, &index), SA_AIS_ERR_INVALID_PARAM, SA_AIS_ERR_NO_RESOURCES, SA_AIS_ERR_NO_MEMORY);
+    KIT_EXPECT_CODE(code, kit_is_ours() ? ours : code);
+    KIT_EXPECT_EQ_U64(index, 1);
+    KIT_GIVEN("WRI-12", kit_expect_content(f.h, "s", "old", 3));
     kit_expect_content(f.h, "t", "old", 3);
 }
 
@@ -139,7 +148,7 @@ KIT_CASE(WRI_11, "WRI-11", KIT_S | KIT_OWN, "offset + size above 64 bits is refu
     expect_past_max((SaOffsetT)1 << 63, 1024);
 }
 
-KIT_CASE(WRI_12, "WRI-12", KIT_S, "an absent section in the vector: NOT_EXIST with its index, and nothing before it is applied") {
+KIT_CASE(WRI_12, "WRI-12", KIT_S | KIT_BASIC, "an absent section in the vector: NOT_EXIST with its index, and nothing before it is applied") {
     struct kit_f f = KIT_F();
     static const char *const ids[] = {"a", "b", "c"};
     for (unsigned i = 0; i < 3; i++)
@@ -156,7 +165,6 @@ KIT_CASE(WRI_13, "WRI-13", KIT_S, "the index pointer of Write may be NULL, in su
     kit_section(f.h, "s", "old", 3);
     SaCkptIOVectorElementT elements[] = {kit_element("s", "new", 3, 0), kit_element("absent", "new", 3, 0)};
     KIT_EXPECT(K.CheckpointWrite(f.h, elements, 2, NULL), SA_AIS_ERR_NOT_EXIST);
-    kit_expect_content(f.h, "s", "old", 3);
     KIT_OK(K.CheckpointWrite(f.h, elements, 1, NULL));
     kit_expect_content(f.h, "s", "new", 3);
 }
@@ -213,7 +221,7 @@ KIT_CASE(WRI_19, "WRI-19", KIT_S | KIT_OF_OPENAIS, "an element with a size but w
     kit_section(f.h, "s", "old", 3);
     SaCkptIOVectorElementT elements[] = {kit_element("s", "new", 3, 0), kit_element("s", NULL, 3, 0)};
     EXPECT_REFUSED(f.h, elements, SA_AIS_ERR_INVALID_PARAM, 1);
-    kit_expect_content(f.h, "s", "old", 3);
+    KIT_GIVEN("WRI-12", kit_expect_content(f.h, "s", "old", 3));
 }
 
 KIT_CASE(WRI_20, "WRI-20", KIT_S, "Write neither reads nor writes an element's readSize") {

@@ -63,7 +63,7 @@ static void expect_no_mixture(SaCkptCheckpointCreationFlagsT kind) {
     }
 }
 
-KIT_CASE(WRI_23, "WRI-23", KIT_P, "a reader never sees a mixture of two Writes, sync or async") {
+KIT_CASE(WRI_23, "WRI-23", KIT_P | KIT_OWN, "a reader never sees a mixture of two Writes, sync or async") {
     expect_no_mixture(KIT_SYNC);
     expect_no_mixture(KIT_ASYNC);
 }
@@ -179,6 +179,7 @@ static int state_of(SaCkptCheckpointHandleT h, const char *id, SaCkptSectionsCho
 
 KIT_CASE(WRI_26, "WRI-26", KIT_P, "weak: after a writer was killed a section is VALID, or CORRUPTED until an Overwrite heals it") {
     struct kit_f f = fixture_of_parts(KIT_WEAK);
+    kit_needs("WRI-25"); /* It shows whether the service survives such a kill. */
     unsigned char *bytes = malloc(PART_BYTES);
     if (bytes == NULL)
         kit_error("no memory");

@@ -181,7 +181,7 @@ void kit_expect_released(SaCkptHandleT handle, const SaNameT *name) {
     if (kit_is_ours())
         kit_expect_absent(handle, name);
     else
-        kit_expect_absent_within(handle, name, 1000 * kit_patience());
+        kit_expect_absent_within(handle, name, KIT_LATE_MS);
 }
 
 void kit_expect_present(SaCkptHandleT handle, const SaNameT *name) {

@@ -126,8 +126,14 @@ void kit_fail(const char *expected, const char *seen, ...) {
     end_with(KIT_FAIL, NULL, 0, expected, seen, arguments);
 }
 
-void kit_needs(const char *id) {
-    snprintf(kit_report->needs, sizeof kit_report->needs, "%s", id);
+const char *kit_needs(const char *id) {
+    static _Thread_local const char *needed = "";
+    const char *before = needed;
+    needed = id;
+    /* The runner reads it after the case has ended, so other threads must leave it as the failing one had it. */
+    if (atomic_load(&kit_report->claimed) == 0)
+        snprintf(kit_report->needs, sizeof kit_report->needs, "%s", id);
+    return before;
 }
 
 void kit_blocked(const char *id, const char *format, ...) {

@@ -131,11 +131,12 @@ __attribute__((noreturn, format(printf, 2, 3))) void kit_blocked(const char *id,
 /* A step that the case needs but is not about. If it fails, and the case with this id has failed too, this case is blocked. */
 #define KIT_GIVEN(id, ...)                                                                                                               \
     do {                                                                                                                                 \
-        kit_needs(id);                                                                                                                   \
+        const char *kit_outer_ = kit_needs(id);                                                                                          \
         __VA_ARGS__;                                                                                                                     \
-        kit_needs("");                                                                                                                   \
+        kit_needs(kit_outer_);                                                                                                           \
     } while (0)
-void kit_needs(const char *id);
+/* Returns the id that was in force in this thread. */
+const char *kit_needs(const char *id);
 /* A line in the list of what the case did; shown when it fails. */
 __attribute__((format(printf, 1, 2))) void kit_step(const char *format, ...);
 
@@ -373,6 +374,8 @@ void kit_sleep_ms(int ms);
 #define KIT_MS(ns) ((long)((ns) / 1000000))
 /* How many times longer the kit waits for what must come in the end: --slower. KIT_WAIT, joins, events, peers and retries know it. */
 int kit_patience(void);
+/* How long after its time a timer may act. The standard gives no bound, so other vendors get more than we promise. */
+#define KIT_LATE_MS ((kit_is_ours() ? 1000 : 5000) * kit_patience())
 /* Waits for a condition, looking every 2 ms; false when so many ms passed. */
 #define KIT_WAIT(condition, ms)                                                                                                          \
     __extension__({                                                                                                                      \

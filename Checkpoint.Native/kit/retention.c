@@ -1,9 +1,8 @@
 /* Watching a closed checkpoint without touching it. */
 #include "retention.h"
 
-/* Timers may tick: one tick of 10 ms before the time is no fault, and the table gives 1 s after it. */
+/* Timers may tick: one tick of 10 ms before the time is no fault. */
 #define EARLY_MS 10
-#define LATE_MS 1000
 
 bool k_is_linked(SaCkptHandleT handle, const SaNameT *name) {
     SaCkptCheckpointCreationAttributesT odd = {KIT_SYNC, 77, 0, 11, 7, 3};
@@ -17,7 +16,7 @@ bool k_is_linked(SaCkptHandleT handle, const SaNameT *name) {
 
 void k_expect_expiry(SaCkptHandleT handle, const SaNameT *name, int64_t closing, int ms) {
     while (k_is_linked(handle, name)) {
-        if (KIT_MS(kit_mono() - closing) >= ms + LATE_MS * kit_patience())
+        if (KIT_MS(kit_mono() - closing) >= ms + KIT_LATE_MS)
             kit_fail("the checkpoint gone when its retention duration has passed", "it still exists %ld ms after the last Close", KIT_MS(kit_mono() - closing));
         kit_sleep_ms(20);
     }

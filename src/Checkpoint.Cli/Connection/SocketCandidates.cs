@@ -9,9 +9,6 @@ namespace Checkpoint.Cli.Connection;
 /// <param name="Path">Of a Unix socket.</param>
 public sealed record SocketCandidate(string Path, string Source) : HostPlace(Path, Source)
 {
-    /// <summary>Nobody has named it: it is where programs look by themselves.</summary>
-    public bool IsDefault { get; init; }
-
     /// <summary>What the kernel takes of a path, without its final zero.</summary>
     private const int PathMaxBytes = 107;
 
@@ -88,7 +85,7 @@ public static class SocketCandidates
         if (environment(HomeVariable) is { Length: > 0 } home)
             candidates.AddRange(Kept(Path.Combine(home, ".run")).Select(path => new SocketCandidate(path, "run.sh --keep")));
         var standard = DefaultSocket.Find(environment("HOME"));
-        candidates.Add(new(standard, standard == SystemPath ? "the system's host" : "checkpoint serve") { IsDefault = true });
+        candidates.Add(new(standard, standard == SystemPath ? "the system's host" : "checkpoint serve"));
         return candidates;
     }
 
