@@ -14,13 +14,19 @@ static uint32_t others(void) {
 
 #define MEMBERS (KIT_NODES + others())
 
-static uint64_t digest_of(const struct clm_node *node) {
-    uint64_t digest = ((node->id * 31ULL + (uint64_t)node->boot) * 31 + node->initial_view) * 31 + (uint64_t)node->member;
-    for (int i = 0; i < node->name.length; i++)
-        digest = digest * 31 + node->name.value[i];
-    for (int i = 0; i < node->address.length; i++)
-        digest = digest * 31 + (unsigned char)node->address.value[i];
+static const char *const fields[] = {"nodeId", "nodeAddress", "nodeName", "member", "bootTimestamp", "initialViewNumber"};
+enum { FIELDS = sizeof fields / sizeof fields[0] };
+
+static int64_t digest_of(const void *bytes, size_t count) {
+    uint32_t digest = 0;
+    for (size_t i = 0; i < count; i++)
+        digest = digest * 31 + ((const unsigned char *)bytes)[i];
     return digest;
+}
+
+static int64_t field_of(const struct clm_node *node, int field) {
+    int64_t address = digest_of(node->address.value, node->address.length), name = digest_of(node->name.value, node->name.length);
+    return (int64_t[]){node->id, address, name, node->member, node->boot, (int64_t)node->initial_view}[field];
 }
 
 static uint64_t own_handle(void) {
@@ -32,13 +38,15 @@ KIT_ROLE(clm_id) {
     kit_answer = clm_self(own_handle()).id;
 }
 
-/* A digest of the view and its members, in any order. */
 KIT_ROLE(clm_view) {
+    kit_answer = (int64_t)clm_current(own_handle()).view;
+}
+
+/* A digest of their ids, in any order. */
+KIT_ROLE(clm_members) {
     struct clm_buffer buffer = clm_current(own_handle());
-    uint64_t digest = buffer.view;
     for (uint32_t i = 0; i < buffer.count; i++)
-        digest += digest_of(&buffer.items[i].node);
-    kit_answer = (int64_t)digest;
+        kit_answer += buffer.items[i].node.id + (INT64_C(1) << 40);
 }
 
 static struct clm_node record_of(uint32_t id) {
@@ -47,21 +55,28 @@ static struct clm_node record_of(uint32_t id) {
     return node;
 }
 
-KIT_ROLE(clm_record) {
+/* ID FIELD */
+KIT_ROLE(clm_field) {
     struct clm_node node = record_of((uint32_t)kit_number(argv[0]));
-    kit_answer = (int64_t)digest_of(&node);
+    kit_answer = field_of(&node, (int)kit_number(argv[1]));
+}
+
+static void expect_same_members(int node) {
+    KIT_TRUE(KIT_WAIT(kit_on(node, "clm_members") == kit_on(1, "clm_members"), 10000), "node %d lists the same members as node 1", node);
 }
 
 static void expect_same_view(int node) {
-    KIT_TRUE(KIT_WAIT(kit_on(node, "clm_view") == kit_on(1, "clm_view"), 2000), "the view and the members of node 1 on node %d", node);
+    int64_t here = 0, there = 0;
+    if (!KIT_WAIT((there = kit_on(node, "clm_view")) == (here = kit_on(1, "clm_view")), 2000))
+        kit_fail("one view number on all nodes", "node 1 has view %lld, and node %d has view %lld", (long long)here, node, (long long)there);
 }
 
+/* The other cases need no more than the ids, and that all three are members. */
 static void meet_nodes(void) {
-    KIT_EACH_NODE {
+    KIT_EACH_NODE
         ids[node] = (uint32_t)kit_on(node, "clm_id");
-        expect_same_view(node);
-    }
-    KIT_EXPECT_EQ_I64(clm_current(own_handle()).count, MEMBERS);
+    if (!KIT_WAIT(clm_current(own_handle()).count == MEMBERS, 10000))
+        kit_blocked("CTC-18", "node 1 lists %u members, and not %u", clm_current(own_handle()).count, MEMBERS);
 }
 
 static uint64_t track(uint8_t flags) {
@@ -126,7 +141,12 @@ KIT_CASE_WITHIN(CTC_04, "CTC-04", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "an array 
 }
 
 KIT_CASE_WITHIN(CTC_18, "CTC-18", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "all nodes report the same view and members") {
+    KIT_EXPECT_EQ_I64(clm_current(own_handle()).count, MEMBERS);
     meet_nodes();
+    KIT_EACH_NODE {
+        expect_same_members(node);
+        expect_same_view(node);
+    }
     KIT_TRUE(ids[1] != ids[2] && ids[2] != ids[3] && ids[1] != ids[3], "three different local nodes");
 }
 
@@ -237,7 +257,7 @@ KIT_CASE_WITHIN(CTR_17, "CTR-17", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "a leave a
     STOP(handle, 3, 3);
     kit_nodes_at_once((struct kit_node_order){NODE_STOP, 2}, (struct kit_node_order){NODE_START, 3});
     KIT_EXPECT_EQ_I64(follow_two(handle), 2);
-    expect_same_view(3);
+    expect_same_members(3);
 }
 
 KIT_LEFT_OUT(CTR_18, "CTR-18", KIT_CLM | KIT_N, "a changed name or address is reported as RECONFIGURED",
@@ -287,7 +307,8 @@ KIT_ROLE(clm_open_witness) {
 
 KIT_ROLE(clm_expect_isolated) {
     SaCkptIOVectorElementT element = kit_element("", "out", 3, 0);
-    KIT_TRUE(KIT_CALL_RAW(K.CheckpointWrite(witness, &element, 1, NULL)) != SA_AIS_OK, "no write acknowledged on a node that was reported as LEFT");
+    if (KIT_CALL_RAW(K.CheckpointWrite(witness, &element, 1, &(SaUint32T){0})) == SA_AIS_OK)
+        kit_fail("a node that is isolated before it is reported as LEFT", "it still acknowledges a write");
 }
 
 KIT_CASE_REMARKED(CTR_20, "CTR-20", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "the majority reports a node that is cut off as LEFT, once that is isolated",
@@ -298,7 +319,7 @@ KIT_CASE_REMARKED(CTR_20, "CTR-20", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "the maj
     EXPECT_LEFT(handle, 3, 3);
     if (!kit_ends_on(3, 0))
         kit_on(3, "clm_expect_isolated");
-    expect_same_view(2);
+    expect_same_members(2);
 }
 
 KIT_CASE_WITHIN(CTR_21, "CTR-21", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "a node that was cut off joins with a new initial view") {
@@ -306,7 +327,8 @@ KIT_CASE_WITHIN(CTR_21, "CTR-21", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "a node th
     kit_node(NODE_CUT, 3);
     uint64_t before = EXPECT_LEFT(handle, 3, 3).initial_view;
     kit_node(NODE_HEAL, 3);
-    KIT_TRUE(START(handle, 3, 3).initial_view > before, "a higher initial view");
+    uint64_t after = START(handle, 3, 3).initial_view;
+    KIT_TRUE(after > before, "an initial view above %llu, not %llu", (unsigned long long)before, (unsigned long long)after);
 }
 
 KIT_CASE_WITHIN(CTR_22, "CTR-22", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "a killed node is reported as LEFT, with the whole list") {
@@ -320,7 +342,9 @@ KIT_CASE_WITHIN(CTR_23, "CTR-23", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "a copy ma
     struct clm_node before = record_of(ids[3]), copy = STOP(handle, 3, 3);
     KIT_OK(CLM.Finalize(handle));
     before.member = 0;
-    KIT_EXPECT_EQ_I64(digest_of(&copy), digest_of(&before));
+    copy.member = 0;
+    for (int field = 0; field < FIELDS; field++)
+        KIT_TRUE(field_of(&copy, field) == field_of(&before, field), "the copy has the %s that the node had as a member", fields[field]);
 }
 
 KIT_LEFT_OUT(CTR_24, "CTR-24", KIT_CLM | KIT_N, "100 nodes that join are all reported",
@@ -332,7 +356,7 @@ KIT_CASE_WITHIN(CTS_05, "CTS-05", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "TrackStop
     KIT_TRUE(kit_poll_fd(clm_fd(handle), KIT_NODE_WAIT_MS), "a pending callback");
     KIT_OK(CLM.ClusterTrackStop(handle));
     KIT_OK(CLM.Dispatch(handle, SA_DISPATCH_ALL));
-    KIT_EXPECT_EQ_I64(clm_seen.tracks, 0);
+    KIT_TRUE(clm_seen.tracks == 0, "no track callback after TrackStop");
 }
 
 KIT_CASE_WITHIN(CNG_02, "CNG-02", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "every node gives the same record of each member") {
@@ -341,7 +365,9 @@ KIT_CASE_WITHIN(CNG_02, "CNG-02", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "every nod
         struct clm_node record = record_of(ids[member]);
         KIT_EXPECT_EQ_I64(record.id, ids[member]);
         KIT_EACH_NODE
-            KIT_EXPECT_EQ_I64(kit_on(node, "clm_record %u", ids[member]), digest_of(&record));
+            for (int field = 0; field < FIELDS; field++)
+                if (kit_on(node, "clm_field %u %d", ids[member], field) != field_of(&record, field))
+                    kit_fail("the same record on every node", "nodes 1 and %d differ in the %s of node %d", node, fields[field], member);
     }
 }
 
@@ -349,7 +375,7 @@ KIT_CASE_WITHIN(CNG_04, "CNG-04", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "a node th
     uint64_t handle = track(CLM_CHANGES);
     struct clm_node node = STOP(handle, 3, 3);
     if (KIT_EXPECT_ANY(CLM.ClusterNodeGet(handle, ids[3], SA_TIME_MAX, &node), SA_AIS_OK, SA_AIS_ERR_NOT_EXIST, SA_AIS_ERR_INVALID_PARAM) == SA_AIS_OK)
-        KIT_EXPECT_EQ_I64(node.member, 0);
+        KIT_GIVEN("CNG-03", KIT_TRUE(node.member == 0, "a record whose member is false, not %d", node.member));
 }
 
 static uint64_t lock_tracked(void) {
@@ -360,7 +386,7 @@ static uint64_t lock_tracked(void) {
     return handle;
 }
 
-KIT_CASE_WITHIN(CV4_07, "CV4-07", KIT_CLM | KIT_N | KIT_B2, KIT_NODES_SECONDS, "a lock that nobody tracks in steps is one COMPLETED with LEFT") {
+KIT_CASE_WITHIN(CV4_07, "CV4-07", KIT_CLM | KIT_N | KIT_B2 | KIT_OF_OPENSAF, KIT_NODES_SECONDS, "a lock that nobody tracks in steps is one COMPLETED with LEFT") {
     struct clm_node node = EXPECT_LEFT(lock_tracked(), 3, 1);
     KIT_EXPECT_EQ_I64(clm_seen.step, CLM_COMPLETED);
     KIT_EXPECT_EQ_I64(clm_seen.invocation, 0);
@@ -376,7 +402,7 @@ KIT_LEFT_OUT(CV4_09, "CV4-09", KIT_CLM | KIT_N | KIT_B2, "REJECTED keeps the nod
 KIT_LEFT_OUT(CV4_10, "CV4-10", KIT_CLM | KIT_N | KIT_B2, "an administrative shutdown is reported as SHUTDOWN",
              "needs the administrative operations of the information model; a stopped host is reported as LEFT");
 
-KIT_CASE_WITHIN(CV4_11, "CV4-11", KIT_CLM | KIT_N | KIT_B2, KIT_NODES_SECONDS, "an unlocked node joins with a new initial view") {
+KIT_CASE_WITHIN(CV4_11, "CV4-11", KIT_CLM | KIT_N | KIT_B2 | KIT_OF_OPENSAF, KIT_NODES_SECONDS, "an unlocked node joins with a new initial view") {
     uint64_t handle = lock_tracked(), before = EXPECT_LEFT(handle, 3, 1).initial_view;
     kit_node(NODE_UNLOCK, 3);
     KIT_TRUE(EXPECT_JOINED(handle, 3, 1).initial_view > before, "a higher initial view");

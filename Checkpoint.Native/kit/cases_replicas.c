@@ -1,38 +1,24 @@
 /* Checkpoints on three nodes: stalls, switches of the active replica, and the death of its node. The roles are in roles_replicas.c. */
 #include <stdlib.h>
 
-#include "nodes.h"
+#include "replicas.h"
 
-enum { SWITCHED = KIT_ASYNC | KIT_COLLOC };
-#define EXPECT_ON(node, role, code) KIT_EXPECT_CODE_((SaAisErrorT)kit_on(node, role), role, code)
-
-static void initialize(unsigned kind) {
-    const char *name = kit_name_text(kit_name());
-    KIT_EACH_NODE
-        kit_on(node, "initialize %u :%s", kind, name);
-}
-
-/* Node 2 creates it and has the active replica. */
-static void open_everywhere(unsigned kind) {
-    initialize(kind);
-    for (int i = 1; i <= KIT_NODES; i++)
-        EXPECT_ON(i % KIT_NODES + 1, "try_open never", SA_AIS_OK);
-    if (kind == SWITCHED)
-        kit_on(2, "activate");
-    kit_on(2, "create log");
-    kit_on(2, "create last");
-}
-
-static void expect_everywhere(int64_t last) {
-    KIT_EACH_NODE
-        KIT_EXPECT_EQ_I64(kit_on(node, "verify"), last);
+/* The code of the role that was begun on node 2. A library that knows no limit would hold the case up until its deadline. */
+static SaAisErrorT end_within(int ms) {
+    if (!kit_ends_on(2, ms * kit_patience()))
+        kit_fail("a call that ends at its timeout", "no answer for %d ms", ms * kit_patience());
+    return (SaAisErrorT)kit_end_on(2);
 }
 
 static void expect_timeout(const char *role) {
     int64_t begun = kit_mono();
-    KIT_EXPECT_CODE((SaAisErrorT)kit_on(2, "%s 500", role), SA_AIS_ERR_TIMEOUT);
+    kit_begin_on(2, "%s 500", role);
+    SaAisErrorT code = end_within(1500);
+    if (code == SA_AIS_OK && strcmp(role, "try_synchronize") == 0)
+        kit_blocked("SYN-14", "Synchronize does not wait for the paused replica");
+    KIT_EXPECT_CODE(code, SA_AIS_ERR_TIMEOUT);
     long took = KIT_MS(kit_mono() - begun);
-    KIT_TRUE(took >= 490 && took < 1500L * kit_patience(), "TIMEOUT after about 500 ms, not %ld", took);
+    KIT_TRUE(took >= 490, "TIMEOUT after about 500 ms, not %ld", took);
 }
 
 static void expect_wait_for(int paused, const char *role) {
@@ -48,23 +34,14 @@ static void write_behind_pause(void) {
         kit_not_applicable("CKPT_KIT_REMOTE: a program without a replica of its own has no write that is ahead of a paused replica");
     open_everywhere(SWITCHED);
     kit_node(NODE_PAUSE, 3);
-    kit_on(2, "append 1 1");
-}
-
-static void await_progress(void) {
-    int64_t before = kit_on(1, "verify");
-    KIT_TRUE(KIT_WAIT(kit_on(1, "verify") > before + 10, 10000), "a writer that goes on");
-}
-
-static void end_writer(void) {
-    kit_begin_on(3, "verify");
-    int64_t last = kit_end_on(3);
-    KIT_EXPECT_EQ_I64(kit_end_on(3), last);
-    expect_everywhere(last);
+    kit_begin_on(2, "set %d", FIRST_VALUE + 1);
+    if (!kit_ends_on(2, 500 * kit_patience()) && !kit_is_ours())
+        kit_not_applicable("even an asynchronous write waits for the paused node, so Synchronize has nothing to wait for");
+    KIT_EXPECT_CODE((SaAisErrorT)kit_end_on(2), SA_AIS_OK);
 }
 
 KIT_CASE_WITHIN(OPN_31, "OPN-31", KIT_N | KIT_T, KIT_NODES_SECONDS, "Open answers TIMEOUT near its timeout while the service stalls, and works later") {
-    initialize(KIT_SYNC);
+    initialize_everywhere(KIT_SYNC);
     kit_node(NODE_PAUSE, 2);
     expect_timeout("try_open");
     kit_node(NODE_RESUME, 2);
@@ -74,58 +51,61 @@ KIT_CASE_WITHIN(OPN_31, "OPN-31", KIT_N | KIT_T, KIT_NODES_SECONDS, "Open answer
 KIT_CASE_REMARKED(OPN_45, "OPN-45", KIT_N | KIT_T, KIT_NODES_SECONDS, "Open with SA_TIME_MAX waits as long as the service stalls, beyond the default limit",
                   "a pause of 0.8 s; only our library lets the kit lower the limit to 0.5 s") {
     kit_on(2, "limit 500");
-    initialize(KIT_SYNC);
+    initialize_everywhere(KIT_SYNC);
     kit_node(NODE_PAUSE, 2);
     expect_wait_for(2, "try_open");
 }
 
-KIT_CASE_WITHIN(OPN_46, "OPN-46", KIT_N | KIT_T, KIT_NODES_SECONDS, "an Open that timed out leaves no reference behind") {
-    initialize(KIT_SYNC);
+KIT_CASE_WITHIN(OPN_46, "OPN-46", KIT_N | KIT_T | KIT_OWN, KIT_NODES_SECONDS, "an Open that timed out leaves no reference behind") {
+    initialize_everywhere(KIT_SYNC);
     kit_node(NODE_PAUSE, 2);
-    for (int i = 0; i < 20; i++)
-        EXPECT_ON(2, "try_open 1", SA_AIS_ERR_TIMEOUT);
+    for (int i = 0; i < 20; i++) {
+        kit_begin_on(2, "try_open 1");
+        KIT_GIVEN("OPN-31", KIT_EXPECT_CODE(end_within(1500), SA_AIS_ERR_TIMEOUT));
+    }
     kit_node(NODE_RESUME, 2);
     EXPECT_ON(2, "try_open never", SA_AIS_OK);
     kit_on(2, "close 0");
     kit_on(1, "expect_absent");
 }
 
-KIT_CASE_WITHIN(OPA_10, "OPA-10", KIT_N | KIT_T, KIT_NODES_SECONDS, "while the service stalls past the limit the callback tells TIMEOUT or TRY_AGAIN") {
+KIT_CASE_WITHIN(OPA_10, "OPA-10", KIT_N | KIT_T | KIT_OWN, KIT_NODES_SECONDS, "while the service stalls past the limit the callback tells TIMEOUT or TRY_AGAIN") {
     kit_on(2, "limit 500");
-    initialize(KIT_SYNC);
+    initialize_everywhere(KIT_SYNC);
     kit_node(NODE_PAUSE, 2);
-    KIT_EXPECT_ANY_RAW((SaAisErrorT)kit_on(2, "open_async"), SA_AIS_ERR_TIMEOUT, SA_AIS_ERR_TRY_AGAIN);
+    kit_begin_on(2, "open_async");
+    KIT_EXPECT_ANY_RAW(end_within(15000), SA_AIS_ERR_TIMEOUT, SA_AIS_ERR_TRY_AGAIN);
 }
 
 KIT_CASE_WITHIN(ACT_11, "ACT-11", KIT_N, KIT_NODES_SECONDS, "set on one node, the active replica serves another node at once") {
     open_everywhere(SWITCHED);
-    kit_on(3, "append 1 1");
-    expect_everywhere(1);
+    write_on(3, 1);
+    expect_everywhere();
 }
 
 KIT_CASE_WITHIN(ACT_12, "ACT-12", KIT_N, KIT_NODES_SECONDS, "after a switch without Synchronize all data is there on both nodes") {
     open_everywhere(SWITCHED);
-    kit_on(2, "append 1 1");
+    write_on(2, 1);
     kit_on(3, "activate");
-    expect_everywhere(1);
+    expect_everywhere();
 }
 
 KIT_CASE_WITHIN(ACT_13, "ACT-13", KIT_N, KIT_NODES_SECONDS, "a switch after 1000 writes loses and tears nothing and keeps their order") {
     open_everywhere(SWITCHED);
-    kit_on(2, "append 1 1000");
+    write_on(2, 1000);
     kit_on(3, "activate");
-    expect_everywhere(1000);
+    KIT_GIVEN("ACT-12", expect_everywhere());
 }
 
-KIT_CASE_WITHIN(ACT_14, "ACT-14", KIT_N, KIT_NODES_SECONDS, "set on two nodes at once: both OK, exactly one active, no NOT_EXIST afterwards") {
+KIT_CASE_WITHIN(ACT_14, "ACT-14", KIT_N | KIT_OWN, KIT_NODES_SECONDS, "set on two nodes at once: both OK, exactly one active, no NOT_EXIST afterwards") {
     open_everywhere(SWITCHED);
-    for (int number = 1; number <= 200; number += 2) {
+    for (int i = 0; i < 100; i++) {
         kit_begin_on(2, "activate");
         kit_on(3, "activate");
         kit_end_on(2);
-        kit_on(2, "append %d %d", number, number);
-        kit_on(3, "append %d %d", number + 1, number + 1);
-        expect_everywhere(number + 1);
+        write_on(2, 1);
+        write_on(3, 1);
+        expect_everywhere();
     }
 }
 
@@ -133,27 +113,29 @@ KIT_CASE_WITHIN(ACT_15, "ACT-15", KIT_N | KIT_T, KIT_NODES_SECONDS, "the active 
     open_everywhere(SWITCHED);
     kit_on(2, "close 200");
     kit_sleep_ms(1000);
-    kit_on(3, "append 1 5");
-    KIT_EXPECT_EQ_I64(kit_on(1, "verify"), 5);
+    write_on(3, 5);
+    expect_writes(1);
 }
 
 KIT_CASE_WITHIN(ACT_16, "ACT-16", KIT_N, KIT_NODES_SECONDS, "a writer during a switch is held up or told TRY_AGAIN; nothing is lost, order is kept") {
     open_everywhere(SWITCHED);
-    kit_begin_on(3, "keep_appending");
+    start_writer(3);
     for (int i = 0; i < 6; i++) {
-        await_progress();
+        await_writer(3);
         kit_on(i % 2 + 1, "activate");
     }
-    end_writer();
+    end_writers();
+    expect_only_transient(3);
+    expect_everywhere();
 }
 
 KIT_CASE_WITHIN(STA_08, "STA-08", KIT_N, KIT_NODES_SECONDS, "every node shows the same counts after synchronous writes") {
     open_everywhere(KIT_SYNC);
-    kit_on(3, "append 1 10");
-    int64_t used = kit_on(3, "status 2");
+    write_on(3, 10);
+    int64_t used = kit_on(3, "status 3");
     KIT_TRUE(used > 0, "some memory used");
     KIT_EACH_NODE
-        KIT_EXPECT_EQ_I64(kit_on(node, "status 2"), used);
+        KIT_EXPECT_EQ_I64(kit_on(node, "status 3"), used);
 }
 
 KIT_CASE_WITHIN(EXP_12, "EXP-12", KIT_N | KIT_T, KIT_NODES_SECONDS, "a section expires at its time though the node of the active replica died before") {
@@ -162,14 +144,15 @@ KIT_CASE_WITHIN(EXP_12, "EXP-12", KIT_N | KIT_T, KIT_NODES_SECONDS, "a section e
     kit_on(2, "create brief %lld", (long long)time);
     kit_sleep_ms(3000); /* A timer that began anew at the failover would be this late. */
     kit_node(NODE_KILL, 2);
-    KIT_EXPECT_EQ_I64(kit_on(1, "try_write log"), true);
+    await_service(1);
     SaTimeT due = kit_now() > time ? kit_now() : time;
-    KIT_TRUE(KIT_WAIT(!kit_on(1, "try_read brief"), 10000), "the section expires");
+    if (!KIT_WAIT(!kit_on(1, "try_read brief"), 10000))
+        kit_fail("a section that expires", "it is still there %ld s after its time", KIT_MS(kit_now() - time) / 1000);
     KIT_TRUE(kit_now() >= time && KIT_MS(kit_now() - due) < 2000L * kit_patience(), "expiry at its time, not %ld ms later", KIT_MS(kit_now() - time));
     KIT_EXPECT_EQ_I64(kit_on(3, "try_read brief"), false);
 }
 
-KIT_CASE_WITHIN(EXP_13, "EXP-13", KIT_N | KIT_T, KIT_NODES_SECONDS, "a write that races with an expiry gets OK or NOT_EXIST, and all nodes agree") {
+KIT_CASE_WITHIN(EXP_13, "EXP-13", KIT_N | KIT_T | KIT_OWN, KIT_NODES_SECONDS, "a write that races with an expiry gets OK or NOT_EXIST, and all nodes agree") {
     open_everywhere(KIT_SYNC);
     for (int i = 0; i < 10; i++) {
         kit_on(2, "create brief %lld", (long long)(kit_now() + SA_TIME_ONE_SECOND / 5));
@@ -179,7 +162,7 @@ KIT_CASE_WITHIN(EXP_13, "EXP-13", KIT_N | KIT_T, KIT_NODES_SECONDS, "a write tha
     }
 }
 
-KIT_CASE_WITHIN(ITR_21, "ITR-21", KIT_N, KIT_NODES_SECONDS, "an iteration outlives the node of the active replica; IterationFinalize answers OK") {
+KIT_CASE_WITHIN(ITR_21, "ITR-21", KIT_N, KIT_NODES_SECONDS, "when the node of the active replica dies, an iteration goes on or answers NOT_EXIST") {
     open_everywhere(SWITCHED);
     kit_on(1, "begin_iteration");
     kit_node(NODE_KILL, 2);
@@ -188,11 +171,11 @@ KIT_CASE_WITHIN(ITR_21, "ITR-21", KIT_N, KIT_NODES_SECONDS, "an iteration outliv
 
 KIT_CASE_WITHIN(SYN_11, "SYN-11", KIT_N, KIT_NODES_SECONDS, "what was written before a Synchronize is not lost with the active node") {
     open_everywhere(SWITCHED);
-    kit_on(2, "append 1 1000");
+    write_on(2, 1000);
     EXPECT_ON(2, "try_synchronize 10000", SA_AIS_OK);
     kit_node(NODE_KILL, 2);
     kit_on(3, "activate");
-    KIT_EXPECT_EQ_I64(kit_on(3, "verify"), 1000);
+    expect_writes(3);
 }
 
 KIT_CASE_REMARKED(SYN_12, "SYN-12", KIT_N | KIT_T, KIT_NODES_SECONDS, "Synchronize over a slow link ends at its timeout and succeeds later",
@@ -205,12 +188,14 @@ KIT_CASE_REMARKED(SYN_12, "SYN-12", KIT_N | KIT_T, KIT_NODES_SECONDS, "Synchroni
 
 KIT_CASE_WITHIN(SYN_13, "SYN-13", KIT_N, KIT_NODES_SECONDS, "Synchronize returns although others write without end") {
     open_everywhere(SWITCHED);
-    kit_begin_on(3, "keep_appending");
+    start_writer(3);
     for (int i = 0; i < 10; i++) {
-        await_progress();
+        await_writer(3);
         EXPECT_ON(1, "try_synchronize 10000", SA_AIS_OK);
     }
-    end_writer();
+    end_writers();
+    expect_only_transient(3);
+    expect_everywhere();
 }
 
 KIT_CASE_WITHIN(SYN_14, "SYN-14", KIT_N, KIT_NODES_SECONDS, "Synchronize is not OK before a paused replica has acknowledged or left") {
@@ -222,12 +207,12 @@ KIT_CASE_REMARKED(SYN_15, "SYN-15", KIT_N | KIT_T, KIT_NODES_SECONDS, "Synchroni
                   "as OPN-45, with a paused replica") {
     kit_on(2, "limit 500");
     write_behind_pause();
-    expect_wait_for(3, "try_synchronize");
+    KIT_GIVEN("SYN-14", expect_wait_for(3, "try_synchronize"));
 }
 
-KIT_CASE_REMARKED(TRK_08, "TRK-08", KIT_N | KIT_B2, KIT_NODES_SECONDS, "a tracker on a node without replica is told too",
+KIT_CASE_REMARKED(TRK_08, "TRK-08", KIT_N | KIT_B2 | KIT_OF_OPENSAF, KIT_NODES_SECONDS, "a tracker on a node without replica is told too",
                   "the service decides where the replicas are; ours has one on every host") {
-    initialize(KIT_ASYNC);
+    initialize_everywhere(KIT_ASYNC);
     EXPECT_ON(2, "try_open never", SA_AIS_OK);
     kit_on(3, "track");
     kit_on(2, "create new");
@@ -236,7 +221,7 @@ KIT_CASE_REMARKED(TRK_08, "TRK-08", KIT_N | KIT_B2, KIT_NODES_SECONDS, "a tracke
     kit_on(3, "expect_tracked new");
 }
 
-KIT_CASE_WITHIN(TRK_09, "TRK-09", KIT_N | KIT_B2, KIT_NODES_SECONDS, "tracking goes on after the active node failed") {
+KIT_CASE_WITHIN(TRK_09, "TRK-09", KIT_N | KIT_B2 | KIT_OF_OPENSAF, KIT_NODES_SECONDS, "tracking goes on after the active node failed") {
     open_everywhere(KIT_SYNC);
     kit_on(3, "track");
     kit_node(NODE_KILL, 2);

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Our file for `conformance --nodes`: three hosts on this machine. docs/CONFORMANCE.md says what each function must do.
 #   CKPT_NODES_DIRECTORY   has a copy of the folder hocon, and gets the data and the logs
-#   CKPT_NODES_HOST        the path of checkpointd
+#   CKPT_NODES_HOST        the path of checkpointd; the command checkpoint is in the same folder
 # tools/Checkpoint.Trials/conformance.sh sets both and starts the hosts.
 nodes=${CKPT_NODES_DIRECTORY:?names no directory}
 nodes_host=${CKPT_NODES_HOST:?names no checkpointd}
@@ -10,6 +10,7 @@ nodes_host=${CKPT_NODES_HOST:?names no checkpointd}
 node_lives() { ! flock --shared --nonblock "$nodes/node$1.lock" true; }
 node_signal() { ! node_lives "$1" || kill "-$2" "$(<"$nodes/node$1.pid")"; }
 node_end() { node_signal "$1" "$2" && flock --shared --wait 90 "$nodes/node$1.lock" true; }
+node_tool() { "${nodes_host%/*}/checkpoint" "${@:2}" --socket "$nodes/.run/node$1/checkpoint.sock" >&2; }
 node_drop() { echo "drop = $2" >"$nodes/.run/node$1/faults.conf" && node_signal "$1" HUP; }
 
 node_begin() {
@@ -39,7 +40,7 @@ node_resume() { node_signal "$1" CONT; }
 node_cut() { node_drop "$1" 1; }
 # An evicted host exits, and node_start takes the part of its supervisor.
 node_heal() { flock --shared --wait 10 "$nodes/node$1.lock" true || node_drop "$1" 0; }
-# Programs outlive their host, so to them a stop is what a lock is elsewhere.
-node_lock() { node_stop "$1"; }
+node_lock() { node_tool "$1" drain "node$1" --yes && flock --shared --wait 90 "$nodes/node$1.lock" true; }
 node_unlock() { node_start "$1"; }
+node_fault() { node_tool "$1" fault "${@:2}"; }
 node_run() { CHECKPOINT_SOCKET=$nodes/.run/node$1/checkpoint.sock "${@:2}"; }

@@ -16,17 +16,21 @@ static const char *const numbers[] = {"", "1", "2", "3"};
 static const struct {
     const char *function;
     unsigned repairs;
+    const char *arguments[2];
 } actions[] = {
-    [NODE_RESUME] = {"node_resume", 0},
-    [NODE_HEAL] = {"node_heal", 0},
-    [NODE_START] = {"node_start", 0},
-    [NODE_UNLOCK] = {"node_unlock", 0},
-    [NODE_PAUSE] = {"node_pause", 1 << NODE_RESUME | 1 << NODE_START},
-    [NODE_CUT] = {"node_cut", 1 << NODE_HEAL | 1 << NODE_START},
-    [NODE_STOP] = {"node_stop", 1 << NODE_START},
-    [NODE_KILL] = {"node_kill", 1 << NODE_START},
-    [NODE_CRASH] = {"node_kill", 1 << NODE_START},
-    [NODE_LOCK] = {"node_lock", 1 << NODE_UNLOCK},
+    [NODE_RESUME] = {"node_resume", 0, {NULL}},
+    [NODE_HEAL] = {"node_heal", 0, {NULL}},
+    [NODE_START] = {"node_start", 0, {NULL}},
+    [NODE_UNLOCK] = {"node_unlock", 0, {NULL}},
+    [NODE_NO_FAULT] = {"node_fault", 0, {"none"}},
+    [NODE_PAUSE] = {"node_pause", 1 << NODE_RESUME | 1 << NODE_START, {NULL}},
+    [NODE_CUT] = {"node_cut", 1 << NODE_HEAL | 1 << NODE_START, {NULL}},
+    [NODE_STOP] = {"node_stop", 1 << NODE_START, {NULL}},
+    [NODE_KILL] = {"node_kill", 1 << NODE_START, {NULL}},
+    [NODE_CRASH] = {"node_kill", 1 << NODE_START, {NULL}},
+    [NODE_LOCK] = {"node_lock", 1 << NODE_UNLOCK, {NULL}},
+    [NODE_NO_MEMORY] = {"node_fault", 1 << NODE_NO_FAULT, {"no-memory", "on"}},
+    [NODE_CLOCK_AHEAD] = {"node_fault", 1 << NODE_NO_FAULT, {"clock-offset", "5000"}},
 };
 static FILE *agents[KIT_NODES + 1];
 
@@ -51,9 +55,21 @@ void kit_nodes_use(const char *path) {
 static pid_t begin(struct kit_node_order order) {
     if (order.node == 0)
         return 0;
-    kit_step("%s %d", actions[order.action].function, order.node);
+    const char *function = actions[order.action].function, *const *arguments = actions[order.action].arguments;
+    kit_step("%s %d %s", function, order.node, arguments[0] != NULL ? arguments[0] : "");
     atomic_fetch_or(&kit_report->node_repairs[order.node], actions[order.action].repairs);
-    return kit_command_start((const char *[]){IN_FILE, actions[order.action].function, numbers[order.node], NULL}, -1);
+    /* Any side of a partition may be the one that gives up. */
+    if (order.action == NODE_CUT)
+        KIT_EACH_NODE
+            atomic_fetch_or(&kit_report->node_repairs[node], 1U << NODE_START);
+    return kit_command_start((const char *[]){IN_FILE, function, numbers[order.node], arguments[0], arguments[1], NULL}, -1);
+}
+
+/* A thread may still wait for an answer, so the socket is shut down and not closed. */
+void kit_hang_up(int node) {
+    if (agents[node] != NULL)
+        shutdown(fileno(agents[node]), SHUT_RDWR);
+    agents[node] = NULL;
 }
 
 static void end(struct kit_node_order order, pid_t pid) {
@@ -63,10 +79,8 @@ static void end(struct kit_node_order order, pid_t pid) {
     if (code != 0 && code != NO_FUNCTION)
         kit_error("%s %d ended with %d", actions[order.action].function, order.node, code);
     atomic_fetch_and(&kit_report->node_repairs[order.node], ~(1U << order.action));
-    if ((order.action == NODE_STOP || order.action == NODE_KILL) && agents[order.node] != NULL) {
-        (void)fclose(agents[order.node]);
-        agents[order.node] = NULL;
-    }
+    if (order.action == NODE_STOP || order.action == NODE_KILL)
+        kit_hang_up(order.node);
 }
 
 void kit_nodes_at_once(struct kit_node_order first, struct kit_node_order second) {
@@ -80,11 +94,15 @@ static struct kit_node_order if_owed(struct kit_node_order order) {
 }
 
 void kit_nodes_restore(void) {
-    for (enum kit_node_action action = NODE_RESUME; action <= NODE_UNLOCK; action++)
+    for (enum kit_node_action action = NODE_RESUME; action <= NODE_NO_FAULT; action++) {
+        struct kit_node_order own = if_owed((struct kit_node_order){action, 1});
+        pid_t pid = begin(own);
         kit_nodes_at_once(if_owed((struct kit_node_order){action, 2}), if_owed((struct kit_node_order){action, 3}));
+        end(own, pid);
+    }
 }
 
-static FILE *agent_of(int node) {
+FILE *kit_agent(int node) {
     int ends[2];
     if (agents[node] != NULL)
         return agents[node];
@@ -99,6 +117,34 @@ static FILE *agent_of(int node) {
     return agents[node];
 }
 
+static bool send_line(FILE *agent, char *line) {
+    size_t length = strlen(line);
+    line[length++] = '\n';
+    return send(fileno(agent), line, length, MSG_NOSIGNAL) == (ssize_t)length;
+}
+
+/* The fields of the next answer, or NULL if the agent has ended or stays silent. A login may print lines of its own. */
+static char *next_answer(FILE *agent, char *line, int room) {
+    while (kit_poll_fd((SaSelectionObjectT)fileno(agent), KIT_NODE_WAIT_MS * kit_patience()) && fgets(line, room, agent) != NULL)
+        if (strncmp(line, "@kit\t", 5) == 0)
+            return line + 5;
+    return NULL;
+}
+
+int64_t kit_ask(FILE *agent, const char *format, ...) {
+    char line[3 * KIT_REPORT_TEXT];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(line, sizeof line, format, arguments);
+    va_end(arguments);
+    char *rest = send_line(agent, line) ? next_answer(agent, line, sizeof line) : NULL;
+    if (rest != NULL && kit_number(strsep(&rest, "\t")) == KIT_PASS)
+        return kit_number(rest);
+    /* A late answer must not be taken for that of the next role. */
+    shutdown(fileno(agent), SHUT_RDWR);
+    return 0;
+}
+
 void kit_begin_on(int node, const char *format, ...) {
     char line[KIT_REPORT_TEXT];
     va_list arguments;
@@ -106,24 +152,21 @@ void kit_begin_on(int node, const char *format, ...) {
     (void)vsnprintf(line, sizeof line, format, arguments);
     va_end(arguments);
     kit_step("on node %d: %s", node, line);
-    size_t length = strlen(line);
-    line[length++] = '\n';
-    if (send(fileno(agent_of(node)), line, length, MSG_NOSIGNAL) != (ssize_t)length)
+    if (!send_line(kit_agent(node), line))
         kit_error("node_run %d has ended: %s", node, strerror(errno));
 }
 
 bool kit_ends_on(int node, int ms) {
-    return kit_poll_fd((SaSelectionObjectT)fileno(agent_of(node)), ms);
+    return kit_poll_fd((SaSelectionObjectT)fileno(kit_agent(node)), ms);
 }
 
 int64_t kit_end_on(int node) {
     char line[3 * KIT_REPORT_TEXT];
-    /* A login may print lines of its own. */
-    do {
-        if (fgets(line, sizeof line, agent_of(node)) == NULL)
-            kit_error("node_run %d ended without an answer", node);
-    } while (strncmp(line, "@kit\t", 5) != 0);
-    char *rest = line + 5;
+    char *rest = next_answer(kit_agent(node), line, sizeof line);
+    if (rest == NULL && !kit_ends_on(node, 0))
+        kit_fail("calls that return", "a call on node %d hangs for %d s", node, KIT_NODE_WAIT_MS / 1000 * kit_patience());
+    if (rest == NULL)
+        kit_error("node_run %d ended without an answer", node);
     int64_t outcome = kit_number(strsep(&rest, "\t"));
     const char *expected = strsep(&rest, "\t\n"), *seen = strsep(&rest, "\n");
     if (outcome == KIT_NOT_APPLICABLE)

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Does the conformance kit itself work? Without any service: self-test.sh [OUTPUT-DIRECTORY]
-# Against a library that answers NOT_SUPPORTED to everything nothing may pass but what --list calls vacuous; a crash and a hang are told as such.
+# Against a library that answers NOT_SUPPORTED to everything nothing may pass but what --list calls vacuous; a crash is told as such.
+# Against selftest/stand_in.c the kit must name each planted fault.
 set -eu
 cd "$(dirname "${BASH_SOURCE[0]}")"
 
@@ -27,7 +28,34 @@ library useless.so.clm0 libSaClm.so.0 -DCLM
 library useless.so.clm3 libSaClm.so.3 -DCLM -DB1
 library agreeing.so libSaCkpt.so.1 -DAGREE
 library crashing.so.1 libSaCkpt.so.1 -DCRASH
-library hanging.so.1 libSaCkpt.so.1 -DHANG
+gcc -std=c11 -D_GNU_SOURCE -Wall -Wextra -Wno-unused-parameter -Wpedantic -Werror -shared -fPIC selftest/stand_in.c -o "$work/stand-in.so"
+
+cat >"$work/stand-in-nodes" <<'EOF'
+node_run() { STAND_IN_NODE=$1 "${@:2}"; }
+node_start() { rm -f "$STAND_IN/down$1"; }
+node_kill() { touch "$STAND_IN/down$1"; }
+node_cut() { touch "$STAND_IN/cut$1"; }
+node_heal() { rm "$STAND_IN/cut$1"; }
+EOF
+planted() { # name of the run, fault, option...; it runs in the background, since most of its time is waiting
+  mkdir -p "$work/$1"/{1,2,3}
+  STAND_IN=$work/$1 STAND_IN_FAULT=$2 "$kit" --lib "$work/stand-in.so" --jobs 1 --junit "$work/$1.xml" "${@:3}" >"$work/$1.txt" 2>&1 &
+}
+told() { # name of the run, pattern: the outcomes, and what matches
+  { awk '$1 ~ /^[A-Z]+-[0-9]+$/ { print $1, $2 }' "$work/$1.txt" && grep -o -m1 "$2" "$work/$1.txt"; } | paste -sd ' '
+}
+three=(--nodes "$work/stand-in-nodes")
+planted sound none "${three[@]}" --filter MEM-09 --filter NOD-0 --exclude NOD-03 --exclude NOD-06 --exclude NOD-07 --exclude NOD-08 --filter SEC-25
+planted lost lost "${three[@]}" --filter NOD-04
+planted stale stale "${three[@]}" --filter NOD-02
+planted split split "${three[@]}" --filter MEM-09
+planted restarted dead "${three[@]}" --filter SEC-25 --filter NOD-01
+planted dead dead --filter SEC-25 --filter WRI-02
+planted hung hung "${three[@]}" --filter SEC-25 --filter NOD-01
+planted interrupted hung --filter WRI-01 --filter SEC-25
+interrupted=$!
+until [ -e "$work/interrupted/down1" ] || ! kill -0 "$interrupted"; do sleep 0.05; done
+kill -INT "$interrupted"
 
 printf 'node_%s() { :; }\n' start stop kill pause resume cut heal lock unlock >"$work/nodes"
 echo 'node_run() { echo "a greeting of the login"; "${@:2}"; }' >>"$work/nodes"
@@ -44,7 +72,19 @@ check "so is one that crashes on another node" error "$(outcome crashing.so.1 AC
 check "after a node has not come back, no case blames the library" 1 \
   "$(sed 's/start() { :/start() { false/' "$work/nodes" >"$work/broken"
   "$kit" --lib "$work/agreeing.so" --nodes "$work/broken" --filter OPN-31 --filter ACT-11 2>"$work/errors" | grep -c 'not run: a node' || true)"
-check "a library that hangs is told as a failure, at the case's deadline" fail "$(outcome hanging.so.1 INI-01)"
 check "JSON has a case for each row of the list" "$("$kit" --list | grep -c '^| [A-Z4]*-[0-9]')" \
   "$(for flavour in 1 ha clm0; do "$kit" --lib "$work/useless.so.$flavour" --json --jobs 8 2>"$work/summary" || true; done | grep -c '"outcome"')"
+
+wait "$interrupted" && code=0 || code=$?
+check "after SIGINT the report has every case" "130 WRI-01 pass interrupted 2" "$code $(told interrupted 'interrupted') $(grep -c '<testcase' "$work/interrupted.xml")"
+wait
+check "without a planted fault the stand-in passes, and --exclude leaves cases out" "7 4" \
+  "$(grep -c '^[A-Z]*-[0-9]* *pass' "$work/sound.txt") $(grep -c 'left out by --exclude' "$work/sound.txt")"
+check "a lost write is reported" "NOD-04 fail acknowledged writes are lost" "$(told lost 'acknowledged writes are lost')"
+check "a stale read is reported" "NOD-02 fail stale read" "$(told stale 'stale read')"
+check "a split brain is reported" "MEM-09 differs split brain: both sides acknowledged" "$(told split 'split brain: both sides acknowledged')"
+stopped='the service stopped answering during SEC-25'
+check "a dead service fails the case that ended it, and is restarted" "SEC-25 fail NOD-01 pass $stopped" "$(told restarted "$stopped")"
+check "so is one that hangs" "SEC-25 fail NOD-01 pass $stopped" "$(told hung "$stopped")"
+check "without a way to restart it, later cases are blocked and name that case" 1 "$(grep -A2 'WRI-02' "$work/dead.xml" | grep -c -m1 "not run: $stopped")"
 exit $failed

@@ -42,7 +42,7 @@ public sealed class ScriptTests
         Assert.True(checks.Count >= 33, $"{checks.Count} checks:\n{run.Out}");
     }
 
-    [Fact(DisplayName = "The conformance kit passes no library that does nothing, and tells a crash and a hang as such")]
+    [Fact(DisplayName = "The conformance kit passes no library that does nothing, and reports a crash, a dead service, a lost write, a stale read and a split brain")]
     [Trait("Category", "Long")]
     public async Task Self_test()
     {
@@ -50,7 +50,7 @@ public sealed class ScriptTests
         var run = await RunAsync("kit/self-test.sh");
 
         Assert.True(run.ExitCode == 0, $"{run.ExitCode}: {run.Error}{run.Out}");
-        Assert.Equal(14, run.Out.Split('\n').Count(line => line.StartsWith("ok: ", StringComparison.Ordinal)));
+        Assert.Equal(21, run.Out.Split('\n').Count(line => line.StartsWith("ok: ", StringComparison.Ordinal)));
     }
 
     private static Task<NativeRun> RunAsync(string script, params string[] arguments) =>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The whole conformance kit for each of our C libraries, on three hosts. The reports are in .run/conformance.
-# usage: tools/Checkpoint.Trials/conformance.sh [--only "LIBRARY..."] [--cases "ID..."] [--relays | --members] [--asan | --valgrind] | --planted | --kills N
+# usage: tools/Checkpoint.Trials/conformance.sh [--only "LIBRARY..."] [--cases "ID..."] [--profile P] [--relays | --members] [--asan | --valgrind] | --planted | --kills N
 #   --relays    the programs use relays; the membership libraries are left out
 #   --members   only the membership libraries, and the nodes are member relays
 #   --planted   instead: does the kit catch each fault of Checkpoint.Native/kit/selftest/faults.txt?
@@ -9,7 +9,7 @@
 . tools/Checkpoint.Trials/lib/hosts.bash
 
 only="libSaCkpt.so.1 libSaCkpt.so.3 libSaCkpt.so.2 openais-0.70/libSaCkpt.so.1 libckpt.so.0 libSaClm.so.0 libSaClm.so.3 libSaClm.so.2 libSaClm.so.1"
-cases="" asan="" valgrind="" relays="" members="" planted="" kills=0 texts="only cases" failed=0
+cases="" profile="" asan="" valgrind="" relays="" members="" planted="" kills=0 texts="only cases profile" failed=0
 read_options kills "asan valgrind planted relays members" "$@"
 prepare checkpointd checkpoint
 "$native/build.sh" ${asan:+asan}
@@ -67,9 +67,9 @@ try_libraries() {
     report=$run/${library//\//-}
     (
       [[ $library != openais-0.70/* ]] || export CHECKPOINT_PROFILE=openais # The kit has the rules of the later versions.
-      kit "$built/$library" "$cases" --slower "$slower" --junit "$report.xml" --html "$report.html" >"$report.txt"
+      kit "$built/$library" "$cases" ${profile:+--profile "$profile"} --slower "$slower" --junit "$report.xml" --html "$report.html" >"$report.txt"
     ) || failed=1
-    awk '$2 == "fail" || $2 == "error"' "$report.txt"
+    awk '$2 == "fail" || $2 == "error" || $2 == "blocked"' "$report.txt"
     echo "$library: $(tail -1 "$report.txt")"
   done
   find "$run" -name 'valgrind.*' -empty -delete

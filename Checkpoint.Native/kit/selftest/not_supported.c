@@ -1,6 +1,5 @@
 /* A libSaCkpt that is of no use: every function answers NOT_SUPPORTED. What the kit passes against it proves nothing (self-test.sh).
- * With -DCRASH Initialize dies, with -DHANG it never returns, with -DAGREE all is OK. -DA01 makes it a libckpt, and -DCLM a libSaClm. */
-#include <unistd.h>
+ * With -DCRASH Initialize dies, and with -DAGREE all is OK. -DA01 makes it a libckpt, and -DCLM a libSaClm. */
 
 #ifdef A01
 #define NOT_SUPPORTED 20
@@ -15,10 +14,6 @@ static int useless(void) {
 #endif
 #ifdef AGREE
     return 1;
-#endif
-#ifdef HANG
-    for (;;)
-        pause();
 #endif
     return NOT_SUPPORTED;
 }

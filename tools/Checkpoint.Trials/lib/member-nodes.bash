@@ -11,4 +11,6 @@ node_resume() { node_signal $(($1 + 3)) CONT; }
 # A paused relay is silent towards the hosts, while its programs keep running.
 node_cut() { node_pause "$1"; }
 node_heal() { node_resume "$1"; }
+# Programs outlive their relay, so to them a stop is what a lock is elsewhere.
+node_lock() { node_stop "$1"; }
 node_run() { CHECKPOINT_SOCKET=$nodes/.run/node$(($1 + 3))/checkpoint.sock "${@:2}"; }

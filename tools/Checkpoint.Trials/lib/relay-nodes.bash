@@ -9,4 +9,6 @@ node_stop() { node_end $(($1 + 3)) TERM && node_end "$1" TERM; }
 node_kill() { node_end $(($1 + 3)) KILL && node_end "$1" KILL; }
 node_pause() { node_signal $(($1 + 3)) STOP && node_signal "$1" STOP; }
 node_resume() { node_signal "$1" CONT && node_signal $(($1 + 3)) CONT; }
+# Programs outlive their relay, so to them a stop is what a lock is elsewhere.
+node_lock() { node_stop "$1"; }
 node_run() { CHECKPOINT_SOCKET=$nodes/.run/node$(($1 + 3))/checkpoint.sock "${@:2}"; }

@@ -1,0 +1,190 @@
+/* The checkpoint of a case on three nodes: who writes it, what was acknowledged, and whether that is still there. */
+#include "replicas.h"
+
+static struct {
+    _Atomic unsigned char node, code; /* Code 0 means that no answer came. */
+} writes[WRITES_MAX];
+static atomic_int begun;
+static atomic_bool is_ending;
+static struct writer {
+    int node;
+    FILE *agent;
+    struct kit_thread *thread;
+    atomic_int acknowledged, last_code;
+} writers[KIT_NODES + 1];
+static const char *name;
+static unsigned kind_in_use;
+
+bool is_transient(int64_t code) {
+    return code == SA_AIS_ERR_TRY_AGAIN || code == SA_AIS_ERR_TIMEOUT;
+}
+
+bool is_switched(unsigned kind) {
+    return (kind & KIT_COLLOC) != 0 && (kind & KIT_SYNC) == 0;
+}
+
+void initialize_everywhere(unsigned kind) {
+    name = kit_name_text(kit_name());
+    kind_in_use = kind;
+    KIT_EACH_NODE
+        kit_on(node, "initialize %u :%s", kind, name);
+}
+
+void create_on_2(unsigned kind) {
+    initialize_everywhere(kind);
+    EXPECT_ON(2, "try_open never", SA_AIS_OK);
+    if (is_switched(kind))
+        kit_on(2, "activate");
+    kit_on(2, "create_logs");
+}
+
+void open_everywhere(unsigned kind) {
+    create_on_2(kind);
+    EXPECT_ON(3, "reopen", SA_AIS_OK);
+    EXPECT_ON(1, "reopen", SA_AIS_OK);
+    if ((kind & KIT_SYNC) == 0)
+        EXPECT_ON(2, "try_synchronize 10000", SA_AIS_OK);
+}
+
+void open_anew(int node, SaAisErrorT code) {
+    kit_hang_up(node);
+    kit_on(node, "initialize %u :%s", kind_in_use, name);
+    EXPECT_ON(node, "reopen", code);
+}
+
+static SaAisErrorT write_once(int node, FILE *agent) {
+    int number = atomic_fetch_add(&begun, 1);
+    if (number >= WRITES_MAX)
+        kit_error("a case may write %d times", WRITES_MAX);
+    writes[number].node = (unsigned char)node;
+    SaAisErrorT code = (SaAisErrorT)kit_ask(agent, "put %d", number);
+    writes[number].code = (unsigned char)code;
+    writers[node].last_code = (int)code;
+    writers[node].acknowledged += code == SA_AIS_OK;
+    /* This keeps the record from filling up before the case's deadline. */
+    if (code != SA_AIS_OK || number > WRITES_MAX / 4)
+        kit_sleep_ms(10);
+    return code;
+}
+
+const char *told(int64_t answer) {
+    return answer == 0 ? "the call hangs, or the program has died" : answer >= FIRST_VALUE ? "OK" : kit_code_name((SaAisErrorT)answer);
+}
+
+/* Ends the case if the node has failed for too long. An error that no program would retry gets less time. */
+static void expect_in_time(int node, const char *what, int64_t since, int64_t code) {
+    long waited = KIT_MS(kit_mono() - since);
+    if (code != 0 && waited < (is_transient(code) || code == SA_AIS_OK ? FAILOVER_MS : FAILOVER_MS / 6L) * kit_patience())
+        return;
+    if (code == SA_AIS_ERR_NOT_EXIST && is_switched(kind_in_use))
+        kit_needs("ACT-11");
+    kit_fail("a service that goes on", "node %d %s for %ld s; its last answer: %s", node, what, waited / 1000, told(code));
+}
+
+void await_service(int node) {
+    int64_t since = kit_mono();
+    while (write_once(node, kit_agent(node)) != SA_AIS_OK)
+        expect_in_time(node, "acknowledges no write", since, writers[node].last_code);
+}
+
+void write_on(int node, int count) {
+    kit_step("on node %d: %d writes", node, count);
+    for (int i = 0; i < count; i++)
+        await_service(node);
+    expect_only_transient(node);
+}
+
+static void *keep_writing(void *given) {
+    const struct writer *writer = given;
+    while (!is_ending && write_once(writer->node, writer->agent) != 0)
+        continue;
+    return NULL;
+}
+
+void start_writer(int node) {
+    kit_step("on node %d: writes without a break", node);
+    writers[node].node = node;
+    writers[node].agent = kit_agent(node);
+    writers[node].last_code = SA_AIS_OK;
+    writers[node].thread = kit_thread_start(keep_writing, &writers[node]);
+    await_writer(node);
+}
+
+int acknowledged_on(int node) {
+    return writers[node].acknowledged;
+}
+
+void await_writer(int node) {
+    int64_t since = kit_mono();
+    for (int goal = acknowledged_on(node) + 20; acknowledged_on(node) < goal; kit_sleep_ms(2))
+        expect_in_time(node, "acknowledges no write", since, writers[node].last_code);
+}
+
+void end_writers(void) {
+    is_ending = true;
+    KIT_EACH_NODE {
+        if (writers[node].thread == NULL)
+            continue;
+        if (!KIT_WAIT(kit_thread_done(writers[node].thread), FAILOVER_MS / 4))
+            kit_hang_up(node);
+        kit_thread_join(writers[node].thread, 10000);
+    }
+}
+
+static void load(int node) {
+    int64_t since = kit_mono();
+    int64_t code = kit_ask(kit_agent(node), "load %d", begun);
+    while (code != SA_AIS_OK) {
+        expect_in_time(node, "cannot read the checkpoint", since, code);
+        kit_sleep_ms(20);
+        code = kit_ask(kit_agent(node), "load %d", begun);
+    }
+}
+
+struct verdict compare_writes(int node) {
+    struct verdict verdict = {0};
+    int64_t bits = 0;
+    int lost_of_2 = 0;
+    load(node);
+    for (int number = 0; number < begun; number++, bits >>= 1) {
+        bits = number % 32 == 0 ? kit_ask(kit_agent(node), "bits %d", number) : bits;
+        if (bits == 0)
+            kit_error("the agent on node %d has ended", node);
+        int code = writes[number].code;
+        bool is_there = (bits & 1) != 0, is_lost = code == SA_AIS_OK && !is_there;
+        bool is_refused = code != SA_AIS_OK && code != 0 && code != SA_AIS_ERR_TIMEOUT && code != SA_AIS_ERR_LIBRARY;
+        verdict.acknowledged += code == SA_AIS_OK;
+        verdict.lost += is_lost;
+        verdict.refused += is_refused;
+        verdict.refused_but_there += is_refused && is_there;
+        lost_of_2 += is_lost && writes[number].node == 2;
+        verdict.overtaken = is_there && writes[number].node == 2 ? lost_of_2 : verdict.overtaken;
+        verdict.digest = verdict.digest * 31 + is_there;
+    }
+    kit_step("node %d lacks %d of %d acknowledged writes", node, verdict.lost, verdict.acknowledged);
+    return verdict;
+}
+
+void expect_writes(int node) {
+    struct verdict verdict = compare_writes(node);
+    if (verdict.lost > 0) {
+        kit_sleep_ms(1000);
+        if (compare_writes(node).lost == 0)
+            kit_fail("reads that see all acknowledged writes", "stale read: %d acknowledged writes reached node %d only later", verdict.lost, node);
+        kit_fail("no acknowledged write is lost", "%d of %d acknowledged writes are lost, as node %d reads", verdict.lost, verdict.acknowledged, node);
+    }
+    KIT_TRUE(verdict.acknowledged > 0, "node %d has all %d acknowledged writes", node, verdict.acknowledged);
+}
+
+void expect_everywhere(void) {
+    KIT_EACH_NODE
+        expect_writes(node);
+}
+
+void expect_only_transient(int node) {
+    for (int number = 0; number < begun; number++) {
+        int code = writes[number].code;
+        if (writes[number].node == node && code != SA_AIS_OK && !is_transient(code) && code != SA_AIS_ERR_NO_RESOURCES && code != SA_AIS_ERR_NO_MEMORY)
+            kit_fail("OK, or an error that a program can retry", "a write on node %d: %s", node, told(code));
+    }
+}
