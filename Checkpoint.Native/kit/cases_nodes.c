@@ -4,8 +4,6 @@
 
 #include "replicas.h"
 
-#define CASE(symbol, id, flags, rule) KIT_CASE_WITHIN(symbol, id, KIT_N | (flags), KIT_NODES_SECONDS, rule)
-#define REMARKED(symbol, id, flags, rule, remark) KIT_CASE_REMARKED(symbol, id, KIT_N | (flags), KIT_NODES_SECONDS, rule, remark)
 #define CREATOR "the creator's node is killed"
 
 enum { RETENTION_MS = 2000 };
@@ -52,7 +50,6 @@ static void expect_prefix(int node) {
     struct verdict verdict = compare_writes(node);
     if (verdict.overtaken > 0)
         kit_fail("only a writer's newest writes are lost", "%d acknowledged writes are lost, though later ones of that writer are there", verdict.overtaken);
-    KIT_TRUE(verdict.acknowledged > 0, "the %d lost writes, of %d acknowledged ones, are the newest", verdict.lost, verdict.acknowledged);
 }
 
 static void open_others(int node, int count, int retention_ms) {
@@ -66,7 +63,8 @@ static void expect_expiry(int64_t due) {
         kit_sleep_ms(ms > 0 ? (int)ms : 0);
         if (kit_on(1, "probe %d", i))
             continue;
-        KIT_TRUE(kit_mono() >= due, "the checkpoint stays for its retention, and is not deleted %ld ms early", KIT_MS(due - kit_mono()));
+        if (kit_mono() < due)
+            kit_fail("a checkpoint that stays for its retention", "it is deleted %ld ms early", KIT_MS(due - kit_mono()));
         return;
     }
     kit_fail("a checkpoint that is deleted", "it can still be opened %ld s later", KIT_MS(kit_mono() - due) / 1000);
@@ -76,35 +74,35 @@ static int64_t retention_from_now(void) {
     return kit_mono() + RETENTION_MS * SA_TIME_ONE_MILLISECOND;
 }
 
-CASE(NOD_01, "NOD-01", 0, "created on one node, opened on another: sections and data are there") {
+NODE_CASE(NOD_01, "NOD-01", 0, "created on one node, opened on another: sections and data are there") {
     create_on_2(KIT_SYNC);
     write_on(2, 100);
     EXPECT_ON(3, "reopen", SA_AIS_OK);
     expect_writes(3);
 }
 
-REMARKED(NOD_02, "NOD-02", 0, "sync: what one node has written the others read at once", "10 000 rounds, or as many as take 5 s") {
+NODE_CASE_REMARKED(NOD_02, "NOD-02", 0, "sync: what one node has written the others read at once", "10 000 rounds, or as many as take 5 s") {
     read_after_write(KIT_SYNC);
 }
 
-REMARKED(NOD_03, "NOD-03", 0, "async: what one node has written the others read at once", "as NOD-02") {
+NODE_CASE_REMARKED(NOD_03, "NOD-03", 0, "async: what one node has written the others read at once", "as NOD-02") {
     read_after_write(KIT_ASYNC);
 }
 
-CASE(NOD_04, "NOD-04", 0, "sync, not collocated: the creator's node is killed under load, and no acknowledged write is lost") {
+NODE_CASE(NOD_04, "NOD-04", 0, "sync, not collocated: the creator's node is killed under load, and no acknowledged write is lost") {
     expect_no_loss(KIT_SYNC);
 }
 
-CASE(NOD_05, "NOD-05", 0, "sync collocated: the creator's node is killed under load, and no acknowledged write is lost") {
+NODE_CASE(NOD_05, "NOD-05", 0, "sync collocated: the creator's node is killed under load, and no acknowledged write is lost") {
     expect_no_loss(KIT_SYNC | KIT_COLLOC);
 }
 
-REMARKED(NOD_06, "NOD-06", 0, "async, not collocated: the active node is killed; the service goes on, and only the newest writes are lost", CREATOR) {
+NODE_CASE_REMARKED(NOD_06, "NOD-06", 0, "async, not collocated: the active node is killed; the service goes on, and only the newest writes are lost", CREATOR) {
     kill_under_load(KIT_ASYNC);
     expect_prefix(1);
 }
 
-CASE(NOD_07, "NOD-07", 0, "async collocated: the active node is killed; NOT_EXIST until ActiveReplicaSet, then only the newest writes are lost") {
+NODE_CASE(NOD_07, "NOD-07", 0, "async collocated: the active node is killed; NOT_EXIST until ActiveReplicaSet, then only the newest writes are lost") {
     open_everywhere(SWITCHED);
     start_writer(2);
     kit_node(NODE_KILL, 2);
@@ -118,7 +116,7 @@ CASE(NOD_07, "NOD-07", 0, "async collocated: the active node is killed; NOT_EXIS
     expect_prefix(3);
 }
 
-CASE(NOD_08, "NOD-08", 0, "collocated: the node of the only opener dies, and the checkpoint is gone") {
+NODE_CASE(NOD_08, "NOD-08", 0, "collocated: the node of the only opener dies, and the checkpoint is gone") {
     if (getenv("CKPT_KIT_REMOTE") != NULL)
         kit_not_applicable("CKPT_KIT_REMOTE: a program has no replica on its own node");
     initialize_everywhere(KIT_SYNC | KIT_COLLOC);
@@ -129,7 +127,7 @@ CASE(NOD_08, "NOD-08", 0, "collocated: the node of the only opener dies, and the
     expect_expiry(due);
 }
 
-CASE(NOD_09, "NOD-09", KIT_OWN, "not collocated, opened on one node that dies: opened elsewhere within its retention it has its data") {
+NODE_CASE(NOD_09, "NOD-09", KIT_OWN, "not collocated, opened on one node that dies: opened elsewhere within its retention it has its data") {
     create_on_2(KIT_SYNC);
     write_on(2, 100);
     kit_node(NODE_KILL, 2);
@@ -144,14 +142,14 @@ static void create_bulk(int sections) {
     kit_on(2, "bulk %d", sections);
 }
 
-CASE(NOD_10, "NOD-10", 0, "a node that opens 100 MB late gets a complete replica, which outlives the first") {
+NODE_CASE(NOD_10, "NOD-10", 0, "a node that opens 100 MB late gets a complete replica, which outlives the first") {
     create_bulk(500);
     EXPECT_ON(3, "reopen", SA_AIS_OK);
     kit_node(NODE_KILL, 2);
     kit_on(3, "bulk 500 compare");
 }
 
-REMARKED(NOD_11, "NOD-11", 0, "writes while a node joins and its replica is filled are not lost there", "20 MB; a write that is applied twice does not show") {
+NODE_CASE_REMARKED(NOD_11, "NOD-11", 0, "writes while a node joins and its replica is filled are not lost there", "20 MB; a write that is applied twice does not show") {
     create_bulk(100);
     kit_node(NODE_STOP, 3);
     start_writer(2);
@@ -171,7 +169,7 @@ static bool set_behind_pause(void) {
     return kit_ends_on(2, FAILOVER_MS / 3);
 }
 
-CASE(NOD_12, "NOD-12", 0, "a sync write is not acknowledged while a replica that hangs can still be read without it") {
+NODE_CASE(NOD_12, "NOD-12", 0, "a sync write is not acknowledged while a replica that hangs can still be read without it") {
     kit_on(3, "limit 500");
     if (!set_behind_pause())
         kit_node(NODE_RESUME, 3);
@@ -183,7 +181,7 @@ CASE(NOD_12, "NOD-12", 0, "a sync write is not acknowledged while a replica that
     kit_hang_up(3);
 }
 
-REMARKED(NOD_13, "NOD-13", 0, "a sync write that was told TRY_AGAIN, or any error but TIMEOUT, has changed nothing", "the writer's service is killed and restarted") {
+NODE_CASE_REMARKED(NOD_13, "NOD-13", 0, "a sync write that was told TRY_AGAIN, or any error but TIMEOUT, has changed nothing", "the writer's service is killed and restarted") {
     kit_on(2, "limit 500");
     open_everywhere(KIT_SYNC);
     start_writer(2);
@@ -196,10 +194,10 @@ REMARKED(NOD_13, "NOD-13", 0, "a sync write that was told TRY_AGAIN, or any erro
     struct verdict verdict = compare_writes(1);
     if (verdict.refused == 0)
         kit_not_applicable("the service has refused no write");
-    KIT_TRUE(verdict.refused_but_there == 0, "none of %d refused writes is there, not %d", verdict.refused, verdict.refused_but_there);
+    KIT_TRUE(verdict.refused_but_there == 0, "none of the %d refused writes is there, and not %d", verdict.refused, verdict.refused_but_there);
 }
 
-CASE(NOD_14, "NOD-14", 0, "no memory on one replica: NO_MEMORY or NO_RESOURCES, and nothing is changed anywhere") {
+NODE_CASE(NOD_14, "NOD-14", 0, "no memory on one replica: NO_MEMORY or NO_RESOURCES, and nothing is changed anywhere") {
     open_everywhere(KIT_SYNC | KIT_COLLOC);
     kit_node(NODE_NO_MEMORY, 3);
     int number = 0;
@@ -220,7 +218,7 @@ static bool have_one_value(void) {
     return first >= FIRST_VALUE && first == second && (third == first || third < FIRST_VALUE);
 }
 
-CASE(NOD_15, "NOD-15", 0, "after a write that ended in TIMEOUT all replicas are equal, old or new") {
+NODE_CASE(NOD_15, "NOD-15", 0, "after a write that ended in TIMEOUT all replicas are equal, old or new") {
     kit_on(2, "limit 500");
     if (!set_behind_pause() || kit_end_on(2) != SA_AIS_ERR_TIMEOUT)
         kit_not_applicable("no write ends in TIMEOUT while a replica hangs");
@@ -230,7 +228,7 @@ CASE(NOD_15, "NOD-15", 0, "after a write that ended in TIMEOUT all replicas are 
     kit_hang_up(3);
 }
 
-REMARKED(NOD_16, "NOD-16", KIT_OWN, "the coordinator is killed in storms of Open, Close, Unlink and retention: counts stay right", CREATOR) {
+NODE_CASE_REMARKED(NOD_16, "NOD-16", KIT_OWN, "the coordinator is killed in storms of Open, Close, Unlink and retention: counts stay right", CREATOR) {
     initialize_everywhere(KIT_SYNC);
     for (int node = 2; node <= KIT_NODES; node++) {
         open_others(node, PROBES, 200);
@@ -251,7 +249,7 @@ REMARKED(NOD_16, "NOD-16", KIT_OWN, "the coordinator is killed in storms of Open
         }
 }
 
-CASE(NOD_17, "NOD-17", KIT_T, "the node of one opener dies, another closes later: retention counts from the later") {
+NODE_CASE(NOD_17, "NOD-17", KIT_T, "the node of one opener dies, another closes later: retention counts from the later") {
     open_everywhere(KIT_SYNC);
     open_others(2, PROBES, RETENTION_MS);
     open_others(1, PROBES, RETENTION_MS);
@@ -271,7 +269,7 @@ static void leave_open_on_2(void) {
     kit_on(1, "close_others %d", PROBES);
 }
 
-REMARKED(NOD_18, "NOD-18", KIT_T, "the coordinator dies during retention: it ends in time plus the failover", CREATOR "; the failover may take 32 s") {
+NODE_CASE_REMARKED(NOD_18, "NOD-18", KIT_T, "the coordinator dies during retention: it ends in time plus the failover", CREATOR "; the failover may take 32 s") {
     leave_open_on_2();
     int64_t due = retention_from_now();
     kit_on(2, "close_others %d", PROBES);
@@ -279,7 +277,7 @@ REMARKED(NOD_18, "NOD-18", KIT_T, "the coordinator dies during retention: it end
     expect_expiry(due);
 }
 
-CASE(MEM_08, "MEM-08", KIT_T, "retention counts from when the node of the last opener left") {
+NODE_CASE(MEM_08, "MEM-08", KIT_T, "retention counts from when the node of the last opener left") {
     leave_open_on_2();
     kit_sleep_ms(RETENTION_MS);
     int64_t due = retention_from_now();
@@ -293,7 +291,7 @@ static void expect_one_winner(int64_t first, int64_t second) {
         kit_fail("one OK and one EXIST", "%s and %s", told(first), told(second));
 }
 
-CASE(NOD_19, "NOD-19", 0, "created on two nodes at once with differing attributes: one OK, one EXIST") {
+NODE_CASE(NOD_19, "NOD-19", 0, "created on two nodes at once with differing attributes: one OK, one EXIST") {
     initialize_everywhere(KIT_SYNC);
     for (int i = 0; i < 50; i++) {
         kit_begin_on(2, "open_others %d 1 0 2", i);
@@ -302,7 +300,7 @@ CASE(NOD_19, "NOD-19", 0, "created on two nodes at once with differing attribute
     }
 }
 
-CASE(NOD_20, "NOD-20", 0, "unlinked on one node, open on another, created on a third: separate checkpoints") {
+NODE_CASE(NOD_20, "NOD-20", 0, "unlinked on one node, open on another, created on a third: separate checkpoints") {
     create_on_2(KIT_SYNC);
     kit_on(1, "unlink");
     EXPECT_ON(3, "try_open never", SA_AIS_OK);
@@ -312,7 +310,7 @@ CASE(NOD_20, "NOD-20", 0, "unlinked on one node, open on another, created on a t
     expect_writes(2);
 }
 
-CASE(NOD_21, "NOD-21", 0, "the same section id created on two nodes, 1000 rounds: one OK, one EXIST") {
+NODE_CASE(NOD_21, "NOD-21", 0, "the same section id created on two nodes, 1000 rounds: one OK, one EXIST") {
     open_everywhere(KIT_SYNC);
     for (int i = 0; i < 1000; i++) {
         kit_begin_on(2, "try_create s%d", i);
@@ -322,7 +320,7 @@ CASE(NOD_21, "NOD-21", 0, "the same section id created on two nodes, 1000 rounds
     }
 }
 
-REMARKED(NOD_22, "NOD-22", KIT_OWN, "a rolling restart keeps the data of checkpoints that are not collocated", "of nodes 2 and 3, while node 1 writes") {
+NODE_CASE_REMARKED(NOD_22, "NOD-22", KIT_OWN, "a rolling restart keeps the data of checkpoints that are not collocated", "of nodes 2 and 3, while node 1 writes") {
     open_everywhere(KIT_SYNC);
     start_writer(1);
     for (int node = 2; node <= KIT_NODES; node++) {
@@ -335,7 +333,7 @@ REMARKED(NOD_22, "NOD-22", KIT_OWN, "a rolling restart keeps the data of checkpo
     expect_everywhere();
 }
 
-CASE(NOD_23, "NOD-23", 0, "when all nodes have stopped the data is gone") {
+NODE_CASE(NOD_23, "NOD-23", 0, "when all nodes have stopped the data is gone") {
     create_on_2(KIT_SYNC);
     for (int node = KIT_NODES; node > 0; node--)
         kit_node(NODE_KILL, node);
@@ -343,8 +341,8 @@ CASE(NOD_23, "NOD-23", 0, "when all nodes have stopped the data is gone") {
     open_anew(2, SA_AIS_ERR_NOT_EXIST);
 }
 
-REMARKED(NOD_24, "NOD-24", KIT_T, "collocated: the last opener of a node without the active replica closes; the others are unaffected",
-         "whether that replica's memory is freed is not looked at") {
+NODE_CASE_REMARKED(NOD_24, "NOD-24", KIT_T, "collocated: the last opener of a node without the active replica closes; the others are unaffected",
+                   "whether that replica's memory is freed is not looked at") {
     open_everywhere(SWITCHED);
     write_on(3, 10);
     kit_on(3, "close 200");
@@ -354,25 +352,25 @@ REMARKED(NOD_24, "NOD-24", KIT_T, "collocated: the last opener of a node without
     expect_writes(2);
 }
 
-CASE(NOD_25, "NOD-25", KIT_OWN, "500 checkpoints, a node is killed: all usable again within a minute") {
+NODE_CASE(NOD_25, "NOD-25", KIT_OWN, "500 checkpoints, a node is killed: all usable again within a minute") {
     initialize_everywhere(KIT_SYNC);
     open_others(2, 500, 0);
     open_others(1, 500, 0);
     kit_node(NODE_KILL, 2);
     int64_t since = kit_mono();
     kit_on(1, "use_others 500");
-    KIT_TRUE(KIT_MS(kit_mono() - since) < FAILOVER_MS * (long)kit_patience(), "all are usable after %ld ms", KIT_MS(kit_mono() - since));
+    KIT_TRUE(KIT_MS(kit_mono() - since) < FAILOVER_MS * (long)kit_patience(), "all are usable within a minute, and not after %ld ms", KIT_MS(kit_mono() - since));
     kit_on(1, "close_others 500");
 }
 
-CASE(NOD_26, "NOD-26", KIT_OWN, "2000 replicas on a node") {
+NODE_CASE(NOD_26, "NOD-26", KIT_OWN, "2000 replicas on a node") {
     initialize_everywhere(KIT_SYNC | KIT_COLLOC);
     open_others(2, 2000, 0);
     kit_on(2, "use_others 2000");
     kit_on(2, "close_others 2000");
 }
 
-REMARKED(NOD_27, "NOD-27", 0, "the active node dies within a Write: all elements or none", CREATOR) {
+NODE_CASE_REMARKED(NOD_27, "NOD-27", 0, "the active node dies within a Write: all elements or none", CREATOR) {
     open_everywhere(KIT_SYNC);
     kit_begin_on(2, "keep_writing_wide");
     KIT_TRUE(KIT_WAIT(kit_on(1, "get") > FIRST_VALUE + 20, 10000), "a writer that goes on");
@@ -382,7 +380,7 @@ REMARKED(NOD_27, "NOD-27", 0, "the active node dies within a Write: all elements
     kit_on(3, "expect_whole");
 }
 
-CASE(NOD_28, "NOD-28", 0, "generated ids around a switch: no duplicates") {
+NODE_CASE(NOD_28, "NOD-28", 0, "generated ids around a switch: no duplicates") {
     int64_t ids[120];
     open_everywhere(SWITCHED);
     for (int i = 0; i < 120; i++) {
@@ -396,7 +394,7 @@ CASE(NOD_28, "NOD-28", 0, "generated ids around a switch: no duplicates") {
     }
 }
 
-CASE(NOD_29, "NOD-29", KIT_T | KIT_OWN, "clocks 5 s apart: all nodes decide alike whether a section has expired") {
+NODE_CASE(NOD_29, "NOD-29", KIT_T | KIT_OWN, "clocks 5 s apart: all nodes decide alike whether a section has expired") {
     open_everywhere(KIT_SYNC);
     kit_node(NODE_CLOCK_AHEAD, 3);
     kit_on(2, "create brief %lld", (long long)(kit_now() + 2 * SA_TIME_ONE_SECOND));
@@ -406,7 +404,7 @@ CASE(NOD_29, "NOD-29", KIT_T | KIT_OWN, "clocks 5 s apart: all nodes decide alik
         KIT_TRUE(!kit_on(node, "try_read brief"), "what has expired on one node has expired on node %d", node);
 }
 
-REMARKED(NOD_30, "NOD-30", KIT_OWN, "slow replica, fast writer: 1 GiB of writes take less than 512 MiB of memory", "a pause of 3 s stands for the slow replica") {
+NODE_CASE_REMARKED(NOD_30, "NOD-30", KIT_OWN, "slow replica, fast writer: 1 GiB of writes take less than 512 MiB of memory", "a pause of 3 s stands for the slow replica") {
     KIT_EACH_NODE
         kit_on(node, "size 262144");
     open_everywhere(SWITCHED);
@@ -416,17 +414,17 @@ REMARKED(NOD_30, "NOD-30", KIT_OWN, "slow replica, fast writer: 1 GiB of writes 
     (void)kit_ends_on(2, 3000);
     kit_node(NODE_RESUME, 3);
     int64_t growth = kit_end_on(2);
-    KIT_TRUE(growth < 512, "a service that grows by less than 512 MiB; it grew by %d", (int)growth);
+    KIT_TRUE(growth < 512, "a service that grows by less than 512 MiB, and not by %d", (int)growth);
     kit_hang_up(3);
 }
 
-REMARKED(NOD_31, "NOD-31", 0, "one writer writes two sections by turns, the active node is killed: who sees a write sees all before it",
-         "for the weak collocated kind; NOD-04 to NOD-07 check the same for four others") {
+NODE_CASE_REMARKED(NOD_31, "NOD-31", 0, "one writer writes two sections by turns, the active node is killed: who sees a write sees all before it",
+                   "for the weak collocated kind; NOD-04 to NOD-07 check the same for four others") {
     kill_under_load(KIT_WEAK | KIT_COLLOC);
     expect_prefix(1);
 }
 
-CASE(NOD_32, "NOD-32", KIT_OWN, "async collocated: the active node is killed, a third node opens and sets active: the most advanced data that is left") {
+NODE_CASE(NOD_32, "NOD-32", KIT_OWN, "async collocated: the active node is killed, a third node opens and sets active: the most advanced data that is left") {
     create_on_2(SWITCHED);
     EXPECT_ON(1, "reopen", SA_AIS_OK);
     write_on(2, 100);

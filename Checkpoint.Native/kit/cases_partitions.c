@@ -3,11 +3,14 @@
 
 #include "replicas.h"
 
+/* With CKPT_KIT_REMOTE the programs' nodes are no members, and so cannot leave. */
+static bool knows_unavailable(void) {
+    return kit_b2_rules() && getenv("CKPT_KIT_REMOTE") == NULL;
+}
+
 static void open_as_b2(void) {
-    if (!kit_b2_rules())
-        kit_not_applicable("profile openais has no UNAVAILABLE");
-    if (getenv("CKPT_KIT_REMOTE") != NULL)
-        kit_not_applicable("CKPT_KIT_REMOTE: the program's node is no member");
+    if (!knows_unavailable())
+        kit_not_applicable("no UNAVAILABLE in profile openais, or with CKPT_KIT_REMOTE");
     open_everywhere(KIT_SYNC);
 }
 
@@ -15,15 +18,12 @@ static void open_as_b2(void) {
 static void lock_3(void) {
     kit_node(NODE_LOCK, 3);
     int64_t seen = 0;
-    if (KIT_WAIT((seen = kit_on(3, "get")) == SA_AIS_ERR_UNAVAILABLE, 10000))
-        return;
-    KIT_GIVEN("MEM-02", kit_fail("UNAVAILABLE", "a read on a node that has left: %s", told(seen)));
+    if (!KIT_WAIT((seen = kit_on(3, "get")) == SA_AIS_ERR_UNAVAILABLE, 10000))
+        KIT_GIVEN("MEM-02", kit_fail("UNAVAILABLE", "a read on a node that has left: %s", told(seen)));
 }
 
-enum { AS_OPENSAF = KIT_N | KIT_B2 | KIT_OF_OPENSAF };
-
-KIT_CASE_REMARKED(MEM_01, "MEM-01", AS_OPENSAF, KIT_NODES_SECONDS, "Initialize of a B.2 client on a node that is no member: UNAVAILABLE",
-                  "or TRY_AGAIN, since node_lock may stop the node's service, as ours does") {
+NODE_CASE_REMARKED(MEM_01, "MEM-01", KIT_B2 | KIT_OF_OPENSAF, "Initialize of a B.2 client on a node that is no member: UNAVAILABLE",
+                   "or TRY_AGAIN, since node_lock may stop the node's service, as ours does") {
     open_as_b2();
     kit_node(NODE_LOCK, 3);
     SaAisErrorT code = SA_AIS_OK;
@@ -31,14 +31,14 @@ KIT_CASE_REMARKED(MEM_01, "MEM-01", AS_OPENSAF, KIT_NODES_SECONDS, "Initialize o
     KIT_EXPECT_ANY_RAW(code, SA_AIS_ERR_UNAVAILABLE, SA_AIS_ERR_TRY_AGAIN);
 }
 
-KIT_CASE_WITHIN(MEM_02, "MEM-02", AS_OPENSAF, KIT_NODES_SECONDS, "when the node leaves the cluster every function answers UNAVAILABLE, and Finalize OK") {
+NODE_CASE(MEM_02, "MEM-02", KIT_B2 | KIT_OF_OPENSAF, "when the node leaves the cluster every function answers UNAVAILABLE, and Finalize OK") {
     open_as_b2();
     lock_3();
     kit_on(3, "expect_all_unavailable");
     kit_on(3, "finalize");
 }
 
-KIT_CASE_WITHIN(MEM_03, "MEM-03", AS_OPENSAF, KIT_NODES_SECONDS, "when it has come back, handles from before answer UNAVAILABLE, and Finalize OK") {
+NODE_CASE(MEM_03, "MEM-03", KIT_B2 | KIT_OF_OPENSAF, "when it has come back, handles from before answer UNAVAILABLE, and Finalize OK") {
     open_as_b2();
     lock_3();
     kit_node(NODE_UNLOCK, 3);
@@ -47,7 +47,7 @@ KIT_CASE_WITHIN(MEM_03, "MEM-03", AS_OPENSAF, KIT_NODES_SECONDS, "when it has co
     kit_on(3, "finalize");
 }
 
-KIT_CASE_WITHIN(MEM_04, "MEM-04", KIT_N, KIT_NODES_SECONDS, "when it has come back, a new Initialize is OK and finds the data of those that stayed") {
+NODE_CASE(MEM_04, "MEM-04", 0, "when it has come back, a new Initialize is OK and finds the data of those that stayed") {
     open_everywhere(KIT_SYNC);
     kit_node(NODE_LOCK, 3);
     write_on(1, 100);
@@ -57,15 +57,14 @@ KIT_CASE_WITHIN(MEM_04, "MEM-04", KIT_N, KIT_NODES_SECONDS, "when it has come ba
     expect_writes(3);
 }
 
-KIT_CASE_WITHIN(MEM_05, "MEM-05", KIT_N | KIT_B2 | KIT_OWN, KIT_NODES_SECONDS,
-                "BLOCKING and poll wake for B.2 clients with UNAVAILABLE; a B.1 client stays in BLOCKING until Finalize") {
+NODE_CASE(MEM_05, "MEM-05", KIT_B2 | KIT_OWN, "BLOCKING and poll wake for B.2 clients with UNAVAILABLE; a B.1 client stays in BLOCKING until Finalize") {
     open_as_b2();
     kit_on(3, "begin_dispatching");
     lock_3();
     kit_on(3, "expect_woken");
 }
 
-KIT_CASE_WITHIN(MEM_06, "MEM-06", KIT_N, KIT_NODES_SECONDS, "a B.1 client is never told UNAVAILABLE") {
+NODE_CASE(MEM_06, "MEM-06", 0, "a B.1 client is never told UNAVAILABLE") {
     kit_on(3, "limit 200");
     create_on_2(KIT_SYNC);
     kit_on(3, "become_b1");
@@ -74,7 +73,7 @@ KIT_CASE_WITHIN(MEM_06, "MEM-06", KIT_N, KIT_NODES_SECONDS, "a B.1 client is nev
         KIT_TRUE(kit_on(3, "get") != SA_AIS_ERR_UNAVAILABLE && kit_on(3, "put 0") != SA_AIS_ERR_UNAVAILABLE, "no UNAVAILABLE for a read or a write");
 }
 
-KIT_CASE_WITHIN(MEM_07, "MEM-07", KIT_N | KIT_B2 | KIT_OWN, KIT_NODES_SECONDS, "a pending OpenAsync ends in no callback of success with a dead handle") {
+NODE_CASE(MEM_07, "MEM-07", KIT_B2 | KIT_OWN, "a pending OpenAsync ends in no callback of success with a dead handle") {
     open_as_b2();
     kit_on(3, "leave_open_pending");
     lock_3();
@@ -105,17 +104,16 @@ static void expect_one_side(int other) {
     if (missing > 0)
         kit_fail("at most one side acknowledges writes", "split brain: both sides acknowledged, node 1 %d writes, and node %d %d that node 1 does not have",
                  here, other, missing);
-    KIT_TRUE(missing == 0, "node 1 has acknowledged %d writes during the partition, and the other side none that it lacks", here);
     kit_hang_up(other);
 }
 
-KIT_CASE_WITHIN(MEM_09, "MEM-09", KIT_N | KIT_OWN, KIT_NODES_SECONDS, "split 2 to 1: the majority goes on, and no acknowledged write diverges") {
+NODE_CASE(MEM_09, "MEM-09", KIT_OWN, "split 2 to 1: the majority goes on, and no acknowledged write diverges") {
     kit_on(3, "limit 500");
     open_everywhere(KIT_SYNC);
     expect_one_side(3);
 }
 
-KIT_CASE_WITHIN(MEM_10, "MEM-10", KIT_N | KIT_OWN, KIT_NODES_SECONDS, "after the heal no acknowledged write is lost, and old B.2 handles of the minority are dead") {
+NODE_CASE(MEM_10, "MEM-10", KIT_OWN, "after the heal no acknowledged write is lost, and old B.2 handles of the minority are dead") {
     kit_on(3, "limit 500");
     open_everywhere(KIT_SYNC);
     write_through_cut(3);
@@ -129,11 +127,11 @@ KIT_CASE_WITHIN(MEM_10, "MEM-10", KIT_N | KIT_OWN, KIT_NODES_SECONDS, "after the
     expect_everywhere();
     if (!has_merged)
         kit_fail("node 3 reads what node 1 writes", "the write: %s; the read: %s", told(code), seen >= FIRST_VALUE ? "an old value" : told(seen));
-    if (kit_b2_rules() && getenv("CKPT_KIT_REMOTE") == NULL && old >= FIRST_VALUE)
+    if (knows_unavailable() && old >= FIRST_VALUE)
         kit_fail("a dead handle on the node that was cut off", "a read through it answers OK");
 }
 
-KIT_CASE_WITHIN(MEM_11, "MEM-11", KIT_N | KIT_OWN, KIT_NODES_SECONDS, "split 1 to 1: at most one side acknowledges") {
+NODE_CASE(MEM_11, "MEM-11", KIT_OWN, "split 1 to 1: at most one side acknowledges") {
     KIT_EACH_NODE
         kit_on(node, "limit 500");
     open_everywhere(KIT_SYNC);

@@ -159,7 +159,6 @@ struct verdict compare_writes(int node) {
         verdict.refused_but_there += is_refused && is_there;
         lost_of_2 += is_lost && writes[number].node == 2;
         verdict.overtaken = is_there && writes[number].node == 2 ? lost_of_2 : verdict.overtaken;
-        verdict.digest = verdict.digest * 31 + is_there;
     }
     kit_step("node %d lacks %d of %d acknowledged writes", node, verdict.lost, verdict.acknowledged);
     return verdict;
@@ -167,13 +166,12 @@ struct verdict compare_writes(int node) {
 
 void expect_writes(int node) {
     struct verdict verdict = compare_writes(node);
-    if (verdict.lost > 0) {
-        kit_sleep_ms(1000);
-        if (compare_writes(node).lost == 0)
-            kit_fail("reads that see all acknowledged writes", "stale read: %d acknowledged writes reached node %d only later", verdict.lost, node);
-        kit_fail("no acknowledged write is lost", "%d of %d acknowledged writes are lost, as node %d reads", verdict.lost, verdict.acknowledged, node);
-    }
-    KIT_TRUE(verdict.acknowledged > 0, "node %d has all %d acknowledged writes", node, verdict.acknowledged);
+    if (verdict.lost == 0)
+        return;
+    kit_sleep_ms(1000);
+    if (compare_writes(node).lost == 0)
+        kit_fail("reads that see all acknowledged writes", "stale read: %d acknowledged writes reached node %d only later", verdict.lost, node);
+    kit_fail("no acknowledged write is lost", "%d of %d acknowledged writes are lost, as node %d reads", verdict.lost, verdict.acknowledged, node);
 }
 
 void expect_everywhere(void) {

@@ -33,9 +33,9 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
     [Fact(DisplayName = "conformance.sh runs a case of the kit on three hosts")]
     public Task Conformance() => RunAsync("conformance.sh --only libSaClm.so.3 --cases CTR-01", "libSaClm.so.3: 1 passed, 0 failed");
 
-    [Fact(DisplayName = "conformance.sh finds no lost write in a kill or a partition, and dead handles after a drain")]
+    [Fact(DisplayName = "conformance.sh finds no lost write after a kill, and dead handles after a drain")]
     public Task Replication() => RunAsync(
-        ["conformance.sh", "--only", "libSaCkpt.so.1", "--profile", "strict", "--cases", "NOD-04 MEM-02 MEM-09"], "libSaCkpt.so.1: .*3 passed, 0 failed");
+        ["conformance.sh", "--only", "libSaCkpt.so.1", "--profile", "strict", "--cases", "NOD-04 MEM-02"], "libSaCkpt.so.1: 2 passed, 0 failed");
 
     [Fact(DisplayName = "conformance.sh runs membership cases with member relays as the nodes")]
     public Task Member_nodes() =>

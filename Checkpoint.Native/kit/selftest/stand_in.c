@@ -108,15 +108,8 @@ SaAisErrorT saCkptInitialize(SaCkptHandleT *handle, const SaCkptCallbacksT *call
     return service();
 }
 
-SaAisErrorT saCkptCheckpointUnlink(SaCkptHandleT handle, const SaNameT *name) {
-    return service();
-}
 /* NOLINTEND(bugprone-easily-swappable-parameters,readability-non-const-parameter) */
 
-SaAisErrorT saCkptCheckpointClose(SaCkptCheckpointHandleT h) {
-    return service();
-}
-
-SaAisErrorT saCkptFinalize(SaCkptHandleT handle) {
+SaAisErrorT saCkptCheckpointUnlink(SaCkptHandleT handle, const SaNameT *name) {
     return service();
 }
