@@ -137,7 +137,7 @@ KIT_CASE_WITHIN(CTC_04, "CTC-04", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "an array 
     meet_nodes();
     struct clm_buffer buffer = {0, MEMBERS - 1, kit_guarded((MEMBERS - 1) * sizeof(struct clm_item))};
     KIT_EXPECT(CLM.ClusterTrack(own_handle(), CLM_CURRENT, &buffer), SA_AIS_ERR_NO_SPACE);
-    KIT_EXPECT_EQ_I64(buffer.count, MEMBERS);
+    KIT_TRUE(buffer.count == MEMBERS, "numberOfItems is set to the %u members, and not left at %u", MEMBERS, buffer.count);
 }
 
 KIT_CASE_WITHIN(CTC_18, "CTC-18", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "all nodes report the same view and members") {
@@ -305,10 +305,9 @@ KIT_ROLE(clm_open_witness) {
     kit_write(witness, "", "in", 2, 0);
 }
 
-KIT_ROLE(clm_expect_isolated) {
+KIT_ROLE(clm_write_witness) {
     SaCkptIOVectorElementT element = kit_element("", "out", 3, 0);
-    if (KIT_CALL_RAW(K.CheckpointWrite(witness, &element, 1, &(SaUint32T){0})) == SA_AIS_OK)
-        kit_fail("a node that is isolated before it is reported as LEFT", "it still acknowledges a write");
+    kit_answer = K.CheckpointWrite(witness, &element, 1, &(SaUint32T){0});
 }
 
 KIT_CASE_REMARKED(CTR_20, "CTR-20", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "the majority reports a node that is cut off as LEFT, once that is isolated",
@@ -317,8 +316,9 @@ KIT_CASE_REMARKED(CTR_20, "CTR-20", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "the maj
     kit_on(3, "clm_open_witness");
     kit_node(NODE_CUT, 3);
     EXPECT_LEFT(handle, 3, 3);
-    if (!kit_ends_on(3, 0))
-        kit_on(3, "clm_expect_isolated");
+    if (kit_ask(kit_agent(3), "clm_write_witness") == SA_AIS_OK)
+        kit_fail("a node that is isolated before it is reported as LEFT", "it still acknowledges a write");
+    kit_hang_up(3);
     expect_same_members(2);
 }
 
@@ -327,6 +327,7 @@ KIT_CASE_WITHIN(CTR_21, "CTR-21", KIT_CLM | KIT_N, KIT_NODES_SECONDS, "a node th
     kit_node(NODE_CUT, 3);
     uint64_t before = EXPECT_LEFT(handle, 3, 3).initial_view;
     kit_node(NODE_HEAL, 3);
+    kit_hang_up(3);
     uint64_t after = START(handle, 3, 3).initial_view;
     KIT_TRUE(after > before, "an initial view above %llu, not %llu", (unsigned long long)before, (unsigned long long)after);
 }

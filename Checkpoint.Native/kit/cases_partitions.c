@@ -100,10 +100,10 @@ static int write_through_cut(int other) {
 static void expect_one_side(int other) {
     int here = write_through_cut(other);
     end_writers();
-    int missing = here > 0 ? compare_writes(1).lost : 0;
+    int missing = here > 0 ? compare_writes(1).lost_of[other] : 0;
     if (missing > 0)
-        kit_fail("at most one side acknowledges writes", "split brain: both sides acknowledged, node 1 %d writes, and node %d %d that node 1 does not have",
-                 here, other, missing);
+        kit_fail("at most one side acknowledges writes", "split brain: both sides acknowledged writes, %d on node 1, which lacks %d of node %d",
+                 here, missing, other);
     kit_hang_up(other);
 }
 

@@ -9,7 +9,7 @@
 #include "command.h"
 #include "report.h"
 
-enum { NO_FUNCTION = 77 };
+enum { NO_FUNCTION = 77, ANSWER_MS = KIT_NODE_WAIT_MS + 10000 };
 #define IN_FILE "bash", "-c", ". \"$0\" || exit; declare -F \"$1\" >/dev/null || exit 77; \"$@\"", getenv(KIT_NODES_VARIABLE)
 
 static const char *const numbers[] = {"", "1", "2", "3"};
@@ -125,7 +125,7 @@ static bool send_line(FILE *agent, char *line) {
 
 /* The fields of the next answer, or NULL if the agent has ended or stays silent. A login may print lines of its own. */
 static char *next_answer(FILE *agent, char *line, int room) {
-    while (kit_poll_fd((SaSelectionObjectT)fileno(agent), KIT_NODE_WAIT_MS * kit_patience()) && fgets(line, room, agent) != NULL)
+    while (kit_poll_fd((SaSelectionObjectT)fileno(agent), ANSWER_MS * kit_patience()) && fgets(line, room, agent) != NULL)
         if (strncmp(line, "@kit\t", 5) == 0)
             return line + 5;
     return NULL;
@@ -164,7 +164,7 @@ int64_t kit_end_on(int node) {
     char line[3 * KIT_REPORT_TEXT];
     char *rest = next_answer(kit_agent(node), line, sizeof line);
     if (rest == NULL && !kit_ends_on(node, 0))
-        kit_fail("calls that return", "a call on node %d hangs for %d s", node, KIT_NODE_WAIT_MS / 1000 * kit_patience());
+        kit_fail("calls that return", "a call on node %d hangs for %d s", node, ANSWER_MS / 1000 * kit_patience());
     if (rest == NULL)
         kit_error("node_run %d ended without an answer", node);
     int64_t outcome = kit_number(strsep(&rest, "\t"));

@@ -38,7 +38,7 @@ void end_writers(void);
 int acknowledged_on(int node);
 
 struct verdict {
-    int acknowledged, lost;
+    int acknowledged, lost, lost_of[KIT_NODES + 1];
     int refused, refused_but_there;
     int overtaken; /* lost writes of node 2, of which a later one is there */
 };

@@ -72,19 +72,20 @@ const char *told(int64_t answer) {
 }
 
 /* Ends the case if the node has failed for too long. An error that no program would retry gets less time. */
-static void expect_in_time(int node, const char *what, int64_t since, int64_t code) {
+static void expect_in_time(int64_t since, const char *what, const struct writer *writer) {
+    int code = writer->last_code;
     long waited = KIT_MS(kit_mono() - since);
     if (code != 0 && waited < (is_transient(code) || code == SA_AIS_OK ? FAILOVER_MS : FAILOVER_MS / 6L) * kit_patience())
         return;
     if (code == SA_AIS_ERR_NOT_EXIST && is_switched(kind_in_use))
         kit_needs("ACT-11");
-    kit_fail("a service that goes on", "node %d %s for %ld s; its last answer: %s", node, what, waited / 1000, told(code));
+    kit_fail("a service that goes on", "node %d %s for %ld s; its last answer: %s", (int)(writer - writers), what, waited / 1000, told(code));
 }
 
 void await_service(int node) {
     int64_t since = kit_mono();
     while (write_once(node, kit_agent(node)) != SA_AIS_OK)
-        expect_in_time(node, "acknowledges no write", since, writers[node].last_code);
+        expect_in_time(since, "acknowledges no write", &writers[node]);
 }
 
 void write_on(int node, int count) {
@@ -117,7 +118,7 @@ int acknowledged_on(int node) {
 void await_writer(int node) {
     int64_t since = kit_mono();
     for (int goal = acknowledged_on(node) + 20; acknowledged_on(node) < goal; kit_sleep_ms(2))
-        expect_in_time(node, "acknowledges no write", since, writers[node].last_code);
+        expect_in_time(since, "acknowledges no write", &writers[node]);
 }
 
 void end_writers(void) {
@@ -133,18 +134,17 @@ void end_writers(void) {
 
 static void load(int node) {
     int64_t since = kit_mono();
-    int64_t code = kit_ask(kit_agent(node), "load %d", begun);
-    while (code != SA_AIS_OK) {
-        expect_in_time(node, "cannot read the checkpoint", since, code);
-        kit_sleep_ms(20);
-        code = kit_ask(kit_agent(node), "load %d", begun);
+    for (;; kit_sleep_ms(20)) {
+        writers[node].last_code = (int)kit_ask(kit_agent(node), "load %d", begun);
+        if (writers[node].last_code == SA_AIS_OK)
+            return;
+        expect_in_time(since, "cannot read the checkpoint", &writers[node]);
     }
 }
 
 struct verdict compare_writes(int node) {
     struct verdict verdict = {0};
     int64_t bits = 0;
-    int lost_of_2 = 0;
     load(node);
     for (int number = 0; number < begun; number++, bits >>= 1) {
         bits = number % 32 == 0 ? kit_ask(kit_agent(node), "bits %d", number) : bits;
@@ -157,8 +157,8 @@ struct verdict compare_writes(int node) {
         verdict.lost += is_lost;
         verdict.refused += is_refused;
         verdict.refused_but_there += is_refused && is_there;
-        lost_of_2 += is_lost && writes[number].node == 2;
-        verdict.overtaken = is_there && writes[number].node == 2 ? lost_of_2 : verdict.overtaken;
+        verdict.lost_of[writes[number].node] += is_lost;
+        verdict.overtaken = is_there && writes[number].node == 2 ? verdict.lost_of[2] : verdict.overtaken;
     }
     kit_step("node %d lacks %d of %d acknowledged writes", node, verdict.lost, verdict.acknowledged);
     return verdict;

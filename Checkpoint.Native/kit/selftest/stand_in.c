@@ -27,14 +27,14 @@ static int own_node(void) {
     return node == NULL ? 1 : node[0] - '0';
 }
 
-static int open_state(const char *state, int node, int flags) {
+static int open_state(int flags, const char *state, int node) {
     char path[PATH_BYTES];
     (void)snprintf(path, sizeof path, "%s/%s%d", getenv("STAND_IN"), state, node);
     return open(path, flags, 0600);
 }
 
 static bool is(const char *state, int node) {
-    int fd = open_state(state, node, O_RDONLY);
+    int fd = open_state(O_RDONLY, state, node);
     return fd >= 0 && close(fd) == 0;
 }
 
@@ -91,7 +91,7 @@ SaAisErrorT saCkptCheckpointRead(SaCkptCheckpointHandleT h, SaCkptIOVectorElemen
 
 SaAisErrorT saCkptSectionDelete(SaCkptCheckpointHandleT h, const SaCkptSectionIdT *id) {
     if (has_fault("dead") || has_fault("hung"))
-        close(open_state("down", own_node(), O_WRONLY | O_CREAT));
+        close(open_state(O_WRONLY | O_CREAT, "down", own_node()));
     for (int node = 1; node <= 3; node++)
         unlink(replica(node, id));
     return service();
