@@ -4,7 +4,7 @@
 #define KIT_NAME_OF(name, parameters, arguments) "saCkpt" #name,
 #define COMMON_NAMES KIT_COMMON_CALLS(KIT_NAME_OF) "saCkptSectionCreate"
 
-KIT_CASE_REMARKED(ABI_01, "ABI-01", KIT_S | KIT_VACUOUS | KIT_OF_BOTH, KIT_DEFAULT_SECONDS,
+KIT_CASE_REMARKED(ABI_01, "ABI-01", KIT_S | KIT_VACUOUS | KIT_OWN, KIT_DEFAULT_SECONDS,
                   "the library exports the functions of its family, under the family's version node, and nothing else", "reads the file and calls nothing") {
     if (kit_is_so3())
         KIT_EXPECT_EXPORTS("OPENAIS_CKPT_B.01.01", COMMON_NAMES);

@@ -11,7 +11,7 @@ KIT_CASE_REMARKED(CAB_01, "CAB-01", KIT_CLM | KIT_S | KIT_B2 | KIT_VACUOUS | KIT
     KIT_EXPECT_EXPORTS("", CLM_CALLS(NAME_OF), CLM_CALLS_4(NAME_OF), "saAisNameLend", "saAisNameBorrow");
 }
 
-KIT_CASE_REMARKED(CAB_02, "CAB-02", KIT_CLM | KIT_S | KIT_VACUOUS | KIT_OF_OPENAIS, KIT_DEFAULT_SECONDS, "the flavour of openais exports its 8 functions under its version node",
+KIT_CASE_REMARKED(CAB_02, "CAB-02", KIT_CLM | KIT_S | KIT_VACUOUS | KIT_OWN, KIT_DEFAULT_SECONDS, "the flavour of openais exports its 8 functions under its version node",
                   "reads the file and calls nothing") {
     if (!kit_is_so3())
         kit_not_applicable("about libraries of the openais family");

@@ -5,12 +5,14 @@ KIT_CASE(CNG_01, "CNG-01", KIT_CLM | KIT_S, "the local node is a member") {
     KIT_EXPECT_EQ_I64(clm_self(clm_initialize()).member, 1);
 }
 
+/* B.1 demands INVALID_PARAM, and later versions NOT_EXIST, which their libraries may also give to a B.1 client. */
 static int unknown_node_error(void) {
     return kit_is_so3() ? SA_AIS_ERR_INVALID_PARAM : SA_AIS_ERR_NOT_EXIST;
 }
 
-KIT_CASE(CNG_03, "CNG-03", KIT_CLM | KIT_S, "an unknown id answers NOT_EXIST, and INVALID_PARAM in the openais family") {
-    KIT_EXPECT(CLM.ClusterNodeGet(clm_initialize(), CLM_UNKNOWN_NODE, SA_TIME_MAX, &(struct clm_node){0}), unknown_node_error());
+KIT_CASE(CNG_03, "CNG-03", KIT_CLM | KIT_S, "an unknown id answers INVALID_PARAM in B.1, and NOT_EXIST in later versions") {
+    int other = kit_is_ours() ? unknown_node_error() : SA_AIS_ERR_INVALID_PARAM;
+    KIT_EXPECT_ANY(CLM.ClusterNodeGet(clm_initialize(), CLM_UNKNOWN_NODE, SA_TIME_MAX, &(struct clm_node){0}), unknown_node_error(), other);
     if (!kit_is_so3())
         KIT_EXPECT(CLM.ClusterNodeGet_4(clm_initialize_4(), CLM_UNKNOWN_NODE, SA_TIME_MAX, &(struct clm_node_4){0}), SA_AIS_ERR_NOT_EXIST);
 }
@@ -32,7 +34,7 @@ KIT_CASE(CNG_08, "CNG-08", KIT_CLM | KIT_S, "a negative timeout is refused, and 
     KIT_EXPECT_ANY(CLM.ClusterNodeGet(clm_initialize(), CLM_LOCAL_NODE, 1, &(struct clm_node){0}), SA_AIS_OK, SA_AIS_ERR_TIMEOUT);
 }
 
-KIT_CASE(CNG_09, "CNG-09", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "NodeGet refuses bad handles") {
+KIT_CASE(CNG_09, "CNG-09", KIT_CLM | KIT_S, "NodeGet refuses bad handles") {
     CLM_EACH_BAD_HANDLE
         KIT_EXPECT(CLM.ClusterNodeGet(clm_bad_handle(bad), CLM_LOCAL_NODE, SA_TIME_MAX, &(struct clm_node){0}), SA_AIS_ERR_BAD_HANDLE);
 }
@@ -66,11 +68,11 @@ KIT_CASE(CNG_13, "CNG-13", KIT_CLM | KIT_S, "an unknown id is reported once") {
     KIT_TRUE(!kit_poll_fd(clm_fd(handle), 100), "no further callback");
 }
 
-KIT_CASE(CNG_14, "CNG-14", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "only the openais family accepts invocation 0") {
+KIT_CASE(CNG_14, "CNG-14", KIT_CLM | KIT_S | KIT_OF_BOTH, "only the openais family accepts invocation 0") {
     KIT_EXPECT(CLM.ClusterNodeGetAsync(clm_initialize(), 0, CLM_LOCAL_NODE), kit_is_so3() ? SA_AIS_OK : SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(CNG_15, "CNG-15", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "NodeGetAsync refuses bad handles") {
+KIT_CASE(CNG_15, "CNG-15", KIT_CLM | KIT_S, "NodeGetAsync refuses bad handles") {
     CLM_EACH_BAD_HANDLE
         KIT_EXPECT(CLM.ClusterNodeGetAsync(clm_bad_handle(bad), 1, CLM_LOCAL_NODE), SA_AIS_ERR_BAD_HANDLE);
 }

@@ -15,7 +15,7 @@ KIT_CASE(CIN_01, "CIN-01", KIT_CLM | KIT_S, "every minor version of B.1 is accep
     expect_version((SaVersionT){'B', 1, 255}, false, SA_AIS_OK);
 }
 
-KIT_CASE(CIN_02, "CIN-02", KIT_CLM | KIT_S, "only the openais family accepts B.0.0") {
+KIT_CASE(CIN_02, "CIN-02", KIT_CLM | KIT_S | KIT_OF_BOTH, "only the openais family accepts B.0.0") {
     expect_version((SaVersionT){'B', 0, 0}, false, kit_is_so3() ? SA_AIS_OK : SA_AIS_ERR_VERSION);
 }
 

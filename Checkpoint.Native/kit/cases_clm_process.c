@@ -36,7 +36,7 @@ static void *ask_thrice(void *unused) {
     return unused;
 }
 
-KIT_CASE(CFI_03, "CFI-03", KIT_CLM | KIT_S, "Finalize ends BLOCKING in another thread with OK") {
+KIT_CASE(CFI_03, "CFI-03", KIT_CLM | KIT_S, "Finalize ends BLOCKING in another thread") {
     SaAisErrorT code = 0;
     initialize();
     struct kit_thread *thread = kit_thread_start(block, &code);
@@ -44,7 +44,9 @@ KIT_CASE(CFI_03, "CFI-03", KIT_CLM | KIT_S, "Finalize ends BLOCKING in another t
     KIT_TRUE(KIT_WAIT(answered == 3, 10000), "three callbacks");
     KIT_OK(CLM.Finalize(handle));
     kit_thread_join(thread, 5000);
-    KIT_EXPECT_CODE(code, SA_AIS_OK);
+    /* The standard leaves open what it returns. */
+    if (kit_is_ours())
+        KIT_EXPECT_CODE(code, SA_AIS_OK);
 }
 
 KIT_ROLE(clm_tracker) {

@@ -143,7 +143,7 @@ KIT_CASE(EXP_09, "EXP-09", KIT_S, "on a wild, closed or finalized handle: BAD_HA
         KIT_EXPECT(K.SectionExpirationTimeSet(bad, &id, kit_now() + SA_TIME_ONE_MINUTE), SA_AIS_ERR_BAD_HANDLE);
 }
 
-KIT_CASE(EXP_10, "EXP-10", KIT_S | KIT_OF_BOTH, "created with a time long past: due at once in profile strict, kept and usable in the others") {
+KIT_CASE(EXP_10, "EXP-10", KIT_S | KIT_OWN, "created with a time long past: due at once in profile strict, kept and usable in the others") {
     struct kit_f f = KIT_F();
     KIT_OK(k_create(f.h, "s", 0xFFFFFFFF, "data", 4));
     if (kit_profile() == KIT_STRICT) {

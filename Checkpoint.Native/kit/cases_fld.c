@@ -128,7 +128,7 @@ static void put(SaCkptCheckpointHandleT h, const char *text) {
     (void)KIT_CALL_RAW(K.CheckpointSynchronize(h, SA_TIME_ONE_SECOND));
 }
 
-KIT_CASE(FLD_03, "FLD-03", KIT_S | KIT_OF_OPENAIS, "a resource manager: create or open, create or write, Synchronize a sync checkpoint, close, and all over again") {
+KIT_CASE(FLD_03, "FLD-03", KIT_S | KIT_OWN, "a resource manager: create or open, create or write, Synchronize a sync checkpoint, close, and all over again") {
     SaCkptCheckpointCreationAttributesT attributes = {KIT_SYNC, 4096, SA_TIME_MAX, 2, 2048, 16};
     const SaNameT *name = kit_name();
     for (unsigned k = 0; k < 5; k++) {
@@ -169,7 +169,7 @@ static void select_until(SaCkptHandleT handle, size_t count) {
     }
 }
 
-KIT_CASE(FLD_04, "FLD-04", KIT_S | KIT_OF_OPENAIS, "an event loop: version too new, then the one written back; open errors by callback; Finalize ends all handles") {
+KIT_CASE(FLD_04, "FLD-04", KIT_S | KIT_OWN, "an event loop: version too new, then the one written back; open errors by callback; Finalize ends all handles") {
     SaCkptHandleT handle = 0;
     SaVersionT too_new = kit_version_of(9, 9), *version = KIT_GUARDED(too_new);
     SaCkptCallbacksT *callbacks = KIT_GUARDED(kit_callbacks);

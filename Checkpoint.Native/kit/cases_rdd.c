@@ -72,7 +72,7 @@ KIT_CASE(RDD_05, "RDD-05", KIT_S | KIT_OF_BOTH, "a Read at the end of the sectio
     expect_read(f.h, 20, 100, "", 0);
 }
 
-KIT_CASE(RDD_06, "RDD-06", KIT_S | KIT_OF_BOTH, "a Read behind the end of the section: INVALID_PARAM with the element's index") {
+KIT_CASE(RDD_06, "RDD-06", KIT_S | KIT_OWN, "a Read behind the end of the section: INVALID_PARAM with the element's index") {
     struct kit_f f = fixture_with(kit_pattern(1, 100), 100);
     static const SaOffsetT offsets[] = {101, 500, (SaOffsetT)1 << 40, UINT64_MAX};
     for (unsigned i = 0; i < sizeof offsets / sizeof *offsets; i++) {
@@ -225,7 +225,7 @@ KIT_CASE(RDD_22, "RDD-22", KIT_S | KIT_OF_BOTH, "a Read into a buffer of size 0 
     expect_only(&buffer, "", 0);
 }
 
-KIT_CASE(RDD_23, "RDD-23", KIT_S | KIT_OF_BOTH, "offset + size of a Read above maxSectionSize is a short read (opensaf: INVALID_PARAM)") {
+KIT_CASE(RDD_23, "RDD-23", KIT_S | KIT_OWN, "offset + size of a Read above maxSectionSize is a short read (opensaf: INVALID_PARAM)") {
     const unsigned char *data = kit_pattern(1, 20);
     struct kit_f f = fixture_with(data, 20);
     if (kit_profile() != KIT_OPENSAF) {

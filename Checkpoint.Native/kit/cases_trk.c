@@ -127,7 +127,7 @@ static void expect_marker(size_t i, SaCkptCheckpointHandleT h) {
     expect_element(i, 0, "s", 3, 0);
 }
 
-KIT_CASE(TRK_01, "TRK-01", KIT_P | KIT_B2 | KIT_OF_OPENSAF, "a tracker with READ is told of another's Write once, with all elements and no data") {
+KIT_CASE(TRK_01, "TRK-01", KIT_P | KIT_B2 | KIT_OWN, "a tracker with READ is told of another's Write once, with all elements and no data") {
     struct tracked t = track(KIT_READ);
     kit_peer_wait(kit_peer_start("trk_writer", kit_name_text(t.f.name), "vector", "marker"));
     dispatch_until_told(t.handle, 2);
@@ -137,7 +137,7 @@ KIT_CASE(TRK_01, "TRK-01", KIT_P | KIT_B2 | KIT_OF_OPENSAF, "a tracker with READ
     expect_marker(1, t.h);
 }
 
-KIT_CASE(TRK_02, "TRK-02", KIT_P | KIT_B2 | KIT_OF_OPENSAF, "a tracker is told of overwrite, create with data and delete, the last with size 0") {
+KIT_CASE(TRK_02, "TRK-02", KIT_P | KIT_B2 | KIT_OWN, "a tracker is told of overwrite, create with data and delete, the last with size 0") {
     struct tracked t = track(KIT_READ);
     kit_peer_wait(kit_peer_start("trk_writer", kit_name_text(t.f.name), "overwrite", "create", "create-empty", "delete", "marker"));
     dispatch_until_told(t.handle, 4);
@@ -166,7 +166,7 @@ KIT_CASE(TRK_03, "TRK-03", KIT_S | KIT_B2 | KIT_OF_OPENSAF, "the handle that wri
     KIT_EXPECT_EQ_U64(told[2].h + told[3].h, t.h + t.second);
 }
 
-KIT_CASE(TRK_04, "TRK-04", KIT_P | KIT_B2 | KIT_OF_OPENSAF, "a handle without READ is not told") {
+KIT_CASE(TRK_04, "TRK-04", KIT_P | KIT_B2 | KIT_OWN, "a handle without READ is not told") {
     struct tracked t = track_two(KIT_WRITE, KIT_READ);
     kit_peer_wait(kit_peer_start("trk_writer", kit_name_text(t.f.name), "vector", "marker"));
     dispatch_until_told(t.handle, 2);

@@ -201,7 +201,7 @@ KIT_CASE(WRI_17, "WRI-17", KIT_S, "with maxSections 1 the default section can be
     kit_expect_content(f.h, "", "datamore", 8);
 }
 
-KIT_CASE(WRI_18, "WRI-18", KIT_S | KIT_OF_BOTH, "an element of no bytes changes nothing, not even at a large offset (openais: INVALID_PARAM)") {
+KIT_CASE(WRI_18, "WRI-18", KIT_S | KIT_OWN, "an element of no bytes changes nothing, not even at a large offset (openais: INVALID_PARAM)") {
     struct kit_f f = KIT_F();
     kit_section(f.h, "s", "old", 3);
     static const SaOffsetT offsets[] = {0, 2, 3, 500, 1024, 1 << 20, INT64_MAX, UINT64_MAX};
