@@ -1,6 +1,9 @@
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
+using Checkpoint.Redis;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Cluster;
+using Checkpoint.Tests.Processes;
 using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
@@ -115,6 +118,31 @@ public sealed class RedisMemoryTests : IDisposable
 
         await Eventually.TrueAsync("the cache is within its limit", () => Task.FromResult(Used <= Limit / 4));
         Assert.InRange(Used, Limit / 4 * 0.9, Limit / 4);
+    }
+
+    [Fact(DisplayName = "A host that is slow to evict stops when the others have brought the cache within its limit")]
+    public async Task Slow_eviction()
+    {
+        var cache = _cluster.Content.FindOrCreate(new("zero"), RedisKeys.Attributes);
+        var keys = Enumerable.Range(0, 900).Select(key => new SectionId($"k{key}")).ToList();
+        keys.ForEach(key => cache.Put(key, new byte[1000]));
+        var host = _cluster.Hosts[0];
+        var grant = RedisGrant.Parse("write:zero");
+        var guard = new MemoryGuard(grant, host, () => new("zero", Limit / 4, IsCache: true), HostUnderTest.Patience);
+        using var handle = await DatabaseHandle.OpenAsync(grant, host, HostUnderTest.Patience);
+        TaskCompletionSource arrival = new();
+        host.CommitDelay = arrival.Task;
+        var trimming = guard.TrimAsync(handle);
+        await Eventually.TrueAsync("the host evicts", () => Task.FromResult(!host.Commits.IsEmpty));
+
+        // The other hosts evict the same keys first, and then all that is still too much.
+        foreach (var key in host.Commits.Single().Conditions.Select(condition => condition.Id).Concat(keys).TakeWhile(_ => Used > Limit / 4))
+            cache.Execute(new SessionProtocol.Change(0, new ContentOp.DeleteSection(key)));
+        var used = Used;
+        arrival.SetResult();
+        await trimming;
+
+        Assert.Equal(used, Used);
     }
 
     [Theory(DisplayName = "A collection that has filled its database frees memory for other keys when 70% of it are removed")]

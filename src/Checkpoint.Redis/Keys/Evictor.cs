@@ -24,13 +24,15 @@ internal sealed class Evictor(IRedisHost host, TimeSpan timeout)
 
     public long Evicted { get; private set; }
 
+    /// <param name="missing">Given the bytes that this call has freed, how many it should still free. It is asked before each deletion.</param>
     /// <returns>False if all keys were evicted that are not spared, and that was not enough.</returns>
-    public async Task<bool> EvictAsync(DatabaseHandle handle, HashSet<SectionId> spared, long bytes)
+    public async Task<bool> EvictAsync(DatabaseHandle handle, HashSet<SectionId> spared, Func<long, long> missing)
     {
+        var freed = 0L;
         var began = host.Clock.GetTimestamp();
         if (_sampled != handle.Incarnation)
             _oldest.Clear();
-        while (bytes > 0)
+        while (missing(freed) > 0)
         {
             if (host.Clock.GetElapsedTime(began) > timeout)
                 throw new HostException(AisStatus.TryAgain, Reply.Error.TryAgain("no keys could be evicted in time"));
@@ -38,7 +40,7 @@ internal sealed class Evictor(IRedisHost host, TimeSpan timeout)
                 await SampleAsync(handle, spared);
             if (_oldest.Count == 0)
                 return false;
-            bytes -= await DeleteAsync(handle, Take(handle, spared, bytes));
+            freed += await DeleteAsync(handle, Take(handle, spared, missing(freed)));
         }
 
         return true;

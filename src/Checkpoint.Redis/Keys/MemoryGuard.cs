@@ -45,7 +45,8 @@ internal sealed class MemoryGuard(RedisGrant grant, IRedisHost host, Func<Databa
         if (limit.IsCache && keys.FootprintAfter <= limit.MaxBytes)
         {
             var spared = transaction.Conditions.Select(condition => condition.Id).ToHashSet();
-            await _forCommits.EvictAsync(handle, spared, needed + Math.Min(limit.MaxBytes / SlackDivisor, SlackMaxBytes));
+            var wanted = needed + Math.Min(limit.MaxBytes / SlackDivisor, SlackMaxBytes);
+            await _forCommits.EvictAsync(handle, spared, freed => wanted - freed);
         }
         else if (await ReplacedBytesAsync(handle, transaction) < needed)
         {
@@ -57,8 +58,14 @@ internal sealed class MemoryGuard(RedisGrant grant, IRedisHost host, Func<Databa
     public async Task TrimAsync(DatabaseHandle handle)
     {
         var hasKeys = true;
-        while (hasKeys && Excess is > 0 and var excess)
-            hasKeys = await _forTrimming.EvictAsync(handle, [], Math.Clamp(excess / TrimDivisor, 1, TrimStepMaxBytes));
+        while (hasKeys && Excess > 0)
+            hasKeys = await _forTrimming.EvictAsync(handle, [], freed => freed > 0 ? 0 : TrimStep());
+    }
+
+    private long TrimStep()
+    {
+        var excess = Excess;
+        return excess > 0 ? Math.Clamp(excess / TrimDivisor, 1, TrimStepMaxBytes) : 0;
     }
 
     private static SectionId? ReplacedIdOf(ContentOp change) => change switch
