@@ -244,15 +244,6 @@ KIT_CASE(ABI_14, "ABI-14", KIT_S | KIT_OWN, "exit() with calls on their way and 
 
 /* --- budgets, ours: the best of 20 Initialize within 50 ms; 50 more handles cost at most 256 KiB and one thread each */
 
-static long resident_kib(void) {
-    long pages = 0, resident = 0;
-    FILE *file = fopen("/proc/self/statm", "r");
-    if (file == NULL || fscanf(file, "%ld %ld", &pages, &resident) != 2)
-        kit_error("/proc/self/statm cannot be read");
-    fclose(file);
-    return resident * (sysconf(_SC_PAGESIZE) / 1024);
-}
-
 #define HANDLES 50
 
 KIT_CASE(ABI_15, "ABI-15", KIT_S | KIT_OWN, "Initialize takes at most 50 ms, and a library handle at most 256 KiB of memory and one thread") {
@@ -266,11 +257,11 @@ KIT_CASE(ABI_15, "ABI-15", KIT_S | KIT_OWN, "Initialize takes at most 50 ms, and
     }
     KIT_TRUE(best <= INT64_C(50000000) * kit_patience(), "the best of 20 within 50 ms, not %ld ms", KIT_MS(best));
     SaCkptHandleT handles[HANDLES];
-    long before = resident_kib();
+    long before = kit_resident_kib(getpid());
     unsigned threads = kit_running_threads();
     for (int i = 0; i < HANDLES; i++)
         handles[i] = kit_initialize();
-    long grown = resident_kib() - before;
+    long grown = kit_resident_kib(getpid()) - before;
     KIT_TRUE(grown <= HANDLES * 256L * kit_patience(), "at most %ld KiB for %d handles, not %ld", HANDLES * 256L, HANDLES, grown);
     KIT_TRUE(kit_running_threads() <= threads + HANDLES, "at most one thread a handle, not %u for %d", kit_running_threads() - threads, HANDLES);
     for (int i = 0; i < HANDLES; i++)

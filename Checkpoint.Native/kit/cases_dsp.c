@@ -364,16 +364,15 @@ KIT_CASE(DSP_24, "DSP-24", KIT_S, "three threads in Dispatch(BLOCKING) run 30 ca
     expect_each_once(30);
 }
 
-static struct kit_event second_ran = KIT_EVENT_INIT;
-static atomic_bool first_taken, overlapped;
+static atomic_bool first_taken, second_ran, overlapped;
 
 /* Whichever comes first waits for the other one. */
 static void wait_for_other(const struct kit_callback *callback) {
     (void)callback;
     if (atomic_exchange(&first_taken, true))
-        kit_event_set(&second_ran);
+        atomic_store(&second_ran, true);
     else
-        atomic_store(&overlapped, kit_event_wait(&second_ran, RETURNS_MS));
+        atomic_store(&overlapped, KIT_WAIT(atomic_load(&second_ran), RETURNS_MS));
 }
 
 KIT_CASE(DSP_25, "DSP-25", KIT_S | KIT_OWN, "callbacks in two dispatching threads may overlap: the first may wait for the second") {
@@ -391,7 +390,7 @@ KIT_CASE(DSP_25, "DSP-25", KIT_S | KIT_OWN, "callbacks in two dispatching thread
     kit_callbacks_clear();
     atomic_store(&first_taken, false);
     atomic_store(&overlapped, false);
-    second_ran.set = false;
+    atomic_store(&second_ran, false);
     handle = kit_initialize();
     make_pending(handle, 2, 200);
     struct dispatching what = {handle, kit_fd(handle), 2};

@@ -25,10 +25,7 @@ static void expect_expiry_at(SaCkptCheckpointHandleT h, const char *id, SaTimeT 
 }
 
 static SaTimeT shown_expiration(SaCkptCheckpointHandleT h, const char *id) {
-    struct k_walk walk = k_walk_all(h, SA_CKPT_SECTIONS_ANY, 0);
-    const struct k_section *section = k_walk_find(&walk, id);
-    KIT_TRUE(section != NULL, "section \"%s\" in the iteration", id);
-    return section->expiration;
+    return k_descriptor_of(h, id).expiration;
 }
 
 KIT_CASE(EXP_01, "EXP-01", KIT_S | KIT_T, "a section is there until its expiration time and deleted then") {

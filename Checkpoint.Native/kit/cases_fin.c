@@ -1,9 +1,8 @@
 /* Finalize (ais-ckpt 5.2). */
 #include <errno.h>
-#include <stdlib.h>
 #include <sys/select.h>
 
-#include "kit.h"
+#include "sections.h"
 
 /* A process that ended is noticed within this time (ais-ckpt 5.10). */
 #define NOTICED_MS 2000
@@ -28,33 +27,7 @@ KIT_CASE(FIN_04, "FIN-04", KIT_S, "after Finalize every call on its checkpoint h
     struct kit_f f = KIT_F();
     kit_section(f.h, "s", "x", 1);
     KIT_OK(K.Finalize(f.handle));
-
-    char byte = 'x';
-    struct kit_status status;
-    SaCkptSectionIdT id = kit_id("s");
-    SaCkptSectionCreationAttributesT create = {&id, SA_TIME_END};
-    SaCkptIOVectorElementT element = kit_element("s", &byte, 1, 0);
-    SaCkptSectionIterationHandleT it = 0;
-    SaUint32T index = 0;
-    KIT_EXPECT(K.CheckpointClose(f.h), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.CheckpointRetentionDurationSet(f.h, SA_TIME_ONE_SECOND), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.ActiveReplicaSet(f.h), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(k_status_get(f.h, &status), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(k_section_create(f.h, &create, &byte, 1), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.SectionDelete(f.h, &id), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.SectionExpirationTimeSet(f.h, &id, SA_TIME_END), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.SectionIterationInitialize(f.h, SA_CKPT_SECTIONS_ANY, 0, &it), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.CheckpointWrite(f.h, &element, 1, &index), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.SectionOverwrite(f.h, &id, &byte, 1), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.CheckpointRead(f.h, &element, 1, &index), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.CheckpointSynchronize(f.h, SA_TIME_ONE_SECOND), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.CheckpointSynchronizeAsync(f.h, 1), SA_AIS_ERR_BAD_HANDLE);
-    if (kit_is_so3())
-        return;
-    SaUint8T *freed = malloc(1);
-    KIT_EXPECT(K.SectionIdFree(f.h, freed), SA_AIS_ERR_BAD_HANDLE);
-    KIT_EXPECT(K.IOVectorElementDataFree(f.h, freed), SA_AIS_ERR_BAD_HANDLE);
-    free(freed); /* Refused calls have freed nothing. */
+    k_expect_every_call(f.h, SA_AIS_ERR_BAD_HANDLE);
 }
 
 KIT_CASE(FIN_05, "FIN-05", KIT_S, "Finalize ends the iterations of its checkpoint handles") {

@@ -105,13 +105,6 @@ KIT_CASE(ITR_18, "ITR-18", KIT_S, "two iterations on one handle are independent"
     expect_all_ten(&second);
 }
 
-static struct k_section descriptor_of(SaCkptCheckpointHandleT h, const char *id) {
-    struct k_walk walk = k_walk_all(h, SA_CKPT_SECTIONS_ANY, 0);
-    const struct k_section *section = k_walk_find(&walk, id);
-    KIT_TRUE(section != NULL, "section \"%s\" in the iteration", id);
-    return *section;
-}
-
 /* Between these two moments, in nanoseconds since 1970; a service that counts in seconds or milliseconds is far off. */
 static void expect_time(SaTimeT seen, SaTimeT from, SaTimeT to) {
     if (seen < from - SA_TIME_ONE_SECOND || seen > to + SA_TIME_ONE_SECOND)
@@ -124,14 +117,14 @@ KIT_CASE(ITR_19, "ITR-19", KIT_S, "sectionSize and lastUpdate follow each change
     SaCkptSectionIdT id = kit_id("s");
     SaTimeT from = kit_now();
     kit_section(f.h, "s", "data", 4);
-    struct k_section created = descriptor_of(f.h, "s");
+    struct k_section created = k_descriptor_of(f.h, "s");
     KIT_EXPECT_EQ_U64(created.size, 4);
     expect_time(created.last_update, from, kit_now());
 
     kit_sleep_ms(30);
     from = kit_now();
     kit_write(f.h, "s", "more", 4, 100);
-    struct k_section written = descriptor_of(f.h, "s");
+    struct k_section written = k_descriptor_of(f.h, "s");
     KIT_EXPECT_EQ_U64(written.size, 104);
     expect_time(written.last_update, from, kit_now());
     KIT_TRUE(written.last_update > created.last_update, "a lastUpdate after the one of the creation");
@@ -139,7 +132,7 @@ KIT_CASE(ITR_19, "ITR-19", KIT_S, "sectionSize and lastUpdate follow each change
     kit_sleep_ms(30);
     from = kit_now();
     KIT_OK(K.SectionOverwrite(f.h, &id, "x", 1));
-    struct k_section overwritten = descriptor_of(f.h, "s");
+    struct k_section overwritten = k_descriptor_of(f.h, "s");
     KIT_EXPECT_EQ_U64(overwritten.size, 1);
     expect_time(overwritten.last_update, from, kit_now());
     KIT_TRUE(overwritten.last_update > written.last_update, "a lastUpdate after the one of the write");

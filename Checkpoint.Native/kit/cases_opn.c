@@ -274,21 +274,16 @@ KIT_CASE(OPN_35, "OPN-35", KIT_S, "maxSections 0 is refused with INVALID_PARAM")
 
 #define OPENS 1000
 
-static int compare_handles(const void *left, const void *right) {
-    SaCkptCheckpointHandleT a = *(const SaCkptCheckpointHandleT *)left, b = *(const SaCkptCheckpointHandleT *)right;
-    return (a > b) - (a < b);
-}
-
 KIT_CASE_WITHIN(OPN_36, "OPN-36", KIT_S, 120, "1000 opens give 1000 handles; the checkpoint lives until the last of them is closed") {
     struct kit_f f = KIT_F(.attributes.retentionDuration = 0);
     kit_section(f.h, "s", "kept", 4);
-    SaCkptCheckpointHandleT opened[OPENS], sorted[OPENS];
+    SaCkptCheckpointHandleT opened[OPENS];
     for (int i = 0; i < OPENS; i++)
         opened[i] = kit_open(f.handle, f.name, KIT_READ);
-    memcpy(sorted, opened, sizeof sorted);
-    qsort(sorted, OPENS, sizeof sorted[0], compare_handles);
-    for (int i = 1; i < OPENS; i++)
-        KIT_TRUE(sorted[i - 1] != sorted[i], "different handles (two are 0x%llx)", (unsigned long long)sorted[i]);
+    for (int i = 0; i < OPENS; i++)
+        for (int j = 0; j < i; j++)
+            if (opened[i] == opened[j])
+                kit_fail("different handles", "two are 0x%llx", (unsigned long long)opened[i]);
     KIT_OK(K.CheckpointClose(f.h));
     for (int i = 0; i < OPENS - 1; i++)
         KIT_OK(K.CheckpointClose(opened[i]));

@@ -191,6 +191,8 @@ static void expect_usable(SaCkptHandleT handle, size_t length) {
 }
 
 KIT_CASE(OPN_47, "OPN-47", KIT_S | KIT_B2 | KIT_OWN, "names of 257 to 2048 bytes, lent, only in profile opensaf and when SA_ENABLE_EXTENDED_NAMES=1; longer ones are TOO_BIG") {
+    if (K.saAisNameLend == NULL || K.saAisNameBorrow == NULL)
+        kit_not_applicable("the library has no saAisNameLend and saAisNameBorrow");
     unsetenv("SA_ENABLE_EXTENDED_NAMES");
     SaCkptHandleT handle = kit_initialize();
     expect_usable(handle, 100); /* A short one is a plain name. */

@@ -75,13 +75,13 @@ KIT_CASE(PRC_17, "PRC-17", KIT_S | KIT_OWN, "a thread cancelled inside Open, Wri
     KIT_OK(K.Finalize(f.handle));
 }
 
-static struct kit_event sleeping = KIT_EVENT_INIT;
+static atomic_bool sleeping;
 
 /* The first callback never returns by itself. */
 static void sleep_in_first(const struct kit_callback *callback) {
     if (callback->invocation != 1)
         return;
-    kit_event_set(&sleeping);
+    atomic_store(&sleeping, true);
     for (;;)
         kit_sleep_ms(1000);
 }
@@ -105,7 +105,7 @@ KIT_CASE(PRC_18, "PRC-18", KIT_S | KIT_OWN, "threads cancelled while idle in BLO
     for (int i = 1; i < 3; i++)
         threads[i] = kit_thread_start(block, &f.handle);
     KIT_OK(K.CheckpointOpenAsync(f.handle, 1, f.name, NULL, KIT_READ));
-    KIT_TRUE(kit_event_wait(&sleeping, 5000), "one of two threads in the callback");
+    KIT_TRUE(KIT_WAIT(atomic_load(&sleeping), 5000), "one of two threads in the callback");
     int asleep = pthread_equal(kit_callback_at(0).thread, kit_thread_id(threads[1])) ? 1 : 2;
     pthread_cancel(kit_thread_id(threads[asleep]));
     KIT_TRUE(kit_thread_join(threads[asleep], 5000) == PTHREAD_CANCELED, "the thread in the callback ended by the cancellation");

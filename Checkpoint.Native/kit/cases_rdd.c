@@ -169,9 +169,7 @@ KIT_CASE_WITHIN(RDD_17, "RDD-17", KIT_S | KIT_OWN, 40, "1000 sections of 1 KB ar
     struct kit_f f = KIT_F(.attributes.maxSections = MANY, .attributes.checkpointSize = MANY * 1024);
     static char ids[MANY][16];
     static SaCkptIOVectorElementT elements[MANY];
-    unsigned char *bytes = malloc((size_t)MANY * 1024);
-    if (bytes == NULL)
-        kit_error("no memory");
+    unsigned char *bytes = kit_keep((size_t)MANY * 1024);
     for (unsigned i = 0; i < MANY; i++) {
         snprintf(ids[i], sizeof ids[i], "s%u", i);
         kit_section(f.h, ids[i], kit_pattern(i, 1024), 1024);
@@ -180,7 +178,6 @@ KIT_CASE_WITHIN(RDD_17, "RDD-17", KIT_S | KIT_OWN, 40, "1000 sections of 1 KB ar
     KIT_OK(K.CheckpointRead(f.h, elements, MANY, NULL));
     for (unsigned i = 0; i < MANY; i++)
         KIT_EXPECT_BYTES(bytes + (size_t)i * 1024, elements[i].readSize, kit_pattern(i, 1024), 1024);
-    free(bytes);
 }
 
 static void *overwrite_often(void *given) {

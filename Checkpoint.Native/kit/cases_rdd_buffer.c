@@ -61,14 +61,9 @@ KIT_CASE(RDD_09, "RDD-09", KIT_S | KIT_OF_OPENSAF, "without a buffer an empty se
 extern size_t __sanitizer_get_current_allocated_bytes(void) __attribute__((weak));
 
 static long memory_kib(void) {
-    long pages = 0, resident = 0;
     if (__sanitizer_get_current_allocated_bytes != NULL)
         return (long)(__sanitizer_get_current_allocated_bytes() / 1024);
-    FILE *file = fopen("/proc/self/statm", "r");
-    if (file == NULL || fscanf(file, "%ld %ld", &pages, &resident) != 2)
-        kit_error("/proc/self/statm cannot be read");
-    fclose(file);
-    return resident * (sysconf(_SC_PAGESIZE) / 1024);
+    return kit_resident_kib(getpid());
 }
 
 /* The process may not have grown by more than this since. */

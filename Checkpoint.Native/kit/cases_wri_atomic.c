@@ -2,7 +2,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
-#include "kit.h"
+#include "sections.h"
 
 #define CHUNK 256
 
@@ -112,10 +112,8 @@ static const char *const part_ids[PARTS] = {"p0", "p1", "p2", "p3"};
 /* argv: name. One large vector after the other, until it is killed. */
 KIT_ROLE(wri_streamer) {
     SaCkptCheckpointHandleT h = kit_open(kit_initialize(), kit_name_from(argv[0]), KIT_WRITE);
-    unsigned char *bytes = malloc(PART_BYTES);
+    unsigned char *bytes = kit_keep(PART_BYTES);
     SaCkptIOVectorElementT elements[PARTS];
-    if (bytes == NULL)
-        kit_error("no memory");
     for (int i = 0; i < PARTS; i++)
         elements[i] = kit_element(part_ids[i], bytes, PART_BYTES, 0);
     for (uint32_t k = 1;; k++) {
@@ -143,9 +141,7 @@ static void kill_a_writer(const struct kit_f *f, int round) {
 
 static void expect_whole_writes(SaCkptCheckpointCreationFlagsT kind) {
     struct kit_f f = fixture_of_parts(kind);
-    unsigned char *bytes = malloc((size_t)PARTS * PART_BYTES);
-    if (bytes == NULL)
-        kit_error("no memory");
+    unsigned char *bytes = kit_keep((size_t)PARTS * PART_BYTES);
     for (int round = 0; round < 4; round++) {
         kill_a_writer(&f, round);
         SaCkptIOVectorElementT elements[PARTS];
@@ -156,7 +152,6 @@ static void expect_whole_writes(SaCkptCheckpointCreationFlagsT kind) {
             KIT_EXPECT_EQ_U64(elements[i].readSize, PART_BYTES);
         stamp_of(bytes, (size_t)PARTS * PART_BYTES, "all sections together");
     }
-    free(bytes);
 }
 
 KIT_CASE(WRI_25, "WRI-25", KIT_P, "of the Writes of a killed writer each is there as a whole or not at all, sync or async") {
@@ -166,23 +161,15 @@ KIT_CASE(WRI_25, "WRI-25", KIT_P, "of the Writes of a killed writer each is ther
 
 /* The state of a section as iteration tells it; 0: not there. */
 static int state_of(SaCkptCheckpointHandleT h, const char *id, SaCkptSectionsChosenT chosen) {
-    SaCkptSectionIterationHandleT it = 0;
-    SaCkptSectionDescriptorT section;
-    int state = 0;
-    KIT_OK(K.SectionIterationInitialize(h, chosen, 0, &it));
-    while (KIT_EXPECT_ANY(K.SectionIterationNext(it, &section), SA_AIS_OK, SA_AIS_ERR_NO_SECTIONS) == SA_AIS_OK)
-        if (section.sectionId.idLen == strlen(id) && memcmp(section.sectionId.id, id, strlen(id)) == 0)
-            state = (int)section.sectionState;
-    KIT_OK(K.SectionIterationFinalize(it));
-    return state;
+    struct k_walk walk = k_walk_all(h, chosen, 0);
+    const struct k_section *section = k_walk_find(&walk, id);
+    return section != NULL ? (int)section->state : 0;
 }
 
 KIT_CASE(WRI_26, "WRI-26", KIT_P, "weak: after a writer was killed a section is VALID, or CORRUPTED until an Overwrite heals it") {
     struct kit_f f = fixture_of_parts(KIT_WEAK);
     kit_needs("WRI-25"); /* It shows whether the service survives such a kill. */
-    unsigned char *bytes = malloc(PART_BYTES);
-    if (bytes == NULL)
-        kit_error("no memory");
+    unsigned char *bytes = kit_keep(PART_BYTES);
     for (int round = 0; round < 3; round++) {
         kill_a_writer(&f, round);
         kit_sleep_ms(100); /* Its last Write may still be on its way, and would undo what heals. */
@@ -198,7 +185,6 @@ KIT_CASE(WRI_26, "WRI-26", KIT_P, "weak: after a writer was killed a section is 
             KIT_EXPECT_EQ_I64(state_of(f.h, part_ids[i], SA_CKPT_SECTIONS_ANY), SA_CKPT_SECTION_VALID);
         }
     }
-    free(bytes);
 }
 
 KIT_CASE(WRI_27, "WRI-27", KIT_S, "what one handle has written another reads at once, for all six kinds") {

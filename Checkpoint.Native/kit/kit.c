@@ -89,24 +89,17 @@ void kit_end(enum kit_outcome outcome, int exit_code) {
     _exit(exit_code);
 }
 
-static void say_where(const char *file, int line, const char *text) {
-    const char *base = file != NULL ? strrchr(file, '/') : NULL;
-    const char *role = kit_peer_role != NULL ? kit_peer_role : "";
-    if (file == NULL)
-        snprintf(kit_report->where, sizeof kit_report->where, "%s%s", kit_peer_role != NULL ? "in peer " : "", role);
-    else
-        snprintf(kit_report->where, sizeof kit_report->where, "%s:%d%s%s: %s", base != NULL ? base + 1 : file, line,
-                 kit_peer_role != NULL ? " in peer " : "", role, text);
-}
-
-__attribute__((noreturn, format(printf, 5, 0))) static void end_with(enum kit_outcome outcome, const char *file, int line, const char *expected,
-                                                                     const char *seen, va_list arguments) {
+__attribute__((noreturn, format(printf, 4, 0))) static void end_with(enum kit_outcome outcome, const char *where, const char *expected, const char *seen,
+                                                                     va_list arguments) {
     /* Written to one side first: only the claimer may touch the report. */
     char text[KIT_REPORT_TEXT];
     vsnprintf(text, sizeof text, seen, arguments);
     if (!claim())
         yield_to_claimer();
-    say_where(file, line, "");
+    if (kit_peer_role != NULL)
+        snprintf(kit_report->where, sizeof kit_report->where, "in peer %s %s", kit_peer_role, where);
+    else
+        snprintf(kit_report->where, sizeof kit_report->where, "%s", where);
     snprintf(kit_report->expected, sizeof kit_report->expected, "%s", expected);
     snprintf(kit_report->seen, sizeof kit_report->seen, "%s", text);
     kit_report->outcome = outcome;
@@ -117,13 +110,13 @@ __attribute__((noreturn, format(printf, 5, 0))) static void end_with(enum kit_ou
 void kit_not_applicable(const char *format, ...) {
     va_list arguments;
     va_start(arguments, format);
-    end_with(KIT_NOT_APPLICABLE, NULL, 0, "", format, arguments);
+    end_with(KIT_NOT_APPLICABLE, "", "", format, arguments);
 }
 
 void kit_fail(const char *expected, const char *seen, ...) {
     va_list arguments;
     va_start(arguments, seen);
-    end_with(KIT_FAIL, NULL, 0, expected, seen, arguments);
+    end_with(KIT_FAIL, "", expected, seen, arguments);
 }
 
 const char *kit_needs(const char *id) {
@@ -140,30 +133,22 @@ void kit_blocked(const char *id, const char *format, ...) {
     va_list arguments;
     va_start(arguments, format);
     kit_needs(id);
-    end_with(KIT_BLOCKED, NULL, 0, "", format, arguments);
+    end_with(KIT_BLOCKED, "", "", format, arguments);
 }
 
 void kit_error(const char *format, ...) {
     va_list arguments;
     va_start(arguments, format);
-    end_with(KIT_ERROR, NULL, 0, "", format, arguments);
+    end_with(KIT_ERROR, "", "", format, arguments);
 }
 
 __attribute__((noreturn, format(printf, 5, 6))) static void fail_at(const char *file, int line, const char *text, const char *expected,
                                                                     const char *seen, ...) {
-    char told[KIT_REPORT_TEXT];
+    char where[KIT_STEP_TEXT];
+    snprintf(where, sizeof where, "%s:%d: %s", basename(file), line, text);
     va_list arguments;
     va_start(arguments, seen);
-    vsnprintf(told, sizeof told, seen, arguments);
-    va_end(arguments);
-    if (!claim())
-        yield_to_claimer();
-    say_where(file, line, text);
-    snprintf(kit_report->expected, sizeof kit_report->expected, "%s", expected);
-    snprintf(kit_report->seen, sizeof kit_report->seen, "%s", told);
-    kit_report->outcome = KIT_FAIL;
-    fflush(NULL);
-    _exit(1);
+    end_with(KIT_FAIL, where, expected, seen, arguments);
 }
 
 /* --- steps */
@@ -241,22 +226,16 @@ bool kit_again(struct kit_retry *retry, SaAisErrorT code) {
 
 /* --- expectations */
 
-/* For the one that writes what was met; nobody waits for it. */
-static bool begin_met(void) {
-    return !kit_cleaning && !atomic_flag_test_and_set(&kit_report->met_is_written);
-}
-
-static void end_met(void) {
-    atomic_flag_clear(&kit_report->met_is_written);
-}
-
 /* Giving back at the end says little of what a case is about. */
 static bool gives_back(const char *text) {
     return strncmp(text, "K.Finalize(", 11) == 0 || strncmp(text, "K.CheckpointClose(", 18) == 0;
 }
 
 __attribute__((format(printf, 3, 4))) static void met(const char *text, const char *expected, const char *seen, ...) {
-    if ((gives_back(text) && kit_report->met_expected[0] != '\0') || !begin_met())
+    if (kit_cleaning || (gives_back(text) && kit_report->met_expected[0] != '\0'))
+        return;
+    bool is_taken = atomic_flag_test_and_set(&kit_report->met_is_written);
+    if (is_taken)
         return;
     va_list arguments;
     const char *prefix = call_prefix(&text);
@@ -264,7 +243,7 @@ __attribute__((format(printf, 3, 4))) static void met(const char *text, const ch
     va_start(arguments, seen);
     vsnprintf(kit_report->met_seen, sizeof kit_report->met_seen, seen, arguments);
     va_end(arguments);
-    end_met();
+    atomic_flag_clear(&kit_report->met_is_written);
 }
 
 void kit_expect_code(const char *file, int line, const char *text, SaAisErrorT seen, const SaAisErrorT *legal, size_t count) {

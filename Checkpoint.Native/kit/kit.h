@@ -95,10 +95,6 @@ void kit_register_role(struct kit_role *r);
     }                                                                                                                                    \
     struct kit_case
 
-/* Several nodes, and a test beside the kit tries it, whole or in part; its place in Checkpoint.Tests. */
-#define KIT_BESIDE(test) "not in the kit; our service is tested by " test " (Checkpoint.Tests)"
-#define KIT_PARTLY_BESIDE(test) "not in the kit; our service is tested in part by " test " (Checkpoint.Tests)"
-
 /* KIT_ROLE(name) { ... argc, argv ... }: what a peer process does; argv[0] is the first argument given to kit_peer_start. */
 #define KIT_ROLE(symbol)                                                                                                                 \
     static void role_##symbol(int argc, char **argv);                                                                                    \
@@ -342,15 +338,13 @@ const void *kit_pattern(unsigned seed, size_t size);
 
 /* --- the recorder of callbacks ---------------------------------------------------------------------------------------------------- */
 
-enum kit_callback_kind { KIT_OPENED = 1, KIT_SYNCHRONIZED, KIT_TRACKED };
+enum kit_callback_kind { KIT_OPENED = 1, KIT_SYNCHRONIZED };
 struct kit_callback {
     enum kit_callback_kind kind;
     SaInvocationT invocation;
     SaCkptCheckpointHandleT h;
     SaAisErrorT error;
     pthread_t thread;
-    int64_t at; /* kit_mono() */
-    SaUint32T elements;
 };
 /* Runs inside each callback after it was recorded, in the thread of Dispatch. Set it before callbacks can come. */
 extern void (*volatile kit_on_callback)(const struct kit_callback *callback);
@@ -372,7 +366,7 @@ SaTimeT kit_now(void);  /* since 1970, ns */
 int64_t kit_mono(void); /* monotonic, ns */
 void kit_sleep_ms(int ms);
 #define KIT_MS(ns) ((long)((ns) / 1000000))
-/* How many times longer the kit waits for what must come in the end: --slower. KIT_WAIT, joins, events, peers and retries know it. */
+/* How many times longer the kit waits for what must come in the end: --slower. KIT_WAIT, joins, peers and retries know it. */
 int kit_patience(void);
 /* How long after its time a timer may act. The standard gives no bound, so other vendors get more than we promise. */
 #define KIT_LATE_MS ((kit_is_ours() ? 1000 : 5000) * kit_patience())
@@ -393,16 +387,6 @@ bool kit_thread_done(const struct kit_thread *thread);
 void *kit_thread_join(struct kit_thread *thread, int ms);
 pthread_t kit_thread_id(const struct kit_thread *thread);
 
-/* Something that happens once; threads wait for it. */
-struct kit_event {
-    pthread_mutex_t mutex;
-    pthread_cond_t changed;
-    bool set;
-};
-#define KIT_EVENT_INIT {PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, false}
-void kit_event_set(struct kit_event *event);
-bool kit_event_wait(struct kit_event *event, int ms);
-
 /* --- memory, descriptors ---------------------------------------------------------------------------------------------------------- */
 
 /* Zeroed memory that lives as long as the process and is no leak. */
@@ -421,6 +405,7 @@ void kit_forbid(void *guarded);
 
 /* The resident memory of the local service in MiB, when it listens where CHECKPOINT_SOCKET says; else 0. */
 long kit_service_memory(void);
+long kit_resident_kib(pid_t pid);
 unsigned kit_open_descriptors(void);
 unsigned kit_running_threads(void);
 /* Waits until the process has no more descriptors and threads than these; fails the case after 2 s. */
@@ -433,7 +418,6 @@ struct kit_peer;
 #define kit_peer_start(role, ...) kit_peer_start_(role, (const char *const[]){__VA_ARGS__, NULL})
 #define kit_peer_start_plain(role) kit_peer_start_(role, (const char *const[]){NULL})
 struct kit_peer *kit_peer_start_(const char *role, const char *const *arguments);
-pid_t kit_peer_pid(const struct kit_peer *peer);
 /* Its next line; NULL when it ended. Fails the case after 10 s without one. The text is valid until the next call for this peer. */
 const char *kit_peer_line(struct kit_peer *peer);
 void kit_peer_expect_line(struct kit_peer *peer, const char *text);

@@ -113,6 +113,19 @@ void kit_expect_resources(unsigned descriptors, unsigned threads) {
     }
 }
 
+long kit_resident_kib(pid_t pid) {
+    char file[64];
+    snprintf(file, sizeof file, "/proc/%d/statm", (int)pid);
+    FILE *statm = fopen(file, "re");
+    long size = 0, resident = 0;
+    if (statm == NULL && pid != getpid())
+        return 0;
+    if (statm == NULL || fscanf(statm, "%ld %ld", &size, &resident) != 2)
+        kit_error("%s cannot be read", file);
+    fclose(statm);
+    return resident * (long)(page() / 1024);
+}
+
 long kit_service_memory(void) {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     struct ucred who = {0};
@@ -125,14 +138,5 @@ long kit_service_memory(void) {
     bool known = fd >= 0 && connect(fd, (struct sockaddr *)&address, sizeof address) == 0 && getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &who, &length) == 0;
     if (fd >= 0)
         close(fd);
-    char file[64];
-    snprintf(file, sizeof file, "/proc/%d/statm", (int)who.pid);
-    FILE *statm = known ? fopen(file, "re") : NULL;
-    long size = 0, resident = 0;
-    if (statm == NULL)
-        return 0;
-    if (fscanf(statm, "%ld %ld", &size, &resident) != 2)
-        resident = 0;
-    fclose(statm);
-    return resident * (sysconf(_SC_PAGESIZE) / 1024) / 1024;
+    return known ? kit_resident_kib(who.pid) / 1024 : 0;
 }

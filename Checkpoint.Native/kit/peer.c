@@ -1,7 +1,6 @@
 /* Peer processes of a case, and the commands that make faults. */
 #include <errno.h>
 #include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "command.h"
 #include "kit.h"
 #include "report.h"
 
@@ -21,8 +21,6 @@
 
 struct lines {
     int fd;
-    size_t used;
-    char buffer[LINE_MAX_BYTES];
     char line[LINE_MAX_BYTES];
 };
 
@@ -33,41 +31,22 @@ struct kit_peer {
     const char *role;
 };
 
-/* Takes the first whole line out of the buffer. */
-static bool take_line(struct lines *lines) {
-    char *end = memchr(lines->buffer, '\n', lines->used);
-    if (end == NULL)
-        return false;
-    size_t length = (size_t)(end - lines->buffer);
-    memcpy(lines->line, lines->buffer, length);
-    lines->line[length] = '\0';
-    lines->used -= length + 1;
-    memmove(lines->buffer, end + 1, lines->used);
-    return true;
-}
-
 enum read_result { LINE_READ, LINE_END, LINE_LATE };
 
+/* The lines are few and short, so it reads byte by byte and needs no buffer. A negative limit is none. */
 static enum read_result read_line(struct lines *lines, int ms) {
-    int64_t until = kit_mono() + (int64_t)ms * 1000000;
-    while (!take_line(lines)) {
-        struct pollfd waiting = {lines->fd, POLLIN, 0};
-        int64_t left = (until - kit_mono()) / 1000000;
-        if (ms >= 0 && left <= 0)
+    for (char *at = lines->line; at < lines->line + sizeof lines->line; at++) {
+        if (ms >= 0 && !kit_poll_fd((SaSelectionObjectT)lines->fd, ms))
             return LINE_LATE;
-        int ready = poll(&waiting, 1, ms < 0 ? -1 : (int)left);
-        if (ready <= 0)
-            continue;
-        if (lines->used == sizeof lines->buffer)
-            kit_error("a line of more than %d bytes", LINE_MAX_BYTES);
-        ssize_t got = read(lines->fd, lines->buffer + lines->used, sizeof lines->buffer - lines->used);
-        if (got < 0 && errno == EINTR)
-            continue;
+        ssize_t got = TEMP_FAILURE_RETRY(read(lines->fd, at, 1));
         if (got <= 0)
             return LINE_END;
-        lines->used += (size_t)got;
+        if (*at == '\n') {
+            *at = '\0';
+            return LINE_READ;
+        }
     }
-    return LINE_READ;
+    kit_error("a line of more than %d bytes", LINE_MAX_BYTES);
 }
 
 static bool write_line(int fd, const char *format, va_list arguments) {
@@ -108,26 +87,18 @@ struct kit_peer *kit_peer_start_(const char *role, const char *const *arguments)
     if (peer->pid < 0)
         kit_error("fork: %s", strerror(errno));
     if (peer->pid == 0) {
-        union {
-            const char **in;
-            char **out; /* execv takes no const, but changes nothing */
-        } words = {command};
         prctl(PR_SET_PDEATHSIG, SIGKILL);
         if (getppid() != starter)
             _exit(127);
         fcntl(kit_report_fd, F_SETFD, 0);
         fcntl(ends[1], F_SETFD, 0);
-        execv(kit_program, words.out);
+        execv(kit_program, (char *const *)command);
         _exit(127);
     }
     close(ends[1]);
     peer->from.fd = ends[0];
     kit_step("started peer %s (pid %d)", role, (int)peer->pid);
     return peer;
-}
-
-pid_t kit_peer_pid(const struct kit_peer *peer) {
-    return peer->pid;
 }
 
 const char *kit_peer_line(struct kit_peer *peer) {
@@ -237,23 +208,10 @@ static int run_command(const char *variable, const char *const *arguments) {
     const char *command = getenv(variable);
     if (command == NULL || *command == '\0')
         kit_not_applicable("%s is not set", variable);
-    union {
-        const char **in;
-        char **out;
-    } words;
     const char *list[PEER_ARGUMENTS_MAX] = {command};
     for (int i = 0; arguments[i] != NULL && i < PEER_ARGUMENTS_MAX - 2; i++)
         list[i + 1] = arguments[i];
-    words.in = list;
-    pid_t pid = fork();
-    if (pid == 0) {
-        execvp(command, words.out);
-        _exit(127);
-    }
-    int status = 0;
-    while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR)
-        continue;
-    return pid > 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    return kit_command_wait(kit_command_start(list, -1));
 }
 
 void kit_fault_(const char *const *arguments) {

@@ -1,4 +1,4 @@
-/* The recorder of callbacks, dispatching, threads and events. */
+/* The recorder of callbacks, dispatching and threads. */
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -12,21 +12,14 @@
 void (*volatile kit_on_callback)(const struct kit_callback *callback);
 
 static pthread_mutex_t callbacks_lock = PTHREAD_MUTEX_INITIALIZER;
-static struct kit_callback *callbacks;
-static size_t callbacks_count, callbacks_room;
+static struct kit_callback callbacks[65536];
+static size_t callbacks_count;
 
 static void add_callback(struct kit_callback callback) {
     callback.thread = pthread_self();
-    callback.at = kit_mono();
     pthread_mutex_lock(&callbacks_lock);
-    if (callbacks_count == callbacks_room) {
-        size_t room = callbacks_room == 0 ? 64 : 2 * callbacks_room;
-        struct kit_callback *grown = realloc(callbacks, room * sizeof *grown);
-        if (grown == NULL)
-            kit_error("no memory to record %zu callbacks", room);
-        callbacks = grown;
-        callbacks_room = room;
-    }
+    if (callbacks_count == sizeof callbacks / sizeof *callbacks)
+        kit_fail("one callback for each request", "%zu callbacks", callbacks_count);
     callbacks[callbacks_count++] = callback;
     pthread_mutex_unlock(&callbacks_lock);
     kit_step("callback: kind %d, invocation %llu, error %s", callback.kind, (unsigned long long)callback.invocation, kit_code_name(callback.error));
@@ -151,42 +144,13 @@ pthread_t kit_thread_id(const struct kit_thread *thread) {
     return thread->id;
 }
 
-static struct timespec after_ms(clockid_t clock, int ms) {
-    struct timespec t;
-    clock_gettime(clock, &t);
-    t.tv_sec += ms / 1000;
-    t.tv_nsec += (long)(ms % 1000) * 1000000;
-    if (t.tv_nsec >= 1000000000) {
-        t.tv_sec++;
-        t.tv_nsec -= 1000000000;
-    }
-    return t;
-}
-
 void *kit_thread_join(struct kit_thread *thread, int ms) {
-    struct timespec until = after_ms(CLOCK_REALTIME, ms * kit_patience());
+    SaTimeT end = kit_now() + ms * SA_TIME_ONE_MILLISECOND * kit_patience();
+    struct timespec until = {end / SA_TIME_ONE_SECOND, end % SA_TIME_ONE_SECOND};
     void *result = NULL;
     int failed = pthread_timedjoin_np(thread->id, &result, &until);
     if (failed != 0)
         kit_fail("the thread returns", "it has not within %d ms (%s)", ms, strerror(failed));
     free(thread);
     return result;
-}
-
-void kit_event_set(struct kit_event *event) {
-    pthread_mutex_lock(&event->mutex);
-    event->set = true;
-    pthread_cond_broadcast(&event->changed);
-    pthread_mutex_unlock(&event->mutex);
-}
-
-bool kit_event_wait(struct kit_event *event, int ms) {
-    struct timespec until = after_ms(CLOCK_REALTIME, ms * kit_patience());
-    pthread_mutex_lock(&event->mutex);
-    while (!event->set)
-        if (pthread_cond_timedwait(&event->changed, &event->mutex, &until) == ETIMEDOUT)
-            break;
-    bool set = event->set;
-    pthread_mutex_unlock(&event->mutex);
-    return set;
 }

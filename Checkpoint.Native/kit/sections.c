@@ -122,6 +122,13 @@ const struct k_section *k_walk_find(const struct k_walk *walk, const char *id) {
     return find(walk, id, strlen(id));
 }
 
+struct k_section k_descriptor_of(SaCkptCheckpointHandleT h, const char *id) {
+    struct k_walk walk = k_walk_all(h, SA_CKPT_SECTIONS_ANY, 0);
+    const struct k_section *section = k_walk_find(&walk, id);
+    KIT_TRUE(section != NULL, "section \"%s\" in the iteration", id);
+    return *section;
+}
+
 void k_walk_expect(const struct k_walk *walk, const char *ids) {
     size_t expected = 0;
     for (const char *at = ids; *at != '\0';) {
@@ -139,7 +146,7 @@ void k_walk_expect(const struct k_walk *walk, const char *ids) {
 
 /* --- calls for their codes */
 
-static void expect_section_calls(SaCkptCheckpointHandleT h, SaAisErrorT code) {
+static void expect_content_calls(SaCkptCheckpointHandleT h, SaAisErrorT code) {
     SaCkptSectionIdT id = kit_id("new");
     SaCkptSectionCreationAttributesT attributes = {&id, SA_TIME_END};
     SaCkptSectionIterationHandleT it = 0;
@@ -147,9 +154,7 @@ static void expect_section_calls(SaCkptCheckpointHandleT h, SaAisErrorT code) {
     KIT_EXPECT(K.SectionExpirationTimeSet(h, &id, SA_TIME_END), code);
     KIT_EXPECT(K.SectionDelete(h, &id), code);
     KIT_EXPECT(K.SectionIterationInitialize(h, SA_CKPT_SECTIONS_ANY, 0, &it), code);
-}
 
-static void expect_data_calls(SaCkptCheckpointHandleT h, SaAisErrorT code) {
     char buffer[8] = "data";
     SaCkptIOVectorElementT element = kit_element("s", buffer, 4, 0);
     SaUint32T index = 0;
@@ -172,8 +177,7 @@ static void expect_free_calls(SaCkptCheckpointHandleT h, SaAisErrorT code) {
 
 void k_expect_every_call(SaCkptCheckpointHandleT h, SaAisErrorT code) {
     struct kit_status status;
-    expect_section_calls(h, code);
-    expect_data_calls(h, code);
+    expect_content_calls(h, code);
     expect_free_calls(h, code);
     KIT_EXPECT(k_status_get(h, &status), code);
     KIT_EXPECT(K.ActiveReplicaSet(h), code);

@@ -44,6 +44,8 @@ void k_walk_rest(struct k_walk *walk);
 struct k_walk k_walk_all(SaCkptCheckpointHandleT h, SaCkptSectionsChosenT chosen, SaTimeT time);
 /* NULL when it did not come. */
 const struct k_section *k_walk_find(const struct k_walk *walk, const char *id);
+/* What an iteration over all sections shows of this one. */
+struct k_section k_descriptor_of(SaCkptCheckpointHandleT h, const char *id);
 /* Exactly these, given by their text ids with spaces between. */
 void k_walk_expect(const struct k_walk *walk, const char *ids);
 

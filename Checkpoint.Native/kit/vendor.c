@@ -45,17 +45,6 @@ static SaAisErrorT no_register(SaCkptHandleT handle, ncsCkptCkptArrivalCallback 
     return SA_AIS_ERR_NOT_SUPPORTED;
 }
 
-static void no_lend(const char *text, SaNameT *name) {
-    (void)text, (void)name;
-    missing("saAisNameLend");
-}
-
-static const char *no_borrow(const SaNameT *name) {
-    (void)name;
-    missing("saAisNameBorrow");
-    return NULL;
-}
-
 void *kit_vendor_symbol(const char *name) {
     void *found = dlsym(library, name);
     return found != NULL ? found : dlvsym(library, name, OPENAIS_NODE);
@@ -114,10 +103,8 @@ bool kit_vendor_load(const char *path, const char **error) {
         kit_vendor_bind("saCkptSectionCreate", &section_create_standard);
     if (!kit_vendor_bind("ncsCkptRegisterCkptArrivalCallback", &K.ncsCkptRegisterCkptArrivalCallback))
         K.ncsCkptRegisterCkptArrivalCallback = no_register;
-    if (!kit_vendor_bind("saAisNameLend", &K.saAisNameLend))
-        K.saAisNameLend = no_lend;
-    if (!kit_vendor_bind("saAisNameBorrow", &K.saAisNameBorrow))
-        K.saAisNameBorrow = no_borrow;
+    kit_vendor_bind("saAisNameLend", &K.saAisNameLend);
+    kit_vendor_bind("saAisNameBorrow", &K.saAisNameBorrow);
     return true;
 }
 
