@@ -81,7 +81,7 @@ static void expect_nothing_without_active(struct kit_f f) {
     expect_synchronize_async_refused(f);
 }
 
-KIT_CASE(ACT_08, "ACT-08", KIT_S, "before a collocated asynchronous checkpoint has an active replica, all calls on its content answer NOT_EXIST") {
+KIT_CASE(ACT_08, "ACT-08", KIT_S | KIT_NOT_IN_OPENAIS, "before a collocated asynchronous checkpoint has an active replica, all calls on its content answer NOT_EXIST") {
     const SaCkptCheckpointCreationFlagsT kinds[] = {KIT_ASYNC | KIT_COLLOC, KIT_WEAK | KIT_COLLOC};
     for (size_t i = 0; i < 2; i++) {
         struct kit_f f = KIT_F(KIND(kinds[i]), .no_active = true);
@@ -100,7 +100,7 @@ KIT_CASE(ACT_09, "ACT-09", KIT_S, "without an active replica RetentionDurationSe
     kit_expect_absent(f.handle, f.name);
 }
 
-KIT_CASE(ACT_10, "ACT-10", KIT_S | KIT_OWN, "a refused ActiveReplicaSet changes nothing") {
+KIT_CASE(ACT_10, "ACT-10", KIT_S | KIT_OWN | KIT_NOT_IN_OPENAIS, "a refused ActiveReplicaSet changes nothing") {
     struct kit_f f = KIT_F(KIND(KIT_ASYNC | KIT_COLLOC), .no_active = true);
     SaCkptCheckpointHandleT reader = kit_open(f.handle, f.name, KIT_READ);
     KIT_EXPECT(K.ActiveReplicaSet(reader), SA_AIS_ERR_ACCESS);

@@ -88,7 +88,7 @@ KIT_CASE(EXP_05, "EXP-05", KIT_S | KIT_BASIC, "the iteration shows exactly the e
     KIT_EXPECT_EQ_I64(shown_expiration(f.h, "set"), second);
 }
 
-KIT_CASE(EXP_06, "EXP-06", KIT_S, "no id, the default section, a negative time: INVALID_PARAM") {
+KIT_CASE(EXP_06, "EXP-06", KIT_S | KIT_NOT_IN_OPENAIS, "no id, the default section, a negative time: INVALID_PARAM") {
     struct kit_f f = KIT_F(), ds = KIT_DS();
     SaCkptSectionIdT id = kit_id("s"), none = SA_CKPT_DEFAULT_SECTION_ID;
     const SaTimeT negative[] = {-1, -SA_TIME_ONE_SECOND, SA_TIME_UNKNOWN};

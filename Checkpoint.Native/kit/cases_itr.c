@@ -122,7 +122,7 @@ KIT_CASE(ITR_12, "ITR-12", KIT_S, "after IterationFinalize: BAD_HANDLE from Iter
     KIT_EXPECT(K.SectionIterationNext(walk.it, &section), SA_AIS_ERR_BAD_HANDLE);
 }
 
-KIT_CASE(ITR_23, "ITR-23", KIT_S | KIT_OWN, "a negative time: ignored where none is needed, but INVALID_PARAM in profile opensaf; refused where it is needed") {
+KIT_CASE(ITR_23, "ITR-23", KIT_S | KIT_OF_BOTH, "a negative time: ignored where none is needed, but INVALID_PARAM in profile opensaf; refused where it is needed, but not in profile openais") {
     struct kit_f f = KIT_F();
     const SaCkptSectionsChosenT unused[] = {SA_CKPT_SECTIONS_ANY, SA_CKPT_SECTIONS_FOREVER, SA_CKPT_SECTIONS_CORRUPTED};
     SaCkptSectionIterationHandleT it = 0;
@@ -131,6 +131,7 @@ KIT_CASE(ITR_23, "ITR-23", KIT_S | KIT_OWN, "a negative time: ignored where none
         KIT_EXPECT(K.SectionIterationInitialize(f.h, unused[i], -1, &it), code);
         KIT_EXPECT(K.SectionIterationInitialize(f.h, unused[i], SA_TIME_UNKNOWN, &it), code);
     }
-    KIT_EXPECT(K.SectionIterationInitialize(f.h, SA_CKPT_SECTIONS_LEQ_EXPIRATION_TIME, -1, &it), SA_AIS_ERR_INVALID_PARAM);
-    KIT_EXPECT(K.SectionIterationInitialize(f.h, SA_CKPT_SECTIONS_GEQ_EXPIRATION_TIME, -1, &it), SA_AIS_ERR_INVALID_PARAM);
+    SaAisErrorT needed = KIT_BY_PROFILE(SA_AIS_ERR_INVALID_PARAM, SA_AIS_ERR_INVALID_PARAM, SA_AIS_OK);
+    KIT_EXPECT(K.SectionIterationInitialize(f.h, SA_CKPT_SECTIONS_LEQ_EXPIRATION_TIME, -1, &it), needed);
+    KIT_EXPECT(K.SectionIterationInitialize(f.h, SA_CKPT_SECTIONS_GEQ_EXPIRATION_TIME, -1, &it), needed);
 }

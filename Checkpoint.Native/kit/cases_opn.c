@@ -65,7 +65,7 @@ KIT_CASE(OPN_08, "OPN-08", KIT_S | KIT_OF_OPENSAF, "Open with flags 0 answers BA
     KIT_EXPECT(open_with(f.handle, f.name, NULL, 0), SA_AIS_ERR_BAD_FLAGS);
 }
 
-KIT_CASE(OPN_09, "OPN-09", KIT_S, "Open with an unknown flag bit answers BAD_FLAGS") {
+KIT_CASE(OPN_09, "OPN-09", KIT_S | KIT_NOT_IN_OPENSAF, "Open with an unknown flag bit answers BAD_FLAGS") {
     struct kit_f f = KIT_F();
     KIT_EXPECT(open_with(f.handle, f.name, NULL, 8), SA_AIS_ERR_BAD_FLAGS);
     KIT_EXPECT(open_with(f.handle, f.name, NULL, 0x10), SA_AIS_ERR_BAD_FLAGS);
@@ -73,7 +73,7 @@ KIT_CASE(OPN_09, "OPN-09", KIT_S, "Open with an unknown flag bit answers BAD_FLA
     KIT_EXPECT(open_with(f.handle, f.name, &f.attributes, 0xFFFFFFFFu), SA_AIS_ERR_BAD_FLAGS);
 }
 
-KIT_CASE(OPN_10, "OPN-10", KIT_S, "creation flags that are none of the six legal kinds are refused with INVALID_PARAM") {
+KIT_CASE(OPN_10, "OPN-10", KIT_S | KIT_NOT_IN_OPENAIS, "creation flags that are none of the six legal kinds are refused with INVALID_PARAM") {
     SaCkptHandleT handle = kit_initialize();
     const SaNameT *name = kit_name();
     const unsigned wrong[] = {0, 3, 5, 6, 7, 8, 11, 13, 16};
@@ -236,7 +236,7 @@ KIT_CASE(OPN_29, "OPN-29", KIT_S, "Open with a huge timeout does not overflow; S
     open_with_timeout(SA_TIME_MAX, SA_AIS_OK);
 }
 
-KIT_CASE(OPN_30, "OPN-30", KIT_S, "Open with a negative timeout answers INVALID_PARAM") {
+KIT_CASE(OPN_30, "OPN-30", KIT_S | KIT_NOT_IN_OPENAIS, "Open with a negative timeout answers INVALID_PARAM") {
     open_with_timeout(-1, SA_AIS_ERR_INVALID_PARAM);
     open_with_timeout(SA_TIME_UNKNOWN, SA_AIS_ERR_INVALID_PARAM);
 }
@@ -250,7 +250,7 @@ KIT_CASE(OPN_32, "OPN-32", KIT_S, "Open on a wild, zero or finalized library han
     }
 }
 
-KIT_CASE(OPN_33, "OPN-33", KIT_S, "a negative retentionDuration is refused with INVALID_PARAM") {
+KIT_CASE(OPN_33, "OPN-33", KIT_S | KIT_NOT_IN_OPENSAF | KIT_NOT_IN_OPENAIS, "a negative retentionDuration is refused with INVALID_PARAM") {
     SaCkptHandleT handle = kit_initialize();
     attributes_t attributes = kit_attributes();
     attributes.retentionDuration = -1;

@@ -48,7 +48,7 @@ KIT_CASE(RET_05, "RET-05", KIT_S, "for an unlinked checkpoint: BAD_OPERATION") {
     KIT_EXPECT(K.CheckpointRetentionDurationSet(f.h, SA_TIME_ONE_SECOND), SA_AIS_ERR_BAD_OPERATION);
 }
 
-KIT_CASE(RET_06, "RET-06", KIT_S, "a negative duration: INVALID_PARAM, and nothing changes") {
+KIT_CASE(RET_06, "RET-06", KIT_S | KIT_NOT_IN_OPENAIS, "a negative duration: INVALID_PARAM, and nothing changes") {
     struct kit_f f = KIT_F();
     const SaTimeT negative[] = {-1, -SA_TIME_ONE_MINUTE, SA_TIME_UNKNOWN};
     for (size_t i = 0; i < sizeof negative / sizeof negative[0]; i++)

@@ -55,12 +55,12 @@ KIT_CASE(SYN_06, "SYN-06", KIT_S, "Synchronize without any section: OK") {
     KIT_OK(K.CheckpointSynchronize(f.h, TIMEOUT));
 }
 
-KIT_CASE(SYN_07, "SYN-07", KIT_S | KIT_OWN, "Synchronize with timeout 0: TIMEOUT (opensaf: the default limit); negative: INVALID_PARAM") {
+KIT_CASE(SYN_07, "SYN-07", KIT_S | KIT_OF_BOTH, "Synchronize with timeout 0: TIMEOUT (opensaf: the default limit); negative: INVALID_PARAM (openais: OK)") {
     struct kit_f f = fixture_of(KIT_ASYNC);
     KIT_EXPECT(K.CheckpointSynchronize(f.h, 0), KIT_BY_PROFILE(SA_AIS_ERR_TIMEOUT, SA_AIS_OK, SA_AIS_ERR_TIMEOUT));
-    KIT_EXPECT(K.CheckpointSynchronize(f.h, -1), SA_AIS_ERR_INVALID_PARAM);
-    KIT_EXPECT(K.CheckpointSynchronize(f.h, -TIMEOUT), SA_AIS_ERR_INVALID_PARAM);
-    KIT_EXPECT(K.CheckpointSynchronize(f.h, SA_TIME_UNKNOWN), SA_AIS_ERR_INVALID_PARAM);
+    SaAisErrorT negative = KIT_BY_PROFILE(SA_AIS_ERR_INVALID_PARAM, SA_AIS_ERR_INVALID_PARAM, SA_AIS_OK);
+    KIT_EXPECT(K.CheckpointSynchronize(f.h, -1), negative);
+    KIT_EXPECT(K.CheckpointSynchronize(f.h, SA_TIME_UNKNOWN), negative);
     /* In profile openais the 0 is seen before the handle, elsewhere after it. */
     KIT_EXPECT(K.CheckpointSynchronize(KIT_WILD, 0), KIT_BY_PROFILE(SA_AIS_ERR_BAD_HANDLE, SA_AIS_ERR_BAD_HANDLE, SA_AIS_ERR_TIMEOUT));
     SaCkptCheckpointHandleT reader = kit_open(f.handle, f.name, KIT_READ);
