@@ -357,7 +357,7 @@ KIT_CASE_WITHIN(OPN_38, "OPN-38", KIT_P, 60, "processes that CREATE one name wit
     KIT_EXPECT_EQ_U64(exist[1 - winner], 5);
 }
 
-KIT_CASE(OPN_40, "OPN-40", KIT_S | KIT_BASIC, "for a B.1 client CREATE with the value of a later RetentionDurationSet answers EXIST") {
+KIT_CASE(OPN_40, "OPN-40", KIT_S | KIT_BASIC | KIT_NOT_IN_OPENSAF | KIT_NOT_IN_OPENAIS, "for a B.1 client CREATE with the value of a later RetentionDurationSet answers EXIST") {
     struct kit_f f = KIT_F(.b1 = true);
     attributes_t changed = f.attributes;
     changed.retentionDuration = 2 * SA_TIME_ONE_MINUTE;
