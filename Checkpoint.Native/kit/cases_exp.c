@@ -167,7 +167,7 @@ KIT_CASE(EXP_11, "EXP-11", KIT_S | KIT_T, "an iteration during which sections ex
         expect_expiry_at(f.h, expiring[i], time);
     k_walk_rest(&walk);
     for (int i = 0; i < 5; i++)
-        KIT_TRUE(k_walk_find(&walk, kept[i]) != NULL, "section \"%s\", which stayed, in the iteration", kept[i]);
+        KIT_GIVEN("ITR-14", KIT_TRUE(k_walk_find(&walk, kept[i]) != NULL, "section \"%s\", which stayed, in the iteration", kept[i]));
 }
 
 KIT_CASE(EXP_14, "EXP-14", KIT_S | KIT_T, "the sections of an unlinked checkpoint expire as well") {

@@ -99,7 +99,7 @@ static void ask_on_bad_handles(const SaNameT *name) {
 KIT_CASE(OPA_05, "OPA-05", KIT_S, "wrong arguments of OpenAsync are told by INVALID_PARAM at once, never by the callback") {
     SaCkptHandleT handle = kit_initialize();
     ask_with_wrong_arguments(handle, kit_name());
-    expect_no_callback(handle);
+    KIT_GIVEN("OPA-03", expect_no_callback(handle));
 }
 
 KIT_CASE(OPA_06, "OPA-06", KIT_S | KIT_OWN, "OpenAsync judges open flags, attributes and names as Open does, and tells it by its return") {
@@ -189,7 +189,7 @@ KIT_CASE(OPA_12, "OPA-12", KIT_S, "a value other than OK cancels the request: no
     KIT_GIVEN("OPA-05", ask_with_wrong_arguments(f.handle, name));
     ask_on_bad_handles(name);
     KIT_EXPECT(K.CheckpointOpenAsync(silent, 1, name, &attributes, KIT_ALL_MODES), SA_AIS_ERR_INIT);
-    expect_no_callback(f.handle);
+    KIT_GIVEN("OPA-03", expect_no_callback(f.handle));
     KIT_OK(K.Dispatch(silent, SA_DISPATCH_ALL));
     kit_expect_absent(f.handle, name);
 }

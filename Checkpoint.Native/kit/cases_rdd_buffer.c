@@ -34,7 +34,7 @@ KIT_CASE(RDD_07, "RDD-07", KIT_S, "without a buffer the library supplies one for
     const unsigned char *data = kit_pattern(1, 300);
     struct kit_f f = fixture_with(data, 300);
     expect_supplied(f.h, 300, 0, data, 300);
-    expect_supplied(f.h, 200, 100, data + 100, 200);
+    KIT_GIVEN("RDD-04", expect_supplied(f.h, 200, 100, data + 100, 200));
 }
 
 KIT_CASE(RDD_08, "RDD-08", KIT_S | KIT_BASIC, "without a buffer the element's dataSize is ignored") {

@@ -16,7 +16,7 @@ static void free_id(SaCkptCheckpointHandleT h, SaUint8T *id, bool b1) {
 static SaCkptSectionIdT generate(SaCkptCheckpointHandleT h, const void *data, size_t size) {
     SaCkptSectionIdT id = SA_CKPT_GENERATED_SECTION_ID;
     SaCkptSectionCreationAttributesT attributes = {&id, SA_TIME_END};
-    KIT_OK(k_section_create(h, &attributes, data, size));
+    KIT_GIVEN("SEC-16", KIT_OK(k_section_create(h, &attributes, data, size)));
     KIT_GIVEN("SEC-16", KIT_TRUE(id.idLen > 0 && id.id != NULL, "the struct filled with the generated id"));
     return id;
 }

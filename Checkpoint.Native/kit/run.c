@@ -197,11 +197,11 @@ static bool has_failed(const struct plan *plan, const char *id) {
 static void finish(struct plan *plan, struct job *job) {
     struct kit_result *result = &plan->results[job->place];
     const char *needs = job->report->needs;
-    char output[OUTPUT_SHOWN], seen[2 * KIT_REPORT_TEXT];
+    char output[OUTPUT_SHOWN], seen[3 * KIT_REPORT_TEXT];
     if (strcmp(needs, job->c->id) != 0 && has_failed(plan, needs) && has_failed(plan, job->c->id))
         result->outcome = KIT_BLOCKED;
     if (result->outcome == KIT_BLOCKED && needs[0] != '\0')
-        snprintf(seen, sizeof seen, "%s shows why: %s", needs, result->seen);
+        snprintf(seen, sizeof seen, "%s shows why: %s%s%s", needs, result->seen, result->expected[0] != '\0' ? "; expected: " : "", result->expected);
     else
         snprintf(seen, sizeof seen, "%s", result->seen);
     /* The texts outlive the report. */
@@ -239,7 +239,6 @@ static void lose_service(struct plan *plan, struct job *noticer) {
                  has_finding ? "; before that: " : "", has_finding ? result->seen : "");
         *result = (struct kit_result){job->c, is_alone ? KIT_FAIL : KIT_ERROR, result->seconds, has_finding ? result->expected : "a service that goes on", seen,
                                       job->report->where};
-        job->report->needs[0] = '\0';
         finish(plan, job);
     }
 }
