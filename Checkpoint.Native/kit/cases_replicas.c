@@ -164,7 +164,7 @@ KIT_CASE_WITHIN(EXP_13, "EXP-13", KIT_N | KIT_T | KIT_OWN, KIT_NODES_SECONDS, "a
 
 KIT_CASE_WITHIN(ITR_21, "ITR-21", KIT_N, KIT_NODES_SECONDS, "when the node of the active replica dies, an iteration goes on or answers NOT_EXIST") {
     open_everywhere(SWITCHED);
-    kit_on(1, "begin_iteration");
+    KIT_GIVEN("ACT-11", kit_on(1, "begin_iteration"));
     kit_node(NODE_KILL, 2);
     kit_on(1, "end_iteration");
 }

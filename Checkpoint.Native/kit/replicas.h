@@ -5,7 +5,7 @@
 #include "nodes.h"
 
 /* A role can answer a value or a code, because values begin at FIRST_VALUE. */
-enum { SWITCHED = KIT_ASYNC | KIT_COLLOC, WRITES_MAX = 65536, FIRST_VALUE = 1000, PROBES = 8, FAILOVER_MS = 60000 };
+enum { SWITCHED = KIT_ASYNC | KIT_COLLOC, WRITES_MAX = 65536, FIRST_VALUE = 1000, OTHERS_MAX = 2000, PROBES = 8, FAILOVER_MS = 60000 };
 #define NODE_CASE(symbol, id, flags, rule) NODE_CASE_REMARKED(symbol, id, flags, rule, NULL)
 #define NODE_CASE_REMARKED(symbol, id, flags, rule, remark) KIT_CASE_REMARKED(symbol, id, KIT_N | (flags), KIT_NODES_SECONDS, rule, remark)
 #define EXPECT_ON(node, role, code) KIT_EXPECT_CODE_((SaAisErrorT)kit_on(node, role), role, code)

@@ -4,7 +4,7 @@
 #include "replicas.h"
 #include "sections.h"
 
-enum { SECTIONS_MAX = 512, OTHERS_MAX = 2000, WIDE_ELEMENTS = 32 };
+enum { SECTIONS_MAX = 512, WIDE_ELEMENTS = 32 };
 
 static SaCkptHandleT handle;
 static SaCkptCheckpointHandleT h;

@@ -28,6 +28,10 @@ void initialize_everywhere(unsigned kind) {
     kind_in_use = kind;
     KIT_EACH_NODE
         kit_on(node, "initialize %u :%s", kind, name);
+    /* A node that an earlier case has paused or cut off may run, and not have joined the others yet. */
+    KIT_EXPECT_CODE((SaAisErrorT)kit_on(1, "open_others %d 1 0 2", OTHERS_MAX - 1), SA_AIS_OK);
+    KIT_GIVEN("NOD-01", KIT_TRUE(KIT_WAIT(kit_on(2, "probe %d", OTHERS_MAX - 1) && kit_on(3, "probe %d", OTHERS_MAX - 1), FAILOVER_MS),
+                                 "nodes 2 and 3 find a checkpoint that node 1 has created"));
 }
 
 void create_on_2(unsigned kind) {

@@ -113,3 +113,7 @@ SaAisErrorT saCkptInitialize(SaCkptHandleT *handle, const SaCkptCallbacksT *call
 SaAisErrorT saCkptCheckpointUnlink(SaCkptHandleT handle, const SaNameT *name) {
     return service();
 }
+
+SaAisErrorT saCkptCheckpointClose(SaCkptCheckpointHandleT h) {
+    return service();
+}
