@@ -101,7 +101,7 @@ public static class CheckpointMessageCodec
                 writer.Bool(open.Create is not null);
                 if (open.Create is { } attributes)
                     writer.Attributes(attributes);
-                writer.Bool(open.CompareRetention);
+                writer.U8(open.CompareRetention && open.TakesCurrentRetention ? (byte)2 : Convert.ToByte(open.CompareRetention));
                 writer.Bool(open.Reattach is not null);
                 if (open.Reattach is { } incarnation)
                     writer.Incarnation(incarnation);
@@ -129,14 +129,7 @@ public static class CheckpointMessageCodec
         var (asker, answeredTo) = (reader.Session(), reader.U64());
         CheckpointCommand command = manifest switch
         {
-            "O2" => new Open(
-                name,
-                number,
-                deadline,
-                Opener(ref reader),
-                reader.Bool() ? reader.Attributes() : null,
-                reader.Bool(),
-                reader.Bool() ? reader.Incarnation() : null),
+            "O2" => DecodeOpen(name, number, deadline, ref reader),
             "C2" => new Close(name, number, deadline, reader.Incarnation(), Opener(ref reader)),
             "U2" => new Unlink(name, number, deadline),
             "R2" => new SetRetention(name, number, deadline, reader.Incarnation(), reader.I64()),
@@ -145,6 +138,19 @@ public static class CheckpointMessageCodec
             _ => new Ping(name, number, deadline),
         };
         return command with { Asker = asker, AnsweredTo = answeredTo };
+    }
+
+    private static Open DecodeOpen(CheckpointName name, ulong number, long deadline, ref WireReader reader)
+    {
+        var opener = Opener(ref reader);
+        var attributes = reader.Bool() ? reader.Attributes() : null;
+        var comparison = reader.U8();
+        if (comparison > 2)
+            throw new WireFormatException($"{comparison} is no way to compare the retention");
+        return new Open(name, number, deadline, opener, attributes, comparison > 0, reader.Bool() ? reader.Incarnation() : null)
+        {
+            TakesCurrentRetention = comparison == 2,
+        };
     }
 
     private static void EncodeReply(WireWriter writer, IReply reply)

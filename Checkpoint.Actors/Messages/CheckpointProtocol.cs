@@ -43,7 +43,11 @@ public static class CheckpointProtocol
     /// <param name="Reattach">Opens this incarnation and no other, linked or not (after a failover).</param>
     public sealed record Open(
         CheckpointName Name, ulong Number, long Deadline, Opener Opener, CreationAttributes? Create, bool CompareRetention, IncarnationId? Reattach)
-        : CheckpointCommand(Name, Number, Deadline);
+        : CheckpointCommand(Name, Number, Deadline)
+    {
+        /// <summary>With <see cref="CompareRetention"/>, a retention that was set later matches too. Only with <see cref="ProtocolFor.VendorRules"/>.</summary>
+        public bool TakesCurrentRetention { get; init; }
+    }
 
     /// <summary>One open. Two opens of one session have different handles.</summary>
     public sealed record Opener(HostId Host, SessionId Session, ulong Handle, OpenFlags Flags)

@@ -43,6 +43,9 @@ public static class ReplicaAgentProtocol
     {
         public PastExpiration Past { get; init; }
 
+        /// <summary>It is ordered even if the checkpoint has no active replica. Only with <see cref="ProtocolFor.VendorRules"/>.</summary>
+        public bool NeedsNoActive { get; init; }
+
         int ICommand.Protocol => Op switch
         {
             ContentOp.Transaction { Count: > ContentOp.Transaction.CountMax } => ProtocolFor.LargeTransactions,

@@ -63,6 +63,7 @@ public sealed class Session : ReceiveActor
             CanMove = setup.Relay is not null || setup is { IsRemote: true, KnowsOtherHosts: true },
             HasIndependentChanges = setup.Link?.HasIndependentChanges == true,
             HasRemoteReplicas = () => setup.IsRemote && setup.Node.Machine?.Protocol >= ProtocolFor.RemoteSessions,
+            HasVendorRules = () => setup.Node.Machine?.Protocol >= ProtocolFor.VendorRules,
         };
         _assembler = new ParcelAssembler(setup.Settings.Limits.InFlightBytesMax, room: _requests);
         _timer = setup.Node.Clock.CreateTimer(_ => self.Tell(Tick.Instance), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);

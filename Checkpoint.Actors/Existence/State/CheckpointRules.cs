@@ -129,9 +129,10 @@ public static class CheckpointRules
         var declared = wanted.AsDeclared();
         if (state.Linked is { } linked)
         {
-            // Against what it was created with: a later RetentionDurationSet does not count (ais-ckpt OPN-18, OPN-40).
+            // Against what it was created with: a later RetentionDurationSet counts only in a vendor's profile (ais-ckpt OPN-18, OPN-40).
             var existing = linked.Attributes.AsDeclared();
-            var compared = open.CompareRetention ? declared : declared with { RetentionDuration = existing.RetentionDuration };
+            var isCurrent = open.TakesCurrentRetention && declared.RetentionDuration == linked.RetentionDuration;
+            var compared = open.CompareRetention && !isCurrent ? declared : declared with { RetentionDuration = existing.RetentionDuration };
             compared = compared with { IsLinuxHa = existing.IsLinuxHa };
             if (declared.IsLinuxHa) // A.01.01 has no such flag.
                 compared = compared with { Flags = compared.Flags | (existing.Flags & CreationFlags.Collocated) };

@@ -96,7 +96,7 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
             return (SetAsideText.Result(replica), 0);
         if (PastExpirations.Judge(change.Op, change.Past, context.Wall) is not { } op)
             return (new(AisStatus.InvalidParam, "the expiration time is past"), 0);
-        if (replica.LacksActive)
+        if (replica.LacksActive && !change.NeedsNoActive)
             return (new(AisStatus.NotExist, $"{replica.State.Name} has no active replica"), 0);
         if (op is ContentOp.CreateSection { Owner: not null } create)
         {
@@ -220,7 +220,11 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         }
 
         var command = new ReplicaAgentProtocol.Change(
-            change.Number, change.Incarnation, change.Session, change.Handle, change.Op, Admit(from, change, numbers)) { Past = change.Past };
+            change.Number, change.Incarnation, change.Session, change.Handle, change.Op, Admit(from, change, numbers))
+        {
+            Past = change.Past,
+            NeedsNoActive = change.NeedsNoActive,
+        };
         Enter(replica, new ChangeRequest(context, null, command, caller: null, tenure: change.Tenure) { Peer = from, Id = change.Id });
     }
 

@@ -47,7 +47,10 @@ internal sealed class ChangeRequest(
     public override void Go() => changes!.Go(this);
 
     public override HostMessage Message() => new HostMessage.Change(
-        Context.View, Incarnation, Outgoing!.SentUnder.Tenure, Id, command.Session, command.Number, command.Handle, Deadline, command.Past, command.Op);
+        Context.View, Incarnation, Outgoing!.SentUnder.Tenure, Id, command.Session, command.Number, command.Handle, Deadline, command.Past, command.Op)
+    {
+        NeedsNoActive = command.NeedsNoActive,
+    };
 
     public override void OnAdopted(View view) => changes!.OnAdopted(this, view);
 

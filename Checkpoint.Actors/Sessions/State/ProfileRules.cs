@@ -20,6 +20,12 @@ public sealed record ProfileRules
     /// <summary>RetentionInCompare: CREATE of an existing checkpoint compares the retention duration too.</summary>
     public required bool RetentionInCompare { get; init; }
 
+    /// <summary>That comparison also takes a retention that was set after the creation, as StatusGet shows it.</summary>
+    public required bool TakesCurrentRetention { get; init; }
+
+    /// <summary>A section can be created while the checkpoint has no active replica.</summary>
+    public required bool CreatesWithoutActive { get; init; }
+
     /// <summary>ModeChecksB2: StatusGet, IterationInitialize need READ, RetentionDurationSet needs WRITE.</summary>
     public required bool ModeChecksB2 { get; init; }
 
@@ -102,6 +108,8 @@ public sealed record ProfileRules
         NameEndsAtNul = false,
         NameMaxBytes = CheckpointName.PlainLengthMaxBytes,
         RetentionInCompare = !isB2,
+        TakesCurrentRetention = false,
+        CreatesWithoutActive = false,
         ModeChecksB2 = isB2,
         WritePastMax = AisStatus.InvalidParam,
         RefusesEmptyElement = false,
@@ -122,6 +130,7 @@ public sealed record ProfileRules
 
     private static ProfileRules OpenSaf(bool isB2) => Strict(isB2) with
     {
+        TakesCurrentRetention = !isB2,
         NameEndsAtNul = true,
         NameMaxBytes = CheckpointName.LengthMaxBytes,
         WritePastMax = AisStatus.NoResources,
@@ -140,6 +149,8 @@ public sealed record ProfileRules
 
     private static ProfileRules OpenAis() => Strict(isB2: false) with
     {
+        TakesCurrentRetention = true,
+        CreatesWithoutActive = true,
         RefusesEmptyElement = true,
         PastExpirationIsForEver = true,
         ZeroSynchronizeBeforeHandle = true,

@@ -179,7 +179,11 @@ public sealed partial class SessionState
         var (number, handle) = (pending.Number, pending.Handle);
         return pending.Command switch
         {
-            Change change => Agent(new ReplicaAgentProtocol.Change(number, handle!.Incarnation, id, handle.Id, Own(change.Op), pending.Deadline) { Past = rules.PastExpiration }),
+            Change change => Agent(new ReplicaAgentProtocol.Change(number, handle!.Incarnation, id, handle.Id, Own(change.Op), pending.Deadline)
+            {
+                Past = rules.PastExpiration,
+                NeedsNoActive = rules.CreatesWithoutActive && change.Op is ContentOp.CreateSection && HasVendorRules(),
+            }),
             ReadSection read => Query(pending, new QueryBody.ReadSection(read.Section, read.Size)),
             Lookup lookup => Query(pending, new QueryBody.Lookup(lookup.Elements)),
             Scan scan => Query(pending, new QueryBody.Scan(scan.Cursor)),
@@ -193,7 +197,10 @@ public sealed partial class SessionState
             Track { On: true } => Agent(new ReplicaAgentProtocol.Track(number, handle!.Incarnation)),
             Track => Agent(new ReplicaAgentProtocol.Untrack(number, handle!.Incarnation)),
             Open open => Entity(new CheckpointProtocol.Open(
-                pending.Name!, number, pending.Deadline, pending.Opener!, open.Attributes, rules.RetentionInCompare, null)),
+                pending.Name!, number, pending.Deadline, pending.Opener!, open.Attributes, rules.RetentionInCompare, null)
+            {
+                TakesCurrentRetention = rules.TakesCurrentRetention && HasVendorRules(),
+            }),
             Attach attach => Entity(new CheckpointProtocol.Open(
                 pending.Name!, number, pending.Deadline, pending.Opener!, null, rules.RetentionInCompare, attach.Incarnation)),
             Close => Entity(new CheckpointProtocol.Close(handle!.Name, number, pending.Deadline, handle.Incarnation, handle.Opener)),

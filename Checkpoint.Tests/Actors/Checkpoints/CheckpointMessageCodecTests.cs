@@ -57,6 +57,18 @@ public sealed class CheckpointMessageCodecTests
         }
     }
 
+    [Fact(DisplayName = "An open that takes the current retention has a 2 where others say whether to compare it")]
+    public void Current_retention()
+    {
+        var open = Some.Create(OnA, number: 2, deadline: 9) with { CompareRetention = true, TakesCurrentRetention = true };
+        var bytes = CheckpointMessageCodec.Encode(open, Now);
+
+        Assert.Equal(2, bytes[^2]);
+        Assert.Equal(open, CheckpointMessageCodec.Decode("O2", bytes, Now));
+        bytes[^2] = 3;
+        Assert.Throws<WireFormatException>(() => CheckpointMessageCodec.Decode("O2", bytes, Now));
+    }
+
     [Fact(DisplayName = "Every command, reply and roll call message has bytes")]
     public void Complete()
     {

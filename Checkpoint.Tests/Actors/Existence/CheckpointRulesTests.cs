@@ -90,6 +90,19 @@ public sealed class CheckpointRulesTests
         Refused(AisStatus.Exist, state.Decide(Create(OnB, Attributes with { RetentionDuration = 99 }, compareRetention: true)));
     }
 
+    [Fact(DisplayName = "In a vendor's profile, CREATE matches the retention of the creation and the current one, and no other")]
+    public void Create_with_current_retention()
+    {
+        var state = Opened(OnA).Apply(new RetentionSet(One, 98)).Apply(new RetentionSet(One, 99));
+
+        Joined(Decide(Attributes));
+        Joined(Decide(Attributes with { RetentionDuration = 99 }));
+        Refused(AisStatus.Exist, Decide(Attributes with { RetentionDuration = 98 }));
+        Refused(AisStatus.Exist, Decide(Attributes with { RetentionDuration = 99, MaxSections = 5 }));
+
+        CheckpointDecision Decide(CreationAttributes wanted) => state.Decide(Create(OnB, wanted, compareRetention: true) with { TakesCurrentRetention = true });
+    }
+
     [Fact(DisplayName = "A re-attach finds its incarnation, unlinked or not, and never a namesake")]
     public void Reattach()
     {

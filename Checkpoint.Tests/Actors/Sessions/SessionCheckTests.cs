@@ -219,6 +219,25 @@ public sealed class SessionCheckTests
         Assert.False(Compares(OpenSaf));
     }
 
+    [Theory(DisplayName = "From protocol 7 on, a vendor's open takes the current retention, and openais creates sections without an active replica")]
+    [InlineData(Profile.OpenAis, 7, true, true)]
+    [InlineData(Profile.OpenSaf, 7, true, false)]
+    [InlineData(Profile.Strict, 7, false, false)]
+    [InlineData(Profile.OpenAis, 6, false, false)]
+    [InlineData(Profile.OpenSaf, 6, false, false)]
+    public void Vendor_rules(Profile profile, int protocol, bool takesCurrentRetention, bool createsWithoutActive)
+    {
+        var driver = new SessionDriver(SessionDriver.Rules(profile, AisVersion.B11)) { Protocol = protocol };
+        var handle = driver.Open().Handle;
+
+        driver.Send(new Open(new CheckpointName("safCkpt=a"), OpenFlags.Create, SessionDriver.Synchronous));
+        Assert.Equal(takesCurrentRetention, driver.ToEntity<CheckpointProtocol.Open>().TakesCurrentRetention);
+        driver.Send(Create(handle, 1));
+        Assert.Equal(createsWithoutActive, driver.ToAgent<Checkpoint.Actors.Replication.ReplicaAgentProtocol.Change>().NeedsNoActive);
+        driver.Send(new Change(handle, new ContentOp.DeleteSection(Section)));
+        Assert.False(driver.ToAgent<Checkpoint.Actors.Replication.ReplicaAgentProtocol.Change>().NeedsNoActive);
+    }
+
     private static bool Compares(ProfileRules rules)
     {
         var driver = new SessionDriver(rules);

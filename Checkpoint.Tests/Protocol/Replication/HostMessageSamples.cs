@@ -42,6 +42,10 @@ internal static class HostMessageSamples
         ("v6-member-offer", new MemberOffer(7, new([3, 4], [new(1, new("a", "", 2), 3, B, 0, 3), new(5, new("r", "::", 2), 3, null, 9, 3, 4)]), 3)),
         ("v6-member-report", new MemberReport(7, 4, 3, [new(9, new("r", "::", 2))])),
         ("v5-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.Transaction([new(new("a"), 5)], []) { NeedsLink = true })),
+        ("v7-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, PastExpiration.IsForEverAtCreate, new ContentOp.CreateSection(new("a"), 5, default))
+        {
+            NeedsNoActive = true,
+        }),
         ("v6-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.Patch(new("a"), 5, [new(new("a"), 4096, new byte[] { 7 })]))),
         ("logs-offer", new Logs(7, [], []) { IsWhole = true, Inventory = new(Store, [new(State with { Level = SaveLevel.Fsync, RestoredAt = 1_800 }, 12, 5)]) }),
         ("start-recovering", new Start(7, [], []) { Missing = [RequiredStore] }),

@@ -196,7 +196,11 @@ public abstract record HostMessage(long View)
     public sealed record Change(
         long View, IncarnationId Incarnation, long Tenure, ulong Id, SessionId Session, ulong Number, ulong Handle, long Deadline,
         PastExpiration Past, ContentOp Op)
-        : HostMessage(View);
+        : HostMessage(View)
+    {
+        /// <summary>It is ordered even if the checkpoint has no active replica. Only with <see cref="ProtocolFor.VendorRules"/>.</summary>
+        public bool NeedsNoActive { get; init; }
+    }
 
     /// <param name="WasMoved">Not executed, and never will be under this id: another host orders now.</param>
     public sealed record ChangeAnswer(long View, ulong Id, bool WasMoved, ContentResult Result) : HostMessage(View);

@@ -5,6 +5,9 @@ namespace Checkpoint.Protocol;
 /// <content>Requests between a session's host and the orderer's.</content>
 public static partial class HostMessageCodec
 {
+    /// <summary>Shares its byte with <see cref="PastExpiration"/>.</summary>
+    private const byte NeedsNoActiveBit = 4;
+
     private static bool WriteRequest(WireWriter to, HostMessage message)
     {
         switch (message)
@@ -17,7 +20,7 @@ public static partial class HostMessageCodec
                 to.U64(change.Number);
                 to.U64(change.Handle);
                 to.I64(change.Deadline);
-                to.U8((byte)change.Past);
+                to.U8((byte)((byte)change.Past | (change.NeedsNoActive ? NeedsNoActiveBit : 0)));
                 ContentOpCodec.Write(to, change.Op);
                 return true;
             case ChangeAnswer answer:
@@ -69,9 +72,7 @@ public static partial class HostMessageCodec
 
     private static HostMessage? ReadRequest(Kind kind, long view, ref WireReader from) => kind switch
     {
-        Kind.Change => new Change(
-            view, from.Incarnation(), from.I64(), from.U64(), from.Session(), from.U64(), from.U64(), from.I64(), ReadPast(ref from),
-            ContentOpCodec.Read(ref from)),
+        Kind.Change => ReadChange(view, ref from),
         Kind.ChangeAnswer => new ChangeAnswer(view, from.U64(), from.Bool(), from.Result()),
         Kind.Inquire => new Inquire(view, from.List(48, static (ref from) => ReadKey(ref from))),
         Kind.Fates => new Fates(view, from.List(9, static (ref from) => new ChangeFate(from.U64(), ReadFate(ref from)))),
@@ -83,11 +84,17 @@ public static partial class HostMessageCodec
         _ => null,
     };
 
-    private static PastExpiration ReadPast(ref WireReader from)
+    private static Change ReadChange(long view, ref WireReader from)
     {
-        const PastExpiration Known = PastExpiration.IsForEverAtCreate | PastExpiration.IsRefusedAtSet;
-        var past = (PastExpiration)from.U8();
-        return (past & ~Known) == 0 ? past : throw new WireFormatException($"{(byte)past} says nothing of expiration times that are past");
+        const byte Past = (byte)(PastExpiration.IsForEverAtCreate | PastExpiration.IsRefusedAtSet);
+        var (incarnation, tenure, id, session) = (from.Incarnation(), from.I64(), from.U64(), from.Session());
+        var (number, handle, deadline, rules) = (from.U64(), from.U64(), from.I64(), from.U8());
+        if ((rules & ~(Past | NeedsNoActiveBit)) != 0)
+            throw new WireFormatException($"{rules} has a bit that is no rule of a change");
+        return new Change(view, incarnation, tenure, id, session, number, handle, deadline, (PastExpiration)(rules & Past), ContentOpCodec.Read(ref from))
+        {
+            NeedsNoActive = (rules & NeedsNoActiveBit) != 0,
+        };
     }
 
     private static long ReadRemaining(ref WireReader from) =>

@@ -40,6 +40,9 @@ public static class ProtocolFor
     /// <summary>The view numbers of the membership do not fall when all hosts restart.</summary>
     public const int RisingMemberViews = 7;
 
+    /// <summary>In a vendor's profile, an open may name the current retention, and openais may create a section without an active replica.</summary>
+    public const int VendorRules = 7;
+
     /// <summary>A host that speaks it can be asked for its refusals of Redis commands, whatever the protocol of its view is.</summary>
     public const int RedisRefusals = 7;
 }

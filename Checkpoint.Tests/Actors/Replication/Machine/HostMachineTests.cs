@@ -506,6 +506,28 @@ public sealed class HostMachineTests
             .As<QueryResult.SectionsDescribed>().Descriptors[0]!.ExpirationTime;
     }
 
+    [Fact(DisplayName = "A section that openais creates without an active replica, from any host, is there once a replica is active")]
+    public void Create_without_active()
+    {
+        var pump = new MachinePump(2);
+        var checkpoint = pump.Create(0, Synchronous with { Flags = CreationFlags.WriteActiveReplica | CreationFlags.Collocated });
+
+        Assert.Equal(AisStatus.NotExist, Create(1, needsNoActive: false));
+        Assert.Equal(AisStatus.Ok, Create(0, needsNoActive: true));
+        Assert.Equal(AisStatus.Ok, Create(1, needsNoActive: true));
+        Assert.Equal(AisStatus.NotExist, Create(0, needsNoActive: false));
+
+        foreach (var body in new ControlBody[] { new ControlBody.AddReplica(pump.Hosts[1]), new ControlBody.SetActive(pump.Hosts[1]) })
+            Assert.Equal(AisStatus.Ok, pump.Ask<Done>(1, (number, deadline) => new Control(number, checkpoint, body, deadline)).Status);
+        Assert.Equal(2, pump.Query(1, checkpoint, new QueryBody.List(SectionsChosen.Any, 0)).As<QueryResult.Listed>().Ids.Count);
+
+        AisStatus Create(int host, bool needsNoActive) => pump.Ask<ChangeAnswer>(host, (number, deadline) => new Change(
+            number, checkpoint, new SessionId(new Guid(host + 1, 0, 0, new byte[8])), 7, new ContentOp.CreateSection(new($"s{host}"), AisTime.End, default), deadline)
+        {
+            NeedsNoActive = needsNoActive,
+        }).Result.Status;
+    }
+
     [Fact(DisplayName = "That the journal is away stands in the status of a host that had no need of it, and goes when it is back")]
     public void Journal_away()
     {
