@@ -179,7 +179,7 @@ static void read_count(uint64_t value) {
     SaCkptIOVectorElementT *vector = is_real ? vector_of(subject, value, buffer()) : NULL;
     for (uint64_t i = 0; i < value && is_real; i++)
         vector[i].dataOffset = 0;
-    codes expected = value == 0 ? ONLY(INVALID_PARAM) : OK_ONLY;
+    codes expected = value == 0 && run.profile != OPENAIS ? ONLY(INVALID_PARAM) : OK_ONLY;
     if (!is_real) /* Not writable: nothing of it may be read successfully. */
         expected = NO_ROOM | ONLY(NOT_EXIST) | ONLY(INVALID_PARAM);
     else if (subject->attributes.maxSectionSize == 0)
@@ -196,7 +196,7 @@ static bool is_synchronous(const struct subject *subject) {
 static void synchronize_timeout(uint64_t value) {
     struct subject *subject = any_subject();
     codes expected = is_synchronous(subject) ? ONLY(BAD_OPERATION) : OK_ONLY;
-    if ((SaTimeT)value < 0)
+    if ((SaTimeT)value < 0 && run.profile != OPENAIS)
         expected = ONLY(INVALID_PARAM);
     CALL("CheckpointSynchronize", "timeout", value, expected, K.CheckpointSynchronize(subject->h, (SaTimeT)value));
 }

@@ -31,13 +31,27 @@ static bool flags_are_legal(SaUint32T flags) {
     return flags == 1 || flags == 2 || flags == 4 || flags == 9 || flags == 10 || flags == 12;
 }
 
+/* The vendors' profiles correct some arguments that the standard refuses. */
+static struct attempt corrected(struct attempt attempt) {
+    SaUint32T update = attempt.attributes.creationFlags & 7;
+    if (run.profile == OPENSAF)
+        attempt.flags &= ALL_MODES;
+    if (run.profile != STRICT && attempt.attributes.retentionDuration == -1)
+        attempt.attributes.retentionDuration = 0;
+    if (run.profile == OPENAIS) {
+        attempt.attributes.creationFlags = (update & -update) | (attempt.attributes.creationFlags & SA_CKPT_CHECKPOINT_COLLOCATED);
+        attempt.timeout = attempt.timeout < 0 ? SA_TIME_END : attempt.timeout;
+    }
+    return attempt;
+}
+
 static codes expect_open(const struct attempt *attempt) {
     const SaCkptCheckpointCreationAttributesT *a = &attempt->attributes;
     SaSizeT product;
     codes wrong_codes = 0;
     if (attempt->name.length == 0 || attempt->name.length > SA_MAX_NAME_LENGTH || (!attempt->is_async && attempt->timeout < 0))
         wrong_codes |= ONLY(INVALID_PARAM);
-    if (attempt->flags == 0 || attempt->flags > 7)
+    if ((attempt->flags == 0 && run.profile != OPENAIS) || attempt->flags > 7)
         wrong_codes |= ONLY(BAD_FLAGS);
     else if ((attempt->flags & SA_CKPT_CHECKPOINT_CREATE) == 0) /* The attributes are given all the same. */
         wrong_codes |= ONLY(INVALID_PARAM);
@@ -128,7 +142,8 @@ static SaAisErrorT open_async(const struct attempt *attempt, codes expected, SaC
 
 static void perform(struct attempt attempt) {
     SaCkptCheckpointHandleT h = 0;
-    codes expected = expect_open(&attempt);
+    struct attempt taken = corrected(attempt);
+    codes expected = expect_open(&taken);
     SaAisErrorT code;
     if (attempt.is_async)
         code = open_async(&attempt, expected, &h);
@@ -136,7 +151,7 @@ static void perform(struct attempt attempt) {
         code = CALL("CheckpointOpen", attempt.parameter, attempt.value, expected,
                     K.CheckpointOpen(client, &attempt.name, &attempt.attributes, attempt.flags, attempt.timeout, &h));
     if (code == SA_AIS_OK)
-        use_and_close(&attempt, h);
+        use_and_close(&taken, h);
     if (code == SA_AIS_OK || code == SA_AIS_ERR_TIMEOUT)
         CALL("CheckpointUnlink", "after open", 0, OK_ONLY | ONLY(NOT_EXIST), K.CheckpointUnlink(client, &attempt.name));
 }
@@ -223,14 +238,15 @@ static void unlink_length(uint64_t value) {
 
 static void retention_set(uint64_t value) {
     struct subject *subject = any_subject();
-    codes expected = (SaTimeT)value < 0 ? ONLY(INVALID_PARAM) : OK_ONLY;
+    SaTimeT taken = (SaTimeT)value == -1 && run.profile == OPENAIS ? 0 : (SaTimeT)value;
+    codes expected = taken < 0 ? ONLY(INVALID_PARAM) : OK_ONLY;
     SaAisErrorT code = CALL("CheckpointRetentionDurationSet", "retentionDuration", value, expected,
                             K.CheckpointRetentionDurationSet(subject->h, (SaTimeT)value));
     if (code == SA_AIS_OK)
-        subject->attributes.retentionDuration = (SaTimeT)value;
+        subject->attributes.retentionDuration = taken;
     if (code == SA_AIS_OK || code == SA_AIS_ERR_TIMEOUT) {
         subject->is_unsure = code != SA_AIS_OK;
-        subject->maybe_retention = (SaTimeT)value;
+        subject->maybe_retention = taken;
     }
     look(subject);
 }

@@ -126,7 +126,7 @@ static void iterate(const char *parameter, uint64_t value, uint64_t chosen, SaTi
     struct subject *subject = any_subject();
     SaCkptSectionIterationHandleT iteration;
     bool time_counts = chosen == SA_CKPT_SECTIONS_LEQ_EXPIRATION_TIME || chosen == SA_CKPT_SECTIONS_GEQ_EXPIRATION_TIME || run.profile == OPENSAF;
-    codes expected = chosen >= 1 && chosen <= 5 && (time >= 0 || !time_counts) ? OK_ONLY : ONLY(INVALID_PARAM);
+    codes expected = chosen >= 1 && chosen <= 5 && (time >= 0 || !time_counts || run.profile == OPENAIS) ? OK_ONLY : ONLY(INVALID_PARAM);
     if (CALL("SectionIterationInitialize", parameter, value, expected,
              K.SectionIterationInitialize(subject->h, (SaCkptSectionsChosenT)chosen, time, &iteration))
         == SA_AIS_OK)

@@ -176,7 +176,7 @@ codes expect_expiration(SaTimeT time) {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
     bool is_past = time < now.tv_sec * SA_TIME_ONE_SECOND;
-    return time < 0 || (is_past && run.profile == OPENSAF) ? ONLY(INVALID_PARAM) : OK_ONLY;
+    return (time < 0 && run.profile != OPENAIS) || (is_past && run.profile == OPENSAF) ? ONLY(INVALID_PARAM) : OK_ONLY;
 }
 
 void settle(struct subject *subject, unsigned section) {

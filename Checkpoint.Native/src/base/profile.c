@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/deadline.h"
+
 enum profile profile_of_environment(void)
 {
     const char *name = getenv("CHECKPOINT_PROFILE");
@@ -68,7 +70,30 @@ void rules_init(struct rules *rules, enum profile profile, const SaVersionT *req
         .zero_synchronize_before_handle = openais,
         .synchronize_asks_first = opensaf,
         .init_before_operation = openais,
+        .ignores_unknown_modes = opensaf,
+        .takes_no_mode = openais,
+        .takes_mixed_creation_flags = openais,
+        .creates_with_retention_minus_one = !strict,
+        .sets_retention_minus_one = openais,
+        .negative_time_is_end = openais,
+        /* OpenSAF does not time less than its tick of 10 ms. openais ignores all timeouts, but our programs rely on the long ones. */
+        .timeout_ignored_below = strict ? 1 : 10 * NS_PER_MS,
+        .timeout_min = openais ? NS_PER_S : 0,
+        .reads_empty_vector = openais,
+        .reads_until_missing = !strict,
     };
+}
+
+SaTimeT rules_time(const struct rules *rules, SaTimeT time)
+{
+    return time < 0 && rules->negative_time_is_end ? SA_TIME_END : time;
+}
+
+int64_t rules_limit(const struct rules *rules, SaTimeT timeout, int64_t default_limit)
+{
+    if (timeout < rules->timeout_ignored_below)
+        return default_limit;
+    return timeout < rules->timeout_min ? rules->timeout_min : timeout;
 }
 
 void rules_default(struct rules *rules)

@@ -60,6 +60,23 @@ struct rules {
     bool synchronize_asks_first;
     /* SynchronizeAsync: INIT is said before BAD_OPERATION. */
     bool init_before_operation;
+    /* Open ignores flags beside READ, WRITE and CREATE. */
+    bool ignores_unknown_modes;
+    /* Open takes the flags 0. */
+    bool takes_no_mode;
+    /* Open takes several update options at once, and ignores unknown creation flags. */
+    bool takes_mixed_creation_flags;
+    /* A retention of -1 ends at the last close, if it is given at the creation, or later. */
+    bool creates_with_retention_minus_one;
+    bool sets_retention_minus_one;
+    /* A negative timeout, expiration time or time of an iteration means SA_TIME_END. */
+    bool negative_time_is_end;
+    /* A timeout below this gets the default limit, and any other is at least timeout_min. In nanoseconds. */
+    SaTimeT timeout_ignored_below;
+    SaTimeT timeout_min;
+    bool reads_empty_vector;
+    /* A Read that fails for a missing section fills the caller's buffers before it. */
+    bool reads_until_missing;
 };
 
 /* The profile of the environment, or the flavour's. The host may name another one in its welcome; this one holds where no host is known. */
@@ -70,6 +87,12 @@ bool creates_as_openais_070(void);
 
 /* By the version that was requested. */
 void rules_init(struct rules *rules, enum profile profile, const SaVersionT *requested);
+
+/* A timeout or an absolute time as the profile reads it. A result that is still negative is invalid. */
+SaTimeT rules_time(const struct rules *rules, SaTimeT time);
+
+/* How long Open or Synchronize may take with a timeout that is not negative. */
+int64_t rules_limit(const struct rules *rules, SaTimeT timeout, int64_t default_limit);
 
 /* The rules where there is no client yet or none any more. */
 void rules_default(struct rules *rules);

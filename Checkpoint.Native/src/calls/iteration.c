@@ -7,15 +7,13 @@
 /* Sections that the host tells, and shows, at a time. */
 enum { SECTIONS_AHEAD = 64 };
 
-static bool time_is_wrong(SaCkptCheckpointHandleT handle, SaCkptSectionsChosenT chosen, SaTimeT time)
+static bool time_is_wrong(const struct rules *rules, SaCkptSectionsChosenT chosen, SaTimeT time)
 {
     if (time >= 0)
         return false;
     if (chosen == SA_CKPT_SECTIONS_LEQ_EXPIRATION_TIME || chosen == SA_CKPT_SECTIONS_GEQ_EXPIRATION_TIME)
         return true;
-    struct rules rules;
-    rules_of(handle, &rules);
-    return rules.iteration_time_always;
+    return rules->iteration_time_always;
 }
 
 static SaAisErrorT adopt(struct handle_call *call, SaCkptSectionIterationHandleT *out)
@@ -44,7 +42,10 @@ SaAisErrorT ckpt_iteration_initialize(
     SaCkptCheckpointHandleT handle, SaCkptSectionsChosenT chosen, SaTimeT time, SaCkptSectionIterationHandleT *out)
 {
     struct handle_call call;
-    if (out == NULL || chosen < SA_CKPT_SECTIONS_FOREVER || chosen > SA_CKPT_SECTIONS_ANY || time_is_wrong(handle, chosen, time))
+    struct rules rules;
+    rules_of(handle, &rules);
+    time = rules_time(&rules, time);
+    if (out == NULL || chosen < SA_CKPT_SECTIONS_FOREVER || chosen > SA_CKPT_SECTIONS_ANY || time_is_wrong(&rules, chosen, time))
         return SA_AIS_ERR_INVALID_PARAM;
     SaAisErrorT error = handle_call_begin(&call, handle);
     if (error == SA_AIS_OK)

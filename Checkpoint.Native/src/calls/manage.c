@@ -73,6 +73,10 @@ SaAisErrorT ckpt_unlink(SaCkptHandleT handle, const SaNameT *from)
 SaAisErrorT ckpt_retention_duration_set(SaCkptCheckpointHandleT handle, SaTimeT duration)
 {
     struct handle_call call;
+    struct rules rules;
+    rules_of(handle, &rules);
+    if (duration == -1 && rules.sets_retention_minus_one)
+        duration = 0;
     if (duration < 0)
         return SA_AIS_ERR_INVALID_PARAM;
     SaAisErrorT error = handle_call_begin(&call, handle);
@@ -85,10 +89,20 @@ SaAisErrorT ckpt_retention_duration_set(SaCkptCheckpointHandleT handle, SaTimeT 
     return handle_call_end(&call, perform_plain(&call));
 }
 
+static bool is_active_anyway(const struct checkpoint *checkpoint)
+{
+    return (checkpoint->flags & OPENED_AS_ASYNCHRONOUS) != 0 && (checkpoint->attributes.creation_flags & SA_CKPT_CHECKPOINT_COLLOCATED) != 0;
+}
+
 SaAisErrorT ckpt_active_replica_set(SaCkptCheckpointHandleT handle)
 {
     struct handle_call call;
     SaAisErrorT error = handle_call_begin(&call, handle);
+    if (error == SA_AIS_OK && is_active_anyway(call.checkpoint)) {
+        error = handle_call_needs(&call, SA_CKPT_CHECKPOINT_WRITE);
+        handle_call_abandon(&call);
+        return error;
+    }
     if (error == SA_AIS_OK)
         error = handle_call_request(&call, COMMAND_SET_ACTIVE, 0);
     if (error != SA_AIS_OK)

@@ -8,6 +8,16 @@
 
 enum { KNOWN_FLAGS = SA_CKPT_CHECKPOINT_READ | SA_CKPT_CHECKPOINT_WRITE | SA_CKPT_CHECKPOINT_CREATE };
 
+/* The arguments of an open, as the profile reads them. */
+struct opening {
+    struct name name;
+    SaCkptCheckpointOpenFlagsT flags;
+    SaTimeT timeout;
+    /* NULL, or the copy. */
+    const SaCkptCheckpointCreationAttributesT *attributes;
+    SaCkptCheckpointCreationAttributesT copy;
+};
+
 static bool creation_flags_are_legal(SaUint32T flags)
 {
     SaUint32T update = flags & ~(SaUint32T)SA_CKPT_CHECKPOINT_COLLOCATED;
@@ -33,36 +43,71 @@ static SaAisErrorT check_attributes(const SaCkptCheckpointCreationAttributesT *a
     return sound ? SA_AIS_OK : SA_AIS_ERR_INVALID_PARAM;
 }
 
+/* Of several update options, the one with the strongest promise counts. */
+static void unmix_creation_flags(struct opening *opening)
+{
+    SaUint32T flags = opening->copy.creationFlags;
+    SaUint32T asynchronous = flags & (SA_CKPT_WR_ACTIVE_REPLICA | SA_CKPT_WR_ACTIVE_REPLICA_WEAK);
+    SaUint32T update = (flags & SA_CKPT_WR_ACTIVE_REPLICA) != 0 ? SA_CKPT_WR_ACTIVE_REPLICA : asynchronous;
+    if ((flags & SA_CKPT_WR_ALL_REPLICAS) != 0) {
+        update = SA_CKPT_WR_ALL_REPLICAS;
+        opening->flags |= asynchronous != 0 ? OPENED_AS_ASYNCHRONOUS : 0;
+    }
+    opening->copy.creationFlags = update | (flags & SA_CKPT_CHECKPOINT_COLLOCATED);
+}
+
+static SaAisErrorT read_arguments(
+    const struct rules *rules, const SaCkptCheckpointCreationAttributesT *attributes, SaCkptCheckpointOpenFlagsT flags, struct opening *opening)
+{
+    opening->flags = flags & KNOWN_FLAGS;
+    opening->attributes = NULL;
+    if ((opening->flags != flags && !rules->ignores_unknown_modes) || (opening->flags == 0 && !rules->takes_no_mode))
+        return SA_AIS_ERR_BAD_FLAGS;
+    if (attributes != NULL) {
+        opening->copy = *attributes;
+        opening->attributes = &opening->copy;
+        if (rules->takes_mixed_creation_flags)
+            unmix_creation_flags(opening);
+        if (rules->creates_with_retention_minus_one && attributes->retentionDuration == -1)
+            opening->copy.retentionDuration = 0;
+    }
+    return check_attributes(opening->attributes, flags);
+}
+
 /* What can be said without the service. The client is NULL when the handle is none. */
 static SaAisErrorT check(
     const struct client *client, const SaNameT *from, const SaCkptCheckpointCreationAttributesT *attributes, SaCkptCheckpointOpenFlagsT flags,
-    SaTimeT timeout, struct name *name)
+    SaTimeT timeout, struct opening *opening)
 {
-    SaAisErrorT error = name_read(from, client != NULL ? client->rules.profile : profile_of_environment(), name);
+    struct rules rules;
+    if (client != NULL)
+        rules = client->rules;
+    else
+        rules_default(&rules);
+    SaAisErrorT error = name_read(from, rules.profile, &opening->name);
     if (error != SA_AIS_OK)
         return error;
-    if (name->length == 0 || timeout < 0)
+    opening->timeout = rules_time(&rules, timeout);
+    if (opening->name.length == 0 || opening->timeout < 0)
         return SA_AIS_ERR_INVALID_PARAM;
-    if (client != NULL && client->rules.name_prefix && !name_has_prefix(name))
+    if (rules.name_prefix && !name_has_prefix(&opening->name))
         return SA_AIS_ERR_INVALID_PARAM;
-    if (flags == 0 || (flags & ~(SaUint32T)KNOWN_FLAGS) != 0)
-        return SA_AIS_ERR_BAD_FLAGS;
-    error = check_attributes(attributes, flags);
+    error = read_arguments(&rules, attributes, flags, opening);
     if (error != SA_AIS_OK)
         return error;
     return client == NULL ? SA_AIS_ERR_BAD_HANDLE : SA_AIS_OK;
 }
 
-static bool build(
-    struct request *request, const struct name *name, const SaCkptCheckpointCreationAttributesT *from, SaCkptCheckpointOpenFlagsT flags)
+static bool build(struct request *request, const struct opening *opening)
 {
+    const SaCkptCheckpointCreationAttributesT *from = opening->attributes;
     if (!request_init(request, COMMAND_OPEN, 1))
         return false;
     /* A lost connection closes what it opened, so asking again does not leave a second reference. */
     request->repeatable = true;
-    request->changes = (flags & SA_CKPT_CHECKPOINT_CREATE) != 0;
-    request_put_section(request, name->bytes, name->length);
-    wire_put_u32(&request->fixed, flags);
+    request->changes = from != NULL;
+    request_put_section(request, opening->name.bytes, opening->name.length);
+    wire_put_u32(&request->fixed, checkpoint_host_flags(opening->flags));
     wire_put_u8(&request->fixed, from != NULL ? 1 : 0);
     if (from != NULL) {
         struct attributes attributes = {
@@ -108,21 +153,19 @@ static SaAisErrorT adopt(
     return error;
 }
 
-static SaAisErrorT open_with(
-    struct client *client, const struct name *name, const SaCkptCheckpointCreationAttributesT *attributes, SaCkptCheckpointOpenFlagsT flags,
-    SaTimeT timeout, SaCkptCheckpointHandleT *out)
+static SaAisErrorT open_with(struct client *client, const struct opening *opening, SaCkptCheckpointHandleT *out)
 {
     struct exchange exchange;
     struct request request;
     struct target target = {.client = client};
-    if (!build(&request, name, attributes, flags))
+    if (!build(&request, opening))
         return SA_AIS_ERR_NO_MEMORY;
     exchange_init(&exchange);
-    int64_t limit = timeout == 0 ? client->default_limit : timeout;
+    int64_t limit = rules_limit(&client->rules, opening->timeout, client->default_limit);
     int64_t deadline = deadline_after(limit);
     SaAisErrorT error = exchange_perform(&exchange, &target, &request, limit);
     if (error == SA_AIS_OK)
-        error = adopt(client, &exchange, name, flags, deadline, out);
+        error = adopt(client, &exchange, &opening->name, opening->flags, deadline, out);
     exchange_destroy(&exchange);
     request_destroy(&request);
     return error;
@@ -134,19 +177,17 @@ SaAisErrorT ckpt_open(
 {
     if (from == NULL || out == NULL)
         return SA_AIS_ERR_INVALID_PARAM;
-    struct name name;
+    struct opening opening;
     struct client *client = client_find(handle);
-    SaAisErrorT error = check(client, from, attributes, flags, timeout, &name);
+    SaAisErrorT error = check(client, from, attributes, flags, timeout, &opening);
     if (error == SA_AIS_OK)
-        error = open_with(client, &name, attributes, flags, timeout, out);
+        error = open_with(client, &opening, out);
     if (client != NULL)
         client_release(client);
     return error;
 }
 
-static SaAisErrorT begin_async(
-    struct client *client, SaInvocationT invocation, const struct name *name, const SaCkptCheckpointCreationAttributesT *attributes,
-    SaCkptCheckpointOpenFlagsT flags)
+static SaAisErrorT begin_async(struct client *client, SaInvocationT invocation, const struct opening *opening)
 {
     struct request request;
     pthread_mutex_lock(&client->lock);
@@ -155,7 +196,7 @@ static SaAisErrorT begin_async(
         error = SA_AIS_ERR_INIT;
     if (error == SA_AIS_OK && client->callback_count + client->async_count >= CALLBACKS_MAX)
         error = SA_AIS_ERR_TRY_AGAIN;
-    if (error == SA_AIS_OK && !build(&request, name, attributes, flags)) {
+    if (error == SA_AIS_OK && !build(&request, opening)) {
         error = SA_AIS_ERR_NO_MEMORY;
     } else if (error == SA_AIS_OK) {
         struct async *async = async_create(&request, PURPOSE_OPEN, &invocation, NULL, deadline_after(client->default_limit));
@@ -163,7 +204,7 @@ static SaAisErrorT begin_async(
         if (async == NULL) {
             error = SA_AIS_ERR_NO_MEMORY;
         } else {
-            async->flags = flags;
+            async->flags = opening->flags;
             async_start(client, async);
         }
     }
@@ -177,11 +218,11 @@ SaAisErrorT ckpt_open_async(
 {
     if (from == NULL)
         return SA_AIS_ERR_INVALID_PARAM;
-    struct name name;
+    struct opening opening;
     struct client *client = client_find(handle);
-    SaAisErrorT error = check(client, from, attributes, flags, 0, &name);
+    SaAisErrorT error = check(client, from, attributes, flags, 0, &opening);
     if (error == SA_AIS_OK)
-        error = begin_async(client, invocation, &name, attributes, flags);
+        error = begin_async(client, invocation, &opening);
     if (client != NULL)
         client_release(client);
     return error;

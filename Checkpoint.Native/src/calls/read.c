@@ -22,15 +22,12 @@ static bool is_too_long(SaUint32T count)
     return count > REQUEST_BYTES_MAX / ELEMENT_FIXED_BYTES;
 }
 
-static SaAisErrorT check_arguments(
-    SaCkptCheckpointHandleT handle, const SaCkptIOVectorElementT *vector, SaUint32T count, SaUint32T *index)
+static SaAisErrorT check_arguments(const struct rules *rules, const SaCkptIOVectorElementT *vector, SaUint32T count, SaUint32T *index)
 {
-    struct rules rules;
-    rules_of(handle, &rules);
-    if (vector == NULL || (count == 0 && rules.empty_vector_before_handle))
+    if (vector == NULL || (count == 0 && rules->empty_vector_before_handle))
         return SA_AIS_ERR_INVALID_PARAM;
     /* Too long to be looked at: the handle has its say, and then nobody would take the request. */
-    int64_t wrong = is_too_long(count) ? -1 : wrong_element(&rules, vector, count);
+    int64_t wrong = is_too_long(count) ? -1 : wrong_element(rules, vector, count);
     tell_index(index, wrong);
     return wrong >= 0 ? SA_AIS_ERR_INVALID_PARAM : SA_AIS_OK;
 }
@@ -153,25 +150,25 @@ static bool read_shown(const struct handle_call *call, SaCkptIOVectorElementT *e
     bool is_new;
     pthread_mutex_lock(&client->lock);
     bool is_found = client->link == LINK_UP && checkpoint->attachment == ATTACHED && !checkpoint->closed
-        && (checkpoint->flags & SA_CKPT_CHECKPOINT_READ) != 0 && shown_read(&client->shown, &key, &range, &bytes);
+        && shown_read(&client->shown, &key, &range, &bytes);
     if (is_found)
         *error = deliver(element, &bytes, &is_new);
     pthread_mutex_unlock(&client->lock);
     return is_found;
 }
 
-SaAisErrorT ckpt_read(SaCkptCheckpointHandleT handle, SaCkptIOVectorElementT *vector, SaUint32T count, SaUint32T *index)
+static SaAisErrorT read_all(SaCkptCheckpointHandleT handle, SaCkptIOVectorElementT *vector, SaUint32T count, SaUint32T *index)
 {
     struct handle_call call;
-    SaAisErrorT error = check_arguments(handle, vector, count, index);
-    if (error == SA_AIS_OK)
-        error = handle_call_begin(&call, handle);
-    if (error == SA_AIS_OK && count == 1 && read_shown(&call, vector, &error)) {
+    SaAisErrorT error = handle_call_begin(&call, handle);
+    if (error != SA_AIS_OK)
+        return error;
+    error = handle_call_needs(&call, SA_CKPT_CHECKPOINT_READ);
+    if (error != SA_AIS_OK || (count == 0 && call.client->rules.reads_empty_vector) || (count == 1 && read_shown(&call, vector, &error))) {
         handle_call_abandon(&call);
         return error;
     }
-    if (error == SA_AIS_OK)
-        error = begin_request(&call, vector, count);
+    error = begin_request(&call, vector, count);
     if (error != SA_AIS_OK)
         return error;
     uint64_t bytes = 0;
@@ -187,4 +184,38 @@ SaAisErrorT ckpt_read(SaCkptCheckpointHandleT handle, SaCkptIOVectorElementT *ve
     else if (error == (SaAisErrorT)call.exchange.answer.status)
         tell_index(index, call.exchange.answer.erroneous_index);
     return handle_call_end(&call, error);
+}
+
+/* How many elements to read although a later one is missing. The library allocates no buffer in a call that fails, because few programs would free it. */
+static SaUint32T count_before(const struct rules *rules, const SaCkptIOVectorElementT *vector, SaUint32T missing)
+{
+    SaUint32T count = 0;
+    while (rules->reads_until_missing && count < missing && vector[count].dataBuffer != NULL)
+        count++;
+    return count;
+}
+
+SaAisErrorT ckpt_read(SaCkptCheckpointHandleT handle, SaCkptIOVectorElementT *vector, SaUint32T count, SaUint32T *index)
+{
+    struct rules rules;
+    rules_of(handle, &rules);
+    if (rules.index_reset)
+        tell_index(index, 0);
+    SaUint32T bad = UINT32_MAX;
+    SaAisErrorT error = check_arguments(&rules, vector, count, &bad);
+    if (error == SA_AIS_OK)
+        error = read_all(handle, vector, count, &bad);
+    /* The read of the earlier elements can fail too, and then its error counts. Each round has fewer elements. */
+    while (error == SA_AIS_ERR_NOT_EXIST && bad < count) {
+        SaUint32T earlier_bad = UINT32_MAX;
+        count = count_before(&rules, vector, bad);
+        SaAisErrorT earlier = count > 0 ? read_all(handle, vector, count, &earlier_bad) : SA_AIS_OK;
+        if (earlier == SA_AIS_OK)
+            break;
+        error = earlier;
+        bad = earlier_bad;
+    }
+    if (bad != UINT32_MAX)
+        tell_index(index, bad);
+    return error;
 }

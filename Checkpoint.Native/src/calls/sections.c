@@ -133,9 +133,10 @@ SaAisErrorT ckpt_section_expiration_time_set(SaCkptCheckpointHandleT handle, con
 {
     struct handle_call call;
     struct rules rules;
+    rules_of(handle, &rules);
+    time = rules_time(&rules, time);
     if (id == NULL || time < 0 || (id->idLen > 0 && id->id == NULL))
         return SA_AIS_ERR_INVALID_PARAM;
-    rules_of(handle, &rules);
     if (is_default(id) && rules.default_id_before_handle)
         return SA_AIS_ERR_INVALID_PARAM;
     SaAisErrorT error = handle_call_begin(&call, handle);

@@ -7,7 +7,15 @@
 
 static SaAisErrorT check_kind(const struct checkpoint *checkpoint)
 {
-    return (checkpoint->attributes.creation_flags & SA_CKPT_WR_ALL_REPLICAS) != 0 ? SA_AIS_ERR_BAD_OPERATION : SA_AIS_OK;
+    bool is_synchronous = (checkpoint->attributes.creation_flags & SA_CKPT_WR_ALL_REPLICAS) != 0;
+    return is_synchronous && (checkpoint->flags & OPENED_AS_ASYNCHRONOUS) == 0 ? SA_AIS_ERR_BAD_OPERATION : SA_AIS_OK;
+}
+
+/* The host refuses to synchronize a synchronous checkpoint. Its replicas are always equal, so it is enough that the checkpoint still answers. */
+static enum command command_for(const struct checkpoint *checkpoint)
+{
+    SaUint32T both = OPENED_AS_ASYNCHRONOUS | SA_CKPT_CHECKPOINT_WRITE;
+    return (checkpoint->flags & both) == both ? COMMAND_GET_STATUS : COMMAND_SYNCHRONIZE;
 }
 
 /* No time is too little for anything, but what else is wrong comes first. All of it is known here: nobody is asked. */
@@ -24,20 +32,21 @@ SaAisErrorT ckpt_synchronize(SaCkptCheckpointHandleT handle, SaTimeT timeout)
 {
     struct handle_call call;
     struct rules rules;
+    rules_of(handle, &rules);
+    timeout = rules_time(&rules, timeout);
     if (timeout < 0)
         return SA_AIS_ERR_INVALID_PARAM;
-    rules_of(handle, &rules);
     if (timeout == 0 && rules.zero_synchronize_times_out && rules.zero_synchronize_before_handle)
         return SA_AIS_ERR_TIMEOUT;
     SaAisErrorT error = handle_call_begin(&call, handle);
     if (error == SA_AIS_OK && timeout == 0 && rules.zero_synchronize_times_out)
         return without_time(&call);
     if (error == SA_AIS_OK)
-        error = handle_call_request(&call, COMMAND_SYNCHRONIZE, 0);
+        error = handle_call_request(&call, command_for(call.checkpoint), 0);
     if (error != SA_AIS_OK)
         return error;
     call.request.repeatable = true;
-    error = handle_call_perform(&call, timeout == 0 ? call.client->default_limit : timeout);
+    error = handle_call_perform(&call, rules_limit(&rules, timeout, call.client->default_limit));
     return handle_call_end(&call, error);
 }
 
@@ -107,7 +116,7 @@ SaAisErrorT ckpt_synchronize_async(SaCkptCheckpointHandleT handle, SaInvocationT
         if (error != SA_AIS_OK)
             return error;
     }
-    error = handle_call_request(&call, COMMAND_SYNCHRONIZE, 0);
+    error = handle_call_request(&call, command_for(call.checkpoint), 0);
     if (error != SA_AIS_OK)
         return error;
     request_finish(&call.request);

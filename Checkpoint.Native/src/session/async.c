@@ -124,7 +124,7 @@ void async_attach(struct client *client, struct checkpoint *checkpoint)
     if (request_init(&request, COMMAND_ATTACH, 1)) {
         request_put_section(&request, checkpoint->name, checkpoint->name_length);
         wire_put_raw(&request.fixed, checkpoint->incarnation, INCARNATION_BYTES);
-        wire_put_u32(&request.fixed, checkpoint->flags);
+        wire_put_u32(&request.fixed, checkpoint_host_flags(checkpoint->flags));
         request_finish(&request);
         async = async_create(&request, PURPOSE_ATTACH, NULL, checkpoint, DEADLINE_NEVER);
         request_destroy(&request);

@@ -22,6 +22,11 @@ static void destroy_iteration(struct object *object)
     free(iteration);
 }
 
+SaCkptCheckpointOpenFlagsT checkpoint_host_flags(SaCkptCheckpointOpenFlagsT flags)
+{
+    return flags == 0 ? SA_CKPT_CHECKPOINT_READ : flags & ~(SaUint32T)OPENED_AS_ASYNCHRONOUS;
+}
+
 bool checkpoint_wants_changes(const struct checkpoint *checkpoint)
 {
     const struct client *client = checkpoint->client;

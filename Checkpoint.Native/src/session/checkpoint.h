@@ -7,6 +7,15 @@
 #include "session/client.h"
 
 /*
+ * Among a handle's open flags, and never sent: the program asked for WR_ALL_REPLICAS together with an asynchronous option. The checkpoint is
+ * synchronous, and the calls that are meant for an asynchronous one succeed without anything to do.
+ */
+enum { OPENED_AS_ASYNCHRONOUS = 0x100 };
+
+/* The open flags for the host. It takes no handle without a mode, so that one gets READ there, and Read checks the mode here. */
+SaCkptCheckpointOpenFlagsT checkpoint_host_flags(SaCkptCheckpointOpenFlagsT flags);
+
+/*
  * Makes a handle of what the host has opened over the connection `session`. If that is gone, the handle is attached again; without memory the
  * host is told to close it, and NULL is the answer. The handle table has the only reference.
  */
