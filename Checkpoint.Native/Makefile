@@ -12,9 +12,10 @@ OBJECTS = $(OUT)/objects
 LIBRARY_SOURCES := $(sort $(wildcard src/*/*.c))
 BENCH_SOURCES := $(sort $(wildcard bench/*.c))
 # The test of extreme arguments loads the library as the kit does.
-EXTREME_SOURCES := $(sort $(wildcard extreme/*.c)) kit/vendor.c
+EXTREME_SOURCES := $(sort $(wildcard extreme/*.c)) kit/vendor.c kit/command.c
+COMPARE_SOURCES := $(sort $(wildcard compare/*.c))
 # Programs that link the library as an application would.
-APPLICATIONS = $(addprefix $(OUT)/,threads soak golden_calls refusals hot_path frames ahead)
+APPLICATIONS = $(addprefix $(OUT)/,threads soak golden_calls refusals hot_path frames ahead profiles)
 # The oldest name of openais is also OpenSAF's, so it has a folder that no program searches by accident.
 OPENAIS_CKPT = libSaCkpt.so.3.0.0 libSaCkpt.so.2.0.0 openais-0.70/libSaCkpt.so.1.0.0
 OPENAIS_CLM = libSaClm.so.3.0.0 libSaClm.so.2.0.0 libSaClm.so.1.0.0
@@ -29,8 +30,8 @@ SOURCES = $(LIBRARY_SOURCES)
 FLAGS += $(call quote,$(value CPPFLAGS) $(value CFLAGS))
 LINK_FLAGS = $(call quote,$(value LDFLAGS))
 else
-all: $(LIBRARIES) $(APPLICATIONS) $(addprefix $(OUT)/,shown bench extreme compile_commands.json) kit
-SOURCES = $(LIBRARY_SOURCES) $(sort $(wildcard tests/*.c)) $(BENCH_SOURCES) $(EXTREME_SOURCES)
+all: $(LIBRARIES) $(APPLICATIONS) $(addprefix $(OUT)/,shown bench extreme compare compile_commands.json) kit
+SOURCES = $(LIBRARY_SOURCES) $(sort $(wildcard tests/*.c)) $(BENCH_SOURCES) $(EXTREME_SOURCES) $(COMPARE_SOURCES)
 FLAGS += -Wpedantic -Werror $(SANITIZE)
 LINK_FLAGS =
 endif
@@ -39,6 +40,7 @@ FLAGS_src = -fPIC -fvisibility=hidden -Iinclude -Isrc
 FLAGS_tests = -Iinclude -Isrc
 FLAGS_bench = -Iinclude
 FLAGS_extreme = -Ikit
+FLAGS_compare = -Iinclude
 flags_of = $(FLAGS_$(firstword $(subst /, ,$1)))
 
 include kit/rules.mk
@@ -89,6 +91,7 @@ FAKE_HOST = $(call objects_of,tests/fake_host.c src/wire/frame.c src/wire/messag
 
 $(OUT)/hot_path $(OUT)/frames: $(OBJECTS)/tests/allocations.o
 $(OUT)/frames $(OUT)/ahead: $(FAKE_HOST)
+$(OUT)/profiles: $(OBJECTS)/src/base/profile.o
 $(APPLICATIONS): $(OUT)/%: $(OBJECTS)/tests/%.o $(OUT)/libSaCkpt.so $(LINK_INPUTS)
 	$(call link,$(WITH_LIBRARY))
 
@@ -99,6 +102,9 @@ $(OUT)/bench: $(call objects_of,$(BENCH_SOURCES)) $(OUT)/libSaCkpt.so $(LINK_INP
 	$(call link,$(WITH_LIBRARY))
 
 $(OUT)/extreme: $(call objects_of,$(EXTREME_SOURCES)) $(LINK_INPUTS)
+	$(call link,-ldl)
+
+$(OUT)/compare: $(call objects_of,$(COMPARE_SOURCES)) $(LINK_INPUTS)
 	$(call link,-ldl)
 
 kit:
