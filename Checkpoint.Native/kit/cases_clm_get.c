@@ -74,7 +74,7 @@ KIT_CASE(CNG_14, "CNG-14", KIT_CLM | KIT_S | KIT_OF_BOTH, "only the openais fami
 
 KIT_CASE(CNG_15, "CNG-15", KIT_CLM | KIT_S, "NodeGetAsync refuses bad handles") {
     CLM_EACH_BAD_HANDLE
-        KIT_EXPECT(CLM.ClusterNodeGetAsync(clm_bad_handle(bad), 1, CLM_LOCAL_NODE), SA_AIS_ERR_BAD_HANDLE);
+        KIT_GIVEN("CNG-09", KIT_EXPECT(CLM.ClusterNodeGetAsync(clm_bad_handle(bad), 1, CLM_LOCAL_NODE), SA_AIS_ERR_BAD_HANDLE));
 }
 
 KIT_CASE(CNG_16, "CNG-16", KIT_CLM | KIT_S | KIT_OF_OPENSAF, "a node's name ends with a NUL") {

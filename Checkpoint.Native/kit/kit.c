@@ -252,7 +252,8 @@ void kit_expect_code(const char *file, int line, const char *text, SaAisErrorT s
     bool is_legal = false;
     for (size_t i = 0; i < count; i++) {
         is_legal |= seen == legal[i];
-        used += (size_t)snprintf(expected + used, sizeof expected - used, "%s%s", i > 0 ? " or " : "", kit_code_name(legal[i]));
+        if (i == 0 || legal[i] != legal[i - 1])
+            used += (size_t)snprintf(expected + used, sizeof expected - used, "%s%s", i > 0 ? " or " : "", kit_code_name(legal[i]));
     }
     if (is_legal) {
         met(text, expected, "%s", kit_code_name(seen));
