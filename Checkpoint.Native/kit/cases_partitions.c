@@ -27,7 +27,7 @@ NODE_CASE_REMARKED(MEM_01, "MEM-01", KIT_B2 | KIT_OF_OPENSAF, "Initialize of a B
     open_as_b2();
     kit_node(NODE_LOCK, 3);
     SaAisErrorT code = SA_AIS_OK;
-    (void)KIT_WAIT((code = (SaAisErrorT)kit_on(3, "try_initialize")) != SA_AIS_OK, 2000);
+    (void)KIT_WAIT((code = try_initialize(3)) != SA_AIS_OK, 2000);
     KIT_EXPECT_ANY_RAW(code, SA_AIS_ERR_UNAVAILABLE, SA_AIS_ERR_TRY_AGAIN);
 }
 
@@ -52,7 +52,7 @@ NODE_CASE(MEM_04, "MEM-04", 0, "when it has come back, a new Initialize is OK an
     kit_node(NODE_LOCK, 3);
     write_on(1, 100);
     kit_node(NODE_UNLOCK, 3);
-    KIT_TRUE(KIT_WAIT(kit_on(3, "try_initialize") == SA_AIS_OK, FAILOVER_MS), "Initialize answers OK");
+    initialize_on(3);
     EXPECT_ON(3, "reopen", SA_AIS_OK);
     expect_writes(3);
 }

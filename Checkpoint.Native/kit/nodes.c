@@ -152,8 +152,11 @@ void kit_begin_on(int node, const char *format, ...) {
     (void)vsnprintf(line, sizeof line, format, arguments);
     va_end(arguments);
     kit_step("on node %d: %s", node, line);
-    if (!send_line(kit_agent(node), line))
-        kit_error("node_run %d has ended: %s", node, strerror(errno));
+    if (send_line(kit_agent(node), line))
+        return;
+    /* If an earlier role has ended the agent, its answer says why. */
+    kit_end_on(node);
+    kit_error("node_run %d has ended", node);
 }
 
 bool kit_ends_on(int node, int ms) {

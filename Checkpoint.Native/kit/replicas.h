@@ -19,6 +19,8 @@ const char *told(int64_t answer);
 bool is_switched(unsigned kind);
 /* The case has one checkpoint of this kind. Every node gets a library handle, and none has opened the checkpoint. */
 void initialize_everywhere(unsigned kind);
+SaAisErrorT try_initialize(int node);
+void initialize_on(int node);
 /* Node 2 creates it with its sections, and has the active replica. */
 void create_on_2(unsigned kind);
 void open_everywhere(unsigned kind);

@@ -30,12 +30,13 @@ KIT_ROLE(size) {
     attributes.maxSectionSize = (SaSizeT)kit_number(argv[0]);
 }
 
-/* KIND NAME */
+/* KIND NAME; answers the code of the one call. */
 KIT_ROLE(initialize) {
     attributes.creationFlags = (SaUint32T)kit_number(argv[0]);
     attributes.checkpointSize = attributes.maxSections * attributes.maxSectionSize;
     name = kit_name_from(argv[1]);
-    handle = kit_initialize();
+    SaVersionT version = kit_version();
+    kit_answer = KIT_CALL_RAW(K.Initialize(&handle, &kit_callbacks, &version));
 }
 
 static SaTimeT timeout_of(const char *ms) {
@@ -283,12 +284,6 @@ KIT_ROLE(finalize) {
 }
 
 /* --- on a node that leaves */
-
-/* Answers the code of the one call. */
-KIT_ROLE(try_initialize) {
-    SaVersionT version = kit_version();
-    kit_answer = KIT_CALL_RAW(K.Initialize(&handle, NULL, &version));
-}
 
 KIT_ROLE(expect_all_unavailable) {
     k_expect_every_call(h, SA_AIS_ERR_UNAVAILABLE);

@@ -23,11 +23,28 @@ bool is_switched(unsigned kind) {
     return (kind & KIT_COLLOC) != 0 && (kind & KIT_SYNC) == 0;
 }
 
+SaAisErrorT try_initialize(int node) {
+    return (SaAisErrorT)kit_on(node, "initialize %u :%s", kind_in_use, name);
+}
+
+/* A service that was evicted in an earlier case may exit only after node_start has found it running. */
+void initialize_on(int node) {
+    int64_t since = kit_mono();
+    SaAisErrorT code = try_initialize(node);
+    while ((is_transient(code) || code == SA_AIS_ERR_UNAVAILABLE || code == SA_AIS_ERR_LIBRARY) && KIT_MS(kit_mono() - since) < FAILOVER_MS * (long)kit_patience()) {
+        kit_sleep_ms(100);
+        kit_node(NODE_START, node);
+        code = try_initialize(node);
+    }
+    if (code != SA_AIS_OK)
+        kit_fail("OK", "Initialize on node %d: %s", node, told(code));
+}
+
 void initialize_everywhere(unsigned kind) {
     name = kit_name_text(kit_name());
     kind_in_use = kind;
     KIT_EACH_NODE
-        kit_on(node, "initialize %u :%s", kind, name);
+        initialize_on(node);
     /* A node that an earlier case has paused or cut off may run, and not have joined the others yet. */
     KIT_EXPECT_CODE((SaAisErrorT)kit_on(1, "open_others %d 1 0 2", OTHERS_MAX - 1), SA_AIS_OK);
     KIT_GIVEN("NOD-01", KIT_TRUE(KIT_WAIT(kit_on(2, "probe %d", OTHERS_MAX - 1) && kit_on(3, "probe %d", OTHERS_MAX - 1), FAILOVER_MS),
@@ -52,7 +69,7 @@ void open_everywhere(unsigned kind) {
 
 void open_anew(int node, SaAisErrorT code) {
     kit_hang_up(node);
-    kit_on(node, "initialize %u :%s", kind_in_use, name);
+    initialize_on(node);
     EXPECT_ON(node, "reopen", code);
 }
 
