@@ -15,6 +15,8 @@ language_of() {
     # Fixtures must stay as their release wrote them. A linter's configuration is checked when the linter loads it.
     */testdata/* | tools/lint/config/*) ;;
     *.cs) echo csharp ;;
+    # It needs OpenSAF's header, which no Debian package has.
+    samples/c/amf/component.c) ! cpp -include saAmf.h /dev/null &>/dev/null || echo c ;;
     *.c | *.h) echo c ;;
     *.sh | *.bash) echo shell ;;
     *.js | *.mjs | *.cjs) echo javascript ;;
