@@ -144,7 +144,7 @@ public sealed class DoctorSpecs : IAsyncLifetime
                   next: start it again; if it is gone for good: checkpoint drain node2
 
                 """),
-            (run.ExitCode, run.Out));
+            (run.ExitCode, OfHost(run.Out)));
     }
 
     [Fact(DisplayName = "doctor finds that the host's socket is not for this user")]
@@ -160,8 +160,11 @@ public sealed class DoctorSpecs : IAsyncLifetime
         var (exitCode, output, error) = await doctor.EndAsync();
 
         Assert.Equal((ExitCode.Refused, ""), (exitCode, error));
-        Assert.Matches("^[^ ]+ may not use the host's socket: .*permission denied.*\n  next: call it as root, .*\n$", output);
+        Assert.Matches("^[^ ]+ may not use the host's socket: .*permission denied.*\n  next: call it as root, .*\n$", OfHost(output));
     }
+
+    /// <summary>The machine may have C libraries installed, which doctor lists last.</summary>
+    private static string OfHost(string output) => output.Split("a C program will load ")[0];
 
     private async Task<string> CertificateAsync(string certificate, string key, string authority) => Assert.Single(await FindAsync("", $$"""
         checkpoint.tls { enabled = on, certificate = "{{certificate}}", key = "{{key}}", authority = "{{authority}}" }
@@ -177,6 +180,6 @@ public sealed class DoctorSpecs : IAsyncLifetime
         Assert.Equal("", run.Error);
         var isFine = run.Out.StartsWith("no host answers here, and nothing is found that would keep it from working\n  next: ", StringComparison.Ordinal);
         Assert.Equal(isFine ? ExitCode.Unreachable : ExitCode.Refused, run.ExitCode);
-        return isFine ? [] : [.. run.Out.TrimEnd('\n').Replace("\n  next: ", "\r").Split('\n').Select(finding => finding.Replace("\r", "\n  next: "))];
+        return isFine ? [] : [.. OfHost(run.Out).TrimEnd('\n').Replace("\n  next: ", "\r").Split('\n').Select(finding => finding.Replace("\r", "\n  next: "))];
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Checkpoint.Cli.Hosts;
+using Checkpoint.Cli.Libraries;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Commands;
@@ -10,34 +11,39 @@ public static class DoctorCommand
 {
     private const string Installed = "/etc/checkpoint/node.conf";
 
+    private static readonly Finding NoHost = new($"no host answers, and {Installed} is not there", "start one with 'checkpoint serve', or name a host's configuration: 'checkpoint doctor FILE'");
+
     public static Command Build(CommandTree tree)
     {
         var file = new Argument<string?>("FILE") { Description = $"The host's configuration file [default: {Installed}, if it exists]", Arity = ArgumentArity.ZeroOrOne };
         var program = HostProgram.Option();
-        var command = new Command("doctor", "Diagnose this machine's host and suggest fixes; changes nothing") { file, program };
-        tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetValue(file), parsed.GetValue(program), cancel));
+        var client = new Option<string?>("--program") { Description = "Show which libSaCkpt and libSaClm this C program will load, without running it", HelpName = "PATH" };
+        var command = new Command("doctor", "Diagnose this machine's host and suggest fixes; changes nothing") { file, program, client };
+        tree.SetAction(command, (invocation, parsed, cancel) => RunAsync(invocation, parsed.GetValue(file), parsed.GetValue(program), parsed.GetValue(client), cancel));
         return command;
     }
 
-    private static async Task<int> RunAsync(Invocation invocation, string? file, string? program, CancellationToken cancel)
+    private static async Task<int> RunAsync(Invocation invocation, string? file, string? program, string? client, CancellationToken cancel)
     {
         file ??= File.Exists(Installed) ? Installed : null;
+        var (libraries, ofLibraries) = await LibraryCheck.RunAsync(invocation.Terminal, client, cancel);
         var ofHost = await RunningHost.LookAsync(invocation, cancel);
-        if (ofHost is null && file is null)
-            throw new CliFailure(ExitCode.Unreachable, $"no host answers, and {Installed} is not there", "start one with 'checkpoint serve', or name a host's configuration: 'checkpoint doctor FILE'");
+        if (ofHost is null && file is null && libraries.Count + ofLibraries.Count == 0 && client is null)
+            throw new CliFailure(ExitCode.Unreachable, NoHost.What, NoHost.Next);
         var ofFile = file is null ? [] : (await HostProgram.AskAsync(invocation.Terminal, program, ["--config", file, "--doctor"], cancel)).Said;
         List<Finding> findings = [.. ofHost ?? [], .. ofFile.Select(line => line.Split('\t')).Select(parts => new Finding(parts[0], parts[^1]))];
         var isAway = ofHost is null && findings.Count == 0;
         if (isAway)
-            findings.Add(new("no host answers here, and nothing is found that would keep it from working", invocation.Start.Advice()));
+            findings.Add(file is null ? NoHost : new("no host answers here, and nothing is found that would keep it from working", invocation.Start.Advice()));
+        findings.AddRange(ofLibraries);
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, findings));
+            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, findings, libraries));
         else
-            WriteText(invocation.Terminal.Out, findings);
-        return isAway ? ExitCode.Unreachable : findings.Count == 0 ? ExitCode.Ok : ExitCode.Refused;
+            WriteText(invocation.Terminal.Out, findings, libraries, client);
+        return isAway && ofLibraries.Count == 0 ? ExitCode.Unreachable : findings.Count == 0 ? ExitCode.Ok : ExitCode.Refused;
     }
 
-    private static void WriteText(TextWriter to, List<Finding> findings)
+    private static void WriteText(TextWriter to, List<Finding> findings, IReadOnlyList<LoadedLibrary> libraries, string? client)
     {
         if (findings.Count == 0)
             to.WriteLine("nothing found");
@@ -46,9 +52,14 @@ public static class DoctorCommand
             to.WriteLine(finding.What);
             to.WriteLine($"  next: {finding.Next}");
         }
+
+        if (client is not null && libraries.Count == 0)
+            to.WriteLine($"{client} links neither libSaCkpt nor libSaClm");
+        foreach (var library in libraries.Where(library => library.Path is not null))
+            to.WriteLine($"{client ?? "a C program"} will load {library.Path} (vendor: {library.ReadVendor()})");
     }
 
-    private static void WriteJson(Utf8JsonWriter json, List<Finding> findings)
+    private static void WriteJson(Utf8JsonWriter json, List<Finding> findings, IReadOnlyList<LoadedLibrary> libraries)
     {
         json.WriteStartObject();
         json.WriteStartArray("findings");
@@ -57,6 +68,17 @@ public static class DoctorCommand
             json.WriteStartObject();
             json.WriteString("what", finding.What);
             json.WriteString("next", finding.Next);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        json.WriteStartArray("libraries");
+        foreach (var library in libraries)
+        {
+            json.WriteStartObject();
+            json.WriteString("name", library.Name);
+            json.WriteString("path", library.Path);
+            json.WriteString("vendor", library.ReadVendor());
             json.WriteEndObject();
         }
 

@@ -31,7 +31,7 @@ public static class Examples
         ["fault"] = ["checkpoint fault stall 500", "checkpoint fault none"],
         ["run"] = ["checkpoint run --active gateway -- /usr/local/bin/start.sh", "checkpoint run --active nightly --try -- /usr/local/bin/report --all"],
         ["config check"] = ["checkpoint config check /etc/checkpoint/node.conf"],
-        ["doctor"] = ["runuser -u checkpoint -- checkpoint doctor"],
+        ["doctor"] = ["runuser -u checkpoint -- checkpoint doctor", "checkpoint doctor --program /opt/counter/counter"],
         ["certs init"] = ["checkpoint certs init tls --host ckpt-a.example --host ckpt-b.example,10.0.0.12 --host admin"],
         ["users set"] =
         [
