@@ -2,15 +2,18 @@
 # Builds and installs the C libraries with their links, the headers, the pkg-config files and the CMake package. Needs a C compiler and GNU make.
 # usage: [PREFIX=/usr/local] [DESTDIR=] [LIBDIR=PREFIX/lib] [INCLUDEDIR=PREFIX/include] [CC=gcc] [CPPFLAGS=] [CFLAGS=] [LDFLAGS=] install.sh
 # The same names may be given as arguments: install.sh PREFIX=/usr DESTDIR=/tmp/package CFLAGS="-O3 -march=native".
+# With --beside-opensaf it installs only libSaCkpt.so.1, in LIBDIR/checkpoint-opensaf, and puts that folder first in /etc/ld.so.conf.d.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 
+beside_opensaf=""
 for argument in "$@"; do
   case $argument in
+    --beside-opensaf) beside_opensaf=1 ;;
     PREFIX=*|DESTDIR=*|LIBDIR=*|INCLUDEDIR=*) declare "$argument" ;;
     CC=*|CPPFLAGS=*|CFLAGS=*|LDFLAGS=*) export "${argument?}" ;;
-    -h|--help) sed -n '2,4s/^# \{0,1\}//p' install.sh; exit 0 ;;
-    *) echo "install.sh: $argument? (PREFIX=, DESTDIR=, LIBDIR=, INCLUDEDIR=, CC=, CPPFLAGS=, CFLAGS=, LDFLAGS=)" >&2; exit 2 ;;
+    -h|--help) sed -n '2,5s/^# \{0,1\}//p' install.sh; exit 0 ;;
+    *) echo "install.sh: $argument? (--beside-opensaf, PREFIX=, DESTDIR=, LIBDIR=, INCLUDEDIR=, CC=, CPPFLAGS=, CFLAGS=, LDFLAGS=)" >&2; exit 2 ;;
   esac
 done
 prefix=${PREFIX:-/usr/local}
@@ -21,9 +24,38 @@ for path in "$prefix" "$libdir" "$includedir"; do
   [[ $path == /* ]] || { echo "install.sh: $path is not absolute" >&2; exit 2; }
 done
 
+if [ -z "$beside_opensaf" ] && [ -e "$destination$libdir/opensaf/osafamfnd" ] && grep -qsF libopensaf_core "$destination$libdir/libSaClm.so.0"; then
+  echo "install.sh: this would overwrite OpenSAF's libSaClm in $destination$libdir, and its daemons would not start. Use --beside-opensaf, or uninstall OpenSAF first." >&2
+  exit 2
+fi
+
+# Programs find the libraries by name only once the loader's cache knows them; a package does that itself.
+update_cache() {
+  if [ -z "$destination" ] && [ "$(id -u)" -eq 0 ] && command -v ldconfig >/dev/null; then
+    ldconfig
+  fi
+}
+
 built=$(mktemp -d)
 trap 'rm -rf "$built"' EXIT
 ./build.sh library "$built"
+
+if [ -n "$beside_opensaf" ]; then
+  folder=$libdir/checkpoint-opensaf
+  file=$(readlink "$built/libSaCkpt.so.1")
+  install -D -m 755 "$built/$file" "$destination$folder/$file"
+  ln -sfn "$file" "$destination$folder/libSaCkpt.so.1"
+  echo "installed in $destination$folder"
+  if [ -z "$destination" ] && [ "$(id -u)" -ne 0 ]; then
+    echo "Only root can change the loader's search path, so start programs with LD_PRELOAD=$folder/libSaCkpt.so.1"
+    exit 0
+  fi
+  # ldconfig reads these files in the order of their names, and the first folder that has a library wins.
+  echo "$folder" >"$built/search.conf"
+  install -D -m 644 "$built/search.conf" "$destination/etc/ld.so.conf.d/00-checkpoint-opensaf.conf"
+  update_cache
+  exit 0
+fi
 
 find "$built" -name 'lib*.so*' -printf '%P\n' | while read -r file; do
   install -d "$(dirname "$destination$libdir/$file")"
@@ -49,8 +81,5 @@ for template in pkgconfig/*.pc.in cmake/*.cmake.in; do
   chmod 644 "$made"
 done
 
-# Programs find the libraries by name only once the loader's cache knows them; a package does that itself.
-if [ -z "$destination" ] && [ "$(id -u)" -eq 0 ] && command -v ldconfig >/dev/null; then
-  ldconfig
-fi
+update_cache
 echo "installed in $destination$prefix (libraries in $destination$libdir)"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes the Debian packages of this checkout for the processor of this machine: checkpointd (the host), checkpoint-tools (the command line), libsackpt and
-# libsackpt-dev (for C programs). Programs bring their .NET along.
+# libsackpt-dev (for C programs), and checkpoint-opensaf (only libSaCkpt, beside OpenSAF). Programs bring their .NET along.
 # usage: packaging/deb.sh OUTDIR [--version V] [--programs FOLDER]
 #   --version V         instead of the one in Directory.Build.props
 #   --programs FOLDER   takes FOLDER/host and FOLDER/tools, what `dotnet publish` made of Checkpoint.Host and Checkpoint.Cli, and publishes nothing
@@ -109,7 +109,8 @@ build() { # package; what is in $tree
       "$package" "$version" "$architecture" "$maintainer" "$(du -sk --apparent-size "$tree" | cut -f1)"
     sed "s/@VERSION@/$version/; s/@GLIBC@/$(glibc)/" "$about/control"
   } >"$tree/DEBIAN/control"
-  for file in conffiles shlibs triggers; do
+  [ ! -d "$tree/etc" ] || find "$tree/etc" -type f -printf '/etc/%P\n' | sort | install -m 644 /dev/stdin "$tree/DEBIAN/conffiles"
+  for file in shlibs triggers; do
     [ ! -f "$about/$file" ] || install -m 644 "$about/$file" "$tree/DEBIAN"
   done
   for file in postinst prerm postrm; do
@@ -164,11 +165,25 @@ env --chdir=/ --unset=CHECKPOINT_HOME "$command" manual | gzip -9n >"$tree/usr/s
 "$command" completion fish >"$tree/usr/share/fish/vendor_completions.d/checkpoint.fish"
 build checkpoint-tools
 
-libraries=/usr/lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)
-CFLAGS=$(flags CFLAGS) CPPFLAGS=$(flags CPPFLAGS) LDFLAGS=$(flags LDFLAGS) Checkpoint.Native/install.sh PREFIX=/usr LIBDIR="$libraries" DESTDIR="$tree/all" >/dev/null
+triplet=$(dpkg-architecture -qDEB_HOST_MULTIARCH)
+libraries=/usr/lib/$triplet
+install_libraries() {
+  CFLAGS=$(flags CFLAGS) CPPFLAGS=$(flags CPPFLAGS) LDFLAGS=$(flags LDFLAGS) Checkpoint.Native/install.sh PREFIX=/usr LIBDIR="$libraries" "$@" >/dev/null
+}
+strip_libraries() { find "$tree$libraries" -type f -exec strip --strip-unneeded {} + -exec chmod 644 {} +; }
+
+install_libraries --beside-opensaf DESTDIR="$tree"
+strip_libraries
+# Each architecture has its own folder, and an installation from source keeps the plain name.
+mv "$tree"/etc/ld.so.conf.d/00-checkpoint-opensaf{,-"$triplet"}.conf
+mkdir -p "$tree/usr/share/doc/checkpoint-opensaf/examples"
+cp -r samples/c/ais.[ch] samples/c/amf "$tree/usr/share/doc/checkpoint-opensaf/examples"
+build checkpoint-opensaf
+
+install_libraries DESTDIR="$tree/all"
 mkdir -p "$tree$libraries"
 mv "$tree/all$libraries"/{lib*.so.*,openais-0.70} "$tree$libraries"
-find "$tree$libraries" -type f -exec strip --strip-unneeded {} + -exec chmod 644 {} +
+strip_libraries
 mv "$tree/all" "$tree.development"
 build libsackpt
 

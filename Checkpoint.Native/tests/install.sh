@@ -96,4 +96,24 @@ check "the loader says nothing of versions" eval '! LD_LIBRARY_PATH=$root/usr/li
 check "<saCkpt.h> in C++" g++ -x c++ -Wall -Wextra -Wpedantic -Werror -fsyntax-only -I"$root/usr/include" - <<<'#include <saCkpt.h>'
 check "<openais/saCkpt.h> in C++" g++ -x c++ -Wall -Wextra -Wpedantic -Werror -fsyntax-only -I"$root/usr/include" - <<<'#include <openais/saCkpt.h>'
 check "each file is readable by everybody" eval '[ -z "$(find "$root" -type f ! -perm -444)" ] && [ -z "$(find "$root" -type d ! -perm -555)" ]'
+
+# Beside a stand-in for OpenSAF, in both of its usual places. ldconfig builds the cache of that root, and the loader takes a name's first entry.
+beside=$work/beside
+./install.sh --beside-opensaf DESTDIR="$beside"
+check "--beside-opensaf installs one library and its search path" equal "$(find "$beside" ! -type d -printf '%P\n' | LC_ALL=C sort | xargs)" \
+  "etc/ld.so.conf.d/00-checkpoint-opensaf.conf usr/local/lib/checkpoint-opensaf/libSaCkpt.so.1 usr/local/lib/checkpoint-opensaf/libSaCkpt.so.1.0.2"
+echo 'include /etc/ld.so.conf.d/*.conf' >"$beside/etc/ld.so.conf"
+# Without chroot, which only root may use, ldconfig -r still reads the files below that root.
+cached() { /sbin/ldconfig -r "$beside" && /sbin/ldconfig -p -C "$beside/etc/ld.so.cache" | awk -v name="$1" '$1 == name && !seen++ { print $NF }'; }
+refuses() { ! ./install.sh PREFIX="$1" DESTDIR="$beside" 2>"$work/refusal" && grep -e --beside-opensaf "$work/refusal"; }
+for prefix in /usr /usr/local; do
+  install -D /dev/null "$beside$prefix/lib/opensaf/osafamfnd"
+  echo "$prefix/lib" >"$beside/etc/ld.so.conf.d/libc.conf"
+  for library in libSaCkpt.so.1 libSaClm.so.0; do
+    gcc -shared -x c - -Wl,-soname,$library -o "$beside$prefix/lib/$library" <<<'const char needs[] = "libopensaf_core.so.0";'
+  done
+  check "OpenSAF in $prefix: programs get our libSaCkpt" equal "$(cached libSaCkpt.so.1)" /usr/local/lib/checkpoint-opensaf/libSaCkpt.so.1
+  check "OpenSAF in $prefix: programs get its libSaClm" equal "$(cached libSaClm.so.0)" "$prefix/lib/libSaClm.so.0"
+  check "OpenSAF in $prefix: a full installation does not overwrite it" refuses "$prefix"
+done
 exit "$failed"

@@ -22,7 +22,7 @@ public sealed partial class DebianPackageTests : IDisposable
 
     public void Dispose() => _directory.Delete(recursive: true);
 
-    [Fact(DisplayName = "One command makes four Debian packages of one version, each with what its scripts, its unit and its default configuration name")]
+    [Fact(DisplayName = "One command makes five Debian packages of one version, each with what its scripts, its unit and its default configuration name")]
     public async Task Packages()
     {
         var output = Path.GetDirectoryName(HostUnderTest.Assembly())!;
@@ -33,7 +33,7 @@ public sealed partial class DebianPackageTests : IDisposable
         var version = Version().Match(Repository.Read("Directory.Build.props")).Groups[1].Value;
 
         await RunAsync(Repository.PathOf("packaging/deb.sh"), packages, "--programs", programs);
-        string[] names = ["checkpoint-tools", "checkpointd", "libsackpt", "libsackpt-dev"];
+        string[] names = ["checkpoint-opensaf", "checkpoint-tools", "checkpointd", "libsackpt", "libsackpt-dev"];
         var files = Directory.GetFiles(packages).ToDictionary(file => Path.GetFileName(file).Split('_')[0]);
         Assert.Equal(names, files.Keys.Order(StringComparer.Ordinal));
         foreach (var file in files.Values)
@@ -55,6 +55,7 @@ public sealed partial class DebianPackageTests : IDisposable
         foreach (var file in (string[])["usr/bin/checkpoint", "usr/share/bash-completion/completions/checkpoint", "usr/include/saCkpt.h"])
             Assert.True(File.Exists(PathOf(file)), file);
         Assert.Empty(DeadLinks(PathOf("usr/share/doc/checkpointd")));
+        await AssertFitsBesideOpenSafAsync(files["checkpoint-opensaf"]);
 
         // The launcher tells the command line its caller's limit of open files, which the runtime would raise unseen.
         Assert.StartsWith(version, await RunAsync(PathOf("usr/bin/checkpoint"), "--version"), StringComparison.Ordinal);
@@ -72,6 +73,18 @@ public sealed partial class DebianPackageTests : IDisposable
         Assert.Contains("[/opt/mine]", await RunAsync("readelf", "--dynamic", library), StringComparison.Ordinal);
         var programs = Directory.GetFiles(PathOf(""), "*", SearchOption.AllDirectories).Where(file => File.GetUnixFileMode(file).HasFlag(UnixFileMode.UserExecute));
         Assert.All(programs, file => Assert.Contains(".so", file, StringComparison.Ordinal));
+    }
+
+    /// <summary>Every file has the package's name in its path, so none can clash with one of OpenSAF or of libsackpt.</summary>
+    private async Task AssertFitsBesideOpenSafAsync(string package)
+    {
+        var entries = (await RunAsync("dpkg-deb", "--contents", package)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.All(entries.Where(entry => entry[0] != 'd'), entry => Assert.Contains("checkpoint-opensaf", entry, StringComparison.Ordinal));
+        var searchPath = (await RunAsync("dpkg-deb", "--info", package, "conffiles")).TrimEnd();
+        Assert.StartsWith("/etc/ld.so.conf.d/00-", searchPath, StringComparison.Ordinal);
+        var folder = PathOf(File.ReadAllText(PathOf(searchPath)).TrimEnd());
+        Assert.Equal(["libSaCkpt.so.1", "libSaCkpt.so.1.0.2"], Directory.GetFiles(folder).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+        Assert.Contains("ldconfig", await RunAsync("dpkg-deb", "--info", package, "triggers"), StringComparison.Ordinal);
     }
 
     private string PathOf(string file) => Path.Combine(_directory.FullName, "root", file.TrimStart('/'));

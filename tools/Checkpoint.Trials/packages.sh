@@ -48,7 +48,7 @@ unit() { printf "systemctl show -P %s checkpointd" "$1"; }
 said='journalctl -u checkpointd -o cat --no-pager'
 
 echo "== install"
-check "dpkg installs all four" "dpkg -i /srv/packages/*.deb"
+check "dpkg installs all five" "dpkg -i /srv/packages/*.deb"
 check "the host serves when dpkg returns" "systemctl is-active checkpointd; checkpoint status | tee /dev/stderr | grep serving"
 check "systemd shows what it says" "systemctl status checkpointd --no-pager | tee /dev/stderr | grep 'Status: .*view'"
 soon "journald has lines without a time of their own" "$said | grep '^INFO .* is started'"
@@ -100,7 +100,7 @@ echo "== remove and purge"
 check "remove stops the host, and keeps configuration and journal" "dpkg -r checkpointd; ! pgrep -f '^/usr/lib/checkpoint/checkpointd'; [ -f /etc/checkpoint/node.conf ]
   [ -f /var/lib/checkpoint/journal.db ]; [ ! -e /usr/lib/checkpoint ]"
 check "installed again it goes on" "dpkg --force-confold -i /srv/packages/checkpointd_*.deb; systemctl is-active checkpointd; tail -n 1 /etc/checkpoint/node.conf | grep Mine"
-check "purge leaves nothing but user and group" "dpkg -P checkpointd checkpoint-tools libsackpt-dev libsackpt; ls -A /etc/checkpoint 2>/dev/null && exit 1
+check "purge leaves nothing but user and group" "dpkg -P checkpointd checkpoint-tools checkpoint-opensaf libsackpt-dev libsackpt; ls -A /etc/checkpoint 2>/dev/null && exit 1
   found=\$(find /etc /usr /var /run \\
     \( -path /var/log -o -path /var/lib/dpkg -o -path /var/lib/systemd \) -prune -o \( -iname '*checkpoint*' -o -iname '*sackpt*' \) -print)
   echo \"\$found\"; [ -z \"\$found\" ]"
