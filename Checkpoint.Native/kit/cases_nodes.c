@@ -398,8 +398,7 @@ NODE_CASE(NOD_29, "NOD-29", KIT_T | KIT_OWN, "clocks 5 s apart: all nodes decide
     open_everywhere(KIT_SYNC);
     kit_node(NODE_CLOCK_AHEAD, 3);
     kit_on(2, "create brief %lld", (long long)(kit_now() + 2 * SA_TIME_ONE_SECOND));
-    int turn = 0;
-    KIT_TRUE(KIT_WAIT(!kit_on(turn++ % KIT_NODES + 1, "try_read brief"), 20000), "the section expires");
+    KIT_TRUE(KIT_WAIT(!kit_on(3, "try_read brief") || !kit_on(2, "try_read brief"), 20000), "the section expires");
     KIT_EACH_NODE
         KIT_TRUE(!kit_on(node, "try_read brief"), "what has expired on one node has expired on node %d", node);
 }

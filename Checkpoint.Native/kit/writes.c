@@ -187,12 +187,14 @@ struct verdict compare_writes(int node) {
 
 void expect_writes(int node) {
     struct verdict verdict = compare_writes(node);
-    if (verdict.lost == 0)
-        return;
-    kit_sleep_ms(1000);
-    if (compare_writes(node).lost == 0)
-        kit_fail("reads that see all acknowledged writes", "stale read: %d acknowledged writes reached node %d only later", verdict.lost, node);
-    kit_fail("no acknowledged write is lost", "%d of %d acknowledged writes are lost, as node %d reads", verdict.lost, verdict.acknowledged, node);
+    if (verdict.lost > 0) {
+        kit_sleep_ms(1000);
+        if (compare_writes(node).lost == 0)
+            kit_fail("reads that see all acknowledged writes", "stale read: %d acknowledged writes reached node %d only later", verdict.lost, node);
+        kit_fail("no acknowledged write is lost", "%d of %d acknowledged writes are lost, as node %d reads", verdict.lost, verdict.acknowledged, node);
+    }
+    /* The report of a case that passes shows its last expectation. */
+    KIT_EXPECT_EQ_I64(verdict.lost, 0);
 }
 
 void expect_everywhere(void) {
