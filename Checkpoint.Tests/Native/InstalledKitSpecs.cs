@@ -35,8 +35,8 @@ public sealed class InstalledKitSpecs : IDisposable
         Assert.All(["| INI-01 |", "| AIN-01 |", "| CIN-01 |"], id => Assert.Contains(id, list.Out, StringComparison.Ordinal));
 
         // This library answers OK to everything. INI-16 is only for one that reads CHECKPOINT_SOCKET.
-        var judged = await RunAsync(1, user, "--lib", vendor, "--filter", "INI-03", "--filter", "INI-16", "--json");
-        Assert.Equal(["INI-03 fail", "INI-16 not-applicable"], Outcomes(judged));
+        var judged = await RunAsync(1, user, "--lib", vendor, "--filter", "INI-03", "--filter", "INI-08", "--filter", "INI-16", "--json");
+        Assert.Equal(["INI-03 differs", "INI-08 fail", "INI-16 not-applicable"], Outcomes(judged));
         Assert.DoesNotContain("compiling", judged.Error, StringComparison.Ordinal);
 
         await using var host = await TestTimes.StartHostAsync();
