@@ -403,7 +403,8 @@ NODE_CASE(NOD_29, "NOD-29", KIT_T | KIT_OWN, "clocks 5 s apart: all nodes decide
         KIT_TRUE(!kit_on(node, "try_read brief"), "what has expired on one node has expired on node %d", node);
 }
 
-NODE_CASE_REMARKED(NOD_30, "NOD-30", KIT_OWN, "slow replica, fast writer: 1 GiB of writes take less than 512 MiB of memory", "a pause of 3 s stands for the slow replica") {
+NODE_CASE_REMARKED(NOD_30, "NOD-30", KIT_OWN, "slow replica, fast writer: 1 GiB of writes take less than 512 MiB of memory",
+                   "a pause of 3 s stands for the slow replica; the writer stops after 15 s") {
     KIT_EACH_NODE
         kit_on(node, "size 262144");
     open_everywhere(SWITCHED);

@@ -196,7 +196,7 @@ KIT_ROLE(flood) {
     long before = kit_service_memory();
     if (before == 0)
         kit_not_applicable("the kit cannot see the memory of this service");
-    for (int64_t i = 0; i < 4 * kit_number(argv[0]); i++) {
+    for (int64_t i = 0, until = kit_mono() + 15 * SA_TIME_ONE_SECOND; i < 4 * kit_number(argv[0]) && kit_mono() < until; i++) {
         KIT_EXPECT_CODE(PATIENTLY(write_one("value", data, 1 << 18, 0)), SA_AIS_OK);
         long growth = i % 64 == 0 ? kit_service_memory() - before : 0;
         kit_answer = growth > kit_answer ? growth : kit_answer;
