@@ -5,12 +5,15 @@
  *     end ELAPSED RETRIES HISTOGRAM                nanoseconds; HISTOGRAM is MAX VALUE:COUNT...
  *     few HISTOGRAM, many HISTOGRAM                a round of the flatness comparison
  *     error CODE WHAT                              the last line of a run that cannot go on; 0 is no code of the service
+ *
+ * With a command instead of a plan, it runs the measurements of compare.h.
  */
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "loop.h"
 #include "plan.h"
 #include "service.h"
@@ -257,8 +260,10 @@ static void many_sections(void) {
 }
 
 int main(int argc, char **argv) {
-    plan = plan_of(argc, argv);
     setvbuf(stdout, NULL, _IOLBF, 0);
+    if (argc < 3 || argv[1][0] != '-')
+        return compare_main(argc, argv);
+    plan = plan_of(argc, argv);
     service_begin();
     for (unsigned k = 0; k < plan.kinds.count; k++)
         content(plan.kinds.items[k]);

@@ -67,9 +67,13 @@ static SaCkptSectionIdT id_of(uint64_t section, SaUint8T text[SECTION_NAME_BYTES
     return (SaCkptSectionIdT){.idLen = (SaUint16T)length, .id = text};
 }
 
+void service_begin_as(SaVersionT wanted) {
+    SaVersionT version;
+    DO("saCkptInitialize", (version = wanted, saCkptInitialize(&library, NULL, &version)));
+}
+
 void service_begin(void) {
-    SaVersionT version = {'B', 2, 2};
-    DO("saCkptInitialize", (version = (SaVersionT){'B', 2, 2}, saCkptInitialize(&library, NULL, &version)));
+    service_begin_as((SaVersionT){'B', 2, 2});
 }
 
 void service_end(void) {
@@ -81,7 +85,7 @@ static SaCkptCheckpointHandleT open_with(const char *name, const SaCkptCheckpoin
     SaCkptCheckpointOpenFlagsT flags =
         SA_CKPT_CHECKPOINT_READ | SA_CKPT_CHECKPOINT_WRITE | (attributes != NULL ? SA_CKPT_CHECKPOINT_CREATE : 0);
     SaCkptCheckpointHandleT h = 0;
-    DO("saCkptCheckpointOpen", saCkptCheckpointOpen(library, &n, attributes, flags, 0, &h));
+    DO("saCkptCheckpointOpen", saCkptCheckpointOpen(library, &n, attributes, flags, (SaTimeT)PATIENCE, &h));
     return h;
 }
 
@@ -103,6 +107,11 @@ SaCkptCheckpointHandleT service_open(const char *name) {
 
 void service_close(SaCkptCheckpointHandleT h) {
     DO("saCkptCheckpointClose", saCkptCheckpointClose(h));
+}
+
+void service_unlink(const char *name) {
+    SaNameT n = name_of(name);
+    DO("saCkptCheckpointUnlink", saCkptCheckpointUnlink(library, &n));
 }
 
 void service_set_active(SaCkptCheckpointHandleT h) {
@@ -128,10 +137,14 @@ void service_overwrite(SaCkptCheckpointHandleT h, uint64_t section, const void *
     DO("saCkptSectionOverwrite", saCkptSectionOverwrite(h, &id, data, bytes));
 }
 
-void service_write(SaCkptCheckpointHandleT h, uint64_t section, const void *data, size_t bytes) {
+SaAisErrorT service_try_write(SaCkptCheckpointHandleT h, uint64_t section, const void *data, size_t bytes) {
     SaUint8T text[SECTION_NAME_BYTES];
     SaCkptIOVectorElementT element = {.sectionId = id_of(section, text), .dataBuffer = (void *)(uintptr_t)data, .dataSize = bytes};
-    DO("saCkptCheckpointWrite", saCkptCheckpointWrite(h, &element, 1, NULL));
+    return saCkptCheckpointWrite(h, &element, 1, NULL);
+}
+
+void service_write(SaCkptCheckpointHandleT h, uint64_t section, const void *data, size_t bytes) {
+    DO("saCkptCheckpointWrite", service_try_write(h, section, data, bytes));
 }
 
 void service_read(SaCkptCheckpointHandleT h, uint64_t section, void *buffer, size_t bytes) {

@@ -13,13 +13,15 @@ extern atomic_ulong service_retries;
 
 uint64_t service_now(void); /* monotonic, nanoseconds */
 
-void service_begin(void);
+void service_begin(void); /* as B.02.02 */
+void service_begin_as(SaVersionT wanted);
 void service_end(void);
 
 /* Sections of at most section_bytes; retention 0, so that it goes with the run, however that ends. */
 SaCkptCheckpointHandleT service_create(const char *name, unsigned kind, unsigned sections, size_t section_bytes);
 SaCkptCheckpointHandleT service_open(const char *name);
 void service_close(SaCkptCheckpointHandleT h);
+void service_unlink(const char *name);
 void service_set_active(SaCkptCheckpointHandleT h); /* the replica of this process's host */
 
 /* Sections are called section-NUMBER. */
@@ -27,6 +29,7 @@ void service_create_section(SaCkptCheckpointHandleT h, uint64_t section, const v
 void service_delete_section(SaCkptCheckpointHandleT h, uint64_t section);
 void service_overwrite(SaCkptCheckpointHandleT h, uint64_t section, const void *data, size_t bytes);
 void service_write(SaCkptCheckpointHandleT h, uint64_t section, const void *data, size_t bytes);
+SaAisErrorT service_try_write(SaCkptCheckpointHandleT h, uint64_t section, const void *data, size_t bytes); /* one call */
 void service_read(SaCkptCheckpointHandleT h, uint64_t section, void *buffer, size_t bytes);
 
 /* Reads each section into the buffer, if there is one. How many there were. */
