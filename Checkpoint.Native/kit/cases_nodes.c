@@ -147,6 +147,9 @@ NODE_CASE(NOD_10, "NOD-10", 0, "a node that opens 100 MB late gets a complete re
     EXPECT_ON(3, "reopen", SA_AIS_OK);
     kit_node(NODE_KILL, 2);
     kit_on(3, "bulk 500 compare");
+    /* A service may answer nobody while it copies all this to the restarted node, and the runner would take it for dead. */
+    kit_on(3, "unlink");
+    kit_on(3, "finalize");
 }
 
 NODE_CASE_REMARKED(NOD_11, "NOD-11", 0, "writes while a node joins and its replica is filled are not lost there", "20 MB; a write that is applied twice does not show") {
