@@ -59,7 +59,7 @@ static void lock_under(int major) {
     kit_on(3, "local_expect_out");
 }
 
-KIT_CASE_WITHIN(CIN_09, "CIN-09", KIT_CLM | KIT_N | KIT_OF_OPENSAF, KIT_NODES_SECONDS, "without a service Initialize answers TRY_AGAIN") {
+KIT_CASE_WITHIN(CIN_09, "CIN-09", KIT_CLM | KIT_N | KIT_OWN, KIT_NODES_SECONDS, "without a service Initialize answers TRY_AGAIN") {
     clm_initialize();
     kit_node(NODE_STOP, 3);
     kit_on(3, "local_expect_no_service");
@@ -68,7 +68,7 @@ KIT_CASE_WITHIN(CIN_09, "CIN-09", KIT_CLM | KIT_N | KIT_OF_OPENSAF, KIT_NODES_SE
 KIT_LEFT_OUT(CIN_10, "CIN-10", KIT_CLM | KIT_N, "Initialize on an unconfigured node answers UNAVAILABLE",
              "needs a node that the information model lacks; ours is a relay that is no member, and the kit controls only members");
 
-KIT_CASE_WITHIN(CDI_10, "CDI-10", KIT_CLM | KIT_N | KIT_OF_OPENSAF, KIT_NODES_SECONDS, "a restart of the service wakes a tracker, whose handle then works or is BAD_HANDLE") {
+KIT_CASE_WITHIN(CDI_10, "CDI-10", KIT_CLM | KIT_N | KIT_OWN, KIT_NODES_SECONDS, "a restart of the service wakes a tracker, whose handle then works or is BAD_HANDLE") {
     kit_on(3, "local_track %d", kit_is_so3() ? 1 : 4);
     kit_node(NODE_CRASH, 3);
     kit_node(NODE_START, 3);

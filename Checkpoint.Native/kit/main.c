@@ -28,7 +28,7 @@ static const char usage[] =
     "  --jobs N        cases that run at once (default 1; 4 for Checkpoint's libraries)\n"
     "  --slower N      deadlines N times as long, for a library under a sanitizer (default 1)\n"
     "  --json          one JSON document instead of lines\n"
-    "  --nodes FILE    shell functions that control three nodes, for the cases of class N; these stop and kill nodes 2 and 3\n"
+    "  --nodes FILE    shell functions that control three nodes, for the cases of class N; these stop and kill the nodes\n"
     "  --junit FILE    also write the results as JUnit XML\n"
     "  --html FILE     also write a report as one HTML page\n"
     "  --list          the table of all cases, as Markdown\n"

@@ -12,7 +12,8 @@ enum { ANSWER_SECONDS = 25 };
 
 /* A failed kill is ignored, because a node may be dead already. The nodes start together, because one alone may wait for a majority. */
 static const char restart_all_nodes[] = ". \"$0\" || exit; declare -F node_kill >/dev/null && end=node_kill || end=node_stop; "
-                                        "for n in 3 2 1; do $end $n; done; for n in 1 2 3; do node_start $n & done; wait";
+                                        "for n in 3 2 1; do $end $n; done; for n in 1 2 3; do node_start $n & p+=($!); done; "
+                                        "for n in 0 1 2; do wait ${p[n]} || failed=1; done; exit ${failed:-0}";
 
 static bool is_answer(SaAisErrorT code) {
     return code != SA_AIS_ERR_TRY_AGAIN && code != SA_AIS_ERR_TIMEOUT && code != SA_AIS_ERR_LIBRARY;
