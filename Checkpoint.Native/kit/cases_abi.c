@@ -1,4 +1,4 @@
-/* The binary interface itself: exports, the structures' layouts, widths (ais-ckpt 5.13, ABI-01 to 06). */
+/* The binary interface itself: exports, the structures' layouts, widths (ais-ckpt 5.13, ABI-01 to 06, 16). */
 #include "kit.h"
 
 #define KIT_NAME_OF(name, parameters, arguments) "saCkpt" #name,
@@ -76,3 +76,4 @@ KIT_LEFT_OUT(ABI_06, "ABI-06", KIT_S | KIT_OF_OPENAIS, "a program linked against
              "needs a linker at hand: Checkpoint.Native/tests/openais-linked.sh, beside the kit");
 KIT_LEFT_OUT(ABI_08, "ABI-08", KIT_S | KIT_OWN, "no finding under AddressSanitizer, UndefinedBehaviorSanitizer and valgrind",
              "not a case but a way to run all of them: tools/Checkpoint.Trials/conformance.sh with --asan or --valgrind");
+KIT_LEFT_OUT(ABI_16, "ABI-16", KIT_S, "reserved", "the specification's list reserves the number and states no rule");
