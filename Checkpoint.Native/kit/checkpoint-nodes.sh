@@ -32,7 +32,8 @@ node_begin() {
   done
 }
 
-node_start() { node_begin "$1"; }
+# A host that was evicted during a pause may still be exiting.
+node_start() { { node_lives "$1" && node_begin "$1" 2>/dev/null; } || node_begin "$1"; }
 node_stop() { node_end "$1" TERM; }
 node_kill() { node_end "$1" KILL; }
 node_pause() { node_signal "$1" STOP; }
