@@ -39,7 +39,7 @@ KIT_CASE(ITR_13, "ITR-13", KIT_S, "when those that have not come are deleted, th
     KIT_TRUE(begun.walk.count <= 10, "at most the ten sections that there were");
 }
 
-KIT_CASE(ITR_14, "ITR-14", KIT_S, "deleting the section that came last does not end the iteration: the other 7 come") {
+KIT_CASE(ITR_14, "ITR-14", KIT_S | KIT_BASIC, "deleting the section that came last does not end the iteration: the other 7 come") {
     struct begun begun = begin_ten();
     delete_section(begun.f.h, begun.walk.sections[2].id, begun.walk.sections[2].id_length);
     k_walk_rest(&begun.walk);

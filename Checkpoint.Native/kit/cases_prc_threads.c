@@ -175,53 +175,51 @@ KIT_CASE(PRC_10, "PRC-10", KIT_S, "Close while other threads write: each Write i
     kit_expect_content(f.h, "s", "data", 4);
 }
 
-struct client {
-    struct kit_f f;
-};
-
+/* The standard also lets any call answer LIBRARY. */
+#define FINALIZED SA_AIS_ERR_BAD_HANDLE, kit_is_ours() ? SA_AIS_ERR_BAD_HANDLE : SA_AIS_ERR_LIBRARY
 static void *open_until_finalized(void *given) {
-    const struct client *client = given;
+    const struct kit_f *f = given;
     SaCkptCheckpointHandleT h = 0;
-    while (KIT_EXPECT_ANY(K.CheckpointOpen(client->f.handle, client->f.name, NULL, KIT_READ, KIT_OPEN_TIMEOUT, &h), SA_AIS_OK,
-                          SA_AIS_ERR_BAD_HANDLE) == SA_AIS_OK)
+    while (KIT_EXPECT_ANY(K.CheckpointOpen(f->handle, f->name, NULL, KIT_READ, KIT_OPEN_TIMEOUT, &h), SA_AIS_OK, FINALIZED) == SA_AIS_OK)
         continue;
     return NULL;
 }
 
 static void *read_until_finalized(void *given) {
-    const struct client *client = given;
+    const struct kit_f *f = given;
     char buffer[8];
     SaCkptIOVectorElementT element = kit_element("s", buffer, 8, 0);
-    while (KIT_EXPECT_ANY(K.CheckpointRead(client->f.h, &element, 1, NULL), SA_AIS_OK, SA_AIS_ERR_BAD_HANDLE) == SA_AIS_OK)
+    while (KIT_EXPECT_ANY(K.CheckpointRead(f->h, &element, 1, NULL), SA_AIS_OK, FINALIZED) == SA_AIS_OK)
         KIT_EXPECT_BYTES(buffer, element.readSize, "data", 4);
     return NULL;
 }
 
 static void *dispatch_until_finalized(void *given) {
-    const struct client *client = given;
-    while (KIT_EXPECT_ANY(K.Dispatch(client->f.handle, SA_DISPATCH_ALL), SA_AIS_OK, SA_AIS_ERR_BAD_HANDLE) == SA_AIS_OK) {
-        KIT_EXPECT_ANY(K.CheckpointOpenAsync(client->f.handle, 1, client->f.name, NULL, KIT_READ), SA_AIS_OK, SA_AIS_ERR_BAD_HANDLE);
+    const struct kit_f *f = given;
+    while (KIT_EXPECT_ANY(K.Dispatch(f->handle, SA_DISPATCH_ALL), SA_AIS_OK, FINALIZED) == SA_AIS_OK) {
+        KIT_EXPECT_ANY(K.CheckpointOpenAsync(f->handle, 1, f->name, NULL, KIT_READ), SA_AIS_OK, FINALIZED);
         kit_sleep_ms(1);
     }
     return NULL;
 }
 
 static void *block_until_finalized(void *given) {
-    const struct client *client = given;
-    KIT_EXPECT_ANY(K.Dispatch(client->f.handle, SA_DISPATCH_BLOCKING), SA_AIS_OK, SA_AIS_ERR_BAD_HANDLE);
+    const struct kit_f *f = given;
+    KIT_EXPECT_ANY(K.Dispatch(f->handle, SA_DISPATCH_BLOCKING), SA_AIS_OK, FINALIZED);
     return NULL;
 }
 
-KIT_CASE(PRC_11, "PRC-11", KIT_S, "Finalize while other threads open, read and dispatch: each call is OK or BAD_HANDLE") {
+KIT_CASE(PRC_11, "PRC-11", KIT_S, "Finalize while other threads open, read and dispatch: each call is OK or refused") {
+    kit_step("%s", kit_is_ours() ? "only BAD_HANDLE may refuse" : "BAD_HANDLE or LIBRARY may refuse");
     static void *(*const bodies[])(void *) = {open_until_finalized, read_until_finalized, dispatch_until_finalized, block_until_finalized};
     for (int round = 0; round < 8; round++) {
-        struct client client = {KIT_F()};
+        struct kit_f f = KIT_F();
         struct kit_thread *threads[4];
-        kit_section(client.f.h, "s", "data", 4);
+        kit_section(f.h, "s", "data", 4);
         for (int i = 0; i < 4; i++)
-            threads[i] = kit_thread_start(bodies[i], &client);
+            threads[i] = kit_thread_start(bodies[i], &f);
         kit_sleep_ms(2 * round);
-        KIT_OK(K.Finalize(client.f.handle));
+        KIT_OK(K.Finalize(f.handle));
         for (int i = 0; i < 4; i++)
             kit_thread_join(threads[i], 5000);
     }

@@ -168,10 +168,10 @@ static int state_of(SaCkptCheckpointHandleT h, const char *id, SaCkptSectionsCho
 
 KIT_CASE(WRI_26, "WRI-26", KIT_P, "weak: after a writer was killed a section is VALID, or CORRUPTED until an Overwrite heals it") {
     struct kit_f f = fixture_of_parts(KIT_WEAK);
-    kit_needs("WRI-25"); /* It shows whether the service survives such a kill. */
     unsigned char *bytes = kit_keep(PART_BYTES);
     for (int round = 0; round < 3; round++) {
         kill_a_writer(&f, round);
+        kit_needs("WRI-25"); /* It shows whether the service survives such a kill. */
         kit_sleep_ms(100); /* Its last Write may still be on its way, and would undo what heals. */
         for (int i = 0; i < PARTS; i++) {
             SaCkptIOVectorElementT element = kit_element(part_ids[i], bytes, PART_BYTES, 0);
