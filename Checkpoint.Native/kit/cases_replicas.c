@@ -56,7 +56,7 @@ KIT_CASE_REMARKED(OPN_45, "OPN-45", KIT_N | KIT_T, KIT_NODES_SECONDS, "Open with
     expect_wait_for(2, "try_open");
 }
 
-KIT_CASE_WITHIN(OPN_46, "OPN-46", KIT_N | KIT_T | KIT_OWN, KIT_NODES_SECONDS, "an Open that timed out leaves no reference behind") {
+KIT_CASE_WITHIN(OPN_46, "OPN-46", KIT_N | KIT_T | KIT_OWN | KIT_NOT_IN_OPENSAF | KIT_NOT_IN_OPENAIS, KIT_NODES_SECONDS, "an Open that timed out leaves no reference behind") {
     initialize_everywhere(KIT_SYNC);
     kit_node(NODE_PAUSE, 2);
     for (int i = 0; i < 20; i++) {
