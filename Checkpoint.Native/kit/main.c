@@ -32,7 +32,7 @@ static const char usage[] =
     "  --junit FILE    also write the results as JUnit XML\n"
     "  --html FILE     also write a report as one HTML page\n"
     "  --list          the table of all cases, as Markdown\n"
-    "Exit code 0: nothing failed; 1: a case failed or was blocked; 2: it could not be tried.\n";
+    "Exit code 0: nothing failed; 1: a case that binds the library failed or was blocked; 2: it could not be tried.\n";
 
 static bool profile_from(const char *word) {
     if (strcmp(word, "strict") == 0)

@@ -112,6 +112,11 @@ static void enforce_deadline(struct job *job) {
     kill(job->pid, SIGKILL);
 }
 
+/* No profile of ours may hang, or end its service, even in a case whose rule it breaks on purpose. */
+static enum kit_outcome outcome_of_harm(const struct kit_case *c) {
+    return kit_is_ours() && kit_judged(c, KIT_FAIL) == KIT_DIFFERS ? KIT_ERROR : KIT_FAIL;
+}
+
 /* What came of a case whose process is dead. */
 static struct kit_result conclude(struct job *job) {
     struct kit_report *report = job->report;
@@ -119,12 +124,11 @@ static struct kit_result conclude(struct job *job) {
     if (atomic_load(&report->claimed) != 0 && report->outcome != KIT_RUNNING)
         return result;
     if (job->late) {
-        result.outcome = KIT_FAIL;
+        result.outcome = outcome_of_harm(job->c);
         snprintf(report->expected, sizeof report->expected, "the case ends within %u s", job->c->seconds);
         snprintf(report->seen, sizeof report->seen, "it still ran%s%s", report->current[0] != '\0' ? ", in " : "", report->current);
     } else if (WIFSIGNALED(job->status)) {
-        /* A crash is the library's doing, so it is judged as a failure is. */
-        result.outcome = kit_judged(job->c, KIT_FAIL) == KIT_FAIL ? KIT_ERROR : KIT_DIFFERS;
+        result.outcome = kit_is_ours() || kit_judged(job->c, KIT_FAIL) == KIT_FAIL ? KIT_ERROR : KIT_DIFFERS;
         snprintf(report->seen, sizeof report->seen, "the process was killed by SIG%s%s%s", sigabbrev_np(WTERMSIG(job->status)),
                  report->current[0] != '\0' ? ", in " : "", report->current);
     } else {
@@ -176,6 +180,9 @@ static void start_cleaning(struct plan *plan, struct job *job, const char *what)
 static int clean_now(struct plan *plan, struct job *job, const char *what) {
     start_cleaning(plan, job, what);
     while (!has_ended(job)) {
+        /* A restart can take minutes, and the reports must not wait for it. */
+        if (plan->interruption != 0 && strcmp(what, "@restart") == 0)
+            job->deadline = 0;
         enforce_deadline(job);
         wait_for_change(plan);
     }
@@ -232,12 +239,14 @@ static void lose_service(struct plan *plan, struct job *noticer) {
     for (struct job *job = plan->jobs; job < end; job++) {
         if (job->c == NULL)
             continue;
+        if (is_back && job != noticer)
+            clean_now(plan, job, "@clean");
         struct kit_result *result = &plan->results[job->place];
         char seen[2 * KIT_REPORT_TEXT];
         bool has_finding = has_failed(plan, job->c->id);
         snprintf(seen, sizeof seen, "the service stopped answering during %s%s%s%s", ids, is_alone ? "" : " (--jobs 1 names the cause)",
                  has_finding ? "; before that: " : "", has_finding ? result->seen : "");
-        *result = (struct kit_result){job->c, is_alone ? KIT_FAIL : KIT_ERROR, result->seconds, has_finding ? result->expected : "a service that goes on", seen,
+        *result = (struct kit_result){job->c, is_alone ? outcome_of_harm(job->c) : KIT_ERROR, result->seconds, has_finding ? result->expected : "a service that goes on", seen,
                                       job->report->where};
         finish(plan, job);
     }

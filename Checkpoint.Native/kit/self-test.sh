@@ -68,6 +68,8 @@ for pair in {1,3}:{strict,opensaf,openais} ha:opensaf clm0:opensaf clm3:openais;
 done
 outcome() { "$kit" --lib "$work/$1" --filter "$2" --nodes "$work/nodes" 2>"$work/errors" | awk -v id="$2" '$1 == id { print $2 }' || true; }
 check "a library that crashes is told as an error" error "$(outcome crashing.so.1 INI-01)"
+{ cat "$work/crashing.so.1" && echo CHECKPOINT_SOCKET; } >"$work/ours.so.1"
+check "so is one of ours, even in a case that its profile may fail" error "$(outcome ours.so.1 OPN-33)"
 check "so is one that crashes on another node" error "$(outcome crashing.so.1 ACT-11)"
 check "after a node has not come back, no case blames the library" 1 \
   "$(sed 's/start() { :/start() { false/' "$work/nodes" >"$work/broken"
