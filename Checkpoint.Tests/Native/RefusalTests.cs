@@ -31,6 +31,14 @@ public sealed class RefusalTests
         Assert.All(calls, call => Assert.EndsWith(" 31", call, StringComparison.Ordinal));
     }
 
+    [Fact(DisplayName = "A call whose write fails before the node's farewell is read answers UNAVAILABLE too")]
+    public async Task A_farewell_that_is_read_late()
+    {
+        var run = await NativeRun.OfAsync(NativeBuild.PathOf("farewell"), [], socket: "", Patience);
+
+        Assert.Equal((0, "31\n"), (run.ExitCode, run.Out));
+    }
+
     [Fact(DisplayName = "MEM-05, 06, 07: when the node leaves, a B.1 client is told TRY_AGAIN or TIMEOUT, and stays in BLOCKING until Finalize")]
     public async Task A_B1_client_of_a_node_that_leaves()
     {

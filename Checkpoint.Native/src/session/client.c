@@ -164,6 +164,7 @@ void link_give_up(struct client *client)
 {
     if (client->link != LINK_UP && client->link != LINK_GREETING)
         return;
+    client->lost_session = client->link == LINK_UP;
     client->link = LINK_DOWN;
     client->was_lost = true;
     client->session++;

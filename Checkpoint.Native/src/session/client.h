@@ -132,6 +132,8 @@ struct client {
     bool is_unconfigured;
     /* The thread has to clear up after a lost connection. */
     bool was_lost;
+    /* That connection had a session, so a farewell that is read only now still counts for it. */
+    bool lost_session;
     /* The last session ended with the farewell of a host that had answered all that it took: what has no answer was not done. */
     bool is_settled;
     /* Counts the connections: what belongs to an earlier one is worth nothing. */

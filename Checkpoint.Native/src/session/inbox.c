@@ -94,7 +94,7 @@ static void link_welcomed(struct client *client, const struct welcome *welcome)
 
 static void link_dismissed(struct client *client, uint16_t status)
 {
-    bool had_session = client->link == LINK_UP;
+    bool had_session = client->link == LINK_UP || (client->was_lost && client->lost_session);
     if (client->link != LINK_GREETING)
         client->is_settled = status == SA_AIS_ERR_TRY_AGAIN;
     /* The host lets only its own user and group in; no function of the interface that opens a session knows ACCESS. */
