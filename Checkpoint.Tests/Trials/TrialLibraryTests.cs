@@ -15,14 +15,17 @@ public sealed class TrialLibraryTests : IDisposable
     public async Task Exiting_threads()
     {
         var run = await RunAsync("""
+            mkfifo "$run/started"
             python3 -c '
             import threading, time
+            print(flush=True)
             while True:
                 threads = [threading.Thread(target=lambda: [time.sleep(0.001) for _ in range(10)]) for _ in range(8)]
                 [thread.start() for thread in threads]
-                [thread.join() for thread in threads]' &
+                [thread.join() for thread in threads]' >"$run/started" &
             pids=($!)
             trap kill_hosts EXIT
+            read -r <"$run/started" # Until then the process may exec, which fails a read of its memory map.
             for _ in {1..100}; do usage "${pids[0]}"; done
             """);
 
