@@ -14,6 +14,11 @@ internal static class Epoll
     private const int ControlDelete = 2;
     private const int Interrupted = 4;
     private const uint Readable = 1;
+    private const uint Writable = 4;
+    private const uint EdgeTriggered = 1u << 31;
+
+    /// <summary>EPOLLERR, EPOLLHUP and EPOLLRDHUP.</summary>
+    private const uint Ended = 0x8 | 0x10 | 0x2000;
 
     /// <summary>struct epoll_event: u32 events | u64 data; without a gap between them on x86-64 only.</summary>
     private static readonly int DataAt = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
@@ -26,10 +31,11 @@ internal static class Epoll
     /// <returns>What <see cref="Wake"/> makes readable; invalid when no descriptor is left.</returns>
     public static SafeFileHandle CreateWakeUp() => new(eventfd(0, CloseOnExec), ownsHandle: true);
 
-    public static bool TryAdd(SafeFileHandle events, SafeHandle descriptor, ulong id)
+    /// <param name="onlyChanges">It is reported once for each new input or room for output, instead of for as long as it has input.</param>
+    public static bool TryAdd(SafeFileHandle events, SafeHandle descriptor, ulong id, bool onlyChanges = false)
     {
         Span<byte> what = stackalloc byte[EventBytes];
-        BinaryPrimitives.WriteUInt32LittleEndian(what, Readable);
+        BinaryPrimitives.WriteUInt32LittleEndian(what, onlyChanges ? Readable | Writable | Ended | EdgeTriggered : Readable);
         MemoryMarshal.Write(what[DataAt..], id);
         return epoll_ctl(events, ControlAdd, descriptor, ref MemoryMarshal.GetReference(what)) == 0;
     }
@@ -54,6 +60,11 @@ internal static class Epoll
 
     public static ulong IdOf(ReadOnlySpan<byte> happened, int index) => MemoryMarshal.Read<ulong>(happened[((index * EventBytes) + DataAt)..]);
 
+    public static bool HasEnded(ReadOnlySpan<byte> happened, int index) => (MemoryMarshal.Read<uint>(happened[(index * EventBytes)..]) & Ended) != 0;
+
+    /// <summary>Only after <see cref="Wake"/>, since it would block otherwise.</summary>
+    public static void TakeWake(SafeFileHandle wakeUp) => _ = read(wakeUp, out _, sizeof(ulong));
+
     public static void Wake(SafeFileHandle wakeUp)
     {
         ulong one = 1;
@@ -71,6 +82,9 @@ internal static class Epoll
 
     [DllImport("libc", SetLastError = true)]
     private static extern int epoll_wait(SafeFileHandle epoll, ref byte happened, int countMax, int timeout);
+
+    [DllImport("libc", SetLastError = true)]
+    private static extern nint read(SafeFileHandle descriptor, out ulong value, nint bytes);
 
     [DllImport("libc", SetLastError = true)]
     private static extern nint write(SafeFileHandle descriptor, ref ulong value, nint bytes);

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Akka.Actor;
 using Checkpoint.Actors.Replication;
@@ -11,7 +13,7 @@ namespace Checkpoint.Actors.Dispatch;
 /// none waits for one that has more. What the actors send for a round's inputs goes out at its end: the more there is to do, the fewer calls of the
 /// kernel each input takes. Thread-safe; each actor system has one.
 /// <code>
-///   wait --> read A --> read B --> ... --> send what has gathered --> wait
+///   wait --> read A --> read B --> ... --> send what has gathered --> run what was posted --> wait
 /// </code>
 /// </summary>
 public sealed class EventLoop : IExtension, IDisposable
@@ -24,7 +26,11 @@ public sealed class EventLoop : IExtension, IDisposable
     /// <summary>Descriptors are numbered from 1.</summary>
     private const ulong WakeUp = 0;
 
+    /// <summary>Then the descriptors are read again, so that no heartbeat waits for all that was posted.</summary>
+    private static readonly TimeSpan PostedTimeMax = TimeSpan.FromMilliseconds(1);
+
     private readonly Lock _gate = new();
+    private readonly ConcurrentQueue<Action> _posted = new();
     private readonly Dictionary<ulong, Watched> _watched = [];
     private readonly SafeFileHandle _events = Epoll.Create();
     private readonly SafeFileHandle _wakeUp = Epoll.CreateWakeUp();
@@ -32,6 +38,7 @@ public sealed class EventLoop : IExtension, IDisposable
     private readonly Thread _thread;
     private ulong _lastId;
     private volatile bool _isStopping;
+    private bool _isWoken;
 
     /// <param name="busyPoll">The window of its <see cref="BusyPoll"/>.</param>
     /// <exception cref="IOException">No descriptor is left.</exception>
@@ -74,6 +81,21 @@ public sealed class EventLoop : IExtension, IDisposable
         }
     }
 
+    /// <summary>Runs it on the loop's thread, after all that was posted before; never once the loop has stopped.</summary>
+    /// <param name="action">It is short, and throws nothing.</param>
+    public void Post(Action action)
+    {
+        _posted.Enqueue(action);
+        if (Thread.CurrentThread == _thread)
+            return;
+        var wasWoken = Interlocked.Exchange(ref _isWoken, true);
+        if (wasWoken)
+            return;
+        lock (_gate)
+            if (!_isStopping)
+                Epoll.Wake(_wakeUp);
+    }
+
     /// <summary>Returns when its thread has ended, unless that one calls.</summary>
     public void Dispose()
     {
@@ -106,11 +128,37 @@ public sealed class EventLoop : IExtension, IDisposable
         var look = () => (count = Epoll.Wait(_events, happened, EventsMax, blocks: false)) > 0;
         while (!_isStopping)
         {
-            if (!_poll.Finds(look))
+            if (!_posted.IsEmpty)
+                look();
+            else if (!_poll.Finds(look))
                 count = Epoll.Wait(_events, happened, EventsMax, blocks: true);
             for (var index = 0; index < count; index++)
-                if (Find(Epoll.IdOf(happened, index)) is { } watched)
-                    watched.Readable(watched);
+                OnReadable(Epoll.IdOf(happened, index));
+            InputThread.Pause();
+            if (!_posted.IsEmpty)
+                RunPosted();
+        }
+    }
+
+    private void OnReadable(ulong id)
+    {
+        if (id == WakeUp)
+        {
+            Epoll.TakeWake(_wakeUp);
+            Interlocked.Exchange(ref _isWoken, false);
+        }
+        else if (Find(id) is { } watched)
+        {
+            watched.Readable(watched);
+        }
+    }
+
+    private void RunPosted()
+    {
+        var began = Stopwatch.GetTimestamp();
+        while (Stopwatch.GetElapsedTime(began) < PostedTimeMax && _posted.TryDequeue(out var action))
+        {
+            action();
             InputThread.Pause();
         }
     }

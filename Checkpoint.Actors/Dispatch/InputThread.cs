@@ -89,9 +89,14 @@ public sealed class InputThread
         }
     }
 
-    /// <summary>For a thread of the pool, which is an input thread for this one message.</summary>
-    public static void Deliver(Akka.Actor.IActorRef actor, object message) =>
-        RunAsOne(new ActionRunnable(() => actor.Tell(message, Akka.Actor.ActorRefs.NoSender)));
+    /// <summary>A thread that is no input thread becomes one for this one message.</summary>
+    public static void Deliver(Akka.Actor.IActorRef actor, object message)
+    {
+        if (_current is null)
+            RunAsOne(new ActionRunnable(() => actor.Tell(message, Akka.Actor.ActorRefs.NoSender)));
+        else
+            actor.Tell(message, Akka.Actor.ActorRefs.NoSender);
+    }
 
     /// <summary>The turns that wait for the calling thread run elsewhere.</summary>
     internal static void GiveAway()

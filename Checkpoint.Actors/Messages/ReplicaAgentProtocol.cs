@@ -46,6 +46,9 @@ public static class ReplicaAgentProtocol
         /// <summary>It is ordered even if the checkpoint has no active replica. Only with <see cref="ProtocolFor.VendorRules"/>.</summary>
         public bool NeedsNoActive { get; init; }
 
+        /// <summary>If this host is the first of the view, where Sentinel sends Redis clients, it becomes the checkpoint's primary.</summary>
+        public bool WantsPrimary { get; init; }
+
         int ICommand.Protocol => Op switch
         {
             ContentOp.Transaction { Count: > ContentOp.Transaction.CountMax } => ProtocolFor.LargeTransactions,

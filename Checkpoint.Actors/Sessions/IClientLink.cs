@@ -16,8 +16,11 @@ public interface IClientLink
     /// <summary>The client is on another machine, and may outlive its connection: <see cref="SessionRegistry.ClientLost"/> need not come, its silence ends it then.</summary>
     bool IsRemote => false;
 
-    /// <summary>The changes that the client has in flight may be applied in any order, so each is asked again by itself.</summary>
-    bool HasIndependentChanges => false;
+    /// <summary>The client repeats a change that is refused for now by itself, so the session answers TRY_AGAIN at once.</summary>
+    bool RepeatsChanges => false;
+
+    /// <inheritdoc cref="Replication.ReplicaAgentProtocol.Change.WantsPrimary"/>
+    bool WantsPrimary => false;
 
     /// <summary>The IP address of a client over TCP; empty for others.</summary>
     string Address => "";

@@ -61,7 +61,8 @@ public sealed class Session : ReceiveActor
             Times = setup.Settings.Times,
             HasMemberRelay = setup.Relay?.Member is not null,
             CanMove = setup.Relay is not null || setup is { IsRemote: true, KnowsOtherHosts: true },
-            HasIndependentChanges = setup.Link?.HasIndependentChanges == true,
+            ClientRepeatsChanges = setup.Link?.RepeatsChanges == true,
+            WantsPrimary = setup.Link?.WantsPrimary == true,
             HasRemoteReplicas = () => setup.IsRemote && setup.Node.Machine?.Protocol >= ProtocolFor.RemoteSessions,
             HasVendorRules = () => setup.Node.Machine?.Protocol >= ProtocolFor.VendorRules,
         };

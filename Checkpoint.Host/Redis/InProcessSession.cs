@@ -16,7 +16,7 @@ internal sealed class InProcessSession : IClientLink, IHostSession
     private readonly MachineGate _machine;
     private readonly SemaphoreSlim _outstanding;
     private readonly TaskCompletionSource<IActorRef> _session = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Dictionary<ulong, TaskCompletionSource<Answer>> _calls = [];
+    private readonly Dictionary<ulong, Action<Answer>> _calls = [];
     private SessionRoom? _room;
     private ulong _lastId;
     private volatile string? _endedBecause;
@@ -30,8 +30,10 @@ internal sealed class InProcessSession : IClientLink, IHostSession
 
     public long QueuedBytes => 0;
 
-    /// <summary>A Redis connection is in one commit at a time, so the commits in flight are those of different connections.</summary>
-    public bool HasIndependentChanges => true;
+    /// <summary>The commit queue first drops the commands of clients that have given up.</summary>
+    public bool RepeatsChanges => true;
+
+    public bool WantsPrimary => true;
 
     public DirectHandles Direct { get; } = new();
 
@@ -39,30 +41,7 @@ internal sealed class InProcessSession : IClientLink, IHostSession
 
     public Action<IMessage>? Tracker { get; set; }
 
-    public async Task<Answer> CallAsync(Command command, TimeSpan timeout)
-    {
-        var session = await _session.Task;
-        await _outstanding.WaitAsync();
-        try
-        {
-            var call = new TaskCompletionSource<Answer>(TaskCreationOptions.RunContinuationsAsynchronously);
-            var request = new Request(Interlocked.Increment(ref _lastId), AisTime.FromTimeSpan(timeout), command);
-            lock (_gate)
-            {
-                if (_endedBecause is { } reason)
-                    return new(request.Id, AisStatus.TryAgain, reason);
-                _calls.Add(request.Id, call);
-            }
-
-            InputThread.Deliver(session, new SessionRegistry.Said(request));
-            return await call.Task;
-        }
-        finally
-        {
-            _outstanding.Release();
-            EndIfDone();
-        }
-    }
+    public void Call(Command command, TimeSpan timeout, Action<Answer> answered) => _ = CallAsync(command, timeout, answered);
 
     public FoundSection? TryLookup(ulong handle, SectionId id, long bytes, out long state)
     {
@@ -75,7 +54,7 @@ internal sealed class InProcessSession : IClientLink, IHostSession
 
     public void Dispose()
     {
-        _endedBecause ??= "the checkpoint was closed";
+        End("the checkpoint was closed");
         EndIfDone();
     }
 
@@ -94,27 +73,61 @@ internal sealed class InProcessSession : IClientLink, IHostSession
         // The tracker limits what it holds by itself, so it needs no flow control here.
         if (message is Changed changed)
             _session.Task.Result.Tell(new SessionRegistry.Said(new ChangeCredit(changed.Handle, 1)), ActorRefs.NoSender);
-        lock (_gate)
-        {
-            if (message is Answer answer && _calls.Remove(answer.Id, out var call))
-                call.SetResult(answer);
-            else if (message is Farewell farewell)
-                _endedBecause ??= farewell.Reason;
-        }
+        else if (message is Answer answer)
+            OnAnswer(answer);
+        else if (message is Farewell farewell)
+            End(farewell.Reason);
     }
 
     public void Abort() => Close();
 
     public void Close()
     {
+        var reason = End("the session has ended");
+        _session.TrySetResult(ActorRefs.Nobody);
+        List<ulong> unanswered;
+        lock (_gate)
+            unanswered = [.. _calls.Keys];
+        foreach (var id in unanswered)
+            OnAnswer(new(id, AisStatus.Timeout, reason));
+    }
+
+    /// <summary>Usually it has nothing to wait for, and runs the session on the calling thread.</summary>
+    private async Task CallAsync(Command command, TimeSpan timeout, Action<Answer> answered)
+    {
+        var session = await _session.Task;
+        await _outstanding.WaitAsync();
+        var request = new Request(Interlocked.Increment(ref _lastId), AisTime.FromTimeSpan(timeout), command);
+        string? endedBecause;
         lock (_gate)
         {
-            _endedBecause ??= "the session has ended";
-            _session.TrySetResult(ActorRefs.Nobody);
-            foreach (var (id, call) in _calls)
-                call.SetResult(new(id, AisStatus.Timeout, _endedBecause));
-            _calls.Clear();
+            endedBecause = _endedBecause;
+            _calls.Add(request.Id, answered);
         }
+
+        if (endedBecause is null)
+            InputThread.Deliver(session, new SessionRegistry.Said(request));
+        else
+            OnAnswer(new(request.Id, AisStatus.TryAgain, endedBecause));
+    }
+
+    private void OnAnswer(Answer answer)
+    {
+        Action<Answer>? answered;
+        lock (_gate)
+            _calls.Remove(answer.Id, out answered);
+        if (answered is null)
+            return;
+        _outstanding.Release();
+        answered(answer);
+        EndIfDone();
+    }
+
+    /// <returns>The first reason that was given.</returns>
+    private string End(string reason)
+    {
+        lock (_gate)
+            return _endedBecause ??= reason;
     }
 
     private void EndIfDone()

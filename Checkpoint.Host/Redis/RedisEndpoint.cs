@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using Checkpoint.Actors.Dispatch;
 using Checkpoint.Actors.Node;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Lifecycle;
@@ -23,6 +24,7 @@ internal sealed class RedisEndpoint : IDisposable
     private readonly RedisOptions _options;
     private readonly Socket _socket;
     private readonly DnsEndPoint _address;
+    private SocketGroup? _clients;
     private RedisServer? _server;
 
     /// <exception cref="StartFailedException">The port is in use.</exception>
@@ -46,7 +48,8 @@ internal sealed class RedisEndpoint : IDisposable
     /// <exception cref="StartFailedException">The port or a file cannot be used.</exception>
     public RedisServer Open(CheckpointNode node, HostConfiguration configuration)
     {
-        var server = _server = Starting(() => new RedisServer(_socket, _address, _options, new RedisHost(node, configuration, _address)));
+        _clients = Starting(() => new SocketGroup(EventLoop.Of(node.System)));
+        var server = _server = Starting(() => new RedisServer(_socket, _address, _options, new RedisHost(node, configuration, _address, _clients)));
         node.Services.Redis.Report = server.Report;
         node.Services.Redis.Refusals = server.Refusals;
         node.Services.Redis.CloseUnused = server.CloseUnused;
@@ -62,6 +65,7 @@ internal sealed class RedisEndpoint : IDisposable
     public void Dispose()
     {
         _server?.Dispose();
+        _clients?.Dispose();
         _socket.Dispose();
     }
 

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using Akka.Event;
 using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Dispatch;
 using Checkpoint.Actors.Node;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Protocol;
@@ -13,8 +15,9 @@ using Checkpoint.Transport.Secrets;
 namespace Checkpoint.Host.Redis;
 
 /// <summary>This host as the Redis server sees it.</summary>
-internal sealed class RedisHost(CheckpointNode node, HostConfiguration configuration, DnsEndPoint self) : IRedisHost
+internal sealed class RedisHost(CheckpointNode node, HostConfiguration configuration, DnsEndPoint self, SocketGroup sockets) : IRedisHost
 {
+    private readonly EventLoop _loop = EventLoop.Of(node.System);
     private readonly PeerHellos _hellos = new();
     private readonly ConcurrentDictionary<CheckpointName, ContentUsage?> _usages = new();
     private readonly OncePerMinute _warnings = new(node.Services.Clock);
@@ -71,6 +74,10 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
         node.Services.Counters.RedisCommands.GetValueOrDefault(user)?.Read() is { } spread ? (spread.Percentile(50), spread.Percentile(99)) : default;
 
     public IHostSession StartSession() => new InProcessSession(node.Services, configuration.Node.Sessions.OutstandingMax);
+
+    public void Post(Action action) => _loop.Post(action);
+
+    public IDisposable? Watch(Socket socket, Action<bool> changed) => sockets.Add(socket.SafeHandle, changed);
 
     public void Warn(string message)
     {

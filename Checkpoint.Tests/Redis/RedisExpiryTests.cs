@@ -112,7 +112,10 @@ public sealed class RedisExpiryTests : IAsyncLifetime
         await _cluster.AdvanceAsync(PastItsEnd);
         _cluster.Hosts[1].CommitFailure = AisStatus.Timeout;
 
-        Assert.StartsWith("-TRYAGAIN", await _other.SayAsync("GET k"));
+        var reply = _other.SayAsync("GET k");
+
+        await _cluster.AdvanceUntilAsync(reply);
+        Assert.StartsWith("-TRYAGAIN", await reply);
     }
 
     private void SetClockAhead() => _cluster.Hosts[1].Clock.AdjustTime(_cluster.Content.Clock.GetUtcNow() + TimeSpan.FromSeconds(20));

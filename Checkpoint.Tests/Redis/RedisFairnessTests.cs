@@ -98,28 +98,6 @@ public sealed partial class RedisFairnessTests : IAsyncLifetime
         Assert.StartsWith("+OK; -ERR a reply may have 8388608 bytes", await client.SayAsync($"SET k {Large}; MGET k k k k k k k k k"));
     }
 
-    [Fact(DisplayName = "A command does not wait for all that another connection has queued before it")]
-    public async Task Turns()
-    {
-        var greedy = await ConnectAsync("default");
-        var other = await ConnectAsync("default");
-        var release = await _cluster.HoldCommitAsync(await ConnectAsync("default"), "SET n 0");
-        await _cluster.SendUnansweredAsync(greedy, string.Join("; ", Enumerable.Repeat("INCR n", 200)));
-        await _cluster.SendUnansweredAsync(other, "INCR n; STRLEN other");
-        var watcher = await ConnectAsync("default");
-        await Eventually.TrueAsync("both are queued", async () =>
-        {
-            var clients = await watcher.SayAsync("CLIENT LIST");
-            return clients.Contains("cmd=incr") && clients.Contains("cmd=strlen");
-        });
-
-        release.SetResult();
-
-        await other.ReadAsync();
-        Assert.InRange((await other.ReadAsync()).Number, 1, 101);
-        Assert.EndsWith(":200; :201", await greedy.ReadAsync(201));
-    }
-
     [Fact(DisplayName = "One user cannot hold all connections, even with some that never log in, and the log names that user")]
     public async Task Connections()
     {

@@ -61,11 +61,11 @@ public sealed class RedisMonitoringTests : IAsyncLifetime
     {
         await _client.SayAsync("CLIENT SETNAME app; SET fast 1");
         _cluster.Hosts[0].Clock.AutoAdvanceAmount = TimeSpan.FromMilliseconds(11);
-        await _client.SayAsync($"SET slow {new string('v', 200)}");
+        await _client.SayAsync($"EVAL return(1) 0 {new string('v', 200)}");
         _cluster.Hosts[0].Clock.AutoAdvanceAmount = TimeSpan.Zero;
 
         Assert.Matches(
-            @"^:1; \*\[\*\[:0, :\d+, :\d{5,}, \*\[\$SET, \$slow, \$v{128}\.\.\. \(72 more bytes\)\], \$127.0.0.1:\d+, \$app\]\]$",
+            @"^:1; \*\[\*\[:0, :\d+, :\d{5,}, \*\[\$EVAL, \$return\(1\), \$0, \$v{128}\.\.\. \(72 more bytes\)\], \$127.0.0.1:\d+, \$app\]\]$",
             await _client.SayAsync("SLOWLOG LEN; SLOWLOG GET"));
         Assert.Equal(":0; +OK", await _stranger.SayAsync("SLOWLOG LEN; SLOWLOG RESET"));
         Assert.Equal(":1; +OK; *[]", await _client.SayAsync("SLOWLOG LEN; SLOWLOG RESET; SLOWLOG GET -1"));

@@ -4,7 +4,7 @@ using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
-/// <summary>Which commands are applied when the cluster is slow or refuses, and what their clients are told.</summary>
+/// <summary>What a connection does when the cluster is slow or refuses. The rules of the queue itself have transcripts.</summary>
 public sealed class RedisOutcomeTests : IDisposable
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(5);
@@ -18,7 +18,6 @@ public sealed class RedisOutcomeTests : IDisposable
     [Theory(DisplayName = "Only a conflict is repeated, and not without end; TRYAGAIN is said exactly if nothing was applied")]
     [InlineData(AisStatus.Timeout, "-ERR outcome unknown", 1)]
     [InlineData(AisStatus.Unavailable, "-TRYAGAIN", 1)]
-    [InlineData(AisStatus.TryAgain, "-TRYAGAIN", 1)]
     [InlineData(AisStatus.NoMemory, "-OOM", 1)]
     [InlineData(AisStatus.FailedOperation, "-TRYAGAIN", 100)]
     public async Task Outcomes(AisStatus status, string error, int commits)
@@ -36,7 +35,7 @@ public sealed class RedisOutcomeTests : IDisposable
     {
         using var client = await _cluster.ConnectAsync();
         await client.SayAsync("SET k v");
-        Host.CommitFailure = AisStatus.TryAgain;
+        Host.CommitFailure = AisStatus.Unavailable;
 
         Assert.StartsWith("-TRYAGAIN", await client.SayAsync("FLUSHDB"));
     }
@@ -45,7 +44,7 @@ public sealed class RedisOutcomeTests : IDisposable
     public async Task Abandoned_in_queue()
     {
         using var other = await _cluster.ConnectAsync();
-        var release = await _cluster.HoldCommitAsync(other, "SET other 1");
+        var release = await _cluster.HoldCommitAsync(other, "SET other 1; SET n 0");
         using (var impatient = await _cluster.ConnectAsync())
         {
             await _cluster.SendUnansweredAsync(impatient, "INCR n; EVAL return(redis.call('incr','n')) 0; MULTI; INCR n; EXEC; FLUSHDB");
@@ -121,7 +120,7 @@ public sealed class RedisOutcomeTests : IDisposable
     {
         using var client = await _cluster.ConnectAsync();
         await client.SayAsync("SET kept 1");
-        Host.CommitFailure = AisStatus.TryAgain;
+        Host.CommitFailure = AisStatus.Unavailable;
         var release = await _cluster.HoldCommitAsync(client, "INCR n");
         await client.SendAsync("INCR n\r\nGET n\r\nMULTI\r\nINCR n\r\nEXEC\r\nFLUSHDB\r\n");
         Host.CommitFailure = null;
@@ -130,22 +129,6 @@ public sealed class RedisOutcomeTests : IDisposable
 
         Assert.Matches(@"^(-TRYAGAIN [^;]*; ){3}\+OK; \+QUEUED(; -TRYAGAIN [^;]*){2}$", await client.ReadAsync(7));
         Assert.Equal(":1; :2; $1", await client.SayAsync("INCR n; INCR n; GET kept"));
-    }
-
-    [Fact(DisplayName = "A TRYAGAIN reaches the commands of its pipeline that are queued in later batches, and no other client")]
-    public async Task Later_batches()
-    {
-        using var client = await _cluster.ConnectAsync();
-        using var other = await _cluster.ConnectAsync();
-        Host.CommitFailure = AisStatus.TryAgain;
-        var release = await _cluster.HoldCommitAsync(client, string.Join("; ", Enumerable.Repeat("INCR n", 200)));
-        Host.CommitFailure = null;
-        await other.SendAsync("INCR n\r\n");
-
-        release.SetResult();
-
-        Assert.Matches("^(-TRYAGAIN [^;]*(; )?){200}$", await client.ReadAsync(200));
-        Assert.Equal(":1", await other.ReadAsync(1));
     }
 
     private static Task OnlyConnectionsAsync(RespClient client, int count) => Eventually.TrueAsync(

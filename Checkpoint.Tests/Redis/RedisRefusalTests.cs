@@ -52,7 +52,7 @@ public sealed class RedisRefusalTests : IAsyncLifetime
 
     [Theory(DisplayName = "A commit that the cluster refuses is counted")]
     [InlineData(AisStatus.NoMemory)]
-    [InlineData(AisStatus.TryAgain)]
+    [InlineData(AisStatus.Unavailable)]
     public async Task Refused_commit(AisStatus status)
     {
         Host.CommitFailure = status;

@@ -23,6 +23,7 @@ internal sealed partial class HostLanguage
             ["delete", var name, "at", var host] => (host, Control(name, new ControlBody.Delete())),
             ["move", var name, "to", var host] => (host, Control(name, new ControlBody.SetActive(_hosts.Running(host).Id))),
             ["write", var section, var text, "at", var host] => (host, Change(section, host, id => new ContentOp.Set(id, Encoding.ASCII.GetBytes(text), AisTime.End))),
+            ["set", var section, var text, "at", var host] => (host, Setting(section, text, host)),
             ["own", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.CreateSection(id, AisTime.End, default) { Owner = SectionOwner.Asker })),
             ["expire", var section, "in", var time, "at", var host] => (host, Change(section, host, id => new ContentOp.SetExpiration(id, _hosts.Wall + (Number(time) * Millisecond)))),
             ["confirm", var section, "as", var sequence, "at", var host] =>
@@ -91,6 +92,12 @@ internal sealed partial class HostLanguage
         var (checkpoint, id) = Of(section);
         return new Change(++_number, checkpoint, new SessionId(new Guid(host[0], 0, 0, new byte[8])), 7, op(id), Deadline);
     }
+
+    private Change Setting(string section, string text, string host) =>
+        (Change)Change(section, host, id => new ContentOp.Transaction([], [new ContentOp.Set(id, Encoding.ASCII.GetBytes(text), AisTime.End)])) with
+        {
+            WantsPrimary = true,
+        };
 
     private ContentOp.Transaction Burst(int count) =>
         new([], [.. Enumerable.Range(0, count).Select(index => new ContentOp.CreateSection($"{_number}.{index}", _hosts.Wall, default))]);

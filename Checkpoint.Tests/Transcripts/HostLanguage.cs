@@ -17,6 +17,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   create x at a leaders        the one that holds the leaders' claims; "owner" then tells the fencing number
 ///   open x at a                  a collocated checkpoint has a replica there from then on
 ///   write x/s TEXT at a          read x/s x/t at a      remove x/s at a      expire x/s in 300 at a
+///   set x/s TEXT at a            the same as a Redis client's commit
 ///   vector x/s x/t at a          writes "new" to both, in one update of many elements, and does not wait for it
 ///   vector x/s x/t of 159 with TEXT at a      the same with so many elements: one for each later section, the rest for the first
 ///   vector x/s of 159 from 2 at a             "new" at that offset

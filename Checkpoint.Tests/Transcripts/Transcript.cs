@@ -2,8 +2,8 @@ namespace Checkpoint.Tests.Transcripts;
 
 /// <summary>
 /// A text file: what the rule is, then blocks, apart by empty lines, of commands (<see cref="HostLanguage"/>; <see cref="EntityLanguage"/>
-/// where the first one is "entity", <see cref="MapLanguage"/> where it is "map", <see cref="CallerLanguage"/> where it is "caller"),
-/// a line ----, and what came of them.
+/// where the first one is "entity", <see cref="MapLanguage"/> where it is "map", <see cref="CallerLanguage"/> where it is "caller",
+/// <see cref="QueueLanguage"/> where it is "queue"), a line ----, and what came of them.
 /// </summary>
 internal sealed class Transcript
 {
@@ -52,6 +52,7 @@ internal sealed class Transcript
             "entity" => new EntityLanguage(),
             "map" => new MapLanguage(),
             "caller" => new CallerLanguage(),
+            "queue" => new QueueLanguage(),
             _ => new HostLanguage(),
         };
         foreach (var (commands, _) in _blocks)

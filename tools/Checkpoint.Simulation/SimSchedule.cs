@@ -27,6 +27,7 @@ public sealed class SimSchedule : ISchedule
                 World!.Owners.OnOutput(host, output);
                 World.Counters.OnOutput(host, output);
                 SimTransactions.OnOutput(output);
+                SimRedis.OnOutput(output);
                 World.Names.OnOutput(host, output);
             },
         };
@@ -39,6 +40,7 @@ public sealed class SimSchedule : ISchedule
             World.Owners.OnStarted(host);
             World.Counters.OnStarted(host);
             World.Transactions.OnStarted(host);
+            World.Redis.OnStarted(host);
             World.Names.OnStarted(host);
             World.Remotes.OnStarted(host);
         };
@@ -47,7 +49,8 @@ public sealed class SimSchedule : ISchedule
     public SimWorld World { get; }
 
     /// <summary>What hosts and entities have answered to programs.</summary>
-    public int Calls => World.Checker.Answers - World.Checker.ReadsShown - World.Checker.ReadsAtGate + World.Names.Judge.Answers + World.Remotes.Writes;
+    public int Calls => World.Checker.Answers - World.Checker.ReadsShown - World.Checker.ReadsAtGate + World.Names.Judge.Answers + World.Remotes.Writes
+        + World.Redis.Answered;
 
     /// <summary>Faults that happened.</summary>
     public int Faults { get; private set; }
@@ -79,6 +82,7 @@ public sealed class SimSchedule : ISchedule
             client.IsActive = false;
 
         World.RunUntil(World.Time + Second); // What was on its way is late by 600 ms at most, and whoever was not heard meanwhile is left out 275 ms later.
+        World.Redis.AwaitReplies();
         Settle("after the last fault");
         Rest();
         foreach (var client in _clients)

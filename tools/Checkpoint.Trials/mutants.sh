@@ -61,6 +61,7 @@ simulated() { # NAME
   if grep -q "^$1 J" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=journals schedules=$((schedules * 8)); fi
   if grep -q "^$1 R" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=remotes schedules=$((schedules * 8)); fi
   if grep -q "^$1 X" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=transactions; fi
+  if grep -q "^$1 X[4-9]" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=redis; fi
   CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net10.0/Checkpoint.Simulation" --schedules "$schedules" --seed 1 --kind "$kind" \
     >"$results/$1.simulation" 2>&1 || echo "simulation: $results/$1.simulation"
 }

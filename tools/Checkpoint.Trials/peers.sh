@@ -3,7 +3,7 @@
 # usage: ./checkpoint bench --peers [--rounds N] [--row NAME] [--json]     (5 rounds, all rows; --row takes those whose names begin so)
 #        ./checkpoint bench --peers --row disk [--rounds N]     instead: the levels background and fsync, beside etcd (which must be on the PATH) and a Redis that syncs
 #        ./checkpoint bench --peers --row cold [--rounds N]     instead: the first 5 s of new hosts, beside warm ones
-#        ./checkpoint bench --peers --row resp [--rounds N]     instead: our Redis endpoint with 50 connections, pipelines, idle connections, and SCAN
+#        ./checkpoint bench --peers --row resp [--rounds N]     instead: our Redis endpoint without and with stores: latencies, 50 connections, pipelines, idle connections, SCAN
 # Prints medians and how they compare; every measurement on standard error. Everything it starts ends with it; logs of our hosts are in .run/peers.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 . tools/Checkpoint.Trials/lib/peers.bash

@@ -3,7 +3,7 @@
 # usage: tools/Checkpoint.Trials/schedules.sh [--schedules N] [--seed S] [--kind KIND] [--transcript FILE]     (10,000 of each kind, a random first seed)
 # KIND: faulty (writes and reads), sliced (vectors in slices), throwing (work on content throws), owners (ephemeral sections), names (creating,
 # opening, closing, unlinking), disks (stores, power cuts, restores), journals, upgrades, remotes (remote sessions), transactions,
-# firewalls (gossip is cut), or all of them.
+# firewalls (gossip is cut), redis (commit queues), or all of them.
 # Prints what was broken with its seed, what a schedule is like, and how many ran in a minute; exit code 0 when no promise was broken. A transcript
 # has every step; it is meant for --schedules 1.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"

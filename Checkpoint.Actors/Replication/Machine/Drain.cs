@@ -22,9 +22,13 @@ internal sealed class Drain(
 
     public bool IsOn { get; private set; }
 
+    /// <summary>It stays true when the drain is over, because the host is about to leave.</summary>
+    public bool HasBegun { get; private set; }
+
     public void Begin(ReplicaAgentProtocol.DrainHost command, object caller)
     {
         (IsOn, _searchAt) = (true, long.MinValue);
+        HasBegun = true;
         _waiting.Add((command, caller));
         Tick();
     }

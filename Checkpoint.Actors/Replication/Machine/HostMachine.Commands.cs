@@ -83,6 +83,8 @@ public sealed partial class HostMachine
         {
             case Change change:
                 _changes.Submit(change, caller);
+                if (change is { WantsPrimary: true, Op: not ContentOp.Transaction { IsEmpty: true } })
+                    _claims.OnWrite(change.Incarnation);
                 break;
             case Track track:
                 _tracking.Begin(track, caller);

@@ -37,6 +37,7 @@ public sealed partial class HostMachine
     private readonly IdleTransfers _idleTransfers;
     private readonly Fills _fills;
     private readonly Drain _drain;
+    private readonly PrimaryClaims _claims;
     private readonly ProtocolUpgrade _upgrade;
     private readonly EntityNotes _notes;
     private readonly HostClocks? _clocks;
@@ -91,6 +92,7 @@ public sealed partial class HostMachine
         _controls = new Controls(_context, _keeper, _heartbeats, _replicas, _recovery, _quota, _requests);
         _expirations = new Expirations(_context, _replicas);
         _drain = new Drain(_context, _keeper, _heartbeats, _replicas, _repeats, _controls, _recovery);
+        _claims = new PrimaryClaims(_context, _keeper, _replicas, _recovery, _requests, _controls, _drain);
         _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery);
         _notes = new EntityNotes(_context, _replicas);
         _hasShard = !options.AwaitsShard;

@@ -50,6 +50,9 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>The last view whose START listed it, or in which it became idle.</summary>
     public long ListedIn { get; set; }
 
+    /// <summary>The last view in which this host has wanted to be its primary. See <see cref="PrimaryClaims"/>.</summary>
+    public long ClaimedIn { get; set; }
+
     /// <summary>The next incarnation of the same name.</summary>
     public Replica? Namesake { get; set; }
 

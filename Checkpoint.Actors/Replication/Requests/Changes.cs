@@ -110,10 +110,23 @@ internal sealed class Changes(
         else
         {
             outgoing.Pass(change);
+            var committed = CommittedBy(answer, change, replica);
             change.Answer(answer.Result);
+            replicas.Advance(replica, committed);
         }
 
         Pump(replica);
+    }
+
+    /// <summary>
+    /// The primary of a synchronous checkpoint acknowledges only what is committed. So this host can apply the change at once, and its
+    /// client's next read does not wait until the primary sends the commit index.
+    /// </summary>
+    /// <returns>0 if the answer proves nothing.</returns>
+    private long CommittedBy(HostMessage.ChangeAnswer answer, ChangeRequest change, Replica replica)
+    {
+        var isCurrent = answer.View == keeper.Number && recovery.IsStarted && replica.IsFull;
+        return isCurrent && replica.IsSynchronous && answer.Result.Status == AisStatus.Ok ? change.Seen?.Sequence ?? 0 : 0;
     }
 
     public void OnFates(HostMessage.Fates fates)

@@ -15,6 +15,9 @@ internal sealed class ControlRequest(MachineContext context, Controls controls, 
     /// <summary>The hand-over that it waits for: every host has to know of it.</summary>
     public long? HandOver { get; set; }
 
+    /// <summary>False for one that the machine has made itself.</summary>
+    public bool NeedsAnswer { get; init; } = true;
+
     public override long HeldUntil => Deadline;
 
     public override bool MayTakeEffect => _wasTried;
@@ -33,7 +36,7 @@ internal sealed class ControlRequest(MachineContext context, Controls controls, 
     {
         if (IsRemote)
             Context.Send(Peer!, new HostMessage.ControlAnswer(Context.View, Id, wasMoved, result.Status, result.Reason));
-        else
+        else if (NeedsAnswer)
             Context.Reply(Caller!, new ReplicaAgentProtocol.Done(command.Number, result.Status, result.Reason));
     }
 }

@@ -116,8 +116,9 @@ public sealed partial class SessionState
             return;
         }
 
+        // A change has no lane only if its client repeats it.
         pending.RetryAt = now.After(Backoff.After(pending.Attempts++));
-        if (pending.RetryAt >= Backoff.LastRetry(pending.Call.BeganAt, pending.Deadline))
+        if (pending.Command is Change || pending.RetryAt >= Backoff.LastRetry(pending.Call.BeganAt, pending.Deadline))
             Finish(pending, AisStatus.TryAgain, reason, effects);
     }
 

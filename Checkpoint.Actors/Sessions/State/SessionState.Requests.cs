@@ -105,7 +105,7 @@ public sealed partial class SessionState
                 break;
             case Change:
                 var incarnation = pending.Handle!.Incarnation;
-                if (!HasIndependentChanges)
+                if (!ClientRepeatsChanges)
                     JoinLane(pending, incarnation);
                 if (IsEphemeral(pending.Command) && !_owned.Contains(incarnation))
                 {
@@ -182,6 +182,7 @@ public sealed partial class SessionState
             Change change => Agent(new ReplicaAgentProtocol.Change(number, handle!.Incarnation, id, handle.Id, Own(change.Op), pending.Deadline)
             {
                 Past = rules.PastExpiration,
+                WantsPrimary = WantsPrimary,
                 NeedsNoActive = rules.CreatesWithoutActive && change.Op is ContentOp.CreateSection && HasVendorRules(),
             }),
             ReadSection read => Query(pending, new QueryBody.ReadSection(read.Section, read.Size)),

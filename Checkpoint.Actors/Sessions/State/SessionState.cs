@@ -51,8 +51,11 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     private bool _leavesForGood;
     private long _leaveBy;
 
-    /// <inheritdoc cref="IClientLink.HasIndependentChanges"/>
-    public bool HasIndependentChanges { get; init; }
+    /// <inheritdoc cref="IClientLink.RepeatsChanges"/>
+    public bool ClientRepeatsChanges { get; init; }
+
+    /// <inheritdoc cref="IClientLink.WantsPrimary"/>
+    public bool WantsPrimary { get; init; }
 
     public int HandleCount => _handles.Count;
 

@@ -21,14 +21,14 @@ internal sealed class SessionDriver
 
     /// <param name="budgets">What all clients of the host may hold; another one's bytes can be taken of it.</param>
     public SessionDriver(
-        ProfileRules? rules = null, SessionOptions? limits = null, TransitBudgets? budgets = null, bool hasIndependentChanges = false)
+        ProfileRules? rules = null, SessionOptions? limits = null, TransitBudgets? budgets = null, bool clientRepeatsChanges = false)
     {
         limits ??= SessionOptions.Defaults;
         Memory = new MemoryWatch(() => (HeapPercent, 100), () => { });
         Room = new SessionRoom(budgets ?? new TransitBudgets(limits.NodeInFlightBytesMax, TimeProvider.System), Memory, limits, reason => CutOff = reason);
         State = new SessionState(Session, Host, rules ?? Rules(Profile.Strict, AisVersion.B22), limits, Room)
         {
-            HasIndependentChanges = hasIndependentChanges,
+            ClientRepeatsChanges = clientRepeatsChanges,
             HasVendorRules = () => Protocol >= ProtocolFor.VendorRules,
         };
     }

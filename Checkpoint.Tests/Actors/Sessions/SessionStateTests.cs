@@ -107,20 +107,15 @@ public sealed class SessionStateTests
         Assert.False(driver.State.NeedsTicks);
     }
 
-    [Fact(DisplayName = "For a client that orders its changes itself, a change is asked again also after a later one was applied")]
-    public void Retry_of_an_independent_change()
+    [Fact(DisplayName = "A client that repeats its changes itself is told TRY_AGAIN at once")]
+    public void Client_repeats_changes()
     {
-        var driver = new SessionDriver(hasIndependentChanges: true);
-        var handle = driver.Open().Handle;
-        var first = SendWrite(driver, handle, 1);
-        driver.FromAgent(new Agent.ChangeAnswer(first, Again));
-        var second = SendWrite(driver, handle, 2);
-        driver.FromAgent(new Agent.ChangeAnswer(second, ContentResult.Ok));
-        Assert.Equal(AisStatus.Ok, driver.Answered.Status);
+        var driver = new SessionDriver(clientRepeatsChanges: true);
+        var change = SendWrite(driver, driver.Open().Handle, 1);
 
-        driver.After(TimeSpan.FromMilliseconds(50));
+        driver.FromAgent(new Agent.ChangeAnswer(change, Again));
 
-        Assert.Equal(1, driver.ToAgent<Agent.Change>().Op.DataBytes);
+        Assert.Equal(AisStatus.TryAgain, driver.Answered.Status);
     }
 
     [Fact(DisplayName = "An open that was given up is taken back until the entity has it, whatever comes late")]

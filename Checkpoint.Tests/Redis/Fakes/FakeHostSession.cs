@@ -19,7 +19,32 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
 
     public Action<IMessage>? Tracker { get; set; }
 
-    public async Task<Answer> CallAsync(Command command, TimeSpan timeout)
+    public void Call(Command command, TimeSpan timeout, Action<Answer> answered) => CallAsync(command, timeout).ContinueWith(
+        call => answered(call.IsCompletedSuccessfully ? call.Result : new(0, AisStatus.Library, $"{call.Exception}")), TaskScheduler.Default);
+
+    public FoundSection? TryLookup(ulong handle, SectionId id, long bytes, out long state)
+    {
+        state = 0;
+        if (host.StaleSections.TryGetValue(id, out var stale))
+            return stale;
+        return host.IsAlwaysPending ? null : _open?.Checkpoint.TryLookup(id, bytes, out state);
+    }
+
+    public FoundSection? TryPeek(ulong handle, SectionId id, long offset, int bytes)
+    {
+        host.OnPeek();
+        return _open?.Checkpoint.TryPeek(id, offset, bytes);
+    }
+
+    public void Dispose()
+    {
+        _isEnded = true;
+        _open?.Checkpoint.Tracked -= Tracker;
+    }
+
+    private static Answer AnswerOf(Refusal refusal) => new(0, refusal.Status, refusal.Reason, refusal.ErroneousIndex);
+
+    private async Task<Answer> CallAsync(Command command, TimeSpan timeout)
     {
         if (_isEnded)
             return new(0, AisStatus.TryAgain, "the checkpoint was closed");
@@ -44,28 +69,6 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
             host.OnLookup();
         return command is Change change ? await host.CommitAsync(checkpoint, change) : checkpoint.Execute(command);
     }
-
-    public FoundSection? TryLookup(ulong handle, SectionId id, long bytes, out long state)
-    {
-        state = 0;
-        if (host.StaleSections.TryGetValue(id, out var stale))
-            return stale;
-        return host.IsAlwaysPending ? null : _open?.Checkpoint.TryLookup(id, bytes, out state);
-    }
-
-    public FoundSection? TryPeek(ulong handle, SectionId id, long offset, int bytes)
-    {
-        host.OnPeek();
-        return _open?.Checkpoint.TryPeek(id, offset, bytes);
-    }
-
-    public void Dispose()
-    {
-        _isEnded = true;
-        _open?.Checkpoint.Tracked -= Tracker;
-    }
-
-    private static Answer AnswerOf(Refusal refusal) => new(0, refusal.Status, refusal.Reason, refusal.ErroneousIndex);
 
     private Answer OpenHandle(Open open)
     {

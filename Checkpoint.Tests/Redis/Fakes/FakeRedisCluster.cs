@@ -117,6 +117,8 @@ internal sealed class FakeRedisCluster : IDisposable
     public void Dispose()
     {
         _servers.ForEach(server => server.Dispose());
+        foreach (var host in Hosts)
+            host.Dispose();
         _directory.Delete(recursive: true);
     }
 

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Threading.Channels;
 using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Dispatch;
 using Checkpoint.Protocol;
 using Checkpoint.Redis;
 using Checkpoint.Tests.Processes;
@@ -11,11 +13,13 @@ using static Checkpoint.Protocol.SessionProtocol;
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>A host without process, actors or real time. Hosts that get the same content form one cluster. Thread-safe.</summary>
-internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) : IRedisHost
+internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) : IRedisHost, IDisposable
 {
     public const string Secret = "the-secret-of-the-cluster";
 
     private readonly Channel<string> _warnings = Channel.CreateUnbounded<string>();
+    private readonly EventLoop _loop = new(busyPoll: TimeSpan.Zero);
+    private SocketGroup? _sockets;
 
     public ServerClock Clock { get; } = new(content.Clock.GetUtcNow());
 
@@ -68,6 +72,16 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
     public (long Median, long P99) LatencyOf(string user) => default;
 
     public IHostSession StartSession() => new FakeHostSession(this, content);
+
+    public void Post(Action action) => _loop.Post(action);
+
+    public IDisposable? Watch(Socket socket, Action<bool> changed) => (_sockets ??= new(_loop)).Add(socket.SafeHandle, changed);
+
+    public void Dispose()
+    {
+        _sockets?.Dispose();
+        _loop.Dispose();
+    }
 
     public void Warn(string message) => _warnings.Writer.TryWrite(message);
 

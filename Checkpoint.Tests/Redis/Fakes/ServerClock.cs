@@ -1,3 +1,4 @@
+using Checkpoint.Protocol;
 using Checkpoint.Redis;
 using Checkpoint.Tests.Processes;
 using Microsoft.Extensions.Time.Testing;
@@ -11,6 +12,10 @@ namespace Checkpoint.Tests.Redis;
 internal sealed class ServerClock(DateTimeOffset start) : FakeTimeProvider(start)
 {
     private volatile TaskCompletionSource _isIdle = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public override long TimestampFrequency => AisTime.NanosecondsPerSecond;
+
+    public override long GetTimestamp() => AisTime.FromTimeSpan(GetUtcNow() - Start);
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {

@@ -25,7 +25,8 @@ internal static class DatabaseCommands
 
         async Task FlushAsync(Database database)
         {
-            await database.AfterEarlierCommitsAsync(source, source.Clock.GetTimestamp());
+            // The clients of earlier commits may have given up, so nothing else waits for those.
+            await ApplyAsync(database, new(_ => Reply.Ok, source, source.Clock.GetTimestamp(), finished: null) { AwaitsCommits = true });
             var handle = await database.HandleAsync();
             var cursor = 0u;
             do
@@ -34,7 +35,7 @@ internal static class DatabaseCommands
                 foreach (var some in sections.Select(section => section.Id).Where(id => !id.IsDefault).Chunk(KeysAtOnce))
                 {
                     source.Check(arrivedAt);
-                    await database.ApplyAsync(keys => Delete(keys, some), source, source.Clock.GetTimestamp());
+                    await ApplyAsync(database, new(keys => Delete(keys, some), source, source.Clock.GetTimestamp(), finished: null) { NeedsPool = true });
                     hasDeleted = true;
                 }
             }
@@ -42,9 +43,16 @@ internal static class DatabaseCommands
         }
     }
 
-    private static void Delete(Keyspace keys, SectionId[] ids)
+    private static async Task ApplyAsync(Database database, Work step)
+    {
+        if (await database.RunOnPoolAsync(step) is Reply.Error error)
+            throw new ReplyException(error);
+    }
+
+    private static Reply Delete(Keyspace keys, SectionId[] ids)
     {
         foreach (var id in ids)
             keys.Replace(id.Bytes.ToArray()).Delete();
+        return Reply.Ok;
     }
 }

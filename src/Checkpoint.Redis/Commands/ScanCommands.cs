@@ -50,6 +50,8 @@ internal static class ScanCommands
         var cursor = CursorOf(call[2]);
         var map = call.Keys.Open<FieldMap>(call[1], type);
         var options = Options.Of(map.Count == 0 ? [] : call.Arguments.Skip(3), takesType: false);
+        if (options.Pattern is not null)
+            call.Keys.RequirePool();
         var (next, entries) = map.Scan(cursor, options.Count);
         var chosen = call.Keys.Counted(entries).Where(entry => options.Matches(entry.Key));
         return Page(next, new([.. chosen.SelectMany(entry => type == KeyType.Set ? [new Reply.Bulk(entry.Key)] : HashCommands.PairOf(entry))]));
@@ -60,6 +62,8 @@ internal static class ScanCommands
         var cursor = CursorOf(call[2]);
         var set = SortedSetCommands.SetOf(call, call[1]);
         var options = Options.Of(set.Count == 0 ? [] : call.Arguments.Skip(3), takesType: false);
+        if (options.Pattern is not null)
+            call.Keys.RequirePool();
         var (next, members) = set.Scan(cursor, options.Count);
         var chosen = call.Keys.Counted(members).Where(member => options.Matches(member.Member));
         return Page(next, new([.. chosen.SelectMany(member => (Reply[])[new Reply.Bulk(member.Member), new Reply.Real(member.Score).Text])]));

@@ -26,8 +26,13 @@ internal sealed class Pipeline(ReplySender sender, BufferShare buffers, Action<R
     /// <summary>Waits until every command so far has taken effect.</summary>
     public async ValueTask DrainAsync()
     {
-        while (_replies.TryDequeue(out var reply))
-            Write(await reply);
+        while (_replies.Count > 0)
+        {
+            var reply = await _replies.Dequeue();
+            if (buffers.ReplyBytes > LoopLimits.BytesMax)
+                await LoopLimits.LeaveLoop();
+            Write(reply);
+        }
     }
 
     private void Write(Reply reply)

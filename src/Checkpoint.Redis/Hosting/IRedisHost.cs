@@ -1,10 +1,12 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace Checkpoint.Redis;
 
 /// <summary>What the Redis server needs of the host that it runs in. Thread-safe.</summary>
 public interface IRedisHost
 {
+    /// <summary>Its timestamps are nanoseconds.</summary>
     TimeProvider Clock { get; }
 
     /// <summary>The cluster's host protocol; 0 before the first view.</summary>
@@ -38,6 +40,13 @@ public interface IRedisHost
 
     IHostSession StartSession();
 
+    /// <summary>Runs it on the host's event loop, after all that was posted before. It must be short, and throw nothing.</summary>
+    void Post(Action action);
+
+    /// <param name="changed">Called on the event loop when the socket has got input or room for output. It is told whether the input has ended.</param>
+    /// <returns>To be disposed of before the socket is. Null if the kernel takes no more.</returns>
+    IDisposable? Watch(Socket socket, Action<bool> changed);
+
     void Warn(string message);
 }
 
@@ -50,7 +59,9 @@ public interface IHostSession : IDisposable
     /// <summary>Gets the changes and gaps of a handle that tracks, on a thread of the host that it must not hold up.</summary>
     Action<SessionProtocol.IMessage>? Tracker { get; set; }
 
-    Task<SessionProtocol.Answer> CallAsync(SessionProtocol.Command command, TimeSpan timeout);
+    /// <summary>A change that is refused for now is not repeated.</summary>
+    /// <param name="answered">Called once, on a thread of the host that it must not hold up.</param>
+    void Call(SessionProtocol.Command command, TimeSpan timeout, Action<SessionProtocol.Answer> answered);
 
     /// <summary>Looks a section up on the calling thread, if the host can answer without waiting.</summary>
     /// <param name="state">Lookups that get the same number have seen one state of the checkpoint.</param>

@@ -3,6 +3,9 @@ namespace Checkpoint.Redis;
 /// <summary>A command cannot go on without a page of a collection, so the run ends early and is repeated after a lookup.</summary>
 internal sealed class MissingPageException : Exception;
 
+/// <summary>The run is too much for the event loop, so it is discarded and repeated on the thread pool.</summary>
+internal sealed class NeedsPoolException : Exception;
+
 /// <summary>
 /// What commands work on during one run. It records their reads and buffers their writes, and never waits. If a key cannot be read at
 /// once, the run goes on with a guess, to find out what else it needs, and has to be repeated after a lookup. Not thread-safe.
@@ -18,7 +21,7 @@ internal sealed class MissingPageException : Exception;
 /// </remarks>
 /// <param name="fetched">The result of that lookup; null in a first run.</param>
 /// <param name="now">Nanoseconds since 1970 UTC, taken before any read.</param>
-internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now)
+internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now)
 {
     /// <summary>Bytes that are read of a key whose value is not needed yet. For a short value that saves a second read.</summary>
     private const int PeekBytes = 256;
@@ -54,13 +57,14 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     public long NowMilliseconds => now / AisTime.NanosecondsPerMillisecond;
 
     /// <summary>The cluster knows sets, sorted sets, lists, pages and messages.</summary>
-    public bool HasProtocol6 { get; } = handle.HasProtocol6;
+    public bool HasProtocol6 { get; } = reader.Protocol >= ProtocolFor.Collections;
 
     public int Count => _keys.Count;
 
-    public IEnumerable<SectionId> Ids => _keys.Keys;
+    /// <summary>The run ends with a <see cref="NeedsPoolException"/> unless it <see cref="FitsLoop"/>.</summary>
+    public bool IsOnLoop { get; init; }
 
-    public IEnumerable<SectionId> ChangedIds => _keys.Values.Where(static key => key.IsChanged).Select(static key => key.Id);
+    public bool FitsLoop => Bytes <= LoopLimits.BytesMax && Count <= LoopLimits.KeysMax;
 
     /// <summary>Of all that was read and written.</summary>
     public long Bytes { get; private set; }
@@ -93,8 +97,11 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     /// </summary>
     public bool NeedsLookup => _hasMissed || (_hasGuessed && !IsLarge) || ((_hasSeenSeveralStates || _hasGuessed) && !NeedsCommit);
 
-    /// <summary>By which the patches of <see cref="ToTransaction"/> make their sections longer. A removal is free, even if a page moves.</summary>
-    public long PatchGrowth { get; private set; }
+    /// <summary>
+    /// The most that <see cref="ToTransaction"/> adds to the hosts' memory: its values, and the growth by its patches. A removal is free,
+    /// even if a page moves.
+    /// </summary>
+    public long FootprintWritten { get; private set; }
 
     /// <summary>What the run's keys take of the hosts' memory once the result of <see cref="ToTransaction"/> is committed.</summary>
     public long FootprintAfter { get; private set; }
@@ -149,7 +156,7 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     public void SaveElements()
     {
         foreach (var key in _opened)
-            key.SaveElements(handle.MaxBytes / 4);
+            key.SaveElements(reader.MaxBytes / 4);
         _opened.Clear();
     }
 
@@ -162,7 +169,7 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
 
     /// <summary>What WATCH compares. Null if the run has changed the key.</summary>
     public SectionPosition? PositionOf(byte[] name) => Find(name) is { IsChanged: false, Stored: { } stored }
-        ? new(handle.Incarnation, stored.Sequence)
+        ? new(reader.Incarnation, stored.Sequence)
         : null;
 
     /// <summary>Keys of the database, with the changes of this run. The listing is made outside the run, so it is not atomic.</summary>
@@ -187,8 +194,26 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     public void Charge(long bytes)
     {
         Bytes = Saturating.Add(Bytes, bytes);
-        if (Bytes > handle.MaxBytes)
-            throw new LimitException($"a command, script or transaction may read and write {handle.MaxBytes} bytes");
+        if (Bytes > reader.MaxBytes)
+            throw new LimitException($"a command, script or transaction may read and write {reader.MaxBytes} bytes");
+        if (!FitsLoop)
+            RequirePool();
+    }
+
+    /// <summary>For a command that may take long however few bytes it reads.</summary>
+    public void RequirePool()
+    {
+        if (IsOnLoop)
+            throw new NeedsPoolException();
+    }
+
+    /// <summary>Whether this run has changed a key that the other one has read or changed.</summary>
+    public bool ChangesAnyOf(Keyspace other)
+    {
+        foreach (var id in (Count < other.Count ? _keys : other._keys).Keys)
+            if (_keys.TryGetValue(id, out var key) && key.IsChanged && other._keys.ContainsKey(id))
+                return true;
+        return false;
     }
 
     /// <summary>Counts elements as they are visited, since each takes memory and time besides its bytes.</summary>
@@ -204,12 +229,14 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     /// <summary>A reply can repeat one value many times, so the limit on reads does not bound it.</summary>
     public void CheckReply(long bytes)
     {
-        if (bytes > 2 * handle.MaxBytes)
-            throw new LimitException($"a reply may have {2 * handle.MaxBytes} bytes");
+        if (bytes > 2 * reader.MaxBytes)
+            throw new LimitException($"a reply may have {2 * reader.MaxBytes} bytes");
+        if (bytes > LoopLimits.BytesMax)
+            RequirePool();
     }
 
     /// <summary>What an existing key takes of the hosts' memory.</summary>
-    public long FootprintOf(byte[] name) => handle.FootprintOf(name.Length, Find(name).Size);
+    public long FootprintOf(byte[] name) => reader.FootprintOf(name.Length, Find(name).Size);
 
     /// <param name="earlierLookups">How many the batch has had in a row.</param>
     public List<ReadElement> ToLookup(int earlierLookups)
@@ -220,13 +247,13 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
             if (key.Stored is not { } stored)
                 continue;
             var hasManyRanges = key.WantedRanges.Count > (earlierLookups < LookupsMax ? RangesMax : 0);
-            if (key.WantedBytes == long.MaxValue || (hasManyRanges && stored.Size <= handle.MaxBytes / 2))
+            if (key.WantedBytes == long.MaxValue || (hasManyRanges && stored.Size <= reader.MaxBytes / 2))
             {
                 elements.Add(new(id, 0, ReadElement.Whole));
                 continue;
             }
 
-            elements.Add(new(id, 0, Math.Min(key.WantedBytes, handle.ValueMaxBytes)));
+            elements.Add(new(id, 0, Math.Min(key.WantedBytes, reader.ValueMaxBytes)));
             elements.AddRange(key.WantedRanges.Select(range => new ReadElement(id, range.Key, range.Value)));
         }
 
@@ -246,9 +273,12 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
             if (change is not null)
                 changes.Add(change);
             if (change is ContentOp.Patch && !key.Elements!.HasShrunk)
-                PatchGrowth += key.Size - key.Stored!.Value.Size;
-            if (key.Exists)
-                FootprintAfter += handle.FootprintOf(id.Length, change is ContentOp.Set set ? set.Data.Length : key.Size);
+                FootprintWritten += key.Size - key.Stored!.Value.Size;
+            if (!key.Exists)
+                continue;
+            var footprint = reader.FootprintOf(id.Length, change is ContentOp.Set set ? set.Data.Length : key.Size);
+            FootprintAfter += footprint;
+            FootprintWritten += change is ContentOp.Set ? footprint : 0;
         }
 
         return new(conditions, changes) { Messages = _messages };
@@ -264,7 +294,7 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
         if (!_keys.TryGetValue(id, out var key))
         {
             var state = FetchedState;
-            var found = fetched?.At(id, 0) ?? handle.TryLookup(id, bytes, out state);
+            var found = fetched?.At(id, 0) ?? reader.TryLookup(id, bytes, out state);
             _hasGuessed |= found is null;
             found ??= TryPeek(id, 0, bytes);
             _hasMissed |= found is null;
@@ -284,7 +314,7 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
 
     private Key Add(Key key)
     {
-        if (_keys.Count == ContentOp.Transaction.CountMax && !handle.HasLargeTransactions)
+        if (_keys.Count == ContentOp.Transaction.CountMax && reader.Protocol < ProtocolFor.LargeTransactions)
             throw new LimitException(
                 $"a command, script or transaction on more than {Count} keys needs host protocol {ProtocolFor.LargeTransactions}: {UpgradeAdvice}");
         if (_keys.Count == ContentOp.Transaction.LargeCountMax)
@@ -352,10 +382,10 @@ internal sealed class Keyspace(DatabaseHandle handle, Fetched? fetched, long now
     /// <summary>Among thousands of reads, one is sure to find the host busy for a moment.</summary>
     private FoundSection? TryPeek(SectionId id, long offset, int length)
     {
-        var attempts = Count > Batch.CountMax && !_hasMissed ? PeekAttemptsMax : 1;
+        var attempts = Count > LoopLimits.KeysMax && !_hasMissed ? PeekAttemptsMax : 1;
         FoundSection? found = null;
         for (; attempts > 0 && found is null; attempts--)
-            found = handle.TryPeek(id, offset, length);
+            found = reader.TryPeek(id, offset, length);
         return found;
     }
 }

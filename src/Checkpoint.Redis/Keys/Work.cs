@@ -59,14 +59,15 @@ internal sealed class WorkRun(Work work)
     }
 }
 
-/// <summary>One command, script or EXEC, which takes effect atomically. Its task has its reply.</summary>
+/// <summary>One command, script or EXEC, which takes effect atomically.</summary>
 /// <param name="run">It may be called several times, and only the last call counts.</param>
 /// <param name="beganAt">A timestamp of the host's clock.</param>
 /// <param name="finished">Told when it has its final reply.</param>
-internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long beganAt, Action<Work>? finished) : TaskCompletionSource<Reply>
+internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long beganAt, Action<Work>? finished)
 {
     private bool _isRefused;
     private long _reservedBytes;
+    private long _replyBytes;
 
     public CommandSource Source => source;
 
@@ -78,8 +79,25 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
 
     public bool IsRead { get; init; }
 
-    /// <summary>It has returned to the queue from a commit that failed. The queue waits for its next commit, so that it gets through.</summary>
-    public bool IsRetried { get; set; }
+    /// <summary>False for a read whose connection has no other command under way. It neither waits for writes nor holds them up.</summary>
+    public bool IsQueued { get; init; } = true;
+
+    /// <summary>It takes effect only after all commits that began before it have ended.</summary>
+    public bool AwaitsCommits { get; init; }
+
+    public bool NeedsPool { get; set; }
+
+    /// <summary>How many of its commits have failed on a condition.</summary>
+    public int Conflicts { get; set; }
+
+    /// <summary>One of its commits has asked for priority, and so all later ones do.</summary>
+    public bool HasAskedPriority { get; set; }
+
+    /// <summary>Why the host has last refused it for now. That becomes its reply if its time runs out.</summary>
+    public Reply.Error? LastRefusal { get; set; }
+
+    /// <summary>Gets its reply. Null if it was answered at once.</summary>
+    public TaskCompletionSource<Reply>? Completion { get; set; }
 
     /// <summary>Of the last run, or why that has not taken effect.</summary>
     public Reply? Reply { get; private set; }
@@ -87,7 +105,7 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     /// <summary>Null unless it has taken effect, or may still.</summary>
     public WorkRun? LastRun { get; private set; }
 
-    /// <summary>Of all its runs and listings together, without the waits between them.</summary>
+    /// <summary>Of its listings and its runs on the thread pool together. A run on the event loop is too short to count.</summary>
     public TimeSpan RunTime { get; set; }
 
     /// <summary>They are made once, and serve all its runs.</summary>
@@ -103,25 +121,38 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
 
         LastRun = new(this);
         keys.Current = LastRun;
-        var began = source.Clock.GetTimestamp();
-        try
-        {
-            Reply = run(keys);
-        }
-        finally
-        {
-            RunTime += source.Clock.GetElapsedTime(began);
-        }
-
+        Reply = keys.IsOnLoop ? run(keys) : RunTimed(keys);
+        _replyBytes = Reply.Size();
         keys.Charge(LastRun.Scripts?.ReplyBytes ?? 0);
 
         // Values that are still to be fetched count too, so that many connections do not fetch large ones at once.
-        var bytes = BufferShare.RoomFor(Reply.Size() + LastRun.UnfetchedBytes);
+        var bytes = BufferShare.RoomFor(_replyBytes + LastRun.UnfetchedBytes);
         keys.CheckReply(bytes);
         if (bytes <= _reservedBytes)
             return;
         var hasRoom = source.Buffers.TryReserve(_reservedBytes, bytes);
         _reservedBytes = hasRoom ? bytes : throw new NoRoomException(bytes);
+    }
+
+    /// <summary>Runs a read once on the calling thread, which may be the event loop.</summary>
+    /// <param name="now">Nanoseconds since 1970 UTC.</param>
+    /// <returns>Its final reply, or null if it has to wait for something.</returns>
+    public Reply? TryRead(IKeyReader reader, long now)
+    {
+        if (NeedsPool)
+            return null;
+        var keys = new Keyspace(reader, fetched: null, now) { IsOnLoop = true };
+        try
+        {
+            Run(keys);
+        }
+        catch (Exception) // The next run meets the same, and deals with it.
+        {
+            return null;
+        }
+
+        // A lookup has checked the lease, unless the command has read no key.
+        return keys.Count == 0 || keys.NeedsLookup || keys.NeedsCommit ? null : Finish();
     }
 
     /// <summary>Waits until it has this much room. If the timeout is over or the connection is closed first, it is refused.</summary>
@@ -152,6 +183,7 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
         if (_isRefused)
             return;
         Reply = error;
+        _replyBytes = error.Size();
         LastRun = null;
         source.OnError(error);
     }
@@ -159,8 +191,21 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     /// <summary>Keeps just the room for the reply, which the connection gives back when it sends it.</summary>
     public Reply Finish()
     {
-        source.Buffers.AddReserved(BufferShare.RoomFor(Reply!.Size()) - _reservedBytes);
+        source.Buffers.AddReserved(BufferShare.RoomFor(_replyBytes) - _reservedBytes);
         finished?.Invoke(this);
-        return Reply;
+        return Reply!;
+    }
+
+    private Reply RunTimed(Keyspace keys)
+    {
+        var began = source.Clock.GetTimestamp();
+        try
+        {
+            return run(keys);
+        }
+        finally
+        {
+            RunTime += source.Clock.GetElapsedTime(began);
+        }
     }
 }

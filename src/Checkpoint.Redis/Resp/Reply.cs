@@ -114,4 +114,7 @@ internal class ReplyException(Reply.Error reply) : Exception(reply.Text)
 internal sealed class LimitException(string what) : Exception($"ERR {what}; nothing was applied")
 {
     public Reply.Error Reply => new(Message, ErrorKind.Refusal);
+
+    /// <summary>For a command that a bug has stopped before its commit.</summary>
+    public static LimitException Of(Exception bug) => new($"{bug.GetType().Name} in the host, whose log has the details");
 }

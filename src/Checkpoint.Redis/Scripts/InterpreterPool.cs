@@ -6,6 +6,7 @@ namespace Checkpoint.Redis;
 internal sealed class InterpreterPool(RedisOptions options, TimeProvider clock) : IDisposable
 {
     private readonly ConcurrentStack<Interpreter> _idle = new();
+    private volatile bool _isDisposed;
 
     public T Use<T>(Func<Interpreter, T> use)
     {
@@ -14,6 +15,8 @@ internal sealed class InterpreterPool(RedisOptions options, TimeProvider clock) 
         {
             var result = use(interpreter);
             _idle.Push(interpreter);
+            if (_isDisposed)
+                Dispose();
             return result;
         }
         catch
@@ -23,8 +26,10 @@ internal sealed class InterpreterPool(RedisOptions options, TimeProvider clock) 
         }
     }
 
+    /// <summary>A script that is still running keeps its interpreter until it ends.</summary>
     public void Dispose()
     {
+        _isDisposed = true;
         while (_idle.TryPop(out var interpreter))
             interpreter.Dispose();
     }

@@ -36,9 +36,6 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     /// <summary>When the present commands arrived. Their timeout counts from then.</summary>
     public long ArrivedAt { get; set; }
 
-    /// <summary>No further command has arrived with the present one.</summary>
-    public bool IsAtEndOfInput { get; set; }
-
     public string Name { get; set; } = "";
 
     public string LibraryName { get; set; } = "";
@@ -95,14 +92,25 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
             else if (onClient is not null)
             {
                 await Pipeline.DrainAsync();
-                Pipeline.Add(await onClient.Body(this, arguments));
+                if (!onClient.IsQuick)
+                    await LoopLimits.LeaveLoop();
+                Pipeline.Add(onClient.Body(this, arguments));
+                await Pipeline.DrainAsync();
             }
             else if (IsQueued(onKeys!.Effect))
                 Pipeline.Add(RunAsync(onKeys, arguments));
             else
             {
                 var read = WorkOf(onKeys.Effect, BodyOf(onKeys, arguments));
-                Pipeline.Add(Database.TryRead(read) ?? await Database.ReadAsync(read));
+                if (Database.TryRead(read) is { } reply)
+                {
+                    Pipeline.Add(reply);
+                }
+                else
+                {
+                    Pipeline.Add(Database.RunAsync(read));
+                    await Pipeline.DrainAsync();
+                }
             }
         }
         catch (ReplyException refused)
@@ -125,10 +133,12 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     public Task<Reply> RunAsync(Effect effect, Func<Keyspace, Reply> run, bool mayPublish = true)
     {
         var work = WorkOf(effect, run);
-        var running = IsQueued(effect) ? Database.Enqueue(work, IsAtEndOfInput) : Database.ReadAsync(work);
+        if (!work.IsQueued && Database.TryRead(work) is { } reply)
+            return Task.FromResult(reply);
+        var running = Database.RunAsync(work);
         if (Caller.Channels.IsSelected || effect == Effect.Reads || !mayPublish)
             return running;
-        _published = PublishAfterAsync(work, _published);
+        _published = PublishAfterAsync(work, running, _published);
         return _published;
     }
 
@@ -214,13 +224,15 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         Arguments = _arguments,
         HasScript = effect == Effect.Script,
         IsRead = effect == Effect.Reads,
+        IsQueued = IsQueued(effect),
+        NeedsPool = effect == Effect.Script || source.Buffers.RequestBytes > LoopLimits.BytesMax,
     };
 
     /// <summary>The channels belong to database 0, so the messages of a commit in another database need a second one.</summary>
     /// <param name="earlier">Its messages go out first.</param>
-    private async Task<Reply> PublishAfterAsync(Work work, Task earlier)
+    private async Task<Reply> PublishAfterAsync(Work work, Task<Reply> running, Task earlier)
     {
-        var reply = await work.Task;
+        var reply = await running;
         await earlier;
         if (work.LastRun is not { LaterMessages: { Count: > 0 } messages })
             return reply;
@@ -235,7 +247,7 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
             new(source.Clock, source.Buffers, () => false),
             server.Host.Clock.GetTimestamp(),
             finished: null);
-        return await server.DatabaseOf(Account!.Grants[0]).Enqueue(publishing) is Reply.Error error
+        return await server.DatabaseOf(Account!.Grants[0]).RunAsync(publishing) is Reply.Error error
             ? new Reply.Error($"ERR outcome unknown: the command was applied, but its messages may be lost ({error.Text})")
             : reply;
     }

@@ -5,15 +5,12 @@ using Checkpoint.Transport.Links;
 
 namespace Checkpoint.Redis;
 
-/// <summary>Reads one client's socket. An idle one has a small buffer and no thread.</summary>
+/// <summary>Reads one client's socket, mostly on the event loop. An idle one has a small buffer and no thread.</summary>
 internal sealed class Connection : IDisposable
 {
     private const int SmallBufferBytes = 2 * 1024;
     private const int LargeBufferBytes = 64 * 1024;
     private const int RequestMaxBeforeLogin = 8 * 1024;
-
-    /// <summary>A client whose input never runs out gives its thread to others after this time.</summary>
-    private static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(2);
 
     /// <summary>While others wait for buffers, a connection may hold some for this long without progress.</summary>
     private static readonly TimeSpan StallTime = TimeSpan.FromSeconds(3);
@@ -25,6 +22,7 @@ internal sealed class Connection : IDisposable
 
     private readonly RedisServer _server;
     private readonly Socket _socket;
+    private readonly LoopStream _plain;
     private readonly Stream _stream;
     private readonly Client _client;
     private readonly CommandSource _source;
@@ -48,12 +46,12 @@ internal sealed class Connection : IDisposable
         socket.NoDelay = true;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 300);
-        var plain = new NetworkStream(socket, ownsSocket: true);
-        _stream = server.Tls is null ? plain : new SslStream(plain);
+        LocalAddress = (IPEndPoint)socket.LocalEndPoint!;
+        _plain = new(socket, server.Host) { UsesPool = true }; // The handshake of TLS takes long.
+        _stream = server.Tls is null ? _plain : new SslStream(_plain);
         _source = new(server.Host.Clock, Buffers, () => TcpState.Of(socket).HasEnded);
         var sender = new ReplySender(_stream, Buffers, server.Options.UnreadMaxBytes);
         _client = new(server, sender, _source, id, (IPEndPoint)socket.RemoteEndPoint!) { Subscriber = new(sender, Buffers, Drop) };
-        LocalAddress = (IPEndPoint)socket.LocalEndPoint!;
     }
 
     public Client Client => _client;
@@ -65,7 +63,7 @@ internal sealed class Connection : IDisposable
     /// <summary>A timestamp of the host's clock.</summary>
     public long OpenedAt { get; }
 
-    private bool IsTurnOver => _server.Host.Clock.GetElapsedTime(_turnBeganAt) > TurnTime;
+    private bool IsTurnOver => _server.Host.Clock.GetElapsedTime(_turnBeganAt) > LoopLimits.TurnTime;
 
     /// <param name="stop">Ends the reading. Commands that have begun are still answered.</param>
     public async Task RunAsync(CancellationToken stop)
@@ -90,6 +88,7 @@ internal sealed class Connection : IDisposable
         }
         finally
         {
+            await LoopLimits.LeaveLoop();
             Buffers.Close();
             _client.OnEnded();
             await _stream.DisposeAsync();
@@ -138,7 +137,7 @@ internal sealed class Connection : IDisposable
 
     public void Dispose()
     {
-        _socket.Dispose();
+        _plain.Dispose();
         Buffers.Close();
     }
 
@@ -175,7 +174,9 @@ internal sealed class Connection : IDisposable
                     await WaitForRoomAsync(stop);
                 _isReading = true;
                 _awaitsRest = _parser.Bytes > 0 || Buffers.RequestBytes > BufferBudget.FreeBytes;
+                _plain.UsesPool = Buffers.RequestBytes > LoopLimits.BytesMax;
                 var count = await FlushAndReadAsync(buffer, stop);
+                _turnBeganAt = _server.Host.Clock.GetTimestamp();
                 _isReading = false;
                 _awaitsRest = false;
                 _reads++;
@@ -204,22 +205,9 @@ internal sealed class Connection : IDisposable
         }
     }
 
-    /// <summary>A read that has to wait ends the connection's turn.</summary>
-    private async ValueTask<int> FlushAndReadAsync(byte[] buffer, CancellationToken stop)
-    {
-        var reading = BeginRead(buffer, stop);
-        var hasWaited = !reading.IsCompleted;
-        var count = await reading;
-        if (hasWaited)
-            _turnBeganAt = _server.Host.Clock.GetTimestamp();
-        else if (IsTurnOver)
-            await NextTurnAsync();
-        return count;
-    }
-
     private async Task NextTurnAsync()
     {
-        await Task.Yield();
+        await _plain.NextTurn();
         _turnBeganAt = _server.Host.Clock.GetTimestamp();
     }
 
@@ -231,7 +219,7 @@ internal sealed class Connection : IDisposable
         stop.ThrowIfCancellationRequested();
     }
 
-    private ValueTask<int> BeginRead(byte[] buffer, CancellationToken stop)
+    private ValueTask<int> FlushAndReadAsync(byte[] buffer, CancellationToken stop)
     {
         if (!_source.IsAfterTryAgain)
         {
@@ -240,8 +228,10 @@ internal sealed class Connection : IDisposable
         }
 
         // Input that is there before the client has its replies belongs to the same pipeline.
+        var hasInput = _parser.Bytes > 0 || _socket.Available > 0;
         var reading = _stream.ReadAsync(buffer, stop);
-        if (!reading.IsCompleted && _parser.Bytes == 0)
+        var hasDecryptedInput = _stream is SslStream && reading.IsCompleted;
+        if (!hasInput && !hasDecryptedInput)
             _source.OnPipelineEnded();
         _client.Sender.Flush();
         return reading;
@@ -256,8 +246,10 @@ internal sealed class Connection : IDisposable
         _client.Sender.Flush();
         await EndOutputAsync();
         using var late = new CancellationTokenSource(DiscardTime, _server.Host.Clock);
-        while (await _socket.ReceiveAsync(buffer, late.Token) > 0)
-            await Task.Yield();
+        int count;
+        do
+            count = await _plain.ReadAsync(buffer, late.Token);
+        while (count > 0);
     }
 
     private async ValueTask ExecuteAsync(ReadOnlyMemory<byte> input, CancellationToken stop)
@@ -265,7 +257,6 @@ internal sealed class Connection : IDisposable
         _client.ArrivedAt = TimeOfArrival();
         while (!_client.IsClosing && _parser.Next(ref input) is { } request)
         {
-            _client.IsAtEndOfInput = input.IsEmpty;
             await _client.ExecuteAsync(request);
             if (_client.Account is not null)
                 _parser.MaxBytes = _server.Options.RequestMaxBytes;
@@ -289,7 +280,7 @@ internal sealed class Connection : IDisposable
     private long TimeOfArrival()
     {
         var clock = _server.Host.Clock;
-        var now = clock.GetTimestamp();
+        var now = _turnBeganAt;
         if (_reads > 1 && clock.GetElapsedTime(_client.ArrivedAt, now) <= CommandSource.AbandonedAfter)
             return now;
         return now - (long)(TcpState.Of(_socket).Silence.TotalSeconds * clock.TimestampFrequency);

@@ -144,7 +144,7 @@ public sealed class RedisServer : IDisposable
         foreach (var connection in _connections.Keys)
             connection.Dispose();
         Feeds.EndAll();
-        _ = Task.WhenAll(_connections.Values).ContinueWith(_ => _interpreters.Dispose(), TaskScheduler.Default);
+        _interpreters.Dispose();
     }
 
     internal Database DatabaseOf(RedisGrant grant)

@@ -35,4 +35,7 @@ public enum ScheduleKind
 
     /// <summary>A firewall drops the gossip of one host, of all, or of one after another. Half of the schedules have no other fault.</summary>
     Firewalls,
+
+    /// <summary>Redis clients send pipelines through the commit queues of all hosts, and some give up on theirs.</summary>
+    Redis,
 }

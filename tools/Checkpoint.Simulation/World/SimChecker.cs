@@ -98,7 +98,10 @@ public sealed class SimChecker(SimWorld world)
         checkpoint.States.Add(state);
         world.Owners.OnApplied(replica.Id, entry);
         world.Counters.OnApplied(replica.Id, entry);
-        world.Transactions.OnApplied(replica.Id, entry);
+        if (world.Profile.RedisClients > 0)
+            world.Redis.OnApplied(replica.Id, entry);
+        else
+            world.Transactions.OnApplied(replica.Id, entry);
         if (content is null || !_operations.TryGetValue(content.Handle, out var operation))
             return;
         foreach (var section in operation.Sections)

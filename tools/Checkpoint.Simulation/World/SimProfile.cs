@@ -69,6 +69,9 @@ public sealed record SimProfile
     /// <summary>Clients on each host that commit transactions.</summary>
     public int Transactors { get; init; }
 
+    /// <summary>Redis connections on each host.</summary>
+    public int RedisClients { get; init; }
+
     /// <summary>They set the next number whatever has happened since they read the last one.</summary>
     public bool CountsWithoutCondition { get; init; }
 
@@ -126,6 +129,7 @@ public sealed record SimProfile
             ScheduleKind.Upgrades => drawn with { FirstProtocol = EarlierProtocol(seed), Upgrades = true, Crashes = 2 },
             ScheduleKind.Remotes => drawn with { RemoteClients = seed % 20 == 0 ? 100 : 6, FaultTime = 3 * Second },
             ScheduleKind.Transactions => drawn with { Transactors = 2, Slices = seed % 2 == 0 },
+            ScheduleKind.Redis => drawn with { RedisClients = 3, Slices = seed % 4 == 0 },
             ScheduleKind.Firewalls => (seed % 2 == 0 ? drawn : Calm with { Hosts = drawn.Hosts, CallIntervalMax = drawn.CallIntervalMax }) with
             {
                 Firewall = (FirewallKind)(1 + (seed % 3)),

@@ -81,6 +81,8 @@ public sealed partial class SimWorld
 
     public SimTransactions Transactions => field ??= new(this);
 
+    public SimRedis Redis => field ??= new(this);
+
     public SimNames Names { get; }
 
     public SimRemotes Remotes { get; }

@@ -36,12 +36,12 @@ public sealed class RedisServers : IAsyncDisposable
     /// <param name="program">redis-server, or a program that takes its options.</param>
     /// <param name="directory">Short, since it is the head of a socket's path; made and deleted.</param>
     /// <exception cref="TrialException">They do not replicate in time.</exception>
-    /// <param name="syncs">Each server syncs its append-only file before it answers.</param>
-    public static async Task<RedisServers> StartAsync(string program, string directory, CancellationToken cancel, bool syncs = false, TrialCertificates? tls = null)
+    /// <param name="syncs">When each server syncs its append-only file: always or everysec. Null: it has none.</param>
+    public static async Task<RedisServers> StartAsync(string program, string directory, CancellationToken cancel, string? syncs = null, TrialCertificates? tls = null)
     {
         var ports = LoopbackPorts.Free(2 + Replicas);
         var servers = new RedisServers(directory, ports[0]);
-        string[] disk = syncs ? ["--appendonly", "yes", "--appendfsync", "always"] : [];
+        string[] disk = syncs is null ? [] : ["--appendonly", "yes", "--appendfsync", syncs];
         string[] secure = tls is null
             ? []
             : ["--tls-replication", "yes", "--tls-cert-file", tls.FileOf("node"), "--tls-key-file", tls.FileOf("node"), "--tls-ca-cert-file", tls.FileOf("authority")];

@@ -1,6 +1,6 @@
 /* One measurement of ./checkpoint bench --peers: so many clients of one service, each in a closed loop, for so long.
  *
- *     measure checkpoint|redis ADDRESS NAME sync-write|async-write|read|mix|create|count BYTES CLIENTS MILLISECONDS [threads]
+ *     measure checkpoint|redis ADDRESS NAME sync-write|async-write|read|write-read|mix|create|count BYTES CLIENTS MILLISECONDS [threads]
  *
  * Prints "ELAPSED RETRIES HISTOGRAM" (nanoseconds; HISTOGRAM is MAX VALUE:COUNT...), or "error CODE WHAT" and ends with 1. What each client
  * wrote last is read back and compared before anything is printed. */
@@ -48,6 +48,11 @@ static void read_one(void *context, uint64_t number, void *buffer) {
     struct client *c = context;
     (void)number;
     peer->read(c->connection, buffer, bytes);
+}
+
+static void write_and_read_one(void *context, uint64_t number, void *buffer) {
+    write_one(context, number, buffer);
+    read_one(context, number, buffer);
 }
 
 /* Nine reads to one write, each of any client's section. */
@@ -126,6 +131,8 @@ int main(int argc, char **argv) {
     };
     if (strcmp(operation, "count") == 0)
         loop.operation = count_one;
+    if (strcmp(operation, "write-read") == 0)
+        loop.operation = write_and_read_one;
     struct outcome *outcome = loop_run(&loop);
     created_before = outcome->latencies.count;
     free(outcome);

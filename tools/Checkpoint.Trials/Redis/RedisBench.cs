@@ -3,7 +3,8 @@ using Checkpoint.Trials.Peers;
 namespace Checkpoint.Trials.Redis;
 
 /// <summary>
-/// The same hiredis clients against our Redis endpoint and against Redis, by turns; then pipelines, idle connections and a large SCAN.
+/// The same clients against our Redis endpoint and against Redis, by turns: the latencies of one, and the rates of many. That is done
+/// without and with stores, and followed by idle connections and a large SCAN.
 /// </summary>
 public sealed class RedisBench(TrialOptions options) : RedisTrial(options)
 {
@@ -14,72 +15,98 @@ public sealed class RedisBench(TrialOptions options) : RedisTrial(options)
     private const int PipelineDepth = 16;
     private const int PipelinedRequests = 200_000;
 
+    /// <summary>The view's first host, which becomes the primary when it writes.</summary>
+    private const int Primary = 0;
+
+    private int Rounds => Math.Max(1, Options.Number("rounds"));
+
     protected override async Task RunScenarioAsync()
     {
-        await StartHostsAsync();
-        await ScopeAsync(IdleAsync);
-        await using (var redis = await RedisServers.StartAsync(
-            Options.Program("redis-server"), Path.Combine(Site.Directory, "redis"), Cancel))
+        await ScopeAsync(async () =>
         {
-            var rounds = Math.Max(1, Options.Number("rounds"));
-            await CompareAsync(rounds, $"{Ports[0]}:{Password}", $"{redis.Port}");
-            await ComparePipelinesAsync(rounds, ["-p", $"{Ports[0]}", "-a", Password], ["-p", $"{redis.Port}"]);
-        }
-
-        await ScanAsync();
+            await StartHostsInTurnAsync(Site.In("memory"));
+            await ScopeAsync(IdleAsync);
+            await CompareAsync("Without stores, and Redis without a disk", syncs: null);
+            await ScanAsync();
+        });
+        await StartHostsInTurnAsync(Site.In("stores").With("checkpoint.store.background=[\"*\"]"));
+        await CompareAsync("With stores, and Redis with appendonly yes", syncs: "everysec");
     }
 
-    /// <summary>A pipeline cannot wait for replicas after each command, so Redis answers here before they have the write.</summary>
-    private async Task ComparePipelinesAsync(int rounds, string[] ours, string[] theirs)
+    private Task StartHostsInTurnAsync(TrialSite site) => StartInTurnAsync(CreateRedisHosts(site));
+
+    private async Task CompareAsync(string title, string? syncs)
     {
+        await using var redis = await RedisServers.StartAsync(Options.Program("redis-server"), Path.Combine(Site.Directory, "redis"), Cancel, syncs);
+        Report.Say($"{title}. Values have 64 bytes. Redis waits for its replicas (WAIT 2) after a SET, except in pipelines.");
+        await CompareLatenciesAsync($"{redis.Port}");
+        Report.Say($"| {Connections} connections at the primary | per second | Redis | ratio |");
+        Report.Say("|---|--:|--:|--:|");
+        foreach (var (name, operation) in new[] { ("GET", "read"), ("SET", "sync-write"), ("INCR of one key", "count") })
+        {
+            var medians = await ByTurnsAsync(name, [AddressOf(Primary), $"{redis.Port}"], address => MeasureAsync(address, operation, Connections));
+            SayRates(name, medians);
+        }
+
         // SET comes first, so that GET finds its keys.
         foreach (var command in (string[])["SET", "GET", "INCR"])
         {
-            List<double> own = [];
-            List<double> other = [];
-            for (var round = 1 - WarmRounds; round <= rounds; round++)
-            {
-                own.Add(await PipelinedRateAsync(ours, command));
-                other.Add(await PipelinedRateAsync(theirs, command));
-                Console.Error.WriteLine($"round {round}/{rounds}  {command} in pipelines  {own[^1]:0}/s  {other[^1]:0}/s");
-            }
+            var name = $"{command}, {PipelineDepth} in a pipeline";
+            var medians = await ByTurnsAsync(name, [AddressOf(Primary), $"{redis.Port}"], address => MeasurePipelinesAsync(address, command));
+            SayRates(name, medians);
+        }
 
-            var rate = own.Skip(WarmRounds).Median();
-            var otherRate = other.Skip(WarmRounds).Median();
-            Report.Say($"| {command}, {PipelineDepth} in a pipeline | {rate:0} | Redis without WAIT | {otherRate:0} | {rate / otherRate:0.00} |");
+        Report.Say("");
+    }
+
+    private async Task CompareLatenciesAsync(string redis)
+    {
+        Report.Say("| one connection, p50 / p99 in µs | at the primary | at another host | Redis |");
+        Report.Say("|---|--:|--:|--:|");
+        foreach (var (name, operation) in new[] { ("GET", "read"), ("SET", "sync-write"), ("INCR", "count"), ("SET, then GET", "write-read") })
+        {
+            var medians = await ByTurnsAsync(name, [AddressOf(Primary), AddressOf(Primary + 1), redis], address => MeasureAsync(address, operation, 1));
+            Report.Say($"| {name} | {string.Join(" | ", medians.Select(one => $"{one.P50Microseconds:0} / {one.P99Microseconds:0}"))} |");
         }
     }
 
-    private async Task<double> PipelinedRateAsync(string[] server, string command)
+    private void SayRates(string name, PeerSample[] medians)
     {
+        var ours = medians[0].OperationsPerSecond;
+        var theirs = medians[1].OperationsPerSecond;
+        Report.Say($"| {name} | {ours:0} | {theirs:0} | {ours / theirs:0.00} |");
+    }
+
+    /// <summary>As <c>measure.c</c> takes it.</summary>
+    private string AddressOf(int host) => $"{Ports[host]}:{Password}";
+
+    /// <returns>The medians for each address.</returns>
+    private async Task<PeerSample[]> ByTurnsAsync(string name, string[] addresses, Func<string, Task<PeerSample>> measure)
+    {
+        var samples = Array.ConvertAll(addresses, _ => new List<PeerSample>());
+        for (var round = 1 - WarmRounds; round <= Rounds; round++)
+        {
+            foreach (var (address, all) in addresses.Zip(samples))
+                all.Add(await measure(address));
+            Console.Error.WriteLine($"round {round}/{Rounds}  {name}  {string.Join("  ", samples.Select(all => $"{all[^1].OperationsPerSecond:0}/s"))}");
+        }
+
+        return Array.ConvertAll(samples, all => PeerSample.MedianOf(all[WarmRounds..]));
+    }
+
+    private async Task<PeerSample> MeasureAsync(string address, string operation, int connections)
+    {
+        string[] load = [operation, "64", $"{connections}", $"{PeerOptions.Duration.TotalMilliseconds:0}"];
+        return PeerSample.Parse(await ProgramRun.TextOfAsync("", [Options.Program("measure"), "redis", address, "key", .. load], Cancel));
+    }
+
+    private async Task<PeerSample> MeasurePipelinesAsync(string address, string command)
+    {
+        string[] server = address.Split(':') is [var port, var password] ? ["-p", port, "-a", password] : ["-p", address];
         string[] load = ["-c", $"{Connections}", "-P", $"{PipelineDepth}", "-n", $"{PipelinedRequests}", "-r", "100000", "-d", "64"];
         var table = await ProgramRun.TextOfAsync("", ["redis-benchmark", .. server, .. load, "--csv", "-t", command], Cancel);
         var row = table.Split('\n').Last(line => line.StartsWith($"\"{command}\"", StringComparison.Ordinal));
-        return double.Parse(row.Split(',')[1].Trim('"'), CultureInfo.InvariantCulture);
-    }
-
-    private async Task CompareAsync(int rounds, string ours, string theirs)
-    {
-        (string Address, string Operation)[] loads =
-            [(ours, "read"), (theirs, "read"), (ours, "sync-write"), (theirs, "sync-write"), (ours, "count")];
-        var rates = Array.ConvertAll(loads, _ => new List<double>());
-        for (var round = 1 - WarmRounds; round <= rounds; round++)
-        {
-            foreach (var ((address, operation), all) in loads.Zip(rates))
-            {
-                string[] command = [Options.Program("measure"), "redis", address, $"key{round}", operation, "64", $"{Connections}", "2000"];
-                all.Add(PeerSample.Parse(await ProgramRun.TextOfAsync("", command, Cancel)).OperationsPerSecond);
-            }
-
-            Console.Error.WriteLine($"round {round}/{rounds}  {string.Join("  ", rates.Select(all => $"{all[^1]:0}/s"))}");
-        }
-
-        var medians = Array.ConvertAll(rates, all => all.Skip(WarmRounds).Median());
-        Report.Say($"| {Connections} connections, 64 bytes | per second | compared with | per second | ratio |");
-        Report.Say("|---|--:|---|--:|--:|");
-        var rows = new[] { ("GET", 0, "Redis", 1), ("SET", 2, "Redis with WAIT 2", 3), ("INCR of one key", 4, "our SET", 2) };
-        foreach (var (name, own, otherName, other) in rows)
-            Report.Say($"| {name} | {medians[own]:0} | {otherName} | {medians[other]:0} | {medians[own] / medians[other]:0.00} |");
+        return new(P50Microseconds: 0, P99Microseconds: 0, double.Parse(row.Split(',')[1].Trim('"'), CultureInfo.InvariantCulture));
     }
 
     private async Task IdleAsync()

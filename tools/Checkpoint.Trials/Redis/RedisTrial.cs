@@ -20,13 +20,15 @@ public abstract class RedisTrial(TrialOptions options) : Trial(options)
     protected string LineOf(string user, params string[] databases) =>
         new RedisUser(user, RedisUser.HashOf(Encoding.ASCII.GetBytes(Password)), [.. databases.Select(name => new RedisGrant(name, true))]).Line;
 
-    protected Task StartHostsAsync(params string[] settings)
+    protected Task StartHostsAsync(params string[] settings) => StartAsync(CreateRedisHosts(Site.With(settings)));
+
+    protected IReadOnlyList<TrialHost> CreateRedisHosts(TrialSite site)
     {
         File.WriteAllLines(UsersPath, Users);
-        var site = Site.With([$"checkpoint.redis.users-file={UsersPath}", .. settings]);
+        site = site.With($"checkpoint.redis.users-file={UsersPath}");
         if (Options.Has("certificates"))
             site = site.With($"checkpoint.redis.certificate={Options.Certificates.FileOf("node")}");
-        return StartAsync(CreateHosts(site, TrialPlace.WithEndpoints("redis", Ports)));
+        return CreateHosts(site, TrialPlace.WithEndpoints("redis", Ports));
     }
 
     /// <exception cref="IOException">The host does not take the connection, or refuses the login.</exception>

@@ -1,36 +1,4 @@
-using System.Text;
-
 namespace Checkpoint.Redis;
-
-/// <summary>Which keys a KEYS, SCAN or RANDOMKEY wants. The listing goes on until one of its three limits is reached.</summary>
-/// <param name="Pattern">Null: all.</param>
-/// <param name="Type">As TYPE names it; null: any.</param>
-internal sealed record ListingRequest(uint Cursor, string? Pattern, string? Type)
-{
-    private readonly string _pattern = Pattern ?? "*";
-
-    public long VisitedMax { get; init; } = long.MaxValue;
-
-    public long FoundMax { get; init; } = long.MaxValue;
-
-    public int PagesMax { get; init; } = int.MaxValue;
-
-    public bool Chooses(SectionId id, KeyType type)
-    {
-        Span<byte> pattern = stackalloc byte[_pattern.Length];
-        Encoding.Latin1.GetBytes(_pattern, pattern);
-        return !id.IsDefault && (Type is null || Type == RedisKeys.NameOf(type)) && Glob.Matches(pattern, id.Bytes.Span);
-    }
-}
-
-/// <param name="Next">The cursor from which to go on; 0 at the end.</param>
-internal sealed record Listing(uint Next, IReadOnlyList<SectionId> Ids);
-
-/// <summary>A command needs a listing that has not been made.</summary>
-internal sealed class ListingException(ListingRequest request) : WaitException
-{
-    public ListingRequest Request => request;
-}
 
 /// <summary>Lists the keys of a database for one work. It goes page by page beside the queue, so it holds no write up.</summary>
 internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
@@ -41,6 +9,7 @@ internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
     public async Task ListAsync(ListingRequest request)
     {
         var began = work.Source.Clock.GetTimestamp();
+        work.NeedsPool = true;
         try
         {
             if (await TryListAsync(request) is { } listing)
@@ -105,8 +74,12 @@ internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
                 },
                 work.Source,
                 work.BeganAt,
-                finished: null);
-            if (await database.ReadAsync(read) is Reply.Error error)
+                finished: null)
+            {
+                IsQueued = false,
+                NeedsPool = true,
+            };
+            if (await database.RunOnPoolAsync(read) is Reply.Error error)
                 throw new ReplyException(error);
             ids.AddRange(living);
         }

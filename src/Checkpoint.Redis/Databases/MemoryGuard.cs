@@ -22,7 +22,8 @@ internal sealed class MemoryGuard(RedisGrant grant, IRedisHost host, Func<Databa
 
     public long Evicted => _forCommits.Evicted + _forTrimming.Evicted;
 
-    public bool HasLimit => limitOf() is not null;
+    /// <inheritdoc cref="IQueueHost.Room"/>
+    public long Room => limitOf() is { } limit ? limit.MaxBytes - Used : long.MaxValue;
 
     /// <summary>Bytes by which a cache that may be written is above its limit; otherwise at most 0.</summary>
     public long Excess => grant.MayWrite && limitOf() is { IsCache: true } limit ? Used - limit.MaxBytes : 0;
@@ -31,13 +32,13 @@ internal sealed class MemoryGuard(RedisGrant grant, IRedisHost host, Func<Databa
 
     /// <param name="keys">The run that has made the transaction.</param>
     /// <exception cref="HostException">There is no room for the transaction.</exception>
-    public async ValueTask MakeRoomAsync(DatabaseHandle handle, ContentOp.Transaction transaction, Keyspace keys)
+    public async Task MakeRoomAsync(DatabaseHandle handle, ContentOp.Transaction transaction, Keyspace keys)
     {
         if (limitOf() is not { } limit)
             return;
-        var written = keys.PatchGrowth + transaction.Changes.OfType<ContentOp.Set>().Sum(set => host.FootprintOf(set.Id.Length, set.Data.Length));
+        var written = keys.FootprintWritten;
         var excess = Used + written - limit.MaxBytes;
-        if (written == 0 || excess <= 0)
+        if (excess <= 0)
             return;
 
         // After a limit was lowered, a commit evicts only for itself, so that none of them takes long.

@@ -1,42 +1,16 @@
 namespace Checkpoint.Redis;
 
-/// <summary>A call that the host has refused, or whose outcome is unknown.</summary>
-internal sealed class HostException(AisStatus status, Reply.Error error) : ReplyException(error)
-{
-    public AisStatus Status => status;
-
-    public bool IsUnknown { get; private init; }
-
-    public static HostException OutOfMemory(string? reason) =>
-        Refused(AisStatus.NoResources, $"OOM command not allowed when used memory > 'maxmemory'. ({reason})");
-
-    public static HostException Refused(AisStatus status, string error) => new(status, new(error, ErrorKind.Refusal));
-
-    public static HostException Of(SessionProtocol.Answer answer, bool isChange) => answer.Status switch
-    {
-        AisStatus.Timeout when isChange => new(answer.Status, new($"ERR outcome unknown: {answer.Reason}")) { IsUnknown = true },
-
-        // A host answers UNAVAILABLE only to a call that it has not begun.
-        AisStatus.Timeout or AisStatus.Unavailable or AisStatus.TryAgain =>
-            new(AisStatus.TryAgain, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
-        AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace => OutOfMemory(answer.Reason),
-        _ => Refused(answer.Status, $"ERR {answer.Reason}"),
-    };
-}
-
 /// <summary>An open checkpoint with a session of its own. Its calls throw <see cref="HostException"/>. Thread-safe.</summary>
-internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, SessionProtocol.Opened opened, TimeSpan timeout) : IDisposable
+internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, SessionProtocol.Opened opened, TimeSpan timeout)
+    : IKeyReader, IDisposable
 {
     /// <summary>The checkpoint was unlinked or lost, or the session has ended. The name has to be opened again.</summary>
     public bool IsStale => session.IsEnded;
 
     public IncarnationId Incarnation => opened.Incarnation;
 
-    public bool HasProtocol6 => host.Protocol >= ProtocolFor.Collections;
+    public int Protocol => host.Protocol;
 
-    public bool HasLargeTransactions => host.Protocol >= ProtocolFor.LargeTransactions;
-
-    /// <summary>Of one transaction.</summary>
     public long MaxBytes { get; } = host.InFlightMaxBytes;
 
     public long ValueMaxBytes => long.CreateSaturating(opened.Attributes.MaxSectionSize);
@@ -49,9 +23,9 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
                 AisStatus.NotSupported, "ERR the Redis protocol needs host protocol 5: upgrade every host, then run 'checkpoint upgrade'");
         var (session, name) = (host.StartSession(), grant.Checkpoint);
         var open = new SessionProtocol.Open(name, grant.MayWrite ? OpenFlags.Read | OpenFlags.Write : OpenFlags.Read, null);
-        var answer = await session.CallAsync(grant.MayWrite ? new(name, open.Flags | OpenFlags.Create, RedisKeys.Attributes) : open, timeout);
+        var answer = await CallAsync(session, grant.MayWrite ? new(name, open.Flags | OpenFlags.Create, RedisKeys.Attributes) : open, timeout);
         if (answer.Status == AisStatus.Exist)
-            answer = await session.CallAsync(open, timeout);
+            answer = await CallAsync(session, open, timeout);
         if (answer.Status == AisStatus.NotExist && !grant.MayWrite)
             answer = answer with { Reason = $"{name} does not exist, and only a user who may write it creates it" };
         if (answer.Body is SessionProtocol.Opened { Attributes.Flags: CreationFlags.WriteAllReplicas } opened)
@@ -62,13 +36,10 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
             : HostException.Of(answer, isChange: false);
     }
 
-    /// <inheritdoc cref="IRedisHost.FootprintOf"/>
     public long FootprintOf(int keyLength, long size) => host.FootprintOf(keyLength, size);
 
-    /// <inheritdoc cref="IHostSession.TryLookup"/>
     public FoundSection? TryLookup(SectionId id, long bytes, out long state) => session.TryLookup(opened.Handle, id, bytes, out state);
 
-    /// <inheritdoc cref="IHostSession.TryPeek"/>
     public FoundSection? TryPeek(SectionId id, long offset, int bytes) => session.TryPeek(opened.Handle, id, offset, bytes);
 
     public async Task<Fetched> LookupAsync(List<ReadElement> elements)
@@ -92,9 +63,12 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
         return CallAsync(new SessionProtocol.Track(opened.Handle, On: true) { WithMessages = true });
     }
 
+    /// <inheritdoc cref="IHostSession.Call" path="/param"/>
+    public void Commit(ContentOp.Transaction transaction, Action<SessionProtocol.Answer> answered) =>
+        session.Call(ChangeOf(transaction), timeout, answer => answered(EndIfGone(answer)));
+
     /// <returns>False if a condition has failed.</returns>
-    public async Task<bool> CommitAsync(ContentOp.Transaction transaction) =>
-        (await CallAsync(new SessionProtocol.Change(opened.Handle, transaction with { NeedsLink = true }))).Status == AisStatus.Ok;
+    public async Task<bool> CommitAsync(ContentOp.Transaction transaction) => (await CallAsync(ChangeOf(transaction))).Status == AisStatus.Ok;
 
     public async Task<ScanPage> ScanAsync(uint cursor) =>
         ScanPage.Read(((SessionProtocol.Data)(await CallAsync(new SessionProtocol.Scan(opened.Handle, cursor))).Body!).Buffers[0]);
@@ -111,14 +85,24 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
 
     public void Dispose() => session.Dispose();
 
+    private static Task<SessionProtocol.Answer> CallAsync(IHostSession session, SessionProtocol.Command command, TimeSpan timeout)
+    {
+        var call = new TaskCompletionSource<SessionProtocol.Answer>(TaskCreationOptions.RunContinuationsAsynchronously);
+        session.Call(command, timeout, call.SetResult);
+        return call.Task;
+    }
+
+    private SessionProtocol.Change ChangeOf(ContentOp.Transaction transaction) => new(opened.Handle, transaction with { NeedsLink = true });
+
     private async Task<SessionProtocol.Answer> CallAsync(SessionProtocol.Command command) =>
         await TryCallAsync(command) is var answer && answer.Status is AisStatus.Ok or AisStatus.FailedOperation
             ? answer
             : throw HostException.Of(answer, command is SessionProtocol.Change { Op: ContentOp.Transaction { IsEmpty: false } });
 
-    private async Task<SessionProtocol.Answer> TryCallAsync(SessionProtocol.Command command)
+    private async Task<SessionProtocol.Answer> TryCallAsync(SessionProtocol.Command command) => EndIfGone(await CallAsync(session, command, timeout));
+
+    private SessionProtocol.Answer EndIfGone(SessionProtocol.Answer answer)
     {
-        var answer = await session.CallAsync(command, timeout);
         if (answer is not { Status: AisStatus.BadOperation or AisStatus.BadHandle or AisStatus.NotExist, ErroneousIndex: < 0 })
             return answer;
         session.Dispose();

@@ -1,0 +1,17 @@
+using Checkpoint.Simulation;
+
+namespace Checkpoint.Tests.Simulation;
+
+public sealed class RedisSimulationTests
+{
+    [Fact(DisplayName = "X4 to X7: Redis commands keep their order, count once and show only committed data, in every schedule of faults")]
+    public void Pipelines()
+    {
+        var schedules = Enumerable.Range(1, 20).Select(seed => new SimSchedule((ulong)seed, SimProfile.Of(ScheduleKind.Redis, (ulong)seed))).ToList();
+
+        schedules.ForEach(schedule => schedule.Run());
+
+        Assert.InRange(schedules.Sum(schedule => schedule.World.Redis.Written), 500, int.MaxValue);
+        Assert.InRange(schedules.Sum(schedule => schedule.World.Redis.Dropped), 20, int.MaxValue);
+    }
+}

@@ -1,0 +1,206 @@
+using System.Globalization;
+using System.Text;
+using Checkpoint.Actors.Content;
+using Checkpoint.Protocol;
+using Checkpoint.Redis;
+
+namespace Checkpoint.Tests.Transcripts;
+
+/// <summary>
+/// The commands of a transcript about the commit queue of one Redis database, a line each. Connections have names of one letter. What they
+/// send in a row arrives in one round. The queue's requests are numbered, and wait until the transcript answers them.
+/// <code>
+///   queue                     its timeout is 3 s             a: INCR n; 20 times GET n     a pipeline; x*9 stands for nine x
+///   a reads k                 a GET on its own               a flushes                     the first step of FLUSHDB
+///   answer 1                  as the content has it          answer 1 TryAgain             with that status, and nothing is applied
+///   other writes k 5          another host commits that      other holds k                 it has an uncommitted update of k
+///   a closes                  wait 300                       limit 500                     bytes of memory
+///   lease lost      lease back      cut off      checkpoint closed
+/// </code>
+/// </summary>
+internal sealed class QueueLanguage : ITranscriptLanguage
+{
+    private static readonly Caller User = new("user", MayWrite: true, Scripts: null!, new(MayPublish: false, IsSelected: true, _ => 0));
+
+    private readonly QueueHost _host = new();
+    private readonly Dictionary<string, CommandSource> _connections = [];
+    private readonly HashSet<string> _closed = [];
+    private readonly List<QueueEffect> _requests = [];
+    private readonly List<string> _said = [];
+
+    private CommitQueue Queue => field ??= new(_host, TimeSpan.FromSeconds(3));
+
+    public IReadOnlyList<string> Run(IEnumerable<string> lines)
+    {
+        _said.Clear();
+        foreach (var line in lines)
+        {
+            if (line.Split(": ") is [var connection, var pipeline])
+            {
+                Send(connection, pipeline);
+                continue;
+            }
+
+            Proceed();
+            Run(line.Split(' '), line);
+        }
+
+        Proceed();
+        return [.. _said];
+    }
+
+    private static int Number(string word) => int.Parse(word, CultureInfo.InvariantCulture);
+
+    private static byte[] BytesOf(string word) => Encoding.ASCII.GetBytes(word.Split('*') is [[var letter], var count] ? new(letter, Number(count)) : word);
+
+    private static string TextOf(ReadOnlyMemory<byte> bytes) => bytes.Length > 20 ? $"({bytes.Length} bytes)" : Encoding.ASCII.GetString(bytes.Span);
+
+    private static string TextOf(Reply reply) => reply switch
+    {
+        Reply.Status status => status.Text,
+        Reply.Error error => error.Text,
+        Reply.Number number => $"{number.Value}",
+        Reply.Bulk bulk => TextOf(bulk.Bytes),
+        _ => "nil",
+    };
+
+    private static string TextOf(ContentOp.Transaction transaction)
+    {
+        var changes = transaction.Changes.Select(SectionOps.ContentOf).Select(content => content is null ? "a deletion" : $"{content.Id}={TextOf(content.Data)}");
+        var conditions = transaction.Conditions.Count == 0 ? "" : $" if unchanged {string.Join(' ', transaction.Conditions.Select(one => one.Id))}";
+        return $"{Shorten([.. changes.DefaultIfEmpty("nothing")])}{conditions}{(transaction.AsksPriority ? ", with priority" : "")}";
+    }
+
+    private static string Shorten(List<string> items) => items.Count > 4 ? $"{items[0]} ... {items[^1]} ({items.Count})" : string.Join("; ", items);
+
+    private void Run(string[] words, string line)
+    {
+        switch (words)
+        {
+            case ["queue"]:
+                break;
+            case [var connection, "reads", var key]:
+                Queue.Add(new(BodyOf(["GET", key]), SourceOf(connection), _host.Now, finished: null) { IsQueued = false });
+                break;
+            case [var connection, "flushes"]:
+                Queue.Add(new(_ => Reply.Ok, SourceOf(connection), _host.Now, finished: null) { AwaitsCommits = true });
+                break;
+            case [var connection, "closes"]:
+                _closed.Add(connection);
+                break;
+            case ["answer", var number, .. var status]:
+                Step(AnswerTo(_requests[Number(number) - 1], status is [var name] ? Enum.Parse<AisStatus>(name) : null));
+                break;
+            case ["other", "writes", var key, var value]:
+                _host.Pending.Remove(key);
+                _host.Apply(new ContentOp.Set(key, BytesOf(value), AisTime.End));
+                break;
+            case ["other", "holds", var key]:
+                _host.Pending.Add(key);
+                break;
+            case ["wait", var time]:
+                _host.Now += Number(time) * TranscriptTime.Millisecond;
+                break;
+            case ["limit", var bytes]:
+                _host.Limit = Number(bytes);
+                break;
+            case ["lease", "lost" or "back"]:
+                _host.HasLease = words[1] == "back";
+                break;
+            case ["cut", "off"]:
+                _host.IsCutOff = true;
+                break;
+            case ["checkpoint", "closed"]:
+                _host.IsOpen = false;
+                break;
+            default:
+                throw new FormatException($"'{line}' is no command");
+        }
+    }
+
+    private CommandSource SourceOf(string connection)
+    {
+        _connections.TryAdd(connection, new(_host, new(new(long.MaxValue)), () => _closed.Contains(connection)));
+        return _connections[connection];
+    }
+
+    private static Func<Keyspace, Reply> BodyOf(string[] words)
+    {
+        var arguments = Array.ConvertAll(words, BytesOf);
+        return keys => KeyCommand.All[arguments[0].Keyword()].Run(new(keys, arguments, User));
+    }
+
+    private void Send(string connection, string pipeline)
+    {
+        var source = SourceOf(connection);
+        source.OnPipelineEnded();
+        foreach (var words in pipeline.Split("; ").Select(command => command.Split(' ')))
+        {
+            var isRepeated = words[1] == "times";
+            for (var count = isRepeated ? Number(words[0]) : 1; count > 0; count--)
+                Queue.Add(new(BodyOf(isRepeated ? words[2..] : words), source, _host.Now, finished: null));
+        }
+    }
+
+    private void Proceed()
+    {
+        for (var steps = 0; Queue.DueAt <= _host.Now; steps++)
+        {
+            if (steps == 1000)
+                throw new InvalidOperationException("The queue keeps the event loop busy.");
+            Step(QueueInput.Proceed.Instance);
+        }
+    }
+
+    private void Step(QueueInput input)
+    {
+        List<QueueEffect> effects = [];
+        Queue.Step(input, QueueTime.Of(_host), effects);
+        foreach (var effect in effects)
+        {
+            if (effect is QueueEffect.Finish finish)
+            {
+                foreach (var replies in finish.Works.GroupBy(work => work.Source, work => TextOf(work.Finish())))
+                    _said.Add($"{_connections.Single(pair => pair.Value == replies.Key).Key}: {Shorten([.. replies])}");
+            }
+            else if (effect is not QueueEffect.Count)
+            {
+                _requests.Add(effect);
+                _said.Add($"{_requests.Count}. {RequestOf(effect)}");
+            }
+        }
+    }
+
+    private static string RequestOf(QueueEffect effect) => effect switch
+    {
+        QueueEffect.Commit commit => $"commit {TextOf(commit.Transaction)}",
+        QueueEffect.LookUp lookUp => $"look up {string.Join(' ', lookUp.Batch.Lookup!.Select(element => element.Id))}",
+        QueueEffect.Run => "run on the pool",
+        QueueEffect.MakeRoom => "make room",
+        QueueEffect.Open => "open",
+        _ => throw new InvalidOperationException($"No transcript expects {effect}."),
+    };
+
+    /// <param name="refusal">Null: the request is carried out.</param>
+    private QueueInput AnswerTo(QueueEffect request, AisStatus? refusal)
+    {
+        var answer = new SessionProtocol.Answer(0, refusal ?? AisStatus.Ok, "the reason");
+        var failure = refusal is null ? null : HostException.Of(answer, isChange: false);
+        switch (request)
+        {
+            case QueueEffect.Commit commit:
+                return new QueueInput.Answered(commit.Batch, answer with { Status = refusal ?? _host.Apply(commit.Transaction) });
+            case QueueEffect.LookUp { Batch: var batch }:
+                var fetched = new Fetched(batch.Lookup!, batch.Lookup!.ConvertAll(element => _host.Find(element.Id)));
+                return failure is null ? new QueueInput.LookedUp(batch, fetched, _host.Now) : new QueueInput.Failed(batch, failure);
+            case QueueEffect.Run run:
+                run.Batch.Run(_host.Now, isOnLoop: false);
+                return new QueueInput.Ran(run.Batch);
+            case QueueEffect.MakeRoom room:
+                return failure is null ? new QueueInput.RoomMade(room.Batch) : new QueueInput.Failed(room.Batch, failure);
+            default:
+                _host.IsOpen = failure is null;
+                return new QueueInput.Opened(((QueueEffect.Open)request).Batch, failure?.Reply);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+namespace Checkpoint.Redis;
+
+/// <summary>One attempt at some commands, which run together and share a commit. One thread at a time.</summary>
+internal sealed class Batch(List<Work> works)
+{
+    /// <summary>A batch ends at this many commands or keys, so that hosts apply it in one step.</summary>
+    public const int CountMax = 100;
+
+    private const int BytesMax = 64 * 1024;
+
+    /// <summary>Its first command should not wait long for the scripts behind it.</summary>
+    private static readonly TimeSpan TimeMax = TimeSpan.FromMilliseconds(5);
+
+    private Fetched? _fetched;
+    private long _fetchedAt;
+    private int _lookups;
+
+    /// <summary>A run leaves out those at the end that do not fit. They stay in the queue.</summary>
+    public List<Work> Works => works;
+
+    public bool IsQueued => works[0].IsQueued;
+
+    /// <summary>Null until the checkpoint is open. The lookups and the commit must go to the same incarnation.</summary>
+    public IKeyReader? Reader { get; set; }
+
+    /// <summary>More commands were waiting than it could take.</summary>
+    public bool IsFull { get; set; }
+
+    /// <summary>Of the last run.</summary>
+    public Keyspace Keys { get; private set; } = null!;
+
+    /// <summary>What the last run lacks; null if its results count.</summary>
+    public List<ReadElement>? Lookup { get; private set; }
+
+    /// <summary>Null if the last run needs no commit.</summary>
+    public ContentOp.Transaction? Transaction { get; private set; }
+
+    /// <summary>What has ended the last run. Unless the run needs the pool, the batch then has only the command that caused it.</summary>
+    public Exception? Failure { get; private set; }
+
+    /// <summary>Exceptions of the last run that no command may throw.</summary>
+    public List<Exception>? Bugs { get; private set; }
+
+    /// <param name="now">Nanoseconds since 1970 UTC.</param>
+    public void Run(long now, bool isOnLoop)
+    {
+        Bugs = null;
+        RunOnce(now, isOnLoop);
+        while (Failure is not (null or NeedsPoolException) && works.Count > 1)
+        {
+            // The last one may have caused it. If so, it fails alone in a later batch, where it has the limits to itself.
+            works.RemoveAt(works.Count - 1);
+            RunOnce(now, isOnLoop);
+        }
+    }
+
+    /// <param name="askedAt">Nanoseconds since 1970 UTC, taken before the lookup.</param>
+    public void OnFetched(Fetched fetched, long askedAt)
+    {
+        _fetched = fetched;
+        _fetchedAt = askedAt;
+        _lookups++;
+    }
+
+    private void RunOnce(long now, bool isOnLoop)
+    {
+        Keys = new(Reader!, _fetched, _fetched is null ? now : _fetchedAt) { IsOnLoop = isOnLoop };
+        Lookup = null;
+        Transaction = null;
+        Failure = null;
+        try
+        {
+            RunWorks();
+
+            // A session that has priority gives it back with its retry, even an empty one.
+            if (Keys.NeedsLookup)
+                Lookup = Keys.ToLookup(_lookups);
+            else if (Keys.NeedsCommit || works[0].HasAskedPriority)
+                Transaction = Keys.ToTransaction();
+        }
+        catch (Exception failure)
+        {
+            Failure = failure;
+            if (failure is not (NeedsPoolException or WaitException or LimitException or ReplyException))
+                (Bugs ??= []).Add(failure);
+        }
+    }
+
+    /// <summary>Runs commands until the batch is full, and shortens it to those.</summary>
+    private void RunWorks()
+    {
+        var count = 0;
+        var time = TimeSpan.Zero;
+        try
+        {
+            while (count < works.Count && Keys is { Count: < CountMax, Bytes: < BytesMax } && time < TimeMax)
+            {
+                var work = works[count++];
+                var before = work.RunTime;
+                work.Run(Keys);
+                time += work.RunTime - before;
+            }
+
+            IsFull |= count < works.Count || Keys.Bytes >= BytesMax;
+        }
+        catch (Exception ended) when (ended is not (WaitException or NeedsPoolException) && Keys.NeedsLookup)
+        {
+            // It has run on wrong values, or lacks some. The run after the lookup decides.
+        }
+        finally
+        {
+            works.RemoveRange(count, works.Count - count);
+        }
+    }
+}

@@ -1,0 +1,375 @@
+namespace Checkpoint.Redis;
+
+/// <summary>
+/// Decides when this host's commands on one database run, which of them share a commit, and what their clients are told. It is pure: it
+/// has no clock, thread or I/O. One batch is prepared at a time, while the commits of earlier ones are in flight. A command leaves the
+/// queue only with its final reply, so one that has to be repeated keeps its place.
+/// <code>
+///   waiting --> run --changes--> commit --ok, unknown--> reply       run --no change--> reply
+///     ^  ^      | ^ `--a read missed--> lookup --.  `--conflict, TRY_AGAIN, refusal--.
+///     |  |      | `------------------------------'                                   |
+///     |  `------' one of its keys is in a commit in flight                           |
+///     `------------------------------------------------------------------------------'
+/// </code>
+/// </summary>
+/// <param name="timeout">From the arrival of a command to its last run.</param>
+internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
+{
+    /// <summary>Nanoseconds until the next attempt, without a lease or after a TRY_AGAIN.</summary>
+    public const long Pause = 5 * AisTime.NanosecondsPerMillisecond;
+
+    /// <summary>While these are in flight, further commands gather.</summary>
+    private const int CommitsMax = 2;
+
+    /// <summary>Commands gain nothing from waiting if there are more than a batch can take.</summary>
+    private const int FullCommitsMax = 4;
+
+    private const int ConflictsBeforePriority = 2;
+
+    /// <summary>Priority does not help against plain writes of other interfaces, and the queue must go on.</summary>
+    private const int ConflictsMax = 100;
+
+    private readonly long _timeout = AisTime.FromTimeSpan(timeout);
+
+    /// <summary>A connection is paused while it is in a commit, which keeps its commands in order.</summary>
+    private readonly WorkQueue _waiting = new();
+
+    /// <summary>Those that are not <see cref="Work.IsQueued"/>. Each is a batch of its own.</summary>
+    private readonly Queue<Work> _reads = new();
+
+    /// <summary>The oldest first. None has read or changed a key that an earlier one changes.</summary>
+    private readonly List<Batch> _inFlight = [];
+
+    /// <summary>No other queued batch is run or committed meanwhile, so its connections need no pause.</summary>
+    private Batch? _preparing;
+
+    /// <summary>One of those in flight. No queued batch begins until it is answered.</summary>
+    private Batch? _awaited;
+
+    /// <summary>It shrinks while commits are refused, until the command that causes this is alone.</summary>
+    private int _batchMax = Batch.CountMax;
+
+    private long _pausedUntil = long.MinValue;
+    private QueueTime _now;
+    private List<QueueEffect> _effects = [];
+
+    /// <summary>From when on <see cref="QueueInput.Proceed"/> has something to do; <see cref="long.MaxValue"/> if it has to wait for another input.</summary>
+    public long DueAt => _reads.Count > 0 || MayBegin ? _pausedUntil : long.MaxValue;
+
+    private bool MayBegin =>
+        _preparing is null && _awaited is null && _waiting.Ready > 0 && _inFlight.Count < (_inFlight is [.., { IsFull: true }] ? FullCommitsMax : CommitsMax);
+
+    /// <summary>A queued command takes effect after all that its connection has added before.</summary>
+    public void Add(Work work)
+    {
+        if (work.IsQueued)
+            _waiting.Add(work);
+        else
+            _reads.Enqueue(work);
+    }
+
+    /// <summary>A step runs at most one read and one batch, so that it stays short.</summary>
+    /// <param name="effects">Added to, in the order in which they are to be carried out.</param>
+    public void Step(QueueInput input, QueueTime now, List<QueueEffect> effects)
+    {
+        _now = now;
+        _effects = effects;
+        switch (input)
+        {
+            case QueueInput.Proceed:
+                Proceed();
+                break;
+            case QueueInput.Opened { Error: { } error } opened:
+                Fail(opened.Batch, error);
+                break;
+            case QueueInput.Opened opened:
+                Run(opened.Batch);
+                break;
+            case QueueInput.Ran ran:
+                OnRan(ran.Batch);
+                break;
+            case QueueInput.LookedUp found:
+                found.Batch.OnFetched(found.Fetched, found.AskedAt);
+                Run(found.Batch);
+                break;
+            case QueueInput.RoomMade made:
+                Commit(made.Batch);
+                break;
+            case QueueInput.Failed failed:
+                OnFailed(failed.Batch, failed.Failure);
+                break;
+            case QueueInput.Answered answered:
+                OnAnswered(answered.Batch, answered.Answer);
+                break;
+            case QueueInput.Resumed resumed:
+                PutBack(resumed.Batch);
+                break;
+            default:
+                throw new InvalidOperationException($"No rule takes {input.GetType().Name}.");
+        }
+    }
+
+    private void Proceed()
+    {
+        if (_now.Monotonic < _pausedUntil)
+            return;
+        if (_reads.Count > 0)
+            Run(new([_reads.Dequeue()]));
+        if (!MayBegin)
+            return;
+        _preparing = _waiting.Peek(_batchMax);
+
+        // The primary has reserved only the keys of the commit that has lost, so further commands could make the retry lose again.
+        if (_preparing.Works[0].HasAskedPriority)
+            _preparing.Works.RemoveAll(static work => !work.HasAskedPriority);
+        Run(_preparing);
+    }
+
+    private void Run(Batch batch)
+    {
+        if (!host.HasLease)
+        {
+            HoldBack(batch);
+            return;
+        }
+
+        if (IsLate(batch.Works[0]))
+        {
+            var late = new Reply.Error($"TRYAGAIN nothing was applied within {timeout.TotalSeconds:0.#} s", ErrorKind.TryAgain);
+            FailLate(batch, batch.Works[0].LastRefusal ?? late);
+            return;
+        }
+
+        batch.Reader ??= host.Reader;
+        if (batch.Reader is null)
+        {
+            _effects.Add(new QueueEffect.Open(batch));
+        }
+        else if (batch.Works.Exists(static work => work.NeedsPool))
+        {
+            _effects.Add(new QueueEffect.Run(batch));
+        }
+        else
+        {
+            batch.Run(_now.Wall, isOnLoop: true);
+            OnRan(batch);
+        }
+    }
+
+    /// <summary>Without its lease, the host gets no command. Once it had one, nobody could say that it was not applied.</summary>
+    private void HoldBack(Batch batch)
+    {
+        var refusal = new Reply.Error(MajorityWatch.Refusal, ErrorKind.TryAgain);
+        if (host.IsCutOff)
+        {
+            Fail(batch, refusal);
+        }
+        else if (IsLate(batch.Works[0]))
+        {
+            FailLate(batch, refusal);
+        }
+        else
+        {
+            _pausedUntil = _now.Monotonic + Pause;
+            PutBack(batch);
+        }
+    }
+
+    private bool IsLate(Work work) => _now.Monotonic - work.BeganAt > _timeout;
+
+    /// <summary>The commands of a connection that wait together have arrived together, so those that are left keep their order.</summary>
+    private void FailLate(Batch batch, Reply.Error error)
+    {
+        batch.Works.RemoveAll(work => !IsLate(work));
+        Fail(batch, error);
+    }
+
+    private void OnRan(Batch batch)
+    {
+        foreach (var bug in batch.Bugs ?? [])
+            _effects.Add(new QueueEffect.Report(bug));
+        if (batch.Failure is { } failure)
+            OnEnded(batch, failure);
+        else if (batch.IsQueued && LastToAwait(batch) is { } earlier)
+            PutBehind(batch, earlier);
+        else if (batch.Lookup is not null)
+            _effects.Add(new QueueEffect.LookUp(batch));
+        else if (batch.Transaction is null)
+            Finish(batch);
+        else if (HasRoomFor(batch))
+            Commit(batch);
+        else if (_inFlight is [.., var last])
+            PutBehind(batch, last);
+        else
+            _effects.Add(new QueueEffect.MakeRoom(batch));
+    }
+
+    private void OnEnded(Batch batch, Exception failure)
+    {
+        switch (failure)
+        {
+            case NeedsPoolException:
+                batch.Works[^1].NeedsPool = true;
+                _effects.Add(new QueueEffect.Run(batch));
+                break;
+            case WaitException wait:
+                SetAside(batch);
+                _effects.Add(new QueueEffect.Wait(batch, wait));
+                break;
+            case ReplyException refused:
+                Fail(batch, refused.Reply);
+                break;
+            default:
+                Fail(batch, (failure as LimitException ?? LimitException.Of(failure)).Reply);
+                break;
+        }
+    }
+
+    /// <summary>
+    /// A commit that has read a key of an earlier one would conflict with it. One that writes the key could be overwritten, if the earlier
+    /// one is refused for now and repeated.
+    /// </summary>
+    private Batch? LastToAwait(Batch batch)
+    {
+        if (_inFlight.Count == 0)
+            return null;
+        var awaitsAll = batch.Works.Exists(static work => work.AwaitsCommits);
+        return _inFlight.FindLast(earlier => awaitsAll || earlier.Keys.ChangesAnyOf(batch.Keys));
+    }
+
+    /// <summary>The host may not have applied the commits in flight yet, so all that they write counts too.</summary>
+    private bool HasRoomFor(Batch batch)
+    {
+        var written = batch.Keys.FootprintWritten;
+        return written == 0 || written + _inFlight.Sum(static earlier => earlier.Keys.FootprintWritten) <= host.Room;
+    }
+
+    /// <summary>Nothing overtakes it meanwhile, so a command on several hot keys cannot starve.</summary>
+    private void PutBehind(Batch batch, Batch earlier)
+    {
+        _awaited = earlier;
+        PutBack(batch);
+    }
+
+    private void Commit(Batch batch)
+    {
+        var first = batch.Works[0];
+        var transaction = batch.Transaction!;
+        var asksPriority = first.HasAskedPriority || (!transaction.IsEmpty && (batch.Keys.IsLarge || first.Conflicts >= ConflictsBeforePriority));
+        foreach (var work in batch.Works)
+            work.HasAskedPriority = asksPriority;
+        SetAside(batch);
+        if (batch.IsQueued)
+            _inFlight.Add(batch);
+
+        // Any later commit of the session would end its priority.
+        if (asksPriority)
+            _awaited = batch;
+        _effects.Add(new QueueEffect.Commit(batch, transaction with { AsksPriority = asksPriority }));
+    }
+
+    private void OnAnswered(Batch batch, SessionProtocol.Answer answer)
+    {
+        _inFlight.Remove(batch);
+        if (_awaited == batch)
+            _awaited = null;
+        if (answer.Status == AisStatus.Ok)
+            Finish(batch);
+        else if (answer.Status == AisStatus.FailedOperation)
+            OnConflict(batch);
+        else
+            OnFailed(batch, HostException.Of(answer, isChange: !batch.Transaction!.IsEmpty));
+    }
+
+    private void OnConflict(Batch batch)
+    {
+        // An expiry is no sign of contention.
+        if (!batch.Keys.HasOverdueKey)
+            _effects.Add(new QueueEffect.Count(RedisCount.Conflicts, 1));
+        foreach (var work in batch.Works)
+            work.Conflicts++;
+        if (batch.Works[0].Conflicts >= ConflictsMax)
+            Fail(batch, Reply.Error.TryAgain("others keep changing the keys"));
+        else
+            PutBack(batch);
+    }
+
+    private void OnFailed(Batch batch, HostException failure)
+    {
+        if (failure.IsUnknown)
+        {
+            _effects.Add(new QueueEffect.Count(RedisCount.UnknownOutcomes, batch.Works.Count));
+            Fail(batch, failure.Reply);
+        }
+        else if (failure.Status == AisStatus.TryAgain)
+        {
+            OnTryAgain(batch, failure.Reply);
+        }
+        else if (failure.Status == AisStatus.Unavailable || batch.Works.Count == 1)
+        {
+            Fail(batch, failure.Reply);
+        }
+        else
+        {
+            _batchMax = batch.Works.Count / 2;
+            PutBack(batch);
+        }
+    }
+
+    private void OnTryAgain(Batch batch, Reply.Error refusal)
+    {
+        foreach (var work in batch.Works)
+            work.LastRefusal = refusal;
+
+        // A checkpoint that was unlinked or lost can be opened again at once.
+        if (host.Reader == batch.Reader)
+            _pausedUntil = _now.Monotonic + Pause;
+        PutBack(batch);
+    }
+
+    /// <summary>The queue goes on with the other connections.</summary>
+    private void SetAside(Batch batch)
+    {
+        EndPreparing(batch);
+        if (batch.IsQueued)
+            _waiting.Pause(batch.Works);
+    }
+
+    /// <summary>Nothing of it was applied. Its commands run again before all others, unless their clients have given up by then.</summary>
+    private void PutBack(Batch batch)
+    {
+        EndPreparing(batch);
+        if (batch.IsQueued)
+            _waiting.Resume(batch.Works);
+        else
+            _reads.Enqueue(batch.Works[0]);
+    }
+
+    private void Fail(Batch batch, Reply.Error error)
+    {
+        foreach (var work in batch.Works)
+            work.Fail(error);
+        Remove(batch);
+    }
+
+    private void Finish(Batch batch)
+    {
+        if (batch.IsQueued)
+            _batchMax = Math.Min(Batch.CountMax, 2 * _batchMax);
+        Remove(batch);
+    }
+
+    private void Remove(Batch batch)
+    {
+        EndPreparing(batch);
+        if (batch.IsQueued)
+            _waiting.Remove(batch.Works);
+        _effects.Add(new QueueEffect.Finish(batch.Works));
+    }
+
+    private void EndPreparing(Batch batch)
+    {
+        if (_preparing == batch)
+            _preparing = null;
+    }
+}

@@ -1,0 +1,26 @@
+namespace Checkpoint.Redis;
+
+/// <summary>A call that the host has refused, or whose outcome is unknown.</summary>
+internal sealed class HostException(AisStatus status, Reply.Error error) : ReplyException(error)
+{
+    public AisStatus Status => status;
+
+    public bool IsUnknown { get; private init; }
+
+    public static HostException OutOfMemory(string? reason) =>
+        Refused(AisStatus.NoResources, $"OOM command not allowed when used memory > 'maxmemory'. ({reason})");
+
+    public static HostException Refused(AisStatus status, string error) => new(status, new(error, ErrorKind.Refusal));
+
+    public static HostException Of(SessionProtocol.Answer answer, bool isChange) => answer.Status switch
+    {
+        AisStatus.Timeout when isChange => new(answer.Status, new($"ERR outcome unknown: {answer.Reason}")) { IsUnknown = true },
+
+        AisStatus.Timeout or AisStatus.TryAgain => new(AisStatus.TryAgain, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
+
+        // A host answers UNAVAILABLE only to a call that it has not begun.
+        AisStatus.Unavailable => new(answer.Status, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
+        AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace => OutOfMemory(answer.Reason),
+        _ => Refused(answer.Status, $"ERR {answer.Reason}"),
+    };
+}

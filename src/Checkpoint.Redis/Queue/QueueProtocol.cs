@@ -1,0 +1,66 @@
+namespace Checkpoint.Redis;
+
+/// <param name="Monotonic">Nanoseconds of the host's clock.</param>
+/// <param name="Wall">Nanoseconds since 1970 UTC.</param>
+internal readonly record struct QueueTime(long Monotonic, long Wall)
+{
+    public static QueueTime Of(TimeProvider clock) => new(clock.GetTimestamp(), AisTime.Now(clock));
+}
+
+/// <summary>What happens to a <see cref="CommitQueue"/>, besides the arrival of a command.</summary>
+internal abstract record QueueInput
+{
+    /// <summary>The commands that were at hand have been added, or <see cref="CommitQueue.DueAt"/> has come.</summary>
+    public sealed record Proceed : QueueInput
+    {
+        public static readonly Proceed Instance = new();
+    }
+
+    /// <param name="Error">Null if the checkpoint is open now.</param>
+    public sealed record Opened(Batch Batch, Reply.Error? Error) : QueueInput;
+
+    public sealed record Ran(Batch Batch) : QueueInput;
+
+    /// <inheritdoc cref="Batch.OnFetched" path="/param"/>
+    public sealed record LookedUp(Batch Batch, Fetched Fetched, long AskedAt) : QueueInput;
+
+    public sealed record RoomMade(Batch Batch) : QueueInput;
+
+    /// <summary>A lookup, or the making of room, has failed.</summary>
+    public sealed record Failed(Batch Batch, HostException Failure) : QueueInput;
+
+    public sealed record Answered(Batch Batch, SessionProtocol.Answer Answer) : QueueInput;
+
+    /// <summary>The command has what it waited for, or has been refused.</summary>
+    public sealed record Resumed(Batch Batch) : QueueInput;
+}
+
+/// <summary>What a <see cref="CommitQueue"/> wants done. Each that names a batch is answered by exactly one input.</summary>
+internal abstract record QueueEffect
+{
+    /// <summary>These commands have their final replies.</summary>
+    public sealed record Finish(List<Work> Works) : QueueEffect;
+
+    /// <summary>Answered by <see cref="QueueInput.Opened"/>.</summary>
+    public sealed record Open(Batch Batch) : QueueEffect;
+
+    /// <summary>Call <see cref="Batch.Run"/> on the thread pool. Answered by <see cref="QueueInput.Ran"/>.</summary>
+    public sealed record Run(Batch Batch) : QueueEffect;
+
+    /// <summary>Fetch <see cref="Batch.Lookup"/>. Answered by <see cref="QueueInput.LookedUp"/> or <see cref="QueueInput.Failed"/>.</summary>
+    public sealed record LookUp(Batch Batch) : QueueEffect;
+
+    /// <summary>The batch may exceed the memory limit. Answered by <see cref="QueueInput.RoomMade"/> or <see cref="QueueInput.Failed"/>.</summary>
+    public sealed record MakeRoom(Batch Batch) : QueueEffect;
+
+    /// <summary>Send it once. Answered by <see cref="QueueInput.Answered"/>.</summary>
+    public sealed record Commit(Batch Batch, ContentOp.Transaction Transaction) : QueueEffect;
+
+    /// <summary>The batch's only command needs a listing, or room for its reply. Answered by <see cref="QueueInput.Resumed"/>.</summary>
+    public sealed record Wait(Batch Batch, WaitException For) : QueueEffect;
+
+    public sealed record Count(RedisCount What, int Amount) : QueueEffect;
+
+    /// <summary>A command has thrown what none may throw.</summary>
+    public sealed record Report(Exception Bug) : QueueEffect;
+}
