@@ -29,6 +29,9 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
 
     private int _checked;
 
+    /// <summary>The checks of one change all ask for the same section.</summary>
+    private (SectionId Id, SectionOutline? Outline)? _last;
+
     /// <summary>Sections that a transaction has created so far, less all that it deletes.</summary>
     public int Added { get; set; }
 
@@ -68,10 +71,10 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
     }
 
     /// <summary>What there is to order for it: it exists or not, and gets another expiration time or not.</summary>
-    public static ContentOp Resolve(ContentOp.Set set, PendingSections sections)
+    public ContentOp Resolve(ContentOp.Set set)
     {
         var isKept = set.ExpirationTime == ContentOp.Set.Kept;
-        if (!set.Id.IsDefault && sections.Outline(set.Id) is null)
+        if (!set.Id.IsDefault && OutlineOf(set.Id) is null)
             return new ContentOp.CreateSection(set.Id, isKept ? AisTime.End : set.ExpirationTime, set.Data) { Tag = set.Tag };
         return isKept ? new ContentOp.Overwrite(set.Id, set.Data) { Tag = set.Tag } : set;
     }
@@ -80,7 +83,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
     {
         ContentOp.CreateSection create => Create(create),
         ContentOp.DeleteSection delete => NotDefault(delete.Id) ?? Present(delete.Id) ?? ContentResult.Ok,
-        ContentOp.SetExpiration set => SetExpiration(set),
+        ContentOp.SetExpiration set => SetExpiration(set.Id, set.ExpirationTime),
         ContentOp.Write write => Write(write),
         ContentOp.Overwrite overwrite => Overwrite(overwrite),
         ContentOp.Patch patch => Patch(patch),
@@ -103,7 +106,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
             return new(AisStatus.Exist, "max-sections is 1: the default section is the only one and cannot be created");
         if (create.Id.IsDefault && attributes.MaxSectionIdSize == 0)
             return new(AisStatus.InvalidParam, "max-section-id-size 0 leaves no room for a generated id");
-        if (!create.Id.IsDefault && sections.Outline(create.Id) is not null)
+        if (!create.Id.IsDefault && OutlineOf(create.Id) is not null)
             return new(AisStatus.Exist, $"section {create.Id} exists");
         if ((uint)(sections.Count + Added) >= attributes.MaxSections)
             return new(AisStatus.NoSpace, $"all {attributes.MaxSections} sections of max-sections are in use");
@@ -111,27 +114,27 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         return Grow(create.Id, 0, new(0, (ulong)create.Data.Length)) ?? ContentResult.Ok;
     }
 
-    private ContentResult SetExpiration(ContentOp.SetExpiration set)
+    private ContentResult SetExpiration(SectionId id, long time)
     {
-        if (set.ExpirationTime < 0)
-            return new(AisStatus.InvalidParam, $"expiration time {set.ExpirationTime} ns is negative");
-        return NotDefault(set.Id) ?? Present(set.Id) ?? ContentResult.Ok;
+        if (time < 0)
+            return new(AisStatus.InvalidParam, $"expiration time {time} ns is negative");
+        return NotDefault(id) ?? Present(id) ?? ContentResult.Ok;
     }
 
     private ContentResult Overwrite(ContentOp.Overwrite overwrite)
     {
-        if (overwrite is ContentOp.Set set && SetExpiration(new(set.Id, set.ExpirationTime)) is { Status: not AisStatus.Ok } refused)
+        if (overwrite is ContentOp.Set set && SetExpiration(set.Id, set.ExpirationTime) is { Status: not AisStatus.Ok } refused)
             return refused;
         if (TooLong(overwrite.Data.Length) is { } tooLong)
             return tooLong;
-        if (sections.Outline(overwrite.Id) is not { } outline)
+        if (OutlineOf(overwrite.Id) is not { } outline)
             return Absent(overwrite.Id);
         return Grow(overwrite.Id, outline.Size, new(0, (ulong)overwrite.Data.Length)) ?? ContentResult.Ok;
     }
 
     private ContentResult Patch(ContentOp.Patch patch)
     {
-        var result = SetExpiration(new(patch.Id, patch.ExpirationTime));
+        var result = SetExpiration(patch.Id, patch.ExpirationTime);
         return result.Status == AisStatus.Ok && patch.Elements.Count > 0 ? Write(new(patch.Elements)) : result;
     }
 
@@ -153,7 +156,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         var range = element.Range;
         if (!range.IsEmpty && !range.IsWithin(attributes.MaxSectionSize))
             return new(AisStatus.InvalidParam, $"{range} is above max-section-size {attributes.MaxSectionSize}");
-        if (sections.Outline(element.Id) is not { } outline)
+        if (OutlineOf(element.Id) is not { } outline)
             return Absent(element.Id);
         if (outline.IsCorrupted)
             return new(AisStatus.NotExist, CorruptedReason(element.Id));
@@ -188,5 +191,12 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         ? new(AisStatus.InvalidParam, $"{length} bytes are above max-section-size {attributes.MaxSectionSize}")
         : null;
 
-    private ContentResult? Present(SectionId id) => sections.Outline(id) is null ? Absent(id) : null;
+    private SectionOutline? OutlineOf(SectionId id)
+    {
+        if (_last is null || _last.Value.Id != id)
+            _last = (id, sections.Outline(id));
+        return _last.Value.Outline;
+    }
+
+    private ContentResult? Present(SectionId id) => OutlineOf(id) is null ? Absent(id) : null;
 }

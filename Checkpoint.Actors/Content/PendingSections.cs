@@ -6,6 +6,7 @@ namespace Checkpoint.Actors.Content;
 /// <summary>
 /// What the changes that are ordered but not yet stable will have made of a table: the orderer checks the next change against it, and
 /// the active replica of an asynchronous checkpoint reads through it. Changes enter and leave in their order.
+/// A transaction is taken in only when somebody asks, so a replica that nobody reads just applies it.
 /// </summary>
 /// <param name="table">The stable content below; <see cref="Remove"/> follows its <see cref="SectionTable.Apply"/> of the same change.</param>
 /// <param name="elementsMax">
@@ -16,9 +17,13 @@ namespace Checkpoint.Actors.Content;
 public sealed class PendingSections(SectionTable table, int elementsMax = int.MaxValue, long bytesMax = long.MaxValue)
 {
     private readonly Queue<OrderedChange> _changes = new();
+
+    /// <summary>The newest of them, which the overlays do not have yet.</summary>
     private readonly Queue<OrderedChange> _notTakenIn = new();
+
     private readonly Dictionary<SectionId, SectionOverlay> _overlays = new(SectionIdBytes.Comparer);
     private readonly Queue<(long Sequence, SectionId Id)> _ephemeral = new();
+    private int _long;
     private int _count;
     private long _bytesUsed;
 
@@ -26,29 +31,40 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
     public int Changes => _changes.Count;
 
     /// <summary>A change of very many elements is pending: the head is known again when it is applied.</summary>
-    public bool IsOpaque => _notTakenIn.Count > 0;
+    public bool IsOpaque => _long > 0;
 
     /// <value>Sections after every pending change that is taken in.</value>
-    public int Count => _changes.Count == 0 ? table.Count : _count;
+    public int Count => Overlays.Count == 0 ? table.Count : _count;
 
     /// <value>Bytes: the sum of the section sizes after every pending change that is taken in.</value>
-    public long BytesUsed => _changes.Count == 0 ? table.BytesUsed : _bytesUsed;
+    public long BytesUsed => Overlays.Count == 0 ? table.BytesUsed : _bytesUsed;
+
+    /// <summary>By which the changes make the sections longer. It may leave out those that add no more than their own bytes.</summary>
+    public long Growth => _overlays.Count == 0 ? 0 : _bytesUsed - table.BytesUsed;
 
     /// <summary>Sections that a pending change touches, absent ones included.</summary>
-    public IReadOnlyCollection<SectionId> TouchedIds => _overlays.Keys;
+    public IReadOnlyCollection<SectionId> TouchedIds => Overlays.Keys;
+
+    private Dictionary<SectionId, SectionOverlay> Overlays
+    {
+        get
+        {
+            if (_notTakenIn.Count > 0)
+                TakeInAll();
+            return _overlays;
+        }
+    }
 
     /// <param name="op">As <see cref="SectionTable.Check"/> made it, and checked against all before it.</param>
     /// <param name="wallTime">The update's own time, which every host applies it with.</param>
     public void Add(ContentOp op, long sequence, long wallTime)
     {
-        if (_changes.Count == 0)
-            (_count, _bytesUsed) = (table.Count, table.BytesUsed);
         var change = new OrderedChange(op, sequence, wallTime);
         _changes.Enqueue(change);
-        if (IsOpaque || IsLong(op))
-            _notTakenIn.Enqueue(change);
-        else
-            TakeIn(change);
+        _notTakenIn.Enqueue(change);
+        _long += IsLong(op) ? 1 : 0;
+        if (MayMakeHoles(op))
+            TakeInAll();
     }
 
     /// <summary>The oldest change is stable and the table has applied it.</summary>
@@ -62,9 +78,10 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
         if (_notTakenIn.TryPeek(out var oldest) && oldest.Sequence == sequence)
         {
             _notTakenIn.Dequeue();
-            (_count, _bytesUsed) = (table.Count, table.BytesUsed); // Everything before it was applied before it.
-            while (_notTakenIn.TryPeek(out var next) && !IsLong(next.Op))
-                TakeIn(_notTakenIn.Dequeue());
+            if (!IsLong(change.Op))
+                return;
+            _long--;
+            TakeInAll();
             return;
         }
 
@@ -82,33 +99,33 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
     {
         if (IsOpaque)
             return true;
-        if (_overlays.Count == 0)
+        if (Overlays.Count == 0)
             return false;
         if (elements.Count > elementsMax)
             return true; // Not worth a look at each.
         foreach (var element in elements)
-            if (_overlays.TryGetValue(element.Id, out var overlay) && overlay.HasLarge)
+            if (Overlays.TryGetValue(element.Id, out var overlay) && overlay.HasLarge)
                 return true;
         return false;
     }
 
     /// <summary>Does a pending change touch this section? Then a synchronous read waits for the mark.</summary>
-    public bool Touches(SectionId id) => IsOpaque || _overlays.ContainsKey(id);
+    public bool Touches(SectionId id) => IsOpaque || Overlays.ContainsKey(id);
 
     /// <param name="id">The bytes of an id.</param>
     public bool TouchesBytes(ReadOnlySpan<byte> id) =>
-        IsOpaque || (_overlays.Count > 0 && _overlays.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(id));
+        IsOpaque || (Overlays.Count > 0 && Overlays.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(id));
 
     public bool Touches(IReadOnlyList<ReadElement> elements)
     {
         if (IsOpaque)
             return true;
-        if (_overlays.Count == 0)
+        if (Overlays.Count == 0)
             return false;
         if (elements.Count > elementsMax)
             return true; // Not worth a look at each: it waits for what is pending.
         foreach (var element in elements)
-            if (_overlays.ContainsKey(element.Id))
+            if (Overlays.ContainsKey(element.Id))
                 return true;
         return false;
     }
@@ -129,10 +146,10 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
     }
 
     /// <summary>Null when no pending change touches the section.</summary>
-    internal SectionOverlay? Overlay(SectionId id) => _overlays.GetValueOrDefault(id);
+    internal SectionOverlay? Overlay(SectionId id) => Overlays.GetValueOrDefault(id);
 
     /// <summary>Size and state after every pending change, without making the content; null when the section is then absent.</summary>
-    internal SectionOutline? Outline(SectionId id) => _overlays.TryGetValue(id, out var overlay)
+    internal SectionOutline? Outline(SectionId id) => Overlays.TryGetValue(id, out var overlay)
         ? overlay.Outline
         : table.Outline(id);
 
@@ -152,6 +169,23 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
 
     private bool IsLong(ContentOp op) => ContentWork.ElementsOf(op) > elementsMax;
 
+    /// <summary>A write behind the end of a section adds more memory than it has bytes, and the host must count that at once.</summary>
+    private static bool MayMakeHoles(ContentOp op) =>
+        op is not ContentOp.Transaction transaction || transaction.Changes.Any(static change => change is ContentOp.Patch);
+
+    /// <summary>Up to the first long one.</summary>
+    private void TakeInAll()
+    {
+        if (_overlays.Count == 0)
+        {
+            _count = table.Count;
+            _bytesUsed = table.BytesUsed;
+        }
+
+        while (_notTakenIn.TryPeek(out var next) && !IsLong(next.Op))
+            TakeIn(_notTakenIn.Dequeue());
+    }
+
     private void TakeIn(OrderedChange change)
     {
         if (change.Op is ContentOp.CreateSection { Owner: not null } created)
@@ -161,7 +195,7 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
                 Touch(element, write, change);
         else if (change.Op is ContentOp.Transaction transaction)
             foreach (var part in transaction.Changes)
-                TakeIn(change with { Op = part });
+                Touch(SectionOps.IdOf(part), change with { Op = part });
         else
             foreach (var id in SectionOps.IdsOf(change.Op))
                 Touch(id, change);

@@ -3,7 +3,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Content;
 
 /// <summary>A change that is ordered and not yet applied.</summary>
-internal sealed record OrderedChange(ContentOp Op, long Sequence, long WallTime);
+internal readonly record struct OrderedChange(ContentOp Op, long Sequence, long WallTime);
 
 /// <summary>What the pending changes of one section make of it: its outline, and the writes that lie over its bytes in the table.</summary>
 internal sealed class SectionOverlay(SectionOutline? outline)
@@ -11,7 +11,12 @@ internal sealed class SectionOverlay(SectionOutline? outline)
     /// <summary>A read does not go through more writes than these: it waits until they are applied.</summary>
     private const int WritesMax = 1_024;
 
-    private readonly Queue<(long Sequence, WriteElement Element)> _writes = new(1);
+    /// <summary>The last change that gave the section a whole new content.</summary>
+    private ContentOp? _replacement;
+
+    /// <summary>Those after it. Most sections have none.</summary>
+    private Queue<(long Sequence, WriteElement Element)>? _writes;
+
     private long _applied;
     private long _lastReplacement;
     private long _lastLarge;
@@ -24,34 +29,45 @@ internal sealed class SectionOverlay(SectionOutline? outline)
 
     public bool IsEmpty => _applied >= Last;
 
-    public bool HasLarge => _lastLarge > _applied || _writes.Count > WritesMax;
+    public bool HasLarge => _lastLarge > _applied || _writes?.Count > WritesMax;
 
     /// <summary>Nothing is left of the bytes that the table has.</summary>
     public bool IsReplaced => _lastReplacement > _applied;
 
     /// <summary>The oldest first.</summary>
-    public WriteElement[] Writes => [.. _writes.Select(write => write.Element)];
+    public WriteElement[] Writes
+    {
+        get
+        {
+            var writes = _writes?.Select(write => write.Element) ?? [];
+            return IsReplaced && SectionOps.ContentOf(_replacement!) is { Data.IsEmpty: false } content ? [content, .. writes] : [.. writes];
+        }
+    }
 
     /// <summary>A change that is no vector.</summary>
     /// <param name="isLarge">So much data that a read waits until it is applied.</param>
     public void Add(ContentOp op, long sequence, bool isLarge)
     {
-        if (SectionOps.ContentOf(op) is { } content)
+        if (op is ContentOp.Overwrite or ContentOp.CreateSection)
         {
-            _writes.Clear();
+            _writes = null;
+            _replacement = op;
             _lastReplacement = sequence;
-            Add(content, sequence, isLarge);
+            _lastLarge = isLarge ? sequence : _lastLarge;
+        }
+        else if (op is ContentOp.Patch patch)
+        {
+            foreach (var element in patch.Elements)
+                Add(element, sequence, isLarge);
         }
 
-        foreach (var element in (op as ContentOp.Patch)?.Elements ?? [])
-            Add(element, sequence, isLarge);
         Last = sequence;
     }
 
     public void Add(WriteElement element, long sequence, bool isLarge)
     {
         if (!element.Data.IsEmpty)
-            _writes.Enqueue((sequence, element));
+            (_writes ??= new(1)).Enqueue((sequence, element));
         if (isLarge)
             _lastLarge = sequence;
         Last = sequence;
@@ -61,7 +77,9 @@ internal sealed class SectionOverlay(SectionOutline? outline)
     public void Remove(long sequence)
     {
         _applied = sequence;
-        while (_writes.TryPeek(out var oldest) && oldest.Sequence <= sequence)
+        if (!IsReplaced)
+            _replacement = null;
+        while (_writes is not null && _writes.TryPeek(out var oldest) && oldest.Sequence <= sequence)
             _writes.Dequeue();
     }
 }

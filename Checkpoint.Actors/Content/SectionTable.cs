@@ -82,6 +82,20 @@ public sealed class SectionTable
     /// <summary>Null when the section is absent.</summary>
     public SectionOutline? Outline(SectionId id) => Find(id.Bytes.Span) is { Exists: true } section ? section.Outline : null;
 
+    /// <summary>
+    /// Starts to load the sections of a transaction into the processor's cache. Most of the time of a lookup goes into waiting for memory,
+    /// and these waits overlap.
+    /// </summary>
+    internal void Prefetch(ContentOp.Transaction transaction)
+    {
+        if (transaction.Changes.Count is 1 or > LookedAtMax)
+            return;
+        Span<uint> hashes = stackalloc uint[transaction.Changes.Count];
+        for (var index = 0; index < hashes.Length; index++)
+            hashes[index] = new RecordKey(SectionOps.IdOf(transaction.Changes[index]).Bytes.Span).Hash;
+        Records.Prefetch(hashes);
+    }
+
     /// <summary>Of all sections, in no order. The table must not change meanwhile.</summary>
     public IEnumerable<SectionId> Ids()
     {
@@ -101,11 +115,15 @@ public sealed class SectionTable
     public ContentVerdict Check(ContentOp op, PendingSections pending, Func<ulong> random)
     {
         if (op is ContentOp.Transaction transaction)
+        {
+            Prefetch(transaction);
             return new TransactionCheck(transaction, Attributes, pending, expiryTime: null).Step(long.MaxValue)!.Value;
+        }
+
         if (op is ContentOp.IfUnchanged conditional)
         {
             // Here a negative sequence is a position of another incarnation, which no section has.
-            var condition = new SectionCondition(SectionOps.IdsOf(op).First(), conditional.Sequence < 0 ? long.MinValue : conditional.Sequence);
+            var condition = new SectionCondition(SectionOps.IdOf(op), conditional.Sequence < 0 ? long.MinValue : conditional.Sequence);
             if (ContentCheck.Condition(condition, Attributes, pending) is { } refused)
                 return ContentVerdict.Refused(refused);
             op = conditional.Change;
@@ -114,7 +132,7 @@ public sealed class SectionTable
         if (op is ContentOp.DeleteEphemeral ended)
             return Check(ended, pending);
         if (op is ContentOp.Set set)
-            op = ContentCheck.Resolve(set, pending);
+            op = BeginCheck(pending).Resolve(set);
         var verdict = BeginCheck(pending).Run(op);
         if (verdict.Concrete is null || op is not ContentOp.CreateSection { Id.IsDefault: true } create)
             return verdict;
@@ -158,23 +176,33 @@ public sealed class SectionTable
     /// <summary>What applying a change costs (<see cref="ContentWork"/>), including the pages that it removes.</summary>
     internal long WorkOf(ContentOp op)
     {
-        if (op is ContentOp.Transaction transaction)
-            return transaction.Changes.Count > LookedAtMax ? ContentWork.Of(op) : transaction.Changes.Sum(WorkOf);
-        if (op is ContentOp.Patch patch)
-            return ContentWork.Of(patch) + WorkOf(new ContentOp.Write(patch.Elements));
-        var work = ContentWork.Of(op);
-        if (op is ContentOp.Write write)
-            return Attributes.MaxSectionIdSize < ContentWork.IdBytesPerElement ? work : work + write.Elements.Take(LookedAtMax).Sum(element => IdWorkOf(element.Id, element.Data.Length));
-        foreach (var id in SectionOps.IdsOf(op).Take(LookedAtMax))
+        switch (op)
         {
-            var paged = op is ContentOp.CreateSection || Attributes.MaxSectionSize <= ContentLimits.PageSizeBytes ? 0 : SectionPages.CountOf(Outline(id)?.Size ?? 0);
-            var removed = Math.Max(0, ((long)paged * ContentLimits.PageSizeBytes) - op.DataBytes);
-            work += removed + IdWorkOf(id, removed + op.DataBytes);
+            case ContentOp.Transaction { Changes.Count: > LookedAtMax }:
+                return ContentWork.Of(op);
+            case ContentOp.Transaction transaction:
+                Prefetch(transaction);
+                return transaction.Changes.Sum(WorkOf);
+            case ContentOp.Patch patch:
+                return ContentWork.Of(patch) + WorkOf(new ContentOp.Write(patch.Elements));
+            case ContentOp.Write when Attributes.MaxSectionIdSize < ContentWork.IdBytesPerElement:
+                return ContentWork.Of(op);
+            case ContentOp.Write write:
+                return ContentWork.Of(op) + write.Elements.Take(LookedAtMax).Sum(element => IdWorkOf(element.Id, element.Data.Length));
+            case ContentOp.ExpireSections or ContentOp.DeleteEphemeral:
+                return ContentWork.Of(op) + SectionOps.IdsOf(op).Take(LookedAtMax).Sum(id => RemovalWorkOf(op, id));
+            default:
+                return ContentWork.Of(op) + RemovalWorkOf(op, SectionOps.IdOf(op));
         }
+    }
 
-        return work;
+    private static long IdWorkOf(SectionId id, long bytes) => ContentWork.OfId(id) * (1 + SectionPages.CountOf(bytes));
 
-        static long IdWorkOf(SectionId id, long bytes) => ContentWork.OfId(id) * (1 + SectionPages.CountOf(bytes));
+    private long RemovalWorkOf(ContentOp op, SectionId id)
+    {
+        var paged = op is ContentOp.CreateSection || Attributes.MaxSectionSize <= ContentLimits.PageSizeBytes ? 0 : SectionPages.CountOf(Outline(id)?.Size ?? 0);
+        var removed = Math.Max(0, ((long)paged * ContentLimits.PageSizeBytes) - op.DataBytes);
+        return removed + IdWorkOf(id, removed + op.DataBytes);
     }
 
     /// <summary>As <see cref="Apply"/>, in slices; until it is done no other update is applied.</summary>

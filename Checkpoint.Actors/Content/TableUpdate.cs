@@ -19,8 +19,8 @@ internal sealed class TableUpdate
         _steps = (op switch
         {
             ContentOp.Write write => Write(write),
-            ContentOp.Transaction transaction => transaction.Changes.SelectMany(change => change is ContentOp.Patch patch ? Patch(patch) : Change(change)),
-            _ => Change(op),
+            ContentOp.Transaction transaction => Transaction(transaction),
+            _ => EachSection(op),
         }).GetEnumerator();
     }
 
@@ -93,33 +93,63 @@ internal sealed class TableUpdate
         return WritePages(element, isWhole: false);
     }
 
-    private IEnumerable<long> Change(ContentOp op)
+    private IEnumerable<long> Transaction(ContentOp.Transaction transaction)
+    {
+        foreach (var change in transaction.Changes)
+        {
+            var id = SectionOps.IdOf(change);
+            foreach (var work in change is ContentOp.Patch patch ? Patch(patch) : Change(change, id))
+                yield return work;
+            yield return WorkOf(id);
+        }
+    }
+
+    private IEnumerable<long> EachSection(ContentOp op)
     {
         foreach (var id in SectionOps.IdsOf(op))
         {
-            var before = _table.Outline(id);
-            if (op is ContentOp.ExpireSections expire && !SectionOps.IsDue(before, expire))
-                continue;
-            if (before.HasValue == op is ContentOp.CreateSection)
-                throw before is null ? SectionOps.Absent(id, Sequence) : SectionOps.Present(id, Sequence);
-            var after = SectionOutline.After(before, op, Sequence, _wallTime);
-            if (after is { Tag: var tag } && tag.Fencing != (before?.Tag.Fencing ?? 0))
-                after = after.Value with { Tag = tag with { Fencing = FencingOf(tag) } };
-            var pages = SectionPages.CountOf(after?.Size ?? 0);
-            for (var page = SectionPages.CountOf(before?.Size ?? 0) - 1; page >= pages; page--)
-            {
-                _table.RemovePage(id, page);
-                yield return ContentLimits.PageSizeBytes + ContentWork.OfId(id);
-            }
-
-            var content = SectionOps.ContentOf(op);
-            if (content is { } whole && pages > 0)
-                foreach (var work in WritePages(whole, isWhole: true))
-                    yield return work;
-            _table.Put(id, before, after, content);
-            Tell(op, id, after);
-            yield return ContentWork.PerElement + ContentWork.OfId(id);
+            foreach (var work in Change(op, id))
+                yield return work;
+            yield return WorkOf(id);
         }
+    }
+
+    private static long WorkOf(SectionId id) => ContentWork.PerElement + ContentWork.OfId(id);
+
+    /// <summary>It is no iterator itself, so a section without pages is changed at once.</summary>
+    /// <returns>The steps that are still to do.</returns>
+    private IEnumerable<long> Change(ContentOp op, SectionId id)
+    {
+        var before = _table.Outline(id);
+        if (op is ContentOp.ExpireSections expire && !SectionOps.IsDue(before, expire))
+            return [];
+        if (before.HasValue == op is ContentOp.CreateSection)
+            throw before is null ? SectionOps.Absent(id, Sequence) : SectionOps.Present(id, Sequence);
+        var after = SectionOutline.After(before, op, Sequence, _wallTime);
+        if (after is { Tag: var tag } && tag.Fencing != (before?.Tag.Fencing ?? 0))
+            after = after.Value with { Tag = tag with { Fencing = FencingOf(tag) } };
+        if (SectionPages.CountOf(Math.Max(before?.Size ?? 0, after?.Size ?? 0)) > 0)
+            return ChangePages(op, id, before, after);
+        _table.Put(id, before, after, SectionOps.ContentOf(op));
+        Tell(op, id, after);
+        return [];
+    }
+
+    private IEnumerable<long> ChangePages(ContentOp op, SectionId id, SectionOutline? before, SectionOutline? after)
+    {
+        var pages = SectionPages.CountOf(after?.Size ?? 0);
+        for (var page = SectionPages.CountOf(before?.Size ?? 0) - 1; page >= pages; page--)
+        {
+            _table.RemovePage(id, page);
+            yield return ContentLimits.PageSizeBytes + ContentWork.OfId(id);
+        }
+
+        var content = SectionOps.ContentOf(op);
+        if (content is { } whole && pages > 0)
+            foreach (var work in WritePages(whole, isWhole: true))
+                yield return work;
+        _table.Put(id, before, after, content);
+        Tell(op, id, after);
     }
 
     /// <param name="isWhole">Nothing stays of what the pages had.</param>

@@ -76,8 +76,8 @@ internal sealed class TransactionCheck
         List<ContentOp> changes = new(_transaction.Changes.Count);
         foreach (var (index, asked) in _transaction.Changes.Index())
         {
-            var change = asked is ContentOp.Set set ? ContentCheck.Resolve(set, _sections) : asked;
-            var id = SectionOps.IdsOf(change).First();
+            var change = asked is ContentOp.Set set ? _check.Resolve(set) : asked;
+            var id = SectionOps.IdOf(change);
             var result = isNamed.At(id) || change is ContentOp.CreateSection { Id.IsDefault: true }
                 ? new(AisStatus.InvalidParam, $"section {id}: each change of a transaction needs a section of its own")
                 : _check.Check(change);

@@ -35,6 +35,15 @@ internal sealed class RecordHashTable(ContentMemory memory)
 
     public PageRecord Find(RecordKey key) => PartOf(key).Find(key);
 
+    /// <summary>First all slots, and then the records that those name.</summary>
+    public void Prefetch(ReadOnlySpan<uint> hashes)
+    {
+        foreach (var hash in hashes)
+            _parts[NumberOf(hash, _parts.Count)].PrefetchSlot(hash);
+        foreach (var hash in hashes)
+            _parts[NumberOf(hash, _parts.Count)].PrefetchRecords(hash);
+    }
+
     /// <summary>The number of the part that holds this hash, in a table with that many parts.</summary>
     public static int NumberOf(uint hash, int parts)
     {

@@ -1,5 +1,7 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace Checkpoint.Actors.Memory;
 
@@ -17,6 +19,7 @@ internal sealed class TablePart(ContentMemory memory, int number)
     public const int SlackDivisor = 4;
 
     private const int SlotsMin = 4;
+    private const int CacheLineBytes = 64;
 
     private ContentBlock? _block;
     private int _slots;
@@ -51,6 +54,20 @@ internal sealed class TablePart(ContentMemory memory, int number)
     private int DeadBytes => End - Start - LiveBytes;
 
     public PageRecord Find(RecordKey key) => At(OffsetOf(key));
+
+    public void PrefetchSlot(uint hash) => Prefetch(HomeOf(hash) * sizeof(int));
+
+    /// <summary>The beginning of the record at the key's home, and of the one that a collision would have put behind it.</summary>
+    public void PrefetchRecords(uint hash)
+    {
+        if (_block is null)
+            return;
+        var home = HomeOf(hash);
+        Prefetch(Index[home]);
+        Prefetch(Index[home] + CacheLineBytes);
+        Prefetch(Index[home] + (2 * CacheLineBytes));
+        Prefetch(Index[(home + 1) & (_slots - 1)]);
+    }
 
     /// <summary>Returns the value of a record for writing. The span is valid until the next call on this part.</summary>
     /// <param name="isKept">
@@ -159,6 +176,14 @@ internal sealed class TablePart(ContentMemory memory, int number)
     {
         _block?.Release();
         (_block, _slots, _frozen, Count, LiveBytes) = (null, 0, 0, 0, 0);
+    }
+
+    /// <summary>It is only a hint, which the runtime offers on x86 alone.</summary>
+    private unsafe void Prefetch(int offset)
+    {
+        var bytes = Bytes;
+        if (Sse.IsSupported && (uint)offset < bytes.Length)
+            Sse.Prefetch0(Unsafe.AsPointer(ref bytes[offset]));
     }
 
     private bool FitsInPlace(int offset, int length) => offset != 0 && offset >= _frozen && At(offset).Value.Length == length;

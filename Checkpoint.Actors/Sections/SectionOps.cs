@@ -8,17 +8,23 @@ internal static class SectionOps
     /// <summary>Every section that <paramref name="op"/> names; a vector may name one several times.</summary>
     public static IEnumerable<SectionId> IdsOf(ContentOp op) => op switch
     {
-        ContentOp.CreateSection create => [create.Id],
-        ContentOp.Transaction transaction => transaction.Changes.SelectMany(IdsOf),
-        ContentOp.DeleteSection delete => [delete.Id],
-        ContentOp.SetExpiration set => [set.Id],
-        ContentOp.Overwrite overwrite => [overwrite.Id],
-        ContentOp.Patch patch => [patch.Id],
-        ContentOp.Corrupt corrupt => [corrupt.Id],
+        ContentOp.Transaction transaction => transaction.Changes.Select(IdOf),
         ContentOp.ExpireSections expire => expire.Ids,
         ContentOp.DeleteEphemeral owned => owned.Ids,
         ContentOp.Write write => write.Elements.Select(element => element.Id),
-        ContentOp.IfUnchanged conditional => IdsOf(conditional.Change),
+        _ => [IdOf(op)],
+    };
+
+    /// <summary>The section of a change that has only one, such as each part of a transaction.</summary>
+    public static SectionId IdOf(ContentOp op) => op switch
+    {
+        ContentOp.Overwrite overwrite => overwrite.Id,
+        ContentOp.CreateSection create => create.Id,
+        ContentOp.DeleteSection delete => delete.Id,
+        ContentOp.SetExpiration set => set.Id,
+        ContentOp.Patch patch => patch.Id,
+        ContentOp.Corrupt corrupt => corrupt.Id,
+        ContentOp.IfUnchanged conditional => IdOf(conditional.Change),
         _ => throw Unknown(op),
     };
 

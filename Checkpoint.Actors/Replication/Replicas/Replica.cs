@@ -202,7 +202,7 @@ internal sealed class Replica(IncarnationState state)
     public long FootprintBytes => (Table?.FootprintBytes ?? Fill?.BytesTaken ?? 0) + (Table?.DeletionsBytes ?? 0) + Math.Max(Log.Bytes, PendingGrowth);
 
     /// <summary>Bytes by which what is taken in will make the sections longer. A write far beyond a section's end adds more than it has.</summary>
-    public long PendingGrowth => _pending is { } pending ? pending.BytesUsed - Table!.BytesUsed : 0;
+    public long PendingGrowth => _pending?.Growth ?? 0;
 
     /// <summary>The next entry of the order enters the log, and what it says of the state counts at once; content waits to be taken in, and for the mark.</summary>
     public void Append(LogEntry entry)

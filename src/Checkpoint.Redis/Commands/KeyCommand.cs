@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Collections.Frozen;
+using System.Text;
 
 namespace Checkpoint.Redis;
 
@@ -43,6 +45,14 @@ internal sealed record KeyCommand(string Name, int Arity, Effect Effect, Func<Ca
         StringCommands.All, GenericCommands.All, ExpiryCommands.All, ScanCommands.All, HashCommands.All, SetCommands.All,
         SortedSetCommands.All, SortedRangeCommands.All, CombiningCommands.All, ListCommands.All, ScriptCommands.All,
     }.SelectMany(group => group).ToFrozenDictionary(command => command.Name);
+
+    /// <summary>By a name of any case, without making a string of it. It finds no subcommand.</summary>
+    public static KeyCommand? Find(ReadOnlySpan<byte> name)
+    {
+        Span<char> lower = stackalloc char[32];
+        var isWord = Ascii.ToLower(name, lower, out var length) == OperationStatus.Done && !name.Contains((byte)'|');
+        return isWord && All.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(lower[..length], out var command) ? command : null;
+    }
 
     public static bool Fits(int arity, int count) => arity > 0 ? count == arity : count >= -arity;
 

@@ -40,8 +40,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now)
     private const string UpgradeAdvice = "upgrade every host, then run 'checkpoint upgrade'";
 
     private readonly Dictionary<SectionId, Key> _keys = [];
-    private readonly List<Key> _opened = [];
-    private readonly List<ChannelMessage> _messages = [];
+    private List<Key>? _opened;
+    private List<ChannelMessage>? _messages;
     private long? _state;
     private bool _hasSeenSeveralStates;
 
@@ -82,7 +82,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now)
             foreach (var key in _keys.Values)
                 if (key.IsChanged)
                     return true;
-            return _messages.Count > 0;
+            return _messages is not null;
         }
     }
 
@@ -148,16 +148,15 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now)
             throw WrongType;
         if (key.Elements?.Type != type)
             key.Open(ElementsOf(key, type));
-        _opened.Add(key);
+        (_opened ??= []).Add(key);
         return (T)key.Elements!;
     }
 
     /// <summary>Called after each command.</summary>
     public void SaveElements()
     {
-        foreach (var key in _opened)
-            key.SaveElements(reader.MaxBytes / 4);
-        _opened.Clear();
+        _opened?.ForEach(key => key.SaveElements(reader.MaxBytes / 4));
+        _opened?.Clear();
     }
 
     /// <summary>For a change that does not depend on what is there, and so cannot conflict.</summary>
@@ -186,9 +185,9 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now)
     /// <summary>The message goes out with the commit.</summary>
     public void Publish(ChannelMessage message)
     {
-        if (_messages.Count == ContentOp.Transaction.CountMax)
+        if (_messages?.Count == ContentOp.Transaction.CountMax)
             throw new LimitException($"a script or transaction may publish {ContentOp.Transaction.CountMax} messages");
-        _messages.Add(message);
+        (_messages ??= []).Add(message);
     }
 
     public void Charge(long bytes)
@@ -281,7 +280,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now)
             FootprintWritten += change is ContentOp.Set ? footprint : 0;
         }
 
-        return new(conditions, changes) { Messages = _messages };
+        return new(conditions, changes) { Messages = _messages ?? [] };
     }
 
     private static SectionId IdOf(byte[] name) => name.Length is > 0 and <= SectionId.LengthMaxBytes

@@ -32,7 +32,13 @@ internal sealed class RequestParser
     /// <summary>The memory of an incomplete request.</summary>
     public long Bytes => _bytes + (ArgumentOverhead * (long)_arguments.Count) + (_argument?.Length ?? 0) + (_line?.Count ?? 0);
 
-    public static long BytesOf(byte[][] request) => request.Sum(argument => (long)argument.Length + ArgumentOverhead);
+    public static long BytesOf(byte[][] request)
+    {
+        var bytes = 0L;
+        foreach (var argument in request)
+            bytes += argument.Length + ArgumentOverhead;
+        return bytes;
+    }
 
     /// <summary>Consumes input up to the end of the next request.</summary>
     /// <returns>At least one argument; null if all input was consumed.</returns>
@@ -109,6 +115,12 @@ internal sealed class RequestParser
     /// <returns>The number of bytes consumed.</returns>
     private int TakeArgument(ReadOnlySpan<byte> input)
     {
+        if (_taken == 0 && input.Length >= _length + 2L && input[_length..].StartsWith("\r\n"u8))
+        {
+            EndArgument(input[.._length].ToArray());
+            return _length + 2;
+        }
+
         if (_taken < _length)
         {
             var count = Math.Min(input.Length, _length - _taken);
@@ -122,11 +134,14 @@ internal sealed class RequestParser
         if (input[0] != "\r\n"u8[_taken++ - _length])
             throw new WireFormatException("expected CRLF after an argument");
         if (_taken == _length + 2)
-        {
-            _arguments.Add(_argument!);
-            (_argument, _bytes) = (null, _bytes + _length);
-        }
-
+            EndArgument(_argument!);
         return 1;
+    }
+
+    private void EndArgument(byte[] argument)
+    {
+        _arguments.Add(argument);
+        _argument = null;
+        _bytes += argument.Length;
     }
 }

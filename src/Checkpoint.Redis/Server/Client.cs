@@ -294,8 +294,10 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     /// <summary>The checks are in Redis's order.</summary>
     private (KeyCommand? OnKeys, ClientCommand? OnClient) Admit(byte[][] arguments)
     {
-        var name = ClientCommand.NameOf(arguments);
-        var (onKeys, onClient) = (KeyCommand.All.GetValueOrDefault(name), ClientCommand.All.GetValueOrDefault(name));
+        var onKeys = KeyCommand.Find(arguments[0]);
+        var name = onKeys?.Name ?? ClientCommand.NameOf(arguments);
+        onKeys ??= KeyCommand.All.GetValueOrDefault(name);
+        var onClient = ClientCommand.All.GetValueOrDefault(name);
         if (!KeyCommand.Fits(onKeys?.Arity ?? onClient?.Arity ?? throw ClientCommand.Unknown(arguments), arguments.Length))
             throw ReplyException.Arity(name);
         if (Account is null && name is not ("auth" or "hello" or "quit"))
