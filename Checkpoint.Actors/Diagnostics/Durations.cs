@@ -16,13 +16,13 @@ public sealed class Durations
     /// <summary>The largest duration of each bucket but the last, in nanoseconds: 5 microseconds to 10 seconds.</summary>
     public static ReadOnlySpan<long> Bounds => Upper;
 
-    public void Record(long nanoseconds)
+    public void Record(long nanoseconds, int times = 1)
     {
         var bucket = 0;
         while (bucket < Upper.Length && nanoseconds > Upper[bucket])
             bucket++;
-        Interlocked.Increment(ref _counts[bucket]);
-        Interlocked.Add(ref _sum, nanoseconds);
+        Interlocked.Add(ref _counts[bucket], times);
+        Interlocked.Add(ref _sum, nanoseconds * times);
     }
 
     public Spread Read()

@@ -67,8 +67,8 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
 
     public long FootprintOf(int keyLength, long size) => SectionTable.FootprintOf(keyLength, size);
 
-    public void RecordLatency(string user, TimeSpan latency) =>
-        node.Services.Counters.RedisCommands.GetOrAdd(user, static _ => new()).Record(AisTime.FromTimeSpan(latency));
+    public void RecordLatency(string user, TimeSpan latency, int commands) =>
+        node.Services.Counters.RedisCommands.GetOrAdd(user, static _ => new()).Record(AisTime.FromTimeSpan(latency), commands);
 
     public (long Median, long P99) LatencyOf(string user) =>
         node.Services.Counters.RedisCommands.GetValueOrDefault(user)?.Read() is { } spread ? (spread.Percentile(50), spread.Percentile(99)) : default;

@@ -65,7 +65,7 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     public long FootprintOf(int keyLength, long size) => SectionTable.FootprintOf(keyLength, size);
 
-    public void RecordLatency(string user, TimeSpan latency)
+    public void RecordLatency(string user, TimeSpan latency, int commands)
     {
     }
 

@@ -1,13 +1,15 @@
 namespace Checkpoint.Redis;
 
 /// <summary>Keeps a connection's replies in the order of its commands. Not thread-safe.</summary>
-/// <param name="answered">Told of each reply.</param>
-internal sealed class Pipeline(ReplySender sender, BufferShare buffers, Action<Reply> answered)
+/// <param name="answered">Told how many replies were written since the last time, and how many of them are errors.</param>
+internal sealed class Pipeline(ReplySender sender, BufferShare buffers, Action<int, int> answered)
 {
     /// <summary>Commands in progress. Later ones wait in the socket.</summary>
     private const int DepthMax = 256;
 
     private readonly Queue<Task<Reply>> _replies = new();
+    private int _written;
+    private int _errors;
 
     public bool IsEmpty => _replies.Count == 0;
 
@@ -33,11 +35,17 @@ internal sealed class Pipeline(ReplySender sender, BufferShare buffers, Action<R
                 await LoopLimits.LeaveLoop();
             Write(reply);
         }
+
+        if (_written > 0)
+            answered(_written, _errors);
+        _written = 0;
+        _errors = 0;
     }
 
     private void Write(Reply reply)
     {
-        answered(reply);
+        _written++;
+        _errors += reply is Reply.Error ? 1 : 0;
         sender.Write(reply);
         buffers.AddReserved(-BufferShare.RoomFor(reply.Size()));
     }

@@ -32,8 +32,8 @@ public interface IRedisHost
     /// <summary>What one key adds to <see cref="ContentUsage.Bytes"/>.</summary>
     long FootprintOf(int keyLength, long size);
 
-    /// <summary>Counts the time from the arrival of a command to its reply.</summary>
-    void RecordLatency(string user, TimeSpan latency);
+    /// <summary>Counts the time from the arrival of some commands to their replies.</summary>
+    void RecordLatency(string user, TimeSpan latency, int commands);
 
     /// <summary>Of all that was recorded, in nanoseconds.</summary>
     (long Median, long P99) LatencyOf(string user);

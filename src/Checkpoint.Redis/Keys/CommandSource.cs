@@ -23,6 +23,17 @@ internal sealed class CommandSource(TimeProvider clock, BufferShare buffers, Fun
     /// <summary>A command of the present pipeline got TRYAGAIN. Libraries such as go-redis then send the whole pipeline again.</summary>
     public bool IsAfterTryAgain => _isAfterTryAgain;
 
+    /// <summary>The error for a command that must not be applied, as of the last <see cref="Check"/>; or null.</summary>
+    public Reply.Error? Refusal
+    {
+        get
+        {
+            if (_isAbandoned)
+                return Reply.Error.TryAgain("the connection was closed while the command waited");
+            return _isAfterTryAgain ? Reply.Error.TryAgain("an earlier command of the pipeline got TRYAGAIN") : null;
+        }
+    }
+
     public void OnError(Reply reply)
     {
         if (reply is Reply.Error { Kind: ErrorKind.TryAgain })
@@ -38,15 +49,5 @@ internal sealed class CommandSource(TimeProvider clock, BufferShare buffers, Fun
     {
         if (!_isAbandoned && clock.GetElapsedTime(arrivedAt) > AbandonedAfter && hasInputEnded())
             _isAbandoned = true;
-    }
-
-    /// <summary>The error for a command that must not be applied, or null.</summary>
-    /// <inheritdoc cref="Check" path="/param"/>
-    public Reply.Error? RefusalOf(long arrivedAt)
-    {
-        Check(arrivedAt);
-        if (_isAbandoned)
-            return Reply.Error.TryAgain("the connection was closed while the command waited");
-        return _isAfterTryAgain ? Reply.Error.TryAgain("an earlier command of the pipeline got TRYAGAIN") : null;
     }
 }

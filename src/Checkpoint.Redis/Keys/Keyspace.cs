@@ -21,7 +21,8 @@ internal sealed class NeedsPoolException : Exception;
 /// </remarks>
 /// <param name="fetched">The result of that lookup; null in a first run.</param>
 /// <param name="now">Nanoseconds since 1970 UTC, taken before any read.</param>
-internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now)
+/// <param name="empty">It holds the run's keys, if the caller has one to spare.</param>
+internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Dictionary<SectionId, Key>? empty = null)
 {
     /// <summary>Bytes that are read of a key whose value is not needed yet. For a short value that saves a second read.</summary>
     private const int PeekBytes = 256;
@@ -39,7 +40,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now)
 
     private const string UpgradeAdvice = "upgrade every host, then run 'checkpoint upgrade'";
 
-    private readonly Dictionary<SectionId, Key> _keys = [];
+    private readonly Dictionary<SectionId, Key> _keys = empty ?? [];
     private List<Key>? _opened;
     private List<ChannelMessage>? _messages;
     private long? _state;

@@ -65,6 +65,10 @@ internal sealed class WorkRun(Work work)
 /// <param name="finished">Told when it has its final reply.</param>
 internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long beganAt, Action<Work>? finished)
 {
+    /// <summary>Making a dictionary for each read would cost more than its lookup.</summary>
+    [ThreadStatic]
+    private static Dictionary<SectionId, Key>? _keysOfReads;
+
     private bool _isRefused;
     private long _reservedBytes;
     private long _replyBytes;
@@ -114,7 +118,9 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     /// <exception cref="WaitException">It has to wait before the next run.</exception>
     public void Run(Keyspace keys)
     {
-        if (source.RefusalOf(beganAt) is { } refusal)
+        if (IsQueued)
+            source.Check(beganAt);
+        if (source.Refusal is { } refusal)
             Refuse(refusal);
         if (_isRefused)
             return;
@@ -141,7 +147,9 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     {
         if (NeedsPool)
             return null;
-        var keys = new Keyspace(reader, fetched: null, now) { IsOnLoop = true };
+        _keysOfReads ??= [];
+        _keysOfReads.Clear();
+        var keys = new Keyspace(reader, fetched: null, now, _keysOfReads) { IsOnLoop = true };
         try
         {
             Run(keys);

@@ -143,7 +143,11 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     }
 
     /// <summary>For commands on the whole database, which do not pass through its queue.</summary>
-    public Database AdmittedDatabase() => source.RefusalOf(ArrivedAt) is { } refusal ? throw new ReplyException(refusal) : Database;
+    public Database AdmittedDatabase()
+    {
+        source.Check(ArrivedAt);
+        return source.Refusal is { } refusal ? throw new ReplyException(refusal) : Database;
+    }
 
     /// <summary>Laravel selects its cache's database, ignores a refusal, and would then flush the database that has its locks.</summary>
     /// <param name="isAll">All databases that the user may write, instead of the selected one.</param>

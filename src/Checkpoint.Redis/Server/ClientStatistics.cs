@@ -5,20 +5,19 @@ internal sealed class ClientStatistics(Client client)
 {
     private RedisServer Server => client.Server;
 
-    public void OnAnswered(Reply reply)
+    /// <summary>Commands that have arrived together are sent their replies together, so they share one latency.</summary>
+    public void OnAnswered(int commands, int errors)
     {
-        Server.Counters.Add(RedisCount.Commands);
-        if (reply is Reply.Error)
-            Server.Counters.Add(RedisCount.Errors);
+        Server.Counters.Add(RedisCount.Commands, commands);
+        Server.Counters.Add(RedisCount.Errors, errors);
         if (client.Account is not { } account)
             return;
-        account.Activity.Add(UserCount.Commands);
-        if (reply is Reply.Error)
-            account.Activity.Add(UserCount.Errors);
-        Server.Host.RecordLatency(account.Name, Server.Host.Clock.GetElapsedTime(client.ArrivedAt));
+        account.Activity.Add(UserCount.Commands, commands);
+        account.Activity.Add(UserCount.Errors, errors);
+        Server.Host.RecordLatency(account.Name, Server.Host.Clock.GetElapsedTime(client.ArrivedAt), commands);
     }
 
-    /// <summary>It may run on the thread of the database's queue. The user cannot change meanwhile, because a login waits for it.</summary>
+    /// <summary>It may run on the event loop, while the connection is on another thread. A login waits for it.</summary>
     public void OnFinished(Work work)
     {
         OnRun(work.Arguments, work.RunTime);

@@ -11,6 +11,7 @@ internal sealed class Connection : IDisposable
     private const int SmallBufferBytes = 2 * 1024;
     private const int LargeBufferBytes = 64 * 1024;
     private const int RequestMaxBeforeLogin = 8 * 1024;
+    private const int CommandsPerClockRead = 8;
 
     /// <summary>While others wait for buffers, a connection may hold some for this long without progress.</summary>
     private static readonly TimeSpan StallTime = TimeSpan.FromSeconds(3);
@@ -255,7 +256,7 @@ internal sealed class Connection : IDisposable
     private async ValueTask ExecuteAsync(ReadOnlyMemory<byte> input, CancellationToken stop)
     {
         _client.ArrivedAt = TimeOfArrival();
-        while (!_client.IsClosing && _parser.Next(ref input) is { } request)
+        for (var count = 1; !_client.IsClosing && _parser.Next(ref input) is { } request; count++)
         {
             await _client.ExecuteAsync(request);
             if (_client.Account is not null)
@@ -266,7 +267,7 @@ internal sealed class Connection : IDisposable
                 break;
             if (Buffers.IsOverBudget)
                 await WaitForRoomAsync(stop);
-            if (IsTurnOver)
+            if (count % CommandsPerClockRead == 0 && IsTurnOver)
                 await NextTurnAsync();
         }
 

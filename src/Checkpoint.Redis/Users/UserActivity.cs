@@ -24,5 +24,9 @@ internal sealed class UserActivity
 
     public long this[UserCount count] => Volatile.Read(ref _counts[(int)count]);
 
-    public void Add(UserCount count, long amount = 1) => Interlocked.Add(ref _counts[(int)count], amount);
+    public void Add(UserCount count, long amount = 1)
+    {
+        if (amount != 0)
+            Interlocked.Add(ref _counts[(int)count], amount);
+    }
 }
