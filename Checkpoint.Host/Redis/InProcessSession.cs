@@ -41,7 +41,7 @@ internal sealed class InProcessSession : IClientLink, IHostSession
 
     public Action<IMessage>? Tracker { get; set; }
 
-    public void Call(Command command, TimeSpan timeout, Action<Answer> answered) => _ = CallAsync(command, timeout, answered);
+    public void Ask(Command command, TimeSpan timeout, Action<Answer> answered) => _ = CallAsync(command, timeout, answered);
 
     public FoundSection? TryLookup(ulong handle, SectionId id, long bytes, out long state)
     {

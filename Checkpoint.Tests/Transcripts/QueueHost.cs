@@ -18,6 +18,9 @@ internal sealed class QueueHost : TimeProvider, IQueueHost, IKeyReader
 
     public bool IsOpen { get; set; } = true;
 
+    /// <summary>Nanoseconds that each read of a key takes.</summary>
+    public long ReadTime { get; set; }
+
     public long? Limit { get; set; }
 
     /// <summary>Sections with an uncommitted update of another host, which only a lookup can read.</summary>
@@ -46,6 +49,7 @@ internal sealed class QueueHost : TimeProvider, IQueueHost, IKeyReader
     public FoundSection? TryLookup(SectionId id, long bytes, out long state)
     {
         state = _table.Sequence;
+        Now += ReadTime;
         return Pending.Contains(id) ? null : Find(id);
     }
 

@@ -15,12 +15,12 @@ namespace Checkpoint.Tests.Transcripts;
 ///   answer 1                  as the content has it          answer 1 TryAgain             with that status, and nothing is applied
 ///   other writes k 5          another host commits that      other holds k                 it has an uncommitted update of k
 ///   a closes                  wait 300                       limit 500                     bytes of memory
-///   lease lost      lease back      cut off      checkpoint closed
+///   lease lost      lease back      cut off      checkpoint closed      reads take 1
 /// </code>
 /// </summary>
 internal sealed class QueueLanguage : ITranscriptLanguage
 {
-    private static readonly Caller User = new("user", MayWrite: true, Scripts: null!, new(MayPublish: false, IsSelected: true, _ => 0));
+    private static readonly Caller User = new("user", MayWrite: true, Scripts: null!, new(MayPublish: false, IsSelected: true, (_, _) => 0));
 
     private readonly QueueHost _host = new();
     private readonly Dictionary<string, CommandSource> _connections = [];
@@ -100,6 +100,9 @@ internal sealed class QueueLanguage : ITranscriptLanguage
                 break;
             case ["wait", var time]:
                 _host.Now += Number(time) * TranscriptTime.Millisecond;
+                break;
+            case ["reads", "take", var time]:
+                _host.ReadTime = Number(time) * TranscriptTime.Millisecond;
                 break;
             case ["limit", var bytes]:
                 _host.Limit = Number(bytes);

@@ -295,8 +295,19 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
     public void OnInquire(HostId from, HostMessage.Inquire inquire)
     {
         Dictionary<IncarnationId, HashSet<(SessionId Writer, ulong Number)>> ordered = [];
-        context.Send(from, new HostMessage.Fates(keeper.Number, [.. inquire.Changes.Select(key => new ChangeFate(key.Id, FateOf(key, ordered)))]));
+        var refusals = UnansweredRefusals(from, inquire);
+        var fates = inquire.Changes.Where(key => !refusals.Contains(key.Id)).Select(key => new ChangeFate(key.Id, FateOf(key, ordered)));
+        context.Send(from, new HostMessage.Fates(keeper.Number, [.. fates]));
     }
+
+    /// <summary>A refusal is in no log, but it is sent when the updates before it are committed. Until then its host goes on asking.</summary>
+    private HashSet<ulong> UnansweredRefusals(HostId from, HostMessage.Inquire inquire) =>
+    [
+        .. inquire.Changes.Select(key => key.Incarnation).Distinct()
+            .SelectMany(incarnation => replicas.Find(incarnation)?.Waiters ?? [])
+            .Where(waiter => waiter.Request is ChangeRequest { OrderedAs: 0 } && waiter.Request.Peer == from)
+            .Select(waiter => waiter.Request.Id),
+    ];
 
     public void Tick()
     {

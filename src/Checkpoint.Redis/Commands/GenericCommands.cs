@@ -63,7 +63,7 @@ internal static class GenericCommands
             call.Keys.Publish(message);
         else
             call.Keys.Current.LaterMessages.Add(message);
-        return call.Caller.Channels.CountReceivers(call[1]);
+        return call.Caller.Channels.CountReceivers(call[1], call.Keys);
     }
 
     /// <summary>The number is exact, so SAMPLES changes nothing.</summary>

@@ -9,8 +9,8 @@ internal sealed record Caller(string User, bool MayWrite, ScriptCache Scripts, C
 
 /// <summary>The channels of a user. They belong to its database 0.</summary>
 /// <param name="IsSelected">That database is the selected one, so a message can be part of a commit.</param>
-/// <param name="CountReceivers">The subscriptions on this host that a message to a channel reaches.</param>
-internal sealed record CallerChannels(bool MayPublish, bool IsSelected, Func<byte[], int> CountReceivers);
+/// <param name="CountReceivers">The subscriptions on this host that a message to a channel reaches, for a command of that run.</param>
+internal sealed record CallerChannels(bool MayPublish, bool IsSelected, Func<byte[], Keyspace, int> CountReceivers);
 
 /// <summary>One execution of a <see cref="KeyCommand"/>.</summary>
 /// <param name="Arguments">The first is the command's name.</param>

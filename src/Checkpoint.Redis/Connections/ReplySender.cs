@@ -132,6 +132,9 @@ internal sealed class ReplySender
     {
         while (Next() is { } part)
         {
+            // The caller may hold the lock, or be the event loop, and a large message can take long to encrypt.
+            if (part.Bytes.Length > ChunkBytes)
+                await Task.Yield();
             try
             {
                 for (var at = 0; at < part.Bytes.Length && _stream.CanWrite; at += 4 * ChunkBytes)

@@ -63,9 +63,9 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
         return CallAsync(new SessionProtocol.Track(opened.Handle, On: true) { WithMessages = true });
     }
 
-    /// <inheritdoc cref="IHostSession.Call" path="/param"/>
+    /// <inheritdoc cref="IHostSession.Ask" path="/param"/>
     public void Commit(ContentOp.Transaction transaction, Action<SessionProtocol.Answer> answered) =>
-        session.Call(ChangeOf(transaction), timeout, answer => answered(EndIfGone(answer)));
+        session.Ask(ChangeOf(transaction), timeout, answer => answered(EndIfGone(answer)));
 
     /// <returns>False if a condition has failed.</returns>
     public async Task<bool> CommitAsync(ContentOp.Transaction transaction) => (await CallAsync(ChangeOf(transaction))).Status == AisStatus.Ok;
@@ -88,7 +88,7 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
     private static Task<SessionProtocol.Answer> CallAsync(IHostSession session, SessionProtocol.Command command, TimeSpan timeout)
     {
         var call = new TaskCompletionSource<SessionProtocol.Answer>(TaskCreationOptions.RunContinuationsAsynchronously);
-        session.Call(command, timeout, call.SetResult);
+        session.Ask(command, timeout, call.SetResult);
         return call.Task;
     }
 

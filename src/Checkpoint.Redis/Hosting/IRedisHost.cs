@@ -61,7 +61,7 @@ public interface IHostSession : IDisposable
 
     /// <summary>A change that is refused for now is not repeated.</summary>
     /// <param name="answered">Called once, on a thread of the host that it must not hold up.</param>
-    void Call(SessionProtocol.Command command, TimeSpan timeout, Action<SessionProtocol.Answer> answered);
+    void Ask(SessionProtocol.Command command, TimeSpan timeout, Action<SessionProtocol.Answer> answered);
 
     /// <summary>Looks a section up on the calling thread, if the host can answer without waiting.</summary>
     /// <param name="state">Lookups that get the same number have seen one state of the checkpoint.</param>

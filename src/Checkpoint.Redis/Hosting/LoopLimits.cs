@@ -11,6 +11,9 @@ internal static class LoopLimits
     /// <summary>Of one run.</summary>
     public const int KeysMax = 256;
 
+    /// <summary>Of one run. It can repeat much work on a few bytes, or wait for the host's agent at each key.</summary>
+    public static readonly TimeSpan RunTime = TimeSpan.FromMilliseconds(5);
+
     /// <summary>A client whose input never runs out gives the loop to others after this time.</summary>
     public static readonly TimeSpan TurnTime = TimeSpan.FromMicroseconds(250);
 

@@ -35,6 +35,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>Each waits for a millisecond at most.</summary>
     private const int PeekAttemptsMax = 100;
 
+    private const int StepsPerClockRead = 16;
+
     /// <summary>Stands for the state that the lookup has seen.</summary>
     private const long FetchedState = -1;
 
@@ -44,6 +46,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     private List<Key>? _opened;
     private List<ChannelMessage>? _messages;
     private long? _state;
+    private long? _timedSince;
+    private int _steps;
     private bool _hasSeenSeveralStates;
 
     /// <summary>A key was read as this host has committed it, although it may have changed.</summary>
@@ -62,7 +66,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     public int Count => _keys.Count;
 
-    /// <summary>The run ends with a <see cref="NeedsPoolException"/> unless it <see cref="FitsLoop"/>.</summary>
+    /// <summary>The run ends with a <see cref="NeedsPoolException"/> unless it <see cref="FitsLoop"/> and is quick.</summary>
     public bool IsOnLoop { get; init; }
 
     public bool FitsLoop => Bytes <= LoopLimits.BytesMax && Count <= LoopLimits.KeysMax;
@@ -198,6 +202,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
             throw new LimitException($"a command, script or transaction may read and write {reader.MaxBytes} bytes");
         if (!FitsLoop)
             RequirePool();
+        CountStep();
     }
 
     /// <summary>For a command that may take long however few bytes it reads.</summary>
@@ -288,8 +293,21 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         ? new(name)
         : throw new LimitException($"a key must have 1 to {SectionId.LengthMaxBytes} bytes, and this one has {name.Length}");
 
+    /// <summary>Most runs end before they read the clock.</summary>
+    private void CountStep()
+    {
+        _steps++;
+        if (!IsOnLoop || _steps % StepsPerClockRead != 0)
+            return;
+        var clock = Current.Work.Source.Clock;
+        _timedSince ??= clock.GetTimestamp();
+        if (clock.GetElapsedTime(_timedSince.Value) > LoopLimits.RunTime)
+            RequirePool();
+    }
+
     private Key Load(byte[] name, int bytes)
     {
+        CountStep();
         var id = IdOf(name);
         if (!_keys.TryGetValue(id, out var key))
         {

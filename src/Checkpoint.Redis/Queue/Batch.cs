@@ -41,6 +41,14 @@ internal sealed class Batch(List<Work> works)
     /// <summary>Exceptions of the last run that no command may throw.</summary>
     public List<Exception>? Bugs { get; private set; }
 
+    /// <summary>Leaves out the first such command and all behind it. So no connection has a gap among its commands.</summary>
+    public void EndBefore(Predicate<Work> isLeftOut)
+    {
+        var first = works.FindIndex(isLeftOut);
+        if (first >= 0)
+            works.RemoveRange(first, works.Count - first);
+    }
+
     /// <param name="now">Nanoseconds since 1970 UTC.</param>
     public void Run(long now, bool isOnLoop)
     {

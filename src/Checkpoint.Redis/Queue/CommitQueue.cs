@@ -121,7 +121,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
 
         // The primary has reserved only the keys of the commit that has lost, so further commands could make the retry lose again.
         if (_preparing.Works[0].HasAskedPriority)
-            _preparing.Works.RemoveAll(static work => !work.HasAskedPriority);
+            _preparing.EndBefore(static work => !work.HasAskedPriority);
         Run(_preparing);
     }
 
@@ -177,10 +177,9 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
 
     private bool IsLate(Work work) => _now.Monotonic - work.BeganAt > _timeout;
 
-    /// <summary>The commands of a connection that wait together have arrived together, so those that are left keep their order.</summary>
     private void FailLate(Batch batch, Reply.Error error)
     {
-        batch.Works.RemoveAll(work => !IsLate(work));
+        batch.EndBefore(work => !IsLate(work));
         Fail(batch, error);
     }
 

@@ -77,6 +77,9 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
 
     private Database Database { get => field ?? throw NoLogin; set; }
 
+    /// <summary>Database 0, which has the user's channels.</summary>
+    private Database Home { get => field ?? throw NoLogin; set; }
+
     private Action<Work> Finished => field ??= Statistics.OnFinished;
 
     /// <summary>Ends when the next command may begin. The reply goes to the pipeline.</summary>
@@ -245,13 +248,14 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         var publishing = new Work(
             keys =>
             {
+                keys.Charge(messages.Sum(message => message.Bytes));
                 messages.ForEach(keys.Publish);
                 return Reply.Ok;
             },
             new(source.Clock, source.Buffers, () => false),
             server.Host.Clock.GetTimestamp(),
             finished: null);
-        return await server.DatabaseOf(Account!.Grants[0]).RunAsync(publishing) is Reply.Error error
+        return await Home.RunAsync(publishing) is Reply.Error error
             ? new Reply.Error($"ERR outcome unknown: the command was applied, but its messages may be lost ({error.Text})")
             : reply;
     }
@@ -282,9 +286,18 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         Selected = index;
         Database = server.DatabaseOf(grant);
         var home = Account.Grants[0];
+        Home = server.DatabaseOf(home);
         Caller = new(Account.Name, grant.MayWrite, Account.Scripts, new(home.MayWrite, IsSelected: grant == home, CountReceivers));
 
-        int CountReceivers(byte[] channel) => server.Feeds.SubscriptionsOf(home.Checkpoint)?.ReceiversOf(channel).Count ?? 0;
+        int CountReceivers(byte[] channel, Keyspace keys)
+        {
+            var subscriptions = server.Feeds.SubscriptionsOf(home.Checkpoint);
+
+            // Matching can take long, and a feed holds the lock meanwhile.
+            if (subscriptions?.PatternCount > 0)
+                keys.RequirePool();
+            return subscriptions?.ReceiversOf(channel).Count ?? 0;
+        }
     }
 
     /// <summary>A read goes through the queue too if it has to see earlier writes of this connection.</summary>

@@ -11,7 +11,7 @@ internal sealed class Connection : IDisposable
     private const int SmallBufferBytes = 2 * 1024;
     private const int LargeBufferBytes = 64 * 1024;
     private const int RequestMaxBeforeLogin = 8 * 1024;
-    private const int CommandsPerClockRead = 8;
+    private const int CommandsPerClockRead = 4;
 
     /// <summary>While others wait for buffers, a connection may hold some for this long without progress.</summary>
     private static readonly TimeSpan StallTime = TimeSpan.FromSeconds(3);

@@ -9,7 +9,7 @@ namespace Checkpoint.Trials.Redis;
 /// </summary>
 public sealed class AbandonedHistory
 {
-    /// <summary>More than a batch, so that the host goes on with other connections during its commit.</summary>
+    /// <summary>More than a batch, so that some are in a commit while others wait.</summary>
     private const int Writes = 110;
 
     private readonly ConcurrentBag<string> _rewritten = [];

@@ -9,7 +9,7 @@ namespace Checkpoint.Simulation;
 /// <summary>Drives the product's <see cref="CommitQueue"/> for one checkpoint at one host, in the place of its event loop and its session.</summary>
 internal sealed class SimRedisDatabase(SimWorld world, SimHost host, IncarnationId incarnation, SimRedisChecker checker) : IQueueHost, IKeyReader
 {
-    private static readonly Caller User = new("user", MayWrite: true, Scripts: null!, new(MayPublish: false, IsSelected: true, _ => 0));
+    private static readonly Caller User = new("user", MayWrite: true, Scripts: null!, new(MayPublish: false, IsSelected: true, (_, _) => 0));
 
     private readonly SessionId _session = new(world.Random.Guid());
     private readonly Dictionary<Work, SimRedisCommand> _commands = [];
