@@ -10,7 +10,7 @@ namespace Checkpoint.Tests.Upgrades;
 [Trait("Category", "Long")]
 public sealed class PreviousReleaseTests
 {
-    private const ulong Schedules = 100;
+    private const int SchedulesPerKind = 10;
 
     [NeedsFact(History, DisplayName = "The previous release reads every message and view of the simulation at protocol 4")]
     public Task At_protocol_4() => AssertDecodesAsync(4);
@@ -27,12 +27,12 @@ public sealed class PreviousReleaseTests
         var build = await NativeRun.OfAsync(script, ["--only-build"], socket: "", TimeSpan.FromMinutes(8));
         Assert.True(build.ExitCode == 0, build.Error);
         var previous = new PreviousDecoder(Path.GetDirectoryName(build.Out.Trim())!);
-        var kinds = Enum.GetValues<ScheduleKind>();
+        var seeds = Enumerable.Range(1, SchedulesPerKind).Select(seed => (ulong)seed);
         HashSet<Type> unseen = [.. typeof(HostMessage).GetNestedTypes()];
 
-        for (var seed = 1UL; seed <= Schedules; seed++)
+        foreach (var (kind, seed) in Enum.GetValues<ScheduleKind>().SelectMany(_ => seeds, (kind, seed) => (kind, seed)))
         {
-            var profile = SimProfile.Of(kinds[(int)(seed / 4) % kinds.Length], seed) with { FirstProtocol = protocol, Upgrades = false };
+            var profile = SimProfile.Of(kind, seed) with { FirstProtocol = protocol, Upgrades = false };
             if (protocol == 4)
                 profile = profile with { RemoteClients = 0 }; // Their fences need protocol 5.
             ISchedule schedule = profile.Disks ? new DiskSchedule(seed, profile) : new SimSchedule(seed, profile);
