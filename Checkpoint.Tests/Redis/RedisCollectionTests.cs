@@ -92,6 +92,20 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     [InlineData("SET a 1; MULTI; SET b 1; DEL a; KEYS *; EXEC", "+OK; +OK; +QUEUED; +QUEUED; +QUEUED; *[+OK, :1, *[$b]]")]
     public async Task Replies(string commands, string replies) => Assert.Equal(replies, await _client.SayAsync(commands));
 
+    [Theory(DisplayName = "RANDOMKEY finds the last key after its own transaction has deleted all others")]
+    [InlineData("a")]
+    [InlineData("b")]
+    [InlineData("c")]
+    public async Task Random_key_after_deletions(string last)
+    {
+        var keys = Enumerable.Range(0, 5000).Select(number => $"k{number}").ToList();
+        await _client.CallAsync(["MSET", last, "1", .. keys.SelectMany(key => new[] { key, "1" })]);
+
+        var replies = await _client.PipelineAsync(["MULTI"], ["DEL", .. keys], ["RANDOMKEY"], ["RANDOMKEY"], ["EXEC"]);
+
+        Assert.Equal($"*[:5000, ${last}, ${last}]", $"{replies[^1]}");
+    }
+
     [Fact(DisplayName = "The error of a script names the command that is unknown")]
     public async Task Unknown_in_script() => Assert.Contains("xadd", await _client.SayAsync("EVAL redis.call('xadd') 0"));
 

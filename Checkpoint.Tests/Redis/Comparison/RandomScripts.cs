@@ -83,7 +83,7 @@ internal sealed class RandomScripts(int seed)
     /// <summary>Each E stands for an expression, and each N for a small number.</summary>
     private static readonly string[] Expressions =
     [
-        "E + E", "E - E", "E * E", "(E) / 4", "N % 7", "N % -2", "- (E)", "(E) ^ 2", "math.floor(E)", "math.ceil(E)", "math.abs(E)",
+        "E + E", "E - E", "E * E", "(E) / 4", "(N % 7)", "(N % -2)", "- (E)", "(E) ^ 2", "math.floor(E)", "math.ceil(E)", "math.abs(E)",
         "math.max(E, E)", "math.min(E, E)", "math.fmod(E, 3)", "tonumber(E)", "(E)", "tonumber((E) .. '')", "#tostring(E)",
     ];
 

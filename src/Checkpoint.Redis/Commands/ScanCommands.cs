@@ -40,8 +40,10 @@ internal static class ScanCommands
     {
         var random = call.Keys.Current.Random;
         var ids = call.Keys.List(new((uint)random.NextInt64(uint.MaxValue), null, null) { FoundMax = 1 }).Ids;
+
+        // The run may have deleted as many of the listed keys as it has used.
         if (ids.Count == 0)
-            ids = call.Keys.List(new(0, null, null) { FoundMax = 1 }).Ids;
+            ids = call.Keys.List(new(0, null, null) { FoundMax = call.Keys.Count + 1 }).Ids;
         return ids.Count == 0 ? Reply.Nil : new Reply.Bulk(ids[random.Next(ids.Count)].Bytes);
     }
 
