@@ -12,6 +12,7 @@ internal sealed partial class ReplyRules(bool isOld)
     public bool Admits(string[] command) => !isOld || command switch
     {
         ["ZRANK" or "ZREVRANK", _, _, _, ..] or ["CLIENT", "SETINFO", ..] => false,
+        ["LPOS", ..] => !command.Zip(command.Skip(1)).Contains(("RANK", "-9223372036854775808")),
         ["EVAL", var script, ..] => !script.Contains("'echo'", StringComparison.Ordinal),
         _ => true,
     };
