@@ -71,6 +71,9 @@ internal sealed class RandomScripts(int seed)
     private static readonly string[] Replacements = ["", "x", "%0", "%1", "<%2%1>", "%%", "%-", "x%", "1"];
     private static readonly string[] Positions = ["0", "1", "2", "3.7", "-1", "-3", "-99", "99", "'2'"];
 
+    /// <summary>In Redis the literal 0 is negative if its function has a -0 before it, but the string is always positive.</summary>
+    private static readonly string[] Divisors = ["'0'", .. Positions[1..]];
+
     private static readonly string[] Escapes =
         ["a", "\\n", "\\\\", "\\-", "\\.", "\\x41", "\\z ", "\\u{41}", "\\065", "\\000", "\\\"", "'", "..", "--", "[[", "10", "\\\n"];
 
@@ -81,10 +84,11 @@ internal sealed class RandomScripts(int seed)
     ];
 
     /// <summary>Each E stands for an expression, and each N for a small number.</summary>
+    /// <remarks>Adding '0' removes the sign of a zero, which would change the length of its text.</remarks>
     private static readonly string[] Expressions =
     [
         "E + E", "E - E", "E * E", "(E) / 4", "(N % 7)", "(N % -2)", "- (E)", "(E) ^ 2", "math.floor(E)", "math.ceil(E)", "math.abs(E)",
-        "math.max(E, E)", "math.min(E, E)", "math.fmod(E, 3)", "tonumber(E)", "(E)", "tonumber((E) .. '')", "#tostring(E)",
+        "math.max(E, E)", "math.min(E, E)", "math.fmod(E, 3)", "tonumber(E)", "(E)", "tonumber((E) .. '')", "#tostring(E + '0')",
     ];
 
     private static readonly string[] Results =
@@ -105,8 +109,8 @@ internal sealed class RandomScripts(int seed)
     {
         10 => ["EVAL", "return cjson.encode(cjson.decode(ARGV[1]))", "0", Several(Tokens, 6)],
         11 => ["EVAL", "return cjson.encode(cjson.decode(ARGV[1]))", "0", Document()],
-        12 => Guarded($"return cjson.encode({{{Fill("(E) / N", depth: 2)}}})"),
-        13 => Guarded($"return redis.call('echo', {Fill("(E) / N * 10 ^ (N * 3)", depth: 2)})"),
+        12 => Guarded($"return cjson.encode({{{Fill("(E) / V", depth: 2)}}})"),
+        13 => Guarded($"return redis.call('echo', {Fill("(E) / V * 10 ^ (N * 3)", depth: 2)})"),
         0 => Guarded($"return \"{Several(Escapes, 5)}\""),
         < 4 => Guarded($"return {Fill(Pick(Results), depth: 2)}"),
         _ => Guarded($"local s, p, r = unpack(ARGV) {Fill(Pick(Searches), depth: 0)}", Several(Characters, 9), Pattern(), Pick(Replacements)),
@@ -132,6 +136,7 @@ internal sealed class RandomScripts(int seed)
     private string Fill(string shape, int depth) => string.Concat(shape.Select(character => character switch
     {
         'N' => Pick(Positions),
+        'V' => Pick(Divisors),
         'E' when depth == 0 || _random.Next(3) == 0 => Pick(Numbers),
         'E' => Fill(Pick(Expressions), depth - 1),
         _ => $"{character}",
