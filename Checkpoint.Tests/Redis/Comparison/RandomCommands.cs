@@ -14,6 +14,10 @@ internal sealed class RandomCommands
         "INCRBYFLOAT fk exact", "TOUCH k|k", "RENAMENX k k", "COPY k k", "COPY k k REPLACE", "EXPIRETIME k", "PEXPIRETIME k", "PUBLISH f v",
         "MSET keyed", "MGET keys", "DEL keys", "TIME", "RANDOMKEY", "KEYS glob",
 
+        "SETBIT bk place digit", "GETBIT bk anyplace", "BITCOUNT bk|i", "BITCOUNT bk edge edge unit", "BITPOS bk digit|edge",
+        "BITPOS bk digit edge edge unit", "BITOP logic bk bk|bk", "BITOP NOT bk bk", "BITFIELD bk|step", "BITFIELD bk overflow step|step",
+        "BITFIELD_RO bk|GET width anyplace", "BITFIELD_RO bk step", "SET bk bitmap",
+
         "HSET hk f v|f n", "HSET hk pairs", "HSET hk pairs", "HMSET hk f n", "HGET hk f", "HMGET hk f|f", "HMGET hk members", "HGETALL hk",
         "HDEL hk f|f", "HDEL hk members", "HINCRBY hk f n", "HKEYS hk", "HVALS hk", "HLEN hk", "HEXISTS hk f", "HSTRLEN hk f",
         "HSETNX hk f v", "HINCRBYFLOAT fh f exact", "HRANDFIELD hk|count", "HRANDFIELD hk count WITHVALUES",
@@ -76,6 +80,26 @@ internal sealed class RandomCommands
         ],
         ["i"] = ["0", "0", "0", "1", "2", "-1", "-1", "-1", "-3", "50", "-70", "128", "999", "far"],
         ["far"] = ["2147483647", "2147483648", "-2147483649", "4294967296", "9223372036854775807", "-9223372036854775808", "x", "", "1.0"],
+
+        ["bk"] = ["b1", "b1", "b2", "b2", "k"],
+        ["bitmap"] = ["\u00ff\u00ff", "\0\0\0", "\u00ff\u00f0\0", "\0\u0001", new('\u00ff', 19), "v"],
+        ["digit"] = ["0", "1", "0", "1", "0", "1", "n"],
+        ["edge"] = ["0", "5", "7", "8", "12", "-1", "-9", "i", "i", "i"],
+        ["unit"] = ["BIT", "BIT", "bit", "BYTE", "x"],
+        ["logic"] = ["AND", "AND", "or", "XOR", "NOT", "x"],
+        ["step"] = ["GET width anyplace", "SET width slot operand", "INCRBY width slot operand", "incrby width slot n", "overflow"],
+        ["overflow"] = ["OVERFLOW SAT", "OVERFLOW sat", "OVERFLOW FAIL", "OVERFLOW FAIL", "OVERFLOW WRAP", "OVERFLOW x"],
+        ["width"] = ["u1", "i1", "u4", "i5", "u8", "i8", "i16", "u32", "u63", "i63", "i64", "i64", "nowidth"],
+        ["nowidth"] = ["u64", "i65", "i0", "u08", "I8", "u", ""],
+        ["slot"] = ["place", "place", "#0", "#1", "#3"],
+
+        // Only reads go beyond our largest value.
+        ["place"] = ["0", "0", "1", "7", "8", "13", "63", "100", "farplace"],
+        ["farplace"] = ["2047", "32768", "524288", "1100000", "4294967296", "9223372036854775807", "-1", "#-1", "#4294967296", "#", "x"],
+        ["anyplace"] = ["slot", "slot", "slot", "slot", "4294967295", "#536870911"],
+
+        // With SAT, Redis sets a signed field to its highest value for a number that is 2^63 or more below that.
+        ["operand"] = ["0", "1", "-1", "15", "127", "128", "-129", "255", "4294967296", "9223372036854775807", "-4611686018427387904"],
 
         // Redis 7.2 cuts the index of LSET to 32 bits.
         ["index"] = ["0", "1", "-1", "50", "-70", "999", "2147483647", "x"],

@@ -43,7 +43,7 @@ internal sealed record KeyCommand(string Name, int Arity, Effect Effect, Func<Ca
     public static readonly FrozenDictionary<string, KeyCommand> All = new[]
     {
         StringCommands.All, GenericCommands.All, ExpiryCommands.All, ScanCommands.All, HashCommands.All, SetCommands.All,
-        SortedSetCommands.All, SortedRangeCommands.All, CombiningCommands.All, ListCommands.All, ScriptCommands.All,
+        SortedSetCommands.All, SortedRangeCommands.All, CombiningCommands.All, ListCommands.All, ScriptCommands.All, BitCommands.All,
     }.SelectMany(group => group).ToFrozenDictionary(command => command.Name);
 
     /// <summary>By a name of any case, without making a string of it. It finds no subcommand.</summary>
