@@ -29,8 +29,8 @@ internal static class ScriptCommands
         {
             OnMissing = name => current.OnError(call[0].Keyword(), new($"ERR scripts have no {name}", ErrorKind.Refusal)),
         };
-        return call.Caller.Scripts.Interpreters.Use(
-            lua => lua.Run(script, input, arguments => Execute(call with { Arguments = arguments, IsInScript = true })));
+        var run = new ScriptRun(script, input, arguments => Execute(call with { Arguments = arguments, IsInScript = true }));
+        return run.On(call.Caller.Scripts.Interpreters);
     }
 
     public static Reply Exists(Call call) =>

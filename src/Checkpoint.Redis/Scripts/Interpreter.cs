@@ -31,6 +31,7 @@ internal sealed class Interpreter : IDisposable
     private readonly List<LuaFunction> _callbacks = [];
 
     private Func<byte[][], Reply>? _execute;
+    private Func<Reply>? _admitLargeUnpack;
     private Action<string>? _onMissing;
     private ExceptionDispatchInfo? _failure;
     private ScriptUsage _usage = new();
@@ -53,8 +54,9 @@ internal sealed class Interpreter : IDisposable
         PushCallback(() => Convert(() => _values.Push(new Reply.Bulk(new JsonEncoder(_lua, _values, _memory, spend).Encode()))));
         PushCallback(() => Convert(() => new JsonDecoder(_lua, _values, spend).Decode()));
         PushCallback(ReportMissing);
+        PushCallback(() => _admitLargeUnpack!());
         _lua.PushLightUserData(0);
-        Expect(_lua.PCall(11, 1, 0)); // The function that runs a script stays at the bottom of the stack.
+        Expect(_lua.PCall(_lua.GetTop() - 1, 1, 0)); // The function that runs a script stays at the bottom of the stack.
     }
 
     public string? SyntaxErrorOf(byte[] text)
@@ -66,10 +68,12 @@ internal sealed class Interpreter : IDisposable
     }
 
     /// <param name="execute">Runs a command of the script.</param>
+    /// <param name="admitLargeUnpack">Returns nil, or the text of the error that unpack raises.</param>
     /// <exception cref="LimitException">The interpreter cannot be used again.</exception>
-    public Reply Run(Script script, ScriptInput input, Func<byte[][], Reply> execute)
+    public Reply Run(Script script, ScriptInput input, Func<byte[][], Reply> execute, Func<Reply> admitLargeUnpack)
     {
         _execute = execute;
+        _admitLargeUnpack = admitLargeUnpack;
         _onMissing = input.OnMissing;
         _usage = input.Usage;
         Spend(0);
@@ -83,6 +87,7 @@ internal sealed class Interpreter : IDisposable
         var status = _lua.PCall(5, 1, 0);
         _memory.Refuses = false;
         _execute = null;
+        _admitLargeUnpack = null;
         _onMissing = null;
         _failure?.Throw();
 

@@ -35,4 +35,7 @@ internal sealed class ScriptUsage
     public int Keys { get; set; }
 
     public long ReplyBytes { get; set; }
+
+    /// <summary>Set by <see cref="ScriptRun"/>. It stays set, so that only one script of an EXEC gets its instructions back.</summary>
+    public bool LimitsUnpack { get; set; }
 }

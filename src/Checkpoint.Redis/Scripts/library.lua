@@ -1,6 +1,6 @@
 -- Lua 5.1's library on top of 5.4's, without files, processes, coroutines and the loading of code.
 -- No hook interrupts a C function, so those that could run for long are written in Lua or count their own work.
-local spend, make_patterns, search = ...
+local spend, make_patterns, search, admit_large_unpack = ...
 
 -- Lua 5.1 has only floats, prints them without '.0', and truncates them where it needs an integer.
 local function text(value)
@@ -126,8 +126,12 @@ function globals.tonumber(value, base)
   return float(tonumber(value)) or WORDS[value]
 end
 
+-- Redis unpacks no more values than this. ScriptRun.cs says when we do.
+local REDIS_UNPACK_MAX = 7999
+
 function globals.unpack(list, first, last)
   local values, count = slice(list, first, last)
+  if count > REDIS_UNPACK_MAX then admit_large_unpack() end
   return table.unpack(values, 1, count)
 end
 

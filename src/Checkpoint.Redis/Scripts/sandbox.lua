@@ -1,7 +1,7 @@
 -- Returns the function that runs a script. A script sees only copies of what is in `globals`, so nothing passes from one to the next.
 -- Each host_ function returns nothing once the script has exceeded a limit.
 local make_library, make_patterns, make_bit = ...
-local host_spend, host_call, host_sha1, host_search, host_encode, host_decode, host_missing, null = select(4, ...)
+local host_spend, host_call, host_sha1, host_search, host_encode, host_decode, host_missing, host_admit_unpack, null = select(4, ...)
 
 local HOOK_INTERVAL = 100
 
@@ -30,7 +30,12 @@ local function search(subject, pattern, position, caller)
   return checked_search(host_search(subject, pattern, position, caller))
 end
 
-local globals, join = make_library(spend, make_patterns, search)
+local function admit_large_unpack()
+  local problem = checked(host_admit_unpack())
+  if problem then error(problem, 0) end
+end
+
+local globals, join = make_library(spend, make_patterns, search, admit_large_unpack)
 globals.bit = make_bit()
 
 local function converted(value, problem)
