@@ -29,6 +29,13 @@ public sealed class RedisScriptTests : IDisposable
     [InlineData("local t = {('x'):rep(99)} for i = 1, 50 do t = {t, t} end pcall(cjson.encode, t)", Memory)]
     [InlineData("pcall(cjson.decode, '[' .. ('{},'):rep(3e5) .. '1]')", Memory)]
     [InlineData("local text = cjson.encode({('x'):rep(1e5)}) while true do cjson.decode(text) end", Instructions)]
+    [InlineData("local t = {} for i = 1, 9 do t[i] = t end pcall(cmsgpack.pack, t)", Instructions)]
+    [InlineData("local t = {('x'):rep(1e5)} t[2] = t t[3] = t pcall(cmsgpack.pack, t)", Memory)]
+    [InlineData(@"pcall(cmsgpack.unpack, '\221\255\255\255\255' .. ('\144'):rep(3e5))", Memory)]
+    [InlineData("local text = cmsgpack.pack(('x'):rep(1e5)) while true do cmsgpack.unpack(text) end", Instructions)]
+    [InlineData("local s = ('x'):rep(1e6) pcall(struct.pack, 'sssss', s, s, s, s, s)", Memory)]
+    [InlineData("local s, t = ('x'):rep(1e6), {} for i = 1, 9 do t[i] = struct.unpack('c999999', s) end", Memory)]
+    [InlineData("pcall(struct.size, (' '):rep(11e5))", Instructions)]
     public async Task Limits(string script, string limit)
     {
         using var client = await _cluster.ConnectAsync();

@@ -99,10 +99,15 @@ internal sealed class RandomScripts(int seed)
 
     private readonly Random _random = new(seed);
 
+    /// <summary>Lua's own errors are worded differently, so only the fact of an error is compared.</summary>
+    public static string[] Guarded(string body, params string[] arguments) =>
+        ["EVAL", $"local r = {{pcall(function() {body} end)}} return r[1] and r or 'error'", "0", .. arguments];
+
     public IEnumerable<string[]> All() =>
     [
         .. Fixed.Select(script => new[] { "EVAL", script, "1", "key", "500" }),
         .. Enumerable.Range(0, 500).Select(_ => Next()),
+        .. new RandomPacking(_random).All(),
     ];
 
     private string[] Next() => _random.Next(14) switch
@@ -115,10 +120,6 @@ internal sealed class RandomScripts(int seed)
         < 4 => Guarded($"return {Fill(Pick(Results), depth: 2)}"),
         _ => Guarded($"local s, p, r = unpack(ARGV) {Fill(Pick(Searches), depth: 0)}", Several(Characters, 9), Pattern(), Pick(Replacements)),
     };
-
-    /// <summary>Lua's own errors are worded differently, so only the fact of an error is compared.</summary>
-    private static string[] Guarded(string body, params string[] arguments) =>
-        ["EVAL", $"local r = {{pcall(function() {body} end)}} return r[1] and r or 'error'", "0", .. arguments];
 
     private string Document() => string.Concat(Pick(Documents).Select(character => character switch
     {

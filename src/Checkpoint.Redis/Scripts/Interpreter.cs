@@ -51,8 +51,7 @@ internal sealed class Interpreter : IDisposable
         PushCallback(() => Script.HashOf(_values.Arguments()![0]));
         Action<double> spend = instructions => Spend(instructions);
         PushCallback(() => PatternSearch.Run(_values.StringAt(1), _values.StringAt(2), (int)_lua.ToNumber(3), _values.StringAt(4), spend));
-        PushCallback(() => Convert(() => _values.Push(new Reply.Bulk(new JsonEncoder(_lua, _values, _memory, spend).Encode()))));
-        PushCallback(() => Convert(() => new JsonDecoder(_lua, _values, spend).Decode()));
+        PushLibraries(spend);
         PushCallback(ReportMissing);
         PushCallback(() => _admitLargeUnpack!());
         _lua.PushLightUserData(0);
@@ -134,19 +133,44 @@ internal sealed class Interpreter : IDisposable
         return Reply.Nil;
     }
 
-    /// <summary>In Lua the function returns the value that the conversion has pushed and then false, or false and the text of an error.</summary>
-    private Reply Convert(Action push)
+    /// <summary>Pushes a table that has a table of functions for each library that is written in C#.</summary>
+    private void PushLibraries(Action<double> spend)
     {
-        var arguments = _lua.GetTop();
+        _lua.NewTable();
+        Add("cjson", "encode", _ => _values.Push(new JsonEncoder(_lua, _values, _memory, spend).Encode().Span));
+        Add("cjson", "decode", _ => new JsonDecoder(_lua, _values, spend).Decode());
+        Add("cmsgpack", "pack", call => new MessagePackEncoder(call).Pack());
+        Add("cmsgpack", "unpack", call => new MessagePackDecoder(call).Unpack());
+        Add("cmsgpack", "unpack_one", call => new MessagePackDecoder(call).UnpackOne());
+        Add("cmsgpack", "unpack_limit", call => new MessagePackDecoder(call).UnpackLimit());
+        Add("struct", "pack", call => new StructEncoder(call).Pack());
+        Add("struct", "size", call => new StructEncoder(call).Size());
+        Add("struct", "unpack", call => new StructDecoder(call).Unpack());
+
+        void Add(string library, string name, Action<LibraryCall> pushResults)
+        {
+            _lua.GetSubTable(-1, library);
+            PushCallback(() => CallLibrary(new(name, _lua, _values, _memory, spend), pushResults));
+            _lua.SetField(-2, name);
+            _lua.Pop(1);
+        }
+    }
+
+    /// <summary>In Lua the function returns false and then its results, or the text of an error.</summary>
+    private Reply CallLibrary(LibraryCall call, Action<LibraryCall> pushResults)
+    {
         try
         {
-            push();
-            return Reply.Nil;
+            pushResults(call);
+            call.ReserveStack();
+            _lua.PushBoolean(false);
+            _lua.Insert(call.ArgumentCount + 1);
+            return new Reply.Several([]);
         }
-        catch (JsonException malformed)
+        catch (LibraryException malformed)
         {
-            _lua.SetTop(arguments);
-            return new Reply.Several([Reply.Nil, malformed.Message]);
+            _lua.SetTop(call.ArgumentCount);
+            return malformed.Message;
         }
     }
 

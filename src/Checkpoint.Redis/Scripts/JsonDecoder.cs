@@ -33,12 +33,12 @@ internal ref struct JsonDecoder(Lua lua, LuaValues values, Action<double> spend)
     public void Decode()
     {
         if (lua.GetTop() != 1)
-            throw new JsonException("bad argument #1 to 'decode' (expected 1 argument)");
+            throw new LibraryException("bad argument #1 to 'decode' (expected 1 argument)");
         if (lua.Type(1) is not (LuaType.String or LuaType.Number))
-            throw new JsonException($"bad argument #1 to 'decode' (string expected, got {lua.TypeName(1)})");
+            throw new LibraryException($"bad argument #1 to 'decode' (string expected, got {lua.TypeName(1)})");
         _text = values.StringAt(1);
         if (_text is [0, _, ..] or [_, 0, ..])
-            throw new JsonException("JSON parser does not support UTF-16 or UTF-32");
+            throw new LibraryException("JSON parser does not support UTF-16 or UTF-32");
         spend(_text.Length / JsonEncoder.BytesPerInstruction);
         if (_text.IndexOf((byte)0) is >= 0 and var end)
             _text = _text[..end];
@@ -63,7 +63,7 @@ internal ref struct JsonDecoder(Lua lua, LuaValues values, Action<double> spend)
     private void PushTable(int depth, bool isObject)
     {
         if (depth > JsonEncoder.DepthMax || !lua.CheckStack(4))
-            throw new JsonException($"Found too many nested data structures ({depth}) at character {_at}");
+            throw new LibraryException($"Found too many nested data structures ({depth}) at character {_at}");
         spend(1);
         lua.NewTable();
         var closing = isObject ? "T_OBJ_END" : "T_ARR_END";
@@ -204,5 +204,6 @@ internal ref struct JsonDecoder(Lua lua, LuaValues values, Action<double> spend)
             throw Unexpected(description);
     }
 
-    private readonly JsonException Unexpected(string expected) => new($"Expected {expected} but found {_token.Name} at character {_token.At + 1}");
+    private readonly LibraryException Unexpected(string expected) =>
+        new($"Expected {expected} but found {_token.Name} at character {_token.At + 1}");
 }

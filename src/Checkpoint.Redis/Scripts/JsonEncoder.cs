@@ -4,9 +4,6 @@ using KeraLua;
 
 namespace Checkpoint.Redis;
 
-/// <summary>An error of cjson, which the script can catch.</summary>
-internal sealed class JsonException(string message) : Exception(message);
-
 /// <summary>One call of cjson.encode, with the settings that Redis gives it. It uses raw access, so it runs no code of the script.</summary>
 /// <param name="spend">Counts instructions, and checks the time.</param>
 internal sealed class JsonEncoder(Lua lua, LuaValues values, LuaMemory memory, Action<double> spend)
@@ -28,7 +25,7 @@ internal sealed class JsonEncoder(Lua lua, LuaValues values, LuaMemory memory, A
     public ReadOnlyMemory<byte> Encode()
     {
         if (lua.GetTop() != 1)
-            throw new JsonException("bad argument #1 to 'encode' (expected 1 argument)");
+            throw new LibraryException("bad argument #1 to 'encode' (expected 1 argument)");
         WriteTop(depth: 1);
         spend(_text.WrittenCount / BytesPerInstruction);
         return _text.WrittenMemory;
@@ -61,7 +58,7 @@ internal sealed class JsonEncoder(Lua lua, LuaValues values, LuaMemory memory, A
     private void WriteTable(int depth)
     {
         if (depth > DepthMax || !lua.CheckStack(3))
-            throw new JsonException($"Cannot serialise, excessive nesting ({depth})");
+            throw new LibraryException($"Cannot serialise, excessive nesting ({depth})");
         spend(1);
         var length = ArrayLength();
         if (length == 0)
@@ -152,5 +149,5 @@ internal sealed class JsonEncoder(Lua lua, LuaValues values, LuaMemory memory, A
         _text.Write(bytes);
     }
 
-    private JsonException Refusal(int index, string why) => new($"Cannot serialise {lua.TypeName(index)}: {why}");
+    private LibraryException Refusal(int index, string why) => new($"Cannot serialise {lua.TypeName(index)}: {why}");
 }

@@ -1,7 +1,7 @@
 -- Returns the function that runs a script. A script sees only copies of what is in `globals`, so nothing passes from one to the next.
 -- Each host_ function returns nothing once the script has exceeded a limit.
 local make_library, make_patterns, make_bit = ...
-local host_spend, host_call, host_sha1, host_search, host_encode, host_decode, host_missing, host_admit_unpack, null = select(4, ...)
+local host_spend, host_call, host_sha1, host_search, host_libraries, host_missing, host_admit_unpack, null = select(4, ...)
 
 local HOOK_INTERVAL = 100
 
@@ -38,16 +38,20 @@ end
 local globals, join = make_library(spend, make_patterns, search, admit_large_unpack)
 globals.bit = make_bit()
 
-local function converted(value, problem)
-  if checked(problem) then error(problem, 0) end
-  return value
+local function results_of(problem, ...)
+  if problem == nil then stop() end
+  if problem then error(problem, 0) end
+  return ...
 end
 
-globals.cjson = {
-  null = null,
-  encode = function(...) return converted(host_encode(...)) end,
-  decode = function(...) return converted(host_decode(...)) end,
-}
+for library, functions in next, host_libraries do
+  globals[library] = {}
+  for name, host_function in next, functions do
+    globals[library][name] = function(...) return results_of(host_function(...)) end
+  end
+end
+
+globals.cjson.null = null
 
 local function text_reply(field, text)
   return type(text) == 'string' and { [field] = text } or { err = 'ERR wrong number or type of arguments' }
@@ -81,7 +85,7 @@ globals.redis = {
 -- Redis has these too. The operator is told of a script that looks for one, because its client may swallow the error.
 local MISSING = {}
 for name in string.gmatch([[
-  cmsgpack struct coroutine loadstring load collectgarbage gcinfo os
+  coroutine loadstring load collectgarbage gcinfo os
   redis.setresp redis.set_repl redis.acl_check_cmd redis.breakpoint redis.debug
   cjson.new cjson.encode_sparse_array cjson.encode_max_depth cjson.decode_max_depth cjson.encode_number_precision
   cjson.encode_keep_buffer cjson.encode_invalid_numbers cjson.decode_invalid_numbers
