@@ -44,7 +44,11 @@ public sealed class RedisOutcomeTests : IDisposable
     public async Task Abandoned_in_queue()
     {
         using var other = await _cluster.ConnectAsync();
-        var release = await _cluster.HoldCommitAsync(other, "SET other 1; SET n 0");
+        using var another = await _cluster.ConnectAsync();
+
+        // While two commits are in flight, no further command runs.
+        var first = await _cluster.HoldCommitAsync(other, "SET other 1");
+        var second = await _cluster.HoldCommitAsync(another, "SET n 0");
         using (var impatient = await _cluster.ConnectAsync())
         {
             await _cluster.SendUnansweredAsync(impatient, "INCR n; EVAL return(redis.call('incr','n')) 0; MULTI; INCR n; EXEC; FLUSHDB");
@@ -54,10 +58,12 @@ public sealed class RedisOutcomeTests : IDisposable
         using var patient = await _cluster.ConnectAsync();
         await _cluster.SendUnansweredAsync(patient, "INCR n");
         await _cluster.AdvanceAsync(Long);
-        release.SetResult();
+        first.SetResult();
+        second.SetResult();
 
         Assert.Equal("+PONG; :1", await patient.ReadAsync(2));
-        await OnlyConnectionsAsync(patient, 2);
+        Assert.Equal("+OK", await other.ReadAsync(1));
+        await OnlyConnectionsAsync(patient, 3);
         Assert.Equal("*[$1, $1]", await patient.SayAsync("MGET n other"));
     }
 

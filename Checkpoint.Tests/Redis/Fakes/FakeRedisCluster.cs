@@ -103,13 +103,14 @@ internal sealed class FakeRedisCluster : IDisposable
     });
 
     /// <summary>Holds the first host's commits from now on, and ends when it has begun one for this command.</summary>
+    /// <param name="command">Only one, because a connection that runs on the thread pool may split a pipeline among commits.</param>
     /// <returns>What releases them.</returns>
-    public async Task<TaskCompletionSource> HoldCommitAsync(RespClient client, string commands)
+    public async Task<TaskCompletionSource> HoldCommitAsync(RespClient client, string command)
     {
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var before = Hosts[0].Commits.Count;
         Hosts[0].CommitDelay = release.Task;
-        await client.SendAsync(string.Concat(commands.Split("; ").Select(command => $"{command}\r\n")));
+        await client.SendAsync($"{command}\r\n");
         await Eventually.TrueAsync("the commit begins", () => Task.FromResult(Hosts[0].Commits.Count > before));
         return release;
     }
