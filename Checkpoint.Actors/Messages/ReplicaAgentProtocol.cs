@@ -52,16 +52,18 @@ public static class ReplicaAgentProtocol
         int ICommand.Protocol => Op switch
         {
             ContentOp.Transaction { Count: > ContentOp.Transaction.CountMax } => ProtocolFor.LargeTransactions,
-            ContentOp.Transaction all when all.Messages.Count > 0 || all.Changes.Any(IsOfProtocol6) => ProtocolFor.Collections,
-            ContentOp.Transaction => ProtocolFor.Transactions,
+            ContentOp.Transaction all => all.Changes.Aggregate(
+                all.Messages.Count > 0 ? ProtocolFor.Collections : ProtocolFor.Transactions,
+                static (protocol, change) => Math.Max(protocol, ProtocolOf(change))),
             _ => HostProtocol.Oldest,
         };
 
-        private static bool IsOfProtocol6(ContentOp change) => change switch
+        private static int ProtocolOf(ContentOp change) => change switch
         {
-            ContentOp.CreateSection create => RedisKeys.NeedsProtocol6(create.Tag.Type),
-            ContentOp.Set set => RedisKeys.NeedsProtocol6(set.Tag.Type),
-            _ => change is ContentOp.Patch,
+            ContentOp.CreateSection create => RedisKeys.ProtocolOf(create.Tag.Type),
+            ContentOp.Set set => RedisKeys.ProtocolOf(set.Tag.Type),
+            ContentOp.Patch => ProtocolFor.Collections,
+            _ => ProtocolFor.Transactions,
         };
     }
 

@@ -9,6 +9,6 @@ public sealed class RedisClients
 
     public Func<SessionProtocol.RedisRefusals> Refusals { get; set; } = () => new([]);
 
-    /// <summary>See <see cref="PeerMessage.CloseUnused"/>.</summary>
-    public Action<CheckpointName> CloseUnused { get; set; } = _ => { };
+    /// <summary>Takes the messages that are meant for the server.</summary>
+    public Action<PeerMessage> Receive { get; set; } = _ => { };
 }

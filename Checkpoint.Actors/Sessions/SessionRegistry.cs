@@ -64,7 +64,9 @@ public sealed class SessionRegistry : ReceiveActor
         Receive<PeerMessage.DrainIfSafe>(_ => CheckDrain());
         Receive<PeerMessage.Query>(_ => Sender.Tell(Report(_missing.Rows, [.. _missing.Forgotten]) with { IsLeaving = IsLeaving }));
         Receive<PeerMessage.MissingReport>(OnMissingNews);
-        Receive<PeerMessage.CloseUnused>(close => _node.Redis.CloseUnused(close.Name));
+        Receive<PeerMessage>(
+            message => message is PeerMessage.CloseUnused or PeerMessage.Subscribers or PeerMessage.SubscribersConfirmed or PeerMessage.TurnWanted,
+            message => _node.Redis.Receive(message));
         Receive<DrainChecked>(OnDrainChecked);
         Receive<Forget>(forget => ForgetEverywhere(forget.Host));
         Receive<NodeProtocol.DrainNode>(OnDrain);
@@ -75,6 +77,8 @@ public sealed class SessionRegistry : ReceiveActor
     private bool IsLeaving => _drainChecks > 0 || _leavesForGood || _closedBecause is not null || CoordinatedShutdown.Get(Context.System).ShutdownReason is not null;
 
     public static Props Props(NodeServices node, SessionSettings settings) => Akka.Actor.Props.Create(() => new SessionRegistry(node, settings));
+
+    public static ActorPath PathAt(Address host) => MemberHost.RegistryPath(host);
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(cause =>
     {

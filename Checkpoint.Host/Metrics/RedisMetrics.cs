@@ -27,6 +27,8 @@ internal static class RedisMetrics
             server => server.Tls?.Current.Expires.ToUnixTimeSeconds() ?? 0),
         OfUsers("checkpoint_redis_user_connections", "", "Open connections of a Redis user.", user => user.Connections),
         OfUsers("checkpoint_redis_user_buffered_bytes", "By", "A user's unfinished requests and unread replies.", user => user.BufferedBytes),
+        new("checkpoint_redis_user_blocked_clients", Gauge, "", "Connections of a Redis user that wait in a blocking command.",
+            reading => reading.Redis?.BlockedClients().Select(user => new Sample(user.Value, "", UserLabel(user.Key))) ?? []),
         new("checkpoint_redis_command_seconds", Histogram, "s", "From the arrival of a Redis command to its reply, by user.",
             reading => reading.Counters?.RedisCommands.SelectMany(user => HostMetrics.OfSpread(user.Value.Read(), UserLabel(user.Key))) ?? []),
         new("checkpoint_redis_refusals_total", Counter, "", "Errors that Redis would not have given, by user and command.",

@@ -2,10 +2,14 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Akka.Actor;
+using Akka.Cluster;
 using Akka.Event;
 using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Dispatch;
 using Checkpoint.Actors.Node;
+using Checkpoint.Actors.Sessions;
+using Checkpoint.Actors.Views;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Protocol;
 using Checkpoint.Redis;
@@ -36,6 +40,23 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
     public TimeSpan FailoverWithoutLease => node.Services.Machine!.StartedView is { Hosts.Length: > 2 }
         ? TimeSpan.Zero
         : AisTime.ToTimeSpan(configuration.Node.Machine.Detection);
+
+    public HostId Self => node.Services.Self;
+
+    public int OtherHosts => Others().Count;
+
+    public IReadOnlyList<HostId> Peers()
+    {
+        var others = Others();
+        var withoutRedis = _hellos.Learn(node, others).Where(hello => hello.RedisEndpoint is null).Select(hello => hello.Sender);
+        return [.. others.Except(withoutRedis)];
+    }
+
+    public void Send(HostId peer, PeerMessage message)
+    {
+        var address = HostIds.AddressOf(peer, Cluster.Get(node.System).SelfAddress);
+        node.System.ActorSelection(SessionRegistry.PathAt(address)).Tell(message, ActorRefs.NoSender);
+    }
 
     public IReadOnlyList<DnsEndPoint>? Endpoints()
     {
@@ -84,6 +105,8 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
         if (_warnings.Take(message) is { } line)
             _log.Warning("{0}", line);
     }
+
+    private List<HostId> Others() => [.. node.Services.Machine!.LastStartedView?.Hosts.Where(host => host != Self) ?? []];
 
     /// <returns>Null if it has none, or one on the loopback of what may be another machine.</returns>
     private static DnsEndPoint? EndpointOf(HostHello? hello) =>

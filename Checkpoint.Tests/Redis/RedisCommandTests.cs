@@ -26,7 +26,7 @@ public sealed class RedisCommandTests : IAsyncLifetime
     [Theory(DisplayName = "A pipeline is answered in order")]
     [InlineData("GET a; SET a 1; GET a; INCR a; PING; MGET a b; DEL a; DBSIZE", "$(nil); +OK; $1; :2; +PONG; *[$2, $(nil)]; :1; :0")]
     [InlineData("SET a 1; SELECT 1; GET a; SELECT 2; SELECT 0; GET a", "+OK; +OK; $(nil); -ERR DB index is out of range; +OK; $1")]
-    [InlineData("BLPOP l x\r\n+OK", "-ERR unknown command 'BLPOP', with args beginning with: 'l' 'x  +OK' ")]
+    [InlineData("PFADD l x\r\n+OK", "-ERR unknown command 'PFADD', with args beginning with: 'l' 'x  +OK' ")]
     [InlineData("SET a 1; MSET b 1  2; SET c 1; EXISTS a b c",
         "+OK; -ERR a key must have 1 to 65535 bytes, and this one has 0; nothing was applied; +OK; :2")]
     [InlineData("MULTI; SET a 1; SELECT 1; EXEC; GET a", "+OK; +QUEUED; -ERR Command not allowed inside a transaction; "

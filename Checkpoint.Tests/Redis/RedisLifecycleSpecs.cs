@@ -13,14 +13,14 @@ public sealed class RedisLifecycleSpecs
     public async Task Restore_and_import()
     {
         const string Facts = "TYPE h; HGETALL h; TYPE lock; EXPIRE lock 9 NX; CHECKPOINT.FENCE h; CHECKPOINT.FENCE lock; "
-            + "HGETALL paged; SMEMBERS set; ZRANGE sorted 0 -1 WITHSCORES; LRANGE list 0 -1";
+            + "HGETALL paged; SMEMBERS set; ZRANGE sorted 0 -1 WITHSCORES; LRANGE list 0 -1; XRANGE stream - +";
         await using var cluster = new RedisCluster(1);
         cluster.Hosts.Settings.Add("checkpoint.store.level=fsync");
         var (live, stored) = (Path.Combine(cluster.Hosts.Directory, "live"), Path.Combine(cluster.Hosts.Directory, "stored"));
         var host = await cluster.StartAsync(0);
         await SayAsync($"HSET h f {new string('v', 40_000)}; SET lock a EX 3600");
         foreach (var numbers in Enumerable.Range(0, 4000).Chunk(100).Select(chunk => string.Join(' ', chunk)))
-            await SayAsync($"HSET paged {numbers}; SADD set {numbers}; ZADD sorted {numbers}; LPUSH list {numbers}; PUBLISH news {numbers.Length}");
+            await SayAsync($"HSET paged {numbers}; SADD set {numbers}; ZADD sorted {numbers}; LPUSH list {numbers}; XADD stream * {numbers}; PUBLISH news 1");
         var (facts, highest) = (await SayAsync(Facts), await NewNumberAsync());
         await cluster.RunAsync("export", live);
 

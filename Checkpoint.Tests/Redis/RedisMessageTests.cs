@@ -36,7 +36,7 @@ public sealed class RedisMessageTests : IAsyncLifetime
         Assert.Equal(["1", "2", "3", "4"], await PayloadsAsync(4));
     }
 
-    [Fact(DisplayName = "A pattern gets its messages, and the counts are those of the asking host")]
+    [Fact(DisplayName = "A pattern gets its messages, and counts as a receiver")]
     public async Task Patterns()
     {
         using var neighbor = await _cluster.ConnectAsync(1);

@@ -10,7 +10,8 @@ public sealed class RedisMigrationSpecs
     [NeedsFact("redis-server", DisplayName = "migrate copies every type with its expiration and names what it leaves out; show and dump display them")]
     public async Task Migrate()
     {
-        const string Reads = "GET text; HGETALL hash; SMEMBERS set; ZRANGE sorted 0 -1 WITHSCORES; LRANGE list 0 -1; TTL text; ZRANK large 2999";
+        const string Reads = "GET text; HGETALL hash; SMEMBERS set; ZRANGE sorted 0 -1 WITHSCORES; LRANGE list 0 -1; TTL text; ZRANK large 2999; "
+            + "XRANGE events - +; XRANGE log - +; TYPE emptied; XADD emptied 5 a b";
         await using var cluster = new RedisCluster(1);
         await cluster.StartAsync(0);
         await using var redis = await RedisServers.StartAsync("redis-server", Path.Combine(cluster.Hosts.Directory, "r"), default);
@@ -19,7 +20,8 @@ public sealed class RedisMigrationSpecs
         await theirs.SayAsync($"ZADD large {string.Join(' ', Enumerable.Range(0, 3000))}");
         await theirs.SayAsync(
             "SELECT 3; SET other 1; SELECT 0; SET text \u00ff; HSET hash f v; SADD set \u001b; ZADD sorted 1.5 m; RPUSH list a b; EXPIRE list 5000; "
-            + "XADD jobs * a b; ACL SETUSER copier on >p@ss +@all -@write ~*");
+            + "XADD jobs * a b; XGROUP CREATE jobs workers 0; XADD events 1-2 a b c d; XADD emptied MAXLEN 0 5 a b; ACL SETUSER copier on >p@ss +@all -@write ~*");
+        await theirs.PipelineAsync([.. Enumerable.Repeat<string[]>(["XADD", "log", "*", "line", new('x', 500)], 2000)]);
         await theirs.SayAsync("CONFIG SET requirepass closed");
 
         var wrong = await MigrateAsync("copier:wrong");
@@ -29,7 +31,7 @@ public sealed class RedisMigrationSpecs
         Assert.Contains("the login has failed: WRONGPASS", wrong.Error);
         var copied = (await theirs.CallAsync("DBSIZE")).Number - 1;
         Assert.Matches($"^zero: {copied} keys copied, .*; 1 not copied\n$", run.Out);
-        Assert.Matches("not copied: jobs: the type stream is not supported\n.*keys in database 3", run.Error);
+        Assert.Matches("not copied: jobs: the stream has consumer groups, which are not supported\n.*keys in database 3", run.Error);
         Assert.Equal(1, run.ExitCode);
         Assert.Equal(await theirs.SayAsync(Reads), await ours.SayAsync(Reads));
         Assert.InRange((await ours.CallAsync("TTL", "list")).Number, 4000, 5000);
@@ -40,7 +42,7 @@ public sealed class RedisMigrationSpecs
 
         Assert.Matches("\nlarge .* zset\n", await cluster.RunAsync("show", "zero", "--sections"));
         Assert.Matches(
-            @"(?s)section hash [^\n]* hash\n  f\tv\n.*section list [^\n]* list\n  a\n  b\n.* set\n  \\x1b\n.* zset\n  m\t1.5\n",
+            @"(?s)section events [^\n]* stream\n  1-2\ta\tb\n  1-2\tc\td\n.*section hash [^\n]* hash\n  f\tv\n.*section list [^\n]* list\n  a\n  b\n.* set\n  \\x1b\n.* zset\n  m\t1.5\n",
             await cluster.RunAsync("dump", "zero"));
         Assert.Matches("\"type\": \"zset\",\\s*\"elements\": \\[\\s*{\\s*\"member\": \"m\"", await cluster.RunAsync("dump", "zero", "--json"));
 

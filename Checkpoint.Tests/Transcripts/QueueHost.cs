@@ -26,6 +26,11 @@ internal sealed class QueueHost : TimeProvider, IQueueHost, IKeyReader
     /// <summary>Sections with an uncommitted update of another host, which only a lookup can read.</summary>
     public HashSet<SectionId> Pending { get; } = [];
 
+    public bool IsTracked { get; set; } = true;
+
+    /// <summary>Those that the queue has yet to hear of.</summary>
+    public Queue<IReadOnlyList<SectionChange>> Updates { get; } = [];
+
     public IKeyReader? Reader => IsOpen ? this : null;
 
     public long Room => Limit - _table.FootprintBytes ?? long.MaxValue;
@@ -61,8 +66,9 @@ internal sealed class QueueHost : TimeProvider, IQueueHost, IKeyReader
     public AisStatus Apply(ContentOp op)
     {
         var verdict = _table.Check(op, new(_table), () => throw new NotSupportedException("No id is generated here."));
-        if (verdict.Concrete is { } concrete)
-            _table.Apply(concrete, _table.Sequence + 1, Now);
+        var changes = verdict.Concrete is { } concrete ? _table.Apply(concrete, _table.Sequence + 1, Now) : [];
+        if (IsTracked)
+            Updates.Enqueue(changes);
         return verdict.Result.Status;
     }
 }

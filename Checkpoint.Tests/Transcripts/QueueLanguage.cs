@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Checkpoint.Actors.Content;
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 using Checkpoint.Redis;
 
 namespace Checkpoint.Tests.Transcripts;
@@ -16,6 +16,9 @@ namespace Checkpoint.Tests.Transcripts;
 ///   other writes k 5          another host commits that      other holds k                 it has an uncommitted update of k
 ///   a closes                  wait 300                       limit 500                     bytes of memory
 ///   lease lost      lease back      cut off      checkpoint closed      reads take 1
+///   other runs RPUSH q x      another host commits that      other asks q 3                its waiter has lost three elements of q
+///   apply 1                   that commit, whose answer is still on its way
+///   tracking lost             updates are not told           tracking back                 the queue hears of the gap
 /// </code>
 /// </summary>
 internal sealed class QueueLanguage : ITranscriptLanguage
@@ -27,6 +30,7 @@ internal sealed class QueueLanguage : ITranscriptLanguage
     private readonly HashSet<string> _closed = [];
     private readonly List<QueueEffect> _requests = [];
     private readonly List<string> _said = [];
+    private readonly Dictionary<string, Work> _blocked = [];
 
     private CommitQueue Queue => field ??= new(_host, TimeSpan.FromSeconds(3));
 
@@ -61,12 +65,19 @@ internal sealed class QueueLanguage : ITranscriptLanguage
         Reply.Error error => error.Text,
         Reply.Number number => $"{number.Value}",
         Reply.Bulk bulk => TextOf(bulk.Bytes),
+        Reply.List list => $"[{string.Join(' ', list.Items.Select(TextOf))}]",
+        Reply.Several => "no reply",
         _ => "nil",
     };
 
     private static string TextOf(ContentOp.Transaction transaction)
     {
-        var changes = transaction.Changes.Select(SectionOps.ContentOf).Select(content => content is null ? "a deletion" : $"{content.Id}={TextOf(content.Data)}");
+        var changes = transaction.Changes.Select(change => change switch
+        {
+            ContentOp.Set { Tag.Type: (byte)KeyType.Text } text => $"{text.Id}={TextOf(text.Data)}",
+            ContentOp.Set set => $"{set.Id} of length {CollectionValue.Open(set.Tag.Type, set.Data).Count}",
+            _ => "a deletion",
+        });
         var conditions = transaction.Conditions.Count == 0 ? "" : $" if unchanged {string.Join(' ', transaction.Conditions.Select(one => one.Id))}";
         return $"{Shorten([.. changes.DefaultIfEmpty("nothing")])}{conditions}{(transaction.AsksPriority ? ", with priority" : "")}";
     }
@@ -86,14 +97,30 @@ internal sealed class QueueLanguage : ITranscriptLanguage
                 Queue.Add(new(_ => Reply.Ok, SourceOf(connection), _host.Now, finished: null) { AwaitsCommits = true });
                 break;
             case [var connection, "closes"]:
-                _closed.Add(connection);
+                Close(connection);
                 break;
             case ["answer", var number, .. var status]:
                 Step(AnswerTo(_requests[Number(number) - 1], status is [var name] ? Enum.Parse<AisStatus>(name) : null));
                 break;
+            case ["apply", var number]:
+                _host.Apply(((QueueEffect.Commit)_requests[Number(number) - 1]).Transaction);
+                break;
             case ["other", "writes", var key, var value]:
                 _host.Pending.Remove(key);
                 _host.Apply(new ContentOp.Set(key, BytesOf(value), AisTime.End));
+                break;
+            case ["other", "runs", .. var command]:
+                RunElsewhere(command);
+                break;
+            case ["other", "asks", var key, var losses]:
+                Step(new QueueInput.TurnAsked(key, Number(losses)));
+                break;
+            case ["tracking", "lost"]:
+                _host.IsTracked = false;
+                break;
+            case ["tracking", "back"]:
+                _host.IsTracked = true;
+                Step(new QueueInput.Gap());
                 break;
             case ["other", "holds", var key]:
                 _host.Pending.Add(key);
@@ -141,12 +168,39 @@ internal sealed class QueueLanguage : ITranscriptLanguage
         {
             var isRepeated = words[1] == "times";
             for (var count = isRepeated ? Number(words[0]) : 1; count > 0; count--)
-                Queue.Add(new(BodyOf(isRepeated ? words[2..] : words), source, _host.Now, finished: null));
+                Add(connection, isRepeated ? words[2..] : words);
         }
+    }
+
+    private void Add(string connection, string[] words)
+    {
+        var blocking = KeyCommand.Find(BytesOf(words[0]))!.BlockingOf?.Invoke(Array.ConvertAll(words, BytesOf));
+        var work = new Work(BodyOf(words), SourceOf(connection), _host.Now, finished: null) { Blocking = blocking };
+        if (blocking is not null)
+            _blocked[connection] = work;
+        Queue.Add(work);
+    }
+
+    private void Close(string connection)
+    {
+        _closed.Add(connection);
+        if (_blocked.GetValueOrDefault(connection) is not { } work)
+            return;
+        work.Source.Abandon();
+        Step(new QueueInput.Closed(work));
+    }
+
+    private void RunElsewhere(string[] command)
+    {
+        var batch = new Batch([new(BodyOf(command), SourceOf("other"), _host.Now, finished: null)]) { Reader = _host };
+        batch.Run(_host.Now, isOnLoop: false);
+        _host.Apply(batch.Transaction!);
     }
 
     private void Proceed()
     {
+        while (_host.Updates.Count > 0)
+            Step(new QueueInput.Changed(_host.Updates.Dequeue()));
         for (var steps = 0; Queue.DueAt <= _host.Now; steps++)
         {
             if (steps == 1000)
@@ -165,6 +219,10 @@ internal sealed class QueueLanguage : ITranscriptLanguage
             {
                 foreach (var replies in finish.Works.GroupBy(work => work.Source, work => TextOf(work.Finish())))
                     _said.Add($"{_connections.Single(pair => pair.Value == replies.Key).Key}: {Shorten([.. replies])}");
+            }
+            else if (effect is QueueEffect.AskTurn ask)
+            {
+                _said.Add($"ask for a turn at {ask.Key} after {ask.Losses} losses");
             }
             else if (effect is not QueueEffect.Count)
             {

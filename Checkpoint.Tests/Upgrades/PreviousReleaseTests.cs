@@ -48,6 +48,7 @@ public sealed class PreviousReleaseTests
 
         if (protocol < ProtocolFor.GossipEvictions)
             Assert.True(unseen.Remove(typeof(HostMessage.GossipVerdict)), "a verdict of gossip was sent before protocol 6");
+        Assert.True(unseen.Remove(typeof(HostMessage.AwaitsCommit)), "a commit was asked for before protocol 7");
 
         // Letters and the membership log bypass the state machine, and few schedules need a fetch.
         unseen.ExceptWith([typeof(HostMessage.MemberOffer), typeof(HostMessage.MemberReport)]);

@@ -127,6 +127,9 @@ public sealed partial class HostMachine
             case HostMessage.Ack ack:
                 _replicas.Find(ack.Incarnation)?.Orderer?.OnAck(from, ack);
                 break;
+            case HostMessage.AwaitsCommit awaits:
+                _replicas.Find(awaits.Incarnation)?.Orderer?.OnCommitAwaited(from, awaits.Sequence);
+                break;
             case HostMessage.Change change:
                 _executor.OnChange(from, change);
                 break;

@@ -44,6 +44,9 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     /// <summary>Null during a view change. Takes no lock.</summary>
     public View? StartedView => _started;
 
+    /// <summary>During a view change, the view before it. Takes no lock.</summary>
+    public View? LastStartedView { get; private set; }
+
     /// <summary>The memory of this host's content, as of a recent step.</summary>
     public long ContentBytes => machine.Replicas.ContentBytes;
 
@@ -68,6 +71,7 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
             Volatile.Write(ref _steppedAt, now);
             machine.Step(input, now, AisTime.Now(clock), outputs);
             _started = machine.StartedView;
+            LastStartedView = _started ?? LastStartedView;
             Volatile.Write(ref _leaseUntil, machine.LeaseUntil);
             _isWhole = true;
         }

@@ -161,6 +161,16 @@ internal sealed class Orderer
         if (_markDueAt == long.MaxValue)
             _markDueAt = _context.Now + _context.Options.MarkDelay;
         _replicas.Busy.Add(_replica);
+        foreach (var peer in Peers)
+            SendAwaitedCommit(peer);
+    }
+
+    public void OnCommitAwaited(HostId from, long sequence)
+    {
+        if (PeerOf(from) is not { } peer)
+            return;
+        peer.AwaitedCommit = Math.Max(peer.AwaitedCommit, sequence);
+        SendAwaitedCommit(peer);
     }
 
     public void OnAck(HostId from, HostMessage.Ack ack)
@@ -324,6 +334,12 @@ internal sealed class Orderer
 
     /// <summary>Makes the host say how far it is, and whether it has the content.</summary>
     public void SendMark(OrdererPeer peer) => Send(peer, []);
+
+    private void SendAwaitedCommit(OrdererPeer peer)
+    {
+        if (peer.MarkSent < Math.Min(peer.AwaitedCommit, _replica.Mark) && IsCurrent)
+            SendMark(peer);
+    }
 
     private OrdererPeer? PeerOf(HostId host)
     {

@@ -21,6 +21,9 @@ internal sealed class OrdererPeer(HostId host, bool isFull, long acked)
 
     public long MarkSent { get; set; }
 
+    /// <summary>Up to this sequence, it hears of each commit at once.</summary>
+    public long AwaitedCommit { get; set; }
+
     /// <summary>It has applied everything up to here.</summary>
     public long MarkAcked { get; set; }
 

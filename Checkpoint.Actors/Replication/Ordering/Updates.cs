@@ -39,6 +39,8 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
         if (replica.Fill is { } fill)
             fill.Mark = Math.Max(fill.Mark, append.Mark);
         replicas.Advance(replica, append.Mark);
+        if (replica.IsTracked && append.Entries.Any(AwaitedCommits.MayWakeClient))
+            AwaitedCommits.Ask(context, keeper.Current!, replica, replica.Log.End);
         context.Send(from, new HostMessage.Ack(
             append.View, append.Incarnation, append.Tenure, replica.Log.End, Math.Min(replica.Mark, replica.Log.End), hasGap, replica.IsSetAside));
     }

@@ -173,6 +173,8 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         replica.WaitingReads.Add(query);
         _waiting.Add(replica);
         replica.Orderer?.SendGathered();
+        if (query.Body is QueryBody.Lookup)
+            AwaitedCommits.Ask(context, keeper.Current!, replica, query.WaitFor);
     }
 
     public void Serve(QueryRequest query)

@@ -57,6 +57,7 @@ internal static class HostMessageSamples
     private static IEnumerable<(string, HostMessage)> Updates() =>
     [
         ("append-mark", new Append(7, One, 3, 12, [])),
+        ("v7-awaits-commit", new AwaitsCommit(7, One, 13)),
         ("ack", new Ack(7, One, 3, 13, 12, true, true)),
         ("fetch", new Fetch(7, One, 4)),
         ("fetched", new Fetched(7, One, [new LogEntry(4, 6, 50, new LogBody.Unlinked())])),

@@ -27,6 +27,13 @@ public sealed class PeerMessageTests
         (new MemberFacts(A, true, "n", "", 3), Hello(true, "n", new("address", ""), new("boot-time", "3")), 9, "01010000006E000000000300000000000000"),
         (new Yielding(A, "n", "r"), Hello(true, "n", new HostLimit("gives way to", "r")), 10, "010000006E0100000072"),
         (new CloseUnused(A, new("c")), null, 11, "010063"),
+        (
+            new Subscribers(A, B, 2, true, [new(new("c"), "\u00ff", IsPattern: true, 3)]),
+            null,
+            12,
+            "03000000623A32F8FFFFFFFFFFFFFF0200000000000000010100000001006301000000FF0103000000"),
+        (new SubscribersConfirmed(A, B, 2), null, 13, "03000000623A32F8FFFFFFFFFFFFFF0200000000000000"),
+        (new TurnWanted(A, new("c"), new("k"), 3), null, 14, "01006301006B03000000"),
     ];
 
     [Fact(DisplayName = "Every kind of message has a sample")]
@@ -84,8 +91,10 @@ public sealed class PeerMessageTests
     {
         var read = PeerMessageCodec.Decode(bytes);
         Assert.IsType(expected.GetType(), read);
-        if (expected is CloseUnused)
+        if (expected is CloseUnused or TurnWanted)
             Assert.Equal(expected, read); // Equivalent cannot read the span of a name.
+        else if (read is Subscribers subscribers)
+            Assert.Equal(bytes, PeerMessageCodec.Encode(subscribers, HostProtocol.Version));
         else
             Assert.Equivalent(expected, read, strict: true);
     }

@@ -38,6 +38,14 @@ internal sealed class RandomCommands
         "LPUSH lk f|f", "RPUSH lk v|f", "RPUSH lk members", "LPUSH lk members", "LPUSHX lk f", "RPUSHX lk f|f", "LPOP lk|i", "RPOP lk|i",
         "LMOVE lk lk e e", "RPOPLPUSH lk lk", "LSET lk index v", "LINSERT lk w f f", "LREM lk i f", "LTRIM lk i i", "LLEN lk", "LINDEX lk i",
         "LRANGE lk i i", "LPOS lk f|j",
+
+        "SINTERCARD sets|most", "ZINTERCARD sources|most", "LMPOP lists e|some", "ZMPOP sorteds end|some", "BLPOP lk lk wait", "BRPOP lk wait",
+        "BLMOVE lk lk e e wait", "BRPOPLPUSH lk lk wait", "BLMPOP wait lists e|some", "BZPOPMIN zk zk wait", "BZPOPMAX zk wait",
+        "BZMPOP wait sorteds end|some",
+
+        "XADD xk newid f v|f n", "XADD xk newid pairs", "XADD xk trim newid f v", "XADD xk trim trim newid f v", "XTRIM xk trim|trim",
+        "XTRIM log about", "XDEL xk id|id", "XLEN xk", "XRANGE xk from to|some", "XREVRANGE xk to from|some", "XREAD STREAMS xk after",
+        "XREAD reading STREAMS xk xk after after", "XREAD reading reading STREAMS xk after",
     ];
 
     private static readonly string[] OutsideTransactions =
@@ -48,18 +56,27 @@ internal sealed class RandomCommands
         "CLIENT LIST", "CLIENT KILL ID 999999999", "CLIENT NOSUCH", "CONFIG", "CONFIG GET timeout", "CONFIG SET notify-keyspace-events Ex",
         "HELLO version", "SCRIPT EXISTS f", "SCRIPT LOAD RETURN=1", "SCRIPT FLUSH|y", "PUBSUB NUMSUB|f", "PUBSUB CHANNELS|glob",
         "PUBSUB NUMPAT", "INFO", "ROLE", "COMMAND", "COMMAND COUNT", "COMMAND INFO GET", "SLOWLOG GET", "SLOWLOG LEN", "SLOWLOG RESET",
-        "LATENCY LATEST",
+        "LATENCY LATEST", "READONLY", "READWRITE", "WAIT 0 pause", "WAIT x 0",
     ];
 
     /// <summary>Redis also aborts a transaction after some commands that have changed nothing, so these always change their key.</summary>
     private static readonly string[] AfterWatch = ["GET k", "SET k v", "DEL k", "RPUSH lk f", "HSET hk f v", "EXPIRE k 1000000"];
+
+    /// <summary>Commands that wait for the keys w1 and w2, each with a write that ends its wait.</summary>
+    private static readonly (string Wait, string Write)[] Waits =
+    [
+        ("BLPOP w1 w2 0", "RPUSH w2 members"), ("BRPOP w2 w1 500", "LPUSH w2 v|f"), ("BLMOVE w1 lk LEFT RIGHT 0", "RPUSH w1 f|f"),
+        ("BRPOPLPUSH w1 w1 0", "RPUSH w1 members"), ("BLMPOP 0 2 w1 w2 RIGHT COUNT 130", "RPUSH w2 members"),
+        ("BZPOPMIN w1 w2 0", "ZADD w1 scored"), ("BZPOPMAX w1 w2 0", "ZADD w2 scored"), ("BZMPOP 0 1 w1 MAX COUNT 3", "ZADD w1 scored"),
+        ("XREAD BLOCK 0 STREAMS w1 w2 $ $", "XADD w2 rising pairs"), ("XREAD COUNT 1 BLOCK 0 STREAMS w1 0", "XADD w1 rising f v"),
+    ];
 
     private static readonly string[] Subscriptions =
         ["SUBSCRIBE channel|channel", "PSUBSCRIBE glob|glob", "UNSUBSCRIBE channel|channel", "PUNSUBSCRIBE glob|glob", "PING|name"];
 
     private static readonly Dictionary<string, string[]> Words = new()
     {
-        ["k"] = ["tk", "tk", "tk", "tk", "hk", "sk", "zk", "lk"],
+        ["k"] = ["tk", "tk", "tk", "tk", "hk", "sk", "zk", "lk", "xk"],
         ["tk"] = ["k1", "k2", "k3", "k*", "\0\u00ff\r\n", new('k', 1100)],
         ["hk"] = ["h1", "h1", "h1", "h2", "h2", "h2", "k"],
         ["sk"] = ["s1", "s1", "s1", "s2", "s2", "s2", "s3", "k"],
@@ -69,6 +86,33 @@ internal sealed class RandomCommands
         ["fh"] = ["floats", "floats", "lex"],
         ["source"] = ["zk", "zk", "sk"],
         ["sources"] = ["1 source", "2 source source", "2 source source", "3 source source source", "i source"],
+
+        ["sets"] = ["1 sk", "2 sk sk", "3 sk sk sk", "i sk"],
+        ["lists"] = ["1 lk", "2 lk lk", "2 absent lk", "i lk"],
+        ["sorteds"] = ["1 zk", "2 zk zk", "2 absent zk", "i zk"],
+        ["most"] = ["LIMIT i", "LIMIT 3", "limit 130", "x"],
+        ["some"] = ["COUNT i", "COUNT 3", "count 130", "x"],
+        ["end"] = ["MIN", "max", "MIN", "max", "x"],
+        ["wait"] = ["0.002", "0.002", "0.002", "2e-3", "+.002", "nowait"],
+        ["nowait"] = ["-1", "-inf", "1e16", "nan", "x", ""],
+        ["pause"] = ["1", "1", "2", "-1", "0.5", "9223372036854775807"],
+
+        ["xk"] = ["x1", "x1", "x1", "x2", "x2", "x2", "k"],
+        ["newid"] = ["rising", "rising", "rising", "rising", "rising", "id"],
+        ["id"] = ["recent", "recent", "recent", "recent", "0", "oddid"],
+        ["oddid"] =
+        [
+            "0-0", "0-1", "0-*", "+7-+1", "\t7", "7--0", "007", "7-", "-7", "1-2-*", "1-2-3", "-", "+", "x", "", "18446744073709551616",
+            "7-18446744073709551615", "18446744073709551615-18446744073709551615",
+        ],
+        ["from"] = ["-", "-", "id", "beyond", "(-", "(18446744073709551615-18446744073709551615"],
+        ["to"] = ["+", "+", "+", "id", "beyond", "(0-0"],
+        ["after"] = ["0", "id", "id", "id", "$", ">"],
+        ["reading"] = ["some", "some", "some", "BLOCK pause", "BLOCK pause", "NOACK", "GROUP x x"],
+        ["trim"] = ["MAXLEN i", "MAXLEN 200", "maxlen = 90", "MINID id", "MINID = id", "NOMKSTREAM", "NOMKSTREAM", "LIMIT i"],
+
+        // With "~", Redis removes whole nodes. They have 100 entries in "log", whose entries are small and are not deleted one by one.
+        ["about"] = ["MAXLEN ~ i", "MAXLEN ~ 150", "MINID ~ id", "MAXLEN ~ i LIMIT i"],
 
         // Sums of these are exact in every precision.
         ["exact"] = ["0", "1", "-1.5", "0.25", "1e2", "+3", ".5", "5.", "0x10", "inf", "nan", "x", "", "\t1", "1\t"],
@@ -134,6 +178,7 @@ internal sealed class RandomCommands
 
     private readonly Random _random;
     private readonly RandomData _data;
+    private int _lastTime;
 
     public RandomCommands(int seed)
     {
@@ -142,7 +187,7 @@ internal sealed class RandomCommands
     }
 
     /// <summary>The names of all commands that it makes, as the server's tables have them.</summary>
-    public static IEnumerable<string> Names => Shapes.Concat(OutsideTransactions).Concat(Subscriptions).Concat(["MULTI", "WATCH"])
+    public static IEnumerable<string> Names => Shapes.Concat(OutsideTransactions).Concat(Subscriptions).Concat(["MULTI", "WATCH", "RESET"])
         .Select(shape => shape.ToLowerInvariant().Split(' ', '|'))
         .SelectMany(words => new[] { words[0], string.Join('|', words.Take(2)) });
 
@@ -160,8 +205,16 @@ internal sealed class RandomCommands
         4 => [["MULTI"], .. Several(), ["EXEC"]],
         5 => [["MULTI"], OnKeys(), Draw(["MULTI", "WATCH k", "UNWATCH", "NOSUCH"]), OnKeys(), [Pick(["EXEC", "DISCARD"])]],
         6 => [Draw(["WATCH k|k"]), Draw(AfterWatch), ["MULTI"], OnKeys(), ["EXEC"]],
+        7 when _random.Next(4) == 0 => Additions(),
         _ => [OnKeys()],
     };
+
+    /// <summary>A command that waits, and commands of which only the last ends that.</summary>
+    public (string[] Wait, string[][] Writes) Wait()
+    {
+        var (wait, write) = Pick(Waits);
+        return (Fill(wait), [Fill("SET w1 v"), ["MULTI"], ["DEL", "w1"], Fill(write), ["DEL", "w1", "w2"], ["EXEC"], Fill(write)]);
+    }
 
     public string[] Subscription() => Draw(Subscriptions);
 
@@ -172,6 +225,21 @@ internal sealed class RandomCommands
 
     /// <summary>A scan that begins, and whose steps are small enough to be several.</summary>
     public string[] Scan() => [.. Draw(["SCAN", "HSCAN hk", "SSCAN sk", "ZSCAN zk"]), "0", .. Fill("COUNT 40|MATCH glob")];
+
+    /// <summary>The ids that "*" makes do not depend on the clock if the last id lies in the future.</summary>
+    private string[][] Additions()
+    {
+        var shape = Pick(["XADD x1 rising f n", "XADD log rising 1 1", "XADD log about rising 1 1", "XADD future MAXLEN 120 * f n"]);
+        return [Fill("XADD future 9000000000000-* 1 1"), .. Enumerable.Repeat(shape, Pick([4, 5, 99, 101, 250])).Select(Fill)];
+    }
+
+    private string RisingId()
+    {
+        _lastTime++;
+        return Pick([$"{_lastTime}", $"{_lastTime}-1", $"{_lastTime}-*", $"{_lastTime - 1}-*"]);
+    }
+
+    private string RecentId() => $"{Math.Max(0, _lastTime - _random.Next(Pick([5, 300])))}{Pick(["", "-0", "-1"])}";
 
     private string[][] Several() => [.. Enumerable.Range(0, 1 + _random.Next(_random.Next(2) == 0 ? 2 : 12)).Select(_ => OnKeys())];
 
@@ -206,6 +274,9 @@ internal sealed class RandomCommands
         "pairs" => _data.Members().SelectMany(member => new[] { member, $"{_random.Next(100)}" }),
         "scored" => _data.Members().SelectMany(member => new[] { $"{100 + _random.Next(7)}", member }),
         "unscored" => _data.Members().SelectMany(member => new[] { "0", member }),
+        "rising" => [RisingId()],
+        "recent" => [RecentId()],
+        "beyond" => [$"({RecentId()}"],
         "keys" => ManyKeys(),
         "keyed" => ManyKeys().SelectMany(key => new[] { key, "1" }),
         _ => Words.TryGetValue(word, out var choices) ? Fill(Pick(choices)) : [word],

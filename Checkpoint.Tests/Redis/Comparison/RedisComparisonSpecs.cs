@@ -72,9 +72,18 @@ public sealed class RedisComparisonSpecs(ITestOutputHelper output) : IAsyncLifet
             await pairs[(pipeline + 1) % Hosts].CompareContentAsync();
         }
 
-        // A host counts only its own subscribers, so they come last, and the publisher is on their host.
+        for (var round = 0; round < 10; round++)
+        {
+            var (wait, writes) = random.Wait();
+            var writer = pairs[round % Hosts];
+            await writer.CompareAsync(["SELECT", "0"], ["DEL", "w1", "w2"]);
+            await subscriber.CompareWaitAsync(wait, pairs[0], writer, writes);
+        }
+
+        await pairs[0].CompareContentAsync();
         for (var round = 0; round < 20; round++)
-            await subscriber.CompareMessagesAsync(random.Subscription(), pairs[0], [random.Publication(), random.Publication()]);
+            await subscriber.CompareMessagesAsync(random.Subscription(), pairs[round % Hosts], [random.Publication(), random.Publication()]);
+        await subscriber.CompareResetAsync();
     }
 
     private async Task<string> StartRedisAsync()
@@ -82,6 +91,7 @@ public sealed class RedisComparisonSpecs(ITestOutputHelper output) : IAsyncLifet
         var program = Environment.GetEnvironmentVariable("CHECKPOINT_REDIS_SERVER") ?? "redis-server";
         _redis = await RedisServers.StartAsync(program, Path.Combine(_cluster.Hosts.Directory, "r"), default);
         using var client = await RespClient.ConnectAsync(_redis.Port);
+        await client.SayAsync("CONFIG SET hz 500"); // Otherwise each timeout of a blocking command takes up to 100 ms.
         var version = (await client.CallAsync("INFO", "server")).Text.Split("redis_version:")[1].Split('\r')[0];
         _rules = new(isOld: version.StartsWith("7.0.", StringComparison.Ordinal));
         return version;
@@ -120,9 +130,10 @@ public sealed class RedisComparisonSpecs(ITestOutputHelper output) : IAsyncLifet
 
     private async Task<bool> HasNoSubscribersAsync()
     {
-        using var ours = await _cluster.ConnectAsync();
-        using var theirs = await RespClient.ConnectAsync(_redis!.Port);
-        return await ours.SayAsync("PUBSUB CHANNELS") == "*[]" && await theirs.SayAsync("PUBSUB CHANNELS") == "*[]";
+        var clients = await Task.WhenAll([RespClient.ConnectAsync(_redis!.Port), .. Enumerable.Range(0, Hosts).Select(host => _cluster.ConnectAsync(host))]);
+        var replies = await Task.WhenAll(clients.Select(client => client.SayAsync("PUBSUB CHANNELS; PUBSUB NUMPAT")));
+        Array.ForEach(clients, client => client.Dispose());
+        return replies.All(reply => reply == "*[]; :0");
     }
 
     /// <param name="number">An even one chooses RESP2, and an odd one RESP3.</param>

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Checkpoint.Tests.Cluster;
 using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
@@ -81,6 +82,24 @@ internal sealed partial class RedisPair(RespClient ours, RespClient theirs, Repl
         Check(subscription, await MessagesAsync(ours), await MessagesAsync(theirs));
     }
 
+    /// <summary>This pair blocks until the writer has sent its commands. The observer is at the same host as this pair.</summary>
+    public async Task CompareWaitAsync(string[] wait, RedisPair observer, RedisPair writer, string[][] writes)
+    {
+        await ours.SendAsync(RespClient.Encode(wait));
+        await theirs.SendAsync(RespClient.Encode(wait));
+        await Eventually.TrueAsync("both sides wait", observer.HasBlockedClientsAsync);
+        await writer.CompareAsync(writes);
+        Check(wait, await ours.ReadAsync(), await theirs.ReadAsync());
+    }
+
+    /// <summary>Only the hosts have a password.</summary>
+    public async Task CompareResetAsync()
+    {
+        await CompareAsync(["RESET"]);
+        await ours.CallAsync("AUTH", RedisCluster.Password);
+        await CompareAsync(["CLIENT", "GETNAME"], ["EXEC"], ["DBSIZE"], ["PUBSUB", "CHANNELS"], ["PUBSUB", "NUMPAT"]);
+    }
+
     public void Dispose()
     {
         ours.Dispose();
@@ -93,6 +112,7 @@ internal sealed partial class RedisPair(RespClient ours, RespClient theirs, Repl
         "hash" => ["HGETALL", key],
         "set" => ["SMEMBERS", key],
         "zset" => ["ZRANGE", key, "0", "-1", "WITHSCORES"],
+        "stream" => ["XRANGE", key, "-", "+"],
         _ => ["LRANGE", key, "0", "-1"],
     };
 
@@ -151,6 +171,9 @@ internal sealed partial class RedisPair(RespClient ours, RespClient theirs, Repl
 
     [GeneratedRegex(@"([kpxy])\1{9,}|\p{C}")]
     private static partial Regex Unreadable();
+
+    private async Task<bool> HasBlockedClientsAsync() =>
+        (await Task.WhenAll(ours.SayAsync("INFO clients"), theirs.SayAsync("INFO clients"))).All(info => info.Contains("blocked_clients:1"));
 
     private void CompareEach(List<string[]> commands, RespValue our, RespValue their, string within)
     {

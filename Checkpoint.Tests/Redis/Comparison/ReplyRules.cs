@@ -35,8 +35,8 @@ internal sealed partial class ReplyRules(bool isOld)
             // Their content is random, or depends on the server. RedisPair checks that of choices and scans in steps of their own.
             ["SRANDMEMBER" or "HRANDFIELD" or "ZRANDMEMBER" or "RANDOMKEY" or "TIME" or "HELLO" or "ROLE", ..]
                 or ["SCAN" or "HSCAN" or "SSCAN" or "ZSCAN", ..] => ours.Items?.Count == theirs.Items?.Count,
-            ["INFO" or "MEMORY" or "COMMAND" or "SLOWLOG", ..] or ["CLIENT", "ID" or "INFO" or "LIST"] => true,
-            [['Z', ..], ..] => AreEqual(ours, theirs, AreSameScore),
+            ["INFO" or "MEMORY" or "COMMAND" or "SLOWLOG" or "WAIT", ..] or ["CLIENT", "ID" or "INFO" or "LIST"] => true,
+            [['Z', ..] or ['B', 'Z', ..], ..] => AreEqual(ours, theirs, AreSameScore),
             ["EVAL", var script, ..] when script.Contains("'echo'", StringComparison.Ordinal) => AreEqual(ours, theirs, AreSameScore),
             ["EVAL", ..] => AreEqual(ours, theirs, (our, their) => SignOfZero().Replace(our, "") == SignOfZero().Replace(their, "")),
             _ => AreEqual(ours, theirs, string.Equals),

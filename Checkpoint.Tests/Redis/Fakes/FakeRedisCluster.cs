@@ -37,6 +37,9 @@ internal sealed class FakeRedisCluster : IDisposable
         Hosts = [.. Enumerable.Range(0, size).Select(_ => new FakeRedisHost(Content, inFlightMaxBytes))];
         _servers = [.. Hosts.Select(host => StartServer(host, options))];
         Ports = [.. _servers.Select(server => server.Address.Port)];
+        foreach (var host in Hosts)
+            foreach (var other in _servers.Where(server => server.Host != host))
+                host.Others[other.Host.Self] = other;
     }
 
     public FakeContent Content { get; } = new();

@@ -57,6 +57,25 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
     /// <summary>The endpoints of the view's hosts. Without them, each server names itself as the master.</summary>
     public IReadOnlyList<DnsEndPoint>? View { get; set; }
 
+    public HostId Self { get; } = new("host", Random.Shared.NextInt64());
+
+    /// <summary>The servers of the other hosts in its view.</summary>
+    public ConcurrentDictionary<HostId, RedisServer> Others { get; } = new();
+
+    /// <summary>While this is set, all that it sends to its peers is lost.</summary>
+    public bool IsMute { get; set; }
+
+    public int OtherHosts => Others.Count;
+
+    public IReadOnlyList<HostId> Peers() => [.. Others.Keys];
+
+    public void Send(HostId peer, PeerMessage message)
+    {
+        var bytes = PeerMessageCodec.Encode(message, Protocol);
+        if (!IsMute && Others.TryGetValue(peer, out var server))
+            server.Host.Post(() => server.Receive((PeerMessage)PeerMessageCodec.Decode(bytes)));
+    }
+
     public IReadOnlyList<DnsEndPoint>? Endpoints() => View;
 
     public bool IsSecret(ReadOnlySpan<byte> password) => Ascii.Equals(password, Secret);

@@ -28,11 +28,9 @@ public static class ImportPlan
             else if (record is ExportRecord.Changed changed)
                 plan[^1].Changed.UnionWith(changed.Ids);
             else if (record is ExportRecord.Section { Tag.IsNone: false } section)
-                plan[^1].Protocol = Math.Max(plan[^1].Protocol, ProtocolOf(section.Tag));
+                plan[^1].Protocol = Math.Max(plan[^1].Protocol, RedisKeys.ProtocolOf(section.Tag.Type));
         }
 
         return plan;
     }
-
-    private static int ProtocolOf(SectionTag tag) => RedisKeys.NeedsProtocol6(tag.Type) ? ProtocolFor.Collections : ProtocolFor.Transactions;
 }

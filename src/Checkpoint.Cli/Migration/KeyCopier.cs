@@ -1,6 +1,7 @@
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Export;
 using Checkpoint.Client;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Cli.Migration;
 
@@ -9,17 +10,22 @@ internal sealed class KeyCopier(HostLink link, ICheckpoint target, MigrationRepo
 {
     public async Task CopyAsync(RedisSource source, CancellationToken cancel)
     {
-        foreach (var batch in KeyBatches.Of(ChangesOf(source)))
+        var protocol = await link.ProtocolAsync(cancel) ?? HostProtocol.Implied;
+        foreach (var batch in KeyBatches.Of(ChangesOf(source, protocol)))
             await WriteAsync([.. batch.DistinctBy(change => change.Id)], cancel);
     }
 
-    private IEnumerable<ContentOp.Set> ChangesOf(RedisSource source)
+    private IEnumerable<ContentOp.Set> ChangesOf(RedisSource source, int protocol)
     {
         foreach (var key in source.ReadAll())
         {
             if (key.Change is null)
             {
                 report.NotCopied[key.Text] = key.Problem!;
+            }
+            else if (RedisKeys.ProtocolOf(key.Change.Tag.Type) > protocol)
+            {
+                report.NotCopied[key.Text] = "this cluster cannot store its type yet: upgrade every host, then run 'checkpoint upgrade'";
             }
             else if (!report.Copied.Contains(key.Change.Id))
             {

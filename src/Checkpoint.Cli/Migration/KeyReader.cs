@@ -33,10 +33,11 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
         ReadSizes([.. keys.Where(key => key.IsReadable)]);
         foreach (var group in GroupsOf(keys))
         {
+            Ask(group.FindAll(key => key.Type?.Type == KeyType.Stream), key => ["XINFO", "STREAM", key.Name], TakeStream);
             if (group is [{ IsReadable: true, Size: > ReplyBytes } large])
                 ReadInChunks(large);
             else
-                Ask(group, key => key.Type!.WholeCommand(key.Name), (key, reply) => key.Add(reply.Strings));
+                Ask(group, key => key.Type!.WholeCommand(key.Name), (key, reply) => key.Add(reply));
             if (_fieldsMayExpire)
                 FindExpiringFields(group);
             ReadExpirations(group);
@@ -51,6 +52,13 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
         key.IsGone = reply.Text == "none";
         if (key.Type is null)
             key.Problem = $"the type {ByteText.Of(reply.Bytes)} is not supported";
+    }
+
+    private static void TakeStream(Key key, RedisReply info)
+    {
+        key.Stream = new(info);
+        if (key.Stream.HasGroups)
+            key.Problem = "the stream has consumer groups, which are not supported";
     }
 
     /// <summary>A key that is larger than <see cref="ReplyBytes"/> is alone in its group.</summary>
@@ -94,8 +102,15 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
             return;
         }
 
+        if (key.Stream is { } stream)
+        {
+            while (key.IsReadable && stream.Next is { } next)
+                Ask([key], _ => [type.ChunkCommand, key.Name, $"{next}", "+", "COUNT", step], (_, reply) => key.Add(reply));
+            return;
+        }
+
         for (long first = 0; first < length && key.IsReadable; first += step)
-            Ask([key], _ => type.RangeCommand(key.Name, first, first + step - 1), (_, reply) => key.Add(reply.Strings));
+            Ask([key], _ => type.RangeCommand(key.Name, first, first + step - 1), (_, reply) => key.Add(reply));
     }
 
     private void Scan(Key key, long count)
@@ -106,7 +121,7 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
             Ask([key], _ => [key.Type!.ChunkCommand, key.Name, cursor, "COUNT", count], (_, page) =>
             {
                 cursor = page.Cursor;
-                key.Add(page.Items[1].Strings);
+                key.Add(page.Items[1]);
             });
         }
         while (cursor != "0" && key.IsReadable);
@@ -142,7 +157,7 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
         Ask(keys, key => ["PTTL", key.Name], (key, reply) =>
         {
             var life = reply.Number;
-            key.IsGone = life == Absent || key.Strings.Count == 0;
+            key.IsGone = life == Absent || (key.Strings.Count == 0 && key.Stream is null);
             key.ExpirationTime = life == Forever ? AisTime.End : now + (Math.Min(life, lifeMax) * AisTime.NanosecondsPerMillisecond);
         });
         ExpirationError = Math.Max(ExpirationError, AisTime.Now(clock) - now);
@@ -176,6 +191,9 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
 
         public List<byte[]> Strings { get; private set; } = [];
 
+        /// <summary>A stream has this instead of strings.</summary>
+        public SourceStream? Stream { get; set; }
+
         public long ExpirationTime { get; set; }
 
         public bool IsGone { get; set; }
@@ -185,12 +203,17 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
 
         public bool IsReadable => !IsGone && Problem is null;
 
-        public void Add(IEnumerable<byte[]> strings)
+        public void Add(RedisReply reply)
         {
-            foreach (var bytes in strings)
+            if (Stream is null)
             {
-                Strings.Add(bytes);
-                _bytesRead += bytes.Length;
+                Strings.AddRange(reply.Strings);
+                _bytesRead += reply.Strings.Sum(bytes => (long)bytes.Length);
+            }
+            else
+            {
+                Stream.Add(reply);
+                _bytesRead = Stream.Bytes;
             }
 
             if (_bytesRead > RedisKeys.ValueMaxBytes)
@@ -201,10 +224,12 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
         public SourceKey Finish()
         {
             var strings = Strings;
+            var stream = Stream;
             Strings = [];
+            Stream = null;
             if (Problem is not null)
                 return new(name, null, Problem);
-            var (stored, data) = Type!.Encode(strings);
+            var (stored, data) = stream?.Encode() ?? Type!.Encode(strings);
             return data.Length > RedisKeys.ValueMaxBytes
                 ? new(name, null, TooLarge)
                 : new(name, new(new(name), data, ExpirationTime) { Tag = new(stored, SectionTag.New) }, null);

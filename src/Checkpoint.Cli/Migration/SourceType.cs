@@ -6,7 +6,7 @@ namespace Checkpoint.Cli.Migration;
 /// <summary>The commands that read one type of Redis key, and how their replies are stored.</summary>
 /// <param name="LengthCommand">Counts the bytes of a string, or the elements of a collection.</param>
 /// <param name="WholeCommand">Reads all of a key.</param>
-/// <param name="ChunkCommand">Reads a part: by a cursor if <see cref="HasCursor"/>, and otherwise by its first and last index.</param>
+/// <param name="ChunkCommand">Reads a part: by a cursor if <see cref="HasCursor"/>, a stream by ids, and others by their first and last index.</param>
 internal sealed record SourceType(KeyType Type, string LengthCommand, Func<byte[], object[]> WholeCommand, string ChunkCommand)
 {
     private static readonly SourceType[] All =
@@ -16,6 +16,7 @@ internal sealed record SourceType(KeyType Type, string LengthCommand, Func<byte[
         new(KeyType.Set, "SCARD", key => ["SMEMBERS", key], "SSCAN"),
         new(KeyType.SortedSet, "ZCARD", key => ["ZRANGE", key, 0, -1, "WITHSCORES"], "ZRANGE"),
         new(KeyType.List, "LLEN", key => ["LRANGE", key, 0, -1], "LRANGE"),
+        new(KeyType.Stream, "XLEN", key => ["XRANGE", key, "-", "+"], "XRANGE"),
     ];
 
     public bool HasCursor => Type is KeyType.Hash or KeyType.Set;

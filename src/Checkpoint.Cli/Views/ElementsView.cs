@@ -58,6 +58,11 @@ public sealed class ElementsView
         ScoredMembers sorted => new(
             ["member", "score"],
             sorted.Range(0, sorted.Count).Select(one => new[] { TextOf(one.Member), one.Score.ToString(CultureInfo.InvariantCulture) })),
+        StreamEntries stream => new(
+            ["id", "field", "value"],
+            from entry in stream.Range(0, stream.Count)
+            from pair in entry.Fields.Chunk(2)
+            select (string[])[$"{entry.Id}", .. pair.Select(TextOf)]),
         _ => new(["value"], ((ElementList)collection).Range(0, collection.Count).Select(value => new[] { TextOf(value) })),
     };
 

@@ -4,7 +4,7 @@ using System.Numerics;
 namespace Checkpoint.Protocol.Collections;
 
 /// <summary>
-/// The elements of a hash, set, sorted set or list. A small one is stored as one flat value, which is its entries in a row, and a large
+/// The elements of a hash, set, sorted set, list or stream. A small one is stored as one flat value, which is its entries in a row, and a large
 /// one as pages. Pure, and not thread-safe.
 /// </summary>
 /// <remarks>Its members throw <see cref="WireFormatException"/> if the stored value is damaged.</remarks>
@@ -24,6 +24,9 @@ public abstract class CollectionValue
     public KeyType Type { get; }
 
     public virtual int Count => Tree.Count;
+
+    /// <summary>Only a stream exists without elements.</summary>
+    public bool Exists => Tree.Count > 0;
 
     /// <summary>It rises with each change.</summary>
     public int Version { get; private protected set; }
@@ -127,6 +130,7 @@ public abstract class CollectionValue
         KeyType.Hash or KeyType.Set => new FieldMap(type, tree),
         KeyType.SortedSet => new ScoredMembers(tree),
         KeyType.List => new ElementList(tree),
+        KeyType.Stream => new StreamEntries(tree),
         _ => throw new WireFormatException($"the type {(byte)type} is no collection"),
     };
 

@@ -8,6 +8,7 @@ public enum KeyType : byte
     Set = 2,
     SortedSet = 3,
     List = 4,
+    Stream = 5,
 }
 
 /// <summary>How Redis keys are stored as sections.</summary>
@@ -26,8 +27,13 @@ public static class RedisKeys
 
     public static bool IsPaged(byte stored) => (stored & Paged) != 0;
 
-    /// <summary>Release 0.4 knows only strings and flat hashes.</summary>
-    public static bool NeedsProtocol6(byte stored) => stored > (byte)KeyType.Hash;
+    /// <summary>The first host protocol that can store a key of this type.</summary>
+    public static int ProtocolOf(byte stored)
+    {
+        if (TypeOf(stored) == KeyType.Stream)
+            return ProtocolFor.Streams;
+        return stored > (byte)KeyType.Hash ? ProtocolFor.Collections : ProtocolFor.Transactions;
+    }
 
     /// <summary>As the command TYPE answers.</summary>
     public static string NameOf(KeyType type) => type switch
@@ -36,6 +42,7 @@ public static class RedisKeys
         KeyType.Set => "set",
         KeyType.SortedSet => "zset",
         KeyType.List => "list",
+        KeyType.Stream => "stream",
         _ => "string",
     };
 }

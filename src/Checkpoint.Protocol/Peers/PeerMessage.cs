@@ -46,4 +46,20 @@ public abstract record PeerMessage(HostId Sender)
 
     /// <summary>Asks a host to close a checkpoint that it keeps open for Redis clients, unless one is connected. It needs protocol 6.</summary>
     public sealed record CloseUnused(HostId Sender, CheckpointName Name) : PeerMessage(Sender);
+
+    /// <summary>Counts of the sender's Redis subscribers that have changed. It is repeated until <see cref="SubscribersConfirmed"/> comes.</summary>
+    /// <param name="Receiver">A later run at the same address must ignore it.</param>
+    /// <param name="Number">It rises with each such message to that receiver.</param>
+    /// <param name="IsFirst">The receiver forgets the counts that it has from this sender.</param>
+    public sealed record Subscribers(HostId Sender, HostId Receiver, long Number, bool IsFirst, IReadOnlyList<SubscriberCount> Counts) : PeerMessage(Sender);
+
+    public sealed record SubscribersConfirmed(HostId Sender, HostId Receiver, long Number) : PeerMessage(Sender);
+
+    /// <summary>A blocked Redis client of the sender has lost so many elements of a key to other clients, and should get the next one.</summary>
+    public sealed record TurnWanted(HostId Sender, CheckpointName Name, SectionId Key, int Losses) : PeerMessage(Sender);
 }
+
+/// <summary>How many connections of one host have subscribed to a channel or pattern.</summary>
+/// <param name="Database">The checkpoint to which the channels belong.</param>
+/// <param name="Name">Each character stands for one byte.</param>
+public readonly record struct SubscriberCount(CheckpointName Database, string Name, bool IsPattern, int Count);

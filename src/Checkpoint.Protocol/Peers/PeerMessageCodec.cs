@@ -1,3 +1,4 @@
+using System.Text;
 using static Checkpoint.Protocol.PeerMessage;
 
 namespace Checkpoint.Protocol;
@@ -7,6 +8,8 @@ namespace Checkpoint.Protocol;
 /// </summary>
 public static class PeerMessageCodec
 {
+    private const int CountMinBytes = 11;
+
     /// <summary>A hello begins with 1.</summary>
     private enum Kind : byte
     {
@@ -20,6 +23,9 @@ public static class PeerMessageCodec
         MemberFacts = 9,
         Yielding = 10,
         CloseUnused = 11,
+        Subscribers = 12,
+        SubscribersConfirmed = 13,
+        TurnWanted = 14,
     }
 
     /// <summary>Encodes the message as the cluster's protocol has it.</summary>
@@ -91,6 +97,21 @@ public static class PeerMessageCodec
             case CloseUnused close:
                 Begin(Kind.CloseUnused).Name(close.Name);
                 break;
+            case Subscribers subscribers:
+                Begin(Kind.Subscribers).Host(subscribers.Receiver);
+                to.I64(subscribers.Number);
+                to.Bool(subscribers.IsFirst);
+                to.List(subscribers.Counts, WriteCount);
+                break;
+            case SubscribersConfirmed confirmed:
+                Begin(Kind.SubscribersConfirmed).Host(confirmed.Receiver);
+                to.I64(confirmed.Number);
+                break;
+            case TurnWanted turn:
+                Begin(Kind.TurnWanted).Name(turn.Name);
+                to.Section(turn.Key);
+                to.I32(turn.Losses);
+                break;
             default:
                 throw new ArgumentException($"{message.GetType().Name} cannot be encoded", nameof(message));
         }
@@ -102,6 +123,17 @@ public static class PeerMessageCodec
             return to;
         }
     }
+
+    private static void WriteCount(WireWriter to, SubscriberCount count)
+    {
+        to.Name(count.Database);
+        to.Bytes(Encoding.Latin1.GetBytes(count.Name));
+        to.Bool(count.IsPattern);
+        to.I32(count.Count);
+    }
+
+    private static SubscriberCount ReadCount(ref WireReader from) =>
+        new(from.Name(), Encoding.Latin1.GetString(from.Bytes().Span), from.Bool(), from.I32());
 
     private static PeerMessage Read(ref WireReader from)
     {
@@ -122,6 +154,9 @@ public static class PeerMessageCodec
             Kind.MemberFacts => new MemberFacts(sender, from.Bool(), from.Text(), from.Text(), from.I64()),
             Kind.Yielding => new Yielding(sender, from.Text(), from.Text()),
             Kind.CloseUnused => new CloseUnused(sender, from.Name()),
+            Kind.Subscribers => new Subscribers(sender, from.Host(), from.I64(), from.Bool(), from.List(CountMinBytes, ReadCount)),
+            Kind.SubscribersConfirmed => new SubscribersConfirmed(sender, from.Host(), from.I64()),
+            Kind.TurnWanted => new TurnWanted(sender, from.Name(), from.Section(), from.I32()),
             _ => throw new WireFormatException($"{(byte)kind} is not a kind of message between the actors of hosts"),
         };
     }

@@ -132,6 +132,9 @@ public abstract record HostMessage(long View)
     public sealed record Ack(long View, IncarnationId Incarnation, long Tenure, long LogEnd, long Mark, bool HasGap, bool IsSetAside)
         : HostMessage(View);
 
+    /// <summary>A client of the sender waits for this update, so the primary should tell of its commit without the usual delay.</summary>
+    public sealed record AwaitsCommit(long View, IncarnationId Incarnation, long Sequence) : HostMessage(View);
+
     /// <summary>An orderer whose log is shorter than START said asks the holder. Answered by <see cref="Fetched"/>.</summary>
     /// <param name="From">First sequence wanted.</param>
     public sealed record Fetch(long View, IncarnationId Incarnation, long From) : HostMessage(View);

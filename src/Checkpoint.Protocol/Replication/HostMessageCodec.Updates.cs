@@ -23,6 +23,10 @@ public static partial class HostMessageCodec
                 to.Bool(ack.HasGap);
                 to.Bool(ack.IsSetAside);
                 return true;
+            case AwaitsCommit awaits:
+                to.Incarnation(awaits.Incarnation);
+                to.I64(awaits.Sequence);
+                return true;
             case Fetch fetch:
                 to.Incarnation(fetch.Incarnation);
                 to.I64(fetch.From);
@@ -105,6 +109,7 @@ public static partial class HostMessageCodec
     {
         Kind.Append => new Append(view, from.Incarnation(), from.I64(), from.I64(), ReadEntries(ref from)),
         Kind.Ack => new Ack(view, from.Incarnation(), from.I64(), from.I64(), from.I64(), from.Bool(), from.Bool()),
+        Kind.AwaitsCommit => new AwaitsCommit(view, from.Incarnation(), from.I64()),
         Kind.Fetch => new Fetch(view, from.Incarnation(), from.I64()),
         Kind.Fetched => new Fetched(view, from.Incarnation(), ReadEntries(ref from)),
         Kind.HandedOver => new HandedOver(view, from.Incarnation(), from.I64(), from.Host(), from.Bool()),

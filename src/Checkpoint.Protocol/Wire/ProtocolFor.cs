@@ -43,6 +43,17 @@ public static class ProtocolFor
     /// <summary>In a vendor's profile, an open may name the current retention, and openais may create a section without an active replica.</summary>
     public const int VendorRules = 7;
 
+    public const int Streams = 7;
+
+    /// <summary>Hosts tell each other how many Redis subscribers they have.</summary>
+    public const int SubscriberCounts = 7;
+
+    /// <summary>A replica can ask to hear of a commit without the usual delay.</summary>
+    public const int AwaitedCommits = 7;
+
+    /// <summary>A host whose blocked Redis clients keep losing elements to other hosts asks for a turn.</summary>
+    public const int WaiterTurns = 7;
+
     /// <summary>A host that speaks it can be asked for its refusals of Redis commands, whatever the protocol of its view is.</summary>
     public const int RedisRefusals = 7;
 }

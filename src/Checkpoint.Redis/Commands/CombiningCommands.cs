@@ -26,6 +26,8 @@ internal static class CombiningCommands
         new("zunionstore", -4, Effect.Writes, call => CombineSorted(call, Operation.Union, stores: true)),
         new("zinterstore", -4, Effect.Writes, call => CombineSorted(call, Operation.Intersection, stores: true)),
         new("zdiffstore", -4, Effect.Writes, call => CombineSorted(call, Operation.Difference, stores: true)),
+        new("sintercard", -3, Effect.Reads, CountCommon),
+        new("zintercard", -3, Effect.Reads, CountCommonSorted),
     ];
 
     private static Reply.Set ListSet(Call call, Operation operation) =>
@@ -43,15 +45,47 @@ internal static class CombiningCommands
     private static List<ScoredMember> CombineSets(Call call, byte[][] names, Operation operation) =>
         Combine(call, [.. names.Select(name => new Source(SetCommands.SetOf(call, name), 1))], operation, Sum);
 
-    private static Reply CombineSorted(Call call, Operation operation, bool stores)
+    private static Reply CountCommon(Call call)
     {
-        var rest = call.Arguments[(stores ? 2 : 1)..];
+        var count = call[1].Positive("numkeys");
+        if (count > call.Count - 2)
+            throw new ReplyException("ERR Number of keys can't be greater than number of args");
+        var end = 2 + (int)count;
+        var limit = LimitOf(call.Arguments[end..]);
+        var sources = call.Arguments[2..end].Select(name => new Source(SetCommands.SetOf(call, name), 1));
+        return Common(call, BySize(sources), Sum).Take(limit).Count();
+    }
+
+    private static Reply CountCommonSorted(Call call)
+    {
+        var sources = SourcesOf(call, call.Arguments[1..]);
+        var limit = LimitOf(call.Arguments[(2 + sources.Length)..]);
+        return Common(call, BySize(sources), Sum).Take(limit).Count();
+    }
+
+    private static int LimitOf(byte[][] options)
+    {
+        var limit = 0L;
+        foreach (var pair in options.Chunk(2))
+            limit = pair.Length == 2 && pair[0].Keyword() == "limit" ? pair[1].Unsigned("ERR LIMIT can't be negative") : throw ReplyException.Syntax;
+        return limit == 0 ? int.MaxValue : int.CreateSaturating(limit);
+    }
+
+    /// <param name="rest">The arguments from the number of keys on.</param>
+    private static Source[] SourcesOf(Call call, byte[][] rest)
+    {
         var count = rest[0].Integer();
         if (count < 1)
             throw new ReplyException($"ERR at least 1 input key is needed for '{call[0].Keyword()}' command");
         if (count >= rest.Length)
             throw ReplyException.Syntax;
-        Source[] sources = [.. rest[1..((int)count + 1)].Select(name => new Source(SetOrSortedSet(call, name), 1))];
+        return [.. rest[1..((int)count + 1)].Select(name => new Source(SetOrSortedSet(call, name), 1))];
+    }
+
+    private static Reply CombineSorted(Call call, Operation operation, bool stores)
+    {
+        var rest = call.Arguments[(stores ? 2 : 1)..];
+        var sources = SourcesOf(call, rest);
         var (aggregate, withScores) = ReadOptions(new(rest.Skip(sources.Length + 1)), sources, operation, stores);
         var members = Combine(call, sources, operation, aggregate);
         if (stores)
@@ -95,26 +129,27 @@ internal static class CombiningCommands
     {
         if (operation == Operation.Difference)
             return [.. sources[0].Members(call).Where(member => sources.Skip(1).All(other => other.ScoreOf(call, member.Member) is null))];
+        if (operation == Operation.Intersection)
+            return [.. Common(call, BySize(sources), aggregate)];
+        return
+        [
+            .. BySize(sources).SelectMany(source => source.Members(call))
+                .GroupBy(member => Encoding.Latin1.GetString(member.Member.Span))
+                .Select(same => same.Aggregate((all, next) => all with { Score = aggregate(all.Score, next.Score) })),
+        ];
+    }
 
-        // A sum depends on the order of its terms, and Redis begins with the smallest set.
-        var bySize = sources.OrderBy(source => source.Elements.Count).ToList();
-        if (operation == Operation.Union)
-            return
-            [
-                .. bySize.SelectMany(source => source.Members(call))
-                    .GroupBy(member => Encoding.Latin1.GetString(member.Member.Span))
-                    .Select(same => same.Aggregate((all, next) => all with { Score = aggregate(all.Score, next.Score) })),
-            ];
+    /// <summary>A sum depends on the order of its terms, and Redis begins with the smallest set.</summary>
+    private static List<Source> BySize(IEnumerable<Source> sources) => [.. sources.OrderBy(source => source.Elements.Count)];
 
-        List<ScoredMember> common = [];
+    private static IEnumerable<ScoredMember> Common(Call call, List<Source> bySize, Func<double, double, double> aggregate)
+    {
         foreach (var (member, first) in bySize[0].Members(call))
         {
             var scores = bySize.Skip(1).Select(source => source.ScoreOf(call, member)).TakeWhile(score => score is not null).ToList();
-            if (scores.Count == sources.Length - 1)
-                common.Add(new(member, scores.Select(score => score!.Value).Aggregate(first, aggregate)));
+            if (scores.Count == bySize.Count - 1)
+                yield return new(member, scores.Select(score => score!.Value).Aggregate(first, aggregate));
         }
-
-        return common;
     }
 
     private static double Sum(double left, double right) => NumberOf(left + right);

@@ -54,10 +54,9 @@ internal static class GenericCommands
         return 1;
     }
 
-    /// <summary>It returns the receivers on this host, as a node of a Redis Cluster does.</summary>
     public static Reply Publish(Call call)
     {
-        call.Keys.RequireProtocol6("PUBLISH needs");
+        call.Keys.RequireProtocol(ProtocolFor.Collections, "PUBLISH needs");
         var message = new ChannelMessage(call[1], call[2]);
         if (call.Caller.Channels.IsSelected)
             call.Keys.Publish(message);

@@ -9,7 +9,7 @@ internal sealed record Caller(string User, bool MayWrite, ScriptCache Scripts, C
 
 /// <summary>The channels of a user. They belong to its database 0.</summary>
 /// <param name="IsSelected">That database is the selected one, so a message can be part of a commit.</param>
-/// <param name="CountReceivers">The subscriptions on this host that a message to a channel reaches, for a command of that run.</param>
+/// <param name="CountReceivers">The subscriptions on all hosts that a message to a channel reaches, for a command of that run.</param>
 internal sealed record CallerChannels(bool MayPublish, bool IsSelected, Func<byte[], Keyspace, int> CountReceivers);
 
 /// <summary>One execution of a <see cref="KeyCommand"/>.</summary>
@@ -44,7 +44,11 @@ internal sealed record KeyCommand(string Name, int Arity, Effect Effect, Func<Ca
     {
         StringCommands.All, GenericCommands.All, ExpiryCommands.All, ScanCommands.All, HashCommands.All, SetCommands.All,
         SortedSetCommands.All, SortedRangeCommands.All, CombiningCommands.All, ListCommands.All, ScriptCommands.All, BitCommands.All,
+        PopCommands.All, StreamCommands.All,
     }.SelectMany(group => group).ToFrozenDictionary(command => command.Name);
+
+    /// <summary>For a command that can block outside transactions and scripts: what it waits for with these arguments, if anything.</summary>
+    public Func<byte[][], Blocking?>? BlockingOf { get; init; }
 
     /// <summary>By a name of any case, without making a string of it. It finds no subcommand.</summary>
     public static KeyCommand? Find(ReadOnlySpan<byte> name)

@@ -22,9 +22,22 @@ internal static class ListCommands
         new("lpos", -3, Effect.Reads, Positions),
     ];
 
-    private static ElementList ListOf(Call call, byte[] name) => call.Keys.Open<ElementList>(name, KeyType.List);
+    public static bool IsLeft(byte[] side) => side.Keyword() is "left" or "right" ? side.Keyword() == "left" : throw ReplyException.Syntax;
 
-    private static bool IsLeft(byte[] side) => side.Keyword() is "left" or "right" ? side.Keyword() == "left" : throw ReplyException.Syntax;
+    public static Reply.List Take(Call call, byte[] name, long count, bool atLeft) => RepliesOf(Take(call, ListOf(call, name), count, atLeft));
+
+    public static Reply Move(Call call, bool fromLeft, bool toLeft)
+    {
+        var source = ListOf(call, call[1]);
+        if (source.Count == 0)
+            return Reply.Nil;
+        var target = ListOf(call, call[2]);
+        var element = Take(call, source, 1, fromLeft)[0];
+        target.Insert(toLeft ? 0 : target.Count, element);
+        return new Reply.Bulk(element);
+    }
+
+    private static ElementList ListOf(Call call, byte[] name) => call.Keys.Open<ElementList>(name, KeyType.List);
 
     private static Reply.List RepliesOf(IEnumerable<ReadOnlyMemory<byte>> elements) => new([.. elements.Select(element => new Reply.Bulk(element))]);
 
@@ -72,17 +85,6 @@ internal static class ListCommands
             return new Reply.Null(IsList: call.Count == 3);
         var popped = RepliesOf(Take(call, list, count, atLeft));
         return call.Count == 3 ? popped : popped.Items[0];
-    }
-
-    private static Reply Move(Call call, bool fromLeft, bool toLeft)
-    {
-        var source = ListOf(call, call[1]);
-        if (source.Count == 0)
-            return Reply.Nil;
-        var target = ListOf(call, call[2]);
-        var element = Take(call, source, 1, fromLeft)[0];
-        target.Insert(toLeft ? 0 : target.Count, element);
-        return new Reply.Bulk(element);
     }
 
     private static Reply Set(Call call)

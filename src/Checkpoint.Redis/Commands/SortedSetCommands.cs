@@ -34,6 +34,16 @@ internal static class SortedSetCommands
         return set.Count;
     }
 
+    /// <returns>The members that it has removed, with their scores.</returns>
+    public static Reply.List Take(Call call, byte[] name, long wanted, bool isHighest)
+    {
+        var set = SetOf(call, name);
+        var count = (int)Math.Min(wanted, set.Count);
+        var members = call.Keys.Counted(set.Range(isHighest ? set.Count - count : 0, count, isHighest)).ToList();
+        members.ForEach(member => set.Remove(member.Member));
+        return RepliesOf(members, withScores: true);
+    }
+
     private static Reply ScoreOf(ScoredMembers set, byte[] member) => set.ScoreOf(member) is { } score ? new Reply.Real(score) : Reply.Nil;
 
     private static Reply Add(Call call, bool increments)
@@ -89,11 +99,7 @@ internal static class SortedSetCommands
         if (call.Count > 3)
             throw ReplyException.Syntax;
         var wanted = call.Count == 3 ? call[2].Unsigned() : 1;
-        var set = SetOf(call, call[1]);
-        var count = (int)Math.Min(wanted, set.Count);
-        var members = call.Keys.Counted(set.Range(isHighest ? set.Count - count : 0, count, isHighest)).ToList();
-        members.ForEach(member => set.Remove(member.Member));
-        var pairs = RepliesOf(members, withScores: true);
+        var pairs = Take(call, call[1], wanted, isHighest);
         return call.Count == 3 ? pairs : new Reply.List(pairs.Items);
     }
 

@@ -11,6 +11,7 @@ internal sealed class LoopStream : Stream
 {
     private readonly Socket _socket;
     private readonly IRedisHost _host;
+    private readonly Action _inputEnded;
     private readonly IDisposable _watch;
     private readonly Wakeup _readable;
     private readonly Wakeup _writable = new(OnPool);
@@ -19,11 +20,13 @@ internal sealed class LoopStream : Stream
     private volatile bool _isDisposed;
 
     /// <param name="socket">The stream takes it over.</param>
+    /// <param name="inputEnded">Called even while nobody reads, and perhaps more than once. It must not wait.</param>
     /// <exception cref="IOException">The socket cannot be watched.</exception>
-    public LoopStream(Socket socket, IRedisHost host)
+    public LoopStream(Socket socket, IRedisHost host, Action inputEnded)
     {
         _socket = socket;
         _host = host;
+        _inputEnded = inputEnded;
         _readable = new(Resume);
         _turn = new(Resume);
         socket.Blocking = false;
@@ -121,7 +124,11 @@ internal sealed class LoopStream : Stream
     private void OnChanged(bool hasInputEnded)
     {
         if (hasInputEnded)
+        {
             _hasInputEnded = true;
+            _inputEnded();
+        }
+
         _readable.Set();
         _writable.Set();
     }

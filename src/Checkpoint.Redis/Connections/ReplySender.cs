@@ -43,6 +43,9 @@ internal sealed class ReplySender
     /// <summary>Ends when all that was flushed is sent.</summary>
     public Task Sent { get; private set; } = Task.CompletedTask;
 
+    /// <summary>Nothing more is sent until it has ended.</summary>
+    public Task NotBefore { get; set; } = Task.CompletedTask;
+
     /// <summary>It stands still while the client takes nothing.</summary>
     public long ChunksSent { get; private set; }
 
@@ -132,6 +135,8 @@ internal sealed class ReplySender
     {
         while (Next() is { } part)
         {
+            await NotBefore;
+
             // The caller may hold the lock, or be the event loop, and a large message can take long to encrypt.
             if (part.Bytes.Length > ChunkBytes)
                 await Task.Yield();

@@ -11,6 +11,9 @@ internal sealed class Database(
     RedisGrant grant, IRedisHost host, MajorityWatch majority, TimeSpan timeout, SemaphoreSlim scripts, RedisCounters counters,
     MemoryGuard memory) : IQueueHost
 {
+    /// <summary>Nanoseconds. A timer cannot hold every timeout of a blocking command.</summary>
+    private const long AlarmMax = 3600 * AisTime.NanosecondsPerSecond;
+
     private readonly Lock _gate = new();
     private readonly ConcurrentQueue<Work> _arrived = new();
     private volatile Task<DatabaseHandle>? _handle;
@@ -19,7 +22,7 @@ internal sealed class Database(
 
     // Only the event loop uses these, and the queue.
     private readonly List<QueueEffect> _effects = [];
-    private bool _isPaused;
+    private long _alarmAt = long.MaxValue;
 
     public long Evicted => memory.Evicted;
 
@@ -32,6 +35,10 @@ internal sealed class Database(
     long IQueueHost.Room => memory.Room;
 
     private CommitQueue Queue => field ??= new(this, timeout);
+
+    private ChangeWatch Watch => field ??= new(grant, host, timeout, Post);
+
+    private ITimer Alarm => field ??= host.Clock.CreateTimer(_ => host.Post(OnAlarm), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
     private DatabaseHandle? Current => _handle is { IsCompletedSuccessfully: true, Result: { IsStale: false } handle } ? handle : null;
 
@@ -48,6 +55,15 @@ internal sealed class Database(
         PostProceed();
         return work.Completion.Task;
     }
+
+    /// <summary>Ends the wait of a blocking command whose connection is closed. A pop that is in flight still gets its reply.</summary>
+    public void Cancel(Work work)
+    {
+        work.Source.Abandon();
+        Post(new QueueInput.Closed(work));
+    }
+
+    public void OnTurnAsked(SectionId key, int losses) => Post(new QueueInput.TurnAsked(key, losses));
 
     /// <summary>For a caller that has much to do afterwards.</summary>
     public async Task<Reply> RunOnPoolAsync(Work work)
@@ -68,6 +84,7 @@ internal sealed class Database(
     /// <summary>Shrinks a cache to its limit, and closes the checkpoint if it was unlinked, which frees its memory. Called by one timer.</summary>
     public void Check()
     {
+        host.Post(() => Watch.Check(Queue.HasWaiters));
         if (!_check.IsCompleted)
             return;
         if (memory.Excess > 0 && host.HasLease)
@@ -77,7 +94,11 @@ internal sealed class Database(
     }
 
     /// <summary>The next command would open it again.</summary>
-    public void Close() => Current?.Dispose();
+    public void Close()
+    {
+        Current?.Dispose();
+        host.Post(() => Watch.Stop());
+    }
 
     private ValueTask<DatabaseHandle> OpenAsync()
     {
@@ -128,26 +149,28 @@ internal sealed class Database(
         foreach (var effect in _effects)
             CarryOut(effect);
         _effects.Clear();
+        if (Queue.HasWaiters)
+            Watch.Keep();
         var dueAt = Queue.DueAt;
         if (dueAt <= now.Monotonic)
-        {
             PostProceed();
-        }
-        else if (dueAt != long.MaxValue && !_isPaused)
-        {
-            _isPaused = true;
-            _ = PauseAsync();
-        }
+        else if (dueAt < _alarmAt)
+            SetAlarm(dueAt, now.Monotonic);
     }
 
-    private async Task PauseAsync()
+    private void SetAlarm(long dueAt, long now)
     {
-        await Task.Delay(AisTime.ToTimeSpan(CommitQueue.Pause), host.Clock);
-        host.Post(() =>
-        {
-            _isPaused = false;
-            Step(QueueInput.Proceed.Instance);
-        });
+        _alarmAt = dueAt;
+
+        // A timer drops the fraction of a millisecond, and would then fire again and again until the time has come.
+        var delay = AisTime.ToTimeSpan(Math.Min(dueAt - now, AlarmMax));
+        Alarm.Change(TimeSpan.FromMilliseconds(Math.Ceiling(delay.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
+    }
+
+    private void OnAlarm()
+    {
+        _alarmAt = long.MaxValue;
+        Step(QueueInput.Proceed.Instance);
     }
 
     private void CarryOut(QueueEffect effect)
@@ -179,6 +202,9 @@ internal sealed class Database(
             case QueueEffect.Wait wait:
                 OnPool(wait.Batch, batch => WaitAsync(batch, wait.For));
                 break;
+            case QueueEffect.AskTurn ask:
+                AskTurn(ask);
+                break;
             case QueueEffect.Count count:
                 counters.Add(count.What, count.Amount);
                 break;
@@ -188,6 +214,14 @@ internal sealed class Database(
             default:
                 throw new InvalidOperationException($"Nothing carries out {effect.GetType().Name}.");
         }
+    }
+
+    private void AskTurn(QueueEffect.AskTurn ask)
+    {
+        if (host.Protocol < ProtocolFor.WaiterTurns)
+            return;
+        foreach (var peer in host.Peers())
+            host.Send(peer, new PeerMessage.TurnWanted(host.Self, grant.Checkpoint, ask.Key, ask.Losses));
     }
 
     private void Report(Exception bug) => host.Warn($"a Redis command on {grant.Checkpoint} failed: {bug}");

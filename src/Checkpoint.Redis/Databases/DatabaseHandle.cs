@@ -57,10 +57,10 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
     }
 
     /// <summary>From its end on, each update that this host applies goes to the tracker, or a gap does.</summary>
-    public Task TrackAsync(Action<SessionProtocol.IMessage> tracker)
+    public Task TrackAsync(Action<SessionProtocol.IMessage> tracker, bool withMessages)
     {
         session.Tracker = tracker;
-        return CallAsync(new SessionProtocol.Track(opened.Handle, On: true) { WithMessages = true });
+        return CallAsync(new SessionProtocol.Track(opened.Handle, On: true) { WithMessages = withMessages });
     }
 
     /// <inheritdoc cref="IHostSession.Ask" path="/param"/>

@@ -21,6 +21,17 @@ public interface IRedisHost
     /// <summary>For how long the silence of another host can leave this one without its lease, before a failover ends that.</summary>
     TimeSpan FailoverWithoutLease { get; }
 
+    HostId Self { get; }
+
+    /// <summary>The number of hosts in the last view that has started, without this one.</summary>
+    int OtherHosts { get; }
+
+    /// <summary>Those of the other hosts that may serve Redis clients.</summary>
+    IReadOnlyList<HostId> Peers();
+
+    /// <summary>Takes a message to the Redis server of a peer, without waiting. It may get lost.</summary>
+    void Send(HostId peer, PeerMessage message);
+
     /// <summary>The Redis endpoints of the view's hosts, the oldest host first. Null while this host does not serve.</summary>
     IReadOnlyList<DnsEndPoint>? Endpoints();
 

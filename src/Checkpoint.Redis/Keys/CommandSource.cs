@@ -20,6 +20,9 @@ internal sealed class CommandSource(TimeProvider clock, BufferShare buffers, Fun
     /// <summary>The client has given up, so no further command of the connection is applied.</summary>
     public bool IsAbandoned => _isAbandoned;
 
+    /// <summary>Either side has closed the connection. It costs a system call.</summary>
+    public bool IsClosed => _isAbandoned || hasInputEnded();
+
     /// <summary>A command of the present pipeline got TRYAGAIN. Libraries such as go-redis then send the whole pipeline again.</summary>
     public bool IsAfterTryAgain => _isAfterTryAgain;
 
@@ -33,6 +36,8 @@ internal sealed class CommandSource(TimeProvider clock, BufferShare buffers, Fun
             return _isAfterTryAgain ? Reply.Error.TryAgain("an earlier command of the pipeline got TRYAGAIN") : null;
         }
     }
+
+    public void Abandon() => _isAbandoned = true;
 
     public void OnError(Reply reply)
     {

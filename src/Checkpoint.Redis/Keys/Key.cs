@@ -82,13 +82,13 @@ internal sealed class Key(SectionId id)
         _isReplaced = true;
     }
 
-    /// <summary>Called after each command that has opened <see cref="Elements"/>. A collection without elements does not exist.</summary>
+    /// <summary>Called after each command that has opened <see cref="Elements"/>.</summary>
     /// <inheritdoc cref="CollectionValue.RebuildIfSparse" path="/param"/>
     public void SaveElements(long readMaxBytes)
     {
         if (Elements is not { } elements || elements.Version == _savedVersion)
             return;
-        if (elements.Count == 0)
+        if (!elements.Exists)
         {
             Delete();
             return;

@@ -113,10 +113,12 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     private static ReplyException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
 
-    public void RequireProtocol6(string what)
+    public static bool IsName(byte[] name) => name.Length is > 0 and <= SectionId.LengthMaxBytes;
+
+    public void RequireProtocol(int protocol, string what)
     {
-        if (!HasProtocol6)
-            throw ReplyException.Refusal($"{what} host protocol 6: {UpgradeAdvice}");
+        if (reader.Protocol < protocol)
+            throw ReplyException.Refusal($"{what} host protocol {protocol}: {UpgradeAdvice}");
     }
 
     /// <summary>For the key's existence, type and expiration. A run of very many keys would spend its limit on bytes that it does not need.</summary>
@@ -146,8 +148,10 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     public T Open<T>(byte[] name, KeyType type)
         where T : CollectionValue
     {
-        if (type != KeyType.Hash)
-            RequireProtocol6("sets, sorted sets and lists need");
+        if (type == KeyType.Stream)
+            RequireProtocol(ProtocolFor.Streams, "streams need");
+        else if (type != KeyType.Hash)
+            RequireProtocol(ProtocolFor.Collections, "sets, sorted sets and lists need");
         var key = Load(name, PagedTree.PageBytes);
         if (key.Exists && key.Type != type)
             throw WrongType;
@@ -156,6 +160,11 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         (_opened ??= []).Add(key);
         return (T)key.Elements!;
     }
+
+    /// <summary>As <see cref="Open"/>. But a command that is already waiting goes on waiting if its key gets another type.</summary>
+    public T OpenAwaited<T>(byte[] name, KeyType type)
+        where T : CollectionValue =>
+        Current.Work.HasWaited && Load(name, PagedTree.PageBytes).Type != type ? (T)CollectionValue.Empty(type) : Open<T>(name, type);
 
     /// <summary>Called after each command.</summary>
     public void SaveElements()
@@ -289,7 +298,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         return new(conditions, changes) { Messages = _messages ?? [] };
     }
 
-    private static SectionId IdOf(byte[] name) => name.Length is > 0 and <= SectionId.LengthMaxBytes
+    private static SectionId IdOf(byte[] name) => IsName(name)
         ? new(name)
         : throw new LimitException($"a key must have 1 to {SectionId.LengthMaxBytes} bytes, and this one has {name.Length}");
 

@@ -33,6 +33,9 @@ internal sealed class WorkRun(Work work)
     /// <summary>The size of the values that it needs a lookup for, as far as that is known.</summary>
     public long UnfetchedBytes { get; set; }
 
+    /// <summary>The ids after which its XREAD has read.</summary>
+    public StreamId[] StreamPositions { get; set; } = [];
+
     public int Hits { get; private set; }
 
     public int Misses { get; private set; }
@@ -69,13 +72,21 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     [ThreadStatic]
     private static Dictionary<SectionId, Key>? _keysOfReads;
 
-    private bool _isRefused;
     private long _reservedBytes;
     private long _replyBytes;
 
     public CommandSource Source => source;
 
-    public long BeganAt => beganAt;
+    /// <summary>When it arrived, or when its last wait for a key ended.</summary>
+    public long BeganAt { get; private set; } = beganAt;
+
+    /// <summary>Null unless it is a blocking command on its own. Its connection then has no other command in the queue.</summary>
+    public Blocking? Blocking { get; init; }
+
+    /// <summary>The run after which a blocking command began to wait.</summary>
+    public WorkRun? FirstLook { get; private set; }
+
+    public bool HasWaited => FirstLook is not null;
 
     public byte[][] Arguments { get; init; } = [];
 
@@ -88,6 +99,9 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
 
     /// <summary>It takes effect only after all commits that began before it have ended.</summary>
     public bool AwaitsCommits { get; init; }
+
+    /// <summary>It has its final reply, and has had no effect.</summary>
+    public bool IsRefused { get; private set; }
 
     public bool NeedsPool { get; set; }
 
@@ -118,11 +132,14 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     /// <exception cref="WaitException">It has to wait before the next run.</exception>
     public void Run(Keyspace keys)
     {
+        // Nobody would get the element that it takes.
+        if (Blocking is not null && source.IsClosed)
+            Cancel();
         if (IsQueued)
-            source.Check(beganAt);
+            source.Check(BeganAt);
         if (source.Refusal is { } refusal)
             Refuse(refusal);
-        if (_isRefused)
+        if (IsRefused)
             return;
 
         LastRun = new(this);
@@ -178,17 +195,41 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
         return hasRoom;
     }
 
+    /// <summary>A blocking command has found nothing. It holds no room for a reply while it waits.</summary>
+    public void BeginWait()
+    {
+        FirstLook ??= LastRun;
+        source.Buffers.AddReserved(-_reservedBytes);
+        _reservedBytes = 0;
+    }
+
+    /// <summary>From now on it counts as a command that has just arrived.</summary>
+    public void EndWait(long now)
+    {
+        BeganAt = now;
+        Conflicts = 0;
+        HasAskedPriority = false;
+        LastRefusal = null;
+    }
+
+    /// <summary>Ends a blocking command whose connection is closed. It gets no reply, and no later command of that connection runs.</summary>
+    public void Cancel()
+    {
+        source.Abandon();
+        Refuse(Reply.None);
+    }
+
     /// <summary>It is not run again, and has no effect.</summary>
     public void Refuse(Reply error)
     {
         Fail(error);
-        _isRefused = true;
+        IsRefused = true;
     }
 
     /// <summary>Its batch has failed. A refused command had no part in that, and keeps its reply.</summary>
     public void Fail(Reply error)
     {
-        if (_isRefused)
+        if (IsRefused)
             return;
         Reply = error;
         _replyBytes = error.Size();

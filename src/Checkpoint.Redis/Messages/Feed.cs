@@ -8,7 +8,7 @@ namespace Checkpoint.Redis;
 /// updates, so all hosts have them in one order, and a failover loses none. If the tracking has a gap, the subscribers are closed, so
 /// that they subscribe again and drop what they have cached. Thread-safe.
 /// </summary>
-internal sealed class Feed(IRedisHost host, UnreadMessages unread)
+internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions channels)
 {
     private const int UpdateOverheadBytes = 128;
 
@@ -37,7 +37,7 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread)
     public bool IsUsed => !_subscribers.IsEmpty;
 
     /// <summary>Those to the messages that clients publish.</summary>
-    public Subscriptions Channels { get; } = new();
+    public Subscriptions Channels => channels;
 
     /// <summary>Those to keyspace notifications, of users who have this number for the database.</summary>
     public Subscriptions KeyEventsOf(int number) => _keyEvents.GetOrAdd(number, static _ => new());
@@ -80,7 +80,7 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread)
             return;
         try
         {
-            await handle.TrackAsync(OnTracked);
+            await handle.TrackAsync(OnTracked, withMessages: true);
         }
         catch
         {

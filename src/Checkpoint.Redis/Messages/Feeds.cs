@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Checkpoint.Redis;
 
 /// <summary>The <see cref="Feed"/> of each checkpoint that has subscribers on this host. Thread-safe.</summary>
-internal sealed class Feeds(IRedisHost host, MajorityWatch majority, TimeSpan timeout)
+internal sealed class Feeds(IRedisHost host, MajorityWatch majority, SubscriberCounts counts, TimeSpan timeout)
 {
     private const string Replaced = "their database was created, deleted or replaced";
 
@@ -33,9 +33,6 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, TimeSpan ti
         foreach (var (_, feed) in _feeds)
             feed.Remove(subscriber);
     }
-
-    /// <summary>Those to this checkpoint's channels; null if there are none.</summary>
-    public Subscriptions? SubscriptionsOf(CheckpointName name) => _feeds.GetValueOrDefault(name)?.Channels;
 
     /// <summary>Ends the feeds that nobody needs, and those that may be missing messages. Called by the server's timer.</summary>
     public void Check()
@@ -74,7 +71,7 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, TimeSpan ti
             if (feed is null || IsOutdated(grant.Checkpoint, feed) || (feed.IsAwaitingCheckpoint && grant.MayWrite && host.Protocol >= ProtocolFor.Transactions))
             {
                 feed?.End(Replaced);
-                feed = new Feed(host, _unread);
+                feed = new Feed(host, _unread, new((subscription, amount) => counts.Add(new(grant.Checkpoint, subscription), amount)));
                 feed.Start(() => OpenAsync(grant));
                 _feeds[grant.Checkpoint] = feed;
             }

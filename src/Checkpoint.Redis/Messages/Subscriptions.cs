@@ -6,22 +6,12 @@ namespace Checkpoint.Redis;
 internal readonly record struct Subscription(string Name, bool IsPattern);
 
 /// <summary>Finds the subscribers of a message. Its cost grows with them and with the different patterns, and not with other channels. Thread-safe.</summary>
-internal sealed class Subscriptions
+/// <param name="counted">Told by how much the number of subscribers has changed.</param>
+internal sealed class Subscriptions(Action<Subscription, int>? counted = null)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<Subscription, HashSet<Subscriber>> _subscribers = [];
     private readonly Dictionary<string, byte[]> _patterns = [];
-
-    public int PatternCount => _patterns.Count;
-
-    public List<string> Channels
-    {
-        get
-        {
-            lock (_gate)
-                return [.. _subscribers.Keys.Where(one => !one.IsPattern).Select(one => one.Name)];
-        }
-    }
 
     public void Add(Subscription subscription, Subscriber subscriber)
     {
@@ -33,10 +23,13 @@ internal sealed class Subscriptions
             if (subscription.IsPattern)
                 _patterns[subscription.Name] = Encoding.Latin1.GetBytes(subscription.Name);
         }
+
+        counted?.Invoke(subscription, 1);
     }
 
     public void Remove(Subscription subscription, Subscriber subscriber)
     {
+        counted?.Invoke(subscription, -1);
         lock (_gate)
         {
             var subscribers = _subscribers[subscription];
@@ -47,12 +40,6 @@ internal sealed class Subscriptions
             if (subscription.IsPattern)
                 _patterns.Remove(subscription.Name);
         }
-    }
-
-    public int CountOf(string channel)
-    {
-        lock (_gate)
-            return _subscribers.GetValueOrDefault(new(channel, IsPattern: false))?.Count ?? 0;
     }
 
     /// <summary>Those of the channel itself come first. A subscriber is listed for each of its subscriptions that matches.</summary>

@@ -3,7 +3,8 @@ namespace Checkpoint.Redis;
 /// <summary>
 /// Decides when this host's commands on one database run, which of them share a commit, and what their clients are told. It is pure: it
 /// has no clock, thread or I/O. One batch is prepared at a time, while the commits of earlier ones are in flight. A command leaves the
-/// queue only with its final reply, so one that has to be repeated keeps its place.
+/// queue only with its final reply, so one that has to be repeated keeps its place. A blocking command passes through it for each look
+/// that <see cref="Redis.Waiters"/> orders.
 /// <code>
 ///   waiting --> run --changes--> commit --ok, unknown--> reply       run --no change--> reply
 ///     ^  ^      | ^ `--a read missed--> lookup --.  `--conflict, TRY_AGAIN, refusal--.
@@ -54,7 +55,11 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     private List<QueueEffect> _effects = [];
 
     /// <summary>From when on <see cref="QueueInput.Proceed"/> has something to do; <see cref="long.MaxValue"/> if it has to wait for another input.</summary>
-    public long DueAt => _reads.Count > 0 || MayBegin ? _pausedUntil : long.MaxValue;
+    public long DueAt => Math.Min(Waiters.DueAt, _reads.Count > 0 || MayBegin ? _pausedUntil : long.MaxValue);
+
+    public bool HasWaiters => Waiters.Count > 0;
+
+    private Waiters Waiters => field ??= new(_waiting, effect => _effects.Add(effect));
 
     private bool MayBegin =>
         _preparing is null && _awaited is null && _waiting.Ready > 0 && _inFlight.Count < (_inFlight is [.., { IsFull: true }] ? FullCommitsMax : CommitsMax);
@@ -62,7 +67,9 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     /// <summary>A queued command takes effect after all that its connection has added before.</summary>
     public void Add(Work work)
     {
-        if (work.IsQueued)
+        if (work.Blocking is not null)
+            Waiters.Add(work);
+        else if (work.IsQueued)
             _waiting.Add(work);
         else
             _reads.Enqueue(work);
@@ -104,13 +111,37 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             case QueueInput.Resumed resumed:
                 PutBack(resumed.Batch);
                 break;
+            case QueueInput.Changed changed:
+                OnChanged(changed.Changes);
+                break;
+            case QueueInput.Gap:
+                Waiters.OnGap(now.Monotonic);
+                break;
+            case QueueInput.Closed closed:
+                Waiters.OnClosed(closed.Work, now.Monotonic);
+                break;
+            case QueueInput.TurnAsked asked:
+                Waiters.OnTurnAsked(asked.Key, asked.Losses);
+                break;
             default:
                 throw new InvalidOperationException($"No rule takes {input.GetType().Name}.");
         }
     }
 
+    private void OnChanged(IReadOnlyList<SectionChange> changes)
+    {
+        foreach (var change in changes)
+        {
+            if (change.Kind is SectionChangeKind.Deleted or SectionChangeKind.Expired)
+                Waiters.OnDeleted(change.Id);
+            else
+                Waiters.OnChanged(change.Id, _now.Monotonic);
+        }
+    }
+
     private void Proceed()
     {
+        Waiters.OnTime(_now.Monotonic);
         if (_now.Monotonic < _pausedUntil)
             return;
         if (_reads.Count > 0)
@@ -298,7 +329,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         if (failure.IsUnknown)
         {
             _effects.Add(new QueueEffect.Count(RedisCount.UnknownOutcomes, batch.Works.Count));
-            Fail(batch, failure.Reply);
+            Fail(batch, failure.Reply, isUnknown: true);
         }
         else if (failure.Status == AisStatus.TryAgain)
         {
@@ -344,11 +375,22 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             _reads.Enqueue(batch.Works[0]);
     }
 
-    private void Fail(Batch batch, Reply.Error error)
+    private void Fail(Batch batch, Reply.Error error, bool isUnknown = false)
     {
-        foreach (var work in batch.Works)
-            work.Fail(error);
         Remove(batch);
+        List<Work> failed = [];
+        foreach (var work in batch.Works)
+        {
+            // A waiter outlasts a failover, unless it may have taken an element.
+            var mayLookAgain = isUnknown ? work.Reply is Reply.Null || work.IsRead : error.Kind == ErrorKind.TryAgain;
+            if (mayLookAgain && work is { HasWaited: true, IsRefused: false })
+                Waiters.OnLookFailed(work, _now.Monotonic);
+            else
+                failed.Add(work);
+        }
+
+        failed.ForEach(work => work.Fail(error));
+        Answer(failed);
     }
 
     private void Finish(Batch batch)
@@ -356,6 +398,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         if (batch.IsQueued)
             _batchMax = Math.Min(Batch.CountMax, 2 * _batchMax);
         Remove(batch);
+        Answer(batch.Works);
     }
 
     private void Remove(Batch batch)
@@ -363,7 +406,14 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         EndPreparing(batch);
         if (batch.IsQueued)
             _waiting.Remove(batch.Works);
-        _effects.Add(new QueueEffect.Finish(batch.Works));
+    }
+
+    private void Answer(List<Work> works)
+    {
+        _effects.Add(new QueueEffect.Finish(works.FindAll(static work => work.Blocking is null)));
+        foreach (var work in works)
+            if (work.Blocking is not null)
+                Waiters.OnLooked(work, _now.Monotonic);
     }
 
     private void EndPreparing(Batch batch)

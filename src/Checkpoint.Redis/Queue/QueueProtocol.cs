@@ -33,6 +33,18 @@ internal abstract record QueueInput
 
     /// <summary>The command has what it waited for, or has been refused.</summary>
     public sealed record Resumed(Batch Batch) : QueueInput;
+
+    /// <summary>This host has applied an update, whoever made it. Needed while the queue <see cref="CommitQueue.HasWaiters"/>.</summary>
+    public sealed record Changed(IReadOnlyList<SectionChange> Changes) : QueueInput;
+
+    /// <summary>Updates may have been applied without a <see cref="Changed"/>.</summary>
+    public sealed record Gap : QueueInput;
+
+    /// <summary>The source of this blocking command has been abandoned.</summary>
+    public sealed record Closed(Work Work) : QueueInput;
+
+    /// <summary>The <see cref="QueueEffect.AskTurn"/> of another host.</summary>
+    public sealed record TurnAsked(SectionId Key, int Losses) : QueueInput;
 }
 
 /// <summary>What a <see cref="CommitQueue"/> wants done. Each that names a batch is answered by exactly one input.</summary>
@@ -58,6 +70,9 @@ internal abstract record QueueEffect
 
     /// <summary>The batch's only command needs a listing, or room for its reply. Answered by <see cref="QueueInput.Resumed"/>.</summary>
     public sealed record Wait(Batch Batch, WaitException For) : QueueEffect;
+
+    /// <summary>Tell the other hosts that a waiter has lost so many elements of a key. It may get lost.</summary>
+    public sealed record AskTurn(SectionId Key, int Losses) : QueueEffect;
 
     public sealed record Count(RedisCount What, int Amount) : QueueEffect;
 

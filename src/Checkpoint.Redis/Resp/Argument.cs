@@ -37,6 +37,10 @@ internal static class Argument
     public static long Unsigned(this byte[] bytes, string error = "ERR value is out of range, must be positive") =>
         bytes.TryInteger() is >= 0 and var count ? count : throw new ReplyException(error);
 
+    /// <param name="what">What the error calls it.</param>
+    public static long Positive(this byte[] bytes, string what) =>
+        bytes.TryInteger() is > 0 and var count ? count : throw new ReplyException($"ERR {what} should be greater than 0");
+
     /// <summary>An integer whose sign can be changed.</summary>
     public static long Negatable(this byte[] bytes) => bytes.Integer() is > long.MinValue and var number
         ? number

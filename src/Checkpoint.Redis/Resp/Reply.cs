@@ -26,6 +26,10 @@ internal abstract record Reply
 
     public static readonly Reply Ok = new Status("OK");
     public static readonly Reply Nil = new Null(IsList: false);
+    public static readonly Reply NilList = new Null(IsList: true);
+
+    /// <summary>Nothing is sent.</summary>
+    public static readonly Reply None = new Several([]);
 
     public static implicit operator Reply(long number) => new Number(number);
 
@@ -85,6 +89,10 @@ internal abstract record Reply
     /// <summary>In RESP3 each pair is an array of its own.</summary>
     /// <param name="Items">The first and the second of each pair in turn.</param>
     public sealed record Pairs(IReadOnlyList<Reply> Items) : List(Items);
+
+    /// <summary>A map in RESP3.</summary>
+    /// <param name="Items">Each is a list of a key and its value.</param>
+    public sealed record NestedMap(IReadOnlyList<Reply> Items) : List(Items);
 
     public sealed record Push(IReadOnlyList<Reply> Items) : List(Items);
 

@@ -48,6 +48,9 @@ internal sealed class ReplyEncoder(Action<ReadOnlySpan<byte>> write)
             case Reply.Pairs pairs when IsResp3:
                 Write(new Reply.List([.. pairs.Items.Chunk(2).Select(pair => new Reply.List(pair))]));
                 break;
+            case Reply.NestedMap nested when IsResp3:
+                Write(new Reply.Map([.. nested.Items.SelectMany(pair => ((Reply.List)pair).Items)]));
+                break;
             case Reply.Set set when IsResp3:
                 WriteHead('~', set.Items.Count);
                 WriteAll(set.Items);

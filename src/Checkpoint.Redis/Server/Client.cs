@@ -48,6 +48,9 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     /// <summary>Null before the login.</summary>
     public Account? Account => _password?.Account;
 
+    /// <summary>It stays true after a RESET.</summary>
+    public bool HasLoggedIn { get; private set; }
+
     /// <summary>The file no longer has the user's rights or password.</summary>
     public bool IsRevoked => _password is { IsRevoked: true };
 
@@ -66,6 +69,11 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     public Multi Multi => field ??= new(this, server.Options.RequestMaxBytes);
 
     public required Subscriber Subscriber { get; init; }
+
+    public required Blocker Blocker { get; init; }
+
+    /// <summary>When it was opened or reset. Its time to log in counts from then.</summary>
+    public long AnonymousSince { get; private set; } = server.Host.Clock.GetTimestamp();
 
     /// <summary>In RESP2 a subscriber could not tell replies from messages.</summary>
     public bool OnlySubscribes => !sender.IsResp3 && !Subscriber.IsEmpty;
@@ -90,7 +98,7 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         {
             var (onKeys, onClient) = Admit(arguments);
             LastCommand = onKeys?.Name ?? onClient!.Name;
-            if (Multi.IsOpen && onClient?.Name is not ("exec" or "discard" or "multi" or "watch" or "quit"))
+            if (Multi.IsOpen && onClient?.Name is not ("exec" or "discard" or "multi" or "watch" or "quit" or "reset"))
                 Pipeline.Add(Multi.Queue(onKeys ?? WithinMulti(onClient!, arguments), arguments));
             else if (onClient is not null)
             {
@@ -100,7 +108,9 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
                 Pipeline.Add(onClient.Body(this, arguments));
                 await Pipeline.DrainAsync();
             }
-            else if (IsQueued(onKeys!.Effect))
+            else if (onKeys!.BlockingOf?.Invoke(arguments) is { } blocking)
+                await BlockAsync(onKeys, blocking);
+            else if (IsQueued(onKeys.Effect))
                 Pipeline.Add(RunAsync(onKeys, arguments));
             else
             {
@@ -195,6 +205,7 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
             TakePlace(verified.Account);
         var database = verified.Account == Account ? Selected : 0;
         _password = verified;
+        HasLoggedIn = true;
         Use(database);
     }
 
@@ -206,6 +217,20 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         server.Feeds.Leave(Subscriber);
         account.Activity.Add(UserCount.SubscribedBytes, -Subscriber.Bytes);
         Subscriber.Clear();
+    }
+
+    /// <summary>Makes it a new connection again, which has to log in.</summary>
+    public Reply Reset()
+    {
+        OnEnded();
+        Multi.Reset();
+        AnonymousSince = server.Host.Clock.GetTimestamp();
+        _password = null;
+        _hasRefusedSelect = false;
+        Grant = null;
+        Name = "";
+        sender.IsResp3 = false;
+        return new Reply.Status("RESET");
     }
 
     public Reply Select(byte[] argument)
@@ -220,18 +245,34 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         return Reply.Ok;
     }
 
+    private async Task BlockAsync(KeyCommand command, Blocking blocking)
+    {
+        // The client may need its earlier replies to go on, and other clients need the buffers.
+        await Pipeline.DrainAsync();
+        sender.Flush();
+        var work = WorkOf(command.Effect, BodyOf(command, _arguments), blocking);
+        source.Buffers.SetRequests(Multi.Bytes);
+        var reply = await Blocker.RunAsync(Database, work, Account!.Activity);
+
+        // The wait is no latency, and does not count against the timeout of the commands behind it.
+        ArrivedAt = work.BeganAt;
+        Pipeline.Add(Task.FromResult(reply));
+        await Pipeline.DrainAsync();
+    }
+
     private Func<Keyspace, Reply> BodyOf(KeyCommand command, byte[][] arguments)
     {
         var caller = Caller;
         return keys => command.Run(new(keys, arguments, caller));
     }
 
-    private Work WorkOf(Effect effect, Func<Keyspace, Reply> run) => new(run, source, ArrivedAt, Finished)
+    private Work WorkOf(Effect effect, Func<Keyspace, Reply> run, Blocking? blocking = null) => new(run, source, ArrivedAt, Finished)
     {
         Arguments = _arguments,
         HasScript = effect == Effect.Script,
         IsRead = effect == Effect.Reads,
-        IsQueued = IsQueued(effect),
+        Blocking = blocking,
+        IsQueued = blocking is not null || IsQueued(effect),
         NeedsPool = effect == Effect.Script || source.Buffers.RequestBytes > LoopLimits.BytesMax,
     };
 
@@ -287,17 +328,8 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         Database = server.DatabaseOf(grant);
         var home = Account.Grants[0];
         Home = server.DatabaseOf(home);
-        Caller = new(Account.Name, grant.MayWrite, Account.Scripts, new(home.MayWrite, IsSelected: grant == home, CountReceivers));
-
-        int CountReceivers(byte[] channel, Keyspace keys)
-        {
-            var subscriptions = server.Feeds.SubscriptionsOf(home.Checkpoint);
-
-            // Matching can take long, and a feed holds the lock meanwhile.
-            if (subscriptions?.PatternCount > 0)
-                keys.RequirePool();
-            return subscriptions?.ReceiversOf(channel).Count ?? 0;
-        }
+        var channels = new CallerChannels(home.MayWrite, IsSelected: grant == home, server.Subscribers.Of(home.Checkpoint).ReceiversOf);
+        Caller = new(Account.Name, grant.MayWrite, Account.Scripts, channels);
     }
 
     /// <summary>A read goes through the queue too if it has to see earlier writes of this connection.</summary>
@@ -317,12 +349,12 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
         var onClient = ClientCommand.All.GetValueOrDefault(name);
         if (!KeyCommand.Fits(onKeys?.Arity ?? onClient?.Arity ?? throw ClientCommand.Unknown(arguments), arguments.Length))
             throw ReplyException.Arity(name);
-        if (Account is null && name is not ("auth" or "hello" or "quit"))
+        if (Account is null && name is not ("auth" or "hello" or "quit" or "reset"))
             throw NoLogin;
         if (onKeys?.IsDeniedTo(Caller) == true || (name == "flushdb" && !Caller.MayWrite)
             || (name == "flushall" && !Account!.Grants.Any(grant => grant.MayWrite)))
             throw KeyCommand.Denied(Caller, name);
-        if (OnlySubscribes && name is not ("subscribe" or "psubscribe" or "unsubscribe" or "punsubscribe" or "ping" or "quit"))
+        if (OnlySubscribes && name is not ("subscribe" or "psubscribe" or "unsubscribe" or "punsubscribe" or "ping" or "quit" or "reset"))
             throw new ReplyException(
                 $"ERR Can't execute '{name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         return (onKeys, onClient);

@@ -7,6 +7,7 @@ namespace Checkpoint.Redis;
 internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[][], Task<Reply>> Body)
 {
     private static readonly KeyCommand Fence = new("checkpoint.fence", -2, Effect.Reads, GenericCommands.Fence);
+    private static readonly Reply NoCluster = new Reply.Error("ERR This instance has cluster support disabled");
 
     public static readonly FrozenDictionary<string, ClientCommand> All = new ClientCommand[]
     {
@@ -15,6 +16,10 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         Of("ping", -1, ConnectionCommands.Ping),
         Of("echo", 2, (_, arguments) => new Reply.Bulk(arguments[1])),
         Of("quit", -1, (client, _) => ConnectionCommands.Quit(client)),
+        Of("reset", 1, (client, _) => client.Reset()),
+        Of("readonly", 1, (_, _) => NoCluster),
+        Of("readwrite", 1, (_, _) => NoCluster),
+        Of("wait", 3, ServerCommands.Wait),
         Of("select", 2, (client, arguments) => client.Select(arguments[1])),
         Of("client|id", 2, (client, _) => client.Id),
         Of("client|getname", 2, (client, _) => client.Name.Length > 0 ? client.Name : Reply.Nil),
@@ -61,7 +66,7 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
     }.ToFrozenDictionary(command => command.Name);
 
     /// <summary>It may run on the event loop.</summary>
-    public bool IsQuick { get; } = Name is "ping" or "echo" or "multi" or "exec" or "discard" or "watch" or "unwatch";
+    public bool IsQuick { get; } = Name is "ping" or "echo" or "multi" or "exec" or "discard" or "watch" or "unwatch" or "wait";
 
     /// <summary>In lower case; a subcommand follows a bar.</summary>
     public static string NameOf(byte[][] arguments)

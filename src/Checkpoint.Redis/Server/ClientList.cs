@@ -70,7 +70,7 @@ internal static class ClientList
             ("id", _) => throw new ReplyException("ERR client-id should be greater than 0"),
             ("addr", _) => connection => $"{connection.Client.Address}" == text,
             ("laddr", _) => connection => $"{connection.LocalAddress}" == text,
-            ("user", _) => connection => connection.Client.Account!.Name == text,
+            ("user", _) => connection => connection.Buffers.User == text,
             ("type", "normal") => connection => connection.Client.Subscriber.IsEmpty,
             ("type", "pubsub") => connection => !connection.Client.Subscriber.IsEmpty,
             ("type", "master" or "replica" or "slave") => _ => false,
@@ -87,14 +87,20 @@ internal static class ClientList
         var client = connection.Client;
         var clock = client.Server.Host.Clock;
         var buffers = connection.Buffers;
-        var flags = client.Multi.IsOpen ? "x" : client.Subscriber.IsEmpty ? "N" : "P";
+        var flags = client switch
+        {
+            { Multi.IsOpen: true } => "x",
+            { Blocker.IsBlocked: true } => "b",
+            { Subscriber.IsEmpty: false } => "P",
+            _ => "N",
+        };
         return $"id={client.Id} addr={client.Address} laddr={connection.LocalAddress} fd=0 name={client.Name} "
             + $"age={(long)clock.GetElapsedTime(connection.OpenedAt).TotalSeconds} "
             + $"idle={(long)clock.GetElapsedTime(Math.Max(client.ArrivedAt, connection.OpenedAt)).TotalSeconds} flags={flags} db={client.Selected} "
             + $"sub={client.Subscriber.ChannelCount} psub={client.Subscriber.PatternCount} ssub=0 "
             + $"multi={client.Multi.Count} qbuf={buffers.RequestBytes} qbuf-free=0 argv-mem=0 multi-mem={client.Multi.Bytes} rbs=0 rbp=0 "
             + $"obl=0 oll=0 omem={buffers.ReplyBytes} tot-mem={buffers.Bytes} events=r cmd={client.LastCommand} "
-            + $"user={client.Account!.Name} redir=-1 resp={(client.Sender.IsResp3 ? 3 : 2)} "
+            + $"user={buffers.User} redir=-1 resp={(client.Sender.IsResp3 ? 3 : 2)} "
             + $"lib-name={client.LibraryName} lib-ver={client.LibraryVersion}\n";
     }
 }

@@ -23,7 +23,8 @@ internal sealed class ClientStatistics(Client client)
         OnRun(work.Arguments, work.RunTime);
         if (work.LastRun is not { } run)
         {
-            OnError(work.Arguments, (Reply.Error)work.Reply!);
+            if (work.Reply is Reply.Error failure)
+                OnError(work.Arguments, failure);
             return;
         }
 

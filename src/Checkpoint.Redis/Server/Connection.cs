@@ -27,6 +27,7 @@ internal sealed class Connection : IDisposable
     private readonly Stream _stream;
     private readonly Client _client;
     private readonly CommandSource _source;
+    private readonly Blocker _blocker = new();
     private readonly CancellationTokenSource _endOfReading = new();
     private readonly RequestParser _parser = new() { MaxBytes = RequestMaxBeforeLogin };
     private long _turnBeganAt;
@@ -48,11 +49,11 @@ internal sealed class Connection : IDisposable
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 300);
         LocalAddress = (IPEndPoint)socket.LocalEndPoint!;
-        _plain = new(socket, server.Host) { UsesPool = true }; // The handshake of TLS takes long.
+        _plain = new(socket, server.Host, _blocker.Close) { UsesPool = true }; // The handshake of TLS takes long.
         _stream = server.Tls is null ? _plain : new SslStream(_plain);
         _source = new(server.Host.Clock, Buffers, () => TcpState.Of(socket).HasEnded);
         var sender = new ReplySender(_stream, Buffers, server.Options.UnreadMaxBytes);
-        _client = new(server, sender, _source, id, (IPEndPoint)socket.RemoteEndPoint!) { Subscriber = new(sender, Buffers, Drop) };
+        _client = new(server, sender, _source, id, (IPEndPoint)socket.RemoteEndPoint!) { Subscriber = new(sender, Buffers, Drop), Blocker = _blocker };
     }
 
     public Client Client => _client;
@@ -70,6 +71,7 @@ internal sealed class Connection : IDisposable
     public async Task RunAsync(CancellationToken stop)
     {
         using var stopping = stop.Register(_endOfReading.Cancel);
+        using var unblocking = _endOfReading.Token.Register(_blocker.Close);
         try
         {
             if (_stream is SslStream tls)
@@ -109,17 +111,18 @@ internal sealed class Connection : IDisposable
 
         var hasUnsent = !_client.Sender.Sent.IsCompleted;
         var progress = Volatile.Read(ref _reads) + _client.Sender.ChunksSent + (hasUnsent ? TcpState.Of(_socket).BytesAcknowledged : 0);
-        if (progress != _moved.Progress || (!_awaitsRest && !hasUnsent))
+        var holdsRequests = _awaitsRest || (_blocker.IsBlocked && Buffers.RequestBytes > BufferBudget.FreeBytes);
+        if (progress != _moved.Progress || (!holdsRequests && !hasUnsent))
             _moved = (progress, now);
         var stalledFor = clock.GetElapsedTime(_moved.At, now);
-        if (_client.Account is null && clock.GetElapsedTime(OpenedAt, now) > timeout)
+        if (_client.Account is null && clock.GetElapsedTime(_client.AnonymousSince, now) > timeout)
             Drop("it has not logged in within checkpoint.redis.timeout");
         else if (stalledFor > timeout)
             Drop("it has left a request unfinished or a reply unread for checkpoint.redis.timeout");
         else if (stalledFor >= StallTime && Buffers.Bytes > BufferBudget.FreeBytes && _server.Buffers.HasWaiters)
             Drop($"it has left a request unfinished or a reply unread for {StallTime.TotalSeconds} s, "
                 + $"while others wait for the buffers ({_server.Buffers})");
-        else if (_client.IsRevoked && _isReading)
+        else if (_client.IsRevoked && (_isReading || _blocker.IsBlocked))
             Close();
     }
 
@@ -127,6 +130,7 @@ internal sealed class Connection : IDisposable
     public void Close()
     {
         _closingSince ??= _server.Host.Clock.GetTimestamp();
+        _blocker.Close();
         _ = _endOfReading.CancelAsync(); // The caller's thread must not run the rest of the connection.
     }
 
@@ -259,9 +263,10 @@ internal sealed class Connection : IDisposable
         for (var count = 1; !_client.IsClosing && _parser.Next(ref input) is { } request; count++)
         {
             await _client.ExecuteAsync(request);
-            if (_client.Account is not null)
-                _parser.MaxBytes = _server.Options.RequestMaxBytes;
-            else if (!_client.Sender.Sent.IsCompleted)
+            _parser.MaxBytes = _client.Account is null ? RequestMaxBeforeLogin : _server.Options.RequestMaxBytes;
+
+            // A connection that has been reset may still have to read its last messages.
+            if (_client is { Account: null, HasLoggedIn: false } && !_client.Sender.Sent.IsCompleted)
                 throw new DropException("it neither logs in nor reads its replies");
             if (input.IsEmpty)
                 break;

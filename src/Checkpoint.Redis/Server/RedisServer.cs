@@ -40,7 +40,8 @@ public sealed class RedisServer : IDisposable
         Buffers = new(host.InFlightMaxBytes);
         Accounts = new(options.UsersFile, host, _interpreters, Counters);
         Logins = new(Accounts, host, Counters);
-        Feeds = new(host, _majority, options.Timeout);
+        Subscribers = new(host);
+        Feeds = new(host, _majority, Subscribers, options.Timeout);
         UserConnections = new(options.ConnectionsMax);
         StartedAt = host.Clock.GetTimestamp();
         Sentinel = new(host, address);
@@ -72,6 +73,8 @@ public sealed class RedisServer : IDisposable
     internal Sentinel Sentinel { get; }
 
     internal Logins Logins { get; }
+
+    internal SubscriberCounts Subscribers { get; }
 
     internal Feeds Feeds { get; }
 
@@ -127,14 +130,32 @@ public sealed class RedisServer : IDisposable
     public SessionProtocol.RedisRefusals Refusals() =>
         new([.. Accounts.All.OrderBy(account => account.Name, StringComparer.Ordinal).SelectMany(account => account.Activity.Refusals.Rows())]);
 
-    /// <summary>Closes a checkpoint unless a client has selected it. The next command would open it again.</summary>
-    public void CloseUnused(CheckpointName name)
+    /// <summary>How many connections of each user wait in a blocking command.</summary>
+    public Dictionary<string, int> BlockedClients()
     {
-        if (Connections.Any(connection => connection.Client.Grant?.Checkpoint.Equals(name) == true))
-            return;
-        lock (_databases)
-            foreach (var (_, database) in _databases.Where(pair => pair.Key.Checkpoint.Equals(name)))
-                database.Close();
+        var blocked = Connections.Where(connection => connection.Client.Blocker.IsBlocked).CountBy(connection => connection.Buffers.User).ToDictionary();
+        return Accounts.All.ToDictionary(account => account.Name, account => blocked.GetValueOrDefault(account.Name));
+    }
+
+    public void Receive(PeerMessage message)
+    {
+        switch (message)
+        {
+            case PeerMessage.CloseUnused close:
+                CloseUnused(close.Name);
+                break;
+            case PeerMessage.Subscribers counts:
+                Subscribers.Receive(counts);
+                break;
+            case PeerMessage.SubscribersConfirmed confirmed:
+                Subscribers.Receive(confirmed);
+                break;
+            case PeerMessage.TurnWanted turn:
+                DatabasesNamed(turn.Name).ForEach(database => database.OnTurnAsked(turn.Key, turn.Losses));
+                break;
+            default:
+                throw new ArgumentException($"{message.GetType().Name} is not meant for a Redis server.", nameof(message));
+        }
     }
 
     public void Dispose()
@@ -177,6 +198,19 @@ public sealed class RedisServer : IDisposable
     {
         Counters.Add(RedisCount.Dropped);
         Host.Warn($"a Redis connection {whose} was closed: {why}");
+    }
+
+    /// <summary>Closes a checkpoint unless a client has selected it. The next command would open it again.</summary>
+    private void CloseUnused(CheckpointName name)
+    {
+        if (!Connections.Any(connection => connection.Client.Grant?.Checkpoint.Equals(name) == true))
+            DatabasesNamed(name).ForEach(database => database.Close());
+    }
+
+    private List<Database> DatabasesNamed(CheckpointName name)
+    {
+        lock (_databases)
+            return [.. _databases.Where(pair => pair.Key.Checkpoint.Equals(name)).Select(pair => pair.Value)];
     }
 
     private long EvictedOf(RedisGrant grant)
@@ -231,8 +265,8 @@ public sealed class RedisServer : IDisposable
     /// <summary>Connections that never log in must not take the places that are kept for each user.</summary>
     private bool TryMakePlace()
     {
-        var oldest = Connections.Where(one => one.Client.Account is null && !one.Buffers.IsClosed).MinBy(one => one.OpenedAt);
-        if (oldest is null || Host.Clock.GetElapsedTime(oldest.OpenedAt) < LoginTime)
+        var oldest = Connections.Where(one => one.Client.Account is null && !one.Buffers.IsClosed).MinBy(one => one.Client.AnonymousSince);
+        if (oldest is null || Host.Clock.GetElapsedTime(oldest.Client.AnonymousSince) < LoginTime)
             return false;
         OnDropped(oldest.Client.Whose, $"it has not logged in, and {LimitText()}");
         oldest.Dispose();
@@ -276,6 +310,7 @@ public sealed class RedisServer : IDisposable
             foreach (var (connection, _) in _connections)
                 connection.Publish(channel, message);
         CheckMajority();
+        Subscribers.Tick();
         if (tick % TicksPerCheck != 0)
             return;
         Accounts.Reload();

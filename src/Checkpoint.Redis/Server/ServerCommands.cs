@@ -27,7 +27,7 @@ internal static class ServerCommands
             ],
             [
                 "Clients", $"connected_clients:{server.UserConnections.Of(account.Name)}", $"maxclients:{server.Options.ConnectionsMax}",
-                "blocked_clients:0",
+                $"blocked_clients:{server.BlockedClients().GetValueOrDefault(account.Name)}",
             ],
             [
                 "Memory", $"used_memory:{used}", $"used_memory_human:{Human(used)}", $"maxmemory:{most}", $"maxmemory_human:{Human(most)}",
@@ -52,6 +52,14 @@ internal static class ServerCommands
         var wanted = arguments.Skip(1).Select(Argument.Keyword).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var chosen = sections.Where(section => wanted.Count == 0 || wanted.Overlaps([section[0], "default", "all", "everything"]));
         return new Reply.Verbatim(string.Join("\r\n", chosen.Select(section => $"# {string.Join("\r\n", section)}\r\n")));
+    }
+
+    /// <summary>A write is acknowledged only when every host has it, so there is nothing to wait for.</summary>
+    public static Reply Wait(Client client, byte[][] arguments)
+    {
+        arguments[1].Integer();
+        Timeouts.OfMilliseconds(arguments[2]);
+        return client.Server.Host.OtherHosts;
     }
 
     public static Reply Configuration(Client client, byte[][] arguments)

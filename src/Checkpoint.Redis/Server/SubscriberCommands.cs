@@ -17,24 +17,16 @@ internal static class SubscriberCommands
             client.Statistics.OnError(arguments, KeyEvents.OnlyThese);
 
         var listsOf = await JoinFeedsAsync(client, subscriptions);
-        var before = client.Subscriber.Bytes;
-        try
+        return Change(client, () =>
         {
             client.Subscriber.Add(arguments[0].Keyword(), subscriptions, listsOf);
-        }
-        finally
-        {
-            account.Activity.Add(UserCount.SubscribedBytes, client.Subscriber.Bytes - before);
-        }
-
-        return new Reply.Several([]);
+            return Reply.None;
+        });
     }
 
     public static Reply Unsubscribe(Client client, byte[][] arguments, bool isPattern)
     {
-        var before = client.Subscriber.Bytes;
-        var reply = client.Subscriber.Remove(arguments, isPattern);
-        client.Account!.Activity.Add(UserCount.SubscribedBytes, client.Subscriber.Bytes - before);
+        var reply = Change(client, () => client.Subscriber.Remove(arguments, isPattern));
         if (client.Subscriber.IsEmpty)
             client.Server.Feeds.Leave(client.Subscriber);
         return reply;
@@ -45,20 +37,37 @@ internal static class SubscriberCommands
         if (arguments.Length > 3)
             throw new ReplyException($"ERR unknown subcommand or wrong number of arguments for '{arguments[1].Quoted()}'. Try PUBSUB HELP.");
         var pattern = arguments.Length == 3 ? Glob.Checked(arguments[2]) : "*"u8.ToArray();
-        var names = (SubscriptionsOf(client)?.Channels ?? []).Select(System.Text.Encoding.Latin1.GetBytes);
+        var names = TotalsOf(client).Channels.Select(System.Text.Encoding.Latin1.GetBytes);
         return new Reply.List([.. names.Where(name => Glob.Matches(pattern, name)).Select(name => new Reply.Bulk(name))]);
     }
 
     public static Reply CountSubscribers(Client client, byte[][] arguments)
     {
-        var subscriptions = SubscriptionsOf(client);
-        return new Reply.List([.. arguments.Skip(2).SelectMany(name => (Reply[])[new Reply.Bulk(name), subscriptions?.CountOf(name.Text()) ?? 0])]);
+        var totals = TotalsOf(client);
+        return new Reply.List([.. arguments.Skip(2).SelectMany(name => (Reply[])[new Reply.Bulk(name), totals.SubscribersOf(name)])]);
     }
 
-    public static Reply CountPatterns(Client client) => SubscriptionsOf(client)?.PatternCount ?? 0;
+    public static Reply CountPatterns(Client client) => TotalsOf(client).PatternCount;
 
-    /// <summary>Of the connections on this host that share the caller's channels.</summary>
-    private static Subscriptions? SubscriptionsOf(Client client) => client.Server.Feeds.SubscriptionsOf(client.Account!.Grants[0].Checkpoint);
+    /// <summary>Of the connections on all hosts that share the caller's channels.</summary>
+    private static ChannelTotals TotalsOf(Client client) => client.Server.Subscribers.Of(client.Account!.Grants[0].Checkpoint);
+
+    /// <summary>The client gets its confirmation only when the other hosts count the change. Its next commands need not wait for that.</summary>
+    private static Reply Change(Client client, Func<Reply> change)
+    {
+        var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        client.Sender.NotBefore = told.Task;
+        var before = client.Subscriber.Bytes;
+        try
+        {
+            return change();
+        }
+        finally
+        {
+            client.Account!.Activity.Add(UserCount.SubscribedBytes, client.Subscriber.Bytes - before);
+            client.Server.Subscribers.Tell(told);
+        }
+    }
 
     /// <returns>What tells where each of the subscriptions is to be listed.</returns>
     private static async Task<Func<Subscription, Subscriptions[]>> JoinFeedsAsync(Client client, List<Subscription> subscriptions)

@@ -9,8 +9,9 @@ internal enum UserCount
     Hits,
     Misses,
 
-    /// <summary>The only count that also falls.</summary>
+    /// <summary>This count and the next also fall.</summary>
     SubscribedBytes,
+    BlockedBytes,
 }
 
 /// <summary>What one user has done on this host. Thread-safe.</summary>

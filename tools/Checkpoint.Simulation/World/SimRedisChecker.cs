@@ -14,6 +14,7 @@ internal sealed class SimRedisChecker(SimWorld world)
 {
     private readonly Dictionary<(SessionId Session, ulong Number), List<SimRedisCommand>> _commits = [];
     private readonly Dictionary<string, List<KeyVersion>> _histories = [];
+    private readonly SimRedisLists _lists = new(world);
 
     public void OnCommit(SessionId session, ulong number, List<SimRedisCommand> commands) => _commits.Add((session, number), commands);
 
@@ -25,12 +26,21 @@ internal sealed class SimRedisChecker(SimWorld world)
         commands.ForEach(Apply);
         foreach (var change in ((ContentOp.Transaction)update.Op).Changes)
         {
-            var written = SectionOps.ContentOf(change)!;
+            if (SectionOps.ContentOf(change) is not { } written || SimRedisLists.Keys.Contains($"{written.Id}"))
+                continue;
             var value = Encoding.ASCII.GetString(written.Data.Span);
             var expected = HistoryOf($"{written.Id}")[^1].Value;
             if (value != expected)
                 world.Checker.Fail("X6", $"{written.Id} becomes {value}, but its commands make it {expected}");
         }
+    }
+
+    /// <summary>A commit whose pops take all that it pushes onto empty lists changes nothing, so no host applies it.</summary>
+    public void OnAcknowledged(SessionId session, ulong number)
+    {
+        var commands = _commits[(session, number)].FindAll(command => command is { IsOnList: true, Version: null });
+        if (2 * commands.Count(command => command.Name == "rpush") == commands.Count)
+            commands.ForEach(new SimRedisLists(world).Apply);
     }
 
     public void OnReply(SimRedisCommand command, Reply reply)
@@ -44,9 +54,12 @@ internal sealed class SimRedisChecker(SimWorld world)
             return;
         if (command.Previous?.Reply is Reply.Error { Kind: ErrorKind.TryAgain })
             world.Checker.Fail("X5", $"{command} succeeds after a TRYAGAIN in its pipeline");
-        if (command is { IsWrite: true, Version: null })
+        if (command is { IsWrite: true, Version: null, Name: not "blpop" })
             world.Checker.Fail("X6", $"{command} is acknowledged, and was not applied");
-        CheckValue(command, reply);
+        if (command.IsOnList)
+            _lists.OnReply(command, reply);
+        else
+            CheckValue(command, reply);
     }
 
     private void Apply(SimRedisCommand command)
@@ -55,6 +68,12 @@ internal sealed class SimRedisChecker(SimWorld world)
             world.Checker.Fail("X6", $"{command} is applied, although it was applied or refused before");
         if (command.Next is { IsWrite: true, Version: not null })
             world.Checker.Fail("X5", $"{command} is applied after a later one of its connection");
+        if (command.IsOnList)
+        {
+            _lists.Apply(command);
+            return;
+        }
+
         var history = HistoryOf(command.Key);
         if (command.IsWrite)
         {

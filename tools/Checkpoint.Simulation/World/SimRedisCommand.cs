@@ -4,7 +4,7 @@ using Checkpoint.Redis;
 namespace Checkpoint.Simulation;
 
 /// <summary>One command of a simulated Redis connection, and what became of it.</summary>
-/// <param name="words">GET, INCR, or SET with a number that no other command has.</param>
+/// <param name="words">GET, INCR, BLPOP, or SET or RPUSH with a number that no other command has.</param>
 /// <param name="previous">The one before it in its pipeline.</param>
 internal sealed class SimRedisCommand(SimHost host, string[] words, long sentAt, SimRedisCommand? previous)
 {
@@ -17,6 +17,11 @@ internal sealed class SimRedisCommand(SimHost host, string[] words, long sentAt,
     public string Value => words[2];
 
     public bool IsWrite => Name != "get";
+
+    public bool IsOnList => Name is "rpush" or "blpop";
+
+    /// <summary>The element that its commit has taken, if any.</summary>
+    public string? Taken { get; set; }
 
     public long SentAt => sentAt;
 

@@ -16,7 +16,11 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
     private readonly Dictionary<ulong, Func<ReplicaAgentProtocol.IReply, QueueInput>> _asked = [];
     private ulong _number;
     private bool _isOpen;
-    private bool _isProceeding;
+    private bool _isTracking;
+    private long _proceedAt = long.MaxValue;
+
+    /// <summary>What has yet to reach the queue.</summary>
+    private int _delayed;
 
     public bool HasLease => host.Gate.HasLease;
 
@@ -49,27 +53,54 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
     public FoundSection? TryPeek(SectionId id, long offset, int bytes) => host.Gate.TryPeek(incarnation, id, offset, bytes);
 
     /// <param name="arrivedAt">By the host's clock.</param>
-    public void Add(SimRedisCommand command, CommandSource source, long arrivedAt, Action answered)
+    public Work Add(SimRedisCommand command, CommandSource source, long arrivedAt, Action<Work> answered)
     {
         var arguments = command.Arguments;
-        var work = new Work(keys => KeyCommand.All[command.Name].Run(new(keys, arguments, User)), source, arrivedAt, Finished)
+        var work = new Work(Run, source, arrivedAt, Finished)
         {
+            Blocking = KeyCommand.All[command.Name].BlockingOf?.Invoke(arguments),
             IsQueued = command is not { IsWrite: false, Previous: null, Next: null },
             NeedsPool = world.Random.Chance(0.03),
         };
         _commands.Add(work, command);
         var reply = work.IsQueued || !_isOpen ? null : work.TryRead(this, world.Wall);
         if (reply is not null)
-            return;
+            return work;
         Queue.Add(work);
         ProceedWhenDue();
+        return work;
+
+        Reply Run(Keyspace keys)
+        {
+            if (command.Name == "blpop" && source.IsClosed)
+                world.Checker.Fail("X11", $"{command} runs for a closed connection");
+            return KeyCommand.All[command.Name].Run(new(keys, arguments, User));
+        }
 
         void Finished(Work done)
         {
             _commands.Remove(done);
+            CheckEndOfWait(command, done, arrivedAt);
             checker.OnReply(command, done.Reply!);
-            answered();
+            answered(done);
         }
+    }
+
+    public void Cancel(Work work) => Later(() =>
+    {
+        work.Source.Abandon();
+        Step(new QueueInput.Closed(work));
+    });
+
+    public void OnTurnAsked(QueueEffect.AskTurn ask) => Later(() => Step(new QueueInput.TurnAsked(ask.Key, ask.Losses)));
+
+    /// <summary>Now and then the session has no room for an update, and tells of a gap instead.</summary>
+    public void OnTracked(object message)
+    {
+        if (message is not ReplicaAgentProtocol.Update update)
+            TrackLater();
+        else if (Queue.HasWaiters)
+            Later(() => Step(world.Random.Chance(0.05) ? new QueueInput.Gap() : new QueueInput.Changed(update.Changes)));
     }
 
     public void OnReply(ReplicaAgentProtocol.IReply reply)
@@ -84,24 +115,77 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
     private static SessionProtocol.Answer AnswerOf(ReplicaAgentProtocol.IReply reply) =>
         new(0, reply.Status == AisStatus.NotExist ? AisStatus.TryAgain : reply.Status, reply.Reason);
 
-    private void Later(Action action) => world.At(world.Random.Between(0, world.Random.Chance(0.05) ? 30 * Millisecond : Millisecond), () => world.Do(host, action));
+    private void Later(Action action) => After(world.Random.Between(0, world.Random.Chance(0.05) ? 30 * Millisecond : Millisecond), action);
+
+    private void After(long delay, Action action)
+    {
+        _delayed++;
+        world.At(delay, () => world.Do(host, () =>
+        {
+            _delayed--;
+            action();
+        }));
+    }
 
     private void Step(QueueInput input)
     {
         List<QueueEffect> effects = [];
         Queue.Step(input, QueueTime.Of(host.Clock), effects);
         effects.ForEach(CarryOut);
+        if (Queue.HasWaiters && !_isTracking)
+            Track();
         ProceedWhenDue();
+        CheckSleepers();
+    }
+
+    private void Track()
+    {
+        _isTracking = true;
+        _number++;
+        _asked.Add(_number, reply =>
+        {
+            if (reply.Status != AisStatus.Ok)
+                TrackLater();
+            return new QueueInput.Gap();
+        });
+        world.Step(host, new MachineInput.Local(new ReplicaAgentProtocol.Track(_number, incarnation), this));
+    }
+
+    private void TrackLater() => After(100 * Millisecond, () =>
+    {
+        _isTracking = false;
+        Step(new QueueInput.Gap());
+    });
+
+    /// <summary>If the queue expects nothing and has nothing to do soon, only a new update can wake a waiter.</summary>
+    private void CheckSleepers()
+    {
+        if (_delayed > 0 || _asked.Count > 0 || Queue.DueAt < host.ClockAt(world.Time) + (20 * Millisecond))
+            return;
+        foreach (var (work, command) in _commands)
+            if (work.Blocking?.Keys.Any(key => TryPeek(new(key), 0, 0) is { Facts.Sequence: not SectionCondition.Absent }) == true)
+                world.Checker.Fail("X10", $"{command} sleeps, although this host has an element for it");
+    }
+
+    private void CheckEndOfWait(SimRedisCommand command, Work work, long arrivedAt)
+    {
+        var isEarly = work.Reply is Reply.Null && host.ClockAt(world.Time) - arrivedAt < work.Blocking?.Timeout;
+        if (isEarly || work is { HasWaited: true, Reply: Reply.Error { Kind: ErrorKind.TryAgain } })
+            world.Checker.Fail("X12", $"{command} ends its wait with {work.Reply}");
     }
 
     private void ProceedWhenDue()
     {
-        if (_isProceeding || Queue.DueAt == long.MaxValue)
+        var now = host.ClockAt(world.Time);
+        var dueAt = Math.Max(now, Queue.DueAt);
+        if (dueAt >= _proceedAt)
             return;
-        _isProceeding = true;
-        world.At(Queue.DueAt > host.ClockAt(world.Time) ? 2 * CommitQueue.Pause : 0, () => world.Do(host, () =>
+        _proceedAt = dueAt;
+        world.At(dueAt > now ? dueAt - now + CommitQueue.Pause : 0, () => world.Do(host, () =>
         {
-            _isProceeding = false;
+            if (_proceedAt != dueAt)
+                return;
+            _proceedAt = long.MaxValue;
             Step(QueueInput.Proceed.Instance);
         }));
     }
@@ -133,6 +217,9 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
             case QueueEffect.Commit commit:
                 Commit(commit.Batch, commit.Transaction);
                 break;
+            case QueueEffect.AskTurn ask:
+                world.Redis.AskTurn(this, ask);
+                break;
             case QueueEffect.Count:
                 break;
             default:
@@ -161,8 +248,14 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
     private void Commit(Batch batch, ContentOp.Transaction transaction)
     {
         _number++;
-        _asked.Add(_number, reply => new QueueInput.Answered(batch, AnswerOf(reply)));
-        checker.OnCommit(_session, _number, [.. batch.Works.Where(work => work.LastRun is not null).Select(work => _commands[work])]);
+        _asked.Add(_number, reply =>
+        {
+            if (reply.Status == AisStatus.Ok)
+                checker.OnAcknowledged(_session, reply.Number);
+            return new QueueInput.Answered(batch, AnswerOf(reply));
+        });
+        var applied = batch.Works.Where(work => work.LastRun is not null && work is not { Blocking: not null, Reply: Reply.Null });
+        checker.OnCommit(_session, _number, [.. applied.Select(work => _commands[work])]);
         var change = new ReplicaAgentProtocol.Change(_number, incarnation, _session, 0, transaction, Deadline) { WantsPrimary = true };
         world.Step(host, new MachineInput.Local(change, this));
     }

@@ -1,0 +1,26 @@
+using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
+
+namespace Checkpoint.Actors.Replication;
+
+/// <summary>
+/// A replica hears of a commit with the next update, or after <see cref="MachineOptions.MarkDelay"/>. Hearing of it at once takes two more
+/// messages, so it asks for that only if a Redis client is likely to be waiting.
+/// </summary>
+internal static class AwaitedCommits
+{
+    /// <summary>Whether the update may be for a subscriber or a blocked client.</summary>
+    public static bool MayWakeClient(LogEntry entry) =>
+        entry.Body is LogBody.Content { Op: ContentOp.Transaction { Count: <= ContentOp.Transaction.CountMax } transaction }
+        && (transaction.Messages.Count > 0 || transaction.Changes.Any(MayAddElements));
+
+    public static void Ask(MachineContext context, View view, Replica replica, long sequence)
+    {
+        if (view.Protocol >= ProtocolFor.AwaitedCommits && replica.OrdererHost != context.Self)
+            context.Send(replica.OrdererHost, new HostMessage.AwaitsCommit(view.Number, replica.Id, sequence));
+    }
+
+    private static bool MayAddElements(ContentOp change) => change is ContentOp.Set set
+        ? RedisKeys.TypeOf(set.Tag.Type) is KeyType.List or KeyType.SortedSet or KeyType.Stream
+        : change is ContentOp.Patch;
+}

@@ -1,0 +1,5 @@
+namespace Checkpoint.Redis;
+
+/// <summary>What a command waits for while its reply is nil.</summary>
+/// <param name="Timeout">Nanoseconds, or <see cref="long.MaxValue"/>.</param>
+internal sealed record Blocking(KeyType Type, byte[][] Keys, long Timeout);

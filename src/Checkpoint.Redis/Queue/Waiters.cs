@@ -1,0 +1,212 @@
+namespace Checkpoint.Redis;
+
+/// <summary>
+/// Decides when the blocking commands of a <see cref="CommitQueue"/> look at their keys. It is pure too. A waiter is listed under its keys
+/// before its first look, and keeps its places until its reply.
+/// <code>
+///   arrival --> Looking --an element, or an error--> reply
+///                ^   `--nothing--> Asleep, Delayed --timeout, close--> reply
+///                `--------a change, or its alarm--'
+/// </code>
+/// </summary>
+/// <remarks>
+/// No wake-up is lost, because of one invariant: if a key may have an element, its first waiter is not asleep. So a change wakes only that
+/// one, which wakes the next when it leaves. A stream has its entries for everyone, so all its waiters wake.
+/// </remarks>
+/// <param name="queue">Gets the commands that are to look.</param>
+internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
+{
+    private readonly Dictionary<Work, Waiter> _all = [];
+    private readonly SortedSet<Waiter> _alarms = new(Waiter.ByAlarm);
+    private readonly HostTurns _turns = new();
+
+    /// <summary>For each key and type, the oldest waiter first.</summary>
+    private readonly Dictionary<SectionId, Dictionary<KeyType, LinkedList<Waiter>>> _byKey = [];
+
+    private long _lastNumber;
+
+    public int Count => _all.Count;
+
+    /// <summary>From when on <see cref="OnTime"/> has something to do.</summary>
+    public long DueAt => _alarms.Min?.Alarm ?? long.MaxValue;
+
+    public void Add(Work work)
+    {
+        _lastNumber++;
+        var waiter = new Waiter(work, _lastNumber);
+        _all.Add(work, waiter);
+        foreach (var key in work.Blocking!.Keys.Where(Keyspace.IsName).Select(name => new SectionId(name)).Distinct())
+        {
+            _byKey.TryAdd(key, []);
+            _byKey[key].TryAdd(waiter.Type, new());
+            waiter.Places.Add((key, _byKey[key][waiter.Type].AddLast(waiter)));
+        }
+
+        LookInTurn(waiter, work.BeganAt);
+    }
+
+    /// <summary>A key has been written.</summary>
+    public void OnChanged(SectionId key, long now)
+    {
+        if (!_byKey.TryGetValue(key, out var byType))
+        {
+            _turns.OnChanged(key, ownLosses: 0, now);
+            return;
+        }
+
+        foreach (var waiters in byType.Values)
+        {
+            var first = waiters.First!.Value;
+            first.ChangedKey = key;
+            _turns.OnChanged(key, first.Losses, now);
+            Wake(waiters, now);
+        }
+    }
+
+    public void OnDeleted(SectionId key) => _turns.OnEmptied(key);
+
+    /// <summary>Any key may have been written.</summary>
+    public void OnGap(long now)
+    {
+        foreach (var waiters in _byKey.Values.SelectMany(byType => byType.Values))
+            Wake(waiters, now);
+    }
+
+    public void OnTurnAsked(SectionId key, int losses) => _turns.OnAsked(key, losses);
+
+    /// <summary>A pop in flight cannot be withdrawn, so a waiter that is looking ends only after that.</summary>
+    public void OnClosed(Work work, long now)
+    {
+        if (_all.GetValueOrDefault(work) is { State: not WaiterState.Looking } waiter)
+            End(waiter, now);
+    }
+
+    /// <summary>It serves only as many alarms as a batch has commands, so that the step stays short.</summary>
+    public void OnTime(long now)
+    {
+        for (var count = 0; count < Batch.CountMax && DueAt <= now; count++)
+        {
+            var waiter = _alarms.Min!;
+            if (waiter.State == WaiterState.Delayed)
+                Look(waiter, now);
+            else
+                End(waiter, now);
+        }
+    }
+
+    /// <summary>The command has left the queue with a reply.</summary>
+    public void OnLooked(Work work, long now)
+    {
+        var waiter = _all[work];
+        if (work.Reply is not Reply.Null)
+        {
+            Leave(waiter, now);
+            return;
+        }
+
+        work.BeginWait();
+        CountLoss(waiter);
+        if (IsOver(waiter, now))
+            End(waiter, now);
+        else if (waiter.MustLookAgain)
+            LookInTurn(waiter, now);
+        else
+            SetAlarm(waiter, WaiterState.Asleep, waiter.Deadline);
+    }
+
+    /// <summary>The command has left the queue without a result or an effect, as during a long failover.</summary>
+    public void OnLookFailed(Work work, long now)
+    {
+        var waiter = _all[work];
+        if (IsOver(waiter, now))
+            End(waiter, now);
+        else
+            SetAlarm(waiter, WaiterState.Delayed, now + CommitQueue.Pause);
+    }
+
+    private static bool IsOver(Waiter waiter, long now) => waiter.Work.Source.IsAbandoned || now >= waiter.Deadline;
+
+    private void CountLoss(Waiter waiter)
+    {
+        if (!waiter.Takes || waiter.ChangedKey is not { } key)
+            return;
+        waiter.ChangedKey = null;
+        waiter.Losses++;
+        if (waiter.Losses >= HostTurns.LossesBeforeAsking)
+            emit(new QueueEffect.AskTurn(key, waiter.Losses));
+    }
+
+    private void Wake(LinkedList<Waiter> waiters, long now)
+    {
+        foreach (var waiter in waiters)
+        {
+            waiter.MustLookAgain = true;
+            if (waiter.State != WaiterState.Looking)
+                LookInTurn(waiter, now);
+            if (waiter.Takes)
+                return;
+        }
+    }
+
+    private void LookInTurn(Waiter waiter, long now)
+    {
+        var freeAt = now;
+        foreach (var (key, _) in waiter.Places)
+            freeAt = Math.Max(freeAt, _turns.FreeAt(key));
+        if (freeAt > now)
+            SetAlarm(waiter, WaiterState.Delayed, freeAt);
+        else
+            Look(waiter, now);
+    }
+
+    private void Look(Waiter waiter, long now)
+    {
+        _alarms.Remove(waiter);
+        waiter.State = WaiterState.Looking;
+        waiter.MustLookAgain = false;
+        waiter.Work.EndWait(now);
+        queue.Add(waiter.Work);
+    }
+
+    private void SetAlarm(Waiter waiter, WaiterState state, long alarm)
+    {
+        _alarms.Remove(waiter);
+        waiter.State = state;
+        waiter.Alarm = alarm;
+        _alarms.Add(waiter);
+    }
+
+    /// <summary>Its time is over, or its connection is closed.</summary>
+    private void End(Waiter waiter, long now)
+    {
+        waiter.Work.EndWait(now);
+        waiter.Work.Refuse(waiter.Work.Source.IsAbandoned ? Reply.None : Reply.NilList);
+        Leave(waiter, now);
+    }
+
+    private void Leave(Waiter waiter, long now)
+    {
+        _all.Remove(waiter.Work);
+        _alarms.Remove(waiter);
+        var mayLeaveElements = waiter.Takes && waiter.State != WaiterState.Asleep;
+        foreach (var (key, node) in waiter.Places)
+        {
+            var waiters = node.List!;
+            var wasFirst = node.Previous is null;
+            waiters.Remove(node);
+            if (waiters.Count == 0)
+                Forget(key, waiter.Type);
+            else if (wasFirst && mayLeaveElements)
+                Wake(waiters, now);
+        }
+
+        emit(new QueueEffect.Finish([waiter.Work]));
+    }
+
+    private void Forget(SectionId key, KeyType type)
+    {
+        _byKey[key].Remove(type);
+        if (_byKey[key].Count == 0)
+            _byKey.Remove(key);
+    }
+}
