@@ -52,7 +52,9 @@ internal sealed class RandomPacking(Random random)
         "ddffffffff", "de0001", "df00000001", "dfffffffff",
     ];
 
-    private static readonly string[] Integers = ["b", "B", "h", "H", "i", "I", "l", "L", "T", "i1", "i3", "I6", "i7", "i8", "I0", "I9", "I32"];
+    private static readonly string[] Integers =
+        ["b", "B", "h", "H", "i", "I", "l", "L", "T", "i1", "i3", "I6", "i7", "i8", "I0", "I9", "I32"];
+
     private static readonly string[] Settings = ["<", ">", ">", "!", "!2", "!4", "!16", " ", "x"];
     private static readonly string[] Mistakes = ["!3", "!0", "i33", "c2147483648", "c99", "=", "z", "\0", "b"];
 

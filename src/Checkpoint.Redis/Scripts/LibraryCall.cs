@@ -38,7 +38,8 @@ internal sealed class LibraryCall(string name, Lua lua, LuaValues values, LuaMem
     public double NumberArgument(int index) =>
         index <= ArgumentCount && lua.IsNumber(index) ? lua.ToNumber(index) : throw WrongType(index, "number");
 
-    public long OptionalInteger(int index, long usual) => TypeOf(index) is LuaType.None or LuaType.Nil ? usual : (long)NumberArgument(index);
+    public long OptionalInteger(int index, long usual) =>
+        TypeOf(index) is LuaType.None or LuaType.Nil ? usual : (long)NumberArgument(index);
 
     public LibraryException BadArgument(int index, string why) => new($"bad argument #{index} to '{name}' ({why})");
 

@@ -4,7 +4,8 @@ using Tag = Checkpoint.Redis.MessagePackTag;
 
 namespace Checkpoint.Redis;
 
-/// <summary>One call of cmsgpack.unpack, unpack_one or unpack_limit. A declared length reserves no memory, because it may be false.</summary>
+/// <summary>One call of cmsgpack.unpack, unpack_one or unpack_limit.</summary>
+/// <remarks>A declared length reserves no memory, because it may be false.</remarks>
 internal ref struct MessagePackDecoder(LibraryCall call)
 {
     private const int DepthMax = JsonEncoder.DepthMax;

@@ -94,6 +94,8 @@ internal ref struct StructFormat(LibraryCall call, bool skipsUnknownLetters = fa
         if (digits.IsEmpty)
             return usual;
         _rest = _rest[digits.Length..];
-        return int.TryParse(digits, CultureInfo.InvariantCulture, out var count) ? count : throw new LibraryException("integral size overflow");
+        return int.TryParse(digits, CultureInfo.InvariantCulture, out var count)
+            ? count
+            : throw new LibraryException("integral size overflow");
     }
 }
