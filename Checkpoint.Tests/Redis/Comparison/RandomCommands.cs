@@ -56,7 +56,7 @@ internal sealed class RandomCommands
         "CLIENT LIST", "CLIENT KILL ID 999999999", "CLIENT NOSUCH", "CONFIG", "CONFIG GET timeout", "CONFIG SET notify-keyspace-events Ex",
         "HELLO version", "SCRIPT EXISTS f", "SCRIPT LOAD RETURN=1", "SCRIPT FLUSH|y", "PUBSUB NUMSUB|f", "PUBSUB CHANNELS|glob",
         "PUBSUB NUMPAT", "INFO", "ROLE", "COMMAND", "COMMAND COUNT", "COMMAND INFO GET", "SLOWLOG GET", "SLOWLOG LEN", "SLOWLOG RESET",
-        "LATENCY LATEST", "READONLY", "READWRITE", "WAIT 0 pause", "WAIT x 0",
+        "LATENCY LATEST", "CLUSTER NODES", "CLUSTER SLOTS", "READONLY", "READWRITE", "WAIT 0 pause", "WAIT x 0",
     ];
 
     /// <summary>Redis also aborts a transaction after some commands that have changed nothing, so these always change their key.</summary>
@@ -200,8 +200,8 @@ internal sealed class RandomCommands
         // A refused SELECT is followed by a right one, since FLUSHDB differs from Redis in between.
         0 when _random.Next(OutsideTransactions.Length) == 0 => [["SELECT", Pick(["x", "-1", "16"])], OnKeys(), ["SELECT", "0"]],
         0 => [Draw(OutsideTransactions)],
-        1 or 2 => [CommandScript.Of(Pick(["call", "pcall"]), Several())],
-        3 => [["MULTI"], .. Several(), CommandScript.Of("pcall", Several()), ["EXEC"]],
+        1 or 2 => [Script(Pick(["call", "pcall"]))],
+        3 => [["MULTI"], .. Several(), Script("pcall"), ["EXEC"]],
         4 => [["MULTI"], .. Several(), ["EXEC"]],
         5 => [["MULTI"], OnKeys(), Draw(["MULTI", "WATCH k", "UNWATCH", "NOSUCH"]), OnKeys(), [Pick(["EXEC", "DISCARD"])]],
         6 => [Draw(["WATCH k|k"]), Draw(AfterWatch), ["MULTI"], OnKeys(), ["EXEC"]],
@@ -240,6 +240,12 @@ internal sealed class RandomCommands
     }
 
     private string RecentId() => $"{Math.Max(0, _lastTime - _random.Next(Pick([5, 300])))}{Pick(["", "-0", "-1"])}";
+
+    private string[] Script(string function)
+    {
+        var script = CommandScript.Of(function, Several());
+        return Admits(script) ? script : Script(function);
+    }
 
     private string[][] Several() => [.. Enumerable.Range(0, 1 + _random.Next(_random.Next(2) == 0 ? 2 : 12)).Select(_ => OnKeys())];
 

@@ -13,6 +13,10 @@ internal sealed partial class ReplyRules(bool isOld)
     {
         ["ZRANK" or "ZREVRANK", _, _, _, ..] or ["CLIENT", "SETINFO", ..] => false,
         ["LPOS", ..] => !command.Zip(command.Skip(1)).Contains(("RANK", "-9223372036854775808")),
+        ["WAIT" or "XREAD", ..] when command.Contains($"{long.MaxValue}") => false,
+        ["XREAD", ..] => command.SkipWhile(word => word != "STREAMS").Count() % 2 == 1,
+        [['B', 'L' or 'R' or 'Z', ..], ..] => !command.Contains("1e16"),
+        _ when CommandScript.CommandsOf(command) is { } inner => !inner.Exists(one => one[0] is ['B', 'L' or 'R' or 'Z', ..]),
         ["EVAL", var script, ..] => !script.Contains("'echo'", StringComparison.Ordinal),
         _ => true,
     };

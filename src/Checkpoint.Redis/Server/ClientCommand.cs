@@ -17,6 +17,7 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         Of("echo", 2, (_, arguments) => new Reply.Bulk(arguments[1])),
         Of("quit", -1, (client, _) => ConnectionCommands.Quit(client)),
         Of("reset", 1, (client, _) => client.Reset()),
+        Of("cluster", -2, (_, _) => NoCluster),
         Of("readonly", 1, (_, _) => NoCluster),
         Of("readwrite", 1, (_, _) => NoCluster),
         Of("wait", 3, ServerCommands.Wait),
