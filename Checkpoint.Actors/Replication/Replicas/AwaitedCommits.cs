@@ -20,7 +20,12 @@ internal static class AwaitedCommits
             context.Send(replica.OrdererHost, new HostMessage.AwaitsCommit(view.Number, replica.Id, sequence));
     }
 
-    private static bool MayAddElements(ContentOp change) => change is ContentOp.Set set
-        ? RedisKeys.TypeOf(set.Tag.Type) is KeyType.List or KeyType.SortedSet or KeyType.Stream
-        : change is ContentOp.Patch;
+    private static bool MayAddElements(ContentOp change) => change switch
+    {
+        ContentOp.CreateSection create => CanBeAwaited(create.Tag),
+        ContentOp.Overwrite overwrite => CanBeAwaited(overwrite.Tag),
+        _ => change is ContentOp.Patch,
+    };
+
+    private static bool CanBeAwaited(SectionTag tag) => RedisKeys.TypeOf(tag.Type) is KeyType.List or KeyType.SortedSet or KeyType.Stream;
 }
