@@ -168,6 +168,12 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
         + $".* {Positive} pipelines",
         "--set checkpoint.replication.detection=10s");
 
+    [NeedsFact(Root, "ip", PostgreSql, DisplayName = "queues.sh finds no job twice and no worker stuck after a cut and a kill")]
+    public Task Queues() => RunAsync(
+        "queues.sh --faults 2",
+        $"BLMOVE: {Positive} jobs, none handed out twice, none lost(?s:.*)BRPOP: {Positive} jobs(?s:.*)no worker stuck",
+        "--set checkpoint.replication.detection=10s");
+
     [Fact(DisplayName = "relays.sh loses nothing when relays and hosts are killed and paused")]
     public Task Relays() => RunAsync(
         "relays.sh --relays 2 --minutes 0 --gap 10000",

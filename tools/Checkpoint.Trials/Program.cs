@@ -72,6 +72,7 @@ static Trial TrialOf(string name, TrialOptions options) => name switch
     "peers" when options.Text("row") == "disk" => new DiskTrial(options),
     "peers" when options.Text("row") == "resp" => new RedisBench(options),
     "peers" => new PeerTrial(options),
+    "queues" => new QueueTrial(options),
     "redis" => new RedisFaultTrial(options),
     "relay-figures" => new RelayFigures(options),
     "relays" => new RelayTrial(options),
@@ -82,5 +83,6 @@ static Trial TrialOf(string name, TrialOptions options) => name switch
     "takeovers" => new TakeoverTrial(options),
     "unlink" => new UnlinkTrial(options),
     "upgrade" => new UpgradeTrial(options),
+    "waiters" => new WaiterBench(options),
     _ => throw new FormatException($"No trial is called {name}."),
 };

@@ -22,6 +22,8 @@
 #       The default warm-up outlasts the hosts' first gossip and sweep after the import, which delay writes also without an export.
 #   container     [--mebibytes 512] [--bytes 1024]     (root)
 #       How much a host holds under that memory limit, in sections of that size, and its peak while it is overwritten, exported and joined.
+#   waiters       [--rounds 5]     (redis-tools)
+#       From a push at one host to a blocked Redis client at another, beside a SET. Then what 5,000 idle waiters cost the hosts and other clients.
 #   relay         [--relays 24] [--rounds 3] [--seconds 4]     (libhiredis-dev)
 #       A write through a relay beside a local one, the hosts' CPU time with one relay and with all, and what an idle relay uses.
 #   collections   [--elements 100000] [--rounds 7]
@@ -77,6 +79,14 @@ case $figure in
     prepare checkpointd Checkpoint.Trials
     run_trial collections --elements "$elements" --rounds "$rounds"
     ;;
+  waiters)
+    rounds=5
+    read_options rounds "" "$@"
+    need_positive rounds
+    need redis-tools redis-benchmark
+    prepare checkpointd Checkpoint.Trials
+    run_trial waiters --rounds "$rounds"
+    ;;
   relay)
     relays=24 rounds=3 seconds=4
     read_options "relays rounds seconds" "" "$@"
@@ -97,5 +107,5 @@ case $figure in
     run_trial journals --rounds "$rounds" --warm "$warm" --certificates "$certificates"
     ;;
   -h | --help) read_options "" "" --help ;;
-  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write, unlink, backup, container, collections, relay and etcd" ;;
+  *) usage_error "the figure is one of lifecycle, idle, bulk, first-write, unlink, backup, container, collections, waiters, relay and etcd" ;;
 esac

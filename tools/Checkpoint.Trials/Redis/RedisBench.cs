@@ -103,10 +103,7 @@ public sealed class RedisBench(TrialOptions options) : RedisTrial(options)
     private async Task<PeerSample> MeasurePipelinesAsync(string address, string command)
     {
         string[] server = address.Split(':') is [var port, var password] ? ["-p", port, "-a", password] : ["-p", address];
-        string[] load = ["-c", $"{Connections}", "-P", $"{PipelineDepth}", "-n", $"{PipelinedRequests}", "-r", "100000", "-d", "64"];
-        var table = await ProgramRun.TextOfAsync("", ["redis-benchmark", .. server, .. load, "--csv", "-t", command], Cancel);
-        var row = table.Split('\n').Last(line => line.StartsWith($"\"{command}\"", StringComparison.Ordinal));
-        return new(P50Microseconds: 0, P99Microseconds: 0, double.Parse(row.Split(',')[1].Trim('"'), CultureInfo.InvariantCulture));
+        return new(P50Microseconds: 0, P99Microseconds: 0, await BenchmarkAsync(server, command, Connections, PipelineDepth, PipelinedRequests));
     }
 
     private async Task IdleAsync()

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -8,9 +9,13 @@ namespace Checkpoint.Trials.Redis;
 /// <summary>A trial on three hosts that serve Redis clients, with TLS if it has certificates.</summary>
 public abstract class RedisTrial(TrialOptions options) : Trial(options)
 {
+    private IReadOnlyList<TrialPlace> _places = [];
+
     protected string Password { get; } = RedisUser.NewPassword();
 
     protected IReadOnlyList<int> Ports { get; } = LoopbackPorts.Free(TrialSite.Hosts);
+
+    protected virtual IReadOnlyList<TrialPlace> Places => TrialPlace.WithEndpoints("redis", Ports);
 
     protected string UsersPath => Path.Combine(Site.Directory, "redis-users");
 
@@ -28,17 +33,18 @@ public abstract class RedisTrial(TrialOptions options) : Trial(options)
         site = site.With($"checkpoint.redis.users-file={UsersPath}");
         if (Options.Has("certificates"))
             site = site.With($"checkpoint.redis.certificate={Options.Certificates.FileOf("node")}");
-        return CreateHosts(site, TrialPlace.WithEndpoints("redis", Ports));
+        _places = Places;
+        return CreateHosts(site, _places);
     }
 
     /// <exception cref="IOException">The host does not take the connection, or refuses the login.</exception>
     protected async Task<RespClient> ConnectAsync(int host, string user = RedisUser.DefaultName, string? password = null)
     {
-        Stream stream = await RespClient.OpenAsync(Ports[host]);
+        Stream stream = await RespClient.OpenAsync(Ports[host], IPAddress.Parse(_places[host].Address));
         try
         {
             if (Options.Has("certificates"))
-                stream = await SecureAsync(stream);
+                stream = await SecureAsync(stream, _places[host].Address);
             var client = new RespClient(stream);
             var reply = await client.CallAsync("AUTH", user, password ?? Password);
             return reply.Kind == '-' ? throw new IOException($"{reply}") : client;
@@ -50,12 +56,23 @@ public abstract class RedisTrial(TrialOptions options) : Trial(options)
         }
     }
 
-    private async Task<Stream> SecureAsync(Stream plain)
+    /// <summary>Runs redis-benchmark with values of 64 bytes on 100,000 keys.</summary>
+    /// <param name="server">Its options for the port and the password.</param>
+    /// <returns>Commands per second.</returns>
+    protected async Task<double> BenchmarkAsync(string[] server, string command, int connections, int depth, int requests)
+    {
+        string[] load = ["-c", $"{connections}", "-P", $"{depth}", "-n", $"{requests}", "-r", "100000", "-d", "64"];
+        var table = await ProgramRun.TextOfAsync("", ["redis-benchmark", .. server, .. load, "--csv", "-t", command], Cancel);
+        var row = table.Split('\n').Last(line => line.StartsWith($"\"{command}\"", StringComparison.Ordinal));
+        return double.Parse(row.Split(',')[1].Trim('"'), CultureInfo.InvariantCulture);
+    }
+
+    private async Task<Stream> SecureAsync(Stream plain, string address)
     {
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.ImportFromPemFile(Options.Certificates.FileOf("authority"));
         var stream = new SslStream(plain);
-        await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = "127.0.0.1", CertificateChainPolicy = trust });
+        await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = address, CertificateChainPolicy = trust });
         return stream;
     }
 }

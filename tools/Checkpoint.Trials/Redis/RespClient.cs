@@ -25,12 +25,12 @@ public sealed class RespClient(Stream stream) : IDisposable
     private readonly BufferedStream _input = new(stream);
     private readonly byte[] _byte = new byte[1];
 
-    public static async Task<NetworkStream> OpenAsync(int port)
+    public static async Task<NetworkStream> OpenAsync(int port, IPAddress? address = null)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(IPAddress.Loopback, port);
+            await socket.ConnectAsync(address ?? IPAddress.Loopback, port);
             return new(socket, ownsSocket: true);
         }
         catch (SocketException refused)
