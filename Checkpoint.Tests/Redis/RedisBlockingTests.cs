@@ -98,7 +98,11 @@ public sealed class RedisBlockingTests : IAsyncLifetime
         await _producer.SayAsync("RPUSH jobs job");
 
         var reply = _worker.ReadAsync(1);
-        await _cluster.AdvanceUntilAsync(reply);
+        await Eventually.TrueAsync("the pop", async () =>
+        {
+            await _cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
+            return await _producer.SayAsync("LLEN jobs") == ":0";
+        });
         Assert.Equal("*[$jobs, $job]", await reply);
     }
 

@@ -1,6 +1,7 @@
 using Checkpoint.Protocol;
 using Checkpoint.Redis;
 using Checkpoint.Tests.Cluster;
+using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
@@ -38,8 +39,13 @@ public sealed class SubscriberCountTests : IDisposable
         using var subscriber = await _cluster.ConnectAsync(1);
         _cluster.Hosts[1].IsMute = true;
 
-        await _cluster.AdvanceUntilAsync(subscriber.SayAsync("SUBSCRIBE news"));
-        Assert.InRange(_cluster.Hosts[1].Clock.GetTimestamp(), CountSender.Patience, long.MaxValue);
+        var confirmation = subscriber.SayAsync("SUBSCRIBE news");
+        using var neighbor = await _cluster.ConnectAsync(1);
+        await Eventually.TrueAsync("the subscription", async () => await neighbor.SayAsync("PUBSUB CHANNELS") == "*[$news]");
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(2.9));
+        Assert.False(confirmation.IsCompleted);
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(0.2));
+        await confirmation;
         await subscriber.PipelineAsync([.. Enumerable.Range(0, 300).Select(number => new[] { "SUBSCRIBE", $"{number:D1000}" })]);
         _cluster.Hosts[1].IsMute = false;
 
@@ -69,6 +75,19 @@ public sealed class SubscriberCountTests : IDisposable
         Assert.Equal(
             "+RESET; -NOAUTH Authentication required.; +OK; $zero; $(nil); :0; :2",
             await client.SayAsync($"RESET; GET k; AUTH {RedisCluster.Password}; GET k; CLIENT GETNAME; PUBLISH news a; WAIT 5 0"));
+    }
+
+    [Fact(DisplayName = "RESET does not prolong the time to log in")]
+    public async Task Reset_without_login()
+    {
+        using var client = await RespClient.ConnectAsync(_cluster.Ports[0]);
+        await client.SayAsync("RESET");
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(20));
+        await client.SayAsync("RESET");
+
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(12));
+
+        await client.ExpectEndAsync();
     }
 
     [Fact(DisplayName = "Changes do not pile up for a host that confirms nothing: it is told the present counts instead")]

@@ -57,7 +57,7 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
     /// <summary>The endpoints of the view's hosts. Without them, each server names itself as the master.</summary>
     public IReadOnlyList<DnsEndPoint>? View { get; set; }
 
-    public HostId Self { get; } = new("host", Random.Shared.NextInt64());
+    public HostId Self { get; } = new($"{Guid.NewGuid()}", 1);
 
     /// <summary>The servers of the other hosts in its view.</summary>
     public ConcurrentDictionary<HostId, RedisServer> Others { get; } = new();

@@ -134,11 +134,11 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     {
         // Nobody would get the element that it takes.
         if (Blocking is not null && source.IsClosed)
-            Cancel();
+            source.Abandon();
         if (IsQueued)
             source.Check(BeganAt);
         if (source.Refusal is { } refusal)
-            Refuse(refusal);
+            Refuse(Blocking is not null && source.IsAbandoned ? Reply.None : refusal);
         if (IsRefused)
             return;
 
@@ -210,13 +210,6 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
         Conflicts = 0;
         HasAskedPriority = false;
         LastRefusal = null;
-    }
-
-    /// <summary>Ends a blocking command whose connection is closed. It gets no reply, and no later command of that connection runs.</summary>
-    public void Cancel()
-    {
-        source.Abandon();
-        Refuse(Reply.None);
     }
 
     /// <summary>It is not run again, and has no effect.</summary>

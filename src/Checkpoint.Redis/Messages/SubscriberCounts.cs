@@ -17,6 +17,8 @@ internal sealed class SubscriberCounts(IRedisHost host)
     /// <summary>It rises with each change of the own counts.</summary>
     private long _version;
 
+    private bool _isStopped;
+
     public ChannelTotals Of(CheckpointName database) => _totals.GetOrAdd(database, static _ => new());
 
     /// <summary>Changes a count of this host. The others hear of it with the next <see cref="Tell"/> or tick.</summary>
@@ -50,6 +52,16 @@ internal sealed class SubscriberCounts(IRedisHost host)
             foreach (var (id, peer) in _peers)
                 if (peer.Sender.InFlight is { } unconfirmed)
                     host.Send(id, unconfirmed);
+            Proceed();
+        }
+    }
+
+    /// <summary>There are no more ticks, so nothing may wait for another host.</summary>
+    public void Stop()
+    {
+        lock (_gate)
+        {
+            _isStopped = true;
             Proceed();
         }
     }
@@ -99,7 +111,7 @@ internal sealed class SubscriberCounts(IRedisHost host)
             var message = peer.Sender.Next(_version, now);
             if (message is not null)
                 host.Send(id, message);
-            if (!peer.Sender.IsUnreachable(now))
+            if (!_isStopped && !peer.Sender.IsUnreachable(now))
                 toldVersion = Math.Min(toldVersion, peer.Sender.ConfirmedVersion);
         }
 

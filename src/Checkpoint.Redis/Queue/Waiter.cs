@@ -37,6 +37,9 @@ internal sealed class Waiter(Work work, long number)
     /// <summary>When its sleep or delay ends.</summary>
     public long Alarm { get; set; }
 
+    /// <summary>The key for which it has last let another host go first.</summary>
+    public SectionId YieldedKey { get; set; }
+
     /// <summary>A key may have changed after its present look has read it.</summary>
     public bool MustLookAgain { get; set; }
 

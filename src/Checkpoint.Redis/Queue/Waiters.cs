@@ -150,9 +150,10 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
 
     private void LookInTurn(Waiter waiter, long now)
     {
-        var freeAt = now;
-        foreach (var (key, _) in waiter.Places)
-            freeAt = Math.Max(freeAt, _turns.FreeAt(key));
+        // One step can wake a waiter for each of its keys, so they are not searched again while the same turn lasts.
+        if (_turns.FreeAt(waiter.YieldedKey) <= now)
+            waiter.YieldedKey = waiter.Places.Find(place => _turns.FreeAt(place.Key) > now).Key;
+        var freeAt = _turns.FreeAt(waiter.YieldedKey);
         if (freeAt > now)
             SetAlarm(waiter, WaiterState.Delayed, freeAt);
         else

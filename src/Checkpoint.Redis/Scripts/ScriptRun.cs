@@ -22,6 +22,7 @@ internal sealed class ScriptRun(Script script, ScriptInput input, Func<byte[][],
         {
             input.Usage.LimitsUnpack = true;
             input.Usage.Instructions = instructionsBefore;
+            input.Usage.BeganAt = null;
             return interpreters.Use(Run);
         }
     }

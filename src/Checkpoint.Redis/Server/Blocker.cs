@@ -1,7 +1,8 @@
 namespace Checkpoint.Redis;
 
 /// <summary>Runs the blocking commands of one connection, and ends their waits when it closes. Thread-safe.</summary>
-internal sealed class Blocker
+/// <param name="beginning">Called before each such command, on the thread of the connection.</param>
+internal sealed class Blocker(Action beginning)
 {
     /// <summary>The event loop lists a waiter under each of its keys.</summary>
     private const int KeysMax = 4096;
@@ -34,6 +35,7 @@ internal sealed class Blocker
                 work.Source.Abandon();
         }
 
+        beginning();
         user.Add(UserCount.BlockedBytes, bytes);
         var reply = await database.RunAsync(work);
         user.Add(UserCount.BlockedBytes, -bytes);

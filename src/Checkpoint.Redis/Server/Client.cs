@@ -222,9 +222,11 @@ internal sealed class Client(RedisServer server, ReplySender sender, CommandSour
     /// <summary>Makes it a new connection again, which has to log in.</summary>
     public Reply Reset()
     {
+        // A client without a password must not prolong its time to log in.
+        if (Account is not null)
+            AnonymousSince = server.Host.Clock.GetTimestamp();
         OnEnded();
         Multi.Reset();
-        AnonymousSince = server.Host.Clock.GetTimestamp();
         _password = null;
         _hasRefusedSelect = false;
         Grant = null;

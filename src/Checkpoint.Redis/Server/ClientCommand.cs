@@ -79,13 +79,19 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
     public static ReplyException Unknown(byte[][] arguments)
     {
         if (arguments[0].Keyword() is var name && HasSubcommands(name))
-            return arguments.Length == 1
-                ? ReplyException.Arity(name)
-                : Unknown($"ERR unknown subcommand '{arguments[1].Quoted()}'. Try {name.ToUpperInvariant()} HELP.");
+            return arguments.Length == 1 ? ReplyException.Arity(name) : UnknownSubcommand(name, arguments[1]);
         var quoted = "";
         for (var index = 1; index < arguments.Length && quoted.Length < Argument.QuotedMax; index++)
             quoted += $"'{arguments[index].Quoted(Argument.QuotedMax - quoted.Length).Split('\0')[0]}' ";
         return Unknown($"ERR unknown command '{arguments[0].Quoted()}', with args beginning with: {quoted}");
+    }
+
+    private static ReplyException UnknownSubcommand(string command, byte[] subcommand)
+    {
+        var error = $"ERR unknown subcommand '{subcommand.Quoted()}'. Try {command.ToUpperInvariant()} HELP.";
+
+        // Libraries try this one at every connect, and Redis does not know it either.
+        return subcommand.Keyword() == "maint_notifications" ? new(error) : Unknown(error);
     }
 
     private static ReplyException Unknown(string error) => new(new Reply.Error(error, ErrorKind.UnknownCommand));

@@ -27,7 +27,8 @@ internal sealed class Connection : IDisposable
     private readonly Stream _stream;
     private readonly Client _client;
     private readonly CommandSource _source;
-    private readonly Blocker _blocker = new();
+    private readonly Blocker _blocker;
+    private readonly ReadAhead _input;
     private readonly CancellationTokenSource _endOfReading = new();
     private readonly RequestParser _parser = new() { MaxBytes = RequestMaxBeforeLogin };
     private long _turnBeganAt;
@@ -49,8 +50,10 @@ internal sealed class Connection : IDisposable
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 300);
         LocalAddress = (IPEndPoint)socket.LocalEndPoint!;
+        _blocker = new(OnBlocking);
         _plain = new(socket, server.Host, _blocker.Close) { UsesPool = true }; // The handshake of TLS takes long.
         _stream = server.Tls is null ? _plain : new SslStream(_plain);
+        _input = new(_stream, _blocker.Close);
         _source = new(server.Host.Clock, Buffers, () => TcpState.Of(socket).HasEnded);
         var sender = new ReplySender(_stream, Buffers, server.Options.UnreadMaxBytes);
         _client = new(server, sender, _source, id, (IPEndPoint)socket.RemoteEndPoint!) { Subscriber = new(sender, Buffers, Drop), Blocker = _blocker };
@@ -146,6 +149,12 @@ internal sealed class Connection : IDisposable
         Buffers.Close();
     }
 
+    private void OnBlocking()
+    {
+        if (_stream is SslStream)
+            _input.Begin(_endOfReading.Token);
+    }
+
     private void Drop(string why)
     {
         _server.OnDropped(_client.Whose, why);
@@ -229,12 +238,12 @@ internal sealed class Connection : IDisposable
         if (!_source.IsAfterTryAgain)
         {
             _client.Sender.Flush();
-            return _stream.ReadAsync(buffer, stop);
+            return _input.ReadAsync(buffer, stop);
         }
 
         // Input that is there before the client has its replies belongs to the same pipeline.
         var hasInput = _parser.Bytes > 0 || _socket.Available > 0;
-        var reading = _stream.ReadAsync(buffer, stop);
+        var reading = _input.ReadAsync(buffer, stop);
         var hasDecryptedInput = _stream is SslStream && reading.IsCompleted;
         if (!hasInput && !hasDecryptedInput)
             _source.OnPipelineEnded();
@@ -289,6 +298,9 @@ internal sealed class Connection : IDisposable
         var now = _turnBeganAt;
         if (_reads > 1 && clock.GetElapsedTime(_client.ArrivedAt, now) <= CommandSource.AbandonedAfter)
             return now;
-        return now - (long)(TcpState.Of(_socket).Silence.TotalSeconds * clock.TimestampFrequency);
+        var arrivedAt = now - (long)(TcpState.Of(_socket).Silence.TotalSeconds * clock.TimestampFrequency);
+
+        // The time behind a blocking command does not count.
+        return _reads > 1 ? Math.Max(arrivedAt, _client.ArrivedAt) : arrivedAt;
     }
 }

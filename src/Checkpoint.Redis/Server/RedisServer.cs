@@ -41,6 +41,7 @@ public sealed class RedisServer : IDisposable
         Accounts = new(options.UsersFile, host, _interpreters, Counters);
         Logins = new(Accounts, host, Counters);
         Subscribers = new(host);
+        _stop.Token.Register(Subscribers.Stop);
         Feeds = new(host, _majority, Subscribers, options.Timeout);
         UserConnections = new(options.ConnectionsMax);
         StartedAt = host.Clock.GetTimestamp();
