@@ -1,7 +1,7 @@
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>Commands on a few keys, valid or nearly so. No expiration time is near, so no reply depends on a race with the clock.</summary>
-/// <remarks>They leave out the differences that REDIS.md lists. A new command needs a shape here.</remarks>
+/// <remarks>They leave out the differences that REDIS-COMMANDS.md lists. A new command needs a shape here.</remarks>
 internal sealed class RandomCommands
 {
     /// <summary>A lower-case word stands for one of <see cref="Words"/>. What follows a bar is repeated zero to three times.</summary>

@@ -1,7 +1,7 @@
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>EVAL commands that exercise what Lua 5.1 and 5.4 do differently: patterns, escapes, numbers, JSON and replies.</summary>
-/// <remarks>They leave out the differences that REDIS.md lists.</remarks>
+/// <remarks>They leave out the differences that REDIS-COMMANDS.md lists.</remarks>
 internal sealed class RandomScripts(int seed)
 {
     private static readonly string[] Fixed =

@@ -4,7 +4,7 @@ using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
-/// <summary>Decides whether a reply is that of Redis. Replies must be equal, except for what Redis leaves open and what REDIS.md lists.</summary>
+/// <summary>Decides whether a reply is that of Redis. Replies must be equal, except for what Redis leaves open and what REDIS-COMMANDS.md lists.</summary>
 /// <param name="isOld">The oracle is Redis 7.0, and not 7.2.</param>
 internal sealed partial class ReplyRules(bool isOld)
 {
