@@ -55,11 +55,12 @@ trap 'rm -rf "$tree"' EXIT
 put() { install -D -m "${3:-644}" "$1" "$tree/$2"; } # file path-in-the-package [mode]
 
 # The installed manual is one folder. Links are adapted to it, and one to a file that is not installed becomes that file's path.
-put_page() { # file
-  local page=usr/share/doc/checkpointd/${1##*/}
+put_page() { # file [installed-name]
+  local page=usr/share/doc/checkpointd/${2:-${1##*/}}
   put "$1" "$page"
   sed -E -i \
-    -e 's#\]\((\.\./|docs/)#](#g' \
+    -e 's#\]\((\.\./|docs/)+#](#g' \
+    -e 's#\]\(packaging/helm/checkpoint/README\.md#](KUBERNETES.md#g' \
     -e 's#\]\(hocon/(checkpoint\.reference\.conf)#](\1#g' \
     -e 's#\]\((hocon|packaging)/(node-production\.conf|relay\.conf)#](examples/\2#g' \
     -e 's@\[([^]]+)\]\((CONTRIBUTING\.md|(Checkpoint\.[A-Za-z]+|packaging|samples|src)/[^)#]+)[^)]*\)@\1 (\2 in the sources)@g' \
@@ -140,6 +141,7 @@ done
 for file in CHANGELOG.md SECURITY.md docs/*.md; do
   put_page "$file"
 done
+put_page packaging/helm/checkpoint/README.md KUBERNETES.md
 build checkpointd
 
 put_program "$programs/tools" usr/lib/checkpoint-tools checkpoint

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Replaces the pods of kubernetes.yaml one by one, so that they run its current template (docs/INSTALL.md).
+# Replaces the pods of kubernetes.yaml one by one, so that they run its current template (packaging/helm/checkpoint/README.md).
 # It evicts them, and the disruption budget refuses an eviction while another pod is not ready. So the last replica is never deleted.
 # usage: kubernetes-restart.sh [NAMESPACE [SECONDS]]      (checkpoint; 600 s for each step)
 set -eu

@@ -1,4 +1,4 @@
-# Three hosts in Kubernetes (docs/INSTALL.md). It needs, in the namespace checkpoint: the image, and the secret `tls` of `checkpoint certs init`.
+# Three hosts in Kubernetes (packaging/helm/checkpoint/README.md). It needs, in the namespace checkpoint: the image, and the secret `tls` of `checkpoint certs init`.
 apiVersion: v1
 kind: ConfigMap
 metadata:

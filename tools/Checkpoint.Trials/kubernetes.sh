@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# docs/INSTALL.md on a real Kubernetes: an API server with its controllers, and three nodes with containerd and a kubelet each, in namespaces of this machine.
+# packaging/helm/checkpoint/README.md on a real Kubernetes: an API server with its controllers, and three nodes with containerd and a kubelet each, in namespaces of this machine.
 # The page's commands start three hosts; one is killed, a pod is deleted, all are restarted one by one, a node is drained, and in the end all pods are deleted.
 # usage: tools/Checkpoint.Trials/kubernetes.sh [--folder FOLDER] [--packages FOLDER] [--keep]     (some 10 minutes, and the packages; root; 12 GB of memory)
 #   --folder FOLDER     where the image's Debian is made, once, and kept for the next time (.run/debian)
@@ -58,7 +58,7 @@ ready="kubectl wait --for=condition=Ready --timeout=1s"
 all_ready="$ready pod/checkpoint-0 pod/checkpoint-1 pod/checkpoint-2"
 at() { echo "kubectl exec checkpoint-$1 -- checkpoint"; }
 
-page() { sed -n '/^## Kubernetes/,/^### Updating/s/^    //p' docs/INSTALL.md; }
+page() { sed -n '1,/^## Updating/s/^    //p' packaging/helm/checkpoint/README.md; }
 
 echo "== the page"
 soon "three nodes are ready" "[ \$(kubectl get nodes --no-headers | grep -c ' Ready ') = 3 ]"
