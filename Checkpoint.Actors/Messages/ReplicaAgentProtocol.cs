@@ -109,7 +109,11 @@ public static class ReplicaAgentProtocol
     /// The sender gets an <see cref="Update"/> for each stable update of the incarnation from now on, until it untracks or stops
     /// (the agent watches it). Answered by <see cref="Done"/>.
     /// </summary>
-    public record Track(ulong Number, IncarnationId Incarnation) : ICommand;
+    public record Track(ulong Number, IncarnationId Incarnation) : ICommand
+    {
+        /// <inheritdoc cref="SessionProtocol.Track.OnlyForWaiters"/>
+        public bool OnlyForWaiters { get; init; }
+    }
 
     /// <summary>The same for who has been told everything up to a position, on whatever host. Answered by <see cref="Tracked"/>.</summary>
     /// <param name="After">Null: it has missed nothing.</param>

@@ -14,6 +14,11 @@ internal static class AwaitedCommits
         entry.Body is LogBody.Content { Op: ContentOp.Transaction { Count: <= ContentOp.Transaction.CountMax } transaction }
         && (transaction.Messages.Count > 0 || transaction.Changes.Any(MayAddElements));
 
+    /// <summary>Whether it may fill or empty a key for which a client waits. A large transaction is not searched, because that takes long.</summary>
+    public static bool ConcernsWaiters(ContentOp op) =>
+        op is ContentOp.Transaction transaction
+        && (transaction.Count > ContentOp.Transaction.CountMax || transaction.Changes.Any(change => change is ContentOp.DeleteSection || MayAddElements(change)));
+
     public static void Ask(MachineContext context, View view, Replica replica, long sequence)
     {
         if (view.Protocol >= ProtocolFor.AwaitedCommits && replica.OrdererHost != context.Self)

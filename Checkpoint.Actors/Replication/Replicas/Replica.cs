@@ -31,7 +31,7 @@ internal sealed class Replica(IncarnationState state)
     private Queue<Waiter>? _waiters;
     private List<QueryRequest>? _waitingReads;
     private OutgoingChanges? _outgoing;
-    private List<object>? _trackers;
+    private Dictionary<object, ReplicaAgentProtocol.Track>? _trackers;
     private Orderer? _orderer;
 
     public IncarnationId Id { get; } = state.Incarnation;
@@ -156,7 +156,8 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>Changes of this host's sessions, on their way or not yet.</summary>
     public OutgoingChanges Outgoing => _outgoing ??= new(this);
 
-    public List<object> Trackers => _trackers ??= [];
+    /// <summary>Each with what it has asked for.</summary>
+    public Dictionary<object, ReplicaAgentProtocol.Track> Trackers => _trackers ??= [];
 
     public bool IsTracked => _trackers is { Count: > 0 };
 

@@ -78,7 +78,7 @@ internal sealed partial class Replicas
         context.Log(
             MachineOutput.LogLevel.Error, $"{replica.Name}, incarnation {replica.Id}, is quarantined here at update {replica.SetAsideAt}: {why}");
         TakeFromMap(replica);
-        foreach (var tracker in replica.Trackers)
+        foreach (var tracker in replica.Trackers.Keys)
             context.Out(new MachineOutput.Push(tracker, new ReplicaAgentProtocol.Gone(replica.Id)));
         replica.Trackers.Clear();
         if (replica.Orderer is not null)

@@ -313,7 +313,7 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         Busy.Remove(replica);
         if (isForGood)
             Dropped.Add(replica.Id);
-        foreach (var tracker in replica.Trackers)
+        foreach (var tracker in replica.Trackers.Keys)
             context.Out(new MachineOutput.Push(tracker, new ReplicaAgentProtocol.Gone(replica.Id)));
         TakeFromMap(replica);
         if (Serving is not null)
@@ -370,9 +370,10 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         var messages = (content.Op as ContentOp.Transaction)?.Messages ?? [];
         if (changes.Count == 0 && messages.Count == 0)
             return;
-        foreach (var tracker in replica.Trackers)
-            context.Out(new MachineOutput.Push(
-                tracker, new ReplicaAgentProtocol.Update(replica.Id, entry.Sequence, content.Writer, content.Handle, changes) { Messages = messages }));
+        foreach (var (tracker, track) in replica.Trackers)
+            if (!track.OnlyForWaiters || AwaitedCommits.ConcernsWaiters(content.Op))
+                context.Out(new MachineOutput.Push(
+                    tracker, new ReplicaAgentProtocol.Update(replica.Id, entry.Sequence, content.Writer, content.Handle, changes) { Messages = messages }));
     }
 
     private void Advance(Replica replica, SectionTable table, LogEntry entry)

@@ -15,13 +15,13 @@ internal sealed class Tracking(MachineContext context, Replicas replicas, ViewSt
             Refuse(track, caller, AisStatus.TryAgain, "this host's replica is catching up");
         else if (replica.IsSetAside)
             Refuse(track, caller, AisStatus.Library, SetAsideText.Reason(replica));
-        else if (replica.Trackers.Contains(caller))
+        else if (replica.Trackers.ContainsKey(caller))
             Answer(track, caller, replica);
         else if (replica.Trackers.Count >= context.Options.TrackersMax)
             Refuse(track, caller, AisStatus.NoResources, $"{replica.Trackers.Count} trackers is the limit");
         else
         {
-            replica.Trackers.Add(caller);
+            replica.Trackers[caller] = track;
             Answer(track, caller, replica);
         }
     }

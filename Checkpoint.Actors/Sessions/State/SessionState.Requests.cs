@@ -195,7 +195,7 @@ public sealed partial class SessionState
             IterationInitialize initialize => Query(pending, new QueryBody.List(initialize.Chosen, initialize.Time)),
             IterationNext => Query(pending, new QueryBody.DescribeSections(pending.Slice)),
             TrackFrom track => Agent(new ReplicaAgentProtocol.TrackFrom(number, handle!.Incarnation, track.After)),
-            Track { On: true } => Agent(new ReplicaAgentProtocol.Track(number, handle!.Incarnation)),
+            Track { On: true } track => Agent(new ReplicaAgentProtocol.Track(number, handle!.Incarnation) { OnlyForWaiters = track.OnlyForWaiters }),
             Track => Agent(new ReplicaAgentProtocol.Untrack(number, handle!.Incarnation)),
             Open open => Entity(new CheckpointProtocol.Open(
                 pending.Name!, number, pending.Deadline, pending.Opener!, open.Attributes, rules.RetentionInCompare, null)

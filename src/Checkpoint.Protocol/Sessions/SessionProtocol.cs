@@ -189,6 +189,9 @@ public static class SessionProtocol
     {
         /// <summary>Also tell what Redis clients publish. It is not encoded, so only a client in the host's process can ask for it.</summary>
         public bool WithMessages { get; init; }
+
+        /// <summary>Leave out the updates that mean nothing to blocked Redis clients. It is not encoded either, and holds for the whole session.</summary>
+        public bool OnlyForWaiters { get; init; }
     }
 
     /// <summary>Starts <see cref="Changed"/>, and tells what was missed until then. Ok with <see cref="Tracked"/>, before the first of them.</summary>

@@ -51,7 +51,7 @@ internal sealed class ChangeWatch(RedisGrant grant, IRedisHost host, TimeSpan ti
         try
         {
             handle = await DatabaseHandle.OpenAsync(grant, host, timeout);
-            await handle.TrackAsync(message => OnTracked(handle, message), withMessages: false);
+            await handle.TrackAsync(message => OnTracked(handle, message), isForWaiters: true);
             post(new QueueInput.Gap());
             return handle;
         }

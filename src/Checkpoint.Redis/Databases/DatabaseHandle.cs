@@ -57,10 +57,10 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
     }
 
     /// <summary>From its end on, each update that this host applies goes to the tracker, or a gap does.</summary>
-    public Task TrackAsync(Action<SessionProtocol.IMessage> tracker, bool withMessages)
+    public Task TrackAsync(Action<SessionProtocol.IMessage> tracker, bool isForWaiters)
     {
         session.Tracker = tracker;
-        return CallAsync(new SessionProtocol.Track(opened.Handle, On: true) { WithMessages = withMessages });
+        return CallAsync(new SessionProtocol.Track(opened.Handle, On: true) { WithMessages = !isForWaiters, OnlyForWaiters = isForWaiters });
     }
 
     /// <inheritdoc cref="IHostSession.Ask" path="/param"/>

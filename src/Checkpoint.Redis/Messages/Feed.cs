@@ -80,7 +80,7 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
             return;
         try
         {
-            await handle.TrackAsync(OnTracked, withMessages: true);
+            await handle.TrackAsync(OnTracked, isForWaiters: false);
         }
         catch
         {

@@ -148,7 +148,7 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
                 TrackLater();
             return new QueueInput.Gap();
         });
-        world.Step(host, new MachineInput.Local(new ReplicaAgentProtocol.Track(_number, incarnation), this));
+        world.Step(host, new MachineInput.Local(new ReplicaAgentProtocol.Track(_number, incarnation) { OnlyForWaiters = true }, this));
     }
 
     private void TrackLater() => After(100 * Millisecond, () =>

@@ -23,6 +23,18 @@ public sealed class AwaitedCommitTests
         Assert.Equal(updates, _pump.Pushed.Count);
     }
 
+    [Fact(DisplayName = "Waiters are not told of the writes of strings, so they do not slow them")]
+    public void Only_for_waiters()
+    {
+        var checkpoint = _pump.Create(0, RedisKeys.Attributes);
+        _pump.Ask<Done>(0, (number, _) => new Track(number, checkpoint) { OnlyForWaiters = true });
+
+        Write(checkpoint, KeyType.Text);
+        Assert.Empty(_pump.Pushed);
+        Write(checkpoint, KeyType.SortedSet);
+        Assert.Single(_pump.Pushed);
+    }
+
     [Fact(DisplayName = "A lookup of a key that another host has just written does not wait for the delay")]
     public void Lookup()
     {
