@@ -195,6 +195,8 @@ step "counting, with $kills kill(s); to see this run again: ./run.sh ${native:+-
 
 dump() { # socket
   local first sections
+  # With its timeout, get would wait for a host that has ended.
+  ./checkpoint --socket "$1" status >/dev/null || [ $? -ne 3 ] || return 1
   for ((first = 0; first < 256; first += 32)); do
     printf -v sections 'words/%02x ' $(seq "$first" $((first + 31)))
     # shellcheck disable=SC2086 # Section ids without spaces, one word each.

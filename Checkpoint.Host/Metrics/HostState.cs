@@ -67,7 +67,8 @@ public sealed class HostState(TimeProvider clock) : IServiceState
 
     /// <summary>Of a host that serves, in a few words.</summary>
     public string Summary() => Read() is { Agent: { } agent, Counters: { } counters }
-        ? $"serving in view {agent.ViewNumber} of {agent.ViewHosts.Count}: {agent.Checkpoints} checkpoints, {counters.Clients} clients"
+        ? $"serving in view {agent.ViewNumber} with {agent.ViewHosts.Count} {(agent.ViewHosts.Count == 1 ? "host" : "hosts")}: "
+            + $"{agent.Checkpoints} checkpoints, {counters.Clients} clients"
         : "serving";
 
     /// <summary>For metrics.</summary>

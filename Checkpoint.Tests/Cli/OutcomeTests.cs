@@ -163,6 +163,19 @@ public sealed class OutcomeTests
         Assert.EndsWith(" with --socket PATH or CHECKPOINT_SOCKET\n", run.Error); // HostStartTests have what depends on the machine.
     }
 
+    [Fact(DisplayName = "With --timeout a command waits for a host that is restarting, and status does not")]
+    public async Task Restarting()
+    {
+        await using var host = FakeGateway.Refusing(AisStatus.NotExist, "the host is back");
+        var socket = $"{host.Path}2";
+        var clock = new PausingClock(() => File.CreateSymbolicLink(socket, host.Path));
+
+        var status = await CliRun.OfAsync(clock, "status", "--timeout", "60s", "--socket", socket);
+        var get = await CliRun.OfAsync(clock, "get", "a", "b", "--timeout", "60s", "--socket", socket);
+
+        Assert.Equal((ExitCode.Unreachable, ExitCode.Refused), (status.ExitCode, get.ExitCode));
+    }
+
     [Fact(DisplayName = "A host that hangs, with its queue of connections full, takes a command's --timeout and no more")]
     public async Task Full_queue()
     {
@@ -299,5 +312,16 @@ public sealed class OutcomeTests
         foreach (var command in new[] { "status", "list", "show", "get", "dump", "put", "delete", "unlink", "retention", "watch", "drain", "bench" })
             Assert.Contains($"  {command}", run.Out);
         Assert.Contains("Exit codes: 0 done; 1 refused", run.Out);
+    }
+
+    /// <param name="pausing">Called at the first pause between two attempts, which is the first short timer.</param>
+    private sealed class PausingClock(Action? pausing) : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime > TimeSpan.Zero && dueTime < TimeSpan.FromSeconds(1))
+                Interlocked.Exchange(ref pausing, null)?.Invoke();
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
     }
 }

@@ -30,8 +30,8 @@ public sealed class OperatorSpecs
         await host.ReadyAsync();
         Assert.Equal("ready\n", await http.GetStringAsync("/readyz"));
         var ready = ToldAfter(manager, "STATUS=not ready: it starts"); // A slow start reports its progress.
-        Assert.StartsWith("READY=1\nSTATUS=serving in view 1 of 1: ", ready, StringComparison.Ordinal);
-        Assert.StartsWith("WATCHDOG=1\nSTATUS=serving in view 1 of 1: ", Told(manager), StringComparison.Ordinal);
+        Assert.StartsWith("READY=1\nSTATUS=serving in view 1 with 1 host: ", ready, StringComparison.Ordinal);
+        Assert.StartsWith("WATCHDOG=1\nSTATUS=serving in view 1 with 1 host: ", Told(manager), StringComparison.Ordinal);
 
         Assert.Equal(0, (await CliRun.OfAsync("put", "safCkpt=chosen", "chosen", "--text", "chosen", "--socket", cluster.SocketPath(0))).ExitCode);
         var metrics = await http.GetStringAsync("/metrics");

@@ -126,6 +126,7 @@ public sealed class CommandTree
         var invocation = new Invocation(_terminal, _host.Of(parsed), json, new TimeBudget(_timeout.Of(parsed), _terminal.Clock))
         {
             WaitsForWelcome = !Diagnosing.Contains(parsed.CommandResult.Command.Name),
+            HasOwnTimeout = parsed.GetResult(_timeout) is { Implicit: false },
         };
         try
         {

@@ -102,7 +102,10 @@ public sealed class HostLink : IAsyncDisposable
                 $"no host answers: {string.Join("; ", faults)}",
                 places[^1] is EndpointPlace
                     ? $"name the port of its checkpoint.gateway.endpoint ({EndpointPlace.StandardPort}), which firewalls have to let through"
-                    : start.Advice());
+                    : start.Advice())
+            {
+                IsHostAway = true,
+            };
     }
 
     /// <summary>The link on which a checkpoint can be opened: only the OpenSAF profile has names above 256 bytes, so those get a second session at the same host.</summary>

@@ -17,12 +17,17 @@ public sealed record Invocation(Terminal Terminal, HostChoice Host, bool Json, T
     /// <summary>A welcome is asked for again after TRY_AGAIN, which a relay without hosts answers, until the time is over.</summary>
     public bool WaitsForWelcome { get; init; } = true;
 
+    /// <summary>It then also waits for a host that is not running. Otherwise a user who has started none hears of that at once.</summary>
+    public bool HasOwnTimeout { get; init; }
+
     /// <exception cref="CliFailure">No host answers.</exception>
     public Task<HostLink> ConnectAsync(CancellationToken cancel) => ConnectAsync(Host.Places(), cancel);
 
     /// <summary>For what goes on by the host's socket, without this program's connection.</summary>
     /// <exception cref="CliFailure">No host of this machine answers, or one elsewhere is named.</exception>
     public Task<HostLink> ConnectHereAsync(CancellationToken cancel) => ConnectAsync(Host.Sockets(), cancel);
+
+    private bool WaitsAfter(CliFailure failure) => WaitsForWelcome && (failure.Status == AisStatus.TryAgain || (failure.IsHostAway && HasOwnTimeout));
 
     private async Task<HostLink> ConnectAsync(IReadOnlyList<HostPlace> places, CancellationToken cancel)
     {
@@ -33,7 +38,7 @@ public sealed record Invocation(Terminal Terminal, HostChoice Host, bool Json, T
             {
                 return await HostLink.ConnectAsync(places, Start, Budget, spell, Terminal.Clock, cancel);
             }
-            catch (CliFailure busy) when (busy.Status == AisStatus.TryAgain && WaitsForWelcome && spell.Left > AisTime.FromTimeSpan(2 * RetryPause))
+            catch (CliFailure busy) when (WaitsAfter(busy) && spell.Left > AisTime.FromTimeSpan(2 * RetryPause))
             {
                 await Task.Delay(RetryPause, Terminal.Clock, cancel);
             }

@@ -13,6 +13,9 @@ public sealed class CliFailure(int exitCode, string message, string? next = null
 
     public AisStatus? Status { get; } = status;
 
+    /// <summary>No host has taken the connection, as during a restart.</summary>
+    public bool IsHostAway { get; init; }
+
     /// <summary>The service said no, or that it does not know.</summary>
     public static CliFailure Refused(AisStatus status, string? reason, string? next = null) =>
         new(Cli.ExitCode.Of(status), string.IsNullOrEmpty(reason) ? "the service gave no reason" : reason, next ?? StatusText.Advice(status), status);
