@@ -86,7 +86,7 @@ public sealed class RedisView(SessionProtocol.NodeRedis? redis)
         json.WriteStartObject();
         json.WriteString("command", refusal.Command);
         json.WriteNumber("count", refusal.Count);
-        json.WriteString("lastTime", TimeOf(refusal));
+        json.WriteNumber("lastTime", refusal.LastTime);
         json.WriteString("lastReason", refusal.LastReason);
         json.WriteEndObject();
     }
