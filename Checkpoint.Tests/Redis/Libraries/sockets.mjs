@@ -14,7 +14,7 @@ async function serve(port) {
   const subscriber = publisher.duplicate();
   const http = createServer().listen(0, '127.0.0.1');
   await once(http, 'listening');
-  const server = new Server(http, { adapter: createAdapter(publisher, subscriber) });
+  const server = new Server(http, { adapter: createAdapter(publisher, subscriber, { requestsTimeout: 120_000 }) });
   server.on('connection', (socket) => socket.join('room'));
   await subscriber.ping();
   return { server, url: `http://127.0.0.1:${http.address().port}` };
@@ -31,10 +31,18 @@ async function broadcast(text) {
   assert.deepEqual(await heard, [text]);
 }
 
+// The adapter waits for as many servers as PUBSUB NUMSUB counts.
+async function findBrowser() {
+  const sockets = await sender.server.in('room').fetchSockets();
+  assert.deepEqual(sockets.map((socket) => socket.id), [browser.id]);
+}
+
 await broadcast('before');
+await findBrowser();
 console.log('ready');
 await once(process.stdin, 'data');
 
 await broadcast('after');
+await findBrowser();
 console.log('done');
 process.exit();
