@@ -15,14 +15,14 @@ namespace Checkpoint.Tests.Redis;
 public sealed class RedisLibrarySpecs : IAsyncLifetime
 {
     /// <summary>Debian's, which has Debian's packages.</summary>
-    private const string Python = "/usr/bin/python3";
+    internal const string Python = "/usr/bin/python3";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     private readonly RedisCluster _cluster = new(3);
     private readonly List<Process> _programs = [];
 
-    private static string DotNetLibraries => Repository.PathOf(
+    internal static string DotNetLibraries => Repository.PathOf(
         $"tools/Checkpoint.RedisLibraries/{Path.GetRelativePath(Repository.PathOf("Checkpoint.Tests"), AppContext.BaseDirectory)}/Checkpoint.RedisLibraries.dll");
 
     private string Folder => Path.Combine(_cluster.Hosts.Directory, "libraries");
@@ -39,7 +39,7 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
         DisplayName = "The libraries that REDIS.md lists go on after a host is killed")]
     public async Task Libraries()
     {
-        await InstallAsync();
+        await InstallAsync(Folder);
         var first = await _cluster.StartAsync(0);
         await Task.WhenAll(_cluster.StartAsync(1), _cluster.StartAsync(2));
         using var subscriber = await _cluster.ConnectAsync(2);
@@ -75,16 +75,20 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
     }
 
     [NeedsFact("rtpengine", DisplayName = "samples/rtpengine: a call's packets flow again after its rtpengine and its host are killed")]
-    public async Task Telephone_call()
+    public async Task Telephone_call() => Assert.EndsWith("the call goes on\n", await RunSampleAsync("samples/rtpengine/call.py"));
+
+    [NeedsFact("/usr/lib/python3/dist-packages/redis", DisplayName = "samples/jobs: all 10,000 jobs are done although the primary is killed")]
+    public async Task Job_queue() => Assert.EndsWith("all 10,000 jobs are done\n", await RunSampleAsync("samples/jobs/jobs.py"));
+
+    private async Task<string> RunSampleAsync(string script)
     {
         var program = HostUnderTest.Program(Path.Combine(_cluster.Hosts.Directory, "checkpointd"));
         string[] serve = [Path.Combine(AppContext.BaseDirectory, "checkpoint"), "serve", "--host-program", program];
 
-        var run = await NativeRun.OfAsync(
-            Python, [Repository.PathOf("samples/rtpengine/call.py"), .. serve], "", Patience, ("HOME", _cluster.Hosts.Directory));
+        var run = await NativeRun.OfAsync(Python, [Repository.PathOf(script), .. serve], "", Patience, ("HOME", _cluster.Hosts.Directory));
 
         Assert.True(run.ExitCode == 0, run.Out + run.Error);
-        Assert.EndsWith("the call goes on\n", run.Out);
+        return run.Out;
     }
 
     /// <summary>StackExchange.Redis fails the calls that it has given to a dead host.</summary>
@@ -114,16 +118,17 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
             Assert.Fail($"{program.StartInfo.ArgumentList[0]} is not {expected}: {line}{await program.StandardError.ReadToEndAsync()}");
     }
 
-    private async Task InstallAsync()
+    /// <summary>Puts the programs and their libraries into a new folder.</summary>
+    internal static async Task InstallAsync(string folder)
     {
         var run = await NativeRun.OfAsync(Repository.PathOf("Checkpoint.Tests/Redis/install-libraries.sh"), [], "", Patience);
         Assert.True(run.ExitCode == 0, run.Error);
-        Directory.CreateDirectory(Folder);
+        Directory.CreateDirectory(folder);
         foreach (var file in Directory.GetFiles(Repository.PathOf("Checkpoint.Tests/Redis/Libraries")))
-            File.Copy(file, Path.Combine(Folder, Path.GetFileName(file)));
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
 
         // Node.js looks for a program's modules beside the program.
-        Directory.CreateSymbolicLink(Path.Combine(Folder, "node_modules"), Repository.PathOf(".build/redis-libraries/node_modules"));
+        Directory.CreateSymbolicLink(Path.Combine(folder, "node_modules"), Repository.PathOf(".build/redis-libraries/node_modules"));
     }
 
     private async Task<Process> StartAsync(string interpreter, string file)
