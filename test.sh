@@ -103,6 +103,10 @@ install_missing() {
     install_packages "Redis libraries for Python and PHP" python3-redis python3-django python3-django-redis php-cli php-redis
   { [ -e /usr/share/php/Illuminate/Redis ] && [ -e /usr/share/php/Symfony/Component/Lock ]; } ||
     install_packages "Redis libraries for PHP" php-symfony-lock php-symfony-cache php-illuminate-cache php-illuminate-redis
+  { command -v sidekiq >/dev/null && [ -e /usr/lib/python3/dist-packages/celery ]; } ||
+    install_packages "job queues for Ruby and Python" ruby ruby-sidekiq python3-celery
+  { [ -e /usr/share/php/Illuminate/Queue ] && [ -e /usr/share/php/Illuminate/Events ]; } ||
+    install_packages "a job queue for PHP" php-illuminate-queue php-illuminate-events
   [ -e /usr/sbin/kamailio ] || install_server kamailio
   [ -e /usr/share/kamailio/db_redis ] || install_packages "Kamailio keeps registrations in the hosts" kamailio-redis-modules
   command -v rtpengine >/dev/null || install_server rtpengine-daemon

@@ -1,6 +1,7 @@
 // The .NET libraries of RedisLibrarySpecs, in two applications that use different hosts. It is a program of its own, because
 // OutputCache would make the tests an ASP.NET Core application.
 using System.Text;
+using Checkpoint.RedisLibraries;
 using Medallion.Threading.Redis;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.OutputCaching;
@@ -9,6 +10,12 @@ using StackExchange.Redis;
 using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.Backplane.StackExchangeRedis;
 using ZiggyCreatures.Caching.Fusion.Serialization.SystemTextJson;
+
+if (args is ["hangfire", var role])
+{
+    await HangfireJobs.RunAsync(isWorker: role == "work");
+    return;
+}
 
 var life = TimeSpan.FromMinutes(15);
 await using var first = Application(args[2]);
