@@ -13,10 +13,10 @@ public class NeedsFactAttribute : FactAttribute
     /// <summary>A clone that has the commits of earlier releases.</summary>
     public const string History = "the git history";
 
-    /// <param name="needs">Each is <see cref="Root"/>, <see cref="History"/>, an absolute path, or the name of a program on the PATH.</param>
+    /// <param name="needs">Each is <see cref="Root"/>, <see cref="History"/>, an absolute path, or the name of a program on the PATH. " or " separates alternatives.</param>
     public NeedsFactAttribute(params string[] needs)
     {
-        if (needs.Where(need => !IsMet(need)).ToList() is [_, ..] missing)
+        if (needs.Where(need => !need.Split(" or ").Any(IsMet)).ToList() is [_, ..] missing)
             Skip = $"needs {string.Join(" and ", missing)}";
     }
 

@@ -1,9 +1,29 @@
-# Three hosts in Kubernetes (packaging/helm/checkpoint/README.md). It needs, in the namespace checkpoint: the image, and the secret `tls` of `checkpoint certs init`.
+# Three hosts in Kubernetes (packaging/helm/checkpoint/README.md). They need the image, and the secret tls in the namespace checkpoint.
+# packaging/helm/render.sh writes this file from the Helm chart, so contributors change the chart instead.
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: checkpoint
+  namespace: "checkpoint"
+spec:
+  maxUnavailable: 1
+  # Never AlwaysAllow: a host that has lost its peers is not ready, and has the last replica.
+  unhealthyPodEvictionPolicy: IfHealthyBudget
+  selector:
+    matchLabels: { app: checkpoint }
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: checkpoint
+  namespace: "checkpoint"
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: checkpoint
-  namespace: checkpoint
+  namespace: "checkpoint"
 data:
   cluster.conf: |
     include "host.conf" # Built into checkpointd.
@@ -34,19 +54,16 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: checkpoint-views
-  namespace: checkpoint
----
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: checkpoint
-  namespace: checkpoint
+  namespace: "checkpoint"
+  annotations:
+    # The volumes outlast `helm uninstall`, and a host refuses its store without this journal.
+    helm.sh/resource-policy: keep
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: checkpoint
-  namespace: checkpoint
+  namespace: "checkpoint"
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -57,17 +74,17 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: checkpoint
-  namespace: checkpoint
+  namespace: "checkpoint"
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: checkpoint }
 subjects:
-  - { kind: ServiceAccount, name: checkpoint, namespace: checkpoint }
+  - { kind: ServiceAccount, name: checkpoint, namespace: "checkpoint" }
 ---
 # Gives each host a name of its own.
 apiVersion: v1
 kind: Service
 metadata:
   name: hosts
-  namespace: checkpoint
+  namespace: "checkpoint"
   labels: { app: checkpoint }
 spec:
   clusterIP: None
@@ -80,30 +97,18 @@ spec:
     - { name: endpoint, port: 4712 }
     - { name: http, port: 4713 }
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: checkpoint
-  namespace: checkpoint
-spec:
-  maxUnavailable: 1
-  # Never AlwaysAllow: a host that has lost its peers is not ready, and has the last replica.
-  unhealthyPodEvictionPolicy: IfHealthyBudget
-  selector:
-    matchLabels: { app: checkpoint }
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: checkpoint
-  namespace: checkpoint
+  namespace: "checkpoint"
 spec:
   serviceName: hosts
   replicas: 3
   # After all have died each may wait for the others.
   podManagementPolicy: Parallel
   # Never RollingUpdate: it ignores the disruption budget, and with Parallel it deletes the highest pod even when the others are down.
-  # kubernetes-restart.sh replaces the pods by evictions instead.
+  # The chart's restart.sh replaces the pods by evictions instead.
   updateStrategy: { type: OnDelete }
   selector:
     matchLabels: { app: checkpoint }
@@ -114,7 +119,7 @@ spec:
       serviceAccountName: checkpoint
       # Above checkpoint.shutdown-timeout (40 s): a host that stops hands over first.
       terminationGracePeriodSeconds: 60
-      # A machine that dies takes one copy along, not two.
+      # The failure of one machine must cost only one replica.
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -131,7 +136,6 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
       containers:
         - name: checkpointd
-          # As podman names it. Write the name in your registry here.
           image: localhost/checkpointd:latest
           imagePullPolicy: IfNotPresent
           args:
@@ -160,8 +164,8 @@ spec:
             httpGet: { path: /readyz, port: http }
             periodSeconds: 2
             timeoutSeconds: 2
-          # A host that shares its processors with others may stand still for 1.5 s, and is left out then.
-          # With less memory than 3.4 GiB checkpoint.replication.memory-max gives way.
+          # A host that shares its processors with others may stand still for 1.5 s, and is then evicted.
+          # With less than 3.4 GiB of memory, a host lowers checkpoint.replication.memory-max.
           # A host plans with its limit, so keep the request equal to it.
           resources:
             requests: { cpu: "1", memory: 4Gi }
@@ -177,7 +181,9 @@ spec:
         - name: configuration
           configMap: { name: checkpoint }
         - name: tls
-          secret: { secretName: tls, defaultMode: 0440 }
+          secret:
+            secretName: "tls"
+            defaultMode: 0440
   # The store of each host: three times the content, which checkpoint.replication.memory-max limits to 2 GiB.
   volumeClaimTemplates:
     - metadata: { name: data }

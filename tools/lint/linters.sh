@@ -14,6 +14,8 @@ language_of() {
   case $1 in
     # Fixtures must stay as their release wrote them. A linter's configuration is checked when the linter loads it.
     */testdata/* | tools/lint/config/*) ;;
+    # A template is not YAML until Helm has rendered it. packaging/helm/render.sh lints the chart.
+    packaging/helm/*/templates/*) ;;
     *.cs) echo csharp ;;
     # It needs OpenSAF's header, which no Debian package has.
     samples/c/amf/component.c) ! cpp -include saAmf.h /dev/null &>/dev/null || echo c ;;

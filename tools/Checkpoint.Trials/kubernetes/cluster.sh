@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Sourced by ../kubernetes.sh in its own namespaces: a control plane (etcd, API server, controllers, scheduler, CoreDNS) at 10.79.0.1, and nodes. A node is a
-# network namespace with a containerd and a kubelet of its own; its pods are on the same flat network, 10.79.N.0/16. There is no kube-proxy: the API server has its cluster address itself.
+# network namespace with a containerd and a kubelet of its own; its pods are on the same flat network, 10.79.N.0/16. kube-proxy serves only the trial's own clients, so the API server has its cluster address itself.
 control=10.79.0.1 service=10.79.200.1
 
 start_control_plane() {
@@ -33,6 +33,8 @@ END
   kube-controller-manager --kubeconfig="$KUBECONFIG" --leader-elect=false --service-account-private-key-file="$run/service.key" \
     --root-ca-file="$run/certs/apiserver.crt" >"$run/controllers.log" 2>&1 &
   kube-scheduler --kubeconfig="$KUBECONFIG" --leader-elect=false >"$run/scheduler.log" 2>&1 &
+  # The size of the connection table belongs to the whole machine, and 0 leaves it alone.
+  kube-proxy --kubeconfig="$KUBECONFIG" --hostname-override=node1 --conntrack-max-per-core=0 --oom-score-adj=0 >"$run/proxy.log" 2>&1 &
   # As kubeadm configures it.
   printf '%s\n' "cluster.local {" "bind $control" "errors" "cache 30" "kubernetes {" "kubeconfig $KUBECONFIG trial" "ttl 30" "}" "}" >"$run/Corefile"
   coredns -conf "$run/Corefile" >"$run/coredns.log" 2>&1 &

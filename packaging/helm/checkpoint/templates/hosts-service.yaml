@@ -1,0 +1,17 @@
+# Gives each host a name of its own.
+apiVersion: v1
+kind: Service
+metadata:
+  name: hosts
+  namespace: {{ .Release.Namespace | quote }}
+  labels: { app: checkpoint }
+spec:
+  clusterIP: None
+  # Hosts have to find each other before they are ready.
+  publishNotReadyAddresses: true
+  selector: { app: checkpoint }
+  ports:
+    - { name: link, port: 4710 }
+    - { name: remoting, port: 4711 }
+    - { name: endpoint, port: 4712 }
+    - { name: http, port: 4713 }
