@@ -69,6 +69,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         AkkaRules.CheckConfigLog(own, options.Journal.ConnectionString, faults);
         TlsRules.WarnIfUnused(own, warnings);
         RedisRules.WarnIfUnused(own, warnings);
+        RedisRules.WarnIfUnencrypted(options.Redis, warnings);
         NetworkRules.Check(own, options, faults);
         if (faults.Count == 0 && NetworkRules.Listening(own, options, faults, warnings) is { } listening)
             whole = listening.WithFallback(whole);

@@ -11,6 +11,7 @@ namespace Checkpoint.Host.Configuration;
 internal static class RedisRules
 {
     private const string Users = "redis.users-file";
+    private const string PlainTcp = "redis.plain-tcp";
 
     /// <param name="fileOf">The absolute path that a key names, or an empty one.</param>
     /// <returns>Null without an endpoint.</returns>
@@ -30,13 +31,17 @@ internal static class RedisRules
             ScriptMemoryMaxBytes = reader.Bytes("redis.script-memory-max", 1 << 20, 1 << 30),
             ScriptInstructionsMax = reader.Number("redis.script-instructions-max", 10_000, 1_000_000_000),
         };
+        var allowsPlainTcp = reader.Switch(PlainTcp);
         if (endpoint is null)
             return null;
         CheckUsers(reader, options.UsersFile);
-        if (options.Tls is not null)
+        if (options.Tls is not null && allowsPlainTcp)
+            reader.Fault(PlainTcp, "must be off with checkpoint.redis.certificate, because the endpoint then accepts only TLS");
+        else if (options.Tls is not null)
             CheckCertificate(reader, tls);
-        else if (!IPAddress.IsLoopback(endpoint.Address))
-            reader.Fault("redis.certificate", $"must be set: {endpoint} is not a loopback address, and clients send their passwords");
+        else if (!IPAddress.IsLoopback(endpoint.Address) && !allowsPlainTcp)
+            reader.Fault("redis.certificate", $"must be set: {endpoint} is not a loopback address, and clients send their passwords. "
+                + $"On a network that you trust, set checkpoint.{PlainTcp} = on instead");
         else if (tls.Key.Length > 0)
             reader.Fault("redis.certificate", "must be set with checkpoint.redis.key");
         return options;
@@ -46,6 +51,13 @@ internal static class RedisRules
     {
         if (own.HasPath("checkpoint.redis") && !own.HasPath("checkpoint.redis.endpoint"))
             warnings.Add("the block checkpoint.redis has no effect without checkpoint.redis.endpoint");
+    }
+
+    public static void WarnIfUnencrypted(RedisOptions? options, List<string> warnings)
+    {
+        if (options is { Tls: null } && !IPAddress.IsLoopback(options.Endpoint.Address))
+            warnings.Add($"checkpoint.{PlainTcp} is on, so Redis clients send passwords and data to {options.Endpoint} unencrypted. "
+                + "Unless you trust that network, set checkpoint.redis.certificate instead");
     }
 
     private static DnsEndPoint? ReadAnnounced(OptionsReader reader)
