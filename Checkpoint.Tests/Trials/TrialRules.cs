@@ -12,6 +12,7 @@ public sealed partial class TrialRules
     {
         ["failover.sh --fault gossip"] = "needs root, and is too slow for the suite; GossipSpec has its first step",
         ["failover.sh --fault partition"] = "needs root, and is too slow for the suite",
+        ["haproxy.sh"] = "needs root and HAProxy, and waits for real timeouts",
         ["kubernetes.sh"] = "needs Kubernetes",
         ["measure.sh etcd"] = "needs root, and is too slow for the suite",
         ["measure.sh relay"] = "is too slow for the suite, and shares its parts with relays.sh",

@@ -1,0 +1,96 @@
+#!/usr/bin/env bash
+# packaging/haproxy.cfg before three hosts of hocon/node-production.conf, each in a network namespace. Django's cache writes through it with
+# the settings of docs/REDIS-SETUP.md, and a worker waits in BLPOP. Their host is killed, hangs, is cut off from the other hosts, and is unplugged.
+# usage: tools/Checkpoint.Trials/haproxy.sh [--idle SECONDS]     (some 4 minutes; root; haproxy, etcd-server and python3-django-redis)
+#   --idle SECONDS   how long the worker first waits without a fault, and must keep its connection (70)
+# Exit code 0 when both worked again within 15 s of each fault, and no acknowledged write was lost. Everything it writes is in .run/haproxy.
+. "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
+idle=70
+read_options idle "" "$@"
+
+# The trial starts again as the first process of its own namespaces, so the kernel ends all that it leaves.
+if [ $$ != 1 ]; then
+  need_root "a network namespace"
+  need "haproxy etcd-server iproute2" haproxy etcd ip
+  /usr/bin/python3 -c 'import django_redis' || usage_error "django-redis is missing: apt-get install python3-django-redis"
+  prepare checkpointd checkpoint
+  exec unshare --net --mount --pid --fork --kill-child --mount-proc \
+    bash tools/Checkpoint.Trials/Partitions/network.sh 3 "$PWD/tools/Checkpoint.Trials/$trial.sh" "$@"
+fi
+trap 'exit 130' INT TERM
+place=$(realpath "$run")
+names=([1]=ckpt-a ckpt-b ckpt-c)
+pids=()
+
+start_host() { # number
+  local name=${names[$1]}
+  mkdir -p "$run/$name"
+  sed "s|/etc/checkpoint/ckpt-a|$place/tls/$name|; s|/etc/checkpoint|$place/tls|" hocon/node-production.conf >"$run/$name.conf"
+  cat >>"$run/$name.conf" <<END
+checkpoint {
+  node-name = $name
+  data-directory = "$place/$name"
+  gateway.socket = "/run/netns/$name.sock"
+  journal.etcd.endpoints = ["https://etcd.example:2379"]
+}
+akka.remote.checkpoint-tcp.hostname = "$name.example"
+END
+  ip netns exec "ckpt-cut$1" "$programs/checkpointd" --config "$run/$name.conf" >>"$run/$name.log" 2>&1 &
+  pids[$1]=$!
+  disown
+}
+
+await() { # what is waited for, command
+  local since=$SECONDS
+  until "${@:2}" >"$run/await.log" 2>&1; do
+    if ((SECONDS - since > 120)); then
+      echo "$trial.sh: waited in vain for $1; see $run" >&2
+      exit 1
+    fi
+    sleep 1
+  done
+}
+
+await_hosts() { await "three hosts" env CHECKPOINT_SOCKET=/run/netns/ckpt-a.sock "$programs/checkpoint" status --expect 3; }
+
+is_first_host_gone() { [ ! -e "/proc/${pids[1]}" ]; }
+
+is_first_host_in_use() { [[ $(grep 'Server hosts/ckpt-a is' "$run/haproxy.log" | tail -n 1) == *"is UP"* ]]; }
+
+# The proxy sends new clients to the first host, so each fault is aimed at that one.
+restart_first_host() {
+  is_first_host_gone || kill -KILL "${pids[1]}"
+  await "the end of ckpt-a" is_first_host_gone
+  ip link set to1 up
+  ip -n ckpt-cut1 route flush type blackhole
+  start_host 1
+  await_hosts
+  await "the proxy to use ckpt-a" is_first_host_in_use
+}
+
+clients() { /usr/bin/python3 tools/Checkpoint.Trials/haproxy/clients.py "$@"; }
+
+printf '%s\n' "127.0.0.1 localhost" "10.78.0.1 etcd.example" \
+  "10.78.0.11 ckpt-a.example" "10.78.0.12 ckpt-b.example" "10.78.0.13 ckpt-c.example" >"$run/hosts"
+mount --bind "$run/hosts" /etc/hosts
+"$programs/checkpoint" certs init "$run/tls" --host={etcd,ckpt-a,ckpt-b,ckpt-c}.example >"$run/setup.log" 2>&1
+export REDIS_PASSWORD=trial-$SRANDOM-$SRANDOM
+"$programs/checkpoint" users set "$run/tls/redis-users" shop write:sessions --password-stdin <<<"$REDIS_PASSWORD" >>"$run/setup.log"
+
+etcd --data-dir "$run/etcd" --listen-client-urls https://10.78.0.1:2379 --advertise-client-urls https://etcd.example:2379 \
+  --cert-file "$run/tls/etcd.example.pem" --key-file "$run/tls/etcd.example.key" >"$run/etcd.log" 2>&1 &
+for number in 1 2 3; do start_host "$number"; done
+await_hosts
+sed "s|/etc/haproxy|$place/tls|" packaging/haproxy.cfg >"$run/haproxy.cfg"
+haproxy -c -dW -f "$run/haproxy.cfg"
+haproxy -db -f "$run/haproxy.cfg" >"$run/haproxy.log" 2>&1 &
+await "the proxy" bash -c ': </dev/tcp/127.0.0.1/6380'
+
+clients idle "$idle"
+clients kill "kill -KILL ${pids[1]}"
+restart_first_host
+clients hang "kill -STOP ${pids[1]}"
+restart_first_host
+clients cut "ip -n ckpt-cut1 route add blackhole 10.78.0.12/31"
+restart_first_host
+clients unplug "ip link set to1 down"
