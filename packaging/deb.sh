@@ -133,6 +133,8 @@ put_program "$programs/host" usr/lib/checkpoint checkpointd
 put_notices "$programs/host" checkpointd usr/share/doc/checkpointd/THIRD-PARTY
 put packaging/checkpointd.service usr/lib/systemd/system/checkpointd.service
 put packaging/node.conf etc/checkpoint/node.conf
+put packaging/container/start.sh usr/lib/checkpoint/start-container 755
+put packaging/haproxy.cfg usr/share/doc/checkpointd/examples/haproxy.cfg
 put packaging/pacemaker/host usr/lib/ocf/resource.d/checkpoint/host 755
 put hocon/checkpoint.reference.conf usr/share/doc/checkpointd/checkpoint.reference.conf
 for file in hocon/node-production.conf packaging/relay.conf packaging/container/laptop.conf packaging/etcd.env packaging/prometheus-alerts.yml packaging/grafana-dashboard.json; do
