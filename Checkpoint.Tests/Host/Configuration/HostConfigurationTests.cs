@@ -54,17 +54,17 @@ public sealed class HostConfigurationTests
             Assert.Contains(serializer, known);
     }
 
-    [Fact(DisplayName = "The production example lacks nothing but its certificates")]
+    [Fact(DisplayName = "The production example lacks nothing but its certificates and its Redis users")]
     public void Production_example()
     {
         var faults = FaultsOf(() => HostConfiguration.Load(Repository.PathOf("hocon/node-production.conf"), []));
-        Assert.Equal(
-            [
-                "checkpoint.tls.authority = /etc/checkpoint/authority.pem, there is no such file",
-                "checkpoint.tls.certificate = /etc/checkpoint/ckpt-a.example.pem, there is no such file",
-                "checkpoint.tls.key = /etc/checkpoint/ckpt-a.example.key, there is no such file",
-            ],
-            faults.Order(StringComparer.Ordinal));
+        Assert.Collection(
+            faults.Order(StringComparer.Ordinal),
+            fault => Assert.Matches("^checkpoint.redis.certificate cannot be used: /etc/checkpoint/ckpt-a.example.pem ", fault),
+            fault => Assert.Matches("^checkpoint.redis.users-file cannot be used: .*/etc/checkpoint/redis-users", fault),
+            fault => Assert.Equal("checkpoint.tls.authority = /etc/checkpoint/authority.pem, there is no such file", fault),
+            fault => Assert.Equal("checkpoint.tls.certificate = /etc/checkpoint/ckpt-a.example.pem, there is no such file", fault),
+            fault => Assert.Equal("checkpoint.tls.key = /etc/checkpoint/ckpt-a.example.key, there is no such file", fault));
     }
 
     [Fact(DisplayName = "A certificate that peers would refuse, or that cannot be read, is refused at start")]
