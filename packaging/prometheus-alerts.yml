@@ -83,3 +83,35 @@ groups:
         expr: rate(checkpoint_call_seconds_count{code=~"TIMEOUT|NO_RESOURCES|NO_MEMORY|LIBRARY"}[5m]) > 0
         for: 5m
         annotations: { summary: "{{ $labels.call }} at {{ $labels.instance }} ends with {{ $labels.code }}" }
+      # A command has no series before its first refusal, which increase() would therefore miss.
+      - alert: CheckpointRedisRefusals
+        expr: >-
+          increase(checkpoint_redis_refusals_total[10m]) > 0
+          or (checkpoint_redis_refusals_total unless last_over_time(checkpoint_redis_refusals_total[1d] offset 10m))
+        annotations: { summary: "{{ $labels.instance }} has refused {{ $labels.command }} of the Redis user {{ $labels.user }}; 'checkpoint status' says why" }
+      # A cache is meant to be full, and only its evictions tell it from another database.
+      - alert: CheckpointRedisDatabaseFull
+        expr: >-
+          max by (job, cluster, user, db) (checkpoint_redis_database_bytes / (checkpoint_redis_database_limit_bytes > 0)) > 0.9
+          unless on (job, cluster, user, db) max_over_time(checkpoint_redis_database_evictions_total[1d]) > 0
+        for: 5m
+        annotations: { summary: "Database {{ $labels.db }} of the Redis user {{ $labels.user }} is close to its limit" }
+      - alert: CheckpointRedisLoginsFail
+        expr: increase(checkpoint_redis_failed_logins_total[5m]) > 0
+        for: 10m
+        annotations: { summary: "Redis clients keep failing to log in at {{ $labels.instance }}" }
+      - alert: CheckpointRedisUsersFileBroken
+        expr: checkpoint_redis_users_file_broken == 1
+        for: 1m
+        annotations: { summary: "{{ $labels.instance }} cannot use its file of Redis users, and could not start again" }
+      - alert: CheckpointRedisCertificateExpires
+        expr: (checkpoint_redis_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        annotations: { summary: "The certificate that {{ $labels.instance }} shows to Redis clients expires within 14 days" }
+      # Relays need their own job, checkpoint-relays, because CheckpointHostMissing takes each target of the hosts' job for a host.
+      - alert: CheckpointRelayNotReady
+        expr: last_over_time(checkpoint_relay_ready[1m]) == 0
+        for: 30s
+        annotations: { summary: "The relay {{ $labels.instance }} cannot serve new clients; its /readyz says why" }
+      - alert: CheckpointRelayCertificateRefused
+        expr: checkpoint_relay_certificate_refused == 1
+        annotations: { summary: "The hosts refuse the renewed certificate of the relay {{ $labels.instance }}; do not restart it" }

@@ -75,6 +75,8 @@ public sealed partial class HostMetricsTests
         var alarms = Alarm().Matches(Repository.Read("packaging/prometheus-alerts.yml"))
             .Select(match => (Name: match.Groups[1].Value, Expression: Space().Replace(match.Groups[2].Value.Trim(), " "))).ToList();
         var metrics = HostMetrics.All.Select(metric => metric.Name).ToHashSet();
+        var ofRelays = Metric().Matches(Repository.Read("Checkpoint.Host/Relay/RelayPages.cs"));
+        metrics.UnionWith(ofRelays.Select(match => match.Value));
 
         Assert.NotEmpty(alarms);
         Assert.Equal(alarms.Select(alarm => alarm.Name), documented);

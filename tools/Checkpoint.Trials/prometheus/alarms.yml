@@ -251,3 +251,58 @@ tests:
         exp_samples:
           - { labels: '{alertname="CheckpointStoreFailing"}', value: 1 }
           - { labels: '{alertname="CheckpointStoreMissing"}', value: 1 }
+
+  - name: The first refusal of a Redis command counts, and so does a later one
+    interval: 1m
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x40" }
+      - { series: 'checkpoint_redis_refusals_total{job="checkpoint", instance="a", user="shop", command="pfadd"}', values: "_x5 1x20 2x10" }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertname="CheckpointRedisRefusals"})', eval_time: 6m, exp_samples: [{ labels: "{}", value: 1 }] }
+      - { expr: "ALERTS", eval_time: 20m, exp_samples: [] }
+      - { expr: 'count(ALERTS{alertname="CheckpointRedisRefusals"})', eval_time: 30m, exp_samples: [{ labels: "{}", value: 1 }] }
+
+  - name: Redis has trouble at host a; a full cache, a database without a limit, and one mistyped password at host b are no trouble
+    interval: 1m
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x20" }
+      - { series: 'checkpoint_redis_database_bytes{job="checkpoint", instance="a", user="shop", db="0"}', values: "95x20" }
+      - { series: 'checkpoint_redis_database_limit_bytes{job="checkpoint", instance="a", user="shop", db="0"}', values: "100x20" }
+      - { series: 'checkpoint_redis_database_evictions_total{job="checkpoint", instance="a", user="shop", db="0"}', values: "0x20" }
+      - { series: 'checkpoint_redis_database_bytes{job="checkpoint", instance="a", user="shop", db="1"}', values: "99x20" }
+      - { series: 'checkpoint_redis_database_limit_bytes{job="checkpoint", instance="a", user="shop", db="1"}', values: "100x20" }
+      - { series: 'checkpoint_redis_database_evictions_total{job="checkpoint", instance="b", user="shop", db="1"}', values: "7x20" }
+      - { series: 'checkpoint_redis_database_bytes{job="checkpoint", instance="a", user="shop", db="2"}', values: "99x20" }
+      - { series: 'checkpoint_redis_database_limit_bytes{job="checkpoint", instance="a", user="shop", db="2"}', values: "0x20" }
+      - { series: 'checkpoint_redis_failed_logins_total{job="checkpoint", instance="a"}', values: "0+1x20" }
+      - { series: 'checkpoint_redis_failed_logins_total{job="checkpoint", instance="b"}', values: "0x12 1x7" }
+      - { series: 'checkpoint_redis_users_file_broken{job="checkpoint", instance="a"}', values: "1x20" }
+      - { series: 'checkpoint_redis_certificate_expiry_timestamp_seconds{job="checkpoint", instance="a"}', values: "1209900x20" }
+      - { series: 'checkpoint_redis_certificate_expiry_timestamp_seconds{job="checkpoint", instance="b"}', values: "0x20" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 30s, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="CheckpointRedisDatabaseFull"}', value: 1 }
+          - { labels: '{alertname="CheckpointRedisLoginsFail"}', value: 1 }
+          - { labels: '{alertname="CheckpointRedisUsersFileBroken"}', value: 1 }
+          - { labels: '{alertname="CheckpointRedisCertificateExpires"}', value: 1 }
+
+  - name: One relay has no host and a refused certificate, and another is down; neither counts as a missing host
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x40" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", instance="a"}', values: "1x40" }
+      - { series: 'up{job="checkpoint-relays", instance="r"}', values: "1x40" }
+      - { series: 'up{job="checkpoint-relays", instance="s"}', values: "1x3 0x36" }
+      - { series: 'checkpoint_relay_ready{job="checkpoint-relays", instance="r"}', values: "1x3 0x36" }
+      - { series: 'checkpoint_relay_certificate_refused{job="checkpoint-relays", instance="r"}', values: "0x3 1x36" }
+    promql_expr_test:
+      - { expr: "ALERTS", eval_time: 30s, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="CheckpointDown"}', value: 1 }
+          - { labels: '{alertname="CheckpointRelayNotReady"}', value: 1 }
+          - { labels: '{alertname="CheckpointRelayCertificateRefused"}', value: 1 }
