@@ -16,6 +16,7 @@ public sealed partial class TrialRules
         ["kubernetes.sh"] = "needs Kubernetes",
         ["measure.sh etcd"] = "needs root, and is too slow for the suite",
         ["measure.sh relay"] = "is too slow for the suite, and shares its parts with relays.sh",
+        ["measure.sh waiters"] = "is too slow for the suite, because each round waits for the hosts to be idle",
         ["mutants.sh"] = "compiles a copy of the sources; ./test.sh --mutants runs it",
         ["pacemaker.sh"] = "boots machines with systemd",
         ["packages.sh"] = "boots a machine with systemd",
