@@ -64,4 +64,7 @@ public static class JournalErrors
 public sealed class RegisterException(string message, bool isUnwritten = false, Exception? inner = null) : IOException(message, inner)
 {
     public bool IsUnwritten => isUnwritten;
+
+    /// <summary>What an operator can do about it; empty if that is not known.</summary>
+    public string Advice { get; init; } = "";
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -26,6 +27,7 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromSeconds(10);
 
+    private readonly ConfigMapAdvice _advice = new(options);
     private readonly Uri _uri = new(options.Server, $"api/v1/namespaces/{options.Namespace}/configmaps/{options.ConfigMap}");
     private readonly HttpClient _http = new(TlsHandler.Create(host => TlsFor(host, options.AuthorityFile))) { MaxResponseContentBufferSize = 4 << 20 };
 
@@ -41,7 +43,8 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
         try
         {
             await SendAsync(null).ConfigureAwait(false);
-            (kind, var began) = (Alarm.JournalUnwritable, clock.GetTimestamp());
+            kind = Alarm.JournalUnwritable;
+            var began = clock.GetTimestamp();
             await SendAsync(new() { ["binaryData"] = new JsonObject { ["health"] = "" } }, isDryRun: true).ConfigureAwait(false);
             return clock.GetElapsedTime(began) is var took && took < SlowPatch ? null : new(
                 Alarm.JournalDegraded,
@@ -51,12 +54,7 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
         }
         catch (RegisterException e)
         {
-            return new(
-                kind,
-                $"{e.Message.TrimEnd('.')}. No failover is possible",
-                $"the ConfigMap {options.ConfigMap} must exist, the pod's service account needs the rights get and patch on it as in "
-                + "kubernetes.yaml, and no admission webhook may block it",
-                []);
+            return new(kind, $"{e.Message.TrimEnd('.')}. No failover is possible", e.Advice, []);
         }
     }
 
@@ -98,14 +96,14 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
     private async Task<JsonNode?> SendAsync(JsonObject? patch, bool isDryRun = false)
     {
         if (_throttled is var (since, wait) && clock.GetElapsedTime(since) < wait)
-            throw new RegisterException($"the API server has asked this host to wait for {wait.TotalSeconds:0} s", isUnwritten: true);
+            throw new RegisterException($"the API server has asked this host to wait for {wait.TotalSeconds:0} s", isUnwritten: true) { Advice = ConfigMapAdvice.Throttled };
         using var late = new CancellationTokenSource(patch is null ? RequestTimeout : PatchTimeout, clock);
         try
         {
             using var request = new HttpRequestMessage(patch is null ? HttpMethod.Get : HttpMethod.Patch, isDryRun ? new(_uri, "?dryRun=All") : _uri);
-            request.Headers.Authorization = new("Bearer", AsciiText.Of(await File.ReadAllBytesAsync(options.TokenFile, late.Token).ConfigureAwait(false)).Trim());
+            request.Headers.Authorization = await AuthorizationAsync(late.Token).ConfigureAwait(false);
             request.Headers.UserAgent.Add(new("checkpointd", null));
-            request.Content = patch is null ? null : new StringContent(patch.ToJsonString(), new System.Net.Http.Headers.MediaTypeHeaderValue("application/merge-patch+json"));
+            request.Content = patch is null ? null : new StringContent(patch.ToJsonString(), new MediaTypeHeaderValue("application/merge-patch+json"));
             using var response = await _http.SendAsync(request, late.Token).ConfigureAwait(false);
             var text = await response.Content.ReadAsStringAsync(late.Token).ConfigureAwait(false);
             if (response.IsSuccessStatusCode)
@@ -114,13 +112,33 @@ public sealed class ConfigMapRegisters(KubernetesOptions options, TimeProvider c
                 return null;
             if (response.StatusCode == HttpStatusCode.TooManyRequests && response.Headers.RetryAfter?.Delta is { } delay)
                 _throttled = new(clock.GetTimestamp(), delay < RetryAfterMax ? delay : RetryAfterMax);
-            throw new RegisterException($"the API server answers {(int)response.StatusCode} for the ConfigMap {options.Namespace}/{options.ConfigMap}: {Explained(text)}", patch is null);
+            throw new RegisterException($"the API server answers {(int)response.StatusCode} for the ConfigMap {options.Namespace}/{options.ConfigMap}: {Explained(text)}", patch is null)
+            {
+                Advice = _advice.ForAnswer(response.StatusCode, isPatch: patch is not null),
+            };
         }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or JsonException or ObjectDisposedException or UnauthorizedAccessException or FormatException
-            or (IOException and not RegisterException))
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or JsonException or ObjectDisposedException or (IOException and not RegisterException))
         {
-            var why = e switch { OperationCanceledException => "no answer", FormatException => $"{options.TokenFile} has no token", _ => e.GetBaseException().Message };
-            throw new RegisterException($"the API server at {options.Server.Authority} cannot be used: {why}", patch is null);
+            var why = e is OperationCanceledException ? "no answer" : e.GetBaseException().Message;
+            throw new RegisterException($"the API server at {options.Server.Authority} cannot be used: {why}", patch is null)
+            {
+                Advice = _advice.ForFailure(e, isPatch: patch is not null),
+            };
+        }
+    }
+
+    private async Task<AuthenticationHeaderValue> AuthorizationAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var token = await File.ReadAllBytesAsync(options.TokenFile, cancel).ConfigureAwait(false);
+            return new("Bearer", AsciiText.Of(token).Trim());
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException)
+        {
+            // The text of a FormatException may quote the token.
+            var why = e is FormatException ? $"{options.TokenFile} has no token" : e.Message;
+            throw new RegisterException($"the API server at {options.Server.Authority} cannot be used: {why}", isUnwritten: true) { Advice = _advice.Token };
         }
     }
 

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
+using Checkpoint.Host.Configuration;
 using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Journal;
@@ -39,10 +40,13 @@ public sealed class FakeApiServer : IDisposable
         $"checkpoint.journal.kubernetes.account-directory={_account}",
     ];
 
+    public KubernetesOptions Options => new(new($"https://{_listener.LocalEndpoint}"), "team", "checkpoint-views", _account);
+
     /// <summary>The answer to every request while it is set.</summary>
     public (int Status, string Body)? Refusal { get; set; }
 
-    public bool MayPatch { get; set; } = true;
+    /// <summary>The status of the answer to every patch while it is set.</summary>
+    public int? PatchRefusal { get; set; }
 
     /// <summary>How long a silent admission webhook holds each patch.</summary>
     public TimeSpan PatchDelay { get; set; }
@@ -91,8 +95,8 @@ public sealed class FakeApiServer : IDisposable
     {
         if (headers["Authorization"] != $"Bearer {_token}")
             return (401, """{"message": "Unauthorized"}""");
-        if (request[0] == "PATCH" && !MayPatch)
-            return (403, """{"message": "cannot patch resource"}""");
+        if (request[0] == "PATCH" && PatchRefusal is { } refusal)
+            return (refusal, """{"message": "cannot patch resource"}""");
         var isDryRun = request[1] == $"{Resource}?dryRun=All";
         if ((request[1] != Resource && !isDryRun) || (request[0] == "PATCH" && headers["Content-Type"] != "application/merge-patch+json"))
             return (404, "{}");

@@ -154,7 +154,7 @@ public sealed class KubernetesJournalSpecs : RegisterJournalSpecs
         Assert.Null(await Registers.Views.CheckAsync());
         Assert.NotNull(await register.TryReplaceAsync([1], false));
 
-        _server.MayPatch = false;
+        _server.PatchRefusal = 403;
 
         Assert.True((await Registers.Views.CheckAsync())?.BlocksViews);
     }
