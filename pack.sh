@@ -71,6 +71,23 @@ sdk() {
     -p:_IsPacking=true -p:RunAnalyzers=false "${properties[@]}"
 }
 
+# Has each library compared with the newest of its packages in the last release, when it is packed. A new library has none.
+compare_with_last_release() {
+  local baselines=$PWD/.build/pack/last-release project name old
+  rm -rf "$baselines"
+  mkdir -p "$baselines"
+  find .build/pack -name '*.ValidatePackage.semaphore' -delete # Otherwise a comparison with another release would count for this one.
+  for project in $(grep -o '[^"]*\.csproj' packaging/libraries.slnf); do
+    name=$(basename "$project" .csproj)
+    old=$(find "$last" -maxdepth 1 -name "$name.[0-9]*.nupkg" | sort -V | tail -n 1)
+    [ -n "$old" ] || continue
+    echo "$name will be compared with ${old##*/}"
+    cp "$old" "$baselines/$name.nupkg"
+  done
+  [ -n "$(ls "$baselines")" ] || fail "$last has none of our libraries, so nothing would be compared"
+  properties+=("-p:LastRelease=$baselines")
+}
+
 # Prints the folder or URL of the NuGet source "checkpoint", if there is one.
 registered_source() {
   DOTNET_CLI_UI_LANGUAGE=en dotnet nuget list source | sed -nE '/^ *[0-9]+\. +checkpoint \[/I { n; s/^ *//p; }'
@@ -142,6 +159,8 @@ if [ -n "$uninstall" ]; then
   exit 0
 fi
 
+[ -z "$last" ] || compare_with_last_release
+
 output=$(realpath -m "$output")
 packed=$output
 if [ -n "$install" ]; then
@@ -178,17 +197,6 @@ if [ -n "$install" ]; then
 fi
 
 step "packing the libraries" sdk pack packaging/libraries.slnf -o "$packed"
-
-# Each against the newest of its packages in the folder of the last release. A package that is new has none.
-if [ -n "$last" ]; then
-  find .build/pack -name '*.ValidatePackage.semaphore' -delete # Else what was compared with another release counts for this one.
-  for project in $(grep -o '[^"]*\.csproj' packaging/libraries.slnf); do
-    name=$(basename "$project" .csproj)
-    old=$(find "$last" -maxdepth 1 -name "$name.[0-9]*.nupkg" | sort -V | tail -n 1)
-    [ -z "$old" ] || step "comparing $name with ${old##*/}" \
-      sdk pack "$project" -o "$packed" -p:EnablePackageValidation=true "-p:PackageValidationBaselinePath=$old"
-  done
-fi
 
 [ -z "$install" ] || step "copying the packages to $installed" install_packages
 echo "[$SECONDS s] packages in $output:"
