@@ -41,7 +41,7 @@ export SOURCE_DATE_EPOCH
 
 publish() { # project folder
   dotnet publish "$1" -c Release --runtime "$runtime" --self-contained true --artifacts-path .build/deb -o "$2" \
-    -p:PublishReadyToRun=true -p:DebugType=embedded -p:PathMap="$PWD=/_" -v quiet -nologo -nodeReuse:false
+    -p:RunAnalyzers=false -p:PublishReadyToRun=true -p:DebugType=embedded -p:PathMap="$PWD=/_" -v quiet -nologo -nodeReuse:false
 }
 if [ -z "$programs" ]; then
   programs=$PWD/.build/deb/programs
