@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the NuGet packages: Checkpoint.Client, for .NET programs, and the Checkpoint.Abstractions that it needs; Checkpoint.Testing, for their unit tests;
 # Checkpoint.Caching, for ASP.NET Core; Checkpoint.MemoryPack, objects by that serializer; Checkpoint.AkkaHosting, for applications with an actor system;
-# Checkpoint.Hosting, a host inside an application; Checkpoint.Tool, the command line and a host as a dotnet tool.
+# Checkpoint.Hosting, a host inside an application; Checkpoint.AspireHosting, for .NET Aspire; Checkpoint.Tool, the command line and a host as a dotnet tool.
 #   ./pack.sh [--install] [--output FOLDER] [--version V] [--runtime RID]... [--host FOLDER] [--repository URL] [--last-release FOLDER]
 #   ./pack.sh --uninstall
 #     --install             installs the tool for this user, and copies the packages to the NuGet source "checkpoint", which it registers.

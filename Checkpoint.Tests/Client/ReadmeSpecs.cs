@@ -42,7 +42,9 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
     public async Task Each_package_and_all_together()
     {
         await project.PackAsync();
-        Assert.Equal(project.PackageIds().Except(["Checkpoint.Tool"]).Order(), Consumer.All[^1].Packages.Order());
+
+        // An application refers to neither of these two. Checkpoint.AspireHosting is for its app host.
+        Assert.Equal(project.PackageIds().Except(["Checkpoint.Tool", "Checkpoint.AspireHosting"]).Order(), Consumer.All[^1].Packages.Order());
         foreach (var consumer in Consumer.All)
             project.Add(consumer.Name, consumer.Program, consumer.Packages, consumer.IsWeb);
 

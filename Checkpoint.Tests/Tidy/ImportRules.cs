@@ -15,6 +15,7 @@ public sealed partial class ImportRules
         ["Checkpoint.Client"] = ["Checkpoint.Abstractions", "Checkpoint.Protocol", "Checkpoint.Transport"],
         ["Checkpoint.MemoryPack"] = ["Checkpoint.Abstractions"],
         ["Checkpoint.AkkaHosting"] = ["Checkpoint.Client"],
+        ["Checkpoint.AspireHosting"] = [],
         ["Checkpoint.Caching"] = ["Checkpoint.Protocol", "Checkpoint.Transport", "Checkpoint.Client"],
         ["Checkpoint.Actors"] = ["Checkpoint.Protocol", "Checkpoint.Transport"],
         ["Checkpoint.Redis"] = ["Checkpoint.Protocol", "Checkpoint.Transport"],
