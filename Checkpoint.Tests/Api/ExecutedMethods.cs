@@ -34,7 +34,7 @@ internal sealed class ExecutedMethods : EventListener
 
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
-        if (eventData.EventId != MethodLoadVerbose || Field("MethodNamespace") is not string type || !type.StartsWith("Checkpoint.", StringComparison.Ordinal))
+        if (eventData.EventId != MethodLoadVerbose || Field("MethodNamespace") is not string type || !MayBeOurs(type))
             return;
         _compiled[(type.Split('[')[0], (int)(uint)Field("MethodToken")!)] = true; // Type arguments follow in brackets.
         if (type == typeof(ExecutedMethods).FullName && Field("MethodName") is nameof(Marker))
@@ -42,6 +42,10 @@ internal sealed class ExecutedMethods : EventListener
 
         object? Field(string name) => eventData.Payload![eventData.PayloadNames!.IndexOf(name)];
     }
+
+    /// <summary>Checkpoint.AspireHosting uses Aspire's namespaces, as Aspire's integrations do.</summary>
+    private static bool MayBeOurs(string type) =>
+        type.StartsWith("Checkpoint.", StringComparison.Ordinal) || type.StartsWith("Aspire.Hosting.", StringComparison.Ordinal);
 
     private static void Marker()
     {
