@@ -27,12 +27,15 @@ public static class RedisKeys
 
     public static bool IsPaged(byte stored) => (stored & Paged) != 0;
 
+    /// <summary>Release 0.4 knows only strings and flat hashes.</summary>
+    public static bool NeedsProtocol6(byte stored) => stored > (byte)KeyType.Hash;
+
     /// <summary>The first host protocol that can store a key of this type.</summary>
     public static int ProtocolOf(byte stored)
     {
         if (TypeOf(stored) == KeyType.Stream)
             return ProtocolFor.Streams;
-        return stored > (byte)KeyType.Hash ? ProtocolFor.Collections : ProtocolFor.Transactions;
+        return NeedsProtocol6(stored) ? ProtocolFor.Collections : ProtocolFor.Transactions;
     }
 
     /// <summary>As the command TYPE answers.</summary>

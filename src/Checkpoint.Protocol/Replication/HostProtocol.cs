@@ -14,4 +14,7 @@ public static class HostProtocol
 
     /// <summary>The protocol of release 0.3. It is implied by views and hosts that name none, and every hello states it.</summary>
     public const int Implied = 4;
+
+    /// <summary>Kept for programs that were built against release 0.5. New code names a feature of <see cref="ProtocolFor"/>.</summary>
+    public const int Sixth = 6;
 }
