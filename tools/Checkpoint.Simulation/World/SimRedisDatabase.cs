@@ -163,7 +163,7 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
         if (_delayed > 0 || _asked.Count > 0 || Queue.DueAt < host.ClockAt(world.Time) + (20 * Millisecond))
             return;
         foreach (var (work, command) in _commands)
-            if (work.Blocking?.Keys.Any(key => TryPeek(new(key), 0, 0) is { Facts.Sequence: not SectionCondition.Absent }) == true)
+            if (work.Blocking?.Keys.Any(key => TryLookup(new(key), 0, out _) is { Facts.Sequence: not SectionCondition.Absent }) == true)
                 world.Checker.Fail("X10", $"{command} sleeps, although this host has an element for it");
     }
 
@@ -254,7 +254,7 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
                 checker.OnAcknowledged(_session, reply.Number);
             return new QueueInput.Answered(batch, AnswerOf(reply));
         });
-        var applied = batch.Works.Where(work => work.LastRun is not null && work is not { Blocking: not null, Reply: Reply.Null });
+        var applied = batch.Works.Where(work => work is { LastRun: not null, Reply: not Reply.Error } and not { Blocking: not null, Reply: Reply.Null });
         checker.OnCommit(_session, _number, [.. applied.Select(work => _commands[work])]);
         var change = new ReplicaAgentProtocol.Change(_number, incarnation, _session, 0, transaction, Deadline) { WantsPrimary = true };
         world.Step(host, new MachineInput.Local(change, this));
