@@ -48,8 +48,7 @@ public sealed partial class HostMachine
 
         if (peer.HasSentNewerThan(beat))
             return; // U3: it counts as lost, because what it says may no longer hold.
-        peer.Hear(_context.Now);
-        peer.HearsUs = beat.Heard.Contains(_context.Self);
+        _heartbeats.OnBeat(peer, hearsUs: beat.Heard.Contains(_context.Self));
         peer.IsOutOfMemory = beat.IsOutOfMemory;
         peer.HasArrived = beat.IsFull;
         peer.HasEverArrived |= beat.IsFull;

@@ -60,6 +60,17 @@ internal sealed class Heartbeats(MachineContext context)
     /// <summary>Anything came from it at or after <paramref name="time"/>, a word to a host outside its view included.</summary>
     public bool SaidSince(HostId host, long time) => _peers.TryGetValue(host, out var peer) && peer.SaidAt >= time;
 
+    public bool WasInterruptedSince(HostId host, long time) => Known(host)?.InterruptedAt >= time;
+
+    public void OnBeat(Peer peer, bool hearsUs)
+    {
+        var isLate = peer.HeardAt < context.Now - (context.Options.Detection / 2);
+        if (isLate || !hearsUs)
+            peer.InterruptedAt = context.Now;
+        peer.Hear(context.Now);
+        peer.HearsUs = hearsUs;
+    }
+
     /// <summary>A reason to doubt: what was heard so far counts only a little longer.</summary>
     public void Doubt(HostId host)
     {

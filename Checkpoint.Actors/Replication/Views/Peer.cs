@@ -30,6 +30,9 @@ internal sealed class Peer(HostId host)
     /// <summary>When its last message of any kind came, by our clock.</summary>
     public long SaidAt { get; set; } = long.MinValue;
 
+    /// <summary>When a heartbeat last showed that the link had been interrupted, in either direction.</summary>
+    public long InterruptedAt { get; set; } = long.MinValue;
+
     /// <summary>A connection with it has ended, and no heartbeat has come since.</summary>
     public bool IsDoubted { get; set; }
 

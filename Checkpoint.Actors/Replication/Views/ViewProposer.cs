@@ -138,10 +138,23 @@ internal sealed class ViewProposer(
             return false;
         }
 
+        if (leavesOut && MayHaveBeenCutOff())
+            patience += context.Options.Detection;
         if (context.Now < _wantedSince + patience || (leavesOut && !wanted.TrueForAll(host => heartbeats.CameSince(host, heardAfter))))
             return false;
         _wanted = [];
         return true;
+    }
+
+    /// <summary>
+    /// The links of a host that was cut off heal one by one, because each connection retransmits on its own timer. If a link to a host that stays was
+    /// interrupted too, the silent host may be healthy. Waiting lets its link heal, or lets a host with steady links decide.
+    /// </summary>
+    private bool MayHaveBeenCutOff()
+    {
+        var since = _wantedSince - context.Options.Detection;
+        var kept = _wanted.Where(keeper.Current!.Contains);
+        return kept.Any(host => heartbeats.WasInterruptedSince(host, since));
     }
 
     private bool IsWhole(View view)
