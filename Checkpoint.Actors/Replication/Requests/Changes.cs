@@ -236,16 +236,27 @@ internal sealed class Changes(
     /// <returns>False while this host's log lacks something.</returns>
     private bool TrySettle(ChangeRequest change)
     {
-        if (change is not { IsWatched: true, Outgoing.Replica: { IsSetAside: false } replica } || replica.Outgoing.IsPassedOver(change))
+        if (change is not { IsWatched: true, Outgoing.Replica: { IsSetAside: false } replica })
             change.Answer(new(AisStatus.Timeout, $"{change.Peer} has not reported its outcome"));
         else if (change.Seen is { } entry ? replica.AcknowledgesAtCommit && replica.Mark < entry.Sequence : replica.Log.End < Math.Max(replica.StartEnd, replica.Tenure))
             return false;
         else if (change.Seen is { } done)
             Acknowledge(replica, change, done);
+        else if (replica.Outgoing.IsPassedOver(change))
+            change.Answer(PassedOver(change));
         else
             Return(replica, change);
         return true;
     }
+
+    /// <summary>
+    /// The change was not applied, but a later one of its session may have been. Clients repeat a call after TRY_AGAIN, which could undo that later
+    /// change. So only a conditional transaction gets that code: it has most likely lost a conflict, and its retry is checked again.
+    /// </summary>
+    private static ContentResult PassedOver(ChangeRequest change) =>
+        change.Command.Op is ContentOp.Transaction { Conditions.Count: > 0 }
+            ? new(AisStatus.TryAgain, "nothing was applied: the primary has changed")
+            : new(AisStatus.Timeout, $"{change.Peer} has not reported its outcome");
 
     private void Acknowledge(Replica replica, ChangeRequest change, LogEntry done)
     {

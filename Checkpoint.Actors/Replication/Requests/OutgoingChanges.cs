@@ -92,8 +92,7 @@ internal sealed class OutgoingChanges(Replica? replica)
     }
 
     /// <summary>A later one of its session was dealt with: it was refused and its answer is lost, or it never came. Done now it would be out of order.</summary>
-    public bool IsPassedOver(ChangeRequest change) =>
-        change.Seen is null && _dealtWith.GetValueOrDefault(change.Command.Session) > change.Command.Number;
+    public bool IsPassedOver(ChangeRequest change) => _dealtWith.GetValueOrDefault(change.Command.Session) > change.Command.Number;
 
     private static (SessionId Session, ulong Number) KeyOf(ChangeRequest change) => (change.Command.Session, change.Command.Number);
 }
