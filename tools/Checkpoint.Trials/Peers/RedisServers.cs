@@ -9,6 +9,9 @@ public sealed class RedisServers : IAsyncDisposable
 
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(30);
 
+    /// <summary>Copying millions of keys to a replica takes much longer than a start.</summary>
+    private static readonly TimeSpan SyncTimeout = TimeSpan.FromMinutes(5);
+
     private readonly string _directory;
     private readonly List<Process> _processes = [];
 
@@ -52,7 +55,7 @@ public sealed class RedisServers : IAsyncDisposable
             servers.Start(program, "primary", ports[0], ["--unixsocket", "redis.sock", "--repl-diskless-sync-delay", "0", .. disk, .. secure, .. listens]);
             for (var i = 1; i <= Replicas; i++)
                 servers.Start(program, string.Create(CultureInfo.InvariantCulture, $"replica{i}"), ports[i], ["--replicaof", "127.0.0.1", source, .. disk, .. secure]);
-            await servers.ReplicatingAsync(cancel);
+            await servers.ReplicatingAsync(StartPatience, cancel);
             return servers;
         }
         catch
@@ -68,7 +71,7 @@ public sealed class RedisServers : IAsyncDisposable
         await using var connection = await ConnectionMultiplexer.ConnectAsync(new ConfigurationOptions { EndPoints = { { "127.0.0.1", Port } } });
         foreach (var numbers in Enumerable.Range(0, keys).Chunk(1_000))
             await connection.GetDatabase().StringSetAsync([.. numbers.Select(number => KeyValuePair.Create((RedisKey)keyOf(number), (RedisValue)valueOf(number)))]).WaitAsync(cancel);
-        await ReplicatingAsync(cancel);
+        await ReplicatingAsync(SyncTimeout, cancel);
     }
 
     /// <summary>Kills a replica and starts it empty. Ends when it has everything again.</summary>
@@ -79,7 +82,7 @@ public sealed class RedisServers : IAsyncDisposable
         await old.WaitForExitAsync(cancel);
         File.Delete(Path.Combine(_directory, $"replica{Replicas}", "dump.rdb"));
         _processes[^1] = Process.Start(old.StartInfo)!;
-        await ReplicatingAsync(cancel);
+        await ReplicatingAsync(SyncTimeout, cancel);
     }
 
     /// <summary>Starts the primary anew from a snapshot, without its replicas.</summary>
@@ -120,7 +123,7 @@ public sealed class RedisServers : IAsyncDisposable
     }
 
     /// <summary>WAIT counts the replicas that have everything.</summary>
-    private async Task ReplicatingAsync(CancellationToken cancel)
+    private async Task ReplicatingAsync(TimeSpan timeout, CancellationToken cancel)
     {
         var options = new ConfigurationOptions { EndPoints = { { "127.0.0.1", Port } }, AbortOnConnectFail = false };
         await using var connection = await ConnectionMultiplexer.ConnectAsync(options);
@@ -132,13 +135,15 @@ public sealed class RedisServers : IAsyncDisposable
                 if ((int)await connection.GetDatabase().ExecuteAsync("WAIT", Replicas, 100) == Replicas)
                     return;
             }
-            catch (Exception fault) when (fault is RedisException or TimeoutException && since.Elapsed < StartPatience)
+            catch (Exception fault) when (fault is RedisException or TimeoutException && since.Elapsed < timeout)
             {
                 // It does not listen yet, is loading, or a busy machine lets it wait.
             }
 
-            if (since.Elapsed > StartPatience || _processes.Any(process => process.HasExited))
-                throw new TrialException($"the Redis servers do not replicate; their logs were in {_directory}");
+            if (_processes.Find(process => process.HasExited) is { } exited)
+                throw new TrialException($"a Redis server has exited with code {exited.ExitCode}");
+            if (since.Elapsed > timeout)
+                throw new TrialException($"the Redis replicas have not caught up within {timeout.TotalSeconds:0} s");
         }
     }
 
