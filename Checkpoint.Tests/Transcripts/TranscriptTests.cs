@@ -37,7 +37,7 @@ public sealed class TranscriptTests
         });
     }
 
-    [Theory(DisplayName = "The line that a mutant changes is in its file, once")]
+    [Theory(DisplayName = "The line that a mutant changes is in its file once, also after the earlier mutants are planted")]
     [InlineData("mutants.txt", "Checkpoint.Actors/")]
     [InlineData("harness.txt", "")]
     public void Plantable(string list, string folder)
@@ -48,6 +48,19 @@ public sealed class TranscriptTests
             .ToArray();
 
         Assert.NotEmpty(mutants);
-        Assert.All(mutants, lines => Assert.Single(Repository.Read(folder + lines[1]).Split('\n'), line => line.Contains(lines[2]["- ".Length..], StringComparison.Ordinal)));
+        Assert.All(mutants.GroupBy(lines => folder + lines[1]), file =>
+        {
+            var source = Repository.Read(file.Key);
+            foreach (var lines in file)
+            {
+                var original = lines[2]["- ".Length..];
+                var replacement = lines[3]["+ ".Length..];
+                var count = source.Split('\n').Count(line => line.Contains(original, StringComparison.Ordinal));
+                Assert.True(count == 1, $"{lines[0]}: {file.Key} has its line {count} times");
+
+                var start = source.IndexOf(original, StringComparison.Ordinal);
+                source = source.Remove(start, original.Length).Insert(start, replacement);
+            }
+        });
     }
 }
