@@ -185,8 +185,8 @@ public sealed partial class LimitTrial(TrialOptions options) : StagedTrial(optio
 
     private void CompareRest(double empty, double full)
     {
-        Report.Say($"idle hosts use {full:P1} of a core, empty ones {empty:P1}");
-        Report.Figure("idle CPU / that of empty hosts", full / empty);
+        Report.Say($"from 10 to 40 s after the last call, the hosts use {full:P1} of a core; empty ones use {empty:P1}");
+        Report.Figure("that CPU time / that of empty hosts", full / empty);
     }
 
     private async Task RefusedAsync(string what, Func<Task> call, AisStatus status = AisStatus.NoResources)
