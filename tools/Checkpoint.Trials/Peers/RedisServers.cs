@@ -9,8 +9,8 @@ public sealed class RedisServers : IAsyncDisposable
 
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(30);
 
-    /// <summary>Copying millions of keys to a replica takes much longer than a start.</summary>
-    private static readonly TimeSpan SyncTimeout = TimeSpan.FromMinutes(5);
+    /// <summary>Loading millions of keys, from the primary or a snapshot, takes much longer than a start.</summary>
+    private static readonly TimeSpan LoadTimeout = TimeSpan.FromMinutes(5);
 
     private readonly string _directory;
     private readonly List<Process> _processes = [];
@@ -71,7 +71,7 @@ public sealed class RedisServers : IAsyncDisposable
         await using var connection = await ConnectionMultiplexer.ConnectAsync(new ConfigurationOptions { EndPoints = { { "127.0.0.1", Port } } });
         foreach (var numbers in Enumerable.Range(0, keys).Chunk(1_000))
             await connection.GetDatabase().StringSetAsync([.. numbers.Select(number => KeyValuePair.Create((RedisKey)keyOf(number), (RedisValue)valueOf(number)))]).WaitAsync(cancel);
-        await ReplicatingAsync(SyncTimeout, cancel);
+        await ReplicatingAsync(LoadTimeout, cancel);
     }
 
     /// <summary>Kills a replica and starts it empty. Ends when it has everything again.</summary>
@@ -82,7 +82,7 @@ public sealed class RedisServers : IAsyncDisposable
         await old.WaitForExitAsync(cancel);
         File.Delete(Path.Combine(_directory, $"replica{Replicas}", "dump.rdb"));
         _processes[^1] = Process.Start(old.StartInfo)!;
-        await ReplicatingAsync(SyncTimeout, cancel);
+        await ReplicatingAsync(LoadTimeout, cancel);
     }
 
     /// <summary>Starts the primary anew from a snapshot, without its replicas.</summary>
@@ -96,7 +96,7 @@ public sealed class RedisServers : IAsyncDisposable
         await old.WaitForExitAsync(cancel);
         _processes[0] = Process.Start(old.StartInfo)!;
         const string Loaded = "DB loaded from disk: ";
-        for (var since = Stopwatch.StartNew(); since.Elapsed < StartPatience; await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancel))
+        for (var since = Stopwatch.StartNew(); since.Elapsed < LoadTimeout; await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancel))
             if ((await File.ReadAllTextAsync(Path.Combine(_directory, "primary", "redis.log"), cancel)).Split(Loaded) is [_, var rest])
                 return double.Parse(rest.Split(' ')[0], CultureInfo.InvariantCulture);
         throw new TrialException("Redis has not loaded its snapshot");
