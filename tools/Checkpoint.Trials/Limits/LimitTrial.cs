@@ -186,7 +186,7 @@ public sealed partial class LimitTrial(TrialOptions options) : StagedTrial(optio
     private void CompareRest(double empty, double full)
     {
         Report.Say($"from 10 to 40 s after the last call, the hosts use {full:P1} of a core; empty ones use {empty:P1}");
-        Report.Figure("that CPU time / that of empty hosts", full / empty);
+        Report.Figure("CPU time of full hosts / that of empty hosts", full / empty);
     }
 
     private async Task RefusedAsync(string what, Func<Task> call, AisStatus status = AisStatus.NoResources)
