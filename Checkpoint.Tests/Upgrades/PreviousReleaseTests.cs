@@ -21,6 +21,9 @@ public sealed class PreviousReleaseTests
     [NeedsFact(History, DisplayName = "The previous release reads every message and view of the simulation at protocol 6")]
     public Task At_protocol_6() => AssertDecodesAsync(6);
 
+    [NeedsFact(History, DisplayName = "The previous release reads every message and view of the simulation at protocol 7")]
+    public Task At_protocol_7() => AssertDecodesAsync(7);
+
     private static async Task AssertDecodesAsync(int protocol)
     {
         var script = Repository.PathOf("tools/Checkpoint.Trials/upgrade.sh");
@@ -48,7 +51,8 @@ public sealed class PreviousReleaseTests
 
         if (protocol < ProtocolFor.GossipEvictions)
             Assert.True(unseen.Remove(typeof(HostMessage.GossipVerdict)), "a verdict of gossip was sent before protocol 6");
-        Assert.True(unseen.Remove(typeof(HostMessage.AwaitsCommit)), "a commit was asked for before protocol 7");
+        if (protocol < ProtocolFor.AwaitedCommits)
+            Assert.True(unseen.Remove(typeof(HostMessage.AwaitsCommit)), "a commit was asked for before protocol 7");
 
         // Letters and the membership log bypass the state machine, and few schedules need a fetch.
         unseen.ExceptWith([typeof(HostMessage.MemberOffer), typeof(HostMessage.MemberReport)]);

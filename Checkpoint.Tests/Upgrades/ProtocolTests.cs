@@ -35,16 +35,18 @@ public sealed class ProtocolTests
         Assert.Equal(evicted.GossipEviction, ViewCodec.Decode(ViewCodec.Encode(evicted)).GossipEviction);
     }
 
-    [Fact(DisplayName = "A row of protocol 7 differs from one of protocol 6 only in its first byte")]
-    public void Row_bytes_of_protocol_7()
+    [Theory(DisplayName = "A row of a later protocol differs from one of protocol 6 only in its first byte")]
+    [InlineData(7)]
+    [InlineData(8)]
+    public void Later_row_bytes(byte protocol)
     {
         var evicted = Row with { Protocol = 6, GossipEviction = new(new("b", 2), 3) };
 
-        var bytes = ViewCodec.Encode(evicted with { Protocol = 7 });
+        var bytes = ViewCodec.Encode(evicted with { Protocol = protocol });
 
-        Assert.Equal([7, .. ViewCodec.Encode(evicted)[1..]], bytes);
+        Assert.Equal([protocol, .. ViewCodec.Encode(evicted)[1..]], bytes);
         var read = ViewCodec.Decode(bytes);
-        Assert.Equal((7, evicted.GossipEviction), (read.Protocol, read.GossipEviction));
+        Assert.Equal(((int)protocol, evicted.GossipEviction), (read.Protocol, read.GossipEviction));
     }
 
     [Fact(DisplayName = "A journal whose view differs only in the protocol has diverged")]
