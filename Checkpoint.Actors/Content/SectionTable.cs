@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Actors.Content;
 
@@ -53,6 +54,9 @@ public sealed class SectionTable
 
     /// <value>Sections that have an expiration time.</value>
     public int ExpiringCount { get; private set; }
+
+    /// <value>Sections that are Redis streams. An export must know of them before it writes its first byte.</value>
+    public int StreamCount { get; private set; }
 
     /// <value>Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> when nothing expires.</value>
     public long NextExpiration => _expiry?.Next ?? AisTime.End;
@@ -302,10 +306,13 @@ public sealed class SectionTable
         FootprintBytes += (after is { } now ? SectionPages.FootprintOf(id.Length, now.Size) : 0) - (before is { } old ? SectionPages.FootprintOf(id.Length, old.Size) : 0);
         CorruptCount += (after is { IsCorrupted: true } ? 1 : 0) - (before is { IsCorrupted: true } ? 1 : 0);
         ExpiringCount += (after is { ExpirationTime: not AisTime.End } ? 1 : 0) - (before is { ExpirationTime: not AisTime.End } ? 1 : 0);
+        StreamCount += (IsStream(after) ? 1 : 0) - (IsStream(before) ? 1 : 0);
         if (after is { ExpirationTime: not AisTime.End } && _expiry is null)
             Records.Reshaped = (_expiry = new()).LookThrough;
         _expiry?.Move(part, before?.ExpirationTime ?? AisTime.End, after?.ExpirationTime ?? AisTime.End);
         if (added != 0 && (after ?? before)?.Owner is not null)
             (_ephemeral ??= new()).Move(new(id.ToArray()), before?.Owner, after?.Owner);
     }
+
+    private static bool IsStream(SectionOutline? section) => section is { Tag.Type: var type } && RedisKeys.TypeOf(type) == KeyType.Stream;
 }

@@ -318,6 +318,8 @@ public static class ReplicaAgentProtocol
 
         /// <summary>It has, or once had, Redis keys.</summary>
         public bool HasHadTags { get; init; }
+
+        public bool HasStreams { get; init; }
     }
 
     /// <summary>Hands every orderer of this host over (graceful leave). Answered by <see cref="Done"/> when none is left, or at the deadline.</summary>

@@ -51,7 +51,7 @@ public sealed class Administration : ReceiveActor
     protected override void PreStart()
     {
         var listsAll = _order.Command is SessionProtocol.GetActivity or SessionProtocol.ListCheckpoints or SessionProtocol.Drain or SessionProtocol.InjectFault
-            or SessionProtocol.ListTaggedCheckpoints;
+            or SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListStreamCheckpoints;
         var name = (_order.Command as SessionProtocol.ShowCheckpoint)?.Name ?? (_order.Command as SessionProtocol.GetNodeStore)?.Name;
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, listsAll, name), Self);
         _setup.Registry.Tell(new SessionRegistry.GetNodes(), Self);
@@ -131,10 +131,13 @@ public sealed class Administration : ReceiveActor
                 Finish(AisStatus.Ok, body: report.Activity());
                 break;
             case SessionProtocol.ListCheckpoints:
-                Finish(AisStatus.Ok, body: report.Checkpoints.List());
+                Finish(AisStatus.Ok, body: report.Checkpoints.List(_ => true));
                 break;
             case SessionProtocol.ListTaggedCheckpoints:
-                Finish(AisStatus.Ok, body: report.Checkpoints.List(onlyTagged: true));
+                Finish(AisStatus.Ok, body: report.Checkpoints.List(held => held.HasHadTags));
+                break;
+            case SessionProtocol.ListStreamCheckpoints:
+                Finish(AisStatus.Ok, body: report.Checkpoints.List(held => held.HasStreams));
                 break;
             case SessionProtocol.ShowCheckpoint show:
                 _setup.Node.Checkpoints.Tell(new CheckpointProtocol.Describe(show.Name, _order.Number, _order.Deadline) { Asker = _setup.Id }, Self);

@@ -34,7 +34,9 @@ public static class StoreDump
             var newest = linked.GroupBy(checkpoint => checkpoint.State.Name)
                 .Select(sameName => sameName.MaxBy(checkpoint => checkpoint.State.CreationTime)!).ToList();
             foreach (var checkpoint in newest.Where(checkpoint => checkpoint.Table.HasHadTags()))
-                WriteTagged(checkpoint.State.Name, buffered);
+                WriteName(StoreDumpRecord.TaggedCheckpoint, checkpoint.State.Name, buffered);
+            foreach (var checkpoint in newest.Where(checkpoint => checkpoint.Table.StreamCount > 0))
+                WriteName(StoreDumpRecord.StreamCheckpoint, checkpoint.State.Name, buffered);
             foreach (var checkpoint in newest)
                 Write(checkpoint, buffered);
             return null;
@@ -67,11 +69,11 @@ public static class StoreDump
         }
     }
 
-    private static void WriteTagged(CheckpointName name, Stream output)
+    private static void WriteName(StoreDumpRecord kind, CheckpointName name, Stream output)
     {
         var record = new WireWriter();
         record.U32(0);
-        record.U8((byte)StoreDumpRecord.TaggedCheckpoint);
+        record.U8((byte)kind);
         record.Name(name);
         record.PatchU32(0, (uint)(record.Length - sizeof(uint)));
         output.Write(record.Written.Span);

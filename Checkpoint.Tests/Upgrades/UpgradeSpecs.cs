@@ -44,6 +44,10 @@ public sealed class UpgradeSpecs
         Assert.Equal(1, await ExportVersionAsync(cluster));
         Assert.Equal("+OK", await client.SayAsync("SET a 1"));
         Assert.Equal(2, await ExportVersionAsync(cluster));
+        Assert.Equal("$1-1", await client.SayAsync("XADD events 1-1 f v"));
+        Assert.Equal(3, await ExportVersionAsync(cluster));
+        Assert.Equal("+OK", await client.SayAsync("SET events text"));
+        Assert.Equal(2, await ExportVersionAsync(cluster));
 
         first.Term();
         await first.ExitCodeAsync();

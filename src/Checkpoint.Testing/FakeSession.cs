@@ -133,7 +133,7 @@ internal sealed class FakeSession : ISessionLink, IAsker
         switch (order.Command)
         {
             case SessionProtocol.ListCheckpoints:
-                return (AisStatus.Ok, null, report.List());
+                return (AisStatus.Ok, null, report.List(_ => true));
             case SessionProtocol.ShowCheckpoint show:
                 var reply = _names.Execute(new CheckpointProtocol.Describe(show.Name, order.Number, order.Deadline));
                 return reply is CheckpointProtocol.Described described

@@ -1,5 +1,6 @@
 using Checkpoint.Cli.Export;
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Tests.Cli.Export;
 
@@ -60,6 +61,38 @@ public sealed class ExportFileTests
         Write(file.Path);
 
         Assert.Equal(Old, Convert.ToHexStringLower(File.ReadAllBytes(file.Path)));
+    }
+
+    [Theory(DisplayName = "A stream that appears after the header has a kind that older releases refuse, or else the user is warned")]
+    [InlineData(true, 6)]
+    [InlineData(false, 5)]
+    public void Late_stream(bool marksStreams, byte kind)
+    {
+        var tag = new SectionTag((byte)KeyType.Stream + RedisKeys.Paged, 1);
+        using var file = new MemoryStream();
+        using var writer = new ExportWriter(file) { HasRedisKeys = true, MarksStreams = marksStreams };
+
+        writer.Section(new SectionId("events"), AisTime.End, [], tag);
+        writer.Finish();
+
+        Assert.Equal([.. "CKPTEXPT"u8, 2, 0, kind], file.ToArray()[..11].ToList());
+        Assert.Equal(marksStreams, writer.Warning is null);
+        using var reader = new ExportReader(new MemoryStream(file.ToArray()));
+        Assert.Equal(tag, Assert.IsType<ExportRecord.Section>(Assert.Single(reader.Records())).Tag);
+    }
+
+    [Fact(DisplayName = "A file with a type of key that this release does not know is refused")]
+    public void Unknown_type()
+    {
+        using var file = new MemoryStream();
+        using var writer = new ExportWriter(file) { HasRedisKeys = true };
+        writer.Checkpoint(Samples.Words, Samples.Attributes, AisTime.End);
+        writer.Section(new SectionId("key"), AisTime.End, [], new SectionTag(15, 1));
+        writer.Finish();
+
+        var refusal = Assert.Throws<WireFormatException>(() => ImportPlan.Of(new MemoryStream(file.ToArray())));
+
+        Assert.Contains("unknown type 15", refusal.Message, StringComparison.Ordinal);
     }
 
     private static void Write(string path)

@@ -115,7 +115,7 @@ public sealed class ReplaceTests(ExportHost host) : IAsyncLifetime
     public async Task Unreadable_backup()
     {
         var whole = _backup;
-        File.WriteAllBytes(_file.Path, _backup = [.. whole[..8], 3, .. whole[9..]]);
+        File.WriteAllBytes(_file.Path, _backup = [.. whole[..8], 99, .. whole[9..]]);
         await AssertRefusedAsync("later release");
 
         File.WriteAllBytes(_file.Path, whole[..^1]);

@@ -108,6 +108,7 @@ internal static class SessionSamples
         new GetNodeRedis(),
         new CloseUnused(Name),
         new GetRedisRefusals(),
+        new ListStreamCheckpoints(),
     ];
 
     private static IEnumerable<Result> Results() =>

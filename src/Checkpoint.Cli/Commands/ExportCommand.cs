@@ -102,7 +102,7 @@ public static class ExportCommand
             rows.RemoveAll(row => row.Name.Equals(ActiveNames.Checkpoint));
             using var progress = new SectionProgress(invocation.Terminal, rows.Count);
             using var writer = new ExportWriter(output) { Progress = progress };
-            writer.HasRedisKeys = await link.HasRedisKeysAsync(patterns.Match, cancel);
+            await SnapshotExporter.ChooseFormatAsync(link, writer, patterns.Match, cancel);
             foreach (var row in rows)
             {
                 if (await TryWriteAsync(new SnapshotExporter(link, writer, row), cancel))
@@ -113,6 +113,8 @@ public static class ExportCommand
 
             _report.Notes.AddRange(patterns.RequireIn(present).Select(pattern => $"no checkpoint matches {pattern}"));
             writer.Finish();
+            if (writer.Warning is { } warning)
+                _report.Notes.Add(warning);
             if (replaces && !forces) // Last: a host of an earlier release ends the connection at this question.
                 _report.LastLoss = (await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel))?.Last;
         }

@@ -79,10 +79,12 @@ public static class ImportCommand
             using var progress = new SectionProgress(terminal, replaced.Count);
             using var file = new AtomicFile(kept, AtomicFile.OwnerOnly, cancel);
             using var writer = new ExportWriter(file.Stream) { Progress = progress };
-            writer.HasRedisKeys = await link.HasRedisKeysAsync(replaced.Contains, cancel);
+            await SnapshotExporter.ChooseFormatAsync(link, writer, replaced.Contains, cancel);
             foreach (var row in (await link.ListCurrentAsync(cancel)).Where(row => replaced.Contains(row.Name)))
                 await KeepAsync(new SnapshotExporter(link, writer, row), notes, cancel);
             writer.Finish();
+            if (writer.Warning is { } warning)
+                notes.Add(warning);
             file.Commit(replaces: false);
             return notes;
         }

@@ -46,6 +46,10 @@ internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isW
         {
             file.HasRedisKeys |= isWanted(record.Name());
         }
+        else if (kind == StoreDumpRecord.StreamCheckpoint)
+        {
+            file.HasStreams |= isWanted(record.Name());
+        }
         else if (kind == StoreDumpRecord.Checkpoint)
         {
             var name = record.Name();

@@ -9,7 +9,10 @@ internal static class ExportFormat
     /// Has the same records as the first. It marks a file with Redis keys, so that release 0.3 refuses it as a later release's, and does not
     /// replace it as a damaged one.
     /// </summary>
-    public const ushort Version = 2;
+    public const ushort RedisVersion = 2;
+
+    /// <summary>The newest version. It marks a file with a <see cref="StreamSection"/>, which release 0.5 cannot read.</summary>
+    public const ushort Version = 3;
 
     public const byte Checkpoint = 1;
     public const byte Section = 2;
@@ -18,6 +21,12 @@ internal static class ExportFormat
 
     /// <summary>Only a cluster with host protocol 5 has such sections.</summary>
     public const byte TaggedSection = 5;
+
+    /// <summary>
+    /// A tagged section that is a Redis stream. A stream can be created after the file's version was written, and its own kind makes older
+    /// releases refuse that file too.
+    /// </summary>
+    public const byte StreamSection = 6;
 
     /// <summary>Kind and length of a record.</summary>
     public const int HeadBytes = sizeof(byte) + sizeof(uint);

@@ -29,7 +29,7 @@ public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
         if (!TakeAtMost(ExportFormat.Magic.Length).Span.SequenceEqual(ExportFormat.Magic))
             throw new WireFormatException("is not an export file");
         if (BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)).Span) is (< ExportFormat.FirstVersion or > ExportFormat.Version) and var version)
-            throw new WireFormatException($"has format {version}, and this command line reads {ExportFormat.FirstVersion} and {ExportFormat.Version}");
+            throw new WireFormatException($"has format {version}, and this command line reads {ExportFormat.FirstVersion} to {ExportFormat.Version}");
         while (true)
         {
             var head = Take(ExportFormat.HeadBytes);
@@ -73,8 +73,8 @@ public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
             case ExportFormat.Checkpoint:
                 record = new ExportRecord.Checkpoint(reader.Name(), reader.Attributes(), reader.I64());
                 break;
-            case ExportFormat.Section or ExportFormat.TaggedSection:
-                var tag = kind == ExportFormat.TaggedSection ? SectionTag.Read(ref reader) : default;
+            case ExportFormat.Section or ExportFormat.TaggedSection or ExportFormat.StreamSection:
+                var tag = kind == ExportFormat.Section ? default : SectionTag.Read(ref reader);
                 record = new ExportRecord.Section(reader.Section(), reader.I64(), reader.Raw(reader.Remaining), tag);
                 break;
             case ExportFormat.Changed:

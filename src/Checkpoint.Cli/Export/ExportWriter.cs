@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Cli.Export;
 
@@ -20,6 +21,15 @@ public sealed class ExportWriter : IDisposable
     /// <summary>Chooses the format's version, so it must be set before the first record.</summary>
     public bool HasRedisKeys { get; set; }
 
+    /// <inheritdoc cref="HasRedisKeys"/>
+    public bool HasStreams { get; set; }
+
+    /// <summary>It is false while the cluster can go back to release 0.6, which must then be able to restore the file.</summary>
+    public bool MarksStreams { get; set; } = true;
+
+    /// <summary>What the user must know about the file, if anything.</summary>
+    public string? Warning { get; private set; }
+
     /// <summary>Is told what is written.</summary>
     public SectionProgress? Progress { get; init; }
 
@@ -38,7 +48,13 @@ public sealed class ExportWriter : IDisposable
             tag.Write(_body);
         _body.Section(id);
         _body.I64(expirationTime);
-        Record(tag.IsNone ? ExportFormat.Section : ExportFormat.TaggedSection, data);
+        var kind = tag.IsNone ? ExportFormat.Section : ExportFormat.TaggedSection;
+        var isStream = RedisKeys.TypeOf(tag.Type) == KeyType.Stream;
+        if (isStream && MarksStreams)
+            kind = ExportFormat.StreamSection;
+        else if (isStream)
+            Warning = "the export has Redis streams: do not import it with release 0.5, which would make unreadable strings of them";
+        Record(kind, data);
         Progress?.AddSection(data.Length);
     }
 
@@ -82,7 +98,10 @@ public sealed class ExportWriter : IDisposable
     {
         _hasHeader = true;
         _buffer.Raw(ExportFormat.Magic);
-        _buffer.U16(HasRedisKeys ? ExportFormat.Version : ExportFormat.FirstVersion);
+        if (HasStreams)
+            _buffer.U16(ExportFormat.Version);
+        else
+            _buffer.U16(HasRedisKeys ? ExportFormat.RedisVersion : ExportFormat.FirstVersion);
     }
 
     private void PutBody()

@@ -28,9 +28,16 @@ public static class ImportPlan
             else if (record is ExportRecord.Changed changed)
                 plan[^1].Changed.UnionWith(changed.Ids);
             else if (record is ExportRecord.Section { Tag.IsNone: false } section)
-                plan[^1].Protocol = Math.Max(plan[^1].Protocol, RedisKeys.ProtocolOf(section.Tag.Type));
+                plan[^1].Protocol = Math.Max(plan[^1].Protocol, ProtocolOf(section.Tag));
         }
 
         return plan;
+    }
+
+    private static int ProtocolOf(SectionTag tag)
+    {
+        if (!Enum.IsDefined(RedisKeys.TypeOf(tag.Type)))
+            throw new WireFormatException($"has a Redis key of the unknown type {tag.Type}, so it is damaged or of a later release");
+        return RedisKeys.ProtocolOf(tag.Type);
     }
 }

@@ -10,6 +10,17 @@ namespace Checkpoint.Cli.Export;
 /// </summary>
 internal sealed class SnapshotExporter(HostLink link, ExportWriter file, CheckpointRow row)
 {
+    /// <summary>Gives a new file the oldest format that can hold the chosen checkpoints.</summary>
+    public static async Task ChooseFormatAsync(HostLink link, ExportWriter file, Func<CheckpointName, bool> isChosen, CancellationToken cancel)
+    {
+        file.HasRedisKeys = await link.HasRedisKeysAsync(isChosen, cancel);
+        file.MarksStreams = await link.ProtocolAsync(cancel) >= ProtocolFor.StreamExports;
+        if (!file.HasRedisKeys || !file.MarksStreams)
+            return;
+        var withStreams = await link.AskAsync<CheckpointList>(new ListStreamCheckpoints(), cancel);
+        file.HasStreams = withStreams.Rows.Any(listed => !listed.Unlinked && isChosen(listed.Name));
+    }
+
     /// <inheritdoc cref="CheckpointExporter.RunAsync"/>
     public async Task<ExportedCheckpoint?> RunAsync(CancellationToken cancel)
     {

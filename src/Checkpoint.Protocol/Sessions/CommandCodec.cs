@@ -122,6 +122,7 @@ internal static class CommandCodec
             54 => new GetNodeRedis(),
             55 => new CloseUnused(from.Name()),
             56 => new GetRedisRefusals(),
+            57 => new ListStreamCheckpoints(),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -221,6 +222,9 @@ internal static class CommandCodec
                 break;
             case GetRedisRefusals:
                 to.U8(56);
+                break;
+            case ListStreamCheckpoints:
+                to.U8(57);
                 break;
             case CloseUnused close:
                 to.U8(55);

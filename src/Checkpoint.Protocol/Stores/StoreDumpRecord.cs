@@ -20,4 +20,7 @@ public enum StoreDumpRecord : byte
 
     /// <summary>The name of a checkpoint that has, or once had, tagged sections. Only the dump of a store has these, before all other records.</summary>
     TaggedCheckpoint,
+
+    /// <summary>As <see cref="TaggedCheckpoint"/>, for a checkpoint that has Redis streams.</summary>
+    StreamCheckpoint,
 }

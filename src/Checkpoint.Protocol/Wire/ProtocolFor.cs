@@ -56,4 +56,7 @@ public static class ProtocolFor
 
     /// <summary>A host that speaks it can be asked for its refusals of Redis commands, whatever the protocol of its view is.</summary>
     public const int RedisRefusals = 7;
+
+    /// <summary>Export format 3, and the question which checkpoints have streams.</summary>
+    public const int StreamExports = 8;
 }
