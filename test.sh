@@ -169,7 +169,7 @@ if [ "$suite" = long ]; then
   step "building earlier releases, and installing Redis libraries"
   logged build Checkpoint.Tests/Redis/install-libraries.sh || broken "the Redis libraries for JavaScript could not be installed"
   if [ "$(git -c safe.directory='*' rev-parse --is-shallow-repository)" = false ]; then
-    logged build tools/Checkpoint.Trials/upgrade.sh --protocol 4 --only-build || broken "the earlier releases could not be built"
+    CHECKPOINT_TRIAL_PROGRAMS=Checkpoint.Tests/bin/Debug/net10.0 logged build tools/Checkpoint.Trials/run.sh upgrade --protocol 4 --only-build || broken "the earlier releases could not be built"
   fi
 fi
 

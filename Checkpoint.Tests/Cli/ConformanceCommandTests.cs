@@ -52,12 +52,12 @@ public sealed class ConformanceCommandTests : IDisposable
     [Fact(DisplayName = "bench --peers hands its options to the trial, and the trial's exit code on")]
     public async Task Peers()
     {
-        Trial("peers", $"echo \"$*\" >{_home}/noted\nexit 1\n");
+        Trial($"echo \"$*\" >{_home}/noted\nexit 1\n");
 
         var run = await RunAsync("bench", "--peers", "--row", "c-sync", "--json");
 
         Assert.Equal(1, run.ExitCode);
-        Assert.Equal("--rounds 5 --row c-sync --json\n", Noted());
+        Assert.Equal("peers --rounds 5 --row c-sync --json\n", Noted());
     }
 
     [Fact(DisplayName = "bench --peers that is interrupted lets the trial end by itself")]
@@ -67,7 +67,7 @@ public sealed class ConformanceCommandTests : IDisposable
         using var begun = new FileSystemWatcher(_home, "begun");
         begun.Created += (_, _) => stop.Cancel();
         begun.EnableRaisingEvents = true;
-        Trial("peers", $"sleep 60 &\ntrap 'kill $!; echo ended >{_home}/noted' TERM\ntouch {_home}/begun\nwait\n");
+        Trial($"sleep 60 &\ntrap 'kill $!; echo ended >{_home}/noted' TERM\ntouch {_home}/begun\nwait\n");
 
         var run = await CliRun.OfAsync(["bench", "--peers"], "", stop.Token, Environment(("CC", "/bin/sh")));
 
@@ -78,12 +78,12 @@ public sealed class ConformanceCommandTests : IDisposable
     [Fact(DisplayName = "faults hands its arguments to the trial, and the trial's exit code on")]
     public async Task Faults()
     {
-        Trial("faults", $"echo \"$*\" >{_home}/noted\nexit 1\n");
+        Trial($"echo \"$*\" >{_home}/noted\nexit 1\n");
 
         var run = await RunAsync("faults", "--minutes", "3", "--seed", "4");
 
         Assert.Equal(1, run.ExitCode);
-        Assert.Equal("--minutes 3 --seed 4\n", Noted());
+        Assert.Equal("faults --minutes 3 --seed 4\n", Noted());
     }
 
     private Task<CliRun> RunAsync(params string[] arguments) =>
@@ -93,10 +93,10 @@ public sealed class ConformanceCommandTests : IDisposable
 
     private string Noted() => File.ReadAllText(Path.Combine(_home, "noted"));
 
-    private void Trial(string name, string script)
+    private void Trial(string script)
     {
         Directory.CreateDirectory(Path.Combine(_home, "tools/Checkpoint.Trials"));
-        File.WriteAllText(Path.Combine(_home, "tools/Checkpoint.Trials", $"{name}.sh"), script);
+        File.WriteAllText(Path.Combine(_home, "tools/Checkpoint.Trials", "run.sh"), script);
     }
 
     private void Scripts(int buildExitCode, int kitExitCode)

@@ -10,7 +10,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
 {
     private const int SchedulesOfQuickRuns = 250;
 
-    /// <summary>Schedules of one whole run; tools/Checkpoint.Trials/schedules.sh runs any number of them.</summary>
+    /// <summary>Schedules of one whole run; tools/Checkpoint.Trials/run.sh schedules runs any number of them.</summary>
     private const int SchedulesOfLongRuns = 600;
 
     [Fact(DisplayName = "Without faults every call is answered Ok and all hosts hold the same")]

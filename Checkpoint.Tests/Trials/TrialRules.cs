@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Checkpoint.Tests.Tidy;
+using Checkpoint.Trials.Commands;
 
 namespace Checkpoint.Tests.Trials;
 
@@ -10,13 +11,13 @@ public sealed partial class TrialRules
 
     private static readonly Dictionary<string, string> ReasonsForNoShortForm = new()
     {
-        ["failover.sh --fault gossip"] = "needs root, and is too slow for the suite; GossipSpec has its first step",
-        ["failover.sh --fault partition"] = "needs root, and is too slow for the suite",
+        ["run.sh gossip"] = "needs root, and is too slow for the suite; GossipSpec has its first step",
+        ["run.sh partition"] = "needs root, and is too slow for the suite",
         ["haproxy.sh"] = "needs root and HAProxy, and waits for real timeouts",
         ["kubernetes.sh"] = "needs Kubernetes",
-        ["measure.sh etcd"] = "needs root, and is too slow for the suite",
-        ["measure.sh relay"] = "is too slow for the suite, and shares its parts with relays.sh",
-        ["measure.sh waiters"] = "is too slow for the suite, because each round waits for the hosts to be idle",
+        ["run.sh etcd"] = "needs root, and is too slow for the suite",
+        ["run.sh relay-cost"] = "is too slow for the suite, and shares its parts with run.sh relays",
+        ["run.sh waiters"] = "is too slow for the suite, because each round waits for the hosts to be idle",
         ["mutants.sh"] = "compiles a copy of the sources; ./test.sh --mutants runs it",
         ["pacemaker.sh"] = "boots machines with systemd",
         ["packages.sh"] = "boots a machine with systemd",
@@ -24,18 +25,18 @@ public sealed partial class TrialRules
         ["trimmed.sh"] = "packs the client and compiles a program with it",
     };
 
-    [Fact(DisplayName = "Every trial, fault of failover.sh and figure of measure.sh has either a short form or a reason for none")]
+    [Fact(DisplayName = "Every script, trial of run.sh and figure of measure.sh has either a short form or a reason for none")]
     public void Short_forms()
     {
         var specs = Repository.Read("Checkpoint.Tests/Trials/TrialSpecs.cs");
         var trials = Repository.Files
             .Where(file => Path.GetDirectoryName(file) == Folder && Path.GetExtension(file) == ".sh")
             .Select(file => Path.GetFileName(file))
-            .Concat(CasesOf("failover.sh").Select(kind => $"failover.sh --fault {kind}"))
+            .Concat(TrialCommands.All.Select(trial => $"run.sh {trial.Name}"))
             .Concat(CasesOf("measure.sh").Select(figure => $"measure.sh {figure}"))
             .ToHashSet();
 
-        Assert.Superset(new HashSet<string> { "faults.sh", "failover.sh --fault pause", "measure.sh idle" }, trials);
+        Assert.Superset(new HashSet<string> { "handovers.sh", "run.sh pause", "measure.sh idle" }, trials);
         Assert.Equal(
             ReasonsForNoShortForm.Keys.Order(),
             trials.Where(trial => !specs.Contains($"\"{trial} ", StringComparison.Ordinal)).Order());

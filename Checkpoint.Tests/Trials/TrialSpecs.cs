@@ -8,24 +8,24 @@ namespace Checkpoint.Tests.Trials;
 [Trait("Category", "Long")]
 public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
-    [Fact(DisplayName = "schedules.sh runs schedules of every kind")]
-    public Task Schedules() => RunAsync("schedules.sh --schedules 2", $"all: {Positive} schedules, .* none broken");
+    [Fact(DisplayName = "run.sh schedules runs schedules of every kind")]
+    public Task Schedules() => RunAsync("run.sh schedules --schedules 2", $"all: {Positive} schedules, .* none broken");
 
-    [NeedsFact(Root, DisplayName = "faults.sh finds a window of calls around faults linearizable")]
+    [NeedsFact(Root, DisplayName = "run.sh faults finds a window of calls around faults linearizable")]
     public Task Faults() => RunAsync(
-        "faults.sh --each 1 --kinds kill,leave,clock,program",
+        "run.sh faults --each 1 --kinds kill,leave,clock,program",
         $"8 faults in .* {Positive} calls .*: 0 windows with a violation, 0 undecided, 0 other things wrong");
 
-    [Fact(DisplayName = "faults.sh --store loses nothing when all hosts stop")]
+    [Fact(DisplayName = "run.sh faults --store loses nothing when all hosts stop")]
     public Task Stores() => RunAsync(
-        ["faults.sh", "--store", "--each", "1", "--kinds", "stop all"], $"{Positive} writes; .* nothing wrong");
+        ["run.sh", "faults", "--store", "--each", "1", "--kinds", "stop all"], $"{Positive} writes; .* nothing wrong");
 
-    [Fact(DisplayName = "faults.sh --store finds every saved checkpoint after a power cut, if no name has the level fsync")]
+    [Fact(DisplayName = "run.sh faults --store finds every saved checkpoint after a power cut, if no name has the level fsync")]
     public Task Power_cut() => RunAsync(
-        ["faults.sh", "--store", "--no-fsync", "--each", "1", "--kinds", "power cut"], $"{Positive} writes; .* nothing wrong");
+        ["run.sh", "faults", "--store", "--no-fsync", "--each", "1", "--kinds", "power cut"], $"{Positive} writes; .* nothing wrong");
 
-    [Fact(DisplayName = "failover.sh times the failover after a kill")]
-    public Task Kill() => RunAsync("failover.sh --fault kill --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults");
+    [Fact(DisplayName = "run.sh times the failover after a kill")]
+    public Task Kill() => RunAsync("run.sh kill --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults");
 
     [Fact(DisplayName = "handovers.sh finds no two workers after TERM, HUP, KILL and the loss of a host")]
     public Task Handovers() => RunAsync("handovers.sh --handovers 4", "4 handovers, never two workers");
@@ -59,36 +59,36 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     [Fact(DisplayName = "measure.sh times the first write after 'checkpoint serve'")]
     public Task First_write() => RunAsync($"measure.sh first-write --rounds 1 --host {Folder}/checkpointd", $"serve {Positive} ms");
 
-    [Fact(DisplayName = "measure.sh times fsync writes beside an unlink")]
-    public Task Unlink() => RunAsync("measure.sh unlink --mebibytes 40", $"{Positive} fsync writes, .* the space was back");
+    [Fact(DisplayName = "run.sh times fsync writes beside an unlink")]
+    public Task Unlink() => RunAsync("run.sh unlink --mebibytes 40", $"{Positive} fsync writes, .* the space was back");
 
     [NeedsFact(Root, DisplayName = "A host in 256 MiB is filled, overwritten, exported and joined within its limit")]
-    public Task Container() => RunAsync("measure.sh container --mebibytes 256 --bytes 65536", "both replicas are equal");
+    public Task Container() => RunAsync("run.sh container --mebibytes 256 --bytes 65536", "both replicas are equal");
 
-    [NeedsFact(Root, DisplayName = "neighbors.sh finds a cache at its limit, and a user who gets no error beside one who misbehaves")]
+    [NeedsFact(Root, DisplayName = "run.sh neighbors finds a cache at its limit, and a user who gets no error beside one who misbehaves")]
     public Task Neighbors() => RunAsync(
-        "neighbors.sh --seconds 10 --cache 1 --mebibytes 400 --slowest 20000", "writes without OOM(?s:.*)standby ran the job(?s:.*)\n0 faults");
+        "run.sh neighbors --seconds 10 --cache 1 --mebibytes 400 --slowest 20000", "writes without OOM(?s:.*)standby ran the job(?s:.*)\n0 faults");
 
-    [Fact(DisplayName = "measure.sh times commands on a small and a large collection")]
-    public Task Collections() => RunAsync("measure.sh collections --elements 2000 --rounds 1", $@"\| LPUSH \| yes \| {Positive} \| {Positive} ");
+    [Fact(DisplayName = "run.sh times commands on a small and a large collection")]
+    public Task Collections() => RunAsync("run.sh collections --elements 2000 --rounds 1", $@"\| LPUSH \| yes \| {Positive} \| {Positive} ");
 
     [NeedsFact("redis-server", DisplayName = "Exports under load are as of one update")]
-    public Task Backup() => RunAsync("measure.sh backup --checkpoints 2 --rounds 1 --warm 1", "each as of one update");
+    public Task Backup() => RunAsync("run.sh backup --checkpoints 2 --rounds 1 --warm 1", "each as of one update");
 
-    [NeedsFact("redis-server", "openssl", Hiredis, DisplayName = "peers.sh compares a row with Redis")]
-    public Task Peers() => RunAsync("peers.sh --rounds 1 --row net-sync-1k-1 --json", $"\"operationsPerSecond\": ?{Positive}");
+    [NeedsFact("redis-server", "openssl", Hiredis, DisplayName = "run.sh peers compares a row with Redis")]
+    public Task Peers() => RunAsync("run.sh peers --rounds 1 --row net-sync-1k-1 --json", $"\"operationsPerSecond\": ?{Positive}");
 
-    [Fact(DisplayName = "limits.sh reaches a limit and fails over")]
+    [Fact(DisplayName = "run.sh limits reaches a limit and fails over")]
     public Task Limits() => RunAsync(
-        "limits.sh --only iterations --kills 1", "ok: one more iteration: (?s:.*)1 failovers: (?s:.*)ok: an iteration");
+        "run.sh limits --only iterations --kills 1", "ok: one more iteration: (?s:.*)1 failovers: (?s:.*)ok: an iteration");
 
-    [NeedsFact("redis-server", DisplayName = "millions.sh fills, exports and refills a checkpoint")]
+    [NeedsFact("redis-server", DisplayName = "run.sh millions fills, exports and refills a checkpoint")]
     public Task Millions() => RunAsync(
-        "millions.sh --sections 1000 --minutes 0 --only embedded --lease 20000",
+        "run.sh millions --sections 1000 --minutes 0 --only embedded --lease 20000",
         "ok: an iteration gave 1000 sections(?s:.*)refill / full sync of Redis");
 
-    [NeedsFact("redis-server", DisplayName = "restore.sh restores every section")]
-    public Task Restore() => RunAsync("restore.sh --sections 1000 --minutes 0", "ok: 1000 sections: .* 0 wrong");
+    [NeedsFact("redis-server", DisplayName = "run.sh restore restores every section")]
+    public Task Restore() => RunAsync("run.sh restore --sections 1000 --minutes 0", "ok: 1000 sections: .* 0 wrong");
 
     [NeedsFact("prometheus", "promtool", "curl", "jq", DisplayName = "prometheus.sh tests the alerts and scrapes three hosts")]
     public Task Prometheus() => RunAsync("prometheus.sh --no-faults", @"three hosts serve \(after(?s:.*)programs write \(after");
@@ -97,8 +97,8 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
 [Trait("Category", "Long")]
 public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
-    [NeedsFact(Root, "ip", "openssl", PostgreSql, DisplayName = "handshakes.sh breaks handshakes off without harm")]
-    public Task Handshakes() => RunAsync("handshakes.sh --rounds 0 --points 8", $"{Positive} handshakes broken off, .* 0 faults");
+    [NeedsFact(Root, "ip", "openssl", PostgreSql, DisplayName = "run.sh handshakes breaks handshakes off without harm")]
+    public Task Handshakes() => RunAsync("run.sh handshakes --rounds 0 --points 8", $"{Positive} handshakes broken off, .* 0 faults");
 }
 
 /// <summary>A host must be back before the calls that wait for it time out.</summary>
@@ -106,20 +106,20 @@ public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 [Trait("Category", "Long")]
 public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
-    [Fact(DisplayName = "restarts.sh restarts each host under load")]
-    public Task Restarts() => RunAsync("restarts.sh --rounds 1", $"3 restarts: {Positive} writes, 0 errors, .* 0 faults");
+    [Fact(DisplayName = "run.sh restarts restarts each host under load")]
+    public Task Restarts() => RunAsync("run.sh restarts --rounds 1", $"3 restarts: {Positive} writes, 0 errors, .* 0 faults");
 
     // The machine may be noisy, so these allow any gap that a client survives. The earlier releases take no lease above 10 s.
-    [NeedsFact(History, DisplayName = "upgrade.sh upgrades hosts of the previous release one by one, from protocol 6, with SQLite")]
+    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of the previous release one by one, from protocol 7, with SQLite")]
     public Task Upgrade() => RunAsync(
-        "upgrade.sh --protocol 6 --gap 10000 --lease 10000",
-        "from 6 to 7(?s:.*)0.5 is refused with exit code 2(?s:.*)nothing lost",
+        "run.sh upgrade --gap 10000 --lease 10000",
+        "from 7 to 8(?s:.*)0.6 is refused with exit code 2(?s:.*)0.6 neither imports nor replaces(?s:.*)nothing lost",
         hostOptions: "");
 
-    [NeedsFact(History, "etcd", "openssl", DisplayName = "upgrade.sh does the same from protocol 4, with etcd and TLS")]
+    [NeedsFact(History, "etcd", "openssl", DisplayName = "run.sh upgrade does the same from protocol 4, with etcd and TLS")]
     public Task Upgrade_with_etcd() => RunAsync(
-        "upgrade.sh --protocol 4 --etcd --gap 10000 --lease 10000",
-        "from 4 to 7(?s:.*)0.3 is refused with exit code 4(?s:.*)0.5 is refused with exit code 2(?s:.*)nothing lost",
+        "run.sh upgrade --protocol 4 --etcd --gap 10000 --lease 10000",
+        "from 4 to 8(?s:.*)0.3 is refused with exit code 4(?s:.*)0.6 is refused with exit code 2(?s:.*)nothing lost",
         hostOptions: "");
 }
 
@@ -133,62 +133,62 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
     /// <summary>An outage of the journal must outlast the lease, to show that renewing it needs no journal.</summary>
     private const string DefaultLease = "--set checkpoint.replication.detection=10s";
 
-    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal is stopped")]
+    [NeedsFact(PostgreSql, DisplayName = "run.sh finds that writes continue while the journal is stopped")]
     public Task Journal_stop() => RunAsync(
-        "failover.sh --fault journal-stop --seconds 2", @"\(stop\)(?s:.*)put: exit code 0(?s:.*): 0 faults", DefaultLease);
+        "run.sh journal-stop --seconds 2", @"\(stop\)(?s:.*)put: exit code 0(?s:.*): 0 faults", DefaultLease);
 
-    [NeedsFact(PostgreSql, DisplayName = "failover.sh finds that writes continue while the journal hangs")]
+    [NeedsFact(PostgreSql, DisplayName = "run.sh finds that writes continue while the journal hangs")]
     public Task Journal_hang() => RunAsync(
-        "failover.sh --fault journal-hang --seconds 2", @"\(hang\)(?s:.*)put: exit code 0(?s:.*): 0 faults", DefaultLease);
+        "run.sh journal-hang --seconds 2", @"\(hang\)(?s:.*)put: exit code 0(?s:.*): 0 faults", DefaultLease);
 
-    [Fact(DisplayName = "failover.sh times the failover after a pause")]
+    [Fact(DisplayName = "run.sh times the failover after a pause")]
     public Task Pause() => RunAsync(
-        "failover.sh --fault pause --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults", EarlyDetection);
+        "run.sh pause --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults", EarlyDetection);
 
-    [Fact(DisplayName = "failover.sh finds stale reads whole under writes, and answered by the last host")]
+    [Fact(DisplayName = "run.sh finds stale reads whole under writes, and answered by the last host")]
     public Task Stale() => RunAsync(
-        "failover.sh --fault stale --reads 1000 --store",
+        "run.sh stale --reads 1000 --store",
         $"{Positive} stale reads .* 0 faults",
         "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
 
-    [Fact(DisplayName = "failover.sh times 'checkpoint force' after the loss of the majority")]
-    public Task Majority() => RunAsync("failover.sh --fault majority --rounds 1", "round 1: [0-9.]+ s until it served", EarlyDetection);
+    [Fact(DisplayName = "measure.sh times 'checkpoint force' after the loss of the majority")]
+    public Task Majority() => RunAsync("measure.sh majority --rounds 1", "round 1: [0-9.]+ s until it served", EarlyDetection);
 
-    [NeedsFact(Root, "ip", "etcd", "openssl", DisplayName = "failover.sh times the loss of a machine with a host and a member of etcd")]
+    [NeedsFact(Root, "ip", "etcd", "openssl", DisplayName = "run.sh times the loss of a machine with a host and a member of etcd")]
     public Task Machine() => RunAsync(
-        "failover.sh --fault machine --rounds 1 --seconds 1",
+        "run.sh machine --rounds 1 --seconds 1",
         $"etcd away for 1 s: {Positive} rounds(?s:.*)1 cuts, 0 faults",
         EarlyDetection);
 
-    [Fact(DisplayName = "redis.sh finds every write, no torn transaction, one holder of a lock and final expiries under each fault")]
+    [Fact(DisplayName = "run.sh redis finds every write, no torn transaction, one holder of a lock and final expiries under each fault")]
     public Task Redis() => RunAsync(
-        "redis.sh --faults 3",
+        "run.sh redis --faults 3",
         $"{Positive} writes, none lost; {Positive} transactions, none torn; {Positive} locks"
         + $".* {Positive} late extensions and {Positive} expiries.* {Positive} changes of four collections.* {Positive} messages"
         + $".* {Positive} pipelines",
         "--set checkpoint.replication.detection=10s");
 
-    [NeedsFact(Root, "ip", PostgreSql, DisplayName = "queues.sh finds no job twice and no worker stuck after a cut and a kill")]
+    [NeedsFact(Root, "ip", PostgreSql, DisplayName = "run.sh queues finds no job twice and no worker stuck after a cut and a kill")]
     public Task Queues() => RunAsync(
-        "queues.sh --faults 2",
+        "run.sh queues --faults 2",
         $"BLMOVE: {Positive} jobs, none handed out twice, none lost(?s:.*)BRPOP: {Positive} jobs(?s:.*)no worker stuck",
         "--set checkpoint.replication.detection=10s");
 
-    [Fact(DisplayName = "relays.sh loses nothing when relays and hosts are killed and paused")]
+    [Fact(DisplayName = "run.sh relays loses nothing when relays and hosts are killed and paused")]
     public Task Relays() => RunAsync(
-        "relays.sh --relays 2 --minutes 0 --gap 10000",
+        "run.sh relays --relays 2 --minutes 0 --gap 10000",
         $"{Positive} writes, none lost.* 0 beside another",
         "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
 
-    [Fact(DisplayName = "members.sh finds that all trackers agree when member relays and hosts are killed and paused")]
+    [Fact(DisplayName = "run.sh members finds that all trackers agree when member relays and hosts are killed and paused")]
     public Task Members() => RunAsync(
-        "members.sh --relays 2 --minutes 0",
+        "run.sh members --relays 2 --minutes 0",
         $"{Positive} changes, with 0 disagreements(?s:.*); 0 wrote after their departure",
         "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
 
-    [NeedsFact(Root, "ip", PostgreSql, DisplayName = "catch-up.sh loses nothing, though catching up outlasts the startup timeout")]
+    [NeedsFact(Root, "ip", PostgreSql, DisplayName = "run.sh catch-up loses nothing, though catching up outlasts the startup timeout")]
     public Task Catch_up() => RunAsync(
-        "catch-up.sh --rounds 1 --mebibytes 100 --megabits 40",
+        "run.sh catch-up --rounds 1 --mebibytes 100 --megabits 40",
         $"catching up: {Positive} MiB copied(?s:.*)all 100 MiB were there",
         $"{EarlyDetection} --set checkpoint.startup-timeout=20s");
 }

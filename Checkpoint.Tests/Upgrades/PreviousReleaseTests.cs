@@ -26,8 +26,9 @@ public sealed class PreviousReleaseTests
 
     private static async Task AssertDecodesAsync(int protocol)
     {
-        var script = Repository.PathOf("tools/Checkpoint.Trials/upgrade.sh");
-        var build = await NativeRun.OfAsync(script, ["--only-build"], socket: "", TimeSpan.FromMinutes(8));
+        var script = Repository.PathOf("tools/Checkpoint.Trials/run.sh");
+        var build = await NativeRun.OfAsync(
+            script, ["upgrade", "--only-build"], socket: "", TimeSpan.FromMinutes(8), ("CHECKPOINT_TRIAL_PROGRAMS", AppContext.BaseDirectory));
         Assert.True(build.ExitCode == 0, build.Error);
         var previous = new PreviousDecoder(Path.GetDirectoryName(build.Out.Trim())!);
         var seeds = Enumerable.Range(1, SchedulesPerKind).Select(seed => (ulong)seed);

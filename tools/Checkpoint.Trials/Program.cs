@@ -1,22 +1,10 @@
-// The scripts beside this file run this program as "Checkpoint.Trials TRIAL --NAME VALUE...". Each explains its trial with --help.
+// run.sh calls this program twice: "plan" reads the user's command line, and "start" runs the trial once the shell has set it up.
 using System.Runtime.InteropServices;
 using Checkpoint.Trials;
-using Checkpoint.Trials.Backups;
+using Checkpoint.Trials.Commands;
 using Checkpoint.Trials.Faults;
-using Checkpoint.Trials.Gossip;
-using Checkpoint.Trials.Handshakes;
-using Checkpoint.Trials.Limits;
 using Checkpoint.Trials.Millions;
-using Checkpoint.Trials.Partitions;
-using Checkpoint.Trials.Peers;
 using Checkpoint.Trials.Procedures;
-using Checkpoint.Trials.Redis;
-using Checkpoint.Trials.Relays;
-using Checkpoint.Trials.Restarts;
-using Checkpoint.Trials.Stale;
-using Checkpoint.Trials.Stores;
-using Checkpoint.Trials.Takeovers;
-using Checkpoint.Trials.Upgrades;
 
 using var stop = new CancellationTokenSource();
 using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
@@ -29,8 +17,9 @@ try
         ["mortal", var socket] => ProgramFaults.RunAsync(socket, stop.Token),
         ["witness", var tool, .. var sockets] => new Witness(tool, sockets).RunAsync(Console.In, Console.Out, stop.Token),
         ["embedded", .. var settings] => EmbeddedHost.RunAsync(settings, stop.Token),
-        [var name, .. var options] => RunAsync(TrialOf(name, new TrialOptions(options) { Cancel = stop.Token })),
-        [] => throw new FormatException("The scripts in tools/Checkpoint.Trials run this program."),
+        ["plan", var file, .. var words] => PlanAsync(file, words),
+        ["start", var name, .. var options] => RunAsync(TrialCommands.Create(name, new TrialOptions(options) { Cancel = stop.Token })),
+        _ => throw new FormatException("Start this program with tools/Checkpoint.Trials/run.sh."),
     });
 }
 catch (Exception failure) when (failure is FormatException or OperationCanceledException)
@@ -45,44 +34,10 @@ void Stop(PosixSignalContext signal)
     stop.Cancel();
 }
 
+static Task PlanAsync(string file, string[] words) => File.WriteAllLinesAsync(file, TrialCommands.Plan(words, Console.Out));
+
 static async Task RunAsync(Trial trial)
 {
     var report = await trial.RunAsync();
     Environment.ExitCode = report.Faults.Count == 0 ? 0 : 1;
 }
-
-static Trial TrialOf(string name, TrialOptions options) => name switch
-{
-    "backup" => new BackupTrial(options),
-    "catch-up" => new CatchUpTrial(options),
-    "collections" => new CollectionBench(options),
-    "container" => new ContainerTrial(options),
-    "faults" => new FaultTrial(options),
-    "gossip" => new GossipTrial(options),
-    "handshakes" => new HandshakeTrial(options),
-    "journal-outage" => new JournalOutageTrial(options),
-    "journals" => new JournalComparison(options),
-    "limits" => new LimitTrial(options),
-    "machines" => new MachineTrial(options),
-    "members" => new MemberTrial(options),
-    "millions" => new MillionsTrial(options),
-    "neighbors" => new NeighborTrial(options),
-    "partitions" => new PartitionTrial(options),
-    "peers" when options.Text("row") == "cold" => new ColdTrial(options),
-    "peers" when options.Text("row") == "disk" => new DiskTrial(options),
-    "peers" when options.Text("row") == "resp" => new RedisBench(options),
-    "peers" => new PeerTrial(options),
-    "queues" => new QueueTrial(options),
-    "redis" => new RedisFaultTrial(options),
-    "relay-figures" => new RelayFigures(options),
-    "relays" => new RelayTrial(options),
-    "restarts" => new RestartTrial(options),
-    "restore" => new RestoreTrial(options),
-    "stale" => new StaleReadTrial(options),
-    "stores" => new StoreFaultTrial(options),
-    "takeovers" => new TakeoverTrial(options),
-    "unlink" => new UnlinkTrial(options),
-    "upgrade" => new UpgradeTrial(options),
-    "waiters" => new WaiterBench(options),
-    _ => throw new FormatException($"No trial is called {name}."),
-};

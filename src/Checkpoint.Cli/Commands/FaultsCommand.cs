@@ -7,8 +7,6 @@ namespace Checkpoint.Cli.Commands;
 /// <summary>Starts the trial that checks every call while hosts die: a program of its own, for it may know more of the service than this one.</summary>
 public static class FaultsCommand
 {
-    private const string Script = "tools/Checkpoint.Trials/faults.sh";
-
     public static Command Build(CommandTree tree)
     {
         var arguments = new Argument<string[]>("ARGUMENT")
@@ -20,9 +18,9 @@ public static class FaultsCommand
         command.Hidden = !tree.HasCheckout;
         tree.SetAction(command, (invocation, parsed, cancel) =>
         {
-            var script = Checkout.FileOf(invocation.Terminal, Script);
+            var script = Checkout.FileOf(invocation.Terminal, Checkout.Trials);
             invocation.Terminal.Flush();
-            return NativePrograms.RunAsync(new ProcessStartInfo("bash", [script, .. parsed.GetValue(arguments) ?? []]), null, null, cancel);
+            return NativePrograms.RunAsync(new ProcessStartInfo("bash", [script, "faults", .. parsed.GetValue(arguments) ?? []]), null, null, cancel);
         });
         return command;
     }

@@ -8,8 +8,6 @@ namespace Checkpoint.Cli.Commands;
 /// <summary><c>bench --peers</c>: starts the trial that compares the service with Redis, a program of its own.</summary>
 public sealed class PeersBench
 {
-    private const string Script = "tools/Checkpoint.Trials/peers.sh";
-
     /// <summary>For the trial to end what it started, when this is interrupted.</summary>
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(10);
 
@@ -36,7 +34,7 @@ public sealed class PeersBench
     {
         List<string> arguments =
         [
-            Checkout.FileOf(invocation.Terminal, Script), "--rounds", _rounds.Of(parsed).ToString(CultureInfo.InvariantCulture),
+            Checkout.FileOf(invocation.Terminal, Checkout.Trials), "peers", "--rounds", _rounds.Of(parsed).ToString(CultureInfo.InvariantCulture),
         ];
         if (parsed.GetValue(_row) is { } row)
             arguments.AddRange(["--row", row]);

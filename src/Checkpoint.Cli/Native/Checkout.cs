@@ -6,6 +6,7 @@ namespace Checkpoint.Cli.Native;
 internal static class Checkout
 {
     public const string NativeBuild = "Checkpoint.Native/build.sh";
+    public const string Trials = "tools/Checkpoint.Trials/run.sh";
 
     /// <summary>A variable that names no checkout counts too, so that the mistake is reported.</summary>
     public static bool IsPresent(Terminal terminal) => Named(terminal) is not null || File.Exists(NativeBuild);

@@ -34,6 +34,8 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
     /// </summary>
     private bool HasNetwork => Options.Has("certificates");
 
+    private string JournalDirectory => Options.Has("postgresql") ? Options.Text("postgresql") : Path.Combine(Site.Directory, "journal");
+
     protected override async Task RunScenarioAsync()
     {
         var etcd = await CreateClusterAsync();
@@ -66,14 +68,15 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
         var site = Site.With("checkpoint.faults.enabled=on", "checkpoint.startup-timeout=3m"); // Hosts and builds may share the machine.
         if (!HasNetwork)
         {
-            CreateHosts(site with { Journal = TrialSite.SqliteIn(Options.Text("journal")) }, TrialPlace.OnLoopback(nodes));
+            CreateHosts(site with { Journal = TrialSite.SqliteIn(JournalDirectory) }, TrialPlace.OnLoopback(nodes));
             return null;
         }
 
         var etcd = Options.Has("etcd")
             ? Own(PartitionNetwork.Etcd(Options.Certificates, Site.Directory, Enumerable.Range(nodes + 1, 3)))
             : null;
-        site = etcd is null ? site.WithPostgreSql(Options.Text("journal")) : site with { Journal = etcd.Settings };
+        if (etcd is not null)
+            site = site with { Journal = etcd.Settings };
         CreateHosts(Options.Certificates.On(site, PartitionNetwork.OwnAddress), PartitionNetwork.Places(nodes, Options.Certificates));
         if (etcd is not null)
         {
@@ -86,7 +89,7 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
 
     private List<FaultKind> Kinds(LinkFaults links, EtcdMembers? etcd)
     {
-        var journal = new JournalFaults(Options.Text("journal"), _keeper, Random);
+        var journal = new JournalFaults(JournalDirectory, _keeper, Random);
         List<FaultKind> kinds = [.. new ProcessFaults(_keeper, Random).Kinds, new ClockFaults(Random).Kind];
         kinds.Add(new ProgramFaults(Hosts, Random, Report.Fault).Kind);
         var servers = etcd is null ? journal.OfServer : new EtcdFaults(etcd, Hosts, journal, Random).Kinds;

@@ -5,7 +5,8 @@ namespace Checkpoint.Trials.Faults;
 /// <summary>
 /// The journal's server is stopped or paused. Writes must continue; commands that need the journal must wait, and then succeed.
 /// </summary>
-public sealed class JournalOutageTrial(TrialOptions options) : Trial(options)
+/// <param name="order">"stop" or "hang".</param>
+public sealed class JournalOutageTrial(TrialOptions options, string order) : Trial(options)
 {
     private static readonly string[][] Commands =
         [["put", "safCkpt=new", "key", "--text", "new"], ["unlink", "safCkpt=old"], ["retention", "safCkpt=c-node1", "2h"]];
@@ -18,7 +19,6 @@ public sealed class JournalOutageTrial(TrialOptions options) : Trial(options)
     protected override async Task RunScenarioAsync()
     {
         var interval = Math.Min(_seconds, 10);
-        var order = Options.Text("order");
         await StartAsync(CreateHosts(Site));
         foreach (var host in Hosts)
             Load.Add(await StartNativeWriterAsync($"c-{host.Name}", host));

@@ -15,7 +15,7 @@ public sealed class MillionsTrial(TrialOptions options) : StagedTrial(options)
 
     private static readonly CheckpointName Name = new("safCkpt=millions");
 
-    private readonly int _sections = options.Number("sections", min: 1_000);
+    private readonly int _sections = options.Number("sections");
     private int[] _httpPorts = [];
     private long _emptyBytes;
     private double _firstView;

@@ -20,7 +20,7 @@ export RunAnalyzers=false # A property of the builds.
 
 # NAME of the fault, or none; SEED; OPTION...: one window of calls, in which something fails 8 times at least
 run_harness() {
-  CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Trials/faults.sh" --each 1 --seed "$2" "${@:3}" >"$results/$1" 2>&1 </dev/null
+  CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Trials/run.sh" faults --each 1 --seed "$2" "${@:3}" >"$results/$1" 2>&1 </dev/null
 }
 
 # NAME, PROPERTY: the first thing that the trial says is wrong; of calls that no order explains the last one. A busy machine may leave a window undecided, or

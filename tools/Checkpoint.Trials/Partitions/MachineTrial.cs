@@ -11,12 +11,13 @@ public sealed class MachineTrial(TrialOptions options) : CutTrial(options)
     {
         var etcd = Own(PartitionNetwork.Etcd(Options.Certificates, Site.Directory, Machines));
         await etcd.StartAsync(Cancel);
-        var site = Options.Certificates.On(Site, PartitionNetwork.OwnAddress) with { Journal = etcd.Settings };
+        var stored = Site.With("checkpoint.store.level=background");
+        var site = Options.Certificates.On(stored, PartitionNetwork.OwnAddress) with { Journal = etcd.Settings };
         await StartAsync(CreateHosts(site, PartitionNetwork.Places(Machines.Length, Options.Certificates)));
-        for (var kill = 1; kill <= Options.Number("kills"); kill++)
+        for (var kill = 1; kill <= Options.Number("rounds"); kill++)
             await CutUnderLoadAsync(writers => KillAsync(kill, etcd, writers));
         etcd.KillAll();
-        await StepAsync("without etcd", () => WorkAsync(Options.Number("away")));
+        await StepAsync("without etcd", () => WorkAsync(Options.Number("seconds")));
     }
 
     private async Task KillAsync(int kill, EtcdMembers etcd, List<NumberedWriter> writers)

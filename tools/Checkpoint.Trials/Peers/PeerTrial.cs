@@ -13,7 +13,7 @@ public sealed class PeerTrial(TrialOptions options) : Trial(options)
         var report = new PeerReport([.. _peers.Rows.Where(row => row.Operation != PeerOperation.Memory)]);
         foreach (var rows in _peers.Rows.GroupBy(row => row.Setup))
             await ScopeAsync(() => CompareAsync(rows.Key, [.. rows], report));
-        if (Options.Number("json") == 0)
+        if (!Options.Has("json"))
             report.WriteText(Options.Output);
         else
             report.WriteJson(Console.OpenStandardOutput());

@@ -1,6 +1,6 @@
 namespace Checkpoint.Trials.Redis;
 
-/// <summary>A cache at full speed, and then a user who misbehaves beside one who must not notice. neighbors.sh has the details.</summary>
+/// <summary>A cache at full speed, and then a user who misbehaves beside one who must not notice.</summary>
 public sealed class NeighborTrial(TrialOptions options) : RedisTrial(options)
 {
     private const string Quiet = "quiet";

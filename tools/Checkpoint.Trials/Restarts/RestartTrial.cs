@@ -25,7 +25,7 @@ public sealed class RestartTrial(TrialOptions options) : Trial(options)
         Own(new ChildProgram([Options.Program("stops")], NoteStop));
         await StartAsync(CreateHosts(Site));
         await StartLoadAsync();
-        for (var loop = 0; loop < Options.Number("busy"); loop++)
+        for (var loop = 0; Options.Has("busy") && loop < 2; loop++)
             Own(new ChildProgram(["/bin/sh", "-c", "while :; do :; done"]));
         for (var round = 1; round <= Options.Number("rounds"); round++)
             foreach (var host in Random.Shuffled(Hosts))

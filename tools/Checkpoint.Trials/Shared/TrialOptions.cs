@@ -1,12 +1,12 @@
 namespace Checkpoint.Trials;
 
 /// <summary>
-/// What a script has passed to its trial, as pairs of <c>--NAME VALUE</c>. The script has the defaults and the help. A value that is
-/// missing or out of range is a <see cref="FormatException"/>.
+/// The options of a trial with their defaults, and what its set-up has made, as pairs of <c>--NAME VALUE</c>. A later pair replaces an
+/// earlier one, and a switch that is off has none. A value that is missing is a <see cref="FormatException"/>.
 /// </summary>
 public sealed class TrialOptions(params string[] arguments)
 {
-    private readonly Dictionary<string, string> _given = arguments.Chunk(2).ToDictionary(
+    private readonly Dictionary<string, string> _given = arguments.Chunk(2).Reverse().DistinctBy(pair => pair[0]).ToDictionary(
         pair => pair is [['-', '-', .. var name], _] ? name : throw new FormatException($"{pair[0]}?"), pair => pair[1]);
 
     public TextWriter Output { get; init; } = Console.Out;
@@ -21,7 +21,7 @@ public sealed class TrialOptions(params string[] arguments)
 
     public TrialCertificates Certificates => new(Text("certificates"));
 
-    private string[] LeaseSettings => Has("lease") && Number("lease") > 0
+    private string[] LeaseSettings => Has("lease")
         ? [$"checkpoint.replication.lease={Text("lease")}ms", $"checkpoint.replication.detection={Text("lease")}ms"]
         : [];
 
@@ -32,16 +32,12 @@ public sealed class TrialOptions(params string[] arguments)
 
     public string Text(string name) => _given.GetValueOrDefault(name) ?? throw new FormatException($"--{name} is needed");
 
-    public int Number(string name, int min = 0, int max = int.MaxValue)
-    {
-        var number = int.Parse(Text(name), NumberStyles.None, CultureInfo.InvariantCulture);
-        return number >= min && number <= max ? number : throw new FormatException($"--{name} has to be from {min} to {max}");
-    }
+    public int Number(string name) => int.Parse(Text(name), NumberStyles.None, CultureInfo.InvariantCulture);
 
-    /// <summary>The items that a list with commas names, or all of them if it is empty.</summary>
+    /// <summary>The items that a list with commas names, or all of them if it is empty or missing.</summary>
     public List<T> Choice<T>(string name, IReadOnlyList<T> all, Func<T, string> nameOf)
     {
-        var chosen = Text(name).Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var chosen = _given.GetValueOrDefault(name, "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (chosen.Except(all.Select(nameOf)).FirstOrDefault() is { } unknown)
             throw new FormatException($"--{name} {unknown}? There are: {string.Join(", ", all.Select(nameOf))}");
         return chosen.Length == 0 ? [.. all] : [.. chosen.Select(one => all.First(item => nameOf(item) == one))];

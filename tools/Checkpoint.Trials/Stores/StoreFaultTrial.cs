@@ -24,7 +24,7 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
 
     protected override async Task RunScenarioAsync()
     {
-        var nodes = Options.Number("nodes", 1, 5);
+        var nodes = Options.Number("nodes");
         var kinds = Options.Choice("kinds", nodes > 1 ? [.. Kinds, .. KindsWithPeers] : Kinds, kind => kind);
         var site = Site.With("checkpoint.store.level=background");
         if (HasFsync(Options))
@@ -34,13 +34,14 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
         await StartAsync(Random.Shuffled(CreateHosts(site, TrialPlace.OnLoopback(nodes))));
         await ScopeAsync(CreateAsync);
         await UntilStoreAsync("the first commit", Hosts[0], store => store is { Lag: 0, Checkpoints: > 0 });
-        for (var round = 0; round < Options.Number("each"); round++)
+        var rounds = Options.Number("each") > 0 ? Options.Number("each") : 3;
+        for (var round = 0; round < rounds; round++)
             foreach (var kind in kinds)
                 await StepAsync(kind, () => StrikeAsync(kind, withFsync: HasFsync(Options) && round % 3 != 2));
     }
 
     /// <summary>Without that level, hosts sync the journal only before a commit of their store.</summary>
-    private static bool HasFsync(TrialOptions options) => options.Number("no-fsync") == 0;
+    private static bool HasFsync(TrialOptions options) => !options.Has("no-fsync");
 
     private static bool IsBackground(NumberRing ring) => ring.Name.StartsWith("background", StringComparison.Ordinal);
 

@@ -9,7 +9,7 @@ namespace Checkpoint.Trials.Takeovers;
 /// of <see cref="ActiveNames"/>, unless the oldest is. A standby at another host opens the checkpoint by its name, reads it and becomes
 /// the leader, and a third client writes all the time.
 /// </summary>
-public sealed class TakeoverTrial(TrialOptions options) : Trial(options)
+public sealed class TakeoverTrial(TrialOptions options, bool pauses) : Trial(options)
 {
     private const string Role = "takeover";
     private const string Overlap = "two leaders at once, s";
@@ -19,11 +19,11 @@ public sealed class TakeoverTrial(TrialOptions options) : Trial(options)
 
     protected override async Task RunScenarioAsync()
     {
-        var count = Options.Number("hosts", 2, 3);
+        var count = Options.Number("hosts");
         await StartInTurnAsync(
             CreateHosts(Site, Options.Has("postgresql") ? PartitionNetwork.Places(count) : TrialPlace.OnLoopback(count)));
         var byAge = Hosts.ToList();
-        for (var kill = 1; kill <= Options.Number("kills"); kill++)
+        for (var kill = 1; kill <= Options.Number("rounds"); kill++)
         {
             // Before that checkpoint exists, the first leader will create it at the first host.
             var primary = await PrimaryOfAsync(ActiveNames.Checkpoint) ?? Hosts[0];
@@ -57,7 +57,7 @@ public sealed class TakeoverTrial(TrialOptions options) : Trial(options)
         await TakeGapsAsync(writer);
 
         var killed = TimeProvider.System.GetUtcNow();
-        if (Options.Number("stops") == 1)
+        if (pauses)
             victim.Stop();
         else
             victim.Kill();
@@ -110,7 +110,7 @@ public sealed class TakeoverTrial(TrialOptions options) : Trial(options)
         if (told > led)
             Report.Sample(Overlap, (told - led).TotalSeconds);
 
-        // failover.sh --against reads the three numbers of this line.
+        // compare_failovers in lib/steps.bash reads the three numbers of this line.
         Report.Say($"{Report.Step}: opened and read after {opened.TotalMilliseconds:0} ms, {gap.TotalMilliseconds:0} ms without a write, "
             + $"active after {led.TotalMilliseconds:0} ms");
     }

@@ -2,7 +2,7 @@ using Checkpoint.Trials.Partitions;
 
 namespace Checkpoint.Trials.Upgrades;
 
-/// <summary>Rolling restarts by an operator who trusts only <c>status --expect</c>; see catch-up.sh.</summary>
+/// <summary>Rolling restarts by an operator who trusts only <c>status --expect</c>.</summary>
 public sealed class CatchUpTrial(TrialOptions options) : Trial(options)
 {
     private const int SectionBytes = 1 << 20;

@@ -2,20 +2,23 @@ namespace Checkpoint.Trials.Upgrades;
 
 /// <summary>The programs of an earlier release.</summary>
 /// <param name="Name">As "0.5".</param>
-/// <param name="Folder">Its build output.</param>
-internal sealed record EarlierRelease(string Name, string Folder)
+/// <param name="NewestProtocol">The protocol to which its hosts raise a cluster.</param>
+internal sealed record EarlierRelease(string Name, string Commit, int NewestProtocol)
 {
+    /// <summary>The releases that can be upgraded host by host, the oldest first.</summary>
+    public static IReadOnlyList<EarlierRelease> All { get; } =
+    [
+        new("0.3", "11876bc4", 4),
+        new("0.4", "c9a503e8", 5),
+        new("0.5", "6c9dda5b", 6),
+        new("0.6", "200460c6", 7),
+    ];
+
+    /// <summary>Its build output.</summary>
+    public string Folder { get; init; } = "";
+
     /// <summary>Release 0.3 has no Redis keys, no relays and no <c>checkpoint upgrade</c>.</summary>
     public bool IsThird => Name == "0.3";
-
-    /// <summary>The protocol to which its hosts raise a cluster.</summary>
-    public int NewestProtocol => Name switch
-    {
-        "0.3" => 4,
-        "0.4" => 5,
-        "0.5" => 6,
-        _ => throw new TrialException($"the trial does not know release {Name}"),
-    };
 
     public string[] Host => [$"{Folder}/Checkpoint.Host/release/checkpointd"];
 
@@ -26,5 +29,15 @@ internal sealed record EarlierRelease(string Name, string Folder)
     /// <summary>What its host logs when it finds a view of today's protocol in the journal.</summary>
     public string Refusal => IsThird ? $"view of version {HostProtocol.Version}" : $"the cluster uses host protocol {HostProtocol.Version}";
 
-    public static EarlierRelease Of(TrialOptions options, string option) => new(options.Text(option), options.Text($"{option}-build"));
+    public static EarlierRelease PreviousOf(TrialOptions options) => All.Single(release => release.Name == options.Text("from"));
+
+    /// <summary>The release whose new clusters have the protocol that the options ask for.</summary>
+    public static EarlierRelease FounderOf(TrialOptions options)
+    {
+        var previous = PreviousOf(options);
+        var protocol = options.Has("protocol") ? options.Number("protocol") : previous.NewestProtocol;
+        if (protocol > previous.NewestProtocol)
+            throw new FormatException($"release {previous.Name} speaks no protocol above {previous.NewestProtocol}");
+        return All.Single(release => release.NewestProtocol == protocol);
+    }
 }

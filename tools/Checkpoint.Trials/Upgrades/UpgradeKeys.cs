@@ -65,6 +65,14 @@ internal sealed class UpgradeKeys(string directory)
         _expected.Add((["LINDEX", "paged-list", $"{last}"], $"${element}"));
     }
 
+    public async Task ExtendStreamAsync(int host)
+    {
+        var id = $"{Rounds}-1";
+        using var client = await RespClient.ConnectAsync(_ports[host], _password);
+        await ExpectAsync(client, host, ["XADD", "stream", id, "round", $"{Rounds}"], $"${id}");
+        _expected.Add((["XRANGE", "stream", id, id], $"*[*[${id}, *[$round, ${Rounds}]]]"));
+    }
+
     public async Task CheckAsync()
     {
         for (var host = 0; host < _ports.Length; host++)

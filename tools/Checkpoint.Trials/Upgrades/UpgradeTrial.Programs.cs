@@ -79,20 +79,21 @@ public sealed partial class UpgradeTrial
         Report.Say($"{_previous.Name} has imported an export of protocol {_protocol}, with {_keys.Rounds} rounds of Redis keys");
     }
 
-    /// <summary>A backup job of a release that cannot read today's file must not take it for a damaged one, and replace it.</summary>
+    /// <summary>An older release must not import a file with a stream, nor take it for a damaged one and replace it.</summary>
     private async Task ExpectExportIsKeptAsync(TrialHost host)
     {
         var file = Path.Combine(Site.Directory, "after.export");
         await ExpectAsync(host, [Tool, "export", file, UpgradeKeys.Database], 0, "");
         var written = await File.ReadAllBytesAsync(file, Cancel);
 
-        foreach (var release in OldReleases.Where(release => release.NewestProtocol < ProtocolFor.RedisExports))
+        foreach (var release in OldReleases.Where(release => release.NewestProtocol < ProtocolFor.StreamExports))
         {
+            await ExpectAsync(host, [release.Tool, "import", file], 5, "has format 3");
             await ExpectAsync(host, [release.Tool, "export", file, UpgradeKeys.Database, "--replace"], 5, "written by a later release");
             var kept = await File.ReadAllBytesAsync(file, Cancel);
             if (!kept.SequenceEqual(written))
                 throw new TrialException($"{release.Name} has changed {file}");
-            Report.Say($"{release.Name} does not replace an export of protocol {_protocol} with Redis keys");
+            Report.Say($"{release.Name} neither imports nor replaces an export of protocol {_protocol} with a stream");
         }
     }
 

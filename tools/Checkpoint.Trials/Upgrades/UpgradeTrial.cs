@@ -5,7 +5,7 @@ using Checkpoint.Trials.Writers;
 namespace Checkpoint.Trials.Upgrades;
 
 /// <summary>
-/// A rolling upgrade from an earlier release; upgrade.sh lists the steps. Writers measure gaps, and check their own writes. Callers in
+/// A rolling upgrade from an earlier release; its help lists the steps. Writers measure gaps, and check their own writes. Callers in
 /// C and .NET share one checkpoint, and the history of their calls in each step must be linearizable.
 /// </summary>
 public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
@@ -16,13 +16,13 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
     /// <summary>What a host logs when it cannot read what another release has sent or stored.</summary>
     private static readonly string[] Misreadings = ["Dropped a message", "did not take a", "could not be encoded", "serializ", "damaged"];
 
-    private readonly EarlierRelease _previous = EarlierRelease.Of(options, "previous");
+    private readonly EarlierRelease _previous = EarlierRelease.PreviousOf(options) with { Folder = options.Text("previous-build") };
 
     /// <summary>The release whose host starts first, and so chooses the cluster's protocol.</summary>
-    private readonly EarlierRelease _founder = EarlierRelease.Of(options, "founder");
+    private readonly EarlierRelease _founder = EarlierRelease.FounderOf(options) with { Folder = options.Text("founder-build") };
     private readonly UpgradeKeys _keys = new(options.Site.Directory);
     private readonly List<ICallingClient> _callers = [];
-    private int _protocol = options.Number("protocol", HostProtocol.Oldest, HostProtocol.Version - 1);
+    private int _protocol = EarlierRelease.FounderOf(options).NewestProtocol;
     private NativeWriter? _relayed;
     private int _step;
     private int _oldRuns;
@@ -137,6 +137,8 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
             await _keys.WriteAsync(IndexOf(target ?? Hosts[0]));
         if (_protocol >= ProtocolFor.Collections)
             await _keys.ExtendCollectionsAsync(IndexOf(target ?? Hosts[0]));
+        if (_protocol >= ProtocolFor.Streams)
+            await _keys.ExtendStreamAsync(IndexOf(target ?? Hosts[0]));
         var guest = await StartRemoteWriterAsync($"guest-{_step}", [target ?? Hosts[0]]);
         var elsewhere = Load.FindAll(writer => writer.HostName != target?.Name);
         foreach (var writer in Load.Append(guest))

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by every trial: its options, its build and its start. A trial's first comment is its help.
+# Sourced by every trial: its build, and the options of a trial in shell, whose first comment is its help.
 #   CHECKPOINT_TRIAL_PROGRAMS    a folder with checkpointd, checkpoint, Checkpoint.Trials and Checkpoint.Simulation; they are not built then
 #   CHECKPOINT_TRIAL_DIRECTORY   takes the place of .run
 set -Eeuo pipefail
@@ -16,7 +16,7 @@ run=.run/$trial
 programs=$(realpath -m "${CHECKPOINT_TRIAL_PROGRAMS:-$build/programs}")
 native=$PWD/Checkpoint.Native
 seed=$(((RANDOM * 32768 + RANDOM) % 1000000000)) # An option takes at most nine digits.
-config=hocon/node1.conf inside=() texts=""
+config=hocon/node1.conf inside=() provided=() texts=""
 
 usage_error() { echo "$trial.sh: $*" >&2; exit 2; }
 
@@ -99,25 +99,4 @@ build_c() {
     gcc -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra -Werror -pthread -I"$native/include" "tools/Checkpoint.Trials/$source" \
       -o "$run/programs/$(basename "$source" .c)" -L"$native/build" -Wl,-rpath,"$native/build" -Wl,--as-needed -lSaCkpt -lSaClm
   done
-}
-
-# default|carrier: hosts have that profile. After prepare.
-use_profile() {
-  case $1 in
-    default) ;;
-    carrier)
-      printf 'include "%s"\n' "$PWD/$config" "$PWD/hocon/$1.conf" >"$run/profile.conf"
-      config=$run/profile.conf
-      ;;
-    *) usage_error "--profile is default or carrier" ;;
-  esac
-}
-
-# NAME OPTION...: that trial of Checkpoint.Trials, by way of $inside, with $host_program if that is set.
-# Unless something has to be cleaned up afterwards, this process becomes the trial, so that signals reach it.
-run_trial() {
-  local command=("${inside[@]}" "$programs/Checkpoint.Trials" "$@" --seed "$seed" --tool "$programs/checkpoint"
-    --directory "$run" --host-program "${host_program:-$programs/checkpointd}" --config "$config")
-  [ -n "$(trap -p EXIT)" ] || exec "${command[@]}"
-  "${command[@]}"
 }

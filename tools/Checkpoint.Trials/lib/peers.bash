@@ -19,6 +19,11 @@ link_redis() {
   ln -s "$(command -v redis-server || command -v redis-check-rdb)" "$run/programs/redis-server"
 }
 
+# As $run/programs/valkey-server, if it is on the PATH.
+link_valkey() {
+  ! command -v valkey-server >/dev/null || ln -s "$(command -v valkey-server)" "$run/programs/valkey-server"
+}
+
 # As $run/programs/measure.
 build_measure() {
   [ -f /usr/include/hiredis/hiredis.h ] || install_package libhiredis-dev

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by failover.sh for --fault majority.
+# Sourced by measure.sh for the figure majority.
 rounds=10 failed=0
 read_options rounds "" "$@"
 need_positive rounds

@@ -1,0 +1,101 @@
+using System.CommandLine;
+using Checkpoint.Trials.Faults;
+using Checkpoint.Trials.Gossip;
+using Checkpoint.Trials.Partitions;
+using Checkpoint.Trials.Stale;
+using Checkpoint.Trials.Takeovers;
+using static Checkpoint.Trials.Commands.OptionKinds;
+using static Checkpoint.Trials.Commands.Steps;
+
+namespace Checkpoint.Trials.Commands;
+
+/// <summary>The trials that repeat one kind of fault, and print for how long no write was acknowledged.</summary>
+internal static class FailoverCommands
+{
+    public static TrialCommand[] All =>
+    [
+        LostPrimary("kill", pauses: false),
+        LostPrimary("pause", pauses: true),
+        new(
+            "partition",
+            """
+            Cuts the network in several ways (root, iproute2, PostgreSQL).
+            Each cut lasts at least 5 s. Only one side may acknowledge writes.
+            """,
+            [Rounds(5), OneOf("hosts", ["3", "2", "5"], "The number of hosts"), Carrier],
+            options => [BuildHost, Machines(options), .. Profile(options)],
+            options => new PartitionTrial(options)),
+        new(
+            "machine",
+            """
+            Cuts off and kills a machine with a host and a member of etcd (root, iproute2, etcd).
+            Every second time it has etcd's leader. In the end all of etcd is down, while checkpoints are created and unlinked.
+            """,
+            [Rounds(40), Number("seconds", 60, "How long all of etcd is down"), Carrier],
+            options => [NeedEtcd, BuildHost, "use_machines_with_tls 3", .. Profile(options)],
+            options => new MachineTrial(options)),
+        new(
+            "gossip",
+            """
+            Blocks Akka's port, and lets replication through (root, iproute2, nftables, PostgreSQL).
+            The firewall blocks one host, then the next, then all. Only the first may be evicted.
+            """,
+            [],
+            _ => [NeedFirewall, BuildHostAndTool, BuildWriter, BuildCaller, "use_machines_with_postgresql 3"],
+            options => new GossipTrial(options)),
+        new(
+            "stale",
+            """
+            Checks stale reads under writes, and while two of three hosts hang.
+            They must return whole, committed values, and the last host must answer them.
+            """,
+            [Number("reads", 100_000, "The number of reads"), Switch("store", "The hosts have stores")],
+            _ => [BuildHostAndTool],
+            options => new StaleReadTrial(options)),
+        JournalOutage("stop"),
+        JournalOutage("hang"),
+    ];
+
+    private static Option Carrier => Switch("carrier", "Use the profile hocon/carrier.conf");
+
+    private static TrialCommand LostPrimary(string name, bool pauses) => new(
+        name,
+        $"""
+        Times the failover after a host gets {(pauses ? "SIGSTOP" : "SIGKILL")}.
+        That host is the checkpoint's primary, has its entity, and serves the leader. Every second one has Sharding's
+        coordinator. The trial also prints the time until a standby has read the checkpoint, and until it leads.
+        """,
+        [
+            Rounds(100),
+            OneOf("hosts", ["3", "2"], "The number of hosts"),
+            Carrier,
+            Switch("network", "Each host has a network namespace (root, iproute2, PostgreSQL)"),
+            Text("against", null, "Also run this revision, by turns of 10 rounds, and divide its medians by those of this build"),
+        ],
+        SetUpLostPrimary,
+        options => new TakeoverTrial(options, pauses))
+    {
+        Start = options => options.Has("against") ? $"compare_failovers {options.Text("against")} {options.Number("rounds")}" : RunTrial,
+    };
+
+    private static string[] SetUpLostPrimary(TrialOptions options)
+    {
+        if (options.Has("against") && (options.Has("network") || options.Has("carrier")))
+            throw new FormatException("--against works only with the default settings on loopback");
+        return [BuildHost, .. If(options.Has("network"), Machines(options)), .. Profile(options)];
+    }
+
+    private static TrialCommand JournalOutage(string order) => new(
+        $"journal-{order}",
+        $"""
+        Lets the journal's server {order} (PostgreSQL).
+        Writes must continue. A create, an unlink and a new retention must wait, and then succeed.
+        """,
+        [Number("seconds", 60, "How long the outage lasts")],
+        _ => [BuildHostAndTool, BuildWriter, "use_postgresql"],
+        options => new JournalOutageTrial(options, order));
+
+    private static string Machines(TrialOptions options) => $"use_machines_with_postgresql {options.Number("hosts")}";
+
+    private static string[] Profile(TrialOptions options) => If(options.Has("carrier"), "use_profile carrier");
+}

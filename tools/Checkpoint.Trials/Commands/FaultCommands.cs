@@ -1,0 +1,121 @@
+using Checkpoint.Trials.Faults;
+using Checkpoint.Trials.Handshakes;
+using Checkpoint.Trials.Relays;
+using Checkpoint.Trials.Stores;
+using Checkpoint.Trials.Upgrades;
+using static Checkpoint.Trials.Commands.OptionKinds;
+using static Checkpoint.Trials.Commands.Steps;
+
+namespace Checkpoint.Trials.Commands;
+
+/// <summary>The trials that mix several kinds of faults.</summary>
+internal static class FaultCommands
+{
+    public static TrialCommand[] All =>
+    [
+        new(
+            "schedules",
+            """
+            Runs seeded schedules of faults in the simulation.
+            A model checks every answer against docs/PROPERTIES.md, and prints what was broken with its seed.
+            The kinds are faulty (writes and reads), sliced (vectors in slices), throwing (work on content throws),
+            owners (ephemeral sections), names (create, open, close and unlink), disks (stores, power cuts and restores),
+            journals, upgrades, remotes (remote sessions), transactions, firewalls (gossip is cut) and redis (commit queues).
+            """,
+            [
+                Number("schedules", 10_000, "How many of each kind"),
+                Text("kind", "all", "Only this kind"),
+                Text("transcript", null, "A file that gets every step; meant for --schedules 1"),
+            ],
+            _ => ["build_programs Checkpoint.Simulation"],
+            Create: null)
+        {
+            Start = _ => "run_simulation",
+        },
+        new(
+            "faults",
+            """
+            Injects one fault after another under C and .NET clients, and checks every answer.
+            The clients create, write, read and delete sections, let some expire, open and unlink names, and elect leaders.
+            Meanwhile hosts are killed, paused and stopped, also while they start and two at once. A leader is killed, a
+            clock is wrong, and the journal's disk is full. The next fault comes as soon as the service is back.
+            When each kind has had its turn, one order of the calls must explain all answers (linearizability).
+            The line "also judged" counts the checks of S2, S3, S9, S13, S15, S17 and S18 in docs/PROPERTIES.md.
+
+            With --network, the hosts have TLS and PostgreSQL, which ends or hangs. Their network is cut, cut one way or slow,
+            resets connections and damages bytes. With --etcd, its members are cut off, killed, paused and restored instead.
+
+            With --store, all hosts end at once under load, by default three times for each of these kinds:
+            kill all, stop all, power cut, store wiped, store truncated, store flipped, store full.
+            """,
+            [
+                Number("minutes", 10, "How long it runs", min: 0),
+                Number("each", 0, "If above 0: run until there were so many faults of each kind", min: 0),
+                Text("kinds", null, "Only these, as the last line names them: \"kill,two at once\""),
+                Number("nodes", 3, "The number of hosts: 2, 3 or 5, and with --store 1 to 5", max: 5),
+                OneOf("profile", ["default", "carrier"], "The hosts' timeouts"),
+                Switch("network", "Each host has a network namespace (root, iproute2, nftables, PostgreSQL)"),
+                Switch("etcd", "As --network, with three members of etcd (etcd-server, etcd-client)"),
+                Switch("store", "Test the stores instead"),
+                Switch("no-fsync", "With --store: no name has the level fsync, as in the packages"),
+            ],
+            SetUpFaults,
+            options => options.Has("store") ? new StoreFaultTrial(options) : new FaultTrial(options)),
+        new(
+            "handshakes",
+            """
+            Breaks off the TLS handshakes of three hosts under load (root, iproute2, PostgreSQL).
+            Each is broken by a reset, a close, silence and garbage. Meanwhile every host is restarted, and a fourth one joins
+            and leaves, or is killed. No other host and no client may end, and no acknowledged write may be lost.
+            """,
+            [
+                Number("rounds", 10, "Restarts of each host", min: 0),
+                Number("points", 200, "At how many of its bytes a handshake is broken off", min: 8),
+            ],
+            _ => [BuildHost, BuildWriter, "use_machines_for_handshakes", "use_postgresql"],
+            options => new HandshakeTrial(options)),
+        new(
+            "relays",
+            """
+            Kills and pauses relays and three hosts.
+            Behind each relay a C program checks its writes to a synchronous and a collocated checkpoint, both with a
+            retention of 0. Four .NET programs compete for one leadership.
+            """,
+            [
+                Number("relays", 24, "The number of relays", min: 2),
+                Number("minutes", 10, "How long it runs", min: 0),
+                Number("gap", 100, "Milliseconds that a write may take while another relay is killed or paused"),
+                Switch("previous", "Use the C library of the previous release"),
+            ],
+            options => [BuildHost, BuildWriter, .. If(options.Has("previous"), $"use_release previous {EarlierRelease.All[^1].Commit}")],
+            options => new RelayTrial(options)),
+        new(
+            "members",
+            """
+            Kills and pauses member relays and three hosts, while programs track the membership.
+            All must see the same changes in the same order, and no relay may write after it was reported as gone.
+            """,
+            [Number("relays", 8, "The number of relays", min: 2), Number("minutes", 5, "How long it runs", min: 0)],
+            _ => [BuildHost, "build_c Relays/tracker.c"],
+            options => new MemberTrial(options)),
+    ];
+
+    private static string[] SetUpFaults(TrialOptions options)
+    {
+        if (options.Has("store"))
+            return [BuildHost, "build_faulty_disk"];
+        if (options.Has("no-fsync"))
+            throw new FormatException("--no-fsync needs --store");
+        return [BuildHost, BuildCaller, .. SetUpJournal(options), .. If(options.Text("profile") == "carrier", "use_profile carrier")];
+    }
+
+    private static string[] SetUpJournal(TrialOptions options)
+    {
+        var hosts = options.Number("nodes");
+        if (options.Has("etcd"))
+            return [NeedFirewall, NeedEtcd, "need etcd-client etcdctl", $"use_machines_with_tls {hosts + 3}"];
+        if (options.Has("network"))
+            return [NeedFirewall, $"use_machines_with_tls {hosts}", "use_postgresql"];
+        return ["use_journal_disk"];
+    }
+}

@@ -1,0 +1,74 @@
+using Checkpoint.Trials.Redis;
+using static Checkpoint.Trials.Commands.OptionKinds;
+using static Checkpoint.Trials.Commands.Steps;
+
+namespace Checkpoint.Trials.Commands;
+
+/// <summary>The trials with Redis clients.</summary>
+internal static class RedisCommands
+{
+    public static TrialCommand[] All =>
+    [
+        new(
+            "redis",
+            """
+            Kills three hosts, pauses them and slows their links, under Redis clients.
+            No acknowledged write may be lost, no transaction, collection or stream be torn, no lock have two holders, and no
+            expired key come back. Each pipeline must keep its order, no abandoned write may replace a later one, no
+            subscriber may miss a message, and no command may fail before the first fault.
+            """,
+            [
+                Number("faults", 50, "The number of faults", min: 0),
+                Number("detection", 1500, "The detection time in milliseconds; above 3000, waiting commits are refused and repeated"),
+                Switch("tls", "Redis clients use TLS (openssl)"),
+            ],
+            options => [BuildHost, .. If(options.Has("tls"), HostCertificate)],
+            options => new RedisFaultTrial(options)),
+        new(
+            "queues",
+            """
+            Kills, pauses and cuts off three hosts under two job queues (root, iproute2, PostgreSQL).
+            The workers of one queue use BLMOVE, and those of the other BRPOP, all with TLS. No job may be handed out twice,
+            only a BRPOP that fails may lose one, and every worker must get jobs after every fault.
+            """,
+            [Number("faults", 50, "The number of faults", min: 0)],
+            _ => [BuildHost, "use_machines_with_tls 3", "issue node IP:10.78.0.11,IP:10.78.0.12,IP:10.78.0.13", "use_postgresql"],
+            options => new QueueTrial(options)),
+        new(
+            "neighbors",
+            """
+            Lets one Redis user misbehave beside another on three small hosts (root).
+            First a cache is written at full speed, and must stay within a tenth of its limit. Then one user fills its
+            database, leaves replies unread and requests unfinished, pipelines slow scripts, takes every connection and sends
+            wrong passwords. Halfway its limit is removed, so that it fills the hosts, and a leader job has to fail over.
+            The other user may get no error, and no host may end, be evicted or exceed its memory.
+            """,
+            [
+                Number("seconds", 180, "How long the user misbehaves"),
+                Number("cache", 120, "Seconds for which the cache is written"),
+                Number("mebibytes", 512, "The memory of each host"),
+                Number("slowest", 1000, "Milliseconds that a SET of the other user may take"),
+                Switch("tls", "Redis clients use TLS (openssl)"),
+            ],
+            options => [BuildHostAndTool, $"contain_hosts {options.Number("mebibytes")}", .. If(options.Has("tls"), HostCertificate)],
+            options => new NeighborTrial(options)),
+        new(
+            "collections",
+            """
+            Times Redis commands on one element of a large collection.
+            They alternate with those on a collection of 100, also while a client of another host writes the key.
+            """,
+            [Number("elements", 100_000, "The size of the large collection"), Rounds(7)],
+            _ => [BuildHost],
+            options => new CollectionBench(options)),
+        new(
+            "waiters",
+            """
+            Times a push at one host to a blocked Redis client at another (redis-tools).
+            It then measures what 5,000 idle waiters cost the hosts and other clients.
+            """,
+            [Rounds(5)],
+            _ => [NeedRedisBenchmark, BuildHost],
+            options => new WaiterBench(options)),
+    ];
+}

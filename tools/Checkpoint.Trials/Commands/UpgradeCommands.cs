@@ -1,0 +1,84 @@
+using Checkpoint.Trials.Restarts;
+using Checkpoint.Trials.Upgrades;
+using static Checkpoint.Trials.Commands.OptionKinds;
+using static Checkpoint.Trials.Commands.Steps;
+
+namespace Checkpoint.Trials.Commands;
+
+/// <summary>The trials that restart one host after another, as an operator does.</summary>
+internal static class UpgradeCommands
+{
+    public static TrialCommand[] All =>
+    [
+        new(
+            "restarts",
+            """
+            Restarts three hosts in turn under C and .NET writers.
+            No client may see an error, no acknowledged write may be lost, and every host must return to the same cluster.
+            """,
+            [
+                Number("rounds", 10, "Restarts of each host"),
+                Switch("busy", "Two loops compute beside it; no host may be evicted unless the whole machine stood still"),
+            ],
+            _ => [BuildHost, BuildWriter, "build_c Restarts/stops.c"],
+            options => new RestartTrial(options)),
+        new(
+            "catch-up",
+            """
+            Checks that "status --expect" is a safe signal to go on (root, iproute2, PostgreSQL).
+            A slow link joins two hosts without stores. As soon as the command succeeds at either host, or the ready file
+            appears, the older host is killed, and the other must have all the content.
+            """,
+            [
+                Rounds(20),
+                Number("mebibytes", 500, "The size of the content"),
+                Number("megabits", 400, "The link's rate per second, in each direction"),
+                Text("hosts", null, "The hosts are of this revision, and only the command line is of this build"),
+            ],
+            SetUpCatchUp,
+            options => new CatchUpTrial(options)),
+        new(
+            "upgrade",
+            """
+            Upgrades three hosts of an earlier release one at a time, under C and .NET writers.
+            One host is upgraded; hosts of both releases are drained and killed; the host is downgraded; all are upgraded;
+            the protocol is raised; and the old binary is started. The libraries and the command line of that release are
+            used before and after the raise. Each step checks the calls' history, and the Redis types that the protocol has.
+            Earlier releases are built from the history, and kept in .build/revisions.
+            """,
+            [
+                OneOf("from", [.. EarlierRelease.All.Select(release => release.Name).Reverse()], "The hosts' first release"),
+                Number("protocol", null, "The first protocol, by default that release's", HostProtocol.Oldest, HostProtocol.Version - 1),
+                Switch("etcd", "Use etcd and TLS instead of SQLite (etcd-server, openssl)"),
+                Number("gap", 500, "Milliseconds for which a planned step may stop the writes at other hosts"),
+                Number("lease", null, "The lease and the detection time of all hosts, in milliseconds", max: 10_000),
+                Switch("only-build", "Only build the earlier releases, and print the path of the host of --from"),
+            ],
+            SetUpUpgrade,
+            options => new UpgradeTrial(options))
+        {
+            Start = options => options.Has("only-build") ? "print_release_host" : RunTrial,
+        },
+    ];
+
+    private static string[] SetUpCatchUp(TrialOptions options)
+    {
+        string[] revision = options.Has("hosts") ? [$"use_hosts_of {options.Text("hosts")}"] : [];
+        return [BuildHostAndTool, .. revision, "use_machines_with_postgresql 2"];
+    }
+
+    private static string[] SetUpUpgrade(TrialOptions options)
+    {
+        string[] releases =
+        [
+            $"use_release founder {EarlierRelease.FounderOf(options).Commit}",
+            $"use_release previous {EarlierRelease.PreviousOf(options).Commit}",
+        ];
+        if (options.Has("only-build"))
+            return releases;
+
+        // The trial names its credentials, and its hosts with TLS have no secret.
+        var etcd = If(options.Has("etcd"), NeedEtcd, HostCertificate, ClientCertificate);
+        return ["unset CHECKPOINT_SECRET_FILE", BuildHostAndTool, BuildWriter, BuildCaller, .. etcd, .. releases];
+    }
+}
