@@ -64,7 +64,7 @@ install_packages() {
   step "installing $* ($why)"
   [ "$(id -u)" -eq 0 ] || command -v sudo >/dev/null || broken "only root can install what is missing: apt-get install $*"
   logged install as_root apt-get update -q || broken "apt-get update failed"
-  logged install as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$@" ||
+  logged install as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -q -o DPkg::Lock::Timeout=300 --no-install-recommends "$@" ||
     broken "apt-get install $* failed"
 }
 

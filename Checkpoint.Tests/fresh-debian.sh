@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tries the two commands of README.md where nothing is installed: a debootstrapped Debian 12 with git, apt and this machine's .NET SDK, a clean
-# clone of HEAD in it, with ../shared beside it when there is one. Needs root and debootstrap, some 4 GB in FOLDER, and the network.
+# clone of HEAD in it. Needs root and debootstrap, some 4 GB in FOLDER, and the network.
 #   Checkpoint.Tests/fresh-debian.sh FOLDER              ./run.sh, then ./test.sh --quick
 #   Checkpoint.Tests/fresh-debian.sh FOLDER COMMAND...   that instead, in the clone
 # FOLDER/base is made once; each run begins anew on top of it, and what it wrote stays in FOLDER/upper until the next. MIRROR is where
@@ -42,7 +42,6 @@ mkdir -p "$folder/upper/srv" "$folder/work" "$folder/merged"
 git clone -q --no-hardlinks . "$folder/upper/srv/checkpoint"
 # The clone's origin is a path of this machine.
 git -C "$folder/upper/srv/checkpoint" remote remove origin
-[ ! -d ../shared ] || cp -rL ../shared "$folder/upper/srv/shared"
 
 command=("$@")
 [ $# -gt 0 ] || command=(sh -c './run.sh && ./test.sh --quick')

@@ -33,7 +33,7 @@ install_clang() {
     root=(sudo)
   fi
   "${root[@]}" apt-get update -q
-  "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends clang libclang-rt-14-dev
+  "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q -o DPkg::Lock::Timeout=300 --no-install-recommends clang libclang-rt-14-dev
   can_fuzz || { echo "fuzz/run.sh: clang cannot build fuzzers here" >&2; exit 1; }
 }
 

@@ -41,6 +41,18 @@ public sealed partial class RepositoryRules
             Repository.Read(file).Contains(" DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1", StringComparison.Ordinal), $"{file} does not set DOTNET_SYSTEM_GLOBALIZATION_INVARIANT"));
     }
 
+    [Fact(DisplayName = "Every script that installs packages on this machine waits while another apt holds dpkg's lock")]
+    public void Scripts_wait_for_dpkg()
+    {
+        var installs = Repository.Files.Where(file => Path.GetExtension(file) is ".sh" or ".bash")
+            .SelectMany(file => Repository.Read(file).Split('\n'))
+            .Where(line => line.Contains("noninteractive apt-get install -y -q", StringComparison.Ordinal))
+            .ToList();
+
+        Assert.NotEmpty(installs);
+        Assert.All(installs, line => Assert.Contains("-o DPkg::Lock::Timeout=", line, StringComparison.Ordinal));
+    }
+
     private static bool IsText(string file) => Path.GetExtension(file) is not (".bin" or ".png" or ".db" or ".p12");
 
     // Written so that this file does not match itself.

@@ -33,7 +33,7 @@ if ! command -v afl-fuzz >/dev/null; then
   root=()
   [ "$(id -u)" -eq 0 ] || root=(sudo)
   "${root[@]}" apt-get update -q
-  "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends afl++
+  "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q -o DPkg::Lock::Timeout=300 --no-install-recommends afl++
 fi
 
 rm -rf "${run:?}/bin" "$run/afl"

@@ -76,7 +76,7 @@ install_linters() {
       as_root=(sudo)
     fi
     "${as_root[@]}" apt-get update -q || return
-    "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${missing[@]}" || return
+    "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q -o DPkg::Lock::Timeout=300 --no-install-recommends "${missing[@]}" || return
   fi
   if [[ " ${tools[*]} " == *" npm "* && $(cat "$work/npm/installed" 2>/dev/null) != "${npm_packages[*]}" ]]; then
     echo "installing ${npm_packages[*]}"

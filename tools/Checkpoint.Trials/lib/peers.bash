@@ -6,7 +6,7 @@ install_package() {
   echo "installing $1 ..."
   local root=()
   [ "$(id -u)" -eq 0 ] || root=(sudo -n)
-  if ! { "${root[@]}" apt-get update -q && "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$1"; }; then
+  if ! { "${root[@]}" apt-get update -q && "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q -o DPkg::Lock::Timeout=300 --no-install-recommends "$1"; }; then
     echo "$trial.sh: could not install it; as an administrator: apt-get install --no-install-recommends $1" >&2
     exit 1
   fi
