@@ -108,8 +108,10 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         var journal = options.Journal;
         var kind = journal.IsSqlite
             ? $"class = \"{typeof(SqliteJournal).FullName}, {typeof(SqliteJournal).Assembly.GetName().Name}\""
-            : $"provider-name = \"{JournalOptions.PostgreSqlProvider}\"";
+            : $"provider-name = \"{JournalOptions.PostgreSqlProvider}\"\n  auto-initialize = off";
         var text = string.Join('\n', JournalPlugins.Select(plugin => $"{plugin} {{\n  {kind}\n  connection-string = {HoconText.Quoted(journal.ConnectionString)}\n}}"));
+        if (journal.IsPostgreSql)
+            text += $"\n{SchemaPlugin(journal)}";
         if (journal.IsInCluster)
             text = $"{Registers(JournalPlugins[0], "entities")}\n{Registers(JournalPlugins[1], "views")}";
         if (journal.IsSqlite)
@@ -127,6 +129,15 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
             .WithFallback(SqlPersistence.DefaultConfiguration)
             .WithFallback(ExtensionDefaults());
     }
+
+    private static string SchemaPlugin(JournalOptions journal) => $$"""
+        {{JournalOptions.SchemaPlugin}} {
+          class = "Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql"
+          plugin-id = "{{JournalOptions.SchemaPlugin}}"
+          provider-name = "{{JournalOptions.PostgreSqlProvider}}"
+          connection-string = {{HoconText.Quoted(journal.ConnectionString)}}
+        }
+        """;
 
     /// <summary>
     /// Akka's extensions bring their serializers when they are first used. Members of the cluster do not wait for that: a host that returns to its

@@ -18,6 +18,12 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
     public const string PostgreSqlProvider = "PostgreSQL.15";
 
     /// <summary>
+    /// The only plugin instance that creates tables in PostgreSQL, which is used only while they are incomplete. Such an instance sends
+    /// ALTER TABLE whenever it starts. That waits up to 30 s for any open transaction, and the statements of all hosts wait behind it.
+    /// </summary>
+    public const string SchemaPlugin = "akka.persistence.journal.schema";
+
+    /// <summary>
     /// Npgsql would try Kerberos' encryption first, and the runtime writes to standard error where a machine has no library for that. What the string says
     /// itself stands behind this, and counts. Of several servers Npgsql would remember for 10 s which one is the primary.
     /// </summary>
@@ -31,8 +37,7 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
 
     /// <summary>
     /// A host whose machine hangs or loses its power in a transaction would keep its locks until TCP gives up, after hours. Nobody could write the view that it
-    /// was writing, and each host that starts would wait for the whole table. A living host needs milliseconds between two statements, a second for its first ones.
-    /// A starting host needs the whole table because Akka.Persistence.Sql 1.5.73 sends ALTER TABLE at every start, even if the table is complete.
+    /// was writing. A living host needs milliseconds between two statements, a second for its first ones.
     /// </summary>
     private const string EndSilentTransactions = "-c idle_in_transaction_session_timeout=5s";
 

@@ -41,12 +41,19 @@ public static class JournalWarmUp
         ActorSystem system, string pluginId, string address, TimeSpan oneTry, TimeProvider clock, CancellationToken cancel, bool installsFence = false)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var writer = system.ActorOf(Props.Create(() => new Writer(IdOf(pluginId, address), pluginId, done)));
+        IActorRef? writer = null;
         try
         {
+            var plugin = system.Settings.Config.GetConfig(pluginId);
+            var isComplete = true;
+            if (installsFence && plugin.GetString("provider-name") == JournalOptions.PostgreSqlProvider)
+                isComplete = await PostgreSqlFence.IsInstalledAsync(plugin.GetString("connection-string"), cancel).WaitAsync(oneTry, clock, cancel);
+
+            var usedPlugin = isComplete ? pluginId : JournalOptions.SchemaPlugin;
+            writer = system.ActorOf(Props.Create(() => new Writer(IdOf(pluginId, address), usedPlugin, done)));
             await done.Task.WaitAsync(oneTry, clock, cancel);
-            if (installsFence && system.Settings.Config.GetString($"{pluginId}.provider-name") == JournalOptions.PostgreSqlProvider)
-                await PostgreSqlFence.InstallAsync(system.Settings.Config.GetString($"{pluginId}.connection-string"), cancel);
+            if (!isComplete)
+                await PostgreSqlFence.InstallAsync(plugin.GetString("connection-string"), cancel);
             return null;
         }
         catch (TimeoutException) when (!done.Task.IsCompleted)
@@ -59,7 +66,8 @@ public static class JournalWarmUp
         }
         finally
         {
-            system.Stop(writer);
+            if (writer is not null)
+                system.Stop(writer);
         }
     }
 

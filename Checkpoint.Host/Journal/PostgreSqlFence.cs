@@ -34,6 +34,16 @@ public static class PostgreSqlFence
         END $install$
         """;
 
+    /// <summary>The trigger is made last, so it proves that the tables are complete. The question locks none of them.</summary>
+    public static async Task<bool> IsInstalledAsync(string connectionString, CancellationToken cancel)
+    {
+        const string Question = "SELECT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = to_regclass('journal') AND tgname = 'checkpoint_fence')";
+        await using var connection = new NpgsqlConnection(connectionString);
+        await connection.OpenAsync(cancel);
+        await using var command = new NpgsqlCommand(Question, connection);
+        return await command.ExecuteScalarAsync(cancel) is true;
+    }
+
     /// <summary>Does nothing where the trigger is there. The plugin must have made its table.</summary>
     /// <exception cref="NpgsqlException">The server is away, or the host's role may not make the trigger.</exception>
     public static async Task InstallAsync(string connectionString, CancellationToken cancel)

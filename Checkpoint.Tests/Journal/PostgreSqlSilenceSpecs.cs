@@ -20,16 +20,18 @@ public sealed partial class PostgreSqlJournalSpecs
         await Assert.ThrowsAnyAsync<NpgsqlException>(() => ExecuteAsync(silent, "COMMIT"));
     }
 
-    [Fact(DisplayName = "A host that falls silent while it reads keeps no host from starting, though the plugin then locks the whole table")]
-    public async Task Silent_in_a_read()
+    [Theory(DisplayName = "A host starts beside a transaction that goes on reading, as of a backup or a slow host, so it blocks no other host")]
+    [InlineData(Checkpoints)]
+    [InlineData(Views)]
+    public async Task Silent_in_a_read(string plugin)
     {
-        await using var silent = await FallSilentAfterAsync("SELECT count(*) FROM journal");
+        await using var reading = await FallSilentAfterAsync("SET LOCAL idle_in_transaction_session_timeout = 0; SELECT count(*) FROM journal");
         using var starting = ActorSystem.Create("starting", Sys.Settings.Config);
 
-        await JournalWarmUp.RunAsync(starting, Views, "127.0.0.1:2", Patience, TimeProvider.System, Assert.Fail, CancellationToken.None).WaitAsync(Patience);
+        await JournalWarmUp.RunAsync(starting, plugin, "127.0.0.1:2", Patience, TimeProvider.System, Assert.Fail, CancellationToken.None).WaitAsync(Patience);
 
         Assert.Equal(1, await RowsAsync("warm-up-%:2"));
-        await Assert.ThrowsAnyAsync<NpgsqlException>(() => ExecuteAsync(silent, "COMMIT"));
+        await ExecuteAsync(reading, "COMMIT");
         await starting.Terminate();
     }
 
