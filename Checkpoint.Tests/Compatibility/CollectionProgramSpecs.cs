@@ -1,24 +1,31 @@
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>
-/// As <see cref="RedisProgramSpecs"/>, for the fifth release. The cluster first imports that release's export file, because the new
-/// commands and metrics need Redis collections and users that have logged in.
+/// As <see cref="RedisProgramSpecs"/>, from the fifth release on. The cluster first imports that release's export file, because the
+/// new commands and metrics need Redis collections and users that have logged in.
 /// </summary>
-[Trait("Category", "Long")]
-public sealed class CollectionProgramSpecs(OldFileCluster.OfFifthRelease cluster) : IClassFixture<OldFileCluster.OfFifthRelease>
+public abstract class CollectionProgramSpecs(OldFileCluster cluster, string release)
 {
-    [Fact(DisplayName = "The fifth release's export gives every Redis key, and each of its routes, metrics and commands gives the same")]
-    public async Task Fifth_release()
+    [Fact(DisplayName = "The release's export gives every Redis key, and each of its routes, metrics and commands gives the same")]
+    public async Task Same_answers()
     {
         var export = Path.Combine(cluster.Directory, "content.export");
-        await File.WriteAllBytesAsync(export, Release.Bytes(Release.Fifth, "export.base64"));
-        var recorded = new RecordedPrograms(cluster, Release.Fifth);
+        await File.WriteAllBytesAsync(export, Release.Bytes(release, "export.base64"));
+        var recorded = new RecordedPrograms(cluster, release);
 
         await cluster.Hosts[0].RunAsync("import", export);
 
-        await OldRedisKeys.AssertKeptAsync(Release.Fifth, "sqlite", cluster.RedisPort);
+        await OldRedisKeys.AssertKeptAsync(release, "sqlite", cluster.RedisPort);
         await recorded.AssertRoutesAsync();
         await recorded.AssertMetricsAsync();
         await recorded.AssertCommandsAsync();
     }
 }
+
+[Trait("Category", "Long")]
+public sealed class FifthProgramSpecs(OldFileCluster.OfFifthRelease cluster)
+    : CollectionProgramSpecs(cluster, Release.Fifth), IClassFixture<OldFileCluster.OfFifthRelease>;
+
+[Trait("Category", "Long")]
+public sealed class SixthProgramSpecs(OldFileCluster.OfSixthRelease cluster)
+    : CollectionProgramSpecs(cluster, Release.Sixth), IClassFixture<OldFileCluster.OfSixthRelease>;

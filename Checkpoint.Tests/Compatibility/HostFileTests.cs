@@ -34,6 +34,8 @@ public sealed class HostFileTests : IDisposable
     [InlineData(Release.Fourth, false, ".run/secret")]
     [InlineData(Release.Fifth, true, ".run/secret")]
     [InlineData(Release.Fifth, false, ".run/secret")]
+    [InlineData(Release.Sixth, true, ".run/secret")]
+    [InlineData(Release.Sixth, false, ".run/secret")]
     public void Node_files(string release, bool hasOwnIncludes, string secret)
     {
         foreach (var node in new[] { 1, 2, 3 })
@@ -83,13 +85,21 @@ public sealed class HostFileTests : IDisposable
     [InlineData(Release.Fifth, "packaged/laptop.conf", "sqlite", false)]
     [InlineData(Release.Fifth, "packaged/compose.conf", "postgresql", true)]
     [InlineData(Release.Fifth, "packaged/kubernetes.conf", "kubernetes", true)]
+    [InlineData(Release.Sixth, "hocon/node-production.conf", "etcd", true)]
+    [InlineData(Release.Sixth, "packaged/node.conf", "sqlite", false)]
+    [InlineData(Release.Sixth, "packaged/laptop.conf", "sqlite", false)]
+    [InlineData(Release.Sixth, "packaged/compose.conf", "postgresql", true)]
+    [InlineData(Release.Sixth, "packaged/kubernetes.conf", "kubernetes", true)]
     public void Packaged_files(string release, string file, string journal, bool hasTls)
     {
         using var authority = new TestAuthority(_directory, "authority");
         using var kubernetes = new FakeApiServer();
         var copy = Path.Combine(_directory, "own.conf");
         File.WriteAllText(copy, File.ReadAllText(Release.PathOf(release, file))
-            .Replace("/etc/checkpoint/node.conf", Release.PathOf(release, "packaged/node.conf")));
+            .Replace("/etc/checkpoint/node.conf", Release.PathOf(release, "packaged/node.conf"))
+            .Replace("/etc/checkpoint/redis-users", Release.PathOf(release, "redis-users"))
+            .Replace("${checkpoint.tls.certificate}", $"\"{authority.Issue("redis")}\"")
+            .Replace("${checkpoint.tls.key}", "\"\""));
         string[] identity =
         [
             "checkpoint.node-name=a", $"{New}.hostname=127.0.0.1", $"checkpoint.tls.certificate={authority.Issue("a")}",

@@ -45,4 +45,6 @@ public abstract class OldFileCluster(string release, params string[] settings) :
     public sealed class OfFourthRelease() : OldFileCluster(Release.Fourth, "checkpoint.store.level=background");
 
     public sealed class OfFifthRelease() : OldFileCluster(Release.Fifth, "checkpoint.store.level=background");
+
+    public sealed class OfSixthRelease() : OldFileCluster(Release.Sixth, "checkpoint.store.level=background");
 }

@@ -31,6 +31,7 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
     [InlineData(Release.Third, "postgresql")]
     [InlineData(Release.Fourth, "sqlite")]
     [InlineData(Release.Fifth, "sqlite")]
+    [InlineData(Release.Sixth, "sqlite")]
     public async Task Rows(string release, string kind)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory, PostgreSql(kind), movesHosts: false);

@@ -27,6 +27,23 @@ internal static class OldRedisKeys
         Assert.Equal(":42", $"{await writer.CallAsync("INCR", "counter")}");
         if (release != Release.Fourth)
             await AssertCollectionsGrowAsync(writer);
+        if (release == Release.Sixth)
+            await AssertStreamsGrowAsync(writer);
+    }
+
+    private static async Task AssertStreamsGrowAsync(RespClient writer)
+    {
+        var value = new string('v', 5000);
+        foreach (var key in new[] { "empty-stream", "small-stream", "large-stream" })
+        {
+            var before = await EntriesAsync(key);
+
+            await writer.CallAsync("XADD", key, "99-1", "added", value);
+
+            Assert.Equal(before.Append($"*[$99-1, *[$added, ${value}]]"), await EntriesAsync(key));
+        }
+
+        async Task<IEnumerable<string>> EntriesAsync(string key) => (await writer.CallAsync("XRANGE", key, "-", "+")).Items!.Select(entry => $"{entry}");
     }
 
     /// <summary>Flat values become paged, and paged ones need more pages, which must not be any that the old host has used.</summary>

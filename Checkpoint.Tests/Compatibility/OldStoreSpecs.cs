@@ -15,7 +15,8 @@ namespace Checkpoint.Tests.Compatibility;
 /// Today's hosts restore what hosts of earlier releases left in their stores and in each kind of journal. Those with SQLite and etcd were
 /// killed, and the others were stopped. <c>*-shown.jsonl</c> and <c>*-dumped.jsonl</c> are what <c>show</c> and <c>dump</c> said before.
 /// The fourth release ran at protocol 5 with Redis keys. With SQLite, node2 was killed before it had freed a deleted checkpoint's rows.
-/// The fifth ran at protocol 6, with flat collections, and paged ones that it had changed in place.
+/// The fifth ran at protocol 6, with flat collections, and paged ones that it had changed in place. The sixth ran at protocol 7,
+/// and also had streams, with deleted and trimmed entries.
 /// </summary>
 [Collection(nameof(DeadHosts))]
 public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
@@ -45,12 +46,14 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         await AssertRestoresAsync(Release.Fourth, "sqlite");
     }
 
-    [Fact(DisplayName = "Stores and their SQLite journal of protocol 6 give every checkpoint, collection, limit and password")]
-    public async Task Fifth_with_SQLite()
+    [Theory(DisplayName = "Stores and their SQLite journal of protocol 6 or 7 give every checkpoint, collection, limit and password")]
+    [InlineData(Release.Fifth)]
+    [InlineData(Release.Sixth)]
+    public async Task Collections_with_SQLite(string release)
     {
-        using var journal = await OldJournal.LoadAsync(Release.Fifth, _directory);
+        using var journal = await OldJournal.LoadAsync(release, _directory);
 
-        await AssertRestoresAsync(Release.Fifth, "sqlite");
+        await AssertRestoresAsync(release, "sqlite");
     }
 
     [Fact(DisplayName = "An export file of format 1 gives every Redis key with its type, expiration and fencing number")]
@@ -196,7 +199,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
             {
                 await OldRedisKeys.AssertKeptAsync(release, kind, redisPort);
                 Assert.All(hosts, host => Assert.Matches("Read [1-9][0-9]* checkpoints with [0-9]+ sections from the store", host.Log));
-                var protocol = release == Release.Fourth ? 5 : 6;
+                var protocol = release switch { Release.Fourth => 5, Release.Fifth => 6, _ => 7 };
                 Assert.Contains($"protocol {protocol};", (await hosts[0].RunAsync("status")).Out, StringComparison.Ordinal);
             }
 
