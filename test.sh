@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Builds everything and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
-#   ./test.sh                 before each commit: the linters, and all tests but those of the category Long (up to 12 minutes on 2 cores)
-#   ./test.sh --long          the tests of the category Long (about 40 minutes more); a test that fails gets one more run
+#   ./test.sh                 before each commit: the linters, and all tests without a category (up to 12 minutes on 2 cores)
+#   ./test.sh --long          the tests of the category Long (up to 30 minutes more); a test that fails gets one more run
+#   ./test.sh --release       the same for the category Release, which CI leaves out and which runs before a release
 #   ./test.sh --quick         as ./test.sh, without the linters that are no part of the build
-#   ./test.sh --filter WORD   only tests whose full name contains WORD; of both suites, unless --quick or --long chooses one
+#   ./test.sh --filter WORD   only tests whose full name contains WORD; of all suites, unless --quick, --long or --release chooses one
 #   ./test.sh --mutants       does a test notice when a rule is broken? (tools/Checkpoint.Trials/mutants.sh)
 #   ./test.sh --lint [FILE]   only the linters, on all new files or on those named (tools/lint/run.sh)
-# Last line: N passed, N failed, N skipped. Exit code 0 only if something passed and nothing failed. Details are in TestResults/.
+# Last line: N passed, N failed, N skipped. Exit code 0 only if something passed and nothing failed. Details are in TestResults/SUITE/.
 set -uo pipefail
 caller=$PWD
 cd "$(dirname "$0")"
@@ -15,24 +16,27 @@ usage_error() { echo "test.sh: $1" >&2; exit 2; }
 suite="" word=""
 while [ $# -gt 0 ]; do
   case "$1" in
-    --quick|--long) [ -z "$suite" ] || [ "--$suite" = "$1" ] || usage_error "--quick and --long exclude each other"; suite=${1#--} ;;
+    --quick|--long|--release) [ -z "$suite" ] || [ "--$suite" = "$1" ] || usage_error "--quick, --long and --release exclude each other"; suite=${1#--} ;;
     --filter) [ $# -ge 2 ] && [ -n "$2" ] || usage_error "--filter needs a word"; word="${word:+$word&}FullyQualifiedName~$2"; shift ;;
     --mutants|--lint) [ -z "$suite$word" ] || usage_error "$1 goes with no other option of this script" ;;&
     --mutants) shift; exec tools/Checkpoint.Trials/mutants.sh "$@" ;;
     --lint) shift; root=$PWD; cd "$caller" && exec "$root/tools/lint/run.sh" "$@" ;;
-    -h|--help) sed -n '2,9s/^# \{0,1\}//p' test.sh; exit 0 ;;
-    *) usage_error "$1? (--long, --quick, --filter WORD, --mutants, --lint [FILE...])" ;;
+    -h|--help) sed -n '2,10s/^# \{0,1\}//p' test.sh; exit 0 ;;
+    *) usage_error "$1? (--long, --release, --quick, --filter WORD, --mutants, --lint [FILE...])" ;;
   esac
   shift
 done
 [ -n "$suite$word" ] || suite=short
+# A test of the category Release may be in a class of the category Long.
+is_short="" is_slow=""
 case $suite in
-  short|quick) filter="Category!=Long${word:+&$word}" ;;
-  long) filter="Category=Long${word:+&$word}" ;;
+  short|quick) filter="Category!=Long&Category!=Release${word:+&$word}" is_short=1 ;;
+  long) filter="Category=Long&Category!=Release${word:+&$word}" is_slow=1 ;;
+  release) filter="Category=Release${word:+&$word}" is_slow=1 ;;
   *) filter=$word ;;
 esac
 # The last test then fails for each public member that no test has executed.
-[ "$filter" != "Category!=Long" ] || export CHECKPOINT_TEST_API_COVERAGE=1
+[ -z "$is_short" ] || [ -n "$word" ] || export CHECKPOINT_TEST_API_COVERAGE=1
 
 step() { printf '\n== %s (%(%H:%M:%S)T)\n' "$1" -1; }
 
@@ -43,7 +47,8 @@ broken() {
   exit 1
 }
 
-results=TestResults
+results=TestResults/$suite
+[ -z "$word" ] || results=TestResults/filtered
 rm -rf "$results"
 mkdir -p "$results"
 
@@ -93,10 +98,10 @@ install_missing() {
   command -v shellcheck >/dev/null || install_packages "a linter, and the test of the linters" shellcheck
   command -v python3 >/dev/null || install_packages "it runs the tests and reports on them" python3
   command -v strace >/dev/null || install_packages "tests of export watch its fsync" strace
-  [[ $filter != 'Category!=Long'* ]] || return 0
+  [ -z "$is_short" ] || return 0
   command -v dpkg-buildflags >/dev/null || install_packages "one test makes the Debian packages" dpkg-dev
   [ -e /usr/bin/chromium-headless-shell ] || [ -e /usr/bin/chromium ] || install_packages "a browser, for one test" chromium-headless-shell
-  [ "$suite" = long ] || return 0
+  [ -n "$is_slow" ] || return 0
   command -v redis-server >/dev/null || install_server redis-server
   command -v npm >/dev/null || install_packages "Redis libraries for JavaScript" npm
   { [ -e /usr/lib/python3/dist-packages/django_redis ] && compgen -G '/usr/lib/php/*/redis.so' >/dev/null && command -v php >/dev/null; } ||
@@ -164,12 +169,15 @@ wait "$native" || broken "the build of Checkpoint.Native failed"
 [ "$built" -eq 0 ] || broken "the build failed"
 
 # The tests would do this themselves, but no build may run beside those that have short leases.
-# They need only the previous release and 0.3, which founds a cluster of protocol 4.
-if [ "$suite" = long ]; then
+# They need the previous release, and the release suite also needs 0.3, which founds a cluster of protocol 4.
+if [ -n "$is_slow" ]; then
   step "building earlier releases, and installing Redis libraries"
   logged build Checkpoint.Tests/Redis/install-libraries.sh || broken "the Redis libraries for JavaScript could not be installed"
   if [ "$(git -c safe.directory='*' rev-parse --is-shallow-repository)" = false ]; then
-    CHECKPOINT_TRIAL_PROGRAMS=Checkpoint.Tests/bin/Debug/net10.0 logged build tools/Checkpoint.Trials/run.sh upgrade --protocol 4 --only-build || broken "the earlier releases could not be built"
+    oldest=()
+    [ "$suite" != release ] || oldest=(--protocol 4)
+    CHECKPOINT_TRIAL_PROGRAMS=Checkpoint.Tests/bin/Debug/net10.0 logged build tools/Checkpoint.Trials/run.sh upgrade --only-build "${oldest[@]}" ||
+      broken "the earlier releases could not be built"
   fi
 fi
 
@@ -190,7 +198,7 @@ fi
 
 step "running the tests that run alone"
 tests run alone "($filter)&Runs=Alone" || broken "the tests could not be run"
-[ "$suite" != long ] || tests again || broken "the failed tests could not be run again"
+[ -z "$is_slow" ] || tests again || broken "the failed tests could not be run again"
 
 step "done in $SECONDS s; details are in $results/"
 tests report --other-failures "$findings"

@@ -36,6 +36,7 @@ jobs:
       - run: packaging/release/install-tools.sh
       - run: packaging/release.sh .build/release --tag "$GITHUB_REF_NAME" --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - run: .ci/run
+      - run: ./test.sh --release
       - uses: actions/upload-artifact@v5
         with:
           name: checkpoint-${{ github.ref_name }}

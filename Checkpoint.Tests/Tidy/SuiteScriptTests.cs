@@ -36,6 +36,15 @@ public sealed class SuiteScriptTests : IDisposable
         Assert.Contains("Akka", File.ReadAllText(_folder.PathOf("results/first/output.log")), StringComparison.Ordinal);
     }
 
+    [Fact(DisplayName = "The report adds up the time of a class over its tests and runs")]
+    public async Task Slowest_classes()
+    {
+        await RunAsync("first", 0, ("A", "Passed"), ("B", "Passed"));
+        await RunAsync("second", 0, ("C", "Passed"));
+
+        Assert.Contains(" 4.5 s  Specs\n", (await ScriptAsync("report")).Out, StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "A failed test is shown with its message, and fails the suite")]
     public async Task Fails()
     {

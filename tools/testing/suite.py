@@ -17,6 +17,7 @@ SECOND_RUN = "again"
 PROGRESS_SECONDS = 60
 SHOWN_FAILURES_MAX = 10
 SHOWN_LINES_MAX = 25
+SHOWN_CLASSES_MAX = 10
 
 
 @dataclass(frozen=True)
@@ -119,6 +120,7 @@ def report(results: Path, other_failures: int) -> int:
     runs = first_runs(results)
     first_results = [result for run in runs for result in run.results]
     write_times(results / "times.txt", first_results)
+    print_slowest_classes(first_results)
     second = read_run(results / SECOND_RUN) if (results / SECOND_RUN).exists() else Run(results, [], "")
     # All rows of a theory run again, so a method has passed only if none of them failed.
     cleared = {one.method for one in second.results if one.outcome == "Passed"} - {one.method for one in second.failures}
@@ -154,6 +156,15 @@ def write_times(file: Path, results: list[Result]) -> None:
     for result in results:
         milliseconds[result.method] += round(result.seconds * 1000)
     file.write_text("".join(f"{total / 1000:7.1f} s  {method}\n" for method, total in milliseconds.most_common()))
+
+
+def print_slowest_classes(results: list[Result]) -> None:
+    milliseconds: Counter[str] = Counter()
+    for result in results:
+        milliseconds[result.method.split(".")[-2]] += round(result.seconds * 1000)
+    print("The slowest classes (times.txt has every test):")
+    for name, total in milliseconds.most_common(SHOWN_CLASSES_MAX):
+        print(f"{total / 1000:7.1f} s  {name}")
 
 
 def first_runs(results: Path) -> list[Run]:
