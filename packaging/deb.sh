@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Makes the Debian packages of this checkout for the processor of this machine: checkpointd (the host), checkpoint-tools (the command line), libsackpt and
 # libsackpt-dev (for C programs), and checkpoint-opensaf (only libSaCkpt, beside OpenSAF). Programs bring their .NET along.
-# usage: packaging/deb.sh OUTDIR [--version V] [--programs FOLDER]
+# usage: packaging/deb.sh OUTDIR [--version V] [--programs FOLDER] [--no-libraries]
 #   --version V         instead of the one in Directory.Build.props
 #   --programs FOLDER   takes FOLDER/host and FOLDER/tools, what `dotnet publish` made of Checkpoint.Host and Checkpoint.Cli, and publishes nothing
+#   --no-libraries      makes only checkpointd and checkpoint-tools
 # Needs the .NET 10 SDK, gcc, make and dpkg-dev. DEBFULLNAME and DEBEMAIL name who makes them.
 set -euo pipefail
 start=$PWD
@@ -12,13 +13,14 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 
 fail() { echo "deb.sh: $*" >&2; exit 2; }
-output="" programs="" version=$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' Directory.Build.props)
+output="" programs="" no_libraries="" version=$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' Directory.Build.props)
 while [ $# -gt 0 ]; do
   case $1 in
-    -h | --help) sed -n '2,8s/^# \{0,1\}//p' packaging/deb.sh; exit 0 ;;
+    -h | --help) sed -n '2,9s/^# \{0,1\}//p' packaging/deb.sh; exit 0 ;;
     --version) version=${2:?--version needs a value} && shift ;;
     --programs) programs=$(cd "$start" && realpath "${2:?--programs needs a value}") && shift ;;
-    -*) fail "$1? (--version V, --programs FOLDER)" ;;
+    --no-libraries) no_libraries=1 ;;
+    -*) fail "$1? (--version V, --programs FOLDER, --no-libraries)" ;;
     *) [ -z "$output" ] || fail "one folder"; output=$(cd "$start" && realpath -m "$1") ;;
   esac
   shift
@@ -168,6 +170,7 @@ env --chdir=/ --unset=CHECKPOINT_HOME "$command" manual | gzip -9n >"$tree/usr/s
 "$command" completion zsh >"$tree/usr/share/zsh/vendor-completions/_checkpoint"
 "$command" completion fish >"$tree/usr/share/fish/vendor_completions.d/checkpoint.fish"
 build checkpoint-tools
+[ -z "$no_libraries" ] || exit 0
 
 triplet=$(dpkg-architecture -qDEB_HOST_MULTIARCH)
 libraries=/usr/lib/$triplet
