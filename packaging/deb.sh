@@ -101,7 +101,7 @@ put_notices() { # program's folder, name, path-in-the-package
 glibc() { find "$tree" -type f \( -name '*.so*' -o -perm -100 \) -exec objdump -T {} + 2>/dev/null | grep -o 'GLIBC_2[0-9.]*' | sort -uV | tail -1 | cut -d_ -f2; }
 
 build() { # package; what is in $tree
-  local package=$1 about=packaging/debian/$1 documents=$tree/usr/share/doc/$1 file
+  local package=$1 about=packaging/debian/$1 documents=$tree/usr/share/doc/$1 file conffiles
   put packaging/debian/copyright "usr/share/doc/$package/copyright"
   printf 'checkpoint (%s) unstable; urgency=medium\n\n  * The changes are in CHANGELOG.md, of the package checkpointd.\n\n -- %s  %s\n' \
     "$version" "$maintainer" "$(date -R -u -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$documents/changelog.gz"
@@ -112,7 +112,10 @@ build() { # package; what is in $tree
       "$package" "$version" "$architecture" "$maintainer" "$(du -sk --apparent-size "$tree" | cut -f1)"
     sed "s/@VERSION@/$version/; s/@GLIBC@/$(glibc)/" "$about/control"
   } >"$tree/DEBIAN/control"
-  [ ! -d "$tree/etc" ] || find "$tree/etc" -type f -printf '/etc/%P\n' | sort | install -m 644 /dev/stdin "$tree/DEBIAN/conffiles"
+  # If both an operator and a release change a conffile, dpkg stops to ask, with the host down. So the only conffile is the loader's path,
+  # which never changes. For any other file of /etc, ship a template and let postinst copy it.
+  conffiles=$(find "$tree" -path "$tree/etc/*" -type f -printf '/%P\n')
+  [ -z "$conffiles" ] || install -m 644 /dev/stdin "$tree/DEBIAN/conffiles" <<<"$conffiles"
   for file in shlibs triggers; do
     [ ! -f "$about/$file" ] || install -m 644 "$about/$file" "$tree/DEBIAN"
   done
@@ -134,7 +137,8 @@ mkdir -p "$output"
 put_program "$programs/host" usr/lib/checkpoint checkpointd
 put_notices "$programs/host" checkpointd usr/share/doc/checkpointd/THIRD-PARTY
 put packaging/checkpointd.service usr/lib/systemd/system/checkpointd.service
-put packaging/node.conf etc/checkpoint/node.conf
+put packaging/node.conf usr/share/checkpointd/node.conf
+mkdir -p "$tree/etc/checkpoint"
 put packaging/container/start.sh usr/lib/checkpoint/start-container 755
 put packaging/haproxy.cfg usr/share/doc/checkpointd/examples/haproxy.cfg
 put packaging/pacemaker/host usr/lib/ocf/resource.d/checkpoint/host 755
@@ -162,7 +166,8 @@ read -ra compile <<<"$(flags CPPFLAGS) $(flags CFLAGS) $(flags LDFLAGS)"
 gcc "${compile[@]}" -s packaging/launcher.c -o "$tree/usr/bin/checkpoint"
 chmod 755 "$tree/usr/bin/checkpoint"
 put packaging/pacemaker/active usr/lib/ocf/resource.d/checkpoint/active 755
-put packaging/pacemaker/logrotate etc/logrotate.d/checkpoint-tools
+put packaging/pacemaker/logrotate usr/share/checkpoint-tools/logrotate
+mkdir -p "$tree/etc/logrotate.d"
 command=$programs/tools/checkpoint
 # Outside the checkout, so that the page omits what needs one.
 env --chdir=/ --unset=CHECKPOINT_HOME "$command" manual | gzip -9n >"$tree/usr/share/man/man1/checkpoint.1.gz"

@@ -44,10 +44,11 @@ public sealed partial class DebianPackageTests : IDisposable
 
         foreach (var file in files.Values)
             Assert.DoesNotMatch(@"libc6 \(>= 2\.(3[7-9]|[4-9]\d)", await RunAsync("dpkg-deb", "--field", file, "Depends")); // Debian 12 has 2.36.
-        Assert.Contains("/etc/checkpoint/node.conf", await RunAsync("dpkg-deb", "--info", files["checkpointd"], "conffiles"), StringComparison.Ordinal);
+        await AssertNoConffileChangesAsync();
         var started = ExecStart().Match(File.ReadAllText(PathOf("usr/lib/systemd/system/checkpointd.service")));
         Assert.True(File.GetUnixFileMode(PathOf(started.Groups[1].Value)).HasFlag(UnixFileMode.OtherExecute));
-        var host = HostConfiguration.Load(PathOf(started.Groups[2].Value), [], process: null);
+        Assert.Equal("/etc/checkpoint/node.conf", started.Groups[2].Value);
+        var host = HostConfiguration.Load(PathOf("usr/share/checkpointd/node.conf"), [], process: null);
         Assert.Equal("/run/checkpoint/checkpoint.sock", host.Options.Gateway.SocketPath);
         var page = await RunAsync("gzip", "-dc", PathOf("usr/share/man/man1/checkpoint.1.gz"));
         Assert.StartsWith(".TH CHECKPOINT 1", page, StringComparison.Ordinal);
@@ -73,6 +74,14 @@ public sealed partial class DebianPackageTests : IDisposable
         Assert.Contains("[/opt/mine]", await RunAsync("readelf", "--dynamic", library), StringComparison.Ordinal);
         var programs = Directory.GetFiles(PathOf(""), "*", SearchOption.AllDirectories).Where(file => File.GetUnixFileMode(file).HasFlag(UnixFileMode.UserExecute));
         Assert.All(programs, file => Assert.Contains(".so", file, StringComparison.Ordinal));
+    }
+
+    /// <summary>dpkg stops an upgrade at an edited conffile only if the package has changed it too.</summary>
+    private async Task AssertNoConffileChangesAsync()
+    {
+        var conffile = Assert.Single(Directory.GetFiles(PathOf("etc"), "*", SearchOption.AllDirectories));
+        var triplet = (await RunAsync("dpkg-architecture", "-qDEB_HOST_MULTIARCH")).TrimEnd();
+        Assert.Equal($"/usr/lib/{triplet}/checkpoint-opensaf\n", File.ReadAllText(conffile));
     }
 
     /// <summary>Every file has the package's name in its path, so none can clash with one of OpenSAF or of libsackpt.</summary>

@@ -22,7 +22,10 @@ public sealed class PostInstallTests : IDisposable
         Script("deb-systemd-invoke", start);
         Script("systemctl", $"echo '{Waiting}'");
         Script("timeout", "shift; exec /usr/bin/timeout 3 \"$@\"");
-        var text = Repository.Read("packaging/debian/checkpointd/postinst").Replace("/run/systemd/system", "/", StringComparison.Ordinal);
+        var text = Repository.Read("packaging/debian/checkpointd/postinst")
+            .Replace("/run/systemd/system", "/", StringComparison.Ordinal)
+            .Replace("/etc/checkpoint", _directory, StringComparison.Ordinal)
+            .Replace("/usr/share/checkpointd/node.conf", $"'{Repository.PathOf("packaging/node.conf")}'", StringComparison.Ordinal);
 
         var run = await NativeRun.OfAsync(
             "/bin/sh", ["-c", text, "postinst", "configure"], socket: "", TimeSpan.FromMinutes(1), ("PATH", $"{_directory}:/usr/bin"));

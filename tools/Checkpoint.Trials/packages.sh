@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # The Debian packages on a machine with systemd: a debootstrapped Debian 12 boots in namespaces, without a network, and the packages are installed, used,
 # upgraded, removed and purged there. The unit runs for real: ready, reload, watchdog, kill -9, stop; a C program is built with libsackpt-dev alone.
+# Then releases 0.5 and 0.6 are upgraded with an edited configuration and no standard input. Their packages are built from the history,
+# and kept in .build/revisions.
 # usage: tools/Checkpoint.Trials/packages.sh [--folder FOLDER] [--packages FOLDER] [--keep]     (some minutes; root; debootstrap and systemd-container installed)
 #   --folder FOLDER     where the Debian is made, once, and kept for the next time (.run/debian)
 #   --packages FOLDER   what packaging/deb.sh has made there, instead of making them
@@ -12,12 +14,27 @@ folder=.run/debian packages="" keep="" texts="folder packages"
 read_options "" keep "$@"
 . tools/Checkpoint.Trials/lib/debian.bash
 
+declare -A commits=([0.5]=6c9dda5b [0.6]=200460c6)
+
+build_release() { # commit
+  local output=.build/revisions/$1-packages sources
+  [ ! -d "$output" ] || return 0
+  git cat-file -e "$1^{commit}" || usage_error "this clone lacks $1. Run: git fetch --unshallow"
+  # Inside this checkout, the programs would report its commit as theirs.
+  sources=$(mktemp -d)
+  git archive "$1" | tar -x -C "$sources"
+  DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 "$sources/packaging/deb.sh" "$output.making"
+  mv "$output.making" "$output"
+  rm -rf "$sources"
+}
+
 # The same packages with a higher version, for the upgrade.
 newer=$(mktemp -d)
 for package in "$packages"/*.deb; do
   dpkg-deb -R "$package" "$newer/tree"
   sed -i 's/^Version: .*/&+1/; s/\(libsackpt (= [^)]*\))/\1+1)/' "$newer/tree/DEBIAN/control"
-  [ ! -f "$newer/tree/etc/checkpoint/node.conf" ] || echo "# Changed by the newer package." >>"$newer/tree/etc/checkpoint/node.conf"
+  template=$newer/tree/usr/share/checkpointd/node.conf
+  [ ! -f "$template" ] || echo "# Changed by the newer package." >>"$template"
   dpkg-deb --root-owner-group -Zgzip -z1 --build "$newer/tree" "$newer" >/dev/null
   rm -rf "$newer/tree"
 done
@@ -28,6 +45,10 @@ mkdir -p "$machine/srv/packages" "$machine/srv/newer"
 cp "$packages"/*.deb "$machine/srv/packages"
 cp "$newer"/*.deb "$machine/srv/newer"
 rm -rf "$newer"
+for release in "${!commits[@]}"; do
+  build_release "${commits[$release]}"
+  cp -r ".build/revisions/${commits[$release]}-packages" "$machine/srv/$release"
+done
 boot packages --private-network
 
 failed=0
@@ -46,6 +67,7 @@ soon() {
 }
 unit() { printf "systemctl show -P %s checkpointd" "$1"; }
 said='journalctl -u checkpointd -o cat --no-pager'
+purge='dpkg -P checkpointd checkpoint-tools checkpoint-opensaf libsackpt-dev libsackpt'
 
 echo "== install"
 check "dpkg installs all five" "dpkg -i /srv/packages/*.deb"
@@ -89,21 +111,52 @@ check "systemd does not try it again" "sleep 3; systemctl is-failed checkpointd;
 
 echo "== upgrade"
 check "the old host leaves before its files go, the new one serves when dpkg returns" "echo '# Mine.' >>/etc/checkpoint/node.conf; date +%s >/srv/since
-  $(unit MainPID) >/srv/before; dpkg --force-confold -i /srv/newer/*.deb
+  $(unit MainPID) >/srv/before; dpkg -i /srv/newer/*.deb
   [ \$($(unit MainPID)) != \$(cat /srv/before) ]; systemctl is-active checkpointd; $said --since=@\$(cat /srv/since) | grep -E '^(Stopped|Started) '"
-check "the administrator's configuration is kept, the package's is beside it" "tail -n 1 /etc/checkpoint/node.conf | grep Mine
-  tail -n 1 /etc/checkpoint/node.conf.dpkg-dist | grep newer"
-check "a disabled unit stays disabled" "systemctl disable checkpointd; dpkg --force-confold -i /srv/newer/checkpointd_*.deb
+check "the administrator's configuration is kept, and the template is the new one" "tail -n 1 /etc/checkpoint/node.conf | grep Mine
+  tail -n 1 /usr/share/checkpointd/node.conf | grep newer"
+check "a disabled unit stays disabled" "systemctl disable checkpointd; dpkg -i /srv/newer/checkpointd_*.deb
   ! systemctl is-enabled checkpointd; systemctl enable checkpointd"
 
 echo "== remove and purge"
 check "remove stops the host, and keeps configuration and journal" "dpkg -r checkpointd; ! pgrep -f '^/usr/lib/checkpoint/checkpointd'; [ -f /etc/checkpoint/node.conf ]
   [ -f /var/lib/checkpoint/journal.db ]; [ ! -e /usr/lib/checkpoint ]"
-check "installed again it goes on" "dpkg --force-confold -i /srv/packages/checkpointd_*.deb; systemctl is-active checkpointd; tail -n 1 /etc/checkpoint/node.conf | grep Mine"
-check "purge leaves nothing but user and group" "dpkg -P checkpointd checkpoint-tools checkpoint-opensaf libsackpt-dev libsackpt; ls -A /etc/checkpoint 2>/dev/null && exit 1
+check "installed again it goes on" "dpkg -i /srv/packages/checkpointd_*.deb; systemctl is-active checkpointd; tail -n 1 /etc/checkpoint/node.conf | grep Mine"
+check "purge leaves nothing but user, group and /run/checkpoint" "$purge; ls -A /etc/checkpoint 2>/dev/null && exit 1
   found=\$(find /etc /usr /var /run \\
-    \( -path /var/log -o -path /var/lib/dpkg -o -path /var/lib/systemd \) -prune -o \( -iname '*checkpoint*' -o -iname '*sackpt*' \) -print)
+    \( -path /var/log -o -path /var/lib/dpkg -o -path /var/lib/systemd -o -path /run/checkpoint \) -prune -o \( -iname '*checkpoint*' -o -iname '*sackpt*' \) -print)
   echo \"\$found\"; [ -z \"\$found\" ]"
+
+install_edited() { # release
+  check "$1 is installed, gets another HTTP port, and stores a section" "dpkg -i /srv/$1/*.deb
+    sed -i 's/http.endpoint = 4713/http.endpoint = 4799/' /etc/checkpoint/node.conf; cp /etc/checkpoint/node.conf /srv/edited.conf
+    systemctl restart checkpointd; checkpoint put safCkpt=calls call-7 --text talking"
+}
+change_to() { # folder in /srv
+  local version
+  version=$(dpkg-deb --field "$machine/srv/$1"/checkpointd_*.deb Version)
+  check "dpkg installs $version without standard input" "dpkg -i /srv/$1/*.deb </dev/null"
+  check "the host of $version serves on that port, with the same file and section" "cmp /srv/edited.conf /etc/checkpoint/node.conf
+    checkpoint status --expect 1 --json | tee /dev/stderr | grep -F '\"${version%%[~+]*}'
+    exec 3<>/dev/tcp/127.0.0.1/4799; printf 'GET /readyz HTTP/1.1\r\nHost: here\r\n\r\n' >&3; head -1 <&3 | grep 200
+    checkpoint get safCkpt=calls call-7 | grep talking"
+}
+
+for release in $(printf '%s\n' "${!commits[@]}" | sort -V); do
+  echo "== from $release (${commits[$release]}), back, and forward again"
+  install_edited "$release"
+  change_to packages
+  change_to "$release"
+  change_to packages
+  check "purge removes the configuration" "$purge; [ ! -e /etc/checkpoint ]; [ ! -e /etc/logrotate.d/checkpoint-tools ]"
+done
+
+# That failure also proves that no option of this dpkg answers its questions.
+echo "== after a failed upgrade from 0.5 to 0.6"
+install_edited 0.5
+check "0.6 stops at the conffile prompt, and the host is down" "dpkg -i /srv/0.6/*.deb 2>&1 | grep 'end of file on stdin at conffile prompt'
+  ! systemctl is-active checkpointd"
+change_to packages
 check "no unit has failed" "[ -z \"\$(systemctl --failed --no-legend | tee /dev/stderr)\" ]"
 
 if [ -n "$keep" ]; then
