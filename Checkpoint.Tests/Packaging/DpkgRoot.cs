@@ -7,6 +7,7 @@ namespace Checkpoint.Tests.Packaging;
 public sealed class DpkgRoot : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly string Script = Repository.PathOf("Checkpoint.Tests/Packaging/dpkg-root.sh");
 
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;
     private bool _isMade;
@@ -21,7 +22,7 @@ public sealed class DpkgRoot : IDisposable
     public async Task ResetAsync()
     {
         if (!_isMade)
-            AssertSuccess(await NativeRun.OfAsync(Repository.PathOf("Checkpoint.Tests/Packaging/dpkg-root.sh"), [_directory], "", Patience));
+            AssertSuccess(await NativeRun.OfAsync(Script, [_directory], socket: "", Patience));
         _isMade = true;
         await PurgeAsync();
     }
