@@ -2,7 +2,7 @@ using System.CommandLine;
 using Checkpoint.DesignBenchmark;
 using Checkpoint.DesignBenchmark.Literal;
 
-var warmUps = Number("--warm-ups", "Rounds that do not count", byDefault: 3, min: 0, max: 100);
+var warmUps = Number("--warm-ups", "Rounds that do not count", byDefault: 7, min: 0, max: 100);
 var rounds = Number("--rounds", "Rounds whose medians are printed", byDefault: 5, min: 1, max: 100);
 var turn = Number("--turn", "Milliseconds of each measurement", byDefault: 1000, min: 1, max: 60_000);
 var hocon = new Option<string>("--hocon") { Description = "Akka settings for the literal design", Recursive = true };
