@@ -13,14 +13,10 @@ public sealed class HeldIncarnations
     /// <summary>True for one of which gossip has brought a part.</summary>
     private readonly ConcurrentDictionary<IncarnationId, bool> _held = new();
     private readonly ConcurrentDictionary<IncarnationId, bool> _saved = new();
-    private long _partsRefused;
     private long _valuesRefused;
     private long _differences;
 
     public int Count => _held.Count;
-
-    /// <summary>Parts that gossip brought of incarnations which are not held.</summary>
-    public long PartsRefused => Interlocked.Read(ref _partsRefused);
 
     /// <summary>Values of another type that came under a bucket's key.</summary>
     public long ValuesRefused => Interlocked.Read(ref _valuesRefused);
@@ -47,10 +43,7 @@ public sealed class HeldIncarnations
     internal bool Admits(IncarnationId incarnation, bool isGossip)
     {
         // Gossip is admitted only once it is noted, so that a removal knows of it.
-        if (isGossip ? _held.TryUpdate(incarnation, true, false) || _held.GetValueOrDefault(incarnation) : Contains(incarnation))
-            return true;
-        Interlocked.Increment(ref _partsRefused);
-        return false;
+        return isGossip ? _held.TryUpdate(incarnation, true, false) || _held.GetValueOrDefault(incarnation) : Contains(incarnation);
     }
 
     internal void CountDifference() => Interlocked.Increment(ref _differences);

@@ -53,7 +53,7 @@ public sealed class CheckerTests : IDisposable
     [InlineData(false, true, "S16")]
     public void Refused_update(bool isQuarantined, bool mayBeLost, string? broken)
     {
-        var checkpoint = new SimCheckpoint(new(_world.Random.Guid()), "c", CreationFlags.WriteAllReplicas, 0) { MayBeLost = mayBeLost };
+        var checkpoint = new SimCheckpoint(new(_world.Random.Guid()), "c", CreationFlags.WriteAllReplicas) { MayBeLost = mayBeLost };
         var replica = new Replica(IncarnationState.Of(checkpoint.Incarnation, checkpoint.Name, SimCheckpoint.Attributes, _host.Id, 0));
         if (isQuarantined)
             replica.SetAside(1, SimMap.NewMemory());

@@ -24,7 +24,5 @@ public abstract record CheckpointDecision
     public sealed record Record(IReadOnlyList<CheckpointEvents.IEvent> Events) : CheckpointDecision
     {
         public static readonly Record Nothing = new([]);
-
-        public bool Deletes => Events.Any(e => e is CheckpointEvents.Deleted);
     }
 }

@@ -49,8 +49,6 @@ public static class CheckpointEvents
     public sealed record Kept(CheckpointName Name, long Term, ImmutableArray<KeptIncarnation> Incarnations) : IEvent
     {
         public RequestMemory Requests { get; init; } = RequestMemory.Empty;
-
-        public bool HasRequests => !Requests.Askers.IsEmpty || Incarnations.Any(incarnation => incarnation.CreatedBy is not null);
     }
 
     /// <param name="ClosedAt">As in <see cref="ClosedLast"/>, or null while open.</param>

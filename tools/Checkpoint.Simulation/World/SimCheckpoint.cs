@@ -3,7 +3,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Simulation;
 
 /// <summary>One incarnation as the checker knows it: what was answered, and the one order as it became stable somewhere.</summary>
-public sealed class SimCheckpoint(IncarnationId incarnation, CheckpointName name, CreationFlags flags, long bornAt)
+public sealed class SimCheckpoint(IncarnationId incarnation, CheckpointName name, CreationFlags flags)
 {
     public const int SectionCount = 3;
 
@@ -16,8 +16,6 @@ public sealed class SimCheckpoint(IncarnationId incarnation, CheckpointName name
     public CheckpointName Name { get; } = name;
 
     public CreationFlags Flags { get; } = flags;
-
-    public long BornAt { get; } = bornAt;
 
     public bool IsSynchronous => Flags.IsSynchronous();
 

@@ -123,7 +123,7 @@ public sealed class SimClient
     public SimCheckpoint Create(CreationFlags flags)
     {
         var checkpoint = new SimCheckpoint(
-            new IncarnationId(_world.Random.Guid()), new CheckpointName($"c{_world.Checker.Checkpoints.Count}"), flags, _world.Time);
+            new IncarnationId(_world.Random.Guid()), new CheckpointName($"c{_world.Checker.Checkpoints.Count}"), flags);
         _world.Checker.Add(checkpoint);
         Control(
             checkpoint,

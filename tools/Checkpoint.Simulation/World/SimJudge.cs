@@ -270,8 +270,6 @@ internal sealed class SimJudge(SimWorld world)
 
         public CreationAttributes Attributes => attributes;
 
-        public long CreatedAt => createdAt;
-
         public long UnlinkedAt { get; set; } = long.MaxValue;
 
         public long DeletedAt { get; set; } = long.MaxValue;
