@@ -49,9 +49,12 @@ internal sealed class MemberSequencer(HostId self, View view, IReadOnlyList<Host
         _isDeparturePending = !members.TrueForAll(member => runs.Contains(member.Run));
 
         // Changes of relays wait for the change before them, so that many at once make few changes.
-        var wanted = committed < log.Last ? members
-            : _reports.Count == voters.Count && now - _servesSince >= ReconnectTime ? connected
-            : [.. members, .. connected];
+        if (committed < log.Last)
+            return MemberChanges.Apply(log, view, hosts, members);
+
+        // A relay counts as gone only when every host has reported, and the relay has had time to connect again.
+        var mayRemove = _reports.Count == voters.Count && now - _servesSince >= ReconnectTime;
+        var wanted = mayRemove ? connected : [.. members, .. connected];
         return MemberChanges.Apply(log, view, hosts, wanted);
     }
 

@@ -20,7 +20,17 @@ internal static class GenericCommands
         new("time", 1, Effect.Reads, Time),
     ];
 
-    public static Reply Delete(Call call) => call.Arguments.Skip(1).Count(name => call.Keys.Find(name).DeleteIfExists());
+    public static Reply Delete(Call call)
+    {
+        var deleted = 0;
+        foreach (var name in call.Arguments.Skip(1))
+        {
+            var existed = call.Keys.Find(name).DeleteIfExists();
+            deleted += existed ? 1 : 0;
+        }
+
+        return deleted;
+    }
 
     public static Reply Exists(Call call) => call.Arguments.Skip(1).Count(name => call.Keys.Find(name).Exists);
 

@@ -69,7 +69,10 @@ internal static class HashCommands
     private static Reply Delete(Call call)
     {
         var hash = HashOf(call);
-        return call.Arguments.Skip(2).Count(name => hash.Remove(name));
+        var before = hash.Count;
+        foreach (var name in call.Arguments.Skip(2))
+            hash.Remove(name);
+        return before - hash.Count;
     }
 
     private static Reply Add(Call call)

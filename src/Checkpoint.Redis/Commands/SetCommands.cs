@@ -19,19 +19,29 @@ internal static class SetCommands
 
     private static Reply MemberOf(TreeEntry entry) => new Reply.Bulk(entry.Key);
 
-    /// <returns>Whether the member is new. An old one changes nothing, so that it needs no commit.</returns>
-    private static bool Add(FieldMap set, byte[] member) => set.Get(member) is null && set.Put(member, default);
+    /// <summary>An old member changes nothing, so that it needs no commit.</summary>
+    private static void Add(FieldMap set, byte[] member)
+    {
+        if (set.Get(member) is null)
+            set.Put(member, default);
+    }
 
     private static Reply Add(Call call)
     {
         var set = SetOf(call, call[1]);
-        return call.Arguments.Skip(2).Count(member => Add(set, member));
+        var before = set.Count;
+        foreach (var member in call.Arguments.Skip(2))
+            Add(set, member);
+        return set.Count - before;
     }
 
     private static Reply Remove(Call call)
     {
         var set = SetOf(call, call[1]);
-        return call.Arguments.Skip(2).Count(member => set.Remove(member));
+        var before = set.Count;
+        foreach (var member in call.Arguments.Skip(2))
+            set.Remove(member);
+        return before - set.Count;
     }
 
     private static Reply Move(Call call)

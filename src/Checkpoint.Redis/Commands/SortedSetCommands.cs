@@ -48,50 +48,38 @@ internal static class SortedSetCommands
 
     private static Reply Add(Call call, bool increments)
     {
-        var words = call.Arguments.Skip(2).Select(Argument.Keyword).TakeWhile(word => word is "nx" or "xx" or "gt" or "lt" or "ch" or "incr").ToList();
-        increments |= words.Contains("incr");
-        var given = call.Arguments[(2 + words.Count)..];
-        CheckOptions(words, given.Length, increments);
-        var members = given.Chunk(2).Select(pair => new ScoredMember(pair[1], pair[0].Real())).ToList();
+        var options = AddOptions.Parse(call.Arguments, increments);
+        var members = call.Arguments.Skip(options.End).Chunk(2).Select(pair => new ScoredMember(pair[1], pair[0].Real())).ToList();
         var set = SetOf(call, call[1]);
         var counted = 0;
         var last = Reply.Nil;
         foreach (var (member, amount) in members)
         {
             var old = set.ScoreOf(member);
-            if (words.Contains(old is null ? "xx" : "nx"))
+            if (old is null ? options.OnlyExisting : options.OnlyNew)
                 continue;
-            var score = increments ? (old ?? 0) + amount : amount;
+            var score = options.Increments ? (old ?? 0) + amount : amount;
             if (double.IsNaN(score))
                 throw new ReplyException("ERR resulting score is not a number (NaN)");
-            if ((words.Contains("gt") && score <= old) || (words.Contains("lt") && score >= old))
+            if ((options.OnlyGreater && score <= old) || (options.OnlyLess && score >= old))
                 continue;
             last = new Reply.Real(score);
             if (score == old)
                 continue;
             set.Put(member, score);
-            counted += old is null || words.Contains("ch") ? 1 : 0;
+            counted += old is null || options.CountsChanged ? 1 : 0;
         }
 
-        return increments ? last : counted;
-    }
-
-    private static void CheckOptions(List<string> words, int arguments, bool increments)
-    {
-        if (arguments == 0 || arguments % 2 != 0)
-            throw ReplyException.Syntax;
-        if (words.Contains("nx") && words.Contains("xx"))
-            throw new ReplyException("ERR XX and NX options at the same time are not compatible");
-        if (words.Distinct().Count(word => word is "nx" or "gt" or "lt") > 1)
-            throw new ReplyException("ERR GT, LT, and/or NX options at the same time are not compatible");
-        if (increments && arguments > 2)
-            throw new ReplyException("ERR INCR option supports a single increment-element pair");
+        return options.Increments ? last : counted;
     }
 
     private static Reply Remove(Call call)
     {
         var set = SetOf(call, call[1]);
-        return call.Arguments.Skip(2).Count(member => set.Remove(member));
+        var before = set.Count;
+        foreach (var member in call.Arguments.Skip(2))
+            set.Remove(member);
+        return before - set.Count;
     }
 
     private static Reply.List Pop(Call call, bool isHighest)
@@ -130,5 +118,40 @@ internal static class SortedSetCommands
         var set = SetOf(call, call[1]);
         var members = RepliesOf(RandomRanks.Of(call, count ?? 1, set.Count).Select(rank => set.Range(rank, 1).First()), call.Count == 4);
         return count is not null ? members : members.Items is [var only] ? only : Reply.Nil;
+    }
+
+    /// <summary>The options of ZADD.</summary>
+    /// <param name="End">The index of the first argument behind them.</param>
+    private readonly record struct AddOptions(
+        int End, bool OnlyNew, bool OnlyExisting, bool OnlyGreater, bool OnlyLess, bool CountsChanged, bool Increments)
+    {
+        public static AddOptions Parse(byte[][] arguments, bool increments)
+        {
+            var words = arguments.Skip(2).Select(Argument.Keyword).TakeWhile(IsOption).ToList();
+            var options = new AddOptions(
+                End: 2 + words.Count,
+                OnlyNew: words.Contains("nx"),
+                OnlyExisting: words.Contains("xx"),
+                OnlyGreater: words.Contains("gt"),
+                OnlyLess: words.Contains("lt"),
+                CountsChanged: words.Contains("ch"),
+                Increments: increments || words.Contains("incr"));
+            options.Check(arguments.Length - options.End);
+            return options;
+        }
+
+        private static bool IsOption(string word) => word is "nx" or "xx" or "gt" or "lt" or "ch" or "incr";
+
+        private void Check(int argumentsLeft)
+        {
+            if (argumentsLeft == 0 || argumentsLeft % 2 != 0)
+                throw ReplyException.Syntax;
+            if (OnlyNew && OnlyExisting)
+                throw new ReplyException("ERR XX and NX options at the same time are not compatible");
+            if ((OnlyGreater && OnlyLess) || (OnlyNew && (OnlyGreater || OnlyLess)))
+                throw new ReplyException("ERR GT, LT, and/or NX options at the same time are not compatible");
+            if (Increments && argumentsLeft > 2)
+                throw new ReplyException("ERR INCR option supports a single increment-element pair");
+        }
     }
 }

@@ -81,7 +81,10 @@ internal static class StreamCommands
         if (!stream.Exists)
             return 0;
         var ids = call.Arguments.Skip(2).Select(text => IdOf(text)).ToList();
-        return ids.Count(stream.Remove);
+        var before = stream.Count;
+        foreach (var id in ids)
+            stream.Remove(id);
+        return before - stream.Count;
     }
 
     private static Reply Range(Call call, byte[] start, byte[] end, bool isReversed)
@@ -90,7 +93,11 @@ internal static class StreamCommands
         var highest = BoundOf(end, isEnd: true);
         var wanted = long.MaxValue;
         foreach (var pair in call.Arguments.Skip(4).Chunk(2))
-            wanted = pair.Length == 2 && pair[0].Keyword() == "count" ? Math.Max(0, pair[1].Integer()) : throw ReplyException.Syntax;
+        {
+            if (pair.Length != 2 || pair[0].Keyword() != "count")
+                throw ReplyException.Syntax;
+            wanted = Math.Max(0, pair[1].Integer());
+        }
 
         var stream = StreamOf(call);
         if (stream.Exists && wanted == 0)

@@ -1,10 +1,11 @@
 namespace Checkpoint.Redis;
 
 /// <summary>
-/// Decides when this host's commands on one database run, which of them share a commit, and what their clients are told. It is pure: it
-/// has no clock, thread or I/O. One batch is prepared at a time, while the commits of earlier ones are in flight. A command leaves the
-/// queue only with its final reply, so one that has to be repeated keeps its place. A blocking command passes through it for each look
-/// that <see cref="Redis.Waiters"/> orders.
+/// Decides when this host's commands on one database run, which of them share a commit, and what their clients are told. It has no
+/// thread and never waits. Its commands reach the clock and the socket only through <see cref="CommandSource"/>, so a simulation can
+/// replay it. One batch is prepared at a time, while the commits of earlier ones are in flight. A command leaves the queue only with its
+/// final reply, so one that has to be repeated keeps its place. A blocking command passes through it for each look that
+/// <see cref="Redis.Waiters"/> orders.
 /// <code>
 ///   waiting --> run --changes--> commit --ok, unknown--> reply       run --no change--> reply
 ///     ^  ^      | ^ `--a read missed--> lookup --.  `--conflict, TRY_AGAIN, refusal--.

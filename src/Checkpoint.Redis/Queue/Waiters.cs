@@ -1,7 +1,7 @@
 namespace Checkpoint.Redis;
 
 /// <summary>
-/// Decides when the blocking commands of a <see cref="CommitQueue"/> look at their keys. It is pure too. A waiter is listed under its keys
+/// Decides when the blocking commands of a <see cref="CommitQueue"/> look at their keys. A waiter is listed under its keys
 /// before its first look, and keeps its places until its reply.
 /// <code>
 ///   arrival --> Looking --an element, or an error--> reply

@@ -2,8 +2,8 @@ namespace Checkpoint.Redis;
 
 /// <summary>Runs one script, and decides whether its unpack may return 8,000 values or more, which that of Redis may not.</summary>
 /// <remarks>
-/// Scripts rely on both answers. Some unpack far more, as we have always allowed. Dramatiq's doubles a table until unpack fails, and so
-/// exceeds a limit that no script can catch. Such a script is run again with the limit of Redis, unless it has called a command.
+/// Scripts rely on both answers. Some unpack far more values. Dramatiq's doubles a table until unpack fails, and so exceeds a limit
+/// that no script can catch. Such a script is run again with the limit of Redis, unless it has called a command.
 /// </remarks>
 /// <param name="execute">Runs a command of the script.</param>
 internal sealed class ScriptRun(Script script, ScriptInput input, Func<byte[][], Reply> execute)
