@@ -96,7 +96,8 @@ internal static class ClientList
         };
         return $"id={client.Id} addr={client.Address} laddr={connection.LocalAddress} fd=0 name={client.Name} "
             + $"age={(long)clock.GetElapsedTime(connection.OpenedAt).TotalSeconds} "
-            + $"idle={(long)clock.GetElapsedTime(Math.Max(client.ArrivedAt, connection.OpenedAt)).TotalSeconds} flags={flags} db={client.Selected} "
+            + $"idle={(long)clock.GetElapsedTime(Math.Max(client.ArrivedAt, connection.OpenedAt)).TotalSeconds} flags={flags} "
+            + $"db={client.Selection.Number} "
             + $"sub={client.Subscriber.ChannelCount} psub={client.Subscriber.PatternCount} ssub=0 "
             + $"multi={client.Multi.Count} qbuf={buffers.RequestBytes} qbuf-free=0 argv-mem=0 multi-mem={client.Multi.Bytes} rbs=0 rbp=0 "
             + $"obl=0 oll=0 omem={buffers.ReplyBytes} tot-mem={buffers.Bytes} events=r cmd={client.LastCommand} "

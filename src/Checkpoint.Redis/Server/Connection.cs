@@ -96,7 +96,7 @@ internal sealed class Connection : IDisposable
         {
             await LoopLimits.LeaveLoop();
             Buffers.Close();
-            _client.OnEnded();
+            _client.Login.Release();
             await _stream.DisposeAsync();
         }
     }
@@ -118,14 +118,14 @@ internal sealed class Connection : IDisposable
         if (progress != _moved.Progress || (!holdsRequests && !hasUnsent))
             _moved = (progress, now);
         var stalledFor = clock.GetElapsedTime(_moved.At, now);
-        if (_client.Account is null && clock.GetElapsedTime(_client.AnonymousSince, now) > timeout)
+        if (_client.Account is null && clock.GetElapsedTime(_client.Login.AnonymousSince, now) > timeout)
             Drop("it has not logged in within checkpoint.redis.timeout");
         else if (stalledFor > timeout)
             Drop("it has left a request unfinished or a reply unread for checkpoint.redis.timeout");
         else if (stalledFor >= StallTime && Buffers.Bytes > BufferBudget.FreeBytes && _server.Buffers.HasWaiters)
             Drop($"it has left a request unfinished or a reply unread for {StallTime.TotalSeconds} s, "
                 + $"while others wait for the buffers ({_server.Buffers})");
-        else if (_client.IsRevoked && (_isReading || _blocker.IsBlocked))
+        else if (_client.Login.IsRevoked && (_isReading || _blocker.IsBlocked))
             Close();
     }
 
@@ -271,11 +271,11 @@ internal sealed class Connection : IDisposable
         _client.ArrivedAt = TimeOfArrival();
         for (var count = 1; !_client.IsClosing && _parser.Next(ref input) is { } request; count++)
         {
-            await _client.ExecuteAsync(request);
+            await CommandDispatch.ExecuteAsync(_client, request);
             _parser.MaxBytes = _client.Account is null ? RequestMaxBeforeLogin : _server.Options.RequestMaxBytes;
 
             // A connection that has been reset may still have to read its last messages.
-            if (_client is { Account: null, HasLoggedIn: false } && !_client.Sender.Sent.IsCompleted)
+            if (_client.Login is { Account: null, HasLoggedIn: false } && !_client.Sender.Sent.IsCompleted)
                 throw new DropException("it neither logs in nor reads its replies");
             if (input.IsEmpty)
                 break;

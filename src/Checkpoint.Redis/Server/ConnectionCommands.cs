@@ -14,7 +14,7 @@ internal static class ConnectionCommands
             throw new ReplyException("NOPROTO unsupported protocol version");
         var (login, name) = HelloOptionsOf(arguments);
         if (login is [var user, var password])
-            await client.LoginAsync(user.Quoted(), password);
+            await client.Login.AuthenticateAsync(user.Quoted(), password);
         if (client.Account is null)
             throw new ReplyException("NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH "
                 + "<user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time");
@@ -32,7 +32,7 @@ internal static class ConnectionCommands
     {
         if (arguments.Length > 3)
             throw ReplyException.Syntax;
-        await client.LoginAsync(arguments.Length == 3 ? arguments[1].Quoted() : RedisUser.DefaultName, arguments[^1]);
+        await client.Login.AuthenticateAsync(arguments.Length == 3 ? arguments[1].Quoted() : RedisUser.DefaultName, arguments[^1]);
         return Reply.Ok;
     }
 

@@ -59,13 +59,13 @@ internal sealed class Multi(Client client, int maxBytes)
         _hasFailedWatch = true;
         Charge(arguments);
         List<(byte[], SectionPosition?)> found = [];
-        var reply = await client.RunAsync(Effect.Reads, keys =>
+        var reply = await client.Runner.RunAsync(Effect.Reads, keys =>
         {
             found = [.. arguments.Skip(1).Select(key => (key, keys.PositionOf(key)))];
             return Reply.Ok;
         });
         _watched.AddRange(found);
-        _watchedDatabase ??= client.Selected;
+        _watchedDatabase ??= client.Selection.Number;
         _hasFailedWatch = hadFailed || reply is Reply.Error;
         return reply;
     }
@@ -74,13 +74,13 @@ internal sealed class Multi(Client client, int maxBytes)
     {
         if (_queued is not { } queued)
             return new Reply.Error("ERR EXEC without MULTI");
-        if (_watchedDatabase is { } database && database != client.Selected)
+        if (_watchedDatabase is { } database && database != client.Selection.Number)
             client.Statistics.OnError([[.. "exec"u8]], new("ERR EXEC aborts, because keys of another database are watched", ErrorKind.Refusal));
-        var (watched, caller, hasFailed) = (_watched, client.Caller, _hasFailed || _hasFailedWatch);
+        var (watched, caller, hasFailed) = (_watched, client.Selection.Caller, _hasFailed || _hasFailedWatch);
         Reset();
         if (hasFailed)
             return new Reply.Error("EXECABORT Transaction discarded because of previous errors.");
-        return await client.RunAsync(
+        return await client.Runner.RunAsync(
             queued.Select(one => one.Command.Effect).DefaultIfEmpty().Max(),
             keys => watched.FindAll(one => keys.PositionOf(one.Key) != one.Position).Count > 0 // Reads all, so that one lookup suffices.
                 ? new Reply.Null(IsList: true)

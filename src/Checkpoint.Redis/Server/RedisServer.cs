@@ -204,7 +204,7 @@ public sealed class RedisServer : IDisposable
     /// <summary>Closes a checkpoint unless a client has selected it. The next command would open it again.</summary>
     private void CloseUnused(CheckpointName name)
     {
-        if (!Connections.Any(connection => connection.Client.Grant?.Checkpoint.Equals(name) == true))
+        if (!Connections.Any(connection => connection.Client.Selection.Grant?.Checkpoint.Equals(name) == true))
             DatabasesNamed(name).ForEach(database => database.Close());
     }
 
@@ -266,8 +266,8 @@ public sealed class RedisServer : IDisposable
     /// <summary>Connections that never log in must not take the places that are kept for each user.</summary>
     private bool TryMakePlace()
     {
-        var oldest = Connections.Where(one => one.Client.Account is null && !one.Buffers.IsClosed).MinBy(one => one.Client.AnonymousSince);
-        if (oldest is null || Host.Clock.GetElapsedTime(oldest.Client.AnonymousSince) < LoginTime)
+        var oldest = Connections.Where(one => one.Client.Account is null && !one.Buffers.IsClosed).MinBy(one => one.Client.Login.AnonymousSince);
+        if (oldest is null || Host.Clock.GetElapsedTime(oldest.Client.Login.AnonymousSince) < LoginTime)
             return false;
         OnDropped(oldest.Client.Whose, $"it has not logged in, and {LimitText()}");
         oldest.Dispose();

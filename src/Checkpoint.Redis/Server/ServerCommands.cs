@@ -118,7 +118,8 @@ internal static class ServerCommands
     }
 
     /// <summary>Of the selected database. Later versions of Redis have this name for evicting what was least recently modified.</summary>
-    private static string PolicyOf(Client client) => client.Server.Accounts.LimitOf(client.Grant!) is { IsCache: true } ? "allkeys-lrm" : "noeviction";
+    private static string PolicyOf(Client client) =>
+        client.Server.Accounts.LimitOf(client.Selection.Grant!) is { IsCache: true } ? "allkeys-lrm" : "noeviction";
 
     private static string Human(long bytes)
     {
