@@ -106,6 +106,13 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
             _log.Warning("{0}", line);
     }
 
+    public void ReportBug(string what, Exception bug)
+    {
+        var line = _warnings.Take($"{what}: {bug}");
+        if (line is not null)
+            _log.Error("{0}", line);
+    }
+
     private List<HostId> Others() => [.. node.Services.Machine!.LastStartedView?.Hosts.Where(host => host != Self) ?? []];
 
     /// <returns>Null if it has none, or one on the loopback of what may be another machine.</returns>

@@ -80,6 +80,9 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
     /// <summary>Tells the trackers that they have missed updates.</summary>
     public void LoseTrack() => Tracked?.Invoke(new Gap(0, _table.Sequence));
 
+    /// <summary>Gives the trackers a message without a commit.</summary>
+    public void Publish(ChannelMessage message) => Tracked?.Invoke(new Changed(0, _table.Sequence, []) { Messages = [message] });
+
     /// <summary>Writes a section as a C or .NET client does.</summary>
     public void Put(SectionId id, ReadOnlyMemory<byte> data, long expirationTime = ContentOp.Set.Kept)
     {

@@ -19,8 +19,13 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
 
     public Action<IMessage>? Tracker { get; set; }
 
-    public void Ask(Command command, TimeSpan timeout, Action<Answer> answered) => CallAsync(command, timeout).ContinueWith(
-        call => answered(call.IsCompletedSuccessfully ? call.Result : new(0, AisStatus.Library, $"{call.Exception}")), TaskScheduler.Default);
+    public void Ask(Command command, TimeSpan timeout, Action<Answer> answered)
+    {
+        host.OnAsk();
+        _ = CallAsync(command, timeout).ContinueWith(
+            call => answered(call.IsCompletedSuccessfully ? call.Result : new(0, AisStatus.Library, $"{call.Exception}")),
+            TaskScheduler.Default);
+    }
 
     public FoundSection? TryLookup(ulong handle, SectionId id, long bytes, out long state)
     {

@@ -46,6 +46,8 @@ internal sealed class FakeRedisCluster : IDisposable
 
     public IReadOnlyList<FakeRedisHost> Hosts { get; }
 
+    public IReadOnlyList<RedisServer> Servers => _servers;
+
     public IReadOnlyList<int> Ports { get; }
 
     public string Users => Path.Combine(_directory.FullName, "users");

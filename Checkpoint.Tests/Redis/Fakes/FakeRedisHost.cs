@@ -50,7 +50,22 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
     /// <summary>Called before each read of a range.</summary>
     public Action OnPeek { get; set; } = () => { };
 
+    /// <summary>Called before each read of the lease. While time stands still, a test runs code inside a queue's step with it.</summary>
+    public Action OnLeaseRead { get; set; } = () => { };
+
+    /// <summary>Called before each call of a session, on the caller's thread.</summary>
+    public Action OnAsk { get; set; } = () => { };
+
     public bool HasLease { get; set; } = true;
+
+    bool IRedisHost.HasLease
+    {
+        get
+        {
+            OnLeaseRead();
+            return HasLease;
+        }
+    }
 
     public TimeSpan FailoverWithoutLease { get; set; }
 
@@ -103,6 +118,8 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
     }
 
     public void Warn(string message) => _warnings.Writer.TryWrite(message);
+
+    public void ReportBug(string what, Exception bug) => Warn($"ERROR {what}: {bug}");
 
     /// <summary>Takes the oldest warning, and waits for one if there is none.</summary>
     public Task<string> NextWarningAsync() => _warnings.Reader.ReadAsync().AsTask().WaitAsync(HostUnderTest.Patience);

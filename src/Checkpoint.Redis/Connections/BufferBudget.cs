@@ -46,8 +46,17 @@ internal sealed class BufferBudget(long maxBytes)
             Wake();
         }
 
-        using var cancelling = cancel.Register(() => GiveUp(waiter));
-        return await waiter.Outcome.Task;
+        try
+        {
+            return await waiter.Outcome.Task.WaitAsync(cancel);
+        }
+        catch (OperationCanceledException)
+        {
+            // This is no callback of the token, because an exception on a timer's thread would end the host.
+            await Task.Yield();
+            GiveUp(waiter);
+            return await waiter.Outcome.Task;
+        }
     }
 
     /// <summary>Records that a connection has changed from one amount to another.</summary>
@@ -151,5 +160,5 @@ internal sealed class BufferBudget(long maxBytes)
     }
 }
 
-/// <summary>A connection has exceeded a limit, and is closed.</summary>
+/// <summary>A connection is closed, because it has exceeded a limit or its commands are lost.</summary>
 internal sealed class DropException(string why) : IOException(why);

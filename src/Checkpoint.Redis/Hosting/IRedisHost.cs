@@ -59,6 +59,9 @@ public interface IRedisHost
     IDisposable? Watch(Socket socket, Action<bool> changed);
 
     void Warn(string message);
+
+    /// <summary>Logs an error for an exception that no code should throw, and that the server survives.</summary>
+    void ReportBug(string what, Exception bug);
 }
 
 /// <summary>A session like that of any client. Once disposed of, it ends when its calls are answered. Thread-safe.</summary>

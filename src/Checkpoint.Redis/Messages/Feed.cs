@@ -91,7 +91,7 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
         _handle = handle;
         if (_whyEnded is not null)
             handle.Dispose();
-        _ = DeliverAllAsync();
+        _ = RunAsync();
     }
 
     /// <summary>It runs on a thread of the host, so it leaves everything else to the feed's own task.</summary>
@@ -115,6 +115,21 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
         _updates.Writer.TryComplete();
     }
 
+    private async Task RunAsync()
+    {
+        try
+        {
+            await DeliverAllAsync();
+        }
+        catch (Exception bug) // Its subscribers would wait for ever.
+        {
+            host.ReportBug("a Redis message could not be delivered, so the subscribers of its database are closed", bug);
+            Stop("this host has failed to pass one on");
+        }
+
+        End(_whyEnded!);
+    }
+
     private async Task DeliverAllAsync()
     {
         while (await _updates.Reader.WaitToReadAsync())
@@ -129,8 +144,6 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
                 subscriber.Flush();
             _unflushed.Clear();
         }
-
-        End(_whyEnded!);
     }
 
     private void Deliver(SessionProtocol.Changed update)

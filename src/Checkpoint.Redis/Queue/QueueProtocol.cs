@@ -16,23 +16,26 @@ internal abstract record QueueInput
         public static readonly Proceed Instance = new();
     }
 
-    /// <param name="Error">Null if the checkpoint is open now.</param>
-    public sealed record Opened(Batch Batch, Reply.Error? Error) : QueueInput;
+    /// <summary>It ends a <see cref="QueueEffect.Request"/>.</summary>
+    public abstract record Response(Batch Batch) : QueueInput;
 
-    public sealed record Ran(Batch Batch) : QueueInput;
+    /// <param name="Error">Null if the checkpoint is open now.</param>
+    public sealed record Opened(Batch Batch, Reply.Error? Error) : Response(Batch);
+
+    public sealed record Ran(Batch Batch) : Response(Batch);
 
     /// <inheritdoc cref="Batch.OnFetched" path="/param"/>
-    public sealed record LookedUp(Batch Batch, Fetched Fetched, long AskedAt) : QueueInput;
+    public sealed record LookedUp(Batch Batch, Fetched Fetched, long AskedAt) : Response(Batch);
 
-    public sealed record RoomMade(Batch Batch) : QueueInput;
+    public sealed record RoomMade(Batch Batch) : Response(Batch);
 
     /// <summary>A lookup, or the making of room, has failed.</summary>
-    public sealed record Failed(Batch Batch, HostException Failure) : QueueInput;
+    public sealed record Failed(Batch Batch, HostException Failure) : Response(Batch);
 
-    public sealed record Answered(Batch Batch, SessionProtocol.Answer Answer) : QueueInput;
+    public sealed record Answered(Batch Batch, SessionProtocol.Answer Answer) : Response(Batch);
 
     /// <summary>The command has what it waited for, or has been refused.</summary>
-    public sealed record Resumed(Batch Batch) : QueueInput;
+    public sealed record Resumed(Batch Batch) : Response(Batch);
 
     /// <summary>This host has applied an update, whoever made it. Needed while the queue <see cref="CommitQueue.HasWaiters"/>.</summary>
     public sealed record Changed(IReadOnlyList<SectionChange> Changes) : QueueInput;
@@ -47,29 +50,32 @@ internal abstract record QueueInput
     public sealed record TurnAsked(SectionId Key, int Losses) : QueueInput;
 }
 
-/// <summary>What a <see cref="CommitQueue"/> wants done. Each that names a batch is answered by exactly one input.</summary>
+/// <summary>What a <see cref="CommitQueue"/> wants done.</summary>
 internal abstract record QueueEffect
 {
     /// <summary>These commands have their final replies.</summary>
     public sealed record Finish(List<Work> Works) : QueueEffect;
 
+    /// <summary>It gets exactly one <see cref="QueueInput.Response"/>. A batch has one request at a time.</summary>
+    public abstract record Request(Batch Batch) : QueueEffect;
+
     /// <summary>Answered by <see cref="QueueInput.Opened"/>.</summary>
-    public sealed record Open(Batch Batch) : QueueEffect;
+    public sealed record Open(Batch Batch) : Request(Batch);
 
     /// <summary>Call <see cref="Batch.Run"/> on the thread pool. Answered by <see cref="QueueInput.Ran"/>.</summary>
-    public sealed record Run(Batch Batch) : QueueEffect;
+    public sealed record Run(Batch Batch) : Request(Batch);
 
     /// <summary>Fetch <see cref="Batch.Lookup"/>. Answered by <see cref="QueueInput.LookedUp"/> or <see cref="QueueInput.Failed"/>.</summary>
-    public sealed record LookUp(Batch Batch) : QueueEffect;
+    public sealed record LookUp(Batch Batch) : Request(Batch);
 
     /// <summary>The batch may exceed the memory limit. Answered by <see cref="QueueInput.RoomMade"/> or <see cref="QueueInput.Failed"/>.</summary>
-    public sealed record MakeRoom(Batch Batch) : QueueEffect;
+    public sealed record MakeRoom(Batch Batch) : Request(Batch);
 
     /// <summary>Send it once. Answered by <see cref="QueueInput.Answered"/>.</summary>
-    public sealed record Commit(Batch Batch, ContentOp.Transaction Transaction) : QueueEffect;
+    public sealed record Commit(Batch Batch, ContentOp.Transaction Transaction) : Request(Batch);
 
     /// <summary>The batch's only command needs a listing, or room for its reply. Answered by <see cref="QueueInput.Resumed"/>.</summary>
-    public sealed record Wait(Batch Batch, WaitException For) : QueueEffect;
+    public sealed record Wait(Batch Batch, WaitException For) : Request(Batch);
 
     /// <summary>Tell the other hosts that a waiter has lost so many elements of a key. It may get lost.</summary>
     public sealed record AskTurn(SectionId Key, int Losses) : QueueEffect;

@@ -37,10 +37,15 @@ internal sealed class Blocker(Action beginning)
 
         beginning();
         user.Add(UserCount.BlockedBytes, bytes);
-        var reply = await database.RunAsync(work);
-        user.Add(UserCount.BlockedBytes, -bytes);
-        _running = null;
-        return reply;
+        try
+        {
+            return await database.RunAsync(work);
+        }
+        finally
+        {
+            user.Add(UserCount.BlockedBytes, -bytes);
+            _running = null;
+        }
     }
 
     /// <summary>Either side has closed the connection.</summary>

@@ -138,24 +138,16 @@ public sealed class RedisServer : IDisposable
         return Accounts.All.ToDictionary(account => account.Name, account => blocked.GetValueOrDefault(account.Name));
     }
 
+    /// <summary>It throws nothing, because the host cannot go on without the actor that calls it.</summary>
     public void Receive(PeerMessage message)
     {
-        switch (message)
+        try
         {
-            case PeerMessage.CloseUnused close:
-                CloseUnused(close.Name);
-                break;
-            case PeerMessage.Subscribers counts:
-                Subscribers.Receive(counts);
-                break;
-            case PeerMessage.SubscribersConfirmed confirmed:
-                Subscribers.Receive(confirmed);
-                break;
-            case PeerMessage.TurnWanted turn:
-                DatabasesNamed(turn.Name).ForEach(database => database.OnTurnAsked(turn.Key, turn.Losses));
-                break;
-            default:
-                throw new ArgumentException($"{message.GetType().Name} is not meant for a Redis server.", nameof(message));
+            Dispatch(message);
+        }
+        catch (Exception bug) // Senders expect that a message may get lost.
+        {
+            Host.ReportBug($"the Redis server has dropped a {message.GetType().Name} message", bug);
         }
     }
 
@@ -199,6 +191,27 @@ public sealed class RedisServer : IDisposable
     {
         Counters.Add(RedisCount.Dropped);
         Host.Warn($"a Redis connection {whose} was closed: {why}");
+    }
+
+    private void Dispatch(PeerMessage message)
+    {
+        switch (message)
+        {
+            case PeerMessage.CloseUnused close:
+                CloseUnused(close.Name);
+                break;
+            case PeerMessage.Subscribers counts:
+                Subscribers.Receive(counts);
+                break;
+            case PeerMessage.SubscribersConfirmed confirmed:
+                Subscribers.Receive(confirmed);
+                break;
+            case PeerMessage.TurnWanted turn:
+                DatabasesNamed(turn.Name).ForEach(database => database.OnTurnAsked(turn.Key, turn.Losses));
+                break;
+            default:
+                throw new ArgumentException($"{message.GetType().Name} is not meant for a Redis server.", nameof(message));
+        }
     }
 
     /// <summary>Closes a checkpoint unless a client has selected it. The next command would open it again.</summary>
@@ -266,7 +279,9 @@ public sealed class RedisServer : IDisposable
     /// <summary>Connections that never log in must not take the places that are kept for each user.</summary>
     private bool TryMakePlace()
     {
-        var oldest = Connections.Where(one => one.Client.Account is null && !one.Buffers.IsClosed).MinBy(one => one.Client.Login.AnonymousSince);
+        var oldest = Connections
+            .Where(one => one.Client.Account is null && !one.Buffers.IsClosed)
+            .MinBy(one => one.Client.Login.AnonymousSince);
         if (oldest is null || Host.Clock.GetElapsedTime(oldest.Client.Login.AnonymousSince) < LoginTime)
             return false;
         OnDropped(oldest.Client.Whose, $"it has not logged in, and {LimitText()}");
