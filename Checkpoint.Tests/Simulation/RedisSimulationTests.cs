@@ -11,8 +11,21 @@ public sealed class RedisSimulationTests
 
         schedules.ForEach(schedule => schedule.Run());
 
-        Assert.InRange(schedules.Sum(schedule => schedule.World.Redis.Written), 500, int.MaxValue);
-        Assert.InRange(schedules.Sum(schedule => schedule.World.Redis.Dropped), 20, int.MaxValue);
-        Assert.InRange(schedules.Sum(schedule => schedule.World.Redis.Woken), 100, int.MaxValue);
+        var clients = schedules.ConvertAll(schedule => schedule.World.Redis);
+        Assert.InRange(clients.Sum(redis => redis.Written), 500, int.MaxValue);
+        Assert.InRange(clients.Sum(redis => redis.Dropped), 20, int.MaxValue);
+        Assert.InRange(clients.Sum(redis => redis.Woken.Count), 100, int.MaxValue);
+        Assert.InRange(clients.Sum(redis => redis.Expired), 20, int.MaxValue);
+        Assert.InRange(clients.Sum(redis => redis.Resumed), 20, int.MaxValue);
+        Assert.Equal("blmove blpop xread", Frequent(clients.SelectMany(redis => redis.Woken)));
+        Assert.Equal(
+            "blmove blpop exec get incr lrange persist pexpire pexpiretime rpush set xadd xrange xread",
+            Frequent(clients.SelectMany(redis => redis.Succeeded)));
+    }
+
+    private static string Frequent(IEnumerable<string> names)
+    {
+        var frequent = names.CountBy(name => name).Where(count => count.Value >= 20).Select(count => count.Key);
+        return string.Join(' ', frequent.Order(StringComparer.Ordinal));
     }
 }

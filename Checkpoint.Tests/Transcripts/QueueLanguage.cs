@@ -3,6 +3,7 @@ using System.Text;
 using Checkpoint.Protocol;
 using Checkpoint.Protocol.Collections;
 using Checkpoint.Redis;
+using Checkpoint.Simulation;
 
 namespace Checkpoint.Tests.Transcripts;
 
@@ -19,10 +20,14 @@ namespace Checkpoint.Tests.Transcripts;
 ///   other runs RPUSH q x      another host commits that      other asks q 3                its waiter has lost three elements of q
 ///   apply 1                   that commit, whose answer is still on its way
 ///   tracking lost             updates are not told           tracking back                 the queue hears of the gap
+///   a stalls                  its unread replies fill the buffers, until its wait for room is answered
+///   list 1 k l                that listing has found these keys
 /// </code>
 /// </summary>
 internal sealed class QueueLanguage : ITranscriptLanguage
 {
+    private const int BufferBytes = 1 << 20;
+
     private static readonly Caller User = new("user", MayWrite: true, Scripts: null!, new(MayPublish: false, IsSelected: true, (_, _) => 0));
 
     private readonly QueueHost _host = new();
@@ -32,7 +37,7 @@ internal sealed class QueueLanguage : ITranscriptLanguage
     private readonly List<string> _said = [];
     private readonly Dictionary<string, Work> _blocked = [];
 
-    private CommitQueue Queue => field ??= new(_host, TimeSpan.FromSeconds(3));
+    private VerifiedQueue Queue => field ??= new(_host, TimeSpan.FromSeconds(3));
 
     public IReadOnlyList<string> Run(IEnumerable<string> lines)
     {
@@ -102,6 +107,12 @@ internal sealed class QueueLanguage : ITranscriptLanguage
             case ["answer", var number, .. var status]:
                 Step(AnswerTo(_requests[Number(number) - 1], status is [var name] ? Enum.Parse<AisStatus>(name) : null));
                 break;
+            case [var connection, "stalls"]:
+                SourceOf(connection).Buffers.AddUnsent(2 * BufferBytes);
+                break;
+            case ["list", var number, .. var keys]:
+                AnswerListing((QueueEffect.Wait)_requests[Number(number) - 1], keys);
+                break;
             case ["apply", var number]:
                 _host.Apply(((QueueEffect.Commit)_requests[Number(number) - 1]).Transaction);
                 break;
@@ -150,7 +161,7 @@ internal sealed class QueueLanguage : ITranscriptLanguage
 
     private CommandSource SourceOf(string connection)
     {
-        _connections.TryAdd(connection, new(_host, new(new(long.MaxValue)), () => _closed.Contains(connection)));
+        _connections.TryAdd(connection, new(_host, new(new(BufferBytes)), () => _closed.Contains(connection)));
         return _connections[connection];
     }
 
@@ -190,6 +201,13 @@ internal sealed class QueueLanguage : ITranscriptLanguage
         Step(new QueueInput.Closed(work));
     }
 
+    private void AnswerListing(QueueEffect.Wait wait, string[] keys)
+    {
+        var request = ((ListingException)wait.For).Request;
+        wait.Batch.Works[0].Listings[request] = new(Next: 0, [.. keys.Select(key => new SectionId(key))]);
+        Step(new QueueInput.Resumed(wait.Batch));
+    }
+
     private void RunElsewhere(string[] command)
     {
         var batch = new Batch([new(BodyOf(command), SourceOf("other"), _host.Now, finished: null)]) { Reader = _host };
@@ -211,8 +229,7 @@ internal sealed class QueueLanguage : ITranscriptLanguage
 
     private void Step(QueueInput input)
     {
-        List<QueueEffect> effects = [];
-        Queue.Step(input, QueueTime.Of(_host), effects);
+        var effects = Queue.Step(input, QueueTime.Of(_host));
         foreach (var effect in effects)
         {
             if (effect is QueueEffect.Finish finish)
@@ -238,6 +255,8 @@ internal sealed class QueueLanguage : ITranscriptLanguage
         QueueEffect.LookUp lookUp => $"look up {string.Join(' ', lookUp.Batch.Lookup!.Select(element => element.Id))}",
         QueueEffect.Run => "run on the pool",
         QueueEffect.MakeRoom => "make room",
+        QueueEffect.Wait { For: NoRoomException } => "wait for room for the reply",
+        QueueEffect.Wait => "list the keys",
         QueueEffect.Open => "open",
         _ => throw new InvalidOperationException($"No transcript expects {effect}."),
     };
@@ -259,6 +278,11 @@ internal sealed class QueueLanguage : ITranscriptLanguage
                 return new QueueInput.Ran(run.Batch);
             case QueueEffect.MakeRoom room:
                 return failure is null ? new QueueInput.RoomMade(room.Batch) : new QueueInput.Failed(room.Batch, failure);
+            case QueueEffect.Wait { Batch.Works: [var work] } wait:
+                work.Source.Buffers.AddUnsent(-work.Source.Buffers.UnsentBytes);
+                if (failure is not null)
+                    work.Refuse(failure.Reply);
+                return new QueueInput.Resumed(wait.Batch);
             default:
                 _host.IsOpen = failure is null;
                 return new QueueInput.Opened(((QueueEffect.Open)request).Batch, failure?.Reply);

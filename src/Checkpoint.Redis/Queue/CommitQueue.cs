@@ -1,3 +1,5 @@
+using static Checkpoint.Redis.Invariant;
+
 namespace Checkpoint.Redis;
 
 /// <summary>
@@ -127,6 +129,24 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             default:
                 throw new InvalidOperationException($"No rule takes {input.GetType().Name}.");
         }
+    }
+
+    /// <summary>Checks the invariants between two steps. It visits every command, so only tests call it.</summary>
+    /// <param name="requests">Those that have no response yet.</param>
+    public void Verify(IReadOnlyList<QueueEffect.Request> requests)
+    {
+        var queued = requests.Where(request => request.Batch.IsQueued).ToList();
+        var committing = queued.OfType<QueueEffect.Commit>().Select(request => request.Batch);
+        var preparing = queued.Where(request => request is not (QueueEffect.Commit or QueueEffect.Wait)).Select(request => request.Batch);
+        Require(committing.SequenceEqual(_inFlight), "the commits in flight are those without an answer");
+        Require(preparing.SequenceEqual(_preparing is null ? [] : [_preparing]), "one batch is prepared at a time, and it has a request");
+        Require(_inFlight.Count <= FullCommitsMax, "the commits in flight are limited");
+        Require(_awaited is null || _inFlight.Contains(_awaited), "only a commit in flight is awaited");
+        Require(_batchMax is >= 1 and <= Batch.CountMax, "a batch takes a limited number of commands, and at least one");
+        foreach (var (index, later) in _inFlight.Index())
+            Require(!_inFlight.Take(index).Any(one => one.Keys.ChangesAnyOf(later.Keys)), "no commit uses a key that is in flight");
+        _waiting.Verify(queued.Select(request => request.Batch), _preparing);
+        Waiters.Verify();
     }
 
     private void OnChanged(IReadOnlyList<SectionChange> changes)

@@ -1,3 +1,5 @@
+using static Checkpoint.Redis.Invariant;
+
 namespace Checkpoint.Redis;
 
 /// <summary>
@@ -122,6 +124,37 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
             End(waiter, now);
         else
             SetAlarm(waiter, WaiterState.Delayed, now + CommitQueue.Pause);
+    }
+
+    /// <summary>Checks that the indexes and the queue agree with the state of each waiter.</summary>
+    public void Verify()
+    {
+        var looking = _all.Values.Where(waiter => waiter.State == WaiterState.Looking).Select(waiter => waiter.Work).ToHashSet();
+        var queued = queue.Works.Where(work => work.Blocking is not null).ToList();
+        Require(queued.Count == looking.Count && looking.SetEquals(queued), "the queue has just the waiters that look, once each");
+        Require(_alarms.Count == _all.Count - looking.Count, "each alarm belongs to a waiter");
+        foreach (var waiter in _all.Values)
+            Verify(waiter);
+
+        var lists = _byKey.Values.SelectMany(byType => byType.Values).ToList();
+        Require(_byKey.Values.All(byType => byType.Count > 0), "a key without waiters is forgotten");
+        Require(lists.TrueForAll(list => list.Count > 0), "a type without waiters is forgotten");
+        Require(lists.Sum(list => list.Count) == _all.Values.Sum(waiter => waiter.Places.Count), "each place belongs to a waiter");
+    }
+
+    private void Verify(Waiter waiter)
+    {
+        var needsAlarm = waiter.State != WaiterState.Looking;
+        var isAsleep = waiter.State == WaiterState.Asleep;
+        Require(_alarms.Contains(waiter) == needsAlarm, "a waiter has an alarm unless it is looking");
+        Require(!isAsleep || waiter.Alarm == waiter.Deadline, "a sleep ends at the timeout");
+        Require(!isAsleep || !waiter.MustLookAgain, "no waiter sleeps after a change that it has not seen");
+        foreach (var (key, node) in waiter.Places)
+        {
+            var listed = _byKey.GetValueOrDefault(key)?.GetValueOrDefault(waiter.Type);
+            Require(listed is not null && node.List == listed, "a waiter is listed under each of its keys");
+            Require(node.Previous is null || node.Previous.Value.Number < waiter.Number, "the oldest waiter of a key is its first");
+        }
     }
 
     private static bool IsOver(Waiter waiter, long now) => waiter.Work.Source.IsAbandoned || now >= waiter.Deadline;

@@ -1,3 +1,5 @@
+using static Checkpoint.Redis.Invariant;
+
 namespace Checkpoint.Redis;
 
 /// <summary>The commands that wait for one database. Those of a connection keep their order, and connections take turns. Not thread-safe.</summary>
@@ -10,6 +12,8 @@ internal sealed class WorkQueue
 
     /// <summary>The number of connections that are not paused.</summary>
     public int Ready => _turns.Count;
+
+    public IEnumerable<Work> Works => _byConnection.Values.SelectMany(turn => turn.Value);
 
     public void Add(Work work)
     {
@@ -63,5 +67,23 @@ internal sealed class WorkQueue
         for (var index = works.Count - 1; index >= 0; index--)
             if (_byConnection[works[index].Source] is { List: null } turn)
                 _turns.AddFirst(turn);
+    }
+
+    /// <param name="batches">All that are under way.</param>
+    /// <param name="preparing">The one whose connections need no pause, if any.</param>
+    public void Verify(IEnumerable<Batch> batches, Batch? preparing)
+    {
+        var taken = batches.SelectMany(batch => batch.Works, (batch, work) => (Batch: batch, Work: work)).ToLookup(one => one.Work.Source);
+        Require(taken.All(own => _byConnection.ContainsKey(own.Key)), "a command stays in the queue until its reply");
+        Require(_turns.Count == _byConnection.Values.Count(turn => turn.List is not null), "each turn belongs to a connection");
+        foreach (var (source, turn) in _byConnection)
+        {
+            var own = taken[source].ToList();
+            var isPaused = turn.List is null;
+            Require(turn.Value.Count > 0, "a connection without commands is forgotten");
+            Require(own.TrueForAll(one => one.Batch == own[0].Batch), "a connection is in one batch at a time");
+            Require(own.Select(one => one.Work).SequenceEqual(turn.Value.Take(own.Count)), "a batch has a connection's first commands");
+            Require(isPaused == own.Exists(one => one.Batch != preparing), "a connection is paused just while its batch commits or waits");
+        }
     }
 }

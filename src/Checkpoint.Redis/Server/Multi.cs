@@ -18,6 +18,10 @@ internal sealed class Multi(Client client, int maxBytes)
 
     public long Bytes { get; private set; }
 
+    /// <summary>One run of an EXEC whose watched keys are unchanged.</summary>
+    public static Reply.List Run(Keyspace keys, List<(KeyCommand Command, byte[][] Arguments)> queued, Caller caller) =>
+        new(queued.ConvertAll(one => one.Command.Run(new(keys, one.Arguments, caller))));
+
     public Reply Begin()
     {
         if (IsOpen)
@@ -84,7 +88,7 @@ internal sealed class Multi(Client client, int maxBytes)
             queued.Select(one => one.Command.Effect).DefaultIfEmpty().Max(),
             keys => watched.FindAll(one => keys.PositionOf(one.Key) != one.Position).Count > 0 // Reads all, so that one lookup suffices.
                 ? new Reply.Null(IsList: true)
-                : new Reply.List(queued.ConvertAll(one => one.Command.Run(new(keys, one.Arguments, caller)))));
+                : Run(keys, queued, caller));
     }
 
     private void Charge(byte[][] arguments)

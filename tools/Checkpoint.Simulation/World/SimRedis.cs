@@ -8,12 +8,10 @@ namespace Checkpoint.Simulation;
 /// <summary>Redis clients on every host. They send pipelines on a few keys or wait for elements, and some close their connections before the replies.</summary>
 public sealed class SimRedis(SimWorld world)
 {
-    private const int Counters = 2;
-    private const int Registers = 6;
+    private const int BufferBytes = 1 << 20;
 
     private readonly Dictionary<IncarnationId, SimRedisChecker> _checkers = [];
     private readonly Dictionary<(SimHost Host, IncarnationId Incarnation), SimRedisDatabase> _databases = [];
-    private long _lastValue;
 
     /// <summary>Commands that got a reply, whatever it was.</summary>
     public int Answered { get; private set; }
@@ -24,8 +22,19 @@ public sealed class SimRedis(SimWorld world)
     /// <summary>Commands that were dropped because their clients had given up.</summary>
     public int Dropped { get; private set; }
 
-    /// <summary>Blocking commands that got an element after they had waited.</summary>
-    public int Woken { get; private set; }
+    /// <summary>The name of each command that got a result.</summary>
+    public List<string> Succeeded { get; } = [];
+
+    /// <summary>The name of each blocking command that got an element after it had waited.</summary>
+    public List<string> Woken { get; } = [];
+
+    /// <inheritdoc cref="SimRedisChecker.Expired"/>
+    public int Expired => _checkers.Values.Sum(checker => checker.Expired);
+
+    /// <inheritdoc cref="SimRedisDatabase.Resumed"/>
+    public int Resumed => _databases.Values.Sum(database => database.Resumed);
+
+    private SimRedisWorkload Workload => field ??= new(world);
 
     public static void OnOutput(MachineOutput output)
     {
@@ -104,10 +113,9 @@ public sealed class SimRedis(SimWorld world)
 
     private void Wait(SimHost host, SimRedisDatabase database)
     {
-        var keys = world.Random.Chance(0.3) ? SimRedisLists.Keys : [SimRedisLists.Keys[world.Random.Below(2)]];
-        var command = new SimRedisCommand(host, ["blpop", .. keys, world.Random.Chance(0.5) ? "0" : "0.1"], world.Time, previous: null);
+        var command = new SimRedisCommand(world, host, [Workload.NextWait()], previous: null);
         var isClosed = false;
-        var source = new CommandSource(host.Clock, new(new(long.MaxValue)), () => isClosed);
+        var source = new CommandSource(host.Clock, NewBuffers(), () => isClosed);
         var work = database.Add(command, source, host.ClockAt(world.Time), OnAnswered);
         world.At(world.Random.Between(0, world.Random.Chance(0.3) ? 100 : 2000) * Millisecond, () =>
         {
@@ -118,8 +126,7 @@ public sealed class SimRedis(SimWorld world)
 
         void OnAnswered(Work done)
         {
-            Answered++;
-            Woken += done is { HasWaited: true, Reply: Reply.List } ? 1 : 0;
+            Count(command, done);
             WaitLater(host);
         }
     }
@@ -128,19 +135,18 @@ public sealed class SimRedis(SimWorld world)
     {
         var isImpatient = world.Random.Chance(0.15);
         var isClosed = false;
-        var source = new CommandSource(host.Clock, new(new(long.MaxValue)), () => isClosed);
+        var source = new CommandSource(host.Clock, NewBuffers(), () => isClosed);
 
         // The commands of an impatient client have waited in the socket for so long that its close means that it has given up.
         var arrivedAt = host.ClockAt(world.Time) - (isImpatient ? AisTime.FromTimeSpan(CommandSource.AbandonedAfter) + Millisecond : 0);
         foreach (var command in pipeline)
-            database.Add(command, source, arrivedAt, _ => OnAnswered(command));
+            database.Add(command, source, arrivedAt, done => OnAnswered(command, done));
         if (isImpatient)
             world.At(world.Random.Between(0, 20) * Millisecond, GiveUp);
 
-        void OnAnswered(SimRedisCommand command)
+        void OnAnswered(SimRedisCommand command, Work done)
         {
-            Answered++;
-            Written += command is { IsWrite: true, Reply: not Reply.Error } ? 1 : 0;
+            Count(command, done);
             Dropped += source.IsAbandoned && command.IsRefused ? 1 : 0;
             if (command.Next is null && !isImpatient)
                 SendLater(host);
@@ -161,7 +167,7 @@ public sealed class SimRedis(SimWorld world)
         while (pipeline.Count < length)
         {
             var previous = pipeline.LastOrDefault();
-            var command = new SimRedisCommand(host, NewWords(mayPush: length < Batch.CountMax), world.Time, previous);
+            var command = new SimRedisCommand(world, host, Workload.NextLines(mayPush: length < Batch.CountMax), previous);
             previous?.Next = command;
             pipeline.Add(command);
         }
@@ -169,15 +175,23 @@ public sealed class SimRedis(SimWorld world)
         return pipeline;
     }
 
-    /// <param name="mayPush">Long pipelines would fill the lists, so that nobody had to wait.</param>
-    private string[] NewWords(bool mayPush)
+    /// <summary>Some clients have left so many replies unread that their next large one has to wait for room.</summary>
+    private BufferShare NewBuffers()
     {
-        var number = world.Random.Below(Counters + Registers);
-        if (world.Random.Chance(0.4))
-            return ["get", $"k{number}"];
-        _lastValue++;
-        if (mayPush && world.Random.Chance(0.3))
-            return ["rpush", SimRedisLists.Keys[number % 2], $"{_lastValue}"];
-        return number < Counters ? ["incr", $"k{number}"] : ["set", $"k{number}", $"{_lastValue}"];
+        var buffers = new BufferShare(new(BufferBytes));
+        if (world.Random.Chance(0.2))
+            buffers.AddUnsent(2 * BufferBytes);
+        return buffers;
+    }
+
+    private void Count(SimRedisCommand command, Work done)
+    {
+        Answered++;
+        if (done.LastRun is null)
+            return;
+        Written += command.IsWrite ? 1 : 0;
+        Succeeded.Add(command.Name);
+        if (done.HasWaited)
+            Woken.Add(command.Name);
     }
 }

@@ -1,123 +1,162 @@
-using System.Globalization;
 using System.Text;
 using Checkpoint.Actors.Content;
 using Checkpoint.Protocol;
 using Checkpoint.Redis;
+using RedisState = System.Collections.Immutable.ImmutableDictionary<string, Checkpoint.Simulation.SimRedisValue>;
 
 namespace Checkpoint.Simulation;
 
 /// <summary>
-/// Judges the Redis commands on one checkpoint. It executes the commands of each applied commit in a model, which gives every key a
-/// history of values. The updates and the replies must agree with that.
+/// Judges the Redis commands on one checkpoint. It executes the commands of each applied commit in a model, which gives the database a
+/// history of states. A reply without an update must fit one of those states, and none older than a client knew before.
 /// </summary>
 internal sealed class SimRedisChecker(SimWorld world)
 {
-    private readonly Dictionary<(SessionId Session, ulong Number), List<SimRedisCommand>> _commits = [];
-    private readonly Dictionary<string, List<KeyVersion>> _histories = [];
-    private readonly SimRedisLists _lists = new(world);
+    private readonly Dictionary<(SessionId Session, ulong Number), List<SimRedisRun>> _commits = [];
+    private readonly List<RedisState> _states = [RedisState.Empty];
 
-    public void OnCommit(SessionId session, ulong number, List<SimRedisCommand> commands) => _commits.Add((session, number), commands);
+    /// <summary>Of the commands that have changed a key through a host, the one that was sent last.</summary>
+    private readonly Dictionary<(SimHost Host, string Key), SimRedisCommand> _newestWriters = [];
+
+    /// <summary>The index of the newest state that a reply has shown.</summary>
+    private int _known;
+
+    /// <summary>Keys that the primary has deleted at their time.</summary>
+    public int Expired { get; private set; }
+
+    public void OnSent(SimRedisCommand command) => command.Floor = _known;
+
+    public void OnCommit(SessionId session, ulong number, List<SimRedisRun> runs) => _commits.Add((session, number), runs);
 
     /// <summary>The first time that an update is applied anywhere.</summary>
     public void OnApplied(LogBody.Content update)
     {
-        if (_commits.GetValueOrDefault((update.Writer, update.Number)) is not { } commands)
-            return;
-        commands.ForEach(Apply);
-        foreach (var change in ((ContentOp.Transaction)update.Op).Changes)
+        if (update.Op is ContentOp.ExpireSections expiry)
         {
-            if (SectionOps.ContentOf(change) is not { } written || SimRedisLists.Keys.Contains($"{written.Id}"))
-                continue;
-            var value = Encoding.ASCII.GetString(written.Data.Span);
-            var expected = HistoryOf($"{written.Id}")[^1].Value;
-            if (value != expected)
-                world.Checker.Fail("X6", $"{written.Id} becomes {value}, but its commands make it {expected}");
+            Expire(expiry);
+        }
+        else if (_commits.GetValueOrDefault((update.Writer, update.Number)) is { } runs)
+        {
+            _states.Add(_states[^1]);
+            runs.ForEach(Apply);
+            CheckStrings((ContentOp.Transaction)update.Op);
         }
     }
 
-    /// <summary>A commit whose pops take all that it pushes onto empty lists changes nothing, so no host applies it.</summary>
+    /// <summary>No host applies a commit that changes nothing, such as one whose pops take all that it pushes onto empty lists.</summary>
     public void OnAcknowledged(SessionId session, ulong number)
     {
-        var commands = _commits[(session, number)].FindAll(command => command is { IsOnList: true, Version: null });
-        if (2 * commands.Count(command => command.Name == "rpush") == commands.Count)
-            commands.ForEach(new SimRedisLists(world).Apply);
+        var runs = _commits[(session, number)];
+        if (runs.Exists(run => run.State is null))
+            PlaceWithoutUpdate(runs);
     }
 
-    public void OnReply(SimRedisCommand command, Reply reply)
+    /// <param name="run">The one that has made the reply. Null for an error, and for a wait that has ended without a result.</param>
+    public void OnReply(SimRedisCommand command, Reply reply, SimRedisRun? run)
     {
         if (command.Reply is not null || command.Previous is { Reply: null })
             world.Checker.Fail("X5", $"{command} is answered twice, or before an earlier one");
         command.Reply = reply;
-        if (command is { IsRefused: true, Version: not null })
-            world.Checker.Fail("X6", $"{command} was applied, and gets {reply}");
-        if (reply is Reply.Error)
-            return;
-        if (command.Previous?.Reply is Reply.Error { Kind: ErrorKind.TryAgain })
+        if (command.AppliedRun is not null && command.AppliedRun != run && !command.IsOutcomeUnknown)
+            world.Checker.Fail(PropertyOf(command), $"{command} was applied, and gets {reply}");
+        if (run is not null && command.Previous?.Reply is Reply.Error { Kind: ErrorKind.TryAgain })
             world.Checker.Fail("X5", $"{command} succeeds after a TRYAGAIN in its pipeline");
-        if (command is { IsWrite: true, Version: null, Name: not "blpop" })
-            world.Checker.Fail("X6", $"{command} is acknowledged, and was not applied");
-        if (command.IsOnList)
-            _lists.OnReply(command, reply);
-        else
-            CheckValue(command, reply);
+        if (run is { State: null })
+            PlaceWithoutUpdate([run]);
+        var seen = run?.State ?? command.Floor;
+        if (seen < command.Floor)
+            world.Checker.Fail("X5", $"{run}, from a state before that of an earlier command");
+        command.Next?.Floor = seen;
+        _known = Math.Max(_known, seen);
     }
 
-    private void Apply(SimRedisCommand command)
+    /// <summary>The guarantee that a wrong result of this command breaks.</summary>
+    private static string PropertyOf(SimRedisCommand command) => command switch
     {
-        if (command.Version is not null || command.IsRefused)
-            world.Checker.Fail("X6", $"{command} is applied, although it was applied or refused before");
-        if (command.Next is { IsWrite: true, Version: not null })
-            world.Checker.Fail("X5", $"{command} is applied after a later one of its connection");
-        if (command.IsOnList)
+        { IsWrite: false } => "X7",
+        { Blocking: null } => "X6",
+        _ => "X11",
+    };
+
+    private static bool FitsWithoutUpdate(RedisState state, List<SimRedisRun> runs)
+    {
+        var after = state;
+        foreach (var run in runs)
         {
-            _lists.Apply(command);
+            var model = new SimRedisModel(after, run);
+            var expected = model.Execute();
+            if (expected != run.Text)
+                return false;
+            after = model.Keys;
+        }
+
+        return after.Count == state.Count && after.All(state.Contains);
+    }
+
+    private void PlaceWithoutUpdate(List<SimRedisRun> runs)
+    {
+        var floor = runs.Max(run => run.Command.Floor);
+        var index = _states.FindIndex(floor, state => FitsWithoutUpdate(state, runs));
+        if (index < 0)
+            world.Checker.Fail(
+                PropertyOf(runs[0].Command),
+                $"{string.Join(", and ", runs)} without an update, which fits no state from {floor} to {_states.Count - 1}");
+        foreach (var run in runs)
+            run.State = index;
+    }
+
+    private void Expire(ContentOp.ExpireSections expiry)
+    {
+        if (expiry.Time > world.Wall)
+            world.Checker.Fail("S11", $"{string.Join(", ", expiry.Ids)} expire by a time that has not come");
+
+        // The update spares a key that was written or extended after the primary had found it due.
+        var due = _states[^1].Where(pair => pair.Value.IsDueAt(expiry.Time)).Select(pair => pair.Key);
+        var keys = due.Intersect(expiry.Ids.Select(id => $"{id}")).ToList();
+        _states.Add(_states[^1].RemoveRange(keys));
+        Expired += keys.Count;
+    }
+
+    private void Apply(SimRedisRun run)
+    {
+        var command = run.Command;
+        var model = new SimRedisModel(_states[^1], run);
+        var expected = model.Execute();
+        if (expected != run.Text)
+            world.Checker.Fail(PropertyOf(command), $"{run} in a commit, where the model has {expected}");
+        _states[^1] = model.Keys;
+        run.State = _states.Count - 1;
+        if (model.Changed.Count == 0)
             return;
-        }
+        if (command.AppliedRun is not null || command is { Reply: not null, IsOutcomeUnknown: false })
+            world.Checker.Fail(PropertyOf(command), $"{command} is applied, although it was applied or answered before");
+        if (command.Next?.AppliedRun is not null)
+            world.Checker.Fail("X5", $"{command} is applied after a later one of its connection");
+        command.AppliedRun = run;
+        foreach (var key in model.Changed)
+            OnWritten(key, command);
+    }
 
-        var history = HistoryOf(command.Key);
-        if (command.IsWrite)
+    private void OnWritten(string key, SimRedisCommand command)
+    {
+        var newest = _newestWriters.GetValueOrDefault((command.Host, key), command);
+        if (newest.SentAt >= command.GivenUpAt)
+            world.Checker.Fail("X4", $"{command}, whose client has given up, is applied after {newest}");
+        if (command.SentAt >= newest.SentAt)
+            _newestWriters[(command.Host, key)] = command;
+    }
+
+    /// <summary>The content of lists and streams is checked by the commands that read them.</summary>
+    private void CheckStrings(ContentOp.Transaction transaction)
+    {
+        foreach (var change in transaction.Changes)
         {
-            if (history.Find(version => version.Writer?.Host == command.Host && version.Writer.SentAt >= command.GivenUpAt) is { } later)
-                world.Checker.Fail("X4", $"{command}, whose client has given up, is applied after {later.Writer}");
-            var count = long.Parse(history[^1].Value ?? "0", CultureInfo.InvariantCulture);
-            history.Add(new(command.Name == "set" ? command.Value : $"{count + 1}", command));
+            if (SectionOps.ContentOf(change) is not { } written || !SimRedisWorkload.Strings.Contains($"{written.Id}"))
+                continue;
+            var value = Encoding.ASCII.GetString(written.Data.Span);
+            _states[^1].TryGetValue($"{written.Id}", out var expected);
+            if (value != expected?.Items[0])
+                world.Checker.Fail("X6", $"{written.Id} becomes {value}, but its commands make it {expected?.Items[0]}");
         }
-
-        command.Version = history.Count - 1;
-    }
-
-    private void CheckValue(SimRedisCommand command, Reply reply)
-    {
-        var history = HistoryOf(command.Key);
-        var value = reply switch
-        {
-            Reply.Bulk bulk => Encoding.ASCII.GetString(bulk.Bytes.Span),
-            Reply.Number number => $"{number.Value}",
-            Reply.Status => command.Value,
-            _ => null,
-        };
-        var seen = history.FindIndex(version => version.Value == value);
-        if (seen < 0 || seen != (command.Version ?? seen))
-            world.Checker.Fail("X7", $"{command} gets {value}, which is not the committed value at its place");
-        if (history.FindLastIndex(version => version.KnownAt < command.SentAt) > seen)
-            world.Checker.Fail("X7", $"{command} gets {value}, although a client knew of a later value before");
-        for (var earlier = command.Previous; earlier is not null; earlier = earlier.Previous)
-            if (earlier.Key == command.Key && earlier.Reply is not Reply.Error && earlier.Version > seen)
-                world.Checker.Fail("X5", $"{command} gets {value}, which is older than {earlier}");
-        command.Version = seen;
-        history[seen].KnownAt = Math.Min(history[seen].KnownAt, world.Time);
-    }
-
-    private List<KeyVersion> HistoryOf(string key)
-    {
-        _histories.TryAdd(key, [new(Value: null, Writer: null)]);
-        return _histories[key];
-    }
-
-    /// <param name="Value">Null: the key does not exist yet.</param>
-    private sealed record KeyVersion(string? Value, SimRedisCommand? Writer)
-    {
-        /// <summary>When a reply first showed it.</summary>
-        public long KnownAt { get; set; } = long.MaxValue;
     }
 }

@@ -3,27 +3,32 @@ using Checkpoint.Redis;
 
 namespace Checkpoint.Simulation;
 
-/// <summary>One command of a simulated Redis connection, and what became of it.</summary>
-/// <param name="words">GET, INCR, BLPOP, or SET or RPUSH with a number that no other command has.</param>
+/// <summary>One command or transaction of a simulated Redis connection, and what became of it.</summary>
+/// <param name="lines">Commands that <see cref="SimRedisModel"/> knows. Several stand between MULTI and EXEC.</param>
 /// <param name="previous">The one before it in its pipeline.</param>
-internal sealed class SimRedisCommand(SimHost host, string[] words, long sentAt, SimRedisCommand? previous)
+internal sealed class SimRedisCommand(SimWorld world, SimHost host, string[] lines, SimRedisCommand? previous)
 {
+    private static readonly Caller User =
+        new("user", MayWrite: true, Scripts: null!, new(MayPublish: false, IsSelected: true, (_, _) => 0));
+
+    private readonly List<(KeyCommand Command, byte[][] Arguments)> _calls = [.. lines.Select(Parse)];
+
     public SimHost Host => host;
 
-    public string Name => words[0];
+    public IReadOnlyList<string> Lines => lines;
 
-    public string Key => words[1];
+    public bool IsTransaction => lines.Length > 1;
 
-    public string Value => words[2];
+    public string Name => IsTransaction ? "exec" : _calls[0].Command.Name;
 
-    public bool IsWrite => Name != "get";
+    public bool IsWrite => _calls.Exists(call => call.Command.Effect != Effect.Reads);
 
-    public bool IsOnList => Name is "rpush" or "blpop";
+    public Blocking? Blocking => IsTransaction ? null : _calls[0].Command.BlockingOf?.Invoke(_calls[0].Arguments);
 
-    /// <summary>The element that its commit has taken, if any.</summary>
-    public string? Taken { get; set; }
+    public long SentAt { get; } = world.Time;
 
-    public long SentAt => sentAt;
+    /// <summary>Nanoseconds since 1970 UTC.</summary>
+    public long SentAtWall { get; } = world.Wall;
 
     public SimRedisCommand? Previous => previous;
 
@@ -32,15 +37,34 @@ internal sealed class SimRedisCommand(SimHost host, string[] words, long sentAt,
     /// <summary>From this time on its client counts as having given up.</summary>
     public long GivenUpAt { get; set; } = long.MaxValue;
 
-    /// <summary>The index in its key's history of the value that it made or saw; null while that is not known.</summary>
-    public int? Version { get; set; }
+    /// <summary>The index of the oldest state of the database that it may see.</summary>
+    public int Floor { get; set; }
+
+    public SimRedisRun? LastRun { get; private set; }
+
+    /// <summary>The run that has changed the database, if any.</summary>
+    public SimRedisRun? AppliedRun { get; set; }
 
     public Reply? Reply { get; set; }
 
+    public bool IsOutcomeUnknown => Reply is Reply.Error error && error.Text.StartsWith("ERR outcome unknown", StringComparison.Ordinal);
+
     /// <summary>Its client was told that nothing was applied.</summary>
-    public bool IsRefused => Reply is Reply.Error error && !error.Text.StartsWith("ERR outcome unknown", StringComparison.Ordinal);
+    public bool IsRefused => Reply is Reply.Error && !IsOutcomeUnknown;
 
-    public byte[][] Arguments => Array.ConvertAll(words, Encoding.ASCII.GetBytes);
+    /// <summary>Runs the product's code.</summary>
+    public Reply Run(Keyspace keys)
+    {
+        var reply = IsTransaction ? Multi.Run(keys, _calls, User) : _calls[0].Command.Run(new(keys, _calls[0].Arguments, User));
+        LastRun = new(this, keys.NowMilliseconds, reply);
+        return reply;
+    }
 
-    public override string ToString() => $"'{string.Join(' ', words)}' of {sentAt / SimProfile.Millisecond} ms at {host.Id}";
+    public override string ToString() => $"'{string.Join("; ", lines)}' of {SentAt / SimProfile.Millisecond} ms at {host.Id}";
+
+    private static (KeyCommand Command, byte[][] Arguments) Parse(string line)
+    {
+        var words = line.Split(' ');
+        return (KeyCommand.All[words[0]], Array.ConvertAll(words, Encoding.ASCII.GetBytes));
+    }
 }

@@ -1,6 +1,7 @@
 using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 using Checkpoint.Redis;
 using static Checkpoint.Simulation.SimProfile;
 
@@ -9,8 +10,6 @@ namespace Checkpoint.Simulation;
 /// <summary>Drives the product's <see cref="CommitQueue"/> for one checkpoint at one host, in the place of its event loop and its session.</summary>
 internal sealed class SimRedisDatabase(SimWorld world, SimHost host, IncarnationId incarnation, SimRedisChecker checker) : IQueueHost, IKeyReader
 {
-    private static readonly Caller User = new("user", MayWrite: true, Scripts: null!, new(MayPublish: false, IsSelected: true, (_, _) => 0));
-
     private readonly SessionId _session = new(world.Random.Guid());
     private readonly Dictionary<Work, SimRedisCommand> _commands = [];
     private readonly Dictionary<ulong, Func<ReplicaAgentProtocol.IReply, QueueInput>> _asked = [];
@@ -42,7 +41,10 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
     /// <summary>Null if all are answered, or the host has ended.</summary>
     public SimRedisCommand? Unanswered => host is { IsAlive: true, IsLeftOut: false } ? _commands.Values.FirstOrDefault() : null;
 
-    private CommitQueue Queue => field ??= new(this, TimeSpan.FromSeconds(3));
+    /// <summary>Commands whose wait for room for their reply has ended.</summary>
+    public int Resumed { get; private set; }
+
+    private VerifiedQueue Queue => field ??= new(this, TimeSpan.FromSeconds(3));
 
     private long Deadline => host.ClockAt(world.Time) + (world.Random.Between(300, 2500) * Millisecond);
 
@@ -55,11 +57,12 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
     /// <param name="arrivedAt">By the host's clock.</param>
     public Work Add(SimRedisCommand command, CommandSource source, long arrivedAt, Action<Work> answered)
     {
-        var arguments = command.Arguments;
+        checker.OnSent(command);
         var work = new Work(Run, source, arrivedAt, Finished)
         {
-            Blocking = KeyCommand.All[command.Name].BlockingOf?.Invoke(arguments),
-            IsQueued = command is not { IsWrite: false, Previous: null, Next: null },
+            Blocking = command.Blocking,
+            IsRead = !command.IsWrite,
+            IsQueued = command is not { IsWrite: false, Blocking: null, Previous: null, Next: null },
             NeedsPool = world.Random.Chance(0.03),
         };
         _commands.Add(work, command);
@@ -72,16 +75,16 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
 
         Reply Run(Keyspace keys)
         {
-            if (command.Name == "blpop" && source.IsClosed)
+            if (command.Blocking is not null && source.IsClosed)
                 world.Checker.Fail("X11", $"{command} runs for a closed connection");
-            return KeyCommand.All[command.Name].Run(new(keys, arguments, User));
+            return command.Run(keys);
         }
 
         void Finished(Work done)
         {
             _commands.Remove(done);
             CheckEndOfWait(command, done, arrivedAt);
-            checker.OnReply(command, done.Reply!);
+            checker.OnReply(command, done.Reply!, done.LastRun is null ? null : command.LastRun);
             answered(done);
         }
     }
@@ -129,8 +132,7 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
 
     private void Step(QueueInput input)
     {
-        List<QueueEffect> effects = [];
-        Queue.Step(input, QueueTime.Of(host.Clock), effects);
+        var effects = Queue.Step(input, QueueTime.Of(host.Clock));
         effects.ForEach(CarryOut);
         if (Queue.HasWaiters && !_isTracking)
             Track();
@@ -163,8 +165,16 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
         if (_delayed > 0 || _asked.Count > 0 || Queue.DueAt < host.ClockAt(world.Time) + (20 * Millisecond))
             return;
         foreach (var (work, command) in _commands)
-            if (work.Blocking?.Keys.Any(key => TryLookup(new(key), 0, out _) is { Facts.Sequence: not SectionCondition.Absent }) == true)
+            if (work.Blocking?.Keys.Any(key => HasElementFor(work, key)) == true)
                 world.Checker.Fail("X10", $"{command} sleeps, although this host has an element for it");
+    }
+
+    private bool HasElementFor(Work waiter, byte[] key)
+    {
+        if (TryLookup(new(key), ValueMaxBytes, out _) is not { Facts.Sequence: not SectionCondition.Absent } found)
+            return false;
+        return CollectionValue.Open(found.Facts.Tag.Type, found.Data) is not StreamEntries stream
+            || stream.LastId.Value > waiter.FirstLook!.StreamPositions[0].Value;
     }
 
     private void CheckEndOfWait(SimRedisCommand command, Work work, long arrivedAt)
@@ -217,6 +227,9 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
             case QueueEffect.Commit commit:
                 Commit(commit.Batch, commit.Transaction);
                 break;
+            case QueueEffect.Wait { For: NoRoomException } wait:
+                After(world.Random.Between(0, 50) * Millisecond, () => Resume(wait.Batch));
+                break;
             case QueueEffect.AskTurn ask:
                 world.Redis.AskTurn(this, ask);
                 break;
@@ -232,6 +245,17 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
     {
         _isOpen = host.Machine.Replicas.Peek(incarnation) is not null;
         Step(new QueueInput.Opened(batch, _isOpen ? null : new("ERR the checkpoint is gone")));
+    }
+
+    /// <summary>The client reads its earlier replies, but sometimes too late for this command.</summary>
+    private void Resume(Batch batch)
+    {
+        var work = batch.Works.Single();
+        work.Source.Buffers.AddUnsent(-work.Source.Buffers.UnsentBytes);
+        if (!work.HasWaited && world.Random.Chance(0.2))
+            work.Refuse(Reply.Error.TryAgain("the buffers are full"));
+        Resumed++;
+        Step(new QueueInput.Resumed(batch));
     }
 
     private void LookUp(Batch batch)
@@ -254,8 +278,8 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
                 checker.OnAcknowledged(_session, reply.Number);
             return new QueueInput.Answered(batch, AnswerOf(reply));
         });
-        var applied = batch.Works.Where(work => work is { LastRun: not null, Reply: not Reply.Error } and not { Blocking: not null, Reply: Reply.Null });
-        checker.OnCommit(_session, _number, [.. applied.Select(work => _commands[work])]);
+        var runs = batch.Works.Where(work => work.LastRun is not null).Select(work => _commands[work].LastRun!);
+        checker.OnCommit(_session, _number, [.. runs]);
         var change = new ReplicaAgentProtocol.Change(_number, incarnation, _session, 0, transaction, Deadline) { WantsPrimary = true };
         world.Step(host, new MachineInput.Local(change, this));
     }

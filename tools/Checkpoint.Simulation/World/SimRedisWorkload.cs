@@ -1,0 +1,73 @@
+namespace Checkpoint.Simulation;
+
+/// <summary>Draws the commands of <see cref="SimRedis"/>. Each value that they write is a number that no other command has.</summary>
+internal sealed class SimRedisWorkload(SimWorld world)
+{
+    private const string Stream = "x";
+
+    private static readonly string[] Counters = ["n0", "n1"];
+    private static readonly string[] Registers = ["k0", "k1", "k2", "k3", "k4", "k5"];
+    private static readonly string[] Lists = ["q0", "q1"];
+
+    private long _lastValue;
+
+    public static string[] Strings { get; } = [.. Counters, .. Registers];
+
+    private static string[] Keys { get; } = [.. Strings, .. Lists, Stream];
+
+    private SimRandom Random => world.Random;
+
+    /// <summary>One command that does not block, or those of a transaction.</summary>
+    /// <param name="mayPush">Long pipelines would fill the lists, so that nobody had to wait.</param>
+    public string[] NextLines(bool mayPush)
+    {
+        if (Random.Chance(0.85))
+            return [NextCommand(mayPush)];
+
+        // In a transaction, a blocking command only looks once.
+        return [NextCommand(mayPush), Random.Chance(0.2) ? NextWait() : NextCommand(mayPush), NextCommand(mayPush)];
+    }
+
+    public string NextWait()
+    {
+        var isEndless = Random.Chance(0.5);
+        var seconds = isEndless ? "0" : "0.1";
+        var first = Random.Below(2);
+        return Random.Below(100) switch
+        {
+            < 40 => $"blpop {Lists[first]} {seconds}",
+            < 55 => $"blpop {Lists[first]} {Lists[1 - first]} {seconds}",
+            < 75 => $"blmove {Lists[first]} {Lists[1 - first]} left right {seconds}",
+            _ => $"xread block {(isEndless ? 0 : 100)} streams {Stream} {world.Wall / SimProfile.Millisecond}-0",
+        };
+    }
+
+    private string NextCommand(bool mayPush) => Random.Chance(0.35) ? NextRead() : NextWrite(mayPush);
+
+    private string NextRead() => Random.Below(100) switch
+    {
+        < 60 => $"get {Random.Pick(Strings)}",
+        < 70 => $"pexpiretime {Random.Pick(Keys)}",
+        < 85 => $"lrange {Random.Pick(Lists)} 0 -1",
+        _ => $"xrange {Stream} - +",
+    };
+
+    private string NextWrite(bool mayPush)
+    {
+        _lastValue++;
+        return Random.Below(100) switch
+        {
+            < 20 when mayPush => $"rpush {Random.Pick(Lists)} {_lastValue}",
+            < 50 => $"set {Random.Pick(Registers)} {_lastValue}",
+            < 65 => $"incr {Random.Pick(Counters)}",
+            < 77 => $"xadd {Stream} maxlen 4 * f {_lastValue}",
+            < 85 => $"set {Random.Pick(Registers)} {_lastValue} px {NextLifetime()}",
+            < 90 => $"set {Random.Pick(Registers)} {_lastValue} px {NextLifetime()} nx",
+            < 97 => $"pexpire {Random.Pick(Keys)} {NextLifetime()}",
+            _ => $"persist {Random.Pick(Keys)}",
+        };
+    }
+
+    /// <summary>Milliseconds. A short one can end while its commit is in flight.</summary>
+    private long NextLifetime() => Random.Between(1, Random.Chance(0.3) ? 5 : 200);
+}
