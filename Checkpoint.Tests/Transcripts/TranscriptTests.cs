@@ -1,3 +1,4 @@
+using Checkpoint.Simulation;
 using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Transcripts;
@@ -37,15 +38,24 @@ public sealed class TranscriptTests
         });
     }
 
+    [Fact(DisplayName = "Every mutant names a known kind of schedule, and those in the Redis server the one that runs it")]
+    public void Kinds()
+    {
+        string[] known = ["all", "collections", .. Enum.GetNames<ScheduleKind>().Select(name => name.ToLowerInvariant())];
+
+        Assert.All(MutantsOf("mutants.txt"), lines =>
+        {
+            string[] allowed = lines[1].Contains("/Checkpoint.Redis/", StringComparison.Ordinal) ? ["redis"] : known;
+            Assert.Contains(lines[0].Split(' ')[^1], allowed);
+        });
+    }
+
     [Theory(DisplayName = "The line that a mutant changes is in its file once, also after the earlier mutants are planted")]
     [InlineData("mutants.txt", "Checkpoint.Actors/")]
     [InlineData("harness.txt", "")]
     public void Plantable(string list, string folder)
     {
-        var mutants = Repository.Read($"tools/Checkpoint.Trials/Mutants/{list}").Split("\n\n")
-            .Select(entry => entry.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !line.StartsWith('#')).ToArray())
-            .Where(lines => lines.Length > 0)
-            .ToArray();
+        var mutants = MutantsOf(list);
 
         Assert.NotEmpty(mutants);
         Assert.All(mutants.GroupBy(lines => folder + lines[1]), file =>
@@ -63,4 +73,9 @@ public sealed class TranscriptTests
             }
         });
     }
+
+    private static string[][] MutantsOf(string list) => Repository.Read($"tools/Checkpoint.Trials/Mutants/{list}").Split("\n\n")
+        .Select(entry => entry.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !line.StartsWith('#')).ToArray())
+        .Where(lines => lines.Length > 0)
+        .ToArray();
 }

@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
 # Does anything notice when a rule of the replication is broken? Plants each fault of tools/Checkpoint.Trials/Mutants/mutants.txt, one at a time, in a copy of the sources, and runs the transcripts
 # (Checkpoint.Tests/Transcripts) with it; what they miss is for the simulation, or for CollectionTests. Prints what found each, and which transcripts pass with the fault that they name.
-# usage: tools/Checkpoint.Trials/mutants.sh [--schedules N] [--only NAME,...]     (500 schedules of each kind; a build, about a second for each fault, and up to a minute for those that transcripts miss)
+# usage: tools/Checkpoint.Trials/mutants.sh [--schedules N] [--only NAME,...] [--simulate]     (500 schedules of each kind; a build, about a second for each fault, and up to a minute for those that transcripts miss)
 #        tools/Checkpoint.Trials/mutants.sh --harness [--only NAME]           (a build, and 1 to 10 minutes for each fault)
+#   --simulate what the transcripts find does not count, so the simulation or CollectionTests have to find each fault alone
 #   --harness  the faults of harness.txt, which sit in what transcripts and simulation do not contain: ./checkpoint faults has to find them, on real hosts and clients (one needs its --network)
 # Ends with 1 when there is such a fault or transcript. Everything it writes is in .build/mutants; results/NAME.said there has what the hosts said with that fault.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
-schedules=500 only="" harness=0 texts=only
-read_options schedules harness "$@"
+schedules=500 only="" harness=0 simulate=0 texts=only
+read_options schedules "harness simulate" "$@"
 tree=$PWD/.build/mutants/tree
 results=$PWD/.build/mutants/results
 
@@ -54,16 +55,22 @@ collections_tested() { # NAME
     >"$results/$1.collections" 2>&1 || echo "CollectionTests: $results/$1.collections"
 }
 
+kind_of() { # NAME
+  awk -v name="$1" '$1 == name { print $3 }' tools/Checkpoint.Trials/Mutants/mutants.txt
+}
+
 simulated() { # NAME
-  if grep -q "^$1 K" tools/Checkpoint.Trials/Mutants/mutants.txt; then collections_tested "$1"; return; fi
-  local kind=all schedules=$schedules
-  if grep -q "^$1 D" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=disks schedules=$((schedules * 8)); fi
-  if grep -q "^$1 J" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=journals schedules=$((schedules * 8)); fi
-  if grep -q "^$1 R" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=remotes schedules=$((schedules * 8)); fi
-  if grep -q "^$1 X" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=transactions; fi
-  if grep -q "^$1 X[4-9]" tools/Checkpoint.Trials/Mutants/mutants.txt; then kind=redis; fi
+  local kind schedules=$schedules status=0
+  kind=$(kind_of "$1")
+  case $kind in
+    collections) collections_tested "$1"; return ;;
+    disks | journals | remotes) schedules=$((schedules * 8)) ;;
+  esac
   CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net10.0/Checkpoint.Simulation" --schedules "$schedules" --seed 1 --kind "$kind" \
-    >"$results/$1.simulation" 2>&1 || echo "simulation: $results/$1.simulation"
+    >"$results/$1.simulation" 2>&1 || status=$?
+  # A simulation that refuses its arguments has found nothing.
+  [ "$status" != 2 ] || usage_error "$1 has the unknown kind '$kind' in mutants.txt"
+  [ "$status" = 0 ] || echo "simulation: $results/$1.simulation"
 }
 
 rm -rf "$tree" "$results"
@@ -87,14 +94,17 @@ SOURCE
 [ "$harness" = 0 ] || . tools/Checkpoint.Trials/Mutants/harness.sh
 echo "building $(wc -l <"$results.names") faults ..."
 build_player
-build_collection_tests
-[ -z "$(collections_tested none)" ] || { echo "mutants.sh: without any fault CollectionTests fail; see $results/none.collections"; exit 1; }
 
 for name in ${only//,/ }; do
   grep -qx -- "$name" "$results.names" || { echo "mutants.sh: no fault is called $name" >&2; exit 2; }
 done
 [ -z "$only" ] || tr , '\n' <<<"$only" >"$results.names"
 mapfile -t names <"$results.names"
+kinds=$(for name in "${names[@]}"; do kind_of "$name"; done)
+if grep -qx collections <<<"$kinds"; then
+  build_collection_tests
+  [ -z "$(collections_tested none)" ] || { echo "mutants.sh: without any fault CollectionTests fail; see $results/none.collections"; exit 1; }
+fi
 # "none" comes last, so it also shows that no fault has left anything behind in the process.
 "$tree/Player/bin/Release/net10.0/Checkpoint.Tests" "$tree/Checkpoint.Tests/Transcripts/testdata" "$results" "${names[@]}" none
 [ ! -s "$results/none" ] || { echo "mutants.sh: without any fault these fail:"; cat "$results/none"; exit 1; }
@@ -102,7 +112,7 @@ mapfile -t names <"$results.names"
 missed=0 idle=0
 while read -r name; do
   found=$(paste -sd ' ' "$results/$name")
-  [ -n "$found" ] || found=$(simulated "$name")
+  if [ -z "$found" ] || [ "$simulate" = 1 ]; then found=$(simulated "$name"); fi
   [ -n "$found" ] || found=$(sed -n "/^$name /,/^$/s/^= /cannot be noticed: /p" tools/Checkpoint.Trials/Mutants/mutants.txt)
   [ -n "$found" ] || missed=$((missed + 1))
   printf '%-50s %s\n' "$name" "${found:-NOTHING}"
