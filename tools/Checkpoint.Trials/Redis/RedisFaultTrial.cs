@@ -6,7 +6,7 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
     /// <summary>Steps that each client makes between two faults.</summary>
     private const int StepsBetween = 20;
 
-    private const int ClientsPerHost = 10;
+    private const int ClientsPerHost = 11;
 
     /// <summary>It is below the default lease, so that the slow host goes on serving.</summary>
     private const int SlowLinkMilliseconds = 300;
@@ -17,6 +17,7 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
     private readonly CollectionHistory _collections = new();
     private readonly PipelineHistory _pipelines = new();
     private readonly AbandonedHistory _abandoned = new();
+    private readonly StreamHistory _streams = new();
     private readonly int[] _steps = new int[ClientsPerHost * TrialSite.Hosts];
     private volatile TrialHost? _victim;
     private volatile bool _isOver;
@@ -56,11 +57,12 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
             await _resends.CheckAsync(client);
             await _collections.CheckAsync(client);
             await _pipelines.CheckAsync(client);
+            await _streams.CheckAsync(client);
             await _abandoned.CheckAsync(client);
         }
 
         Report.Say($"{Options.Number("faults")} faults: {_history}; {_expiries}; {_resends}; {_collections}; {_pipelines}; {_abandoned}; "
-            + $"{Report.Total("errors")} errors at hosts that were left alone");
+            + $"{_streams}; {Report.Total("errors")} errors at hosts that were left alone");
     }
 
     private Func<RespClient, Task> StepOf(int kind) => kind switch
@@ -73,6 +75,7 @@ public sealed class RedisFaultTrial(TrialOptions options) : RedisTrial(options)
         5 => _collections.ChangeAsync,
         6 => _collections.NewSubscriber(),
         7 => _resends.NewClient(),
+        8 => _streams.NewClient(),
         _ => PipelineAsync,
     };
 
