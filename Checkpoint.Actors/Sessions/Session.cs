@@ -380,6 +380,9 @@ public sealed class Session : ReceiveActor
             case SessionEffect.ToAgent ask:
                 _setup.Node.Agent.Tell(ask.Command, Self);
                 break;
+            case SessionEffect.Redeliver unfinished:
+                Self.Tell(unfinished.Reply);
+                break;
             case SessionEffect.ToEntity ask:
                 _setup.Node.Checkpoints.Tell(ForProtocol(ask.Command) with { Asker = _setup.Id }, Self);
                 break;

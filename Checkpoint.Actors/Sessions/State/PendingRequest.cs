@@ -44,6 +44,9 @@ internal sealed class PendingRequest(ulong requestId, SessionProtocol.Command co
 
     public SectionIteration? Iteration { get; init; }
 
+    /// <summary>IterationInitialize: the order of the ids, if the profile has one.</summary>
+    public SectionIdHeap? Heap { get; set; }
+
     public IReadOnlyList<SectionId> Slice { get; set; } = [];
 
     /// <summary>Changes: the lane that keeps their order, and the place in it.</summary>

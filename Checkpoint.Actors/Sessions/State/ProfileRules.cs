@@ -54,6 +54,9 @@ public sealed record ProfileRules
     /// <summary>IterTimeCheck: a negative time is INVALID_PARAM also where it is not used.</summary>
     public required bool IterationTimeAlways { get; init; }
 
+    /// <summary>An iteration returns the sections by the length of their ids, and then by their bytes.</summary>
+    public required bool SortsIterations { get; init; }
+
     /// <summary>DsOtherId: delete or set-expiration of another id on a checkpoint with a default section is INVALID_PARAM.</summary>
     public required bool RefusesOtherIdBesideDefault { get; init; }
 
@@ -118,6 +121,7 @@ public sealed record ProfileRules
         PastExpirationIsForEver = false,
         RefusesPastExpiration = false,
         IterationTimeAlways = false,
+        SortsIterations = false,
         RefusesOtherIdBesideDefault = false,
         SectionIdMaxBytes = SectionId.LengthMaxBytes,
         SmallRetentionIsZero = false,
@@ -139,6 +143,7 @@ public sealed record ProfileRules
         PastExpirationIsForEver = true,
         RefusesPastExpiration = true,
         IterationTimeAlways = true,
+        SortsIterations = true,
         RefusesOtherIdBesideDefault = true,
         SectionIdMaxBytes = 49,
         SmallRetentionIsZero = true,

@@ -6,8 +6,9 @@ namespace Checkpoint.Actors.Sessions;
 /// <summary>
 /// A cursor over the ids that matched at Initialize: each is handed out once; descriptors are asked for at Next (ais-ckpt 2.8).
 /// </summary>
+/// <param name="heap">The order of the ids. With null they come as they are listed.</param>
 /// <param name="room">What the ids hold of the client's room; given back with the iteration.</param>
-internal sealed class SectionIteration(ulong id, OpenHandle handle, IReadOnlyList<SectionId> ids, Reservation? room)
+internal sealed class SectionIteration(ulong id, OpenHandle handle, IReadOnlyList<SectionId> ids, SectionIdHeap? heap, Reservation? room)
 {
     private readonly Stack<SectionId> _returned = new();
     private IReadOnlyList<SectionId> _answered = [];
@@ -30,11 +31,15 @@ internal sealed class SectionIteration(ulong id, OpenHandle handle, IReadOnlyLis
         var bytes = 0;
         while (!IsAtEnd && taken.Count < countMax)
         {
-            var section = _returned.TryPeek(out var again) ? again : ids[_next];
+            var section = _returned.TryPeek(out var again) ? again : heap?.First ?? ids[_next];
             if (taken.Count > 0 && bytes + section.Length > idBytesMax)
                 break;
             if (!_returned.TryPop(out _))
+            {
                 _next++;
+                heap?.RemoveFirst();
+            }
+
             taken.Add(section);
             bytes += section.Length;
         }

@@ -14,6 +14,9 @@ public abstract record SessionEffect
 
     public sealed record ToEntity(CheckpointCommand Command) : SessionEffect;
 
+    /// <summary>The reply is too much work for one step. The session receives it again, behind the messages that are waiting.</summary>
+    public sealed record Redeliver(ReplicaAgentProtocol.IReply Reply) : SessionEffect;
+
     /// <summary>The session may have ephemeral sections there from now on, until it has <see cref="Finished"/>.</summary>
     public sealed record Owns(IncarnationId Incarnation) : SessionEffect;
 

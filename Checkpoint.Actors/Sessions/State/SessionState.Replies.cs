@@ -189,7 +189,7 @@ public sealed partial class SessionState
                 Finish(pending, AisStatus.Ok, null, effects, body: new SectionOwned(found.Owner, found.Owner.Session == id, lease));
                 break;
             case ReplicaAgentProtocol.QueryAnswer { Result: QueryResult.Listed listed } answer:
-                CompleteList(pending, listed.Ids, answer.Room, effects);
+                CompleteList(pending, listed.Ids, answer, effects);
                 break;
             case ReplicaAgentProtocol.QueryAnswer { Result: QueryResult.SectionsDescribed described }:
                 CompleteNext(pending, described.Descriptors, now, effects);
@@ -205,18 +205,31 @@ public sealed partial class SessionState
         }
     }
 
-    private void CompleteList(PendingRequest pending, PackedIds ids, Reservation? room, List<SessionEffect> effects)
+    private void CompleteList(PendingRequest pending, PackedIds ids, ReplicaAgentProtocol.QueryAnswer answer, List<SessionEffect> effects)
     {
         if (_iterationIds + ids.Count > limits.IterationIdsMax)
         {
             var reason = $"{_iterationIds} + {ids.Count} section ids in iterations, at most {limits.IterationIdsMax} a client";
-            room?.Release();
+            answer.Room?.Release();
             Finish(pending, AisStatus.NoResources, reason, effects);
             return;
         }
 
-        room?.Trim(ids.Bytes);
-        var iteration = new SectionIteration(++_lastIteration, pending.Handle!, ids, room);
+        if (rules.SortsIterations)
+        {
+            pending.Heap ??= new SectionIdHeap(ids);
+            pending.Heap.BuildSlice();
+            if (!pending.Heap.IsBuilt)
+            {
+                // The request counts as unanswered again, so a close or its deadline ends it in the usual way.
+                _asked.Add(pending.Number, pending);
+                effects.Add(new SessionEffect.Redeliver(answer));
+                return;
+            }
+        }
+
+        answer.Room?.Trim(ids.Bytes);
+        var iteration = new SectionIteration(++_lastIteration, pending.Handle!, ids, pending.Heap, answer.Room);
         _iterations.Add(iteration.Id, iteration);
         pending.Handle!.Iterations.Add(iteration.Id);
         _iterationIds += ids.Count;

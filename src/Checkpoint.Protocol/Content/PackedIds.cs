@@ -26,7 +26,7 @@ public sealed class PackedIds(int count, int idBytes) : IReadOnlyList<SectionId>
     public long Bytes => BytesOf(Count, IdBytes);
 
     /// <inheritdoc/>
-    public SectionId this[int index] => (uint)index < Count ? new(_bytes[EndOf(index - 1)..EndOf(index)]) : throw new ArgumentOutOfRangeException(nameof(index));
+    public SectionId this[int index] => new(BytesAt(index).ToArray());
 
     /// <summary>Bytes of memory that such a list takes.</summary>
     public static long BytesOf(int count, long idBytes) => idBytes + ((long)count * sizeof(int));
@@ -41,13 +41,17 @@ public sealed class PackedIds(int count, int idBytes) : IReadOnlyList<SectionId>
         return ids;
     }
 
+    /// <summary>The bytes of an id, without a copy.</summary>
+    public ReadOnlySpan<byte> BytesAt(int index) =>
+        (uint)index < Count ? _bytes.AsSpan(EndOf(index - 1)..EndOf(index)) : throw new ArgumentOutOfRangeException(nameof(index));
+
     /// <summary>Writes a <c>list of section</c>.</summary>
     public void Write(WireWriter to)
     {
         to.I32(Count);
         for (var index = 0; index < Count; index++)
         {
-            var id = _bytes.AsSpan(EndOf(index - 1)..EndOf(index));
+            var id = BytesAt(index);
             to.U16((ushort)id.Length);
             to.Raw(id);
         }
