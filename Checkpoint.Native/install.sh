@@ -24,10 +24,39 @@ for path in "$prefix" "$libdir" "$includedir"; do
   [[ $path == /* ]] || { echo "install.sh: $path is not absolute" >&2; exit 2; }
 done
 
-if [ -z "$beside_opensaf" ] && [ -e "$destination$libdir/opensaf/osafamfnd" ] && grep -qsF libopensaf_core "$destination$libdir/libSaClm.so.0"; then
-  echo "install.sh: this would overwrite OpenSAF's libSaClm in $destination$libdir, and its daemons would not start. Use --beside-opensaf, or uninstall OpenSAF first." >&2
+# The loader's folders in its order. ldconfig would not list one that this installation has yet to create.
+searched_folders() {
+  grep -hso '^/[^[:space:]#]*' "$destination"/etc/ld.so.conf.d/*.conf "$destination/etc/ld.so.conf" || true
+  printf '%s\n' /lib64 /usr/lib64 /lib /usr/lib
+}
+
+# With a multiarch folder for the libraries, the daemons may be one level higher.
+has_opensaf() {
+  grep -qsF libopensaf_core "$1/libSaClm.so.0" && [[ -e $1/opensaf/osafamfnd || -e $1/../opensaf/osafamfnd ]]
+}
+
+refuse() {
+  echo "install.sh: this would $1 OpenSAF's libSaClm in $2, and its daemons would not start. Use --beside-opensaf, or uninstall OpenSAF first." >&2
   exit 2
-fi
+}
+
+protect_opensaf() {
+  local folder ours_is_first=""
+  if has_opensaf "$destination$libdir"; then
+    refuse overwrite "$destination$libdir"
+  fi
+  while read -r folder; do
+    if [ "$(realpath -m "$destination$folder")" = "$(realpath -m "$destination$libdir")" ]; then
+      ours_is_first=1
+    elif has_opensaf "$destination$folder"; then
+      [ -z "$ours_is_first" ] || refuse hide "$destination$folder"
+      echo "install.sh: warning: programs still load OpenSAF's libraries from $destination$folder. Keep $libdir out of the LD_LIBRARY_PATH of its daemons, or use --beside-opensaf." >&2
+      return
+    fi
+  done <<<"$(searched_folders)"
+}
+
+[ -n "$beside_opensaf" ] || protect_opensaf
 
 # Programs find the libraries by name only once the loader's cache knows them; a package does that itself.
 update_cache() {

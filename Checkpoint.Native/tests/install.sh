@@ -116,4 +116,20 @@ for prefix in /usr /usr/local; do
   check "OpenSAF in $prefix: programs get its libSaClm" equal "$(cached libSaClm.so.0)" "$prefix/lib/libSaClm.so.0"
   check "OpenSAF in $prefix: a full installation does not overwrite it" refuses "$prefix"
 done
+
+# OpenSAF in another folder than ours, with Debian's search path. CC=false ends an installation that is not refused before it builds anything.
+says() { # pattern argument...
+  ! ./install.sh DESTDIR="$other" CC=false "${@:2}" 2>"$work/said" && grep "$1" "$work/said"
+}
+for folder in /usr/lib /usr/lib64 /usr/lib/x86_64-linux-gnu; do
+  other=$work/other-${folder##*/}
+  install -D "$beside/usr/lib/libSaClm.so.0" "$other$folder/libSaClm.so.0"
+  install -D /dev/null "$other${folder%/x86*}/opensaf/osafamfnd"
+  mkdir -p "$other/etc/ld.so.conf.d"
+  echo /usr/local/lib >"$other/etc/ld.so.conf.d/libc.conf"
+  echo /usr/lib/x86_64-linux-gnu >"$other/etc/ld.so.conf.d/x86_64-linux-gnu.conf"
+  check "OpenSAF in $folder: a plain installation does not hide it" says "would hide OpenSAF's libSaClm in $other$folder,"
+done
+check "nor does one whose prefix ends in a slash" says "would hide" PREFIX=/usr/local/
+check "a prefix that the loader does not search gets a warning" says "warning: programs still load OpenSAF's" PREFIX=/opt/checkpoint
 exit "$failed"
