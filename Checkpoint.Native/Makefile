@@ -15,7 +15,7 @@ BENCH_SOURCES := $(sort $(wildcard bench/*.c))
 EXTREME_SOURCES := $(sort $(wildcard extreme/*.c)) kit/vendor.c kit/command.c
 COMPARE_SOURCES := $(sort $(wildcard compare/*.c))
 # Programs that link the library as an application would.
-APPLICATIONS = $(addprefix $(OUT)/,threads soak golden_calls refusals hot_path frames ahead farewell profiles)
+APPLICATIONS = $(addprefix $(OUT)/,threads soak golden_calls refusals hot_path frames ahead farewell profiles timeouts)
 # The oldest name of openais is also OpenSAF's, so it has a folder that no program searches by accident.
 OPENAIS_CKPT = libSaCkpt.so.3.0.0 libSaCkpt.so.2.0.0 openais-0.70/libSaCkpt.so.1.0.0
 OPENAIS_CLM = libSaClm.so.3.0.0 libSaClm.so.2.0.0 libSaClm.so.1.0.0
@@ -90,8 +90,8 @@ WITH_LIBRARY = -L$(OUT) -lSaCkpt -Wl,-rpath,'$$ORIGIN'
 FAKE_HOST = $(call objects_of,tests/fake_host.c src/wire/frame.c src/wire/message.c src/wire/wire.c)
 
 $(OUT)/hot_path $(OUT)/frames: $(OBJECTS)/tests/allocations.o
-$(OUT)/frames $(OUT)/ahead $(OUT)/farewell: $(FAKE_HOST)
-$(OUT)/profiles: $(OBJECTS)/src/base/profile.o
+$(OUT)/frames $(OUT)/ahead $(OUT)/farewell $(OUT)/timeouts: $(FAKE_HOST)
+$(OUT)/profiles $(OUT)/timeouts: $(OBJECTS)/src/base/profile.o
 $(APPLICATIONS): $(OUT)/%: $(OBJECTS)/tests/%.o $(OUT)/libSaCkpt.so $(LINK_INPUTS)
 	$(call link,$(WITH_LIBRARY))
 

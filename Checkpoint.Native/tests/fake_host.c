@@ -19,7 +19,7 @@ void fake_fail(const char *what)
 void fake_start(struct fake_host *host)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
-    *host = (struct fake_host){.listener = -1, .connection = -1, .shown = -1};
+    *host = (struct fake_host){.listener = -1, .connection = -1, .shown = -1, .profile = PROFILE_STRICT};
     snprintf(host->directory, sizeof host->directory, "/tmp/fake-XXXXXX");
     if (mkdtemp(host->directory) == NULL)
         fake_fail("no directory");
@@ -119,7 +119,7 @@ static void welcome(struct fake_host *host)
     wire_put_i64(&writer, 0); /* heartbeats, */
     wire_put_i64(&writer, 0); /* silence. */
     wire_put_u32(&writer, OUTSTANDING_MAX);
-    wire_put_u8(&writer, PROFILE_STRICT);
+    wire_put_u8(&writer, host->profile);
     fake_send(host, bytes, wire_written(&writer));
 }
 

@@ -19,6 +19,8 @@ struct fake_host {
     int connection;
     /* An open file that goes along with the first bytes of each connection, as what a host shows does; -1: none. */
     int shown;
+    /* The profile that its welcome names; strict unless it is changed after fake_start. */
+    uint8_t profile;
     uint64_t parcels;
 };
 

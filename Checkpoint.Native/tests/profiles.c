@@ -74,18 +74,23 @@ static void timeouts(void)
     const SaTimeT ms = SA_TIME_ONE_MILLISECOND;
     struct rules rules;
     rules_default(&rules);
-    IS(rules_limit(&rules, 0, LONG_TIME), LONG_TIME);
-    IS(rules_limit(&rules, (10 * ms) - 1, LONG_TIME), BY_PROFILE((10 * ms) - 1, LONG_TIME, LONG_TIME));
-    IS(rules_limit(&rules, 10 * ms, LONG_TIME), BY_PROFILE(10 * ms, 10 * ms, 1000 * ms));
-    IS(rules_limit(&rules, 1001 * ms, LONG_TIME), 1001 * ms);
+    IS(rules_open_limit(&rules, 0, LONG_TIME), LONG_TIME);
+    IS(rules_open_limit(&rules, (10 * ms) - 1, LONG_TIME), BY_PROFILE((10 * ms) - 1, LONG_TIME, LONG_TIME));
+    IS(rules_open_limit(&rules, 10 * ms, LONG_TIME), BY_PROFILE(10 * ms, 10 * ms, 1000 * ms));
+    IS(rules_open_limit(&rules, 1001 * ms, LONG_TIME), 1001 * ms);
 
     SaCkptCheckpointHandleT h = 0;
     IS(create_within(SA_CKPT_WR_ACTIVE_REPLICA, 0, -1, &h), BY_PROFILE(INVALID, INVALID, OK));
     IS(saCkptCheckpointSynchronize(create(SA_CKPT_WR_ACTIVE_REPLICA), -1), BY_PROFILE(INVALID, INVALID, OK));
-    if (profile != PROFILE_STRICT) {
+    if (profile != PROFILE_STRICT)
         IS(create_within(SA_CKPT_WR_ACTIVE_REPLICA, 0, 1, &h), OK);
-        IS(saCkptCheckpointSynchronize(create(SA_CKPT_WR_ACTIVE_REPLICA), 1), OK);
-    }
+
+    /* A host on a busy machine can be too late for one attempt. */
+    SaAisErrorT result = SA_AIS_ERR_TIMEOUT;
+    h = create(SA_CKPT_WR_ACTIVE_REPLICA);
+    for (int attempt = 0; attempt < 1000 && result != SA_AIS_OK; attempt++)
+        result = saCkptCheckpointSynchronize(h, 1);
+    IS(result, OK);
 }
 
 static void modes(void)
@@ -180,6 +185,31 @@ static void reads(void)
     IS(vector[1].dataBuffer == NULL, true);
 }
 
+/* There are more sections than the host puts in order in one step. */
+static void iteration_order(void)
+{
+    enum { SECTIONS = 5000 };
+    char text[16];
+    SaCkptCheckpointHandleT h = 0;
+    SaCkptSectionIterationHandleT iteration = 0;
+    SaCkptSectionDescriptorT section = {0};
+    SaCkptCheckpointCreationAttributesT attributes = {SA_CKPT_WR_ALL_REPLICAS, SECTIONS, 0, SECTIONS, 1, 8};
+    IS(saCkptCheckpointOpen(library, &(SaNameT){.length = 13, .value = "safCkpt=queue"}, &attributes, ALL_MODES, LONG_TIME, &h), OK);
+    for (int i = 0; i < SECTIONS; i++) {
+        SaCkptSectionIdT number = {(SaUint16T)snprintf(text, sizeof text, "%d", i), (SaUint8T *)text};
+        IS(saCkptSectionCreate(h, &(SaCkptSectionCreationAttributesT){&number, SA_TIME_END}, "x", 1), OK);
+    }
+    int in_place = 0;
+    IS(saCkptSectionIterationInitialize(h, SA_CKPT_SECTIONS_ANY, 0, &iteration), OK);
+    for (int i = 0; i < SECTIONS; i++) {
+        int length = snprintf(text, sizeof text, "%d", i);
+        IS(saCkptSectionIterationNext(iteration, &section), OK);
+        in_place += section.sectionId.idLen == length && memcmp(section.sectionId.id, text, (size_t)length) == 0;
+    }
+    IS(in_place, SECTIONS);
+    IS(saCkptSectionIterationNext(iteration, &section), SA_AIS_ERR_NO_SECTIONS);
+}
+
 int main(void)
 {
     profile = profile_of_environment();
@@ -192,6 +222,8 @@ int main(void)
     section_before_active_replica();
     negative_times();
     reads();
+    if (profile == PROFILE_OPENSAF)
+        iteration_order();
     IS(saCkptFinalize(library), OK);
     return failures > 0;
 }

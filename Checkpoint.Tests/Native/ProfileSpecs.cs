@@ -8,6 +8,17 @@ public sealed class ProfileSpecs
 {
     private static readonly string[] Profiles = ["strict", "opensaf", "openais"];
 
+    [Theory(DisplayName = "Synchronize keeps a short timeout at a silent host, and leaves a healthy one time to answer")]
+    [InlineData("strict")]
+    [InlineData("opensaf")]
+    [InlineData("openais")]
+    public async Task Short_timeouts_hold(string profile)
+    {
+        var run = await NativeRun.OfAsync(NativeBuild.PathOf("timeouts"), [], socket: "", HostUnderTest.Patience, ("CHECKPOINT_PROFILE", profile));
+
+        Assert.Equal(new NativeRun(0, "", ""), run);
+    }
+
     [Fact(DisplayName = "A call that succeeds on a vendor's service succeeds in its profile, and the transcripts of random calls show where profiles differ")]
     public async Task Profiles_follow_their_originals()
     {
@@ -30,7 +41,8 @@ public sealed class ProfileSpecs
         async Task<string> TranscriptAsync(string name, string library)
         {
             // Without these edges, no result depends on the moment at which something expires.
-            var run = await RunAsync(NativeBuild.PathOf("compare"), ["--seeds", "2", "--calls", "60", "--avoid", "past_expiration", "--avoid", "short_retention", library]);
+            string[] avoided = ["--avoid", "past_expiration", "--avoid", "short_retention", "--avoid", "short_timeout"];
+            var run = await RunAsync(NativeBuild.PathOf("compare"), ["--seeds", "2", "--calls", "60", .. avoided, library]);
             Assert.Equal((0, ""), (run.ExitCode, run.Error));
             var path = Path.Combine(cluster.Directory, name);
             await File.WriteAllTextAsync(path, run.Out);

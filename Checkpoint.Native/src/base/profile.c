@@ -77,8 +77,8 @@ void rules_init(struct rules *rules, enum profile profile, const SaVersionT *req
         .sets_retention_minus_one = openais,
         .negative_time_is_end = openais,
         /* OpenSAF does not time less than its tick of 10 ms. openais ignores all timeouts, but our programs rely on the long ones. */
-        .timeout_ignored_below = strict ? 1 : 10 * NS_PER_MS,
-        .timeout_min = openais ? NS_PER_S : 0,
+        .open_timeout_ignored_below = strict ? 1 : 10 * NS_PER_MS,
+        .open_timeout_min = openais ? NS_PER_S : 0,
         .reads_empty_vector = openais,
         .reads_until_missing = !strict,
     };
@@ -89,11 +89,11 @@ SaTimeT rules_time(const struct rules *rules, SaTimeT time)
     return time < 0 && rules->negative_time_is_end ? SA_TIME_END : time;
 }
 
-int64_t rules_limit(const struct rules *rules, SaTimeT timeout, int64_t default_limit)
+int64_t rules_open_limit(const struct rules *rules, SaTimeT timeout, int64_t default_limit)
 {
-    if (timeout < rules->timeout_ignored_below)
+    if (timeout < rules->open_timeout_ignored_below)
         return default_limit;
-    return timeout < rules->timeout_min ? rules->timeout_min : timeout;
+    return timeout < rules->open_timeout_min ? rules->open_timeout_min : timeout;
 }
 
 void rules_default(struct rules *rules)

@@ -71,9 +71,9 @@ struct rules {
     bool sets_retention_minus_one;
     /* A negative timeout, expiration time or time of an iteration means SA_TIME_END. */
     bool negative_time_is_end;
-    /* A timeout below this gets the default limit, and any other is at least timeout_min. In nanoseconds. */
-    SaTimeT timeout_ignored_below;
-    SaTimeT timeout_min;
+    /* Open's timeout below this gets the default limit, and any other is at least open_timeout_min. In nanoseconds. */
+    SaTimeT open_timeout_ignored_below;
+    SaTimeT open_timeout_min;
     bool reads_empty_vector;
     /* A Read that fails for a missing section fills the caller's buffers before it. */
     bool reads_until_missing;
@@ -91,8 +91,8 @@ void rules_init(struct rules *rules, enum profile profile, const SaVersionT *req
 /* A timeout or an absolute time as the profile reads it. A result that is still negative is invalid. */
 SaTimeT rules_time(const struct rules *rules, SaTimeT time);
 
-/* How long Open or Synchronize may take with a timeout that is not negative. */
-int64_t rules_limit(const struct rules *rules, SaTimeT timeout, int64_t default_limit);
+/* How long Open may take with a timeout that is not negative. */
+int64_t rules_open_limit(const struct rules *rules, SaTimeT timeout, int64_t default_limit);
 
 /* The rules where there is no client yet or none any more. */
 void rules_default(struct rules *rules);

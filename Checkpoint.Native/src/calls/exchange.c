@@ -99,12 +99,13 @@ static enum sent send_once(struct exchange *exchange, const struct target *targe
     if (!calls_add(client, call, false))
         return SENT_NOTHING;
     int64_t left = deadline_left(deadline);
+    int64_t least = request->uses_grace ? GRACE_LEAST : 1;
     uint64_t handle = 0;
     if (target->iteration != NULL)
         handle = target->iteration->host_iteration;
     else if (target->checkpoint != NULL)
         handle = target->checkpoint->host_handle;
-    request_stamp(request, call->id, left > 0 ? left : 1, handle);
+    request_stamp(request, call->id, left > least ? left : least, handle);
     enum sent sent = outbox_send(client, request, deadline);
     if (sent == SENT_NOTHING || sent == SENT_NOTHING_LOST)
         calls_free(client, call->id);

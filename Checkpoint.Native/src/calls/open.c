@@ -161,7 +161,7 @@ static SaAisErrorT open_with(struct client *client, const struct opening *openin
     if (!build(&request, opening))
         return SA_AIS_ERR_NO_MEMORY;
     exchange_init(&exchange);
-    int64_t limit = rules_limit(&client->rules, opening->timeout, client->default_limit);
+    int64_t limit = rules_open_limit(&client->rules, opening->timeout, client->default_limit);
     int64_t deadline = deadline_after(limit);
     SaAisErrorT error = exchange_perform(&exchange, &target, &request, limit);
     if (error == SA_AIS_OK)

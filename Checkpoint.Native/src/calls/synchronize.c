@@ -46,7 +46,8 @@ SaAisErrorT ckpt_synchronize(SaCkptCheckpointHandleT handle, SaTimeT timeout)
     if (error != SA_AIS_OK)
         return error;
     call.request.repeatable = true;
-    error = handle_call_perform(&call, rules_limit(&rules, timeout, call.client->default_limit));
+    call.request.uses_grace = true;
+    error = handle_call_perform(&call, timeout == 0 ? call.client->default_limit : timeout);
     return handle_call_end(&call, error);
 }
 

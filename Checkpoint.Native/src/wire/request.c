@@ -32,6 +32,7 @@ static bool init(struct request *request, enum command command, size_t fixed, si
     request->length = 0;
     request->repeatable = false;
     request->changes = false;
+    request->uses_grace = false;
     request->has_handle = false;
     message_put_request(&request->fixed, command);
     return true;

@@ -40,6 +40,8 @@ struct request {
     bool repeatable;
     /* It is repeatable, and yet a change: a creation, say. Where it is lost, it may have been done. */
     bool changes;
+    /* The host gets at least the time that the library waits beyond any deadline, so that a tiny timeout can succeed. */
+    bool uses_grace;
     bool has_handle;
     void *heap;
     uint8_t fixed_inline[REQUEST_FIXED];
