@@ -77,7 +77,7 @@ static void survives(SaAisErrorT code) {
 
 #define OWN 8
 
-KIT_CASE(ABI_10, "ABI-10", KIT_S | KIT_OWN, "a program that closes its descriptors by number, and once too often, gets its work done or LIBRARY, no crash and no hang") {
+KIT_CASE(ABI_10, "ABI-10", KIT_S | KIT_OWN | KIT_TESTS_SETUP, "a program that closes its descriptors by number, and once too often, gets its work done or LIBRARY, no crash and no hang") {
     for (int fd = 3; fd < 100; fd++)
         close(fd);
     int own[OWN];

@@ -113,7 +113,7 @@ KIT_CASE(ACT_10, "ACT-10", KIT_S | KIT_OWN | KIT_NOT_IN_OPENAIS, "a refused Acti
     KIT_EXPECT(K.CheckpointSynchronize(sync.h, KIT_OPEN_TIMEOUT), SA_AIS_ERR_BAD_OPERATION);
 }
 
-KIT_CASE(ACT_17, "ACT-17", KIT_S, "a synchronous collocated checkpoint needs no active replica: all calls on its content answer OK") {
+KIT_CASE(ACT_17, "ACT-17", KIT_S | KIT_TESTS_SETUP, "a synchronous collocated checkpoint needs no active replica: all calls on its content answer OK") {
     struct kit_f f = KIT_F(KIND(KIT_SYNC | KIT_COLLOC));
     k_use_everything(f.h);
 }

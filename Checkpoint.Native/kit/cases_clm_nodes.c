@@ -71,12 +71,16 @@ static void expect_same_view(int node) {
         kit_fail("one view number on all nodes", "node 1 has view %lld, and node %d has view %lld", (long long)here, node, (long long)there);
 }
 
+static void await_members(void) {
+    if (!KIT_WAIT(clm_current(own_handle()).count == MEMBERS, 10000))
+        kit_fail("all nodes in one cluster", "node 1 lists %u members, and not %u", clm_current(own_handle()).count, MEMBERS);
+}
+
 /* The other cases need no more than the ids, and that all three are members. */
 static void meet_nodes(void) {
     KIT_EACH_NODE
-        ids[node] = (uint32_t)kit_on(node, "clm_id");
-    if (!KIT_WAIT(clm_current(own_handle()).count == MEMBERS, 10000))
-        kit_blocked("CTC-18", "node 1 lists %u members, and not %u", clm_current(own_handle()).count, MEMBERS);
+        KIT_PRECONDITION("CTC-18", ids[node] = (uint32_t)kit_on(node, "clm_id"));
+    KIT_PRECONDITION("CTC-18", await_members());
 }
 
 static uint64_t track(uint8_t flags) {

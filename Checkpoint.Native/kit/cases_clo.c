@@ -84,7 +84,7 @@ KIT_CASE(CLO_08, "CLO-08", KIT_S, "with retention duration 0 the checkpoint is g
     kit_expect_released(f.handle, f.name);
 }
 
-KIT_CASE(CLO_09, "CLO-09", KIT_S | KIT_T, "with retention duration SA_TIME_END it never expires and keeps its data") {
+KIT_CASE(CLO_09, "CLO-09", KIT_S | KIT_T | KIT_TESTS_SETUP, "with retention duration SA_TIME_END it never expires and keeps its data") {
     struct kit_f f = KIT_F(.attributes.retentionDuration = SA_TIME_END);
     kit_section(f.h, "s", "data", 4);
     KIT_OK(K.CheckpointClose(f.h));

@@ -432,7 +432,7 @@ KIT_CASE(DSP_27, "DSP-27", KIT_S | KIT_OWN, "Dispatch(ALL) returns although each
     }
 }
 
-KIT_CASE(DSP_28, "DSP-28", KIT_S, "the selection object lies below FD_SETSIZE and works with select() while 500 other descriptors are open") {
+KIT_CASE(DSP_28, "DSP-28", KIT_S | KIT_TESTS_SETUP, "the selection object lies below FD_SETSIZE and works with select() while 500 other descriptors are open") {
     for (int i = 0; i < 500; i++)
         if (open("/dev/null", O_RDONLY | O_CLOEXEC) < 0)
             kit_not_applicable("this process may not open 500 descriptors");

@@ -5,7 +5,7 @@
 
 #include "kit.h"
 
-KIT_CASE(DSP_30, "DSP-30", KIT_S | KIT_OWN, "a program without standard descriptors gets a selection object above them, so what it prints does not come there") {
+KIT_CASE(DSP_30, "DSP-30", KIT_S | KIT_OWN | KIT_TESTS_SETUP, "a program without standard descriptors gets a selection object above them, so what it prints does not come there") {
     close(STDIN_FILENO);
     SaCkptHandleT handle = kit_initialize();
     SaSelectionObjectT fd = kit_fd(handle);

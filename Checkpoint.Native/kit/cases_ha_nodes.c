@@ -51,10 +51,11 @@ static struct ha_f unopened(unsigned long kind) {
 
 /* Created here, and then opened on node 2. */
 static struct ha_f share(struct ha_f f, int modes) {
-    f.h = *ha_open(&f, HA_ALL_MODES);
-    KIT_OK(HA.SectionOverwrite(&f.h, ha_id(""), "first", 5));
+    KIT_PRECONDITION("AOP-20", f.h = *ha_open(&f, HA_ALL_MODES));
+    KIT_PRECONDITION("AOP-20", KIT_OK(HA.SectionOverwrite(&f.h, ha_id(""), "first", 5)));
     begin_open(&f, modes);
-    KIT_EXPECT_CODE((SaAisErrorT)kit_end_on(2), SA_AIS_OK);
+    const char *rule = modes == HA_ALL_MODES ? "AOP-20" : "AOP-21";
+    KIT_PRECONDITION(rule, KIT_EXPECT_CODE((SaAisErrorT)kit_end_on(2), SA_AIS_OK));
     return f;
 }
 

@@ -52,11 +52,11 @@ static void expect_usable(const SaCkptCallbacksT *callbacks) {
     kit_expect_content(f.h, "s", "01abc56789", 10);
 }
 
-KIT_CASE(INI_06, "INI-06", KIT_S, "callbacks are not needed: without the structure Open, Read and Write work") {
+KIT_CASE(INI_06, "INI-06", KIT_S | KIT_TESTS_SETUP, "callbacks are not needed: without the structure Open, Read and Write work") {
     expect_usable(NULL);
 }
 
-KIT_CASE(INI_07, "INI-07", KIT_S, "callbacks are not needed: with both members NULL Open, Read and Write work") {
+KIT_CASE(INI_07, "INI-07", KIT_S | KIT_TESTS_SETUP, "callbacks are not needed: with both members NULL Open, Read and Write work") {
     static const SaCkptCallbacksT none = {NULL, NULL};
     expect_usable(&none);
 }

@@ -120,7 +120,7 @@ NODE_CASE(NOD_08, "NOD-08", 0, "collocated: the node of the only opener dies, an
     if (getenv("CKPT_KIT_REMOTE") != NULL)
         kit_not_applicable("CKPT_KIT_REMOTE: a program has no replica on its own node");
     initialize_everywhere(KIT_SYNC | KIT_COLLOC);
-    open_others(2, PROBES, FAILOVER_MS);
+    KIT_PRECONDITION("OPN-01", open_others(2, PROBES, FAILOVER_MS));
     int64_t due = kit_mono();
     kit_node(NODE_KILL, 2);
     kit_sleep_ms(1000);
@@ -129,7 +129,7 @@ NODE_CASE(NOD_08, "NOD-08", 0, "collocated: the node of the only opener dies, an
 
 NODE_CASE(NOD_09, "NOD-09", KIT_OWN, "not collocated, opened on one node that dies: opened elsewhere within its retention it has its data") {
     create_on_2(KIT_SYNC);
-    write_on(2, 100);
+    KIT_PRECONDITION("NOD-01", write_on(2, 100));
     kit_node(NODE_KILL, 2);
     EXPECT_ON(1, "reopen", SA_AIS_OK);
     expect_writes(1);
@@ -139,7 +139,7 @@ static void create_bulk(int sections) {
     KIT_EACH_NODE
         kit_on(node, "size 200000");
     create_on_2(KIT_SYNC | KIT_COLLOC);
-    kit_on(2, "bulk %d", sections);
+    KIT_PRECONDITION("SEC-01", kit_on(2, "bulk %d", sections));
 }
 
 NODE_CASE(NOD_10, "NOD-10", 0, "a node that opens 100 MB late gets a complete replica, which outlives the first") {
@@ -166,7 +166,7 @@ NODE_CASE_REMARKED(NOD_11, "NOD-11", 0, "writes while a node joins and its repli
 /* Writes on node 2 while node 3 is paused, and returns whether the answer has come by then. */
 static bool set_behind_pause(void) {
     open_everywhere(KIT_SYNC | KIT_COLLOC);
-    KIT_EXPECT_EQ_I64(kit_on(3, "get"), FIRST_VALUE);
+    KIT_PRECONDITION("NOD-02", KIT_EXPECT_EQ_I64(kit_on(3, "get"), FIRST_VALUE));
     kit_node(NODE_PAUSE, 3);
     kit_begin_on(2, "set %d", FIRST_VALUE + 1);
     return kit_ends_on(2, FAILOVER_MS / 3);
@@ -234,7 +234,7 @@ NODE_CASE(NOD_15, "NOD-15", 0, "after a write that ended in TIMEOUT all replicas
 NODE_CASE_REMARKED(NOD_16, "NOD-16", KIT_OWN, "the coordinator is killed in storms of Open, Close, Unlink and retention: counts stay right", CREATOR) {
     initialize_everywhere(KIT_SYNC);
     for (int node = 2; node <= KIT_NODES; node++) {
-        open_others(node, PROBES, 200);
+        KIT_PRECONDITION("NOD-01", open_others(node, PROBES, 200));
         kit_on(node, "close_others %d", PROBES);
         kit_begin_on(node, "storm");
     }
@@ -254,8 +254,8 @@ NODE_CASE_REMARKED(NOD_16, "NOD-16", KIT_OWN, "the coordinator is killed in stor
 
 NODE_CASE(NOD_17, "NOD-17", KIT_T, "the node of one opener dies, another closes later: retention counts from the later") {
     open_everywhere(KIT_SYNC);
-    open_others(2, PROBES, RETENTION_MS);
-    open_others(1, PROBES, RETENTION_MS);
+    KIT_PRECONDITION("NOD-01", open_others(2, PROBES, RETENTION_MS));
+    KIT_PRECONDITION("NOD-01", open_others(1, PROBES, RETENTION_MS));
     kit_node(NODE_KILL, 2);
     await_service(1);
     kit_sleep_ms(RETENTION_MS);
@@ -267,8 +267,8 @@ NODE_CASE(NOD_17, "NOD-17", KIT_T, "the node of one opener dies, another closes 
 /* Node 1 opens and closes them, so that it keeps a replica with every service. */
 static void leave_open_on_2(void) {
     initialize_everywhere(KIT_SYNC);
-    open_others(2, PROBES, RETENTION_MS);
-    open_others(1, PROBES, RETENTION_MS);
+    KIT_PRECONDITION("NOD-01", open_others(2, PROBES, RETENTION_MS));
+    KIT_PRECONDITION("NOD-01", open_others(1, PROBES, RETENTION_MS));
     kit_on(1, "close_others %d", PROBES);
 }
 
@@ -336,7 +336,7 @@ NODE_CASE_REMARKED(NOD_22, "NOD-22", KIT_OWN, "a rolling restart keeps the data 
     expect_everywhere();
 }
 
-NODE_CASE(NOD_23, "NOD-23", 0, "when all nodes have stopped the data is gone") {
+NODE_CASE(NOD_23, "NOD-23", KIT_KILLS_NODE_1, "when all nodes have stopped the data is gone") {
     create_on_2(KIT_SYNC);
     for (int node = KIT_NODES; node > 0; node--)
         kit_node(NODE_KILL, node);
@@ -347,7 +347,7 @@ NODE_CASE(NOD_23, "NOD-23", 0, "when all nodes have stopped the data is gone") {
 NODE_CASE_REMARKED(NOD_24, "NOD-24", KIT_T, "collocated: the last opener of a node without the active replica closes; the others are unaffected",
                    "whether that replica's memory is freed is not looked at") {
     open_everywhere(SWITCHED);
-    write_on(3, 10);
+    KIT_PRECONDITION("ACT-11", write_on(3, 10));
     kit_on(3, "close 200");
     kit_sleep_ms(1000);
     write_on(1, 10);
@@ -357,8 +357,8 @@ NODE_CASE_REMARKED(NOD_24, "NOD-24", KIT_T, "collocated: the last opener of a no
 
 NODE_CASE(NOD_25, "NOD-25", KIT_OWN, "500 checkpoints, a node is killed: all usable again within a minute") {
     initialize_everywhere(KIT_SYNC);
-    open_others(2, 500, 0);
-    open_others(1, 500, 0);
+    KIT_PRECONDITION("NOD-26", open_others(2, 500, 0));
+    KIT_PRECONDITION("NOD-26", open_others(1, 500, 0));
     kit_node(NODE_KILL, 2);
     int64_t since = kit_mono();
     kit_on(1, "use_others 500");
@@ -376,7 +376,7 @@ NODE_CASE(NOD_26, "NOD-26", KIT_OWN, "2000 replicas on a node") {
 NODE_CASE_REMARKED(NOD_27, "NOD-27", 0, "the active node dies within a Write: all elements or none", CREATOR) {
     open_everywhere(KIT_SYNC);
     kit_begin_on(2, "keep_writing_wide");
-    KIT_TRUE(KIT_WAIT(kit_on(1, "get") > FIRST_VALUE + 20, 10000), "a writer that goes on");
+    KIT_PRECONDITION("NOD-02", KIT_TRUE(KIT_WAIT(kit_on(1, "get") > FIRST_VALUE + 20, 10000), "a writer that goes on"));
     kit_node(NODE_KILL, 2);
     await_service(1);
     kit_on(1, "expect_whole");
@@ -429,9 +429,9 @@ NODE_CASE_REMARKED(NOD_31, "NOD-31", 0, "one writer writes two sections by turns
 
 NODE_CASE(NOD_32, "NOD-32", KIT_OWN, "async collocated: the active node is killed, a third node opens and sets active: the most advanced data that is left") {
     create_on_2(SWITCHED);
-    EXPECT_ON(1, "reopen", SA_AIS_OK);
-    write_on(2, 100);
-    EXPECT_ON(2, "try_synchronize 10000", SA_AIS_OK);
+    KIT_PRECONDITION("NOD-01", EXPECT_ON(1, "reopen", SA_AIS_OK));
+    KIT_PRECONDITION("NOD-01", write_on(2, 100));
+    KIT_PRECONDITION("SYN-11", EXPECT_ON(2, "try_synchronize 10000", SA_AIS_OK));
     kit_node(NODE_KILL, 2);
     EXPECT_ON(3, "reopen", SA_AIS_OK);
     kit_on(3, "activate");

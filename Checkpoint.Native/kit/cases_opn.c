@@ -195,7 +195,7 @@ static SaAisErrorT read_default(SaCkptCheckpointHandleT h) {
     return K.CheckpointRead(h, &element, 1, &index);
 }
 
-KIT_CASE(OPN_19, "OPN-19", KIT_S | KIT_OF_BOTH, "Open with CREATE alone is legal; Read and Write then answer ACCESS") {
+KIT_CASE(OPN_19, "OPN-19", KIT_S | KIT_OF_BOTH | KIT_TESTS_SETUP, "Open with CREATE alone is legal; Read and Write then answer ACCESS") {
     struct kit_f f = KIT_DS(.open_flags = KIT_CREATE);
     KIT_EXPECT(read_default(f.h), SA_AIS_ERR_ACCESS);
     KIT_EXPECT(write_default(f.h), SA_AIS_ERR_ACCESS);
@@ -259,7 +259,7 @@ KIT_CASE(OPN_33, "OPN-33", KIT_S | KIT_NOT_IN_OPENSAF | KIT_NOT_IN_OPENAIS, "a n
     KIT_EXPECT(open_with(handle, kit_name(), &attributes, KIT_ALL_MODES), SA_AIS_ERR_INVALID_PARAM);
 }
 
-KIT_CASE(OPN_34, "OPN-34", KIT_S, "retentionDuration SA_TIME_END is infinite, and StatusGet returns it") {
+KIT_CASE(OPN_34, "OPN-34", KIT_S | KIT_TESTS_SETUP, "retentionDuration SA_TIME_END is infinite, and StatusGet returns it") {
     struct kit_f f = KIT_F(.attributes.retentionDuration = SA_TIME_END);
     KIT_EXPECT_EQ_I64(shown_retention(f.h), SA_TIME_END);
 }

@@ -110,7 +110,7 @@ KIT_CASE(OVW_09, "OVW-09", KIT_P, "a reader beside Overwrites of 10 'a' and 1000
 
 #define LARGE ((size_t)25000000)
 
-KIT_CASE_WITHIN(OVW_10, "OVW-10", KIT_S | KIT_ALONE | KIT_OWN, 60, "25 MB are overwritten in a checkpoint that declares 4096 bytes") {
+KIT_CASE_WITHIN(OVW_10, "OVW-10", KIT_S | KIT_ALONE | KIT_OWN | KIT_TESTS_SETUP, 60, "25 MB are overwritten in a checkpoint that declares 4096 bytes") {
     struct kit_f f = KIT_DS(.attributes.checkpointSize = 4096, .attributes.maxSectionSize = LARGE);
     const void *data = kit_pattern(1, LARGE);
     KIT_OK(overwrite(f.h, "", data, LARGE));

@@ -1,4 +1,4 @@
-/* A node that leaves the membership, and partitions (ais-ckpt 5.11). MEM-08 is with the other cases on retention in cases_nodes.c. */
+/* A node that leaves the membership, and partitions (MEM-01 to MEM-11). MEM-08 is with the other cases on retention in cases_nodes.c. */
 #include <stdlib.h>
 
 #include "replicas.h"
@@ -19,7 +19,7 @@ static void lock_3(void) {
     kit_node(NODE_LOCK, 3);
     int64_t seen = 0;
     if (!KIT_WAIT((seen = kit_on(3, "get")) == SA_AIS_ERR_UNAVAILABLE, 10000))
-        KIT_GIVEN("MEM-02", kit_fail("UNAVAILABLE", "a read on a node that has left: %s", told(seen)));
+        KIT_PRECONDITION("MEM-02", kit_fail("UNAVAILABLE", "a read on a node that has left: %s", told(seen)));
 }
 
 NODE_CASE_REMARKED(MEM_01, "MEM-01", KIT_B2 | KIT_OF_OPENSAF, "Initialize of a B.2 client on a node that is no member: UNAVAILABLE",

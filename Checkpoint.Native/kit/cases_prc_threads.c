@@ -234,7 +234,7 @@ static void on_signal(int number) {
     atomic_fetch_add(&signals_seen, 1);
 }
 
-KIT_CASE(PRC_14, "PRC-14", KIT_S | KIT_OWN, "in a storm of signals without SA_RESTART every call does its work, and none answers INTERRUPT") {
+KIT_CASE(PRC_14, "PRC-14", KIT_S | KIT_OWN | KIT_TESTS_SETUP, "in a storm of signals without SA_RESTART every call does its work, and none answers INTERRUPT") {
     struct sigaction action = {.sa_handler = on_signal}, before;
     struct itimerval storm = {{0, 1000}, {0, 1000}}, calm = {{0, 0}, {0, 0}};
     sigaction(SIGALRM, &action, &before);

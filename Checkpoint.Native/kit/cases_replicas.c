@@ -85,14 +85,14 @@ KIT_CASE_WITHIN(ACT_11, "ACT-11", KIT_N, KIT_NODES_SECONDS, "set on one node, th
 
 KIT_CASE_WITHIN(ACT_12, "ACT-12", KIT_N, KIT_NODES_SECONDS, "after a switch without Synchronize all data is there on both nodes") {
     open_everywhere(SWITCHED);
-    write_on(2, 1);
+    KIT_PRECONDITION("ACT-11", write_on(2, 1));
     kit_on(3, "activate");
     expect_everywhere();
 }
 
 KIT_CASE_WITHIN(ACT_13, "ACT-13", KIT_N, KIT_NODES_SECONDS, "a switch after 1000 writes loses and tears nothing and keeps their order") {
     open_everywhere(SWITCHED);
-    write_on(2, 1000);
+    KIT_PRECONDITION("ACT-11", write_on(2, 1000));
     kit_on(3, "activate");
     KIT_GIVEN("ACT-12", expect_everywhere());
 }
@@ -131,7 +131,7 @@ KIT_CASE_WITHIN(ACT_16, "ACT-16", KIT_N, KIT_NODES_SECONDS, "a writer during a s
 
 KIT_CASE_WITHIN(STA_08, "STA-08", KIT_N, KIT_NODES_SECONDS, "every node shows the same counts after synchronous writes") {
     open_everywhere(KIT_SYNC);
-    write_on(3, 10);
+    KIT_PRECONDITION("NOD-02", write_on(3, 10));
     int64_t used = kit_on(3, "status 3");
     KIT_TRUE(used > 0, "some memory used");
     KIT_EACH_NODE
@@ -164,14 +164,14 @@ KIT_CASE_WITHIN(EXP_13, "EXP-13", KIT_N | KIT_T | KIT_OWN, KIT_NODES_SECONDS, "a
 
 KIT_CASE_WITHIN(ITR_21, "ITR-21", KIT_N, KIT_NODES_SECONDS, "when the node of the active replica dies, an iteration goes on or answers NOT_EXIST") {
     open_everywhere(SWITCHED);
-    KIT_GIVEN("ACT-11", kit_on(1, "begin_iteration"));
+    KIT_PRECONDITION("ACT-11", kit_on(1, "begin_iteration"));
     kit_node(NODE_KILL, 2);
     kit_on(1, "end_iteration");
 }
 
 KIT_CASE_WITHIN(SYN_11, "SYN-11", KIT_N, KIT_NODES_SECONDS, "what was written before a Synchronize is not lost with the active node") {
     open_everywhere(SWITCHED);
-    write_on(2, 1000);
+    KIT_PRECONDITION("ACT-11", write_on(2, 1000));
     EXPECT_ON(2, "try_synchronize 10000", SA_AIS_OK);
     kit_node(NODE_KILL, 2);
     kit_on(3, "activate");
@@ -213,7 +213,7 @@ KIT_CASE_REMARKED(SYN_15, "SYN-15", KIT_N | KIT_T, KIT_NODES_SECONDS, "Synchroni
 KIT_CASE_REMARKED(TRK_08, "TRK-08", KIT_N | KIT_B2 | KIT_OF_OPENSAF, KIT_NODES_SECONDS, "a tracker on a node without replica is told too",
                   "the service decides where the replicas are; ours has one on every host") {
     initialize_everywhere(KIT_ASYNC);
-    EXPECT_ON(2, "try_open never", SA_AIS_OK);
+    KIT_PRECONDITION("NOD-01", EXPECT_ON(2, "try_open never", SA_AIS_OK));
     kit_on(3, "track");
     kit_on(2, "create new");
     kit_on(3, "expect_tracked new");
@@ -223,7 +223,7 @@ KIT_CASE_REMARKED(TRK_08, "TRK-08", KIT_N | KIT_B2 | KIT_OF_OPENSAF, KIT_NODES_S
 
 KIT_CASE_WITHIN(TRK_09, "TRK-09", KIT_N | KIT_B2 | KIT_OF_OPENSAF, KIT_NODES_SECONDS, "tracking goes on after the active node failed") {
     open_everywhere(KIT_SYNC);
-    kit_on(3, "track");
+    KIT_PRECONDITION("TRK-08", kit_on(3, "track"));
     kit_node(NODE_KILL, 2);
     kit_on(1, "create new");
     kit_on(3, "expect_tracked new");

@@ -91,7 +91,7 @@ KIT_CASE(RET_09, "RET-09", KIT_P | KIT_OF_BOTH, "what one process sets another s
     kit_peer_wait(peer);
 }
 
-KIT_CASE(RET_10, "RET-10", KIT_S | KIT_OWN, "a duration below 10 ms is read back as it was given, at creation and when set, also in profile opensaf") {
+KIT_CASE(RET_10, "RET-10", KIT_S | KIT_OWN | KIT_TESTS_SETUP, "a duration below 10 ms is read back as it was given, at creation and when set, also in profile opensaf") {
     const SaTimeT durations[] = {1, 100, 100 * SA_TIME_ONE_MICROSECOND, 10 * SA_TIME_ONE_MILLISECOND - 1, 10 * SA_TIME_ONE_MILLISECOND};
     for (size_t i = 0; i < sizeof durations / sizeof durations[0]; i++) {
         struct kit_f f = KIT_F(.attributes.retentionDuration = durations[i]);

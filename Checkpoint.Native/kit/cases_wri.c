@@ -234,7 +234,7 @@ KIT_CASE(WRI_20, "WRI-20", KIT_S, "Write neither reads nor writes an element's r
     kit_expect_content(f.h, "s", "data", 4);
 }
 
-KIT_CASE(WRI_21, "WRI-21", KIT_S | KIT_OF_BOTH, "sections may together hold far more than checkpointSize") {
+KIT_CASE(WRI_21, "WRI-21", KIT_S | KIT_OF_BOTH | KIT_TESTS_SETUP, "sections may together hold far more than checkpointSize") {
     struct kit_f f = KIT_F(.attributes.checkpointSize = 100);
     static const char *const ids[] = {"a", "b", "c"};
     for (unsigned i = 0; i < 3; i++) {
@@ -247,7 +247,7 @@ KIT_CASE(WRI_21, "WRI-21", KIT_S | KIT_OF_BOTH, "sections may together hold far 
 
 #define LARGE ((size_t)64 << 20)
 
-KIT_CASE_WITHIN(WRI_22, "WRI-22", KIT_S | KIT_ALONE | KIT_OWN, 60, "64 MiB are written and read in one call each") {
+KIT_CASE_WITHIN(WRI_22, "WRI-22", KIT_S | KIT_ALONE | KIT_OWN | KIT_TESTS_SETUP, 60, "64 MiB are written and read in one call each") {
     struct kit_f f = KIT_DS(.attributes.checkpointSize = LARGE, .attributes.maxSectionSize = LARGE);
     const void *data = kit_pattern(1, LARGE);
     kit_write(f.h, "", data, LARGE, 0);

@@ -110,7 +110,7 @@ SaVersionT kit_highest_version(void) {
 SaCkptHandleT kit_initialize_with(unsigned major, unsigned minor, const SaCkptCallbacksT *callbacks) {
     SaCkptHandleT handle = 0;
     SaVersionT version = kit_version_of(major, minor);
-    KIT_GIVEN("INI-01", KIT_OK(K.Initialize(&handle, callbacks, &version)));
+    KIT_SETUP("INI-01", KIT_OK(K.Initialize(&handle, callbacks, &version)));
     return handle;
 }
 
@@ -134,11 +134,11 @@ struct kit_f kit_fixture(struct kit_options options) {
     SaVersionT version = options.b1 ? kit_version_of(1, 1) : kit_version();
     f.handle = kit_initialize_with(version.majorVersion, version.minorVersion, options.no_callbacks ? NULL : options.callbacks);
     bool create = (options.open_flags & KIT_CREATE) != 0;
-    KIT_GIVEN("OPN-01", KIT_OK(K.CheckpointOpen(f.handle, f.name, create ? &f.attributes : NULL, options.open_flags, KIT_OPEN_TIMEOUT, &f.h)));
+    KIT_SETUP("OPN-01", KIT_OK(K.CheckpointOpen(f.handle, f.name, create ? &f.attributes : NULL, options.open_flags, KIT_OPEN_TIMEOUT, &f.h)));
     SaCkptCheckpointCreationFlagsT kind = f.attributes.creationFlags;
     bool needs_active = (kind & KIT_COLLOC) != 0 && (kind & KIT_SYNC) == 0;
     if (create && needs_active && !options.no_active && (options.open_flags & KIT_WRITE) != 0)
-        KIT_OK(K.ActiveReplicaSet(f.h));
+        KIT_SETUP("ACT-01", KIT_OK(K.ActiveReplicaSet(f.h)));
     return f;
 }
 
@@ -233,7 +233,7 @@ void kit_section(SaCkptCheckpointHandleT h, const char *id, const void *data, si
     SaCkptSectionIdT section = kit_id(id);
     SaCkptSectionCreationAttributesT attributes = {&section, SA_TIME_END};
     /* The openais profile refuses a NULL pointer even with size 0. */
-    KIT_GIVEN("SEC-01", KIT_OK(k_section_create(h, &attributes, data != NULL ? data : "", size)));
+    KIT_SETUP("SEC-01", KIT_OK(k_section_create(h, &attributes, data != NULL ? data : "", size)));
 }
 
 void kit_write(SaCkptCheckpointHandleT h, const char *id, const void *data, size_t size, size_t offset) {

@@ -129,6 +129,19 @@ const char *kit_needs(const char *id) {
     return before;
 }
 
+bool kit_is_case(const char *id) {
+    return strcmp(id, kit_case_id) == 0;
+}
+
+bool kit_is_setting_up(void) {
+    return atomic_load(&kit_report->setup_thread) == gettid();
+}
+
+void kit_add_preconditions(int count) {
+    if (atomic_load(&kit_report->claimed) == 0)
+        atomic_fetch_add(&kit_report->preconditions, count);
+}
+
 void kit_blocked(const char *id, const char *format, ...) {
     va_list arguments;
     va_start(arguments, format);
@@ -156,6 +169,8 @@ __attribute__((noreturn, format(printf, 5, 6))) static void fail_at(const char *
 static void add_step(const char *text) {
     if (kit_cleaning)
         return;
+    if (atomic_load(&kit_report->preconditions) == 0)
+        atomic_store(&kit_report->setup_thread, 0);
     unsigned at = atomic_fetch_add(&kit_report->step_count, 1) % KIT_STEPS;
     snprintf(kit_report->steps[at], KIT_STEP_TEXT, "%s%s%s%s", kit_peer_role != NULL ? "[" : "", kit_peer_role != NULL ? kit_peer_role : "",
              kit_peer_role != NULL ? "] " : "", text);

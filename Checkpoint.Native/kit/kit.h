@@ -51,7 +51,9 @@ enum kit_flags {
     KIT_NOT_IN_OPENSAF = 1 << 14,
     KIT_NOT_IN_OPENAIS = 1 << 15,
 
-    KIT_BASIC = 1 << 16 /* other cases name it in KIT_GIVEN, so it runs before them */
+    KIT_BASIC = 1 << 16,       /* other cases name it in KIT_GIVEN, so it runs before them */
+    KIT_TESTS_SETUP = 1 << 17, /* its rule is about its first calls, so KIT_SETUP makes no precondition of them */
+    KIT_KILLS_NODE_1 = 1 << 18
 };
 
 struct kit_case {
@@ -124,7 +126,7 @@ __attribute__((noreturn, format(printf, 2, 3))) void kit_fail(const char *expect
 __attribute__((noreturn, format(printf, 1, 2))) void kit_error(const char *format, ...);
 /* A precondition does not hold, and the case with this id shows why. */
 __attribute__((noreturn, format(printf, 2, 3))) void kit_blocked(const char *id, const char *format, ...);
-/* A step that the case needs but is not about. If it fails, and the case with this id has failed too, this case is blocked. */
+/* A step that the case with this id tests too. If it fails in both, this case is blocked, so that one bug counts once. */
 #define KIT_GIVEN(id, ...)                                                                                                               \
     do {                                                                                                                                 \
         const char *kit_outer_ = kit_needs(id);                                                                                          \
@@ -133,6 +135,25 @@ __attribute__((noreturn, format(printf, 2, 3))) void kit_blocked(const char *id,
     } while (0)
 /* Returns the id that was in force in this thread. */
 const char *kit_needs(const char *id);
+/* A step that only prepares the case. If it fails, every case is blocked but the one with this id, whose rule it is. */
+#define KIT_PRECONDITION(id, ...) KIT_PRECONDITION_IF_(true, id, __VA_ARGS__)
+/* For a helper that a case may use to prepare or to test. Its first use is a precondition if only preconditions came before it. */
+#define KIT_SETUP(id, ...)                                                                                                               \
+    do {                                                                                                                                 \
+        static atomic_uint kit_uses_;                                                                                                    \
+        bool kit_is_first_ = atomic_fetch_add(&kit_uses_, 1) == 0;                                                                       \
+        KIT_PRECONDITION_IF_(kit_is_first_ && kit_is_setting_up(), id, __VA_ARGS__);                                                     \
+    } while (0)
+#define KIT_PRECONDITION_IF_(applies, id, ...)                                                                                           \
+    do {                                                                                                                                 \
+        int kit_added_ = (applies) && !kit_is_case(id);                                                                                  \
+        kit_add_preconditions(kit_added_);                                                                                               \
+        KIT_GIVEN(id, __VA_ARGS__);                                                                                                      \
+        kit_add_preconditions(-kit_added_);                                                                                              \
+    } while (0)
+bool kit_is_case(const char *id);
+bool kit_is_setting_up(void);
+void kit_add_preconditions(int count);
 /* A line in the list of what the case did; shown when it fails. */
 __attribute__((format(printf, 1, 2))) void kit_step(const char *format, ...);
 

@@ -35,7 +35,7 @@ static void on_synchronized(int invocation, int error) {
 
 int ha_initialize(void) {
     int library = 0;
-    KIT_OK(HA.Initialize(&library, &(struct ha_callbacks){on_opened, on_synchronized}, &ha_version));
+    KIT_SETUP("AIN-01", KIT_OK(HA.Initialize(&library, &(struct ha_callbacks){on_opened, on_synchronized}, &ha_version)));
     return library;
 }
 
@@ -61,7 +61,7 @@ SaAisErrorT ha_try_open(const struct ha_f *f, unsigned long flags) {
 struct ha_f ha_fixture(void) {
     struct ha_f f = {.library = ha_initialize(), .attributes = {KIT_SYNC, 1000, SA_TIME_ONE_MINUTE, 10, 100, 10}};
     f.name = ha_name();
-    f.h = *ha_open(&f, HA_ALL_MODES);
+    KIT_SETUP("AOP-01", f.h = *ha_open(&f, HA_ALL_MODES));
     return f;
 }
 

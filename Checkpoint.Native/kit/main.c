@@ -28,7 +28,8 @@ static const char usage[] =
     "  --jobs N        cases that run at once (default 1; 4 for Checkpoint's libraries)\n"
     "  --slower N      deadlines N times as long, for a library under a sanitizer (default 1)\n"
     "  --json          one JSON document instead of lines\n"
-    "  --nodes FILE    shell functions that control three nodes, for the cases of class N; these stop and kill the nodes\n"
+    "  --nodes FILE    shell functions that control three nodes, for the cases of class N; these stop and kill the nodes,\n"
+    "                  node 1 too, so node_kill 1 and node_stop 1 must leave the kit itself running\n"
     "  --junit FILE    also write the results as JUnit XML\n"
     "  --html FILE     also write a report as one HTML page\n"
     "  --list          the table of all cases, as Markdown\n"
@@ -72,6 +73,8 @@ static void adopt(char **argv) {
 static int case_process(void) {
     for (struct kit_case *c = kit_cases; c != NULL; c = c->next)
         if (strcmp(c->id, kit_case_id) == 0) {
+            if ((c->flags & KIT_TESTS_SETUP) == 0)
+                atomic_store(&kit_report->setup_thread, gettid());
             c->run();
             kit_agents_end();
             kit_expect_guards();

@@ -56,19 +56,19 @@ static void on_track_4(const struct clm_buffer_4 *buffer, uint32_t members, SaIn
 
 uint64_t clm_initialize(void) {
     uint64_t handle = 0;
-    KIT_OK(CLM.Initialize(&handle, &(struct clm_callbacks){on_node, on_track}, &(SaVersionT){'B', 1, 1}));
+    KIT_SETUP("CIN-01", KIT_OK(CLM.Initialize(&handle, &(struct clm_callbacks){on_node, on_track}, &(SaVersionT){'B', 1, 1})));
     return handle;
 }
 
 uint64_t clm_initialize_4(void) {
     uint64_t handle = 0;
-    KIT_OK(CLM.Initialize_4(&handle, &(struct clm_callbacks_4){NULL, on_track_4}, &(SaVersionT){'B', 4, 1}));
+    KIT_SETUP("CIN-05", KIT_OK(CLM.Initialize_4(&handle, &(struct clm_callbacks_4){NULL, on_track_4}, &(SaVersionT){'B', 4, 1})));
     return handle;
 }
 
 uint64_t clm_initialize_deaf(void) {
     uint64_t handle = 0;
-    KIT_OK(CLM.Initialize(&handle, NULL, &(SaVersionT){'B', 1, 1}));
+    KIT_SETUP("CIN-07", KIT_OK(CLM.Initialize(&handle, NULL, &(SaVersionT){'B', 1, 1})));
     return handle;
 }
 

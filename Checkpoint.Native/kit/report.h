@@ -25,6 +25,8 @@ struct kit_report {
     char seen[KIT_REPORT_TEXT];
     char current[KIT_STEP_TEXT]; /* the call that has not returned */
     char needs[16];              /* the case that covers the current step; see KIT_GIVEN */
+    atomic_int preconditions;    /* how many have begun and not ended; see KIT_PRECONDITION */
+    atomic_int setup_thread;     /* the case's main thread, or 0 after the first step that is no precondition */
     /* The last expectation that was met, for a case that passes. Whoever finds it being written leaves it out. */
     atomic_flag met_is_written;
     char met_expected[KIT_REPORT_TEXT];

@@ -87,7 +87,15 @@ static void close_job(struct job *job) {
     close(job->output_fd);
 }
 
+/* A nodes file may end a whole machine, and the kit with it. This line is then the last one that its user sees. */
+static void warn_of_kill(const char *who) {
+    if (getenv(KIT_NODES_VARIABLE) != NULL)
+        fprintf(stderr, "conformance: %s the service of node 1 too. node_kill 1 and node_stop 1 must leave the kit itself running.\n", who);
+}
+
 static void start_case(struct job *job, const struct kit_run *run, struct kit_case *c, size_t place) {
+    if ((c->flags & KIT_KILLS_NODE_1) != 0)
+        warn_of_kill("the next case kills");
     *job = (struct job){.c = c, .place = place};
     open_job(job);
     job->output_fd = high_memfd("kit-output", 0);
@@ -172,6 +180,8 @@ static int exit_code_of(const struct job *job) {
 }
 
 static void start_cleaning(struct plan *plan, struct job *job, const char *what) {
+    if (strcmp(what, "@restart") == 0)
+        warn_of_kill("restarting all nodes, which kills");
     job->cleaning = true;
     job->late = false;
     start(job, plan->run, what, (job->c->flags & KIT_N) != 0 || strcmp(what, "@restart") == 0 ? KIT_NODES_SECONDS : CLEAN_SECONDS);
@@ -207,10 +217,16 @@ static void finish(struct plan *plan, struct job *job) {
     char output[OUTPUT_SHOWN], seen[3 * KIT_REPORT_TEXT];
     if (strcmp(needs, job->c->id) != 0 && has_failed(plan, needs) && has_failed(plan, job->c->id))
         result->outcome = KIT_BLOCKED;
-    if (result->outcome == KIT_BLOCKED && needs[0] != '\0')
-        snprintf(seen, sizeof seen, "%s shows why: %s%s%s", needs, result->seen, result->expected[0] != '\0' ? "; expected: " : "", result->expected);
-    else
+    const char *expected = result->expected[0] != '\0' ? "; expected: " : "";
+    if (result->outcome == KIT_FAIL && atomic_load(&job->report->preconditions) > 0) {
+        result->outcome = KIT_BLOCKED;
+        snprintf(seen, sizeof seen, "a precondition failed: %s%s%s%s%s", result->seen, expected, result->expected, result->where[0] != '\0' ? "; at " : "",
+                 result->where);
+    } else if (result->outcome == KIT_BLOCKED && needs[0] != '\0') {
+        snprintf(seen, sizeof seen, "%s shows why: %s%s%s", needs, result->seen, expected, result->expected);
+    } else {
         snprintf(seen, sizeof seen, "%s", result->seen);
+    }
     /* The texts outlive the report. */
     *result = (struct kit_result){job->c, kit_judged(job->c, result->outcome), result->seconds, strdup(result->expected), strdup(seen), strdup(result->where)};
     read_output(job, output, sizeof output);
@@ -390,6 +406,7 @@ int kit_run_cases(const struct kit_run *run) {
             sigaddset(&plan.signals, signals[i]);
     sigprocmask(SIG_BLOCK, &plan.signals, NULL);
 
+    warn_of_kill("with --nodes, the kit may kill");
     bool is_served = has_service(&plan);
     for (size_t i = 0; is_served && i < plan.count; i++)
         if (kit_reason_against(run, plan.cases[i]) != NULL)

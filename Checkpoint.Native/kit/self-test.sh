@@ -49,6 +49,10 @@ planted sound none "${three[@]}" --filter MEM-09 --filter NOD-0 --exclude NOD-03
 planted lost lost "${three[@]}" --filter NOD-04
 planted stale stale "${three[@]}" --filter NOD-02
 planted split split "${three[@]}" --filter MEM-09
+planted apart apart "${three[@]}" --filter NOD-13
+planted apart-rule apart "${three[@]}" --filter NOD-01 --filter NOD-13
+planted full full "${three[@]}" --filter WRI-02 --filter NOD-04
+planted killing none "${three[@]}" --filter NOD-23
 planted restarted dead "${three[@]}" --filter SEC-25 --filter NOD-01
 planted dead dead --filter SEC-25 --filter WRI-02
 planted hung hung "${three[@]}" --filter SEC-25 --filter NOD-01
@@ -89,4 +93,13 @@ stopped='the service stopped answering during SEC-25'
 check "a dead service fails the case that ended it, and is restarted" "SEC-25 fail NOD-01 pass $stopped" "$(told restarted "$stopped")"
 check "so is one that hangs" "SEC-25 fail NOD-01 pass $stopped" "$(told hung "$stopped")"
 check "without a way to restart it, later cases are blocked and name that case" 1 "$(grep -A2 'WRI-02' "$work/dead.xml" | grep -c -m1 "not run: $stopped")"
+check "a node that has not joined blocks a case" "NOD-13 blocked a precondition failed" "$(told apart 'a precondition failed')"
+check "it fails only the case whose rule that is" "NOD-01 fail NOD-13 blocked NOD-01 shows why" "$(told apart-rule 'NOD-01 shows why')"
+check "a case that cannot create its sections is blocked" "WRI-02 blocked NOD-04 blocked a precondition failed" "$(told full 'a precondition failed')"
+check "so is one that cannot initialize, in each interface" "blocked blocked blocked blocked" \
+  "$(for pair in 1:WRI-02 ha:ASY-05 clm0:CTS-01 clm0:CTR-02; do outcome "useless.so.${pair%:*}" "${pair#*:}"; done | paste -sd ' ')"
+check "a case whose rule is about its first calls fails" fail "$(outcome useless.so.1 OPN-34)"
+warnings() { grep -oE "^$2|(may kill|kills) the service of node 1" "$work/$1.txt" | cut -d' ' -f1 | paste -sd ' '; }
+check "the kit warns at its start, and before a case kills node 1" "may kills NOD-23" "$(warnings killing NOD-23)"
+check "and before a restart does" "may kills SEC-25" "$(warnings restarted SEC-25)"
 exit $failed

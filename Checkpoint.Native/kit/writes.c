@@ -40,31 +40,38 @@ void initialize_on(int node) {
         kit_fail("OK", "Initialize on node %d: %s", node, told(code));
 }
 
+/* A node that an earlier case has paused or cut off may run, and not have joined the others yet. */
+static void await_cluster(void) {
+    KIT_PRECONDITION("OPN-01", KIT_EXPECT_CODE((SaAisErrorT)kit_on(1, "open_others %d 1 0 2", OTHERS_MAX - 1), SA_AIS_OK));
+    for (int node = 2; node <= KIT_NODES; node++) {
+        bool has_joined = KIT_WAIT(kit_on(node, "probe %d", OTHERS_MAX - 1), FAILOVER_MS);
+        if (!has_joined)
+            kit_fail("three nodes in one cluster", "node %d does not find a checkpoint that node 1 has created", node);
+    }
+}
+
 void initialize_everywhere(unsigned kind) {
     name = kit_name_text(kit_name());
     kind_in_use = kind;
     KIT_EACH_NODE
-        initialize_on(node);
-    /* A node that an earlier case has paused or cut off may run, and not have joined the others yet. */
-    KIT_EXPECT_CODE((SaAisErrorT)kit_on(1, "open_others %d 1 0 2", OTHERS_MAX - 1), SA_AIS_OK);
-    KIT_GIVEN("NOD-01", KIT_TRUE(KIT_WAIT(kit_on(2, "probe %d", OTHERS_MAX - 1) && kit_on(3, "probe %d", OTHERS_MAX - 1), FAILOVER_MS),
-                                 "nodes 2 and 3 find a checkpoint that node 1 has created"));
+        KIT_PRECONDITION("INI-01", initialize_on(node));
+    KIT_PRECONDITION("NOD-01", await_cluster());
 }
 
 void create_on_2(unsigned kind) {
     initialize_everywhere(kind);
-    EXPECT_ON(2, "try_open never", SA_AIS_OK);
+    KIT_PRECONDITION("NOD-01", EXPECT_ON(2, "try_open never", SA_AIS_OK));
     if (is_switched(kind))
-        kit_on(2, "activate");
-    kit_on(2, "create_logs");
+        KIT_PRECONDITION("ACT-11", kit_on(2, "activate"));
+    KIT_PRECONDITION("NOD-01", kit_on(2, "create_logs"));
 }
 
 void open_everywhere(unsigned kind) {
     create_on_2(kind);
-    EXPECT_ON(3, "reopen", SA_AIS_OK);
-    EXPECT_ON(1, "reopen", SA_AIS_OK);
+    KIT_PRECONDITION("NOD-01", EXPECT_ON(3, "reopen", SA_AIS_OK));
+    KIT_PRECONDITION("NOD-01", EXPECT_ON(1, "reopen", SA_AIS_OK));
     if ((kind & KIT_SYNC) == 0)
-        EXPECT_ON(2, "try_synchronize 10000", SA_AIS_OK);
+        KIT_PRECONDITION("SYN-11", EXPECT_ON(2, "try_synchronize 10000", SA_AIS_OK));
 }
 
 void open_anew(int node, SaAisErrorT code) {
@@ -129,7 +136,7 @@ void start_writer(int node) {
     writers[node].agent = kit_agent(node);
     writers[node].last_code = SA_AIS_OK;
     writers[node].thread = kit_thread_start(keep_writing, &writers[node]);
-    await_writer(node);
+    KIT_PRECONDITION("NOD-02", await_writer(node));
 }
 
 int acknowledged_on(int node) {

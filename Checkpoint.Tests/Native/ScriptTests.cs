@@ -50,7 +50,7 @@ public sealed class ScriptTests
         var run = await RunAsync("kit/self-test.sh");
 
         Assert.True(run.ExitCode == 0, $"{run.ExitCode}: {run.Error}{run.Out}");
-        Assert.Equal(22, run.Out.Split('\n').Count(line => line.StartsWith("ok: ", StringComparison.Ordinal)));
+        Assert.Equal(29, run.Out.Split('\n').Count(line => line.StartsWith("ok: ", StringComparison.Ordinal)));
     }
 
     private static Task<NativeRun> RunAsync(string script, params string[] arguments) =>

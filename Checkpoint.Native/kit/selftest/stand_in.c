@@ -3,6 +3,8 @@
  *   lost    node 2 keeps every tenth write to itself
  *   stale   node 3 reads what it read the time before
  *   split   a node that is cut off still acknowledges writes
+ *   apart   node 3 opens no checkpoint, as if it had not joined
+ *   full    no section can be created
  *   dead    deleting a section ends the node's service
  *   hung    the same, but that call and all later ones hang */
 #include <fcntl.h>
@@ -72,6 +74,8 @@ SaAisErrorT saCkptCheckpointWrite(SaCkptCheckpointHandleT h, const SaCkptIOVecto
 }
 
 SaAisErrorT saCkptSectionCreate(SaCkptCheckpointHandleT h, SaCkptSectionCreationAttributesT *attributes, void *data, SaSizeT size) {
+    if (has_fault("full"))
+        return SA_AIS_ERR_NO_RESOURCES;
     return replicate(&(SaCkptIOVectorElementT){*attributes->sectionId, data, size, 0, 0}, false);
 }
 
@@ -98,6 +102,8 @@ SaAisErrorT saCkptSectionDelete(SaCkptCheckpointHandleT h, const SaCkptSectionId
 }
 
 SaAisErrorT saCkptCheckpointOpen(SaCkptHandleT handle, const SaNameT *name, const void *attributes, SaUint32T flags, SaTimeT timeout, SaCkptCheckpointHandleT *h) {
+    if (has_fault("apart") && own_node() == 3)
+        return SA_AIS_ERR_UNAVAILABLE;
     opened = *name;
     *h = 1;
     return service();

@@ -16,7 +16,8 @@ public static class ConformanceCommand
     {
         var arguments = new Argument<string[]>("ARGUMENT")
         {
-            Description = "Options: --lib PATH [--profile strict|opensaf|openais] [--prefix NAME] [--filter ID]... [--exclude ID]... [--jobs N] [--slower N] [--nodes FILE] [--junit FILE] [--html FILE] [--json], or --list",
+            Description = "Options: --lib PATH [--profile strict|opensaf|openais] [--prefix NAME] [--filter ID]... [--exclude ID]... [--jobs N] [--slower N] [--nodes FILE] [--junit FILE] [--html FILE] [--json], or --list. "
+                + "With --nodes the kit stops and kills the service of every node, also that of node 1, where it runs",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var command = new Command("conformance", "Test any vendor's libSaCkpt, libckpt or libSaClm against the specification; without --lib, our libSaCkpt") { arguments };
