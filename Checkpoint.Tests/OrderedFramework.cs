@@ -13,7 +13,7 @@ namespace Checkpoint.Tests;
 /// </summary>
 public sealed class OrderedFramework(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
 {
-    private static readonly string[] Longest = ["TrialSpecs", "ConformanceSpecs", "ReadmeSpecs", "CliProcessTests"];
+    private static readonly string[] Longest = ["TrialSpecs", "ConformanceSpecs", "ReadmeSpecs", "CliProcessTests", "ComparisonSpecs"];
 
     protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName) =>
         new Executor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);

@@ -9,7 +9,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.AkkaApplications;
 
 /// <summary>samples/Accounts, as two real processes beside three real hosts.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class AccountsSpecs
 {
     private const int Amount = 10;

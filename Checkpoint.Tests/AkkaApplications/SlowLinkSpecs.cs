@@ -8,7 +8,7 @@ namespace Checkpoint.Tests.AkkaApplications;
 
 /// <summary>Runs in a network namespace of its own. <c>CHECKPOINT_SNAPSHOTS</c> sets the number of snapshots before the failover.</summary>
 [Trait("Runs", "Alone")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class SlowLinkSpecs(ITestOutputHelper output)
 {
     /// <summary>All traffic to the hosts' endpoints shares 100 Mbit/s, and a queue of 100 ms.</summary>

@@ -5,7 +5,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.AspireHosting;
 
 /// <summary>samples/Aspire under Aspire's real orchestrator. It runs alone, because its hosts bind their ports some time after the choice.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 [Trait("Runs", "Alone")]
 public sealed class AspireSampleSpecs : IDisposable
 {

@@ -68,8 +68,8 @@ public sealed class CliProcessTests
         }
     }
 
-    [Trait("Category", "Long")]
     [Fact(DisplayName = "./checkpoint builds itself once, and a later call builds nothing, not even a host for the help of serve")]
+    [Trait("Category", "Release")]
     public async Task Builds_once()
     {
         await using var host = FakeGateway.Answering(Samples.Answer);

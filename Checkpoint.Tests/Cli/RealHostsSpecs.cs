@@ -83,8 +83,8 @@ public sealed class RealHostsSpecs
         await RefusedAsync("SA_AIS_ERR_INVALID_PARAM", socket, "put", "tiny", "", "--text", "hello");
     }
 
-    [Trait("Category", "Long")]
     [Fact(DisplayName = "bench --quick runs to its end against three hosts, and a write costs the same with 10,000 sections")]
+    [Trait("Category", "Release")]
     public async Task Bench()
     {
         await using var cluster = HostCluster.Of(3);

@@ -25,6 +25,7 @@ public sealed class GrowthSpec(ITestOutputHelper output)
     private const long GrowthMaxBytes = 24L << 20;
 
     [Fact(DisplayName = "100,000 sections created and deleted leave memory, map and journal where they were")]
+    [Trait("Category", "Release")]
     public async Task Sections()
     {
         await using var cluster = await StartAsync();
@@ -55,6 +56,7 @@ public sealed class GrowthSpec(ITestOutputHelper output)
     }
 
     [Fact(DisplayName = "500 names, each created and unlinked once, leave memory and map where they were, and after the purge the journal, too")]
+    [Trait("Category", "Release")]
     public async Task Names()
     {
         await using var cluster = await StartAsync();

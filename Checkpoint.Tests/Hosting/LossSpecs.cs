@@ -97,7 +97,7 @@ public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSq
     [Theory(DisplayName = "A loss of 100,000 checkpoints is counted exactly, without what a killed start has left, and is one row in the journal")]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Many_names(bool hasPostgreSql)
     {
         const int Names = 100_000;

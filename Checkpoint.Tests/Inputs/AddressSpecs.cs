@@ -23,7 +23,7 @@ public sealed class AddressSpecs : IDisposable
     [Theory(DisplayName = "A client and the command line reach a host by an alias, through a forwarded port, and at its remoting port")]
     [InlineData(true)]
     [InlineData(false)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Alias_and_forward(bool hasSecret)
     {
         await using var cluster = HostCluster.Of(1);
@@ -115,7 +115,7 @@ public sealed class AddressSpecs : IDisposable
     }
 
     [Fact(DisplayName = "Hosts and a client follow a host whose name has moved to another address")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Moved_name()
     {
         await using var cluster = HostCluster.Of(2);

@@ -5,7 +5,7 @@ using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Tests.Inputs;
 
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class RenewalSpecs : IDisposable
 {
     private const int Hosts = 3;

@@ -37,6 +37,7 @@ public sealed class PostgreSqlFailoverSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "An asynchronous standby loses the newest view and checkpoints, then a host dies: the survivors serve all content")]
+    [Trait("Category", "Release")]
     public async Task Asynchronous()
     {
         HostUnderTest[] hosts = [_cluster.Start(0), _cluster.Start(1)];
@@ -95,6 +96,7 @@ public sealed class PostgreSqlFailoverSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A host whose view the journal has replaced stops serving and says why; one command gives it the journal back, with its content")]
+    [Trait("Category", "Release")]
     public async Task Replaced()
     {
         var a = _cluster.Start(0);

@@ -9,7 +9,7 @@ namespace Checkpoint.Tests.Leaders;
 
 /// <summary>Three applications, each at the socket of its own host. <c>CHECKPOINT_HANDOVERS</c> sets the number of rounds.</summary>
 [Trait("Runs", "Alone")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class HandoverSpecs(ITestOutputHelper output) : IDisposable
 {
     private static readonly string[] Faults = ["SIGSTOP", "SIGTERM", "kill -9", "host"];

@@ -6,7 +6,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Native;
 
 /// <summary><c>checkpoint conformance</c> as a vendor runs it: from a copy of the command line, with no checkout.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class InstalledKitSpecs : IDisposable
 {
     private const UnixFileMode Readable = (UnixFileMode)0b111_101_101;

@@ -40,7 +40,7 @@ public sealed class AdviceSpecs
     }
 
     [Fact(DisplayName = "Behind a silent admission webhook a failover finishes, and status says that it is slow")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Webhook()
     {
         using var server = new FakeApiServer();
@@ -58,7 +58,7 @@ public sealed class AdviceSpecs
     }
 
     [Fact(DisplayName = "A create that reached only the journal is not reported as a loss")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Unfinished_create()
     {
         await using HostCluster cluster = HostCluster.Of(2), other = HostCluster.Of(1);

@@ -25,6 +25,7 @@ public sealed class EtcdAdviceSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "The unlink of an fsync checkpoint survives a kill, even if the configuration no longer has that level")]
+    [Trait("Category", "Release")]
     public async Task Own_level()
     {
         var host = await _cluster.RunAsync(0, "checkpoint.store.fsync=[\"gone\"]");
@@ -44,6 +45,7 @@ public sealed class EtcdAdviceSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A host that finds another cluster under its prefix exits with 2, and cannot force one that is silent")]
+    [Trait("Category", "Release")]
     public async Task Foreign_prefix()
     {
         var production = await _cluster.RunAsync(0, "checkpoint.node-name=prod");

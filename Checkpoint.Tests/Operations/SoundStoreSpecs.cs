@@ -96,6 +96,7 @@ public sealed class SoundStoreSpecs : IAsyncLifetime
     [Theory(DisplayName = "The only host serves at a new address: at once after a clean stop, and after force otherwise")]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Release")]
     public async Task Moved(bool isClean)
     {
         (isClean ? (Action)_host.Term : _host.Kill)();
@@ -119,6 +120,7 @@ public sealed class SoundStoreSpecs : IAsyncLifetime
     [InlineData("removed", false)]
     [InlineData("removed", true)]
     [InlineData("overwritten", false)]
+    [Trait("Category", "Release")]
     public async Task Rewritten(string how, bool writes)
     {
         if (how == "removed")
@@ -136,6 +138,7 @@ public sealed class SoundStoreSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A cold copy that is put back does not undo an unlink, and the warnings name the way that does")]
+    [Trait("Category", "Release")]
     public async Task Cold_copy()
     {
         await _host.StopAsync();

@@ -58,6 +58,7 @@ public sealed class InstallTests : IDisposable
     }
 
     [Fact(DisplayName = "An install repairs the source of an earlier one whose folder is gone, before its own restore needs it")]
+    [Trait("Category", "Release")]
     public async Task MissingFolderIsReplaced()
     {
         WriteSources($"""<add key="checkpoint" value="{PathOf("gone/.build/packages")}" />""");
@@ -68,6 +69,7 @@ public sealed class InstallTests : IDisposable
     }
 
     [Fact(DisplayName = "An install keeps the other versions of an earlier source, and replaces its own version in NuGet's cache")]
+    [Trait("Category", "Release")]
     public async Task ReinstallReachesProjects()
     {
         WritePackage("earlier", "1.0.0", "old release");

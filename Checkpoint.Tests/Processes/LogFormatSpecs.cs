@@ -19,6 +19,7 @@ public sealed class LogFormatSpecs
     }
 
     [Fact(DisplayName = "An output that JOURNAL_STREAM names has priorities, and the file keeps its times")]
+    [Trait("Category", "Release")]
     public async Task Journal()
     {
         var (output, file) = await LifeAsync(journal: "output");
@@ -28,6 +29,7 @@ public sealed class LogFormatSpecs
     }
 
     [Fact(DisplayName = "A JOURNAL_STREAM that is only inherited changes nothing")]
+    [Trait("Category", "Release")]
     public async Task Inherited()
     {
         var (output, _) = await LifeAsync(journal: "another");

@@ -15,6 +15,7 @@ public sealed class OutputProcessSpecs
     [InlineData("a full disk", ">/dev/full 2>&1")]
     [InlineData("closed", ">&- 2>&-")]
     [InlineData("a pipe that nobody reads", ">PIPE 2>&1")]
+    [Trait("Category", "Release")]
     public async Task Broken_outputs(string what, string redirections)
     {
         await using var cluster = HostCluster.Of(1);
@@ -54,6 +55,7 @@ public sealed class OutputProcessSpecs
     [Theory(DisplayName = "With a stuck error output a host that cannot start, or hangs in its leave, ends with its code all the same")]
     [InlineData("checkpoint.no-such-key=1", ExitCode.BadConfiguration)]
     [InlineData("checkpoint.data-directory=/proc/none", ExitCode.StartFailed)]
+    [Trait("Category", "Release")]
     public async Task Stuck_error_output(string setting, int code)
     {
         await using var cluster = HostCluster.Of(1);
@@ -81,6 +83,7 @@ public sealed class OutputProcessSpecs
     }
 
     [Fact(DisplayName = "A log file that takes nothing costs its lines: the host says so on standard output, goes on, and leaves with code 0")]
+    [Trait("Category", "Release")]
     public async Task Full_log_file()
     {
         await using var cluster = HostCluster.Of(1);

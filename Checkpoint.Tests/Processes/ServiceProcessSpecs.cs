@@ -13,6 +13,7 @@ namespace Checkpoint.Tests.Processes;
 public sealed class ServiceProcessSpecs(ITestOutputHelper output)
 {
     [Fact(DisplayName = "The orderer's host is killed in the middle of 1,000 writes by two applications: every acknowledged one is there, and none twice")]
+    [Trait("Category", "Release")]
     public async Task Orderer_killed()
     {
         const int writes = 1_000;
@@ -42,6 +43,7 @@ public sealed class ServiceProcessSpecs(ITestOutputHelper output)
     }
 
     [Fact(DisplayName = "The orderer's host leaves on SIGTERM under load: no call of any application ends in an error, and nothing is lost")]
+    [Trait("Category", "Release")]
     public async Task Leave_under_load()
     {
         await using var cluster = HostCluster.Of(3);

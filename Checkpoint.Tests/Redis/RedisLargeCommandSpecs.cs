@@ -6,6 +6,7 @@ public sealed class RedisLargeCommandSpecs
     private const int Keys = 50_000;
 
     [Fact(DisplayName = "A large tag is deleted at once, although its keys keep expiring and another host keeps adding to it")]
+    [Trait("Runs", "Alone")] // The script has a limit in real time, which it can exceed if it shares its core.
     public async Task Busy_tag()
     {
         await using var cluster = new RedisCluster(2);

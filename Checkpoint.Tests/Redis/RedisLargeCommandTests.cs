@@ -53,9 +53,9 @@ public sealed class RedisLargeCommandTests : IAsyncLifetime
     }
 
     [Theory(DisplayName = "A script or one DEL deletes 200,000 keys in one commit")]
-    [Trait("Category", "Long")]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Release")]
     public async Task Deleted(bool byScript)
     {
         var keys = await FillAsync(_client, 200_000);

@@ -50,9 +50,11 @@ public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsync
     public Task Killed() => WritesAgainAsync(host => Task.Run(host.Kill));
 
     [NeedsLibrariesFact(DisplayName = "Each library of the manual writes again within 15 s after its host hangs")]
+    [Trait("Category", "Release")]
     public Task Hangs() => WritesAgainAsync(host => Task.Run(host.Pause));
 
     [NeedsLibrariesFact(DisplayName = "Each library of the manual writes again within 15 s after its host is cut off from its peers")]
+    [Trait("Category", "Release")]
     public async Task Cut_off()
     {
         await WritesAgainAsync(host => RunAsync(

@@ -53,6 +53,7 @@ public sealed class RelayMoveSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "R2: programs that wait in line at their relay for longer than the grace period keep their checkpoints")]
+    [Trait("Category", "Release")]
     public async Task Slow_handshakes()
     {
         _cluster.Settings.Add("checkpoint.entity.reattach-grace=5s");

@@ -11,7 +11,7 @@ public sealed class KeptHostsSpecs
     private const int Lines = 400;
 
     [Fact(DisplayName = "A demonstration that keeps its hosts leaves three, the killed one among them, each with all the data")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Three_hosts_are_left()
     {
         var directory = Directory.CreateTempSubdirectory("kept-").FullName;

@@ -11,7 +11,7 @@ using WordCount;
 namespace Checkpoint.Tests.Samples;
 
 /// <summary>The demonstration of <c>run.sh</c> while its processes get no processor time, or end as they do on a starved machine.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class StarvedDemonstrationSpecs : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);

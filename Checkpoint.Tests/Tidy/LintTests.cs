@@ -9,7 +9,7 @@ public sealed class LintTests
     public Task New_files_only() => PlantAsync("sh");
 
     [Fact(DisplayName = "The build applies the recommended analyzers to a new C# file")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public Task Analyzers() => PlantAsync("cs");
 
     private static async Task PlantAsync(string extension)

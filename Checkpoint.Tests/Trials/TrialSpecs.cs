@@ -17,6 +17,7 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
         $"8 faults in .* {Positive} calls .*: 0 windows with a violation, 0 undecided, 0 other things wrong");
 
     [Fact(DisplayName = "run.sh faults --store loses nothing when all hosts stop")]
+    [Trait("Category", "Release")]
     public Task Stores() => RunAsync(
         ["run.sh", "faults", "--store", "--each", "1", "--kinds", "stop all"], $"{Positive} writes; .* nothing wrong");
 
@@ -25,6 +26,7 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
         ["run.sh", "faults", "--store", "--no-fsync", "--each", "1", "--kinds", "power cut"], $"{Positive} writes; .* nothing wrong");
 
     [Fact(DisplayName = "run.sh times the failover after a kill")]
+    [Trait("Category", "Release")]
     public Task Kill() => RunAsync("run.sh kill --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults");
 
     [Fact(DisplayName = "handovers.sh finds no two workers after TERM, HUP, KILL and the loss of a host")]
@@ -38,6 +40,7 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
         ["conformance.sh", "--only", "libSaCkpt.so.1", "--profile", "strict", "--cases", "NOD-04 MEM-02"], "libSaCkpt.so.1: 2 passed, 0 failed");
 
     [Fact(DisplayName = "conformance.sh runs membership cases with member relays as the nodes")]
+    [Trait("Category", "Release")]
     public Task Member_nodes() =>
         RunAsync("conformance.sh --members --only libSaClm.so.0 --cases CV4-1", "libSaClm.so.0: 5 passed, 0 failed");
 }
@@ -46,48 +49,61 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
 public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
     [NeedsFact(Root, "strace", "sqlite3", DisplayName = "measure.sh times the lifecycle of a checkpoint")]
+    [Trait("Category", "Release")]
     public Task Lifecycle() => RunAsync("measure.sh lifecycle --rounds 1 --warm 0 --seconds 1", $"\nthis +1 +[0-9.]+( +{Positive}){{4}} ");
 
     [Fact(DisplayName = "measure.sh reads what idle hosts use")]
+    [Trait("Category", "Release")]
     public Task Idle() => RunAsync(
         "measure.sh idle --warm 0 --seconds 1 --threads", $@"\nthis +1 node3 +[0-9.]+ +{Positive} +{Positive}\.");
 
     [NeedsFact(Hiredis, DisplayName = "measure.sh times small writes beside large ones")]
+    [Trait("Category", "Release")]
     public Task Bulk() => RunAsync(
         "measure.sh bulk --warm 0 --seconds 2 --mebibytes 2", $"2-MiB-node3 +{Positive} (?s:.*)64-B-beside +{Positive} ");
 
     [Fact(DisplayName = "measure.sh times the first write after 'checkpoint serve'")]
+    [Trait("Category", "Release")]
     public Task First_write() => RunAsync($"measure.sh first-write --rounds 1 --host {Folder}/checkpointd", $"serve {Positive} ms");
 
     [Fact(DisplayName = "run.sh times fsync writes beside an unlink")]
+    [Trait("Category", "Release")]
     public Task Unlink() => RunAsync("run.sh unlink --mebibytes 40", $"{Positive} fsync writes, .* the space was back");
 
     [NeedsFact(Root, DisplayName = "A host in 256 MiB is filled, overwritten, exported and joined within its limit")]
+    [Trait("Category", "Release")]
     public Task Container() => RunAsync("run.sh container --mebibytes 256 --bytes 65536", "both replicas are equal");
 
     [NeedsFact(Root, DisplayName = "run.sh neighbors finds a cache at its limit, and a user who gets no error beside one who misbehaves")]
+    [Trait("Category", "Release")]
     public Task Neighbors() => RunAsync(
         "run.sh neighbors --seconds 10 --cache 1 --mebibytes 400 --slowest 20000", "writes without OOM(?s:.*)standby ran the job(?s:.*)\n0 faults");
 
     [Fact(DisplayName = "run.sh times commands on a small and a large collection")]
+    [Trait("Category", "Release")]
     public Task Collections() => RunAsync("run.sh collections --elements 2000 --rounds 1", $@"\| LPUSH \| yes \| {Positive} \| {Positive} ");
 
     [NeedsFact("redis-server", DisplayName = "Exports under load are as of one update")]
+    [Trait("Category", "Release")]
     public Task Backup() => RunAsync("run.sh backup --checkpoints 2 --rounds 1 --warm 1", "each as of one update");
 
     [NeedsFact("redis-server", "openssl", Hiredis, DisplayName = "run.sh peers compares a row with Redis")]
+    [Trait("Category", "Release")]
     public Task Peers() => RunAsync("run.sh peers --rounds 1 --row net-sync-1k-1 --json", $"\"operationsPerSecond\": ?{Positive}");
 
     [Fact(DisplayName = "run.sh limits reaches a limit and fails over")]
+    [Trait("Category", "Release")]
     public Task Limits() => RunAsync(
         "run.sh limits --only iterations --kills 1", "ok: one more iteration: (?s:.*)1 failovers: (?s:.*)ok: an iteration");
 
     [NeedsFact("redis-server", DisplayName = "run.sh millions fills, exports and refills a checkpoint")]
+    [Trait("Category", "Release")]
     public Task Millions() => RunAsync(
         "run.sh millions --sections 1000 --minutes 0 --only embedded --lease 20000",
         "ok: an iteration gave 1000 sections(?s:.*)refill / full sync of Redis");
 
     [NeedsFact("redis-server", DisplayName = "run.sh restore restores every section")]
+    [Trait("Category", "Release")]
     public Task Restore() => RunAsync("run.sh restore --sections 1000 --minutes 0", "ok: 1000 sections: .* 0 wrong");
 
     [NeedsFact("prometheus", "promtool", "curl", "jq", DisplayName = "prometheus.sh tests the alerts and scrapes three hosts")]
@@ -98,6 +114,7 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
 public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
     [NeedsFact(Root, "ip", "openssl", PostgreSql, DisplayName = "run.sh handshakes breaks handshakes off without harm")]
+    [Trait("Category", "Release")]
     public Task Handshakes() => RunAsync("run.sh handshakes --rounds 0 --points 8", $"{Positive} handshakes broken off, .* 0 faults");
 }
 
@@ -107,6 +124,7 @@ public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
     [Fact(DisplayName = "run.sh restarts restarts each host under load")]
+    [Trait("Category", "Release")]
     public Task Restarts() => RunAsync("run.sh restarts --rounds 1", $"3 restarts: {Positive} writes, 0 errors, .* 0 faults");
 
     // The machine may be noisy, so these allow any gap that a client survives. The earlier releases take no lease above 10 s.
@@ -117,6 +135,7 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
         hostOptions: "");
 
     [NeedsFact(History, "etcd", "openssl", DisplayName = "run.sh upgrade does the same from protocol 4, with etcd and TLS")]
+    [Trait("Category", "Release")]
     public Task Upgrade_with_etcd() => RunAsync(
         "run.sh upgrade --protocol 4 --etcd --gap 10000 --lease 10000",
         "from 4 to 8(?s:.*)0.3 is refused with exit code 4(?s:.*)0.6 is refused with exit code 2(?s:.*)nothing lost",
@@ -138,6 +157,7 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
         "run.sh journal-stop --seconds 2", @"\(stop\)(?s:.*)put: exit code 0(?s:.*): 0 faults", DefaultLease);
 
     [NeedsFact(PostgreSql, DisplayName = "run.sh finds that writes continue while the journal hangs")]
+    [Trait("Category", "Release")]
     public Task Journal_hang() => RunAsync(
         "run.sh journal-hang --seconds 2", @"\(hang\)(?s:.*)put: exit code 0(?s:.*): 0 faults", DefaultLease);
 
@@ -152,9 +172,11 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
         "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
 
     [Fact(DisplayName = "measure.sh times 'checkpoint force' after the loss of the majority")]
+    [Trait("Category", "Release")]
     public Task Majority() => RunAsync("measure.sh majority --rounds 1", "round 1: [0-9.]+ s until it served", EarlyDetection);
 
     [NeedsFact(Root, "ip", "etcd", "openssl", DisplayName = "run.sh times the loss of a machine with a host and a member of etcd")]
+    [Trait("Category", "Release")]
     public Task Machine() => RunAsync(
         "run.sh machine --rounds 1 --seconds 1",
         $"etcd away for 1 s: {Positive} rounds(?s:.*)1 cuts, 0 faults",

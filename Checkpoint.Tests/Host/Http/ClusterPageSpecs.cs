@@ -9,7 +9,7 @@ using Microsoft.Playwright;
 namespace Checkpoint.Tests.Host.Http;
 
 /// <summary>The live page of three real hosts in a real browser. Pictures of it are kept beside the hosts' logs.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class ClusterPageSpecs
 {
     private const string At = "metrics and probes are at ";

@@ -47,7 +47,7 @@ public sealed class EtcdClusterSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "From PostgreSQL to etcd as docs/DURABILITY.md says: the content comes along and fencing numbers rise; then a restart restores the journal")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task From_postgresql()
     {
         var server = new PostgreSqlServer();

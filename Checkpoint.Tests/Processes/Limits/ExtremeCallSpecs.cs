@@ -54,6 +54,7 @@ public sealed class ExtremeCallSpecs(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact(DisplayName = "Valid but extreme calls of Checkpoint.Client: no host ends or leaves the view, each answer is a code of that call or an ArgumentException")]
+    [Trait("Category", "Release")]
     public async Task From_NET()
     {
         var random = Seed.Printed(output);

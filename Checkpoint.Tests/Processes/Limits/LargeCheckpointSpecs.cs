@@ -18,6 +18,7 @@ public sealed class LargeCheckpointSpecs(ITestOutputHelper output) : IAsyncLifet
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact(DisplayName = "Five checkpoints of 40,000 sections of 1 KiB, each written by its own application, are read whole by a sixth, 1,000 sections a call")]
+    [Trait("Category", "Release")]
     public async Task Many_sections()
     {
         const int sections = 40_000;

@@ -122,6 +122,7 @@ public sealed class ProcessLimitSpecs(ITestOutputHelper output)
     }
 
     [Fact(DisplayName = "Clients open as much as they can until the heap is nearly full: NO_MEMORY, and everything else goes on; what they close is room again")]
+    [Trait("Category", "Release")]
     public async Task Handles()
     {
         await using var cluster = HostCluster.Of(1);

@@ -14,6 +14,7 @@ public sealed class StarvedPoolSpecs
     private static readonly TimeSpan LongerThanLease = TimeSpan.FromSeconds(3);
 
     [Fact(DisplayName = "With a starved thread pool a client of any transport keeps its leadership, learns of its loss, reconnects, and serves synchronous cache calls")]
+    [Trait("Category", "Release")]
     public async Task Clients()
     {
         await using var cluster = HostCluster.WithShortTimes(2, Lease, Detection);

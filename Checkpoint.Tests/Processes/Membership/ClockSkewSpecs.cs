@@ -62,6 +62,7 @@ public sealed class ClockSkewSpecs(SkewedHosts skewed) : IClassFixture<SkewedHos
     }
 
     [Fact(DisplayName = "Clocks 30 s apart: after SIGKILL of a host calls go on, and a retention ends after its duration, whoever counted it first")]
+    [Trait("Category", "Release")]
     public async Task Kill()
     {
         var retention = TimeSpan.FromSeconds(25);

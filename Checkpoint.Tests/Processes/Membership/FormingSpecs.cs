@@ -6,7 +6,7 @@ namespace Checkpoint.Tests.Processes;
 public sealed class FormingSpecs
 {
     [Fact(DisplayName = "With the first seed down the others form the cluster; it comes in later, and so does each when all have been killed")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task First_seed_down()
     {
         await using var cluster = HostCluster.Of(3);

@@ -73,7 +73,7 @@ public sealed class LocalReattachSpecs
     }
 
     [Fact(DisplayName = "A client that does not come back within the window has closed: its checkpoint with retention 0 goes then, and an Attach is NOT_EXIST")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Client_stays_away()
     {
         await using var cluster = HostCluster.Of(2);

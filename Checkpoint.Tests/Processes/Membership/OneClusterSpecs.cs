@@ -43,6 +43,7 @@ public sealed class OneClusterSpecs
     }
 
     [Fact(DisplayName = "A copy of the journal's file is another journal, and a seed is recognized under another of its names")]
+    [Trait("Category", "Release")]
     public async Task Copy_and_alias()
     {
         await using var cluster = HostCluster.Of(2);
@@ -88,6 +89,7 @@ public sealed class OneClusterSpecs
     }
 
     [Fact(DisplayName = "A proxy with nothing behind it at a known seed's address does not keep a host from starting")]
+    [Trait("Category", "Release")]
     public async Task Proxy_without_a_host()
     {
         await using var cluster = HostCluster.Of(2);
