@@ -13,6 +13,7 @@ public sealed class WriteAllSpec
 {
     private const string Hocon = """
         akka.loglevel = OFF
+        akka.loggers = ["Akka.Event.DefaultLogger"]
         akka.actor.provider = cluster
         akka.coordinated-shutdown.run-by-actor-system-terminate = off
         akka.test.startup-timeout = 60s
