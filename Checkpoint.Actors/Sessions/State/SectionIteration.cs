@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Transit;
 using Checkpoint.Protocol;
 

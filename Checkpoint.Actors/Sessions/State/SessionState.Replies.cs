@@ -1,4 +1,5 @@
 using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Transit;
 using Checkpoint.Protocol;

@@ -1,6 +1,6 @@
 using Checkpoint.Protocol;
 
-namespace Checkpoint.Actors.Sessions;
+namespace Checkpoint.Actors.Content;
 
 /// <summary>
 /// Hands out ids in OpenSAF's order: by length, then by bytes. It is a binary heap, so a program that takes only the first section does not
