@@ -187,7 +187,7 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
         "run.sh redis --faults 3",
         $"{Positive} writes, none lost; {Positive} transactions, none torn; {Positive} locks"
         + $".* {Positive} late extensions and {Positive} expiries.* {Positive} changes of four collections.* {Positive} messages"
-        + $".* {Positive} pipelines",
+        + $".* {Positive} pipelines.* {Positive} stream entries",
         "--set checkpoint.replication.detection=10s");
 
     [NeedsFact(Root, "ip", PostgreSql, DisplayName = "run.sh queues finds no job twice and no worker stuck after a cut and a kill")]
