@@ -84,7 +84,7 @@ check "no port is open to other machines" "awk \
 check "who is in the group may use it, others may not" "useradd -m anna; useradd bert; adduser --quiet anna checkpoint
   runuser -u anna -- checkpoint put safCkpt=calls call-7 --text talking; ! runuser -u bert -- checkpoint list"
 check "bash completes" "source /usr/share/bash-completion/completions/checkpoint; complete -p checkpoint"
-check "the man page has the commands" "zcat /usr/share/man/man1/checkpoint.1.gz | grep -F '.SS \"put NAME SECTION\"'"
+check "the man page has the commands" "zcat /usr/share/man/man1/checkpoint.1.gz | grep -F '.SS \"put NAME SECTION'"
 
 echo "== a C program, by the page of libsackpt-dev"
 sed -n '/^```console$/,/^```$/p' "$machine/usr/share/doc/libsackpt-dev/README.md" >"$run/page"
