@@ -4,7 +4,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.DesignBenchmark;
 
 /// <summary>The benchmark reads back what it wrote, so its exit code says that every path works.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class DesignBenchmarkSpec
 {
     [Fact(DisplayName = "The design benchmark writes by every path, and prints the rows that the manual quotes")]
