@@ -49,7 +49,8 @@ public sealed class SimRedis(SimWorld world)
         for (var count = 0; count < world.Profile.RedisClients; count++)
         {
             SendLater(host);
-            WaitLater(host);
+            if (Workload.HasLists)
+                WaitLater(host);
         }
     }
 

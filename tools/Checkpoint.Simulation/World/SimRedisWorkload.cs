@@ -1,3 +1,5 @@
+using Checkpoint.Protocol;
+
 namespace Checkpoint.Simulation;
 
 /// <summary>Draws the commands of <see cref="SimRedis"/>. Each value that they write is a number that no other command has.</summary>
@@ -13,6 +15,11 @@ internal sealed class SimRedisWorkload(SimWorld world)
 
     public static string[] Strings { get; } = [.. Counters, .. Registers];
 
+    /// <summary>The model knows no refusals, so clients use only the types that the cluster's first protocol has.</summary>
+    public bool HasLists => world.Profile.FirstProtocol >= ProtocolFor.Collections;
+
+    private bool HasStreams => world.Profile.FirstProtocol >= ProtocolFor.Streams;
+
     private static string[] Keys { get; } = [.. Strings, .. Lists, Stream];
 
     private SimRandom Random => world.Random;
@@ -25,7 +32,7 @@ internal sealed class SimRedisWorkload(SimWorld world)
             return [NextCommand(mayPush)];
 
         // In a transaction, a blocking command only looks once.
-        return [NextCommand(mayPush), Random.Chance(0.2) ? NextWait() : NextCommand(mayPush), NextCommand(mayPush)];
+        return [NextCommand(mayPush), HasLists && Random.Chance(0.2) ? NextWait() : NextCommand(mayPush), NextCommand(mayPush)];
     }
 
     public string NextWait()
@@ -37,8 +44,8 @@ internal sealed class SimRedisWorkload(SimWorld world)
         {
             < 40 => $"blpop {Lists[first]} {seconds}",
             < 55 => $"blpop {Lists[first]} {Lists[1 - first]} {seconds}",
-            < 75 => $"blmove {Lists[first]} {Lists[1 - first]} left right {seconds}",
-            _ => $"xread block {(isEndless ? 0 : 100)} streams {Stream} {world.Wall / SimProfile.Millisecond}-0",
+            >= 75 when HasStreams => $"xread block {(isEndless ? 0 : 100)} streams {Stream} {world.Wall / SimProfile.Millisecond}-0",
+            _ => $"blmove {Lists[first]} {Lists[1 - first]} left right {seconds}",
         };
     }
 
@@ -46,10 +53,10 @@ internal sealed class SimRedisWorkload(SimWorld world)
 
     private string NextRead() => Random.Below(100) switch
     {
-        < 60 => $"get {Random.Pick(Strings)}",
-        < 70 => $"pexpiretime {Random.Pick(Keys)}",
-        < 85 => $"lrange {Random.Pick(Lists)} 0 -1",
-        _ => $"xrange {Stream} - +",
+        >= 85 when HasStreams => $"xrange {Stream} - +",
+        >= 70 when HasLists => $"lrange {Random.Pick(Lists)} 0 -1",
+        >= 60 => $"pexpiretime {Random.Pick(Keys)}",
+        _ => $"get {Random.Pick(Strings)}",
     };
 
     private string NextWrite(bool mayPush)
@@ -57,10 +64,10 @@ internal sealed class SimRedisWorkload(SimWorld world)
         _lastValue++;
         return Random.Below(100) switch
         {
-            < 20 when mayPush => $"rpush {Random.Pick(Lists)} {_lastValue}",
+            < 20 when mayPush && HasLists => $"rpush {Random.Pick(Lists)} {_lastValue}",
             < 50 => $"set {Random.Pick(Registers)} {_lastValue}",
             < 65 => $"incr {Random.Pick(Counters)}",
-            < 77 => $"xadd {Stream} maxlen 4 * f {_lastValue}",
+            < 77 when HasStreams => $"xadd {Stream} maxlen 4 * f {_lastValue}",
             < 85 => $"set {Random.Pick(Registers)} {_lastValue} px {NextLifetime()}",
             < 90 => $"set {Random.Pick(Registers)} {_lastValue} px {NextLifetime()} nx",
             < 97 => $"pexpire {Random.Pick(Keys)} {NextLifetime()}",
