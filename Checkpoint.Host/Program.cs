@@ -31,7 +31,7 @@ var set = new Option<string[]>("--set") { Description = "key=value: override a s
 var check = new Option<bool>("--check") { Description = "Only check the configuration; exit code 0 or 2" };
 var doctor = new Option<bool>("--doctor") { Description = "Only diagnose this machine, for 'checkpoint doctor'" };
 var supervised = new Option<bool>("--stop-at-eof") { Description = "Stop when standard input ends, so that the host does not outlive the program that started it" };
-var command = new RootCommand("checkpointd: one host or relay of the Checkpoint service. Exit codes: 0 stopped cleanly, 2 bad configuration, 3 evicted, 4 could not start, 5 failed, 6 stopped without saving everything.")
+var command = new RootCommand("checkpointd: one host or relay of the Checkpoint service. Exit codes: 0 stopped cleanly, 2 bad configuration, 3 evicted or too slow, 4 could not start, 5 failed, 6 stopped without saving everything.")
 {
     config,
     set,

@@ -43,6 +43,16 @@ groups:
           increase(checkpoint_heartbeat_gap_seconds_count[10m])
           - ignoring(le) increase(checkpoint_heartbeat_gap_seconds_bucket{le="0.5"}[10m]) > 0
         annotations: { summary: "In the last 10 minutes {{ $labels.instance }} got no heartbeat from {{ $labels.host }} for more than 0.5 s" }
+      - alert: CheckpointCommitsStuck
+        expr: max by (job, cluster, host) (checkpoint_commits_stuck) == 1
+        annotations: { summary: "Commits are stuck, because they wait for {{ $labels.host }}; check its disk and its network" }
+      - alert: CheckpointLinkSlow
+        expr: max by (job, cluster) (checkpoint_link_slow) == 1
+        for: 1m
+        annotations: { summary: "A slow link between two hosts delays the commits; 'checkpoint status' names them" }
+      - alert: CheckpointHostSlow
+        expr: max by (job, cluster) (checkpoint_host_slow) == 1
+        annotations: { summary: "A host slows the cluster, has left for that reason, or is on probation; 'checkpoint status' says why" }
       - alert: CheckpointMemory
         expr: checkpoint_memory_used_bytes / checkpoint_memory_limit_bytes > 0.8
         annotations: { summary: "{{ $labels.instance }} will soon refuse growth with NO_RESOURCES" }

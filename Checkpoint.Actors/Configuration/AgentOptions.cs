@@ -5,7 +5,7 @@ namespace Checkpoint.Actors.Replication;
 
 /// <summary>Typed view of <c>checkpoint.agent</c>, <c>checkpoint.link</c> and <c>checkpoint.views</c>; checkpoint.reference.conf says why each default.</summary>
 /// <param name="Tick">How often time passes for the machine. 1 to 50 ms.</param>
-/// <param name="ParcelTimeout">Silence after which parcels in flight are given up. 0.1 to 60 s.</param>
+/// <param name="ParcelTimeout">Silence after which the connection for chunks is replaced. 0.1 to 60 s.</param>
 /// <param name="ProbeTimeout">One connect to a suspect of this machine. 10 ms to 5 s.</param>
 /// <param name="JournalTimeout">One look at the journal of views. 0.1 to 60 s.</param>
 /// <param name="RemoveStrangerAfter">Unreachable so long, a member that no view has had is downed. 1 s to 10 min.</param>

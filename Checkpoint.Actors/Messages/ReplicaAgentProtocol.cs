@@ -224,6 +224,8 @@ public static class ReplicaAgentProtocol
 
         public IReadOnlyList<Alarm> Alarms { get; init; } = [];
 
+        public IReadOnlyList<SessionProtocol.LinkDelay> Delays { get; init; } = [];
+
         public SessionProtocol.NodeHosts Hosts { get; init; } = new(0, []);
 
         /// <summary>Null on a host without a store.</summary>
@@ -272,10 +274,15 @@ public static class ReplicaAgentProtocol
 
         public IReadOnlyList<Alarm> Alarms { get; init; } = [];
 
+        public IReadOnlyList<SessionProtocol.LinkDelay> Delays { get; init; } = [];
+
         public SessionProtocol.NodeHosts Hosts { get; init; } = new(0, []);
 
         /// <summary>Null on a host without a store.</summary>
         public SessionProtocol.StoreFigures? Store { get; init; }
+
+        /// <summary>The hosts for which commits are stuck.</summary>
+        public IReadOnlyList<HostId> Awaited { get; init; } = [];
 
         /// <summary>Another host of the view has finished its start.</summary>
         public bool HasArrivedPeer { get; init; }
@@ -343,6 +350,12 @@ public static class ReplicaAgentProtocol
 
     /// <summary>On the EventStream: this host is out of the view for good. Sessions say farewell, the process ends non-zero.</summary>
     public sealed record LeftOut(long ViewNumber, string Reason);
+
+    /// <summary>On the EventStream, once: all other hosts find this one slow, so it is to drain and exit.</summary>
+    public sealed record FoundSlow(string Reason);
+
+    /// <summary>On the EventStream, once, if this host started on probation: it joins now.</summary>
+    public sealed record ProbationEnded;
 
     /// <summary>On the EventStream: this host has applied a <see cref="LogBody.Compare"/>.</summary>
     /// <param name="Content">As of <paramref name="Sequence"/>, for the receiver to dispose of; null if this host's copy is quarantined.</param>

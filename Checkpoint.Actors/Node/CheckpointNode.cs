@@ -45,6 +45,12 @@ public sealed class CheckpointNode
     /// <summary>Completes when the host first waits for no store. Null on a host without a store.</summary>
     public Task? Restored { get; private init; }
 
+    /// <summary>Completes when the host may join, which is at once unless it is on probation.</summary>
+    public required Task ProbationEnded { get; init; }
+
+    /// <summary>Completes when the host is to drain and exit, because it slows the cluster.</summary>
+    public required Task<ReplicaAgentProtocol.FoundSlow> FoundSlow { get; init; }
+
     /// <summary>Set if a graceful leave could not save everything.</summary>
     public string? Unsaved { get; private set; }
 
@@ -62,12 +68,19 @@ public sealed class CheckpointNode
         var serving = Task.WhenAll(First<ReplicaAgentProtocol.ViewServing>(system), First<MachineInput.ShardStarted>(system));
         var filled = First<ReplicaAgentProtocol.HoldsAll>(system);
         var restored = options.Store is null ? null : First<ReplicaAgentProtocol.KnowsAll>(system);
+        var probationEnded = options.Machine.Health.Wait > 0 ? First<ReplicaAgentProtocol.ProbationEnded>(system) : Task.CompletedTask;
+        var foundSlow = First<ReplicaAgentProtocol.FoundSlow>(system);
         var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
         var transport = SocketTransport.Of(system) ?? throw new ConfigurationException($"akka.remote.enabled-transports must name {SocketTransport.Section}");
         var sockets = await transport.ListenForLinksAsync(options.Agent.LinkPort);
         var guardian = system.ActorOf(NodeGuardian.Props(options, NanosecondClock.Of(clock), seed, sockets, exit), NodeGuardian.Name);
         var services = await guardian.Ask<NodeServices>(NodeGuardian.GetServices.Instance, AnswerPatience);
-        var node = new CheckpointNode(system, services, exit, serving, filled, options.DrainTimeout) { Restored = restored };
+        var node = new CheckpointNode(system, services, exit, serving, filled, options.DrainTimeout)
+        {
+            Restored = restored,
+            ProbationEnded = probationEnded,
+            FoundSlow = foundSlow,
+        };
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-host", async () =>
         {
             await node.DrainAsync();
@@ -132,22 +145,21 @@ public sealed class CheckpointNode
         }
     }
 
-    private static Task First<TEvent>(ActorSystem system)
+    private static Task<TEvent> First<TEvent>(ActorSystem system)
     {
-        var first = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        system.ActorOf(Akka.Actor.Props.Create(() => new FirstOf<TEvent>(first)), $"checkpoint-first-{typeof(TEvent).Name}");
+        var first = new TaskCompletionSource<TEvent>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var listener = system.ActorOf(Akka.Actor.Props.Create(() => new FirstOf<TEvent>(first)), $"checkpoint-first-{typeof(TEvent).Name}");
+        system.EventStream.Subscribe(listener, typeof(TEvent));
         return first.Task;
     }
 
     private sealed class FirstOf<TEvent> : ReceiveActor
     {
-        public FirstOf(TaskCompletionSource first) =>
-            Receive<TEvent>(_ =>
+        public FirstOf(TaskCompletionSource<TEvent> first) =>
+            Receive<TEvent>(happened =>
             {
-                first.TrySetResult();
+                first.TrySetResult(happened);
                 Context.Stop(Self);
             });
-
-        protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(TEvent));
     }
 }

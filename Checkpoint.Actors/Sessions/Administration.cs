@@ -93,6 +93,9 @@ public sealed class Administration : ReceiveActor
             case SessionProtocol.GetNodeLinks:
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeLinks(_status!.Links));
                 break;
+            case SessionProtocol.GetNodeDelays:
+                Finish(AisStatus.Ok, body: new SessionProtocol.NodeDelays(_status!.Delays));
+                break;
             case SessionProtocol.GetNodeMissing:
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeMissing(_nodes!.Missing));
                 break;

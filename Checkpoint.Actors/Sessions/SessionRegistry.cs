@@ -122,6 +122,8 @@ public sealed class SessionRegistry : ReceiveActor
         (session, welcome) = (null, null);
         if (_closedBecause is not null)
             return Closed(hello, link);
+        if (_node.Machine is { IsOnProbation: true })
+            return new(AisStatus.TryAgain, "this host is on probation");
         if (hello.ProtocolVersion != SessionProtocol.Version)
             return new(AisStatus.Version, $"protocol version {hello.ProtocolVersion}, this host speaks {SessionProtocol.Version}");
         if (ProfileRules.For(hello.Profile, hello.RequestedVersion) is not { } rules)

@@ -122,7 +122,21 @@ public sealed record JournalOptions(bool IsSqlite, string File, string Connectio
             reader.Fault("journal.connection-string", fault.Message);
         }
 
-        return reader.IsFaulty("journal.connection-string") ? "" : WithServerOptions(Before + connectionString.TrimEnd().TrimEnd(';') + After + Primary(connectionString));
+        if (reader.IsFaulty("journal.connection-string"))
+            return "";
+        return WithServerOptions(Before + connectionString.TrimEnd().TrimEnd(';') + After + Primary(connectionString) + KeepAlive(connectionString));
+    }
+
+    /// <summary>
+    /// A firewall forgets the idle connections of the pool, and each would then cost a statement its whole timeout. The operator's own
+    /// choice stands. Npgsql fails if it has to set these options on a Unix socket.
+    /// </summary>
+    private static string KeepAlive(string connectionString)
+    {
+        var builder = new Npgsql.NpgsqlConnectionStringBuilder(connectionString);
+        var isChosen = builder.ShouldSerialize("Tcp Keepalive") || builder.ShouldSerialize("Tcp Keepalive Time");
+        var hasUnixSocket = builder.Host!.Split(',').Any(server => server.Trim() is ['/' or '@', ..]);
+        return isChosen || hasUnixSocket ? "" : ";Tcp Keepalive Time=2;Tcp Keepalive Interval=1";
     }
 
     /// <summary>Of several servers Npgsql would take the first that answers, also a standby.</summary>

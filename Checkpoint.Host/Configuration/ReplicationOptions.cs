@@ -18,6 +18,11 @@ public sealed record ReplicationOptions(long MemoryMaxBytes, int CheckpointsMax,
     /// <summary>So often the journal's actor looks at most until it answers one request; each look has the journal's timeout.</summary>
     private const int JournalLooksMax = 3;
 
+    /// <summary>With a longer detection time, the times for slow hosts grow in proportion.</summary>
+    private static readonly TimeSpan UsualDetection = TimeSpan.FromSeconds(1.5);
+
+    public required HealthOptions Health { get; init; }
+
     public static ReplicationOptions Read(OptionsReader reader)
     {
         var options = new ReplicationOptions(
@@ -25,7 +30,13 @@ public sealed record ReplicationOptions(long MemoryMaxBytes, int CheckpointsMax,
             reader.Number("replication.checkpoints-max", 1, 1_000_000),
             reader.Duration("replication.heartbeat", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(1)),
             reader.Duration("replication.detection", TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(20)),
-            reader.Duration("replication.lease", TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(20)));
+            reader.Duration("replication.lease", TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(20)))
+        {
+            Health = new(
+                AisTime.FromTimeSpan(reader.Duration("replication.delay-max", TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(20))),
+                reader.Switch("replication.leave-when-slow"),
+                AisTime.FromTimeSpan(reader.Duration("replication.probation", TimeSpan.Zero, TimeSpan.FromHours(1)))),
+        };
         reader.Relate(
             options.Detection >= options.Heartbeat * HeartbeatsMin, "replication.detection", $"at least {HeartbeatsMin} times", "replication.heartbeat",
             "one lost heartbeat would cost a host its process");
@@ -42,6 +53,7 @@ public sealed record ReplicationOptions(long MemoryMaxBytes, int CheckpointsMax,
         Heartbeat = AisTime.FromTimeSpan(Heartbeat),
         Detection = AisTime.FromTimeSpan(Detection),
         Lease = AisTime.FromTimeSpan(Lease),
+        Health = Health with { Period = (long)(Health.Period * Math.Max(1, Detection / UsualDetection)) },
         BytesMax = MemoryMaxBytes,
         IncarnationsMax = CheckpointsMax,
         JournalPatience = JournalLooksMax * AisTime.FromTimeSpan(agent.JournalTimeout),

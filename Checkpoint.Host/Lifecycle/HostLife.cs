@@ -21,7 +21,7 @@ namespace Checkpoint.Host.Lifecycle;
 /// The life of one host.
 /// <code>
 ///   Starting --joined, journal warm, serving--> Ready --ordered to leave--> Leaving --> exit 0
-///    ^  |                                         `-- left out, a vital actor stopped --> exit 3, 5
+///    ^  |                                         `-- left out, slow, a vital actor stopped --> exit 3, 5
 ///    `--|-- before that removed by the others, or alone on an island: another actor system
 ///       `-- not within startup-timeout --> exit 4
 /// </code>
@@ -77,6 +77,7 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
         var shutdown = CoordinatedShutdown.Get(system);
         var times = new LeaveTimes(shutdown, clock);
         using var readiness = new Readiness(directory, () => _state.Node?.Services.Machine?.IsServing() == true, system.Log, clock);
+        using var departures = new DeparturesFile(directory.DeparturesFile, system.Log, clock);
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "withdraw-ready", () =>
         {
             var reason = shutdown.ShutdownReason?.ToString() ?? "?";
@@ -85,12 +86,14 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
             _state.Leaves(reason);
             _manager?.Stopping(reason);
             readiness.Withdraw();
+            if (shutdown.ShutdownReason is { ExitCode: ExitCode.LeftOut } or CoordinatedShutdown.ClusterDowningReason)
+                departures.OnEvicted();
             return Task.FromResult(Akka.Done.Instance);
         });
         var reload = new HostReload(system, owner.Load, log, FaultControlOf(configuration.Node.Faults, directory, system));
         owner.Orders.Lead(shutdown, _manager is { } manager ? () => manager.Reload(reload.Run) : reload.Run);
 
-        using var run = new HostRun(system, configuration, _state, clock);
+        using var run = new HostRun(system, configuration, _state, departures, clock);
         try
         {
             var line = await run.StartAsync(late);
@@ -112,6 +115,8 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
         }
 
         await system.WhenTerminated;
+        if (owner.Orders.IsLeaving || shutdown.ShutdownReason is CoordinatedShutdown.ClusterLeavingReason)
+            departures.OnStopped();
         if (times.Summary() is { } summary)
             log.Write(new Info(null, typeof(LeaveTimes), summary));
         return shutdown.ShutdownReason switch

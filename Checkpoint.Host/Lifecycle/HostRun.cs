@@ -27,7 +27,8 @@ namespace Checkpoint.Host.Lifecycle;
 /// </code>
 /// </summary>
 /// <param name="state">Is told how far it is.</param>
-public sealed class HostRun(ActorSystem system, HostConfiguration configuration, HostState state, TimeProvider clock) : IDisposable
+public sealed class HostRun(ActorSystem system, HostConfiguration configuration, HostState state, DeparturesFile departures, TimeProvider clock)
+    : IDisposable
 {
     /// <summary>The first use takes one to five seconds of a calm machine.</summary>
     private static readonly TimeSpan JournalTry = TimeSpan.FromSeconds(15);
@@ -79,18 +80,22 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var shown = ShowSections();
         var endpoint = await GatewayEndpoint.OpenAsync(system, _options.Gateway);
         var options = configuration.Node with { Shown = shown?.Sections, Endpoint = endpoint.Address, Store = store };
-        options = options with { Machine = options.Machine with { Predecessors = _store.Predecessors } };
+        var health = options.Machine.Health with { Departures = departures.Current };
+        options = options with { Machine = options.Machine with { Predecessors = _store.Predecessors, Health = health } };
         if (configuration.Seeds.TrueForAll(self.Address.Equals))
             options = options with { Machine = options.Machine with { FoundPatience = 0 } }; // It expects no other host to form the cluster.
         var node = await StartNodeAsync(options);
         state.Joined(node);
         losses.Follow(node);
         var joined = JoinedAsync(node, joining, seeds, late);
+        await ProbationAsync(node, joined, limit);
+        _ = LeaveWhenSlowAsync(node);
         var isEarly = state.AwaitsStores && await Task.WhenAny(joined, Task.Delay(JoinPatience, clock, late)) != joined;
         if (isEarly)
             OpenGateway(node, shown, endpoint);
         await joined;
         _joined = node;
+        departures.OnJoined();
         _ = EndWithAsync(node);
         var status = node.Services.Agent.Ask<ReplicaAgentProtocol.AgentStatus>(new ReplicaAgentProtocol.GetAgentStatus(0, ListsAll: false), waiting.Token);
         await Within("got its agent's status", status, waiting.Token);
@@ -134,6 +139,28 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         if (store is not { Contents.Metadata.WrittenInView: > 0 })
             await Within("probed the hosts of the journal", checks.RefuseForeignJournalAsync(waiting), waiting);
         return store;
+    }
+
+    /// <summary>The sockets for clients stay closed meanwhile, so that clients go to other hosts.</summary>
+    /// <param name="joined">It fails if the start has to end.</param>
+    private async Task ProbationAsync(CheckpointNode node, Task joined, CancellationTokenSource limit)
+    {
+        if (!node.ProbationEnded.IsCompleted)
+        {
+            limit.CancelAfter(Timeout.InfiniteTimeSpan);
+            await Task.WhenAny(node.ProbationEnded, joined).Unwrap();
+            limit.CancelAfter(state.AwaitsStores ? Timeout.InfiniteTimeSpan : _options.StartupTimeout);
+        }
+
+        departures.OnProbationEnded();
+    }
+
+    /// <summary>It drains as after SIGTERM, and its exit code makes the supervisor start it again.</summary>
+    private async Task LeaveWhenSlowAsync(CheckpointNode node)
+    {
+        var slow = await node.FoundSlow;
+        departures.OnFoundSlow(slow.Reason);
+        await CoordinatedShutdown.Get(system).Run(new HostEnds($"it slows the cluster: {slow.Reason}", ExitCode.LeftOut));
     }
 
     private async Task RestoredAsync(CheckpointNode node, CancellationTokenSource limit, CancellationToken waiting)
@@ -242,6 +269,8 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
             throw new StartFailedException(failed.Reason, ExitCode.Failed);
         if (!joining.Stranded.IsCompleted && !node.Exit.IsCompleted && CoordinatedShutdown.Get(system).ShutdownReason is not CoordinatedShutdown.ClusterDowningReason)
             throw new StartFailedException("it ended before it had come into a view that serves");
+        if (!joining.Stranded.IsCompleted)
+            departures.OnEvicted();
         throw new StartAgainException(
             joining.Stranded.IsCompleted ? await joining.Stranded
             : node.Exit.IsCompleted && await node.Exit is NodeExit.LeftOut left ? left.Reason

@@ -40,7 +40,7 @@ public sealed class HostState(TimeProvider clock) : IServiceState
     /// <summary>The start reads its store or waits for others, which has no time limit.</summary>
     public bool AwaitsStores { get; set; }
 
-    public bool WaitsForOthers => AwaitsStores || _node?.Serving.IsCompleted == true;
+    public bool WaitsForOthers => AwaitsStores || _node is { Serving.IsCompleted: true } or { ProbationEnded.IsCompleted: false };
 
     /// <summary>An actor system begins its start.</summary>
     public void Begins() => (_node, _isOpen, _leaving) = (null, false, null);
@@ -103,6 +103,8 @@ public sealed class HostState(TimeProvider clock) : IServiceState
             return _awaitsJournal ? "it starts: it waits for the journal" : "it starts: it has not joined yet";
         if (Figures() is not { } agent)
             return "its replication does not respond";
+        if (!node.ProbationEnded.IsCompleted)
+            return agent.Alarms.FirstOrDefault(alarm => alarm.Kind == Alarm.Probation)?.What ?? "this host is on probation";
         if (!agent.ViewHosts.Contains(node.Services.Self))
             return agent.Alarms.FirstOrDefault(alarm => alarm.Kind is Alarm.StoreMissing or Alarm.AddressChanged)?.What ?? "it is in no view yet";
         if (!agent.Serving || agent.Alarms.Any(alarm => alarm.Kind == Alarm.FailoverBlocked))
@@ -113,9 +115,12 @@ public sealed class HostState(TimeProvider clock) : IServiceState
         return node.Filled.IsCompleted ? null : $"it does not hold every checkpoint yet ({own.Text})";
     }
 
-    /// <summary>A host whose store fails stays ready: it serves from memory.</summary>
-    /// <returns>One line; null: nothing is wrong with its store.</returns>
-    public string? WhyDegraded() => Figures()?.Alarms.FirstOrDefault(alarm => alarm.Kind == Alarm.StoreFailing)?.What;
+    /// <summary>
+    /// A host whose store fails stays ready: it serves from memory. So does one with stuck commits, because they are stuck at every host,
+    /// and a load balancer would take away the reads and the other checkpoints too.
+    /// </summary>
+    /// <returns>One line; null: neither is the case.</returns>
+    public string? WhyDegraded() => Figures()?.Alarms.FirstOrDefault(alarm => alarm.Kind is Alarm.StoreFailing or Alarm.CommitsStuck)?.What;
 
     /// <summary>A view that has served does so no more without a lease: a starved host may lose it though it hears all others.</summary>
     public static string WhyNotServing(ReplicaAgentProtocol.AgentFigures agent)

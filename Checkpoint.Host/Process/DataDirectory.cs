@@ -26,6 +26,7 @@ public sealed class DataDirectory : IDisposable
     private const string NotServingName = "not-serving";
     private const string PidName = "checkpointd.pid";
     private const string FaultsName = "faults.conf";
+    private const string DeparturesName = "departures";
 
     private readonly Lock _gate = new();
     private readonly FileStream _lock;
@@ -38,7 +39,8 @@ public sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Names that nothing else in the directory may have.</summary>
-    public static IReadOnlyList<string> OwnFiles { get; } = [LockName, ReadyName, ReadyDraftName, NotServingName, PidName, FaultsName, PageSecretName];
+    public static IReadOnlyList<string> OwnFiles { get; } =
+        [LockName, ReadyName, ReadyDraftName, NotServingName, PidName, FaultsName, DeparturesName, PageSecretName];
 
     /// <summary>Whether a host has taken it. One that wants it at this very moment tries again.</summary>
     public static bool IsTaken(string path)
@@ -67,6 +69,8 @@ public sealed class DataDirectory : IDisposable
     private string NotServingFile => System.IO.Path.Combine(Path, NotServingName);
 
     public string PidFile => System.IO.Path.Combine(Path, PidName);
+
+    public string DeparturesFile => System.IO.Path.Combine(Path, DeparturesName);
 
     public string FaultsFile => System.IO.Path.Combine(Path, FaultsName);
 

@@ -11,7 +11,7 @@ public static class ExitCode
     /// <summary>The configuration or the command line is refused; starting again changes nothing.</summary>
     public const int BadConfiguration = 2;
 
-    /// <summary>A view left this host out: what it held is gone, its place is elsewhere; start it again.</summary>
+    /// <summary>A view left this host out, or it left because it was slow: what it held is gone, its place is elsewhere; start it again.</summary>
     public const int LeftOut = 3;
 
     /// <summary>It could not become ready: the port or the journal, nobody to join, or another host refuses its certificate. Start it again later.</summary>

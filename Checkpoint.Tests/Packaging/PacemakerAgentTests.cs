@@ -26,6 +26,8 @@ public sealed class PacemakerAgentTests : IDisposable
 
     [Theory(DisplayName = "A host that has started is healthy while it answers, though it does not serve; one that hangs fails, whether it served or not")]
     [InlineData("not-serving", 6, 0, "")]
+    [InlineData("ready", 7, 0, "")]
+    [InlineData("departures", 3, 0, "")]
     [InlineData("not-serving", 3, 1, "the host has not answered for 30 s")]
     [InlineData("ready", 3, 1, "the host has not answered for 30 s")]
     public async Task Waiting_or_hung(string file, int status, int exitCode, string reason)

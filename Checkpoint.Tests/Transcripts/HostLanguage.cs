@@ -53,6 +53,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   deliver                      nothing is lost or held any more, and what waited arrives; deliver KIND: only that arrives
 ///   wait 300                     milliseconds                      show          views, orderers and sections of all hosts
 /// </code>
+/// HostLanguage.Health.cs has the commands for slow hosts.
 /// </summary>
 internal sealed partial class HostLanguage : ITranscriptLanguage
 {
@@ -147,7 +148,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 _hosts.Running(name).Throws = Enum.Parse<ContentStep>(step);
                 break;
             default:
-                RunBetweenHosts(words, line);
+                RunHealth(words, line);
                 break;
         }
     }
@@ -281,6 +282,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
 
     private void OnOutput(TranscriptHost host, MachineOutput output)
     {
+        OnHealthOutput(host, output);
         switch (output)
         {
             case MachineOutput.Reply reply when _calls.Remove(reply.Message.Number, out var call):

@@ -22,6 +22,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   tracking lost             updates are not told           tracking back                 the queue hears of the gap
 ///   a stalls                  its unread replies fill the buffers, until its wait for room is answered
 ///   list 1 k l                that listing has found these keys
+///   sweep                     the queue looks for clients that have given up
 /// </code>
 /// </summary>
 internal sealed class QueueLanguage : ITranscriptLanguage
@@ -125,6 +126,9 @@ internal sealed class QueueLanguage : ITranscriptLanguage
                 break;
             case ["other", "asks", var key, var losses]:
                 Step(new QueueInput.TurnAsked(key, Number(losses)));
+                break;
+            case ["sweep"]:
+                Step(new QueueInput.Sweep());
                 break;
             case ["tracking", "lost"]:
                 _host.IsTracked = false;

@@ -31,11 +31,13 @@ internal sealed class TranscriptDisk(string node)
             Commits++;
             return new(null, 0, 0);
         }
-        catch (StoreDamagedException damage)
+        catch (Exception damage) when (damage is StoreDamagedException or IOException)
         {
             return new(damage.Message, 0, 0) { NeedsRewrite = _store!.NeedsRewrite };
         }
     }
+
+    public void SetFull(bool isFull) => _rows.IsFull = isFull;
 
     /// <summary>Removes all rows under the running host.</summary>
     public void Wipe() => (_rows.Rows, _rows.IsDamaged) = ([], true);

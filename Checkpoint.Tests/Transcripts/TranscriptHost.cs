@@ -25,6 +25,9 @@ internal sealed class TranscriptHost(string name, int run, MachineOptions option
 
     public HostRelease Release { get; init; } = ReleaseRole.Own;
 
+    /// <summary>Of Akka's cluster.</summary>
+    public bool IsMember { get; set; } = true;
+
     public bool IsStopped { get; set; }
 
     /// <summary>What happened to it while it was stopped.</summary>

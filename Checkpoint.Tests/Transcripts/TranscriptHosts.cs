@@ -53,11 +53,20 @@ internal sealed class TranscriptHosts
     /// <summary>Who hears nothing from whom.</summary>
     public HashSet<(string From, string To)> Cuts { get; } = [];
 
+    /// <summary>What a message takes beyond its millisecond.</summary>
+    public Dictionary<(string From, string To), long> Delays { get; } = [];
+
+    /// <summary>What each host's next run finds in its data directory.</summary>
+    public Dictionary<string, Departures> Departures { get; } = [];
+
     /// <summary>Hosts whose gossip a firewall drops, while their other messages pass.</summary>
     public HashSet<string> Firewalled { get; } = [];
 
     /// <summary>What becomes of a message on its way.</summary>
     public Func<TranscriptHost, TranscriptHost, HostMessage, Fate> FateOf { get; set; } = (_, _, _) => Fate.Arrives;
+
+    /// <summary>Whether a message never leaves its link.</summary>
+    public Func<TranscriptHost, TranscriptHost, HostMessage, bool> IsStuck { get; set; } = (_, _, _) => false;
 
     /// <summary>Told of what a host answers and says to its actors.</summary>
     public Action<TranscriptHost, MachineOutput> Told { get; set; } = (_, _) => { };
@@ -78,8 +87,10 @@ internal sealed class TranscriptHosts
     public TranscriptHost Start(string name, bool isOld = false)
     {
         var store = _options.Levels.AnySaved ? DiskOf(name).Open() : null;
-        var host = new TranscriptHost(name, 1 + All.Count(other => other.Name == name), _options, store)
+        var health = _options.Health with { Departures = Departures.GetValueOrDefault(name, _options.Health.Departures) };
+        var host = new TranscriptHost(name, 1 + All.Count(other => other.Name == name), _options with { Health = health }, store)
         {
+            IsMember = health.Wait == 0,
             Release = isOld ? HostRelease.Implied : ReleaseRole.Own,
         };
         All.Add(host);
@@ -90,6 +101,9 @@ internal sealed class TranscriptHosts
 
     /// <summary>Hosts that start from now on treat the journal as one in a database server.</summary>
     public void UseDatabaseServer() => _options = Options with { JournalLook = 1_000 * Millisecond, JournalSettling = 2_000 * Millisecond };
+
+    /// <summary>For the hosts that start from now on.</summary>
+    public void Configure(Func<MachineOptions, MachineOptions> change) => _options = change(_options);
 
     public void FoundWith(int protocol) => _options = _options with { FirstProtocol = protocol };
 
@@ -106,8 +120,8 @@ internal sealed class TranscriptHosts
     /// <summary>Cluster gossip: who lives is a member.</summary>
     public void TellMembers()
     {
-        HostId[] up = [.. Alive.Select(host => host.Id)];
-        foreach (var host in Alive.ToArray())
+        HostId[] up = [.. Alive.Where(host => host.IsMember).Select(host => host.Id)];
+        foreach (var host in Alive.Where(host => host.IsMember).ToArray())
         {
             var unreachable = Alive.Where(other => other != host && Firewalled.Overlaps([host.Name, other.Name])).Select(other => other.Id);
             Step(host, new MachineInput.Membership(up, [.. unreachable]) { Releases = Alive.ToDictionary(one => one.Id, one => one.Release) });
@@ -152,7 +166,7 @@ internal sealed class TranscriptHosts
         _held.RemoveAll(held => isMeant(held.Message));
     }
 
-    private void At(long delay, Action action) => _time.At(delay, action);
+    public void At(long delay, Action action) => _time.At(delay, action);
 
     private void Tick(TranscriptHost host)
     {
@@ -239,7 +253,7 @@ internal sealed class TranscriptHosts
 
     private void Transmit(TranscriptHost from, TranscriptHost to, HostMessage message)
     {
-        if (Cuts.Contains((from.Name, to.Name)))
+        if (Cuts.Contains((from.Name, to.Name)) || IsStuck(from, to, message))
             return;
         var fate = FateOf(from, to, message);
         if (fate is Fate.Arrives or Fate.IsCopied)
@@ -249,5 +263,5 @@ internal sealed class TranscriptHosts
     }
 
     private void Arrive(TranscriptHost from, TranscriptHost to, HostMessage message) =>
-        At(Millisecond, () => Step(to, new MachineInput.FromHost(from.Id, message)));
+        At(Millisecond + Delays.GetValueOrDefault((from.Name, to.Name)), () => Step(to, new MachineInput.FromHost(from.Id, message)));
 }

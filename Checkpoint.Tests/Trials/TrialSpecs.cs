@@ -25,6 +25,14 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
     public Task Power_cut() => RunAsync(
         ["run.sh", "faults", "--store", "--no-fsync", "--each", "1", "--kinds", "power cut"], $"{Positive} writes; .* nothing wrong");
 
+    [NeedsFact(Root, "etcd", "nft", "wirefilter", DisplayName = "run.sh sick finds a forgotten connection replaced")]
+    [Trait("Category", "Release")]
+    public Task Sick() => RunAsync("run.sh sick --cases forgotten", "ok: forgotten: all hosts serve .* lack 0 of");
+
+    [NeedsFact(Root, "etcd", "nft", "wirefilter", DisplayName = "run.sh steady finds Akka's forgotten connections replaced")]
+    [Trait("Category", "Release")]
+    public Task Steady() => RunAsync("run.sh steady --cases forget-akka", "ok: forget-akka: 0 hosts have left");
+
     [Fact(DisplayName = "run.sh times the failover after a kill")]
     [Trait("Category", "Release")]
     public Task Kill() => RunAsync("run.sh kill --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults");

@@ -55,6 +55,10 @@ public sealed class PreviousReleaseTests
         if (protocol < ProtocolFor.AwaitedCommits)
             Assert.True(unseen.Remove(typeof(HostMessage.AwaitsCommit)), "a commit was asked for before protocol 7");
 
+        Type[] ofSlowHosts =
+            [typeof(HostMessage.Health), typeof(HostMessage.SlowVerdict), typeof(HostMessage.Echo), typeof(HostMessage.EchoAnswer), typeof(HostMessage.OnProbation)];
+        Assert.All(ofSlowHosts, type => Assert.True(unseen.Remove(type), $"{type.Name} was sent before protocol 8"));
+
         // Letters and the membership log bypass the state machine, and few schedules need a fetch.
         unseen.ExceptWith([typeof(HostMessage.MemberOffer), typeof(HostMessage.MemberReport)]);
         Assert.Subset(new HashSet<Type> { typeof(HostMessage.Letter), typeof(HostMessage.Fetch), typeof(HostMessage.Fetched) }, unseen);

@@ -107,7 +107,7 @@ public sealed class CheckpointHost : IAsyncDisposable
     /// <returns>One line; null: it serves and has everything.</returns>
     public string? WhyNotReady() => _life?.WhyNotReady() ?? (_running.IsCompleted ? "it has left" : _life is null ? "it starts again after a pause" : null);
 
-    /// <returns>One line when the host serves from memory because its store fails; else null.</returns>
+    /// <returns>One line when the host serves from memory because its store fails, or when commits are stuck; else null.</returns>
     internal string? WhyDegraded() => _life?.WhyDegraded();
 
     /// <summary>For a liveness probe. A host that starts, leaves, or waits for peers or the journal is live: it may have the last replica.</summary>

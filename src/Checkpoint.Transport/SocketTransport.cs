@@ -234,6 +234,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
         var socket = await TcpConnector.ConnectAsync(host, port, stop).ConfigureAwait(false);
         try
         {
+            TcpKeepAlive.Enable(socket, TcpKeepAlive.ShortTimeout);
             var (stream, peer) = await _security.AsClientAsync(socket, host, stop).ConfigureAwait(false);
             return (new FrameConnection(socket, stream, _options.Connections, _clock), peer);
         }
@@ -247,6 +248,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     private (IFrameConnection Connection, Role? Peer) ConnectBlocking(string host, int port)
     {
         var socket = Connect(host, port, _options.Connections.HandshakeTimeout);
+        TcpKeepAlive.Enable(socket.Socket, TcpKeepAlive.ShortTimeout);
         return (new ThreadConnection(socket, _options.Connections, _threads!, _clock), socket.Peer);
     }
 
@@ -277,6 +279,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
             socket.NoDelay = true;
             if (await _handshakes.RunAsync(socket, stop => _acceptor.AcceptAsync(socket, stop), _stop.Token).ConfigureAwait(false) is not var (connection, role))
                 return;
+            TcpKeepAlive.Enable(socket, TcpKeepAlive.ShortTimeout);
 
             // Provisional: Akka learns the other system's address from its first message.
             var remote = new Address(SchemeIdentifier, System.Name, peer.Address.ToString(), peer.Port);

@@ -95,6 +95,7 @@ public sealed class SimSchedule : ISchedule
         World.Names.CheckAtRest(Serving());
         World.Remotes.CheckAtRest(Serving());
         World.Checker.CheckAtRest(Serving());
+        World.Sickness.CheckAtRest();
         World.Remotes.Members?.CheckAtRest();
     }
 

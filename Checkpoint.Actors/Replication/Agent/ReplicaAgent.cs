@@ -58,6 +58,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     private bool _isResting;
     private bool _isStirred;
     private long _stirredAt;
+    private long _sampledAt;
     private long _served;
     private long _badFrames;
     private (bool IsExhausted, bool IsCritical) _shortage;
@@ -143,7 +144,7 @@ public sealed partial class ReplicaAgent : UntypedActor
                 OnCommand(command);
                 break;
             case Post post:
-                Send(post.To, new HostMessage.Letter(0, post.Manifest, post.Body));
+                OnPost(post);
                 break;
             case SendToHost send:
                 Send(send.To, send.Message);
@@ -224,6 +225,7 @@ public sealed partial class ReplicaAgent : UntypedActor
         _served = _machine.Served;
         while (_stalled.TryTake(now, out var frame))
             Handle(frame);
+        SampleBacklogs(now);
         Step(MachineInput.Tick.Instance);
         _links.Tick(now);
         if (_pace.Tick())
@@ -231,6 +233,23 @@ public sealed partial class ReplicaAgent : UntypedActor
         if (now - _toldMapAt >= MapInterval)
             TellMap(now);
         AskForTick(now);
+    }
+
+    private void SampleBacklogs(long now)
+    {
+        if (now - _sampledAt < LinkBacklogs.Interval)
+            return;
+        _sampledAt = now;
+        var backlogs = _links.Backlogs(now);
+        if (backlogs.Count > 0 || _machine.Machine.HasBacklogs)
+            Step(new MachineInput.Backlogs(backlogs));
+    }
+
+    private void OnPost(Post post)
+    {
+        Send(post.To, new HostMessage.Letter(0, post.Manifest, post.Body));
+        if (_machine.Machine.IsStarting(post.To))
+            Step(new MachineInput.Awaits(post.To));
     }
 
     /// <summary>The next tick is asked for when one is done: an agent that is behind is not buried in them.</summary>

@@ -28,6 +28,8 @@ internal sealed class MachineContext(HostId self, MachineOptions options, ulong 
 
     public TakeoverLog Takeovers { get; } = new();
 
+    public LinkBacklogs Backlogs { get; } = new();
+
     /// <summary>The number of the view that this host has adopted.</summary>
     public long View { get; set; }
 
@@ -62,6 +64,9 @@ internal sealed class MachineContext(HostId self, MachineOptions options, ulong 
         Wall = wall;
         _outputs = outputs;
     }
+
+    /// <summary>A message is not sent again while the link may still hold it.</summary>
+    public bool IsResendDue(HostId to, long resendAt) => Now >= resendAt && !Backlogs.HoldsOlderThan(to, resendAt);
 
     public void Out(MachineOutput output) => _outputs.Add(output);
 

@@ -93,6 +93,12 @@ public abstract record MachineInput
     /// <param name="IsCritical">Overwrites have to wait too.</param>
     public sealed record Memory(bool IsExhausted, bool IsCritical = false) : MachineInput;
 
+    /// <summary>The links that hold large messages, once in each <see cref="LinkBacklogs.Interval"/>.</summary>
+    public sealed record Backlogs(IReadOnlyDictionary<HostId, LinkBacklog> ByHost) : MachineInput;
+
+    /// <summary>A client waits for an entity on that host. It is only needed while a host is joining.</summary>
+    public sealed record Awaits(HostId Host) : MachineInput;
+
     /// <summary>Answer to a <see cref="Map.SectionMapProtocol.Save"/>.</summary>
     public sealed record Stored(Map.SectionMapProtocol.SaveResult Outcome) : MachineInput;
 

@@ -32,9 +32,11 @@ public sealed record MachineOptions
 
     /// <summary>
     /// A host that a view brought in is not left out for its silence so long, until it has said that its start is over: it compiles its code meanwhile, and on
-    /// a busy machine was seen to say nothing for seconds. Where it is needed for a lease, or for what is to be stable, others wait for it as long.
+    /// a busy machine was seen to say nothing for seconds. While a client waits for it, it gets only twice the detection time.
     /// </summary>
     public long ArrivalPatience { get; init; } = 10_000 * Millisecond;
+
+    public HealthOptions Health { get; init; } = HealthOptions.Off;
 
     /// <summary>After a closed socket a host counts as heard for so long at most: time for the kernel's word, or for a heartbeat over a new socket.</summary>
     public long SuspectPatience { get; init; } = 100 * Millisecond;

@@ -169,6 +169,16 @@ public sealed class HostLinks(
     public ReplicaAgentProtocol.LinkFigures Describe(ReplicaAgentProtocol.LinkFigures figures) =>
         figures with { Row = Describe(figures.Row), QueuedBytes = _links.GetValueOrDefault(figures.Row.Host)?.Outgoing.QueuedBytes ?? 0 };
 
+    /// <summary>Of the links that hold large messages.</summary>
+    public Dictionary<HostId, LinkBacklog> Backlogs(long now)
+    {
+        Dictionary<HostId, LinkBacklog> backlogs = [];
+        foreach (var (host, link) in _links)
+            if (link.Outgoing.IsBusy)
+                backlogs.Add(host, link.Outgoing.Backlog(now));
+        return backlogs;
+    }
+
     public void Tick(long now)
     {
         List<HostId>? silent = null;
@@ -176,7 +186,7 @@ public sealed class HostLinks(
         {
             try
             {
-                link.Outgoing.Tick(now, _pieces);
+                ReplaceIfStuck(host, link, now);
                 Flush(host, link, now);
                 if (link[LinkKind.Control] is { } sender)
                     InputThread.Flush(sender);
@@ -219,6 +229,21 @@ public sealed class HostLinks(
         {
             Lose(e);
         }
+    }
+
+    /// <summary>Heartbeats have another connection, so nothing else would notice that the one for chunks is stuck.</summary>
+    private void ReplaceIfStuck(HostId to, Link link, long now)
+    {
+        var hasEnded = link[LinkKind.Bulk] is { IsOver: true } ended && now - ended.MadeAt >= Pause;
+        var isOverdue = link.Outgoing.IsOverdue(now);
+        if (!hasEnded && !isOverdue)
+            return;
+        if (isOverdue)
+            sockets.Say($"{to.Address} acknowledges no large message within checkpoint.agent.parcel-timeout; reconnecting");
+        link[LinkKind.Bulk]?.Abort();
+        link[LinkKind.Bulk] = null;
+        if (link.Outgoing.IsBusy)
+            link.Outgoing.Restart(now, _pieces);
     }
 
     private Task<ReadOnlySequence<byte>> EncodeBeside(HostMessage message)
@@ -280,12 +305,12 @@ public sealed class HostLinks(
         var sender = link[kind];
         if (sender is not { IsOver: false })
         {
-            if (sender is not null && now - link.MadeAt < Pause)
+            // Only ReplaceIfStuck replaces the connection for chunks, because it also repeats what was lost with it.
+            if (sender is not null && (kind == LinkKind.Bulk || now - sender.MadeAt < Pause))
                 return null;
             if (sender is not null)
                 link.Port = 0; // Another run may be there: whoever is asked for the port says so.
-            link.MadeAt = now;
-            link[kind] = sender = new LinkSender(sockets, new LinkHello(kind, Cluster, self, to));
+            link[kind] = sender = new LinkSender(sockets, new LinkHello(kind, Cluster, self, to)) { MadeAt = now };
             if (link.Port != 0)
                 sender.Dial(link.Port);
         }
@@ -327,7 +352,7 @@ public sealed class HostLinks(
         if (_links.Count >= LinksMax)
             return null; // More than any cluster of ours has: strangers; the silent ones are forgotten in time.
         var agent = system.Provider.ResolveActorRef($"{HostIds.AddressOf(host, _selfAddress)}{pathOfAgent}");
-        link = new Link(agent, new OutgoingLink(parcelTimeout), new LateMessages()) { UsedAt = now, HeardAt = now, AskedAt = now - Pause, MadeAt = now };
+        link = new Link(agent, new OutgoingLink(parcelTimeout), new LateMessages()) { UsedAt = now, HeardAt = now, AskedAt = now - Pause };
         _links.Add(host, link);
         return link;
     }

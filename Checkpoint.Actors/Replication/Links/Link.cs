@@ -17,9 +17,6 @@ internal sealed record Link(IActorRef Agent, OutgoingLink Outgoing, LateMessages
     /// <summary>For its port, without an answer or a reason why there is none; null: not now.</summary>
     public long? AskingSince { get; set; }
 
-    /// <summary>When a sender was made.</summary>
-    public long MadeAt { get; set; }
-
     /// <summary>Where the other host listens; 0: it has not said so.</summary>
     public int Port { get; set; }
 

@@ -17,7 +17,7 @@ public sealed record LinkArrival(HostId From, LinkPiece Piece, HostMessage? Mess
     /// <summary>Heartbeats, and what is said about views: no call is worth that a host is missed. The machines bear any order of messages.</summary>
     public static bool GoesFirst(HostMessage? message) =>
         message is HostMessage.Beat or HostMessage.BeatAck or HostMessage.Row or HostMessage.Recover or HostMessage.Logs or HostMessage.Start
-            or HostMessage.GossipVerdict;
+            or HostMessage.GossipVerdict or HostMessage.Health or HostMessage.SlowVerdict or HostMessage.Echo or HostMessage.EchoAnswer;
 
     /// <param name="incoming">Of this connection.</param>
     /// <exception cref="WireFormatException">The frame is none of a link's.</exception>
@@ -41,5 +41,5 @@ public sealed record LinkArrival(HostId From, LinkPiece Piece, HostMessage? Mess
     }
 }
 
-/// <summary>A host's connection to this one has ended, whoever ended it.</summary>
+/// <summary>The connection for a host's heartbeats has ended, whoever ended it.</summary>
 public sealed record LinkBroken(HostId From);

@@ -138,6 +138,8 @@ internal sealed class LinkIntake(HostId self, LinkSockets sockets, EventLoop eve
             _open.Remove((hello.From, hello.Kind));
         }
 
-        tell(new LinkBroken(hello.From));
+        // A sender replaces a stuck connection for chunks, which is no reason to suspect it.
+        if (hello.Kind == LinkKind.Control)
+            tell(new LinkBroken(hello.From));
     }
 }

@@ -31,6 +31,9 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
     private bool _isDialled;
     private volatile bool _isOver;
 
+    /// <summary>In nanoseconds of the monotonic clock.</summary>
+    public long MadeAt { get; init; }
+
     /// <summary>It takes no more: another one is to be made.</summary>
     public bool IsOver => _isOver;
 
@@ -64,7 +67,7 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
                 return;
             if (_socket is null)
             {
-                if (_early.Count == EarlyMax)
+                if (_early.Count == EarlyMax && hello.Kind == LinkKind.Control) // The window limits the chunks.
                     _early.Dequeue();
                 _early.Enqueue([.. head, .. body.ToArray()]);
                 return;
@@ -112,11 +115,25 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
         }
     }
 
+    /// <summary>What waits is discarded.</summary>
+    public void Abort()
+    {
+        lock (_gate)
+        {
+            _isOver = true;
+            _early.Clear();
+            _socket?.Reset();
+            _socket?.Close();
+        }
+    }
+
     private void Run(int port)
     {
         try
         {
             using var socket = sockets.Connect(hello.To.Address[..hello.To.Address.LastIndexOf(':')], port);
+            if (_isOver && hello.Kind == LinkKind.Bulk)
+                return; // Its hello would end the connection that has replaced it.
             socket.WriteFrame(LinkHelloCodec.Encode(hello));
             if (LinkHelloCodec.DecodeAnswer(socket.ReadFrame() ?? throw new IOException("it ended without an answer")) is { } refusal)
                 throw new IOException($"refused, {refusal}");

@@ -8,7 +8,7 @@ namespace Checkpoint.Actors.Replication.Links;
 /// turn, while the window of unacknowledged bytes is open.
 /// Within a lane order is kept: while parcels of a lane wait or travel, its small messages are parcels too, since the other connection might be
 /// faster. Lane <see cref="Guid.Empty"/> has no order: its small messages never wait.
-/// What a silent link does not acknowledge in time is given up: the machine above asks for what it misses.
+/// A message is kept until its last chunk is acknowledged, because the machine never repeats a forwarded write.
 /// </summary>
 public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = OutgoingLink.WindowMaxBytes, long queueMaxBytes = OutgoingLink.QueueMaxBytes)
 {
@@ -21,13 +21,24 @@ public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = O
     /// <summary>Messages being cut at the same time: the receiver holds one buffer for each.</summary>
     public const int StreamsMax = 8;
 
+    /// <summary>The timeout doubles up to this many nanoseconds, so that a narrow link makes progress.</summary>
+    private const long TimeoutMax = 8 * AisTime.NanosecondsPerSecond;
+
+    /// <summary>After so many nanoseconds without progress all messages are given up, because the machine assumes that none is very old.</summary>
+    private const long GiveUpAfter = 20 * AisTime.NanosecondsPerSecond;
+
     private readonly Dictionary<Guid, Lane> _lanes = [];
     private readonly LinkedList<Lane> _turn = new();
-    private readonly Queue<(ulong Number, int Bytes, Guid Lane)> _travelling = new();
+    private readonly Queue<(ulong Number, int Bytes, Guid Lane, Message? Completes)> _travelling = new();
     private ulong _number;
     private ulong _stream;
     private int _travellingBytes;
-    private long _heardAt;
+    private long _progressAt;
+    private long _restartedAt;
+    private long _timeout;
+
+    /// <summary>How long the messages that were given up had waited, unless a chunk has been acknowledged since.</summary>
+    private long _earlierStall;
 
     /// <summary>Bytes that wait for the window.</summary>
     public long QueuedBytes { get; private set; }
@@ -35,8 +46,18 @@ public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = O
     /// <summary>Messages given up: the queue was full or the link silent.</summary>
     public long Lost { get; private set; }
 
-    /// <summary>True when something waits for the window, so that <see cref="Tick"/> matters.</summary>
+    /// <summary>True when something waits for the window, or for its acknowledgement.</summary>
     public bool IsBusy => _travelling.Count > 0 || _turn.Count > 0;
+
+    /// <summary>Only while it <see cref="IsBusy"/>.</summary>
+    public LinkBacklog Backlog(long now)
+    {
+        var held = _turn.Select(lane => lane.Messages.First!.Value).Concat(_travelling.Select(chunk => chunk.Completes).OfType<Message>());
+        return new(held.Min(message => message.SentAt), _earlierStall + now - _progressAt);
+    }
+
+    /// <summary>The connection has acknowledged no chunk within the timeout.</summary>
+    public bool IsOverdue(long now) => IsBusy && now - Math.Max(_progressAt, _restartedAt) >= _timeout;
 
     /// <summary>Sends or queues <paramref name="message"/>. False: given up, because it or the queue is above its limit.</summary>
     /// <param name="message">Not written to by anyone afterwards.</param>
@@ -56,16 +77,13 @@ public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = O
             return false;
         }
 
-        if (waits is null)
+        if (!IsBusy)
         {
-            waits = new Lane(lane);
-            _lanes.Add(lane, waits);
-            _turn.AddLast(waits);
+            _progressAt = now;
+            _timeout = acknowledgeTimeout;
         }
 
-        if (!IsBusy || _travelling.Count == 0)
-            _heardAt = now;
-        waits.Messages.Enqueue(message);
+        LaneOf(lane).Messages.AddLast(new Message(message, now));
         QueuedBytes += message.Length;
         Pump(pieces);
         return true;
@@ -78,39 +96,62 @@ public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = O
         {
             _travelling.Dequeue();
             _travellingBytes -= oldest.Bytes;
-            _heardAt = now;
+            _progressAt = now;
+            _earlierStall = 0;
         }
 
         Pump(pieces);
     }
 
-    /// <summary>Gives up what travels when nothing has been acknowledged for the timeout, and goes on with what waits behind it.</summary>
-    public void Tick(long now, List<LinkPiece> pieces)
+    /// <summary>Sends every unacknowledged message from its beginning, for a new connection.</summary>
+    public void Restart(long now, List<LinkPiece> pieces)
     {
-        if (_travelling.Count == 0 || now - _heardAt < acknowledgeTimeout)
-            return;
+        if (IsOverdue(now))
+            _timeout = Math.Max(_timeout, Math.Min(2 * _timeout, TimeoutMax));
+        _restartedAt = now;
+        Requeue();
+        if (now - _progressAt >= GiveUpAfter)
+            GiveUp(now);
+        Pump(pieces);
+    }
+
+    private void Requeue()
+    {
+        foreach (var lane in _turn)
+        {
+            QueuedBytes += lane.Cut;
+            lane.Cut = 0;
+        }
+
+        foreach (var chunk in _travelling.Reverse())
+        {
+            if (chunk.Completes is not { } message)
+                continue;
+            LaneOf(chunk.Lane).Messages.AddFirst(message);
+            QueuedBytes += message.Bytes.Length;
+        }
+
         _travelling.Clear();
         _travellingBytes = 0;
-        _heardAt = now;
-        for (var node = _turn.First; node is not null;)
-        {
-            var next = node.Next;
-            if (node.Value.Cut > 0)
-                GiveUpHead(node);
-            node = next;
-        }
-
-        Pump(pieces);
     }
 
-    private void GiveUpHead(LinkedListNode<Lane> node)
+    private void GiveUp(long now)
     {
-        var lane = node.Value;
-        QueuedBytes -= lane.Messages.Dequeue().Length - lane.Cut;
-        (lane.Cut, lane.Rest) = (0, default);
-        Lost++;
-        if (lane.Messages.Count == 0)
-            Leave(node);
+        _earlierStall += now - _progressAt;
+        Lost += _turn.Sum(lane => lane.Messages.Count);
+        QueuedBytes = 0;
+        _turn.Clear();
+        _lanes.Clear();
+    }
+
+    private Lane LaneOf(Guid id)
+    {
+        if (_lanes.TryGetValue(id, out var lane))
+            return lane;
+        lane = new Lane(id);
+        _lanes.Add(id, lane);
+        _turn.AddLast(lane);
+        return lane;
     }
 
     private void Pump(List<LinkPiece> pieces)
@@ -155,37 +196,34 @@ public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = O
     /// <summary>One parcel from the head of the lane. True when the head is through.</summary>
     private bool SendNext(Lane lane, List<LinkPiece> pieces)
     {
-        var message = lane.Messages.Peek();
+        var head = lane.Messages.First!.Value;
+        var message = head.Bytes;
         if (lane.Cut == 0)
             (lane.Stream, lane.Rest) = (++_stream, message);
         var length = (int)Math.Min(LinkCodec.ParcelMaxBytes, lane.Rest.Length);
         pieces.Add(new LinkPiece.Parcel(++_number, lane.Stream, lane.Cut, (int)message.Length, lane.Rest.Slice(0, length)));
         lane.Rest = lane.Rest.Slice(length);
-        _travelling.Enqueue((_number, length, lane.Id));
+        _travelling.Enqueue((_number, length, lane.Id, lane.Rest.IsEmpty ? head : null));
         _travellingBytes += length;
         QueuedBytes -= length;
         lane.Cut += length;
         if (lane.Cut < message.Length)
             return false;
         (lane.Cut, lane.Rest) = (0, default);
-        lane.Messages.Dequeue();
+        lane.Messages.RemoveFirst();
         return true;
     }
 
     /// <summary>A copy only where it lies in several places.</summary>
     private static ReadOnlyMemory<byte> Joined(ReadOnlySequence<byte> bytes) => bytes.IsSingleSegment ? bytes.First : bytes.ToArray();
 
-    private void Leave(LinkedListNode<Lane> node)
-    {
-        _turn.Remove(node);
-        _lanes.Remove(node.Value.Id);
-    }
+    private sealed record Message(ReadOnlySequence<byte> Bytes, long SentAt);
 
     private sealed class Lane(Guid id)
     {
         public Guid Id { get; } = id;
 
-        public Queue<ReadOnlySequence<byte>> Messages { get; } = new();
+        public LinkedList<Message> Messages { get; } = new();
 
         /// <summary>Bytes of the first message that are on their way; 0 when it is not begun.</summary>
         public int Cut { get; set; }

@@ -20,6 +20,9 @@ internal sealed class Drain(
     private int _idleLonely;
     private long _searchAt;
 
+    /// <summary>Whether waiting until the deadline is useless.</summary>
+    public required Func<bool> IsStuck { get; init; }
+
     public bool IsOn { get; private set; }
 
     /// <summary>It stays true when the drain is over, because the host is about to leave.</summary>
@@ -39,7 +42,7 @@ internal sealed class Drain(
             return;
         if (!recovery.IsStarted && keeper.Current is not null)
         {
-            Answer(AisStatus.Timeout, $"view {keeper.Number} has not started, so there are no primaries", all: false);
+            Answer(AisStatus.Timeout, $"view {keeper.Number} has not started, so there are no primaries", all: IsStuck());
             return;
         }
 
@@ -67,7 +70,7 @@ internal sealed class Drain(
         if (left + lonely == 0 && repeats.IsEmpty && isSearched)
             Answer(AisStatus.Ok, null, all: true);
         else
-            Answer(AisStatus.Timeout, $"{left} checkpoints still have their primary here, and {lonely} have no other full replica yet", all: false);
+            Answer(AisStatus.Timeout, $"{left} checkpoints still have their primary here, and {lonely} have no other full replica yet", all: IsStuck());
     }
 
     /// <summary>Only as many as may be handed over at a time.</summary>

@@ -23,6 +23,8 @@ public sealed partial class HostMachine
                 _context.Reply(caller, FiguresReport.Make(_context, figures.Number, _keeper, _heartbeats, _journal, _replicas, _recovery) with
                 {
                     Alarms = Alarms,
+                    Delays = _delays.Links,
+                    Awaited = _stuck.Awaited,
                     Store = StoreFigures,
                     Hosts = Hosts,
                     HasArrivedPeer = _keeper.Current?.Hosts.Any(host => _heartbeats.Known(host)?.HasEverArrived == true) == true,
@@ -131,6 +133,9 @@ public sealed partial class HostMachine
 
     private void Live(GetLive live, object caller)
     {
+        // An entity asks this before its roll call, which every host has to answer.
+        foreach (var host in _keeper.Current?.Hosts ?? [])
+            _heartbeats.Known(host)?.AwaitedAt = _context.Now;
         if (!Serves.IsServing)
             _context.Reply(caller, new Live(
                 live.Number, AisStatus.TryAgain, _recovery.IsRecovering ? _recovery.WhyRecovering : "no view serves", _keeper.Number, _keeper.Current?.Hosts ?? [], []));

@@ -23,6 +23,15 @@ public sealed partial class HostMachine
             case HostMessage.ChangeAnswer answer:
                 _changes.OnAnswer(answer); // A fact of an earlier view is a fact still.
                 return;
+            case HostMessage.Echo echo:
+                _probationPeers.OnEcho(from, echo);
+                return;
+            case HostMessage.EchoAnswer answer:
+                _probation.OnAnswer(from, answer);
+                return;
+            case HostMessage.OnProbation probation:
+                _probationPeers.OnState(from, probation.State);
+                return;
         }
 
         if (message.View < _keeper.Number)
@@ -49,6 +58,7 @@ public sealed partial class HostMachine
         if (peer.HasSentNewerThan(beat))
             return; // U3: it counts as lost, because what it says may no longer hold.
         _heartbeats.OnBeat(peer, hearsUs: beat.Heard.Contains(_context.Self));
+        peer.Hears = beat.Heard;
         peer.IsOutOfMemory = beat.IsOutOfMemory;
         peer.HasArrived = beat.IsFull;
         peer.HasEverArrived |= beat.IsFull;
@@ -90,6 +100,12 @@ public sealed partial class HostMachine
             case HostMessage.GossipVerdict verdict:
                 _gossip.OnVerdict(from, verdict.Unreachable);
                 break;
+            case HostMessage.Health health:
+                _delays.OnReport(from, health);
+                break;
+            case HostMessage.SlowVerdict verdict:
+                _leave.OnVerdict(from, verdict.Reason);
+                break;
             case HostMessage.Recover recover:
                 _recovery.OnRecover(from, recover);
                 break;
@@ -111,6 +127,7 @@ public sealed partial class HostMachine
     private void OnAck(HostId from, HostMessage.BeatAck ack)
     {
         _heartbeats.OnAck(_keeper.Current!, from, ack.SentAt);
+        _delays.OnHeartbeatAnswered(from, ack.SentAt);
         var skew = _heartbeats.Of(from).Skew;
         skew.Add(ack.SentAt, ack.Wall, _context.Now, _context.Wall);
         _skews.Look(from, skew);

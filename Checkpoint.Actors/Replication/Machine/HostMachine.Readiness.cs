@@ -16,6 +16,8 @@ public sealed partial class HostMachine
     /// <summary>What this host's heartbeats say in <see cref="HostMessage.Beat.IsFull"/>.</summary>
     private bool IsFull => _keeper.HasArrived && _recovery.IsStarted && _recovery.IsFullForAll;
 
+    private bool IsStoreBehind => _hasHeldAll && StoreFigures is { IsFailing: true };
+
     /// <summary>
     /// Ends this host's start. It does not wait for a store that cannot become complete without an operator, because the host must serve
     /// the unlink that may be the remedy.
@@ -42,9 +44,9 @@ public sealed partial class HostMachine
         if (!Serves.IsServing || report.Release is null)
             return report;
         if (host == _context.Self)
-            return Judge(report, IsFull, _loaded.Metadata, _hasHeldAll && StoreFigures is { IsFailing: true });
+            return Judge(report, IsFull, _loaded.Metadata, IsStoreBehind);
         return _heartbeats.IsBothWays(host) && _heartbeats.Of(host) is { IsDoubted: false } peer && peer.View == _keeper.Number
-            ? Judge(report, peer.HasArrived, peer.Store, peer.IsStoreFailing)
+            ? Judge(report, peer.HasArrived, peer.Store, peer.IsStoreFailing || _delays.ReportOf(host) is { IsStoreBehind: true })
             : report;
     }
 

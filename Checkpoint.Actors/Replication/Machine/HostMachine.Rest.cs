@@ -31,7 +31,10 @@ public sealed partial class HostMachine
     }
 
     private static bool IsTimeOrBeat(MachineInput input) =>
-        input is MachineInput.Tick or MachineInput.FromHost { Message: HostMessage.Beat or HostMessage.BeatAck };
+        input is MachineInput.Tick or MachineInput.FromHost
+        {
+            Message: HostMessage.Beat or HostMessage.BeatAck or HostMessage.Health or HostMessage.Echo or HostMessage.OnProbation,
+        };
 
     private bool HasNothingUnderWay() =>
         _replicas.Busy.Count == 0 && _repeats.IsEmpty && _requests.IsEmpty && _barriers.IsEmpty && _executor.IsEmpty

@@ -72,7 +72,12 @@ public sealed partial class HostMachine
         _context.LeaseUntil = () => _keeper.LeaseUntil;
         _leases = new LeaseWatch(_context, _keeper);
         _gossip = new GossipVerdicts(_context, _keeper, _heartbeats, () => HasQuarantined(self));
-        _proposer = new ViewProposer(_context, _keeper, _heartbeats, _gossip, _journal, _repair);
+        _delays = new LinkDelays(_context, _keeper);
+        _proposer = new ViewProposer(_context, _keeper, _heartbeats, _gossip, _journal, _repair)
+        {
+            WaitsFor = WaitsFor,
+            HasWorseLinkTo = _delays.HasWorseLinkTo,
+        };
         _adviser = new JoinAdviser(_context, _keeper, _heartbeats);
         _replicas = new Replicas(_context, memory ?? new(), shown);
         _repeats = new Repeats(_context);
@@ -91,10 +96,17 @@ public sealed partial class HostMachine
         _tracking = new Tracking(_context, _replicas, _recovery);
         _controls = new Controls(_context, _keeper, _heartbeats, _replicas, _recovery, _quota, _requests);
         _expirations = new Expirations(_context, _replicas);
-        _drain = new Drain(_context, _keeper, _heartbeats, _replicas, _repeats, _controls, _recovery);
+        _drain = new Drain(_context, _keeper, _heartbeats, _replicas, _repeats, _controls, _recovery) { IsStuck = IsDrainStuck };
         _claims = new PrimaryClaims(_context, _keeper, _replicas, _recovery, _requests, _controls, _drain);
-        _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery);
+        _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery) { Objection = WhyUpgradeCostsHost };
         _notes = new EntityNotes(_context, _replicas);
+        _slowLinks = new SlowLinks(_context, _delays);
+        _stuck = new StuckCommits(_context, _keeper, _replicas, _barriers, _delays);
+        _verdicts = new SlowVerdicts(_context, _keeper, _heartbeats, _delays, host => ReportOf(host).Readiness);
+        _leave = new SlowLeave(_context, _keeper, LastReplicasHere);
+        _probation = new Probation(_context, _keeper, _heartbeats, () => _saver?.TestWrite() ?? true);
+        _probationPeers = new ProbationPeers(_context, _keeper, _heartbeats, _recovery, _delays);
+        _alarmLog = new AlarmLog(_context);
         _hasShard = !options.AwaitsShard;
         Connect();
     }
@@ -117,6 +129,7 @@ public sealed partial class HostMachine
             _keeper.Yielding, _repair.Alarm, _journalAlarm, FailoverBlocked(), AddressChanged(), StoreMissing(), StoreFailing(),
             _gossip.Alarm, _quota.FullAlarm(),
         }.OfType<Alarm>(),
+        .. HealthAlarms,
     ];
 
     internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0, bool listsAll = true)
@@ -126,6 +139,7 @@ public sealed partial class HostMachine
         {
             Ordered = StatusReport.PrimaryCounts(_keeper, _replicas),
             Alarms = Alarms,
+            Delays = _delays.Links,
             Hosts = Hosts,
             MissingStores = MissingStores,
         };
@@ -168,6 +182,9 @@ public sealed partial class HostMachine
                 break;
             case MachineInput.Stored stored:
                 _saver!.OnResult(stored.Outcome);
+                break;
+            case MachineInput.Backlogs backlogs:
+                _context.Backlogs.Add(backlogs.ByHost);
                 break;
             case MachineInput.ShardStarted:
                 _hasShard = true;
@@ -280,6 +297,10 @@ public sealed partial class HostMachine
                 break;
             case MachineInput.Drained drained:
                 _keeper.OnDrained(drained.Host);
+                _verdicts.OnDrained(drained.Host);
+                break;
+            case MachineInput.Awaits awaits:
+                _heartbeats.Of(awaits.Host).AwaitedAt = _context.Now;
                 break;
             case MachineInput.KnownDead dead:
                 _keeper.OnKnownDead(dead.Host, dead.Why);
@@ -334,9 +355,11 @@ public sealed partial class HostMachine
         if (_heartbeats.IsDue)
             SendBeats();
         ProposeNow();
-        _adviser.Tick();
         if (_keeper.IsRetired)
             return;
+        TickHealth();
+        if (!_probation.IsOn)
+            _adviser.Tick();
         _recovery.Tick();
         _leases.Tick(_recovery.IsStarted);
         if (_quota.IsOutOfMemory && _recovery is { IsStarted: true, IsRecovering: false })
@@ -367,7 +390,7 @@ public sealed partial class HostMachine
     }
 
     /// <summary>This host may still hold its lease and answer reads, but every commit needs the host that is gone.</summary>
-    private Alarm? FailoverBlocked() => (_journal.IsAway || _journal.HasFailedAppend || _journalAlarm is { BlocksViews: true })
+    private Alarm? FailoverBlocked() => IsJournalBlocked
         && _keeper.Current?.Hosts.FirstOrDefault(host => !_heartbeats.IsHeard(host)) is { } gone
             ? new(
                 Alarm.FailoverBlocked,
@@ -383,6 +406,7 @@ public sealed partial class HostMachine
         _context.View = view.Number;
         _early.Clear();
         _gossip.OnAdopted(view);
+        ResetHealth(view);
         _shown?.HideAll();
         _recovery.OnAdopted(view);
         foreach (var replica in _replicas.Active)
@@ -435,7 +459,9 @@ public sealed partial class HostMachine
         _gossip.OnHeartbeat();
     }
 
-    private void SendBeat(HostId host, IReadOnlyList<HostId> heard, IReadOnlyList<HostId> dead) =>
+    private void SendBeat(HostId host, IReadOnlyList<HostId> heard, IReadOnlyList<HostId> dead)
+    {
+        _delays.OnHeartbeatSent(host);
         _context.Send(host, new HostMessage.Beat(
             _keeper.Number,
             _context.Now,
@@ -452,4 +478,5 @@ public sealed partial class HostMachine
             Store = _loaded.Metadata,
             IsStoreFailing = _saver?.Failure is not null,
         });
+    }
 }

@@ -38,6 +38,9 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     /// <summary>As of the last step. Takes no lock.</summary>
     public bool HasLease => Now < Volatile.Read(ref _leaseUntil);
 
+    /// <summary>As of a recent step. Takes no lock.</summary>
+    public bool IsOnProbation => machine.IsOnProbation;
+
     /// <summary>Null unless the view has started and this host has its lease. Takes no lock.</summary>
     public View? ServingView => HasLease ? _started : null;
 
@@ -50,7 +53,7 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     /// <summary>The memory of this host's content, as of a recent step.</summary>
     public long ContentBytes => machine.Replicas.ContentBytes;
 
-    /// <summary>For those who judge: nothing guards it.</summary>
+    /// <summary>For the agent between its steps, and for those who judge: nothing guards it.</summary>
     internal HostMachine Machine => machine;
 
     /// <summary>Reads that were done beside the agent's steps.</summary>

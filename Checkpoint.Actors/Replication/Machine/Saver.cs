@@ -133,6 +133,21 @@ internal sealed class Saver(
     /// <summary>The next batch does not wait for the interval.</summary>
     public void Flush() => _nextAt = long.MinValue;
 
+    /// <summary>For a host on probation: commits the unchanged header, unless a commit is in flight.</summary>
+    /// <returns>False if the last commit has failed, or the one in flight hangs.</returns>
+    public bool TestWrite()
+    {
+        if (_needsRewrite)
+            return true; // Only a host that has joined can replace a damaged store.
+        if (_inFlight is null)
+        {
+            _mustCommit = true;
+            Submit([], loaded.Metadata!);
+        }
+
+        return Failure is null && Lag <= context.Options.Health.AgeMax;
+    }
+
     /// <summary>Flushes everything before the host stops. No further updates are applied.</summary>
     public void SaveAll(ReplicaAgentProtocol.SaveAll command, object caller)
     {
@@ -264,9 +279,10 @@ internal sealed class Saver(
             metadata = metadata with { WrittenInView = _view };
         if (captures.Count == 0 && _deleted.Count == 0 && metadata == loaded.Metadata && Failure is null && !_mustCommit)
             return;
-        var batch = new WriteBatch(metadata, keeper.Current!.Cluster, [.. captures.Select(capture => capture.Delta)], [.. _deleted])
+        var view = keeper.Current ?? keeper.Latest!;
+        var batch = new WriteBatch(metadata, view.Cluster, [.. captures.Select(capture => capture.Delta)], [.. _deleted])
         {
-            Protocol = keeper.Current.Protocol,
+            Protocol = view.Protocol,
             IsRewrite = _needsRewrite,
         };
         _mustCommit = false;

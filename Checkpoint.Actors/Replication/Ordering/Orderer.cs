@@ -224,7 +224,7 @@ internal sealed class Orderer
         _gathering.Clear(); // Its time is over.
         foreach (var peer in Peers)
         {
-            if (peer.Acked < peer.Sent && _context.Now >= peer.ResendAt)
+            if (peer.Acked < peer.Sent && _context.IsResendDue(peer.Host, peer.ResendAt))
             {
                 peer.Backoff = Math.Min(_context.Options.ResendMax, Math.Max(_context.Options.Resend, peer.Backoff * 2));
                 peer.Rewind(_context.Now);

@@ -70,7 +70,7 @@ internal sealed class OrdererFills(MachineContext context, Replicas replicas, Re
         {
             if (peer.Fill is not { } fill)
                 continue;
-            if (!fill.IsComplete && context.Now >= fill.ResendAt)
+            if (!fill.IsComplete && context.IsResendDue(peer.Host, fill.ResendAt))
             {
                 fill.Sent = fill.Acked;
                 if (fill.IsAccepted)

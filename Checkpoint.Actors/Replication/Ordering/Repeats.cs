@@ -50,7 +50,7 @@ internal sealed class Repeats(MachineContext context)
     public void Tick()
     {
         foreach (var repeat in _open.Values)
-            if (context.Now >= repeat.ResendAt)
+            if (repeat.Unconfirmed.All(host => context.IsResendDue(host, repeat.ResendAt)))
                 Send(repeat);
     }
 

@@ -80,7 +80,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
     /// <summary>The question is repeated at each heartbeat, and a long answer may still be on its way.</summary>
     public void OnRecover(HostId from, HostMessage.Recover question)
     {
-        if (keeper.Current?.Hosts[0] != from || (_answered.Form == question.Form && context.Now < _answered.Until))
+        if (keeper.Current?.Hosts[0] != from || (_answered.Form == question.Form && !context.IsResendDue(from, _answered.Until)))
             return;
         var logs = OwnLogs(question);
         _answered = (question.Form, context.Now + TravelTime(logs));
@@ -113,7 +113,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
                 Ask(view);
             TryStart(view);
         }
-        else if (context.Now >= _tellAt)
+        else if (context.Now >= _tellAt && _starts.Keys.All(host => context.IsResendDue(host, _tellAt)))
         {
             Tell(view);
         }

@@ -17,6 +17,10 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
 
     public bool IsEmpty => _barriers.Count == 0;
 
+    /// <summary>The hosts whose stores lack an update for which a call has waited since that time.</summary>
+    public IEnumerable<HostId> AwaitedSince(long time) => _barriers.Values.SelectMany(barrier => keeper.Current!.Hosts.Where(host =>
+        barrier.Held.Exists(waiter => waiter.Since <= time && waiter.Sequence > barrier.Answered.GetValueOrDefault(host))));
+
     /// <summary>For a request whose update is committed.</summary>
     public void Acknowledge(Replica replica, Waiter waiter)
     {

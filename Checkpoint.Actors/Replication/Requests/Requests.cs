@@ -146,7 +146,7 @@ internal sealed class Requests(MachineContext context)
             var request = _open[index];
             if (context.Now >= (request.Stage == RequestStage.Held ? request.HeldUntil : request.Deadline))
                 request.OnLate();
-            else if (request.Stage == RequestStage.Sent && context.Now >= request.TryAt)
+            else if (request.Stage == RequestStage.Sent && context.IsResendDue(request.Peer!, request.TryAt))
                 Send(request);
         }
 

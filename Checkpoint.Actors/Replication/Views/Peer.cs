@@ -51,6 +51,12 @@ internal sealed class Peer(HostId host)
     /// <summary>Its last heartbeat said that it hears us.</summary>
     public bool HearsUs { get; set; }
 
+    /// <summary>The hosts that it hears, as of its last heartbeat.</summary>
+    public IReadOnlyList<HostId> Hears { get; set; } = [];
+
+    /// <summary>When a client last needed an answer from its entities or sessions. It matters only while it is joining.</summary>
+    public long AwaitedAt { get; set; } = long.MinValue;
+
     /// <summary>The newest view that it said it has adopted.</summary>
     public long View { get; set; }
 

@@ -13,6 +13,12 @@ internal sealed class ViewProposer(
     private (long Row, long Since) _allDead;
     private long _readAt = long.MinValue;
 
+    /// <summary>Whether a commit or a request of this host waits for that one.</summary>
+    public required Func<HostId, bool> WaitsFor { get; init; }
+
+    /// <summary>Whether this host's link to that one is clearly slower than the links between the others.</summary>
+    public required Func<HostId, bool> HasWorseLinkTo { get; init; }
+
     /// <summary>The view has all members and no others, and all of them are heard: until a heartbeat is missing there is nothing to propose, probe or read.</summary>
     public bool IsContent =>
         _wanted.Count == 0 && journal.IsQuiet && !repair.IsNeeded && keeper.HasLease && keeper.MayServe() && keeper.Current is { } view && keeper.Latest!.Number == view.Number
@@ -59,10 +65,10 @@ internal sealed class ViewProposer(
         }
 
         // Nothing is ordered before a view's START, for which everybody is needed: only after it is there time to wait for somebody.
-        List<HostId> next = [.. view.Hosts.Where(host => heartbeats.IsBothWays(host) || (isStarted && keeper.IsStarting(host)))];
+        List<HostId> next = [.. view.Hosts.Where(host => heartbeats.IsBothWays(host) || (isStarted && keeper.IsStarting(host) && !HoldsUpClients(host)))];
         var survivors = next.Count;
         if (isAllStarted)
-            next.AddRange(keeper.Up.Where(host => IsNewcomer(view, host)).Order());
+            next.AddRange(keeper.Up.Where(host => IsNewcomer(view, host) && ReachesAll(host, next)).Order().ToList());
         if (survivors == view.Hosts.Length && next.Count == survivors && !keeper.RequiredStores.IsAnyGivenUp(view))
         {
             _wanted = [];
@@ -122,6 +128,27 @@ internal sealed class ViewProposer(
         !view.Contains(host) && heartbeats.IsBothWays(host) && heartbeats.Of(host).View == 0 && !heartbeats.Of(host).LacksShard
         && keeper.Releases[host].Speaks(view.Protocol);
 
+    /// <summary>Otherwise one cut link would evict the same host again and again.</summary>
+    private bool ReachesAll(HostId joining, List<HostId> staying) =>
+        staying.TrueForAll(host => host == context.Self || (Hears(host, joining) && Hears(joining, host)));
+
+    private bool Hears(HostId listener, HostId host) => heartbeats.Known(listener)?.Hears.Contains(host) == true;
+
+    private bool HoldsUpClients(HostId joining)
+    {
+        var peer = heartbeats.Of(joining);
+        var answeredAt = Math.Max(peer.LeaseFrom, context.AdoptedAt);
+        return context.Now - answeredAt >= 2 * context.Options.Detection && (peer.AwaitedAt > answeredAt || WaitsFor(joining));
+    }
+
+    /// <summary>If a host that stays still hears several that this one misses, the fault is probably here, and they should decide.</summary>
+    private bool WouldEvictHealthyHosts() => ToEvict().Count(host => _wanted.Exists(kept => Hears(kept, host))) > 1;
+
+    /// <summary>Of a broken link, the end that also loses packets to a third host must not evict the healthy end.</summary>
+    private bool IsWorseEnd() => _wanted.Exists(kept => ToEvict().Any(host => Hears(kept, host)) && HasWorseLinkTo(kept));
+
+    private IEnumerable<HostId> ToEvict() => keeper.Current!.Hosts.Where(host => !_wanted.Contains(host) && !heartbeats.IsDead(host));
+
     /// <summary>The same wish for so long: hosts further back in the list give those before them the time to write it.</summary>
     /// <param name="leavesOut">
     /// Somebody who may live is to be left out: then everybody who is kept has to be heard after <see cref="MachineOptions.LeaveOutPatience"/>. A host that is itself cut
@@ -140,6 +167,10 @@ internal sealed class ViewProposer(
 
         if (leavesOut && MayHaveBeenCutOff())
             patience += context.Options.Detection;
+        if (leavesOut && WouldEvictHealthyHosts())
+            patience += context.Options.Detection;
+        if (leavesOut && IsWorseEnd())
+            patience += context.Options.Detection + context.Options.ArrivalPatience; // The other end may take this host for a joining one.
         if (context.Now < _wantedSince + patience || (leavesOut && !wanted.TrueForAll(host => heartbeats.CameSince(host, heardAfter))))
             return false;
         _wanted = [];

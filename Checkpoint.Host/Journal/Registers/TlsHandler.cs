@@ -26,6 +26,7 @@ internal static class TlsHandler
         var socket = await TcpConnector.ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, cancel).ConfigureAwait(false);
         try
         {
+            TcpKeepAlive.Enable(socket, TcpKeepAlive.ShortTimeout);
             var plain = new NetworkStream(socket, ownsSocket: true);
             if (tlsFor is null)
                 return plain;

@@ -84,6 +84,18 @@ public sealed class PostgreSqlStringTests
         Assert.Equal(expected, new NpgsqlConnectionStringBuilder(host.Options.Journal.ConnectionString).GssEncryptionMode);
     }
 
+    [Theory(DisplayName = "Idle TCP connections are kept alive, unless the string makes its own choice")]
+    [InlineData("Host=db", 2)]
+    [InlineData("Host=db;TcpKeepAliveTime=60", 60)]
+    [InlineData("Host=db;Tcp Keepalive=false", 0)]
+    [InlineData("Host=/run/postgresql", 0)]
+    public void Keep_alive(string server, int seconds)
+    {
+        var host = HostConfiguration.From(NodeText.Parse(NodeText.Right + TextOf($"{server};Database=d")));
+
+        Assert.Equal(seconds, new NpgsqlConnectionStringBuilder(host.Options.Journal.ConnectionString).TcpKeepAliveTime);
+    }
+
     [Theory(DisplayName = "The server is told to end a silent transaction; the string's own options stand behind that, and count")]
     [InlineData("", "")]
     [InlineData(";options='-c search_path=ckpt'", " -c search_path=ckpt")]

@@ -109,6 +109,7 @@ internal static class SessionSamples
         new CloseUnused(Name),
         new GetRedisRefusals(),
         new ListStreamCheckpoints(),
+        new GetNodeDelays(),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -144,5 +145,6 @@ internal static class SessionSamples
         new StaleSection(Incarnation, new(1, 2, 3), Bytes),
         new NodeRedis([new("u", 1, 2, 3, 4, 5)], [new("u", 1, "d", new(2, 3, 4), 5, true, 6)]),
         new RedisRefusals([new("u", "c", 1, 2, "r")]),
+        new NodeDelays([new(new("a:1", 1), new("b:1", 2), 3)]),
     ];
 }

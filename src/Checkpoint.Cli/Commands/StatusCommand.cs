@@ -54,6 +54,9 @@ public static class StatusCommand
         var refusals = newest >= ProtocolFor.RedisRefusals && redis is { Users.Count: > 0 }
             ? await link.AskNewerAsync<SessionProtocol.RedisRefusals>(new SessionProtocol.GetRedisRefusals(), cancel)
             : null;
+        var delays = newest >= ProtocolFor.LinkDelays
+            ? await link.AskNewerAsync<SessionProtocol.NodeDelays>(new SessionProtocol.GetNodeDelays(), cancel)
+            : null;
         if (reports is null && store is not null && expected > 0 && status.Serving)
             reports = await new LegacyReadiness(invocation, status, hasStores: store.Figures is not null).JudgeAsync(cancel);
         var alarms = told?.Rows ?? [];
@@ -61,6 +64,7 @@ public static class StatusCommand
         {
             LastLoss = loss?.Last,
             Alarms = alarms,
+            Delays = delays?.Rows ?? [],
             Store = store,
             Relays = new RelaysView(relays),
             Redis = new RedisView(redis) { Refusals = refusals?.Rows ?? [] },
@@ -76,8 +80,10 @@ public static class StatusCommand
             throw alarms.FirstOrDefault(alarm => alarm.StopsService) is { } why
                 ? new CliFailure(ExitCode.NotServing, $"{status.NodeName}: {why.What}", why.Advice)
                 : NotServing(status);
+        if (alarms.FirstOrDefault(alarm => alarm.Kind == Alarm.CommitsStuck) is { } stuck)
+            throw new CliFailure(ExitCode.HostsMissing, stuck.What, stuck.Advice);
         if (expected > 0 && HostCount.Of(status, missing) is var hosts && (hosts.There < expected || hosts.Missing > 0))
-            throw HostsMissing(hosts, expected, missing ?? []);
+            throw HostsMissing(hosts, expected, missing ?? [], alarms.FirstOrDefault(alarm => alarm.Kind is Alarm.Probation or Alarm.HostSlow));
         if (view.Hosts.Ready < expected)
             throw new CliFailure(
                 ExitCode.HostsMissing,
@@ -114,12 +120,14 @@ public static class StatusCommand
                 $"start {(wanted == silent.Count ? "what does not run" : $"{wanted} of them")} again, and do not stop {status.NodeName}: it may be the last that has the content. If they run, repair the network. Only if they are switched off for good: checkpoint force {string.Join(' ', silent)}");
     }
 
-    private static CliFailure HostsMissing(HostCount hosts, int expected, IReadOnlyList<SessionProtocol.MissingRow> missing)
+    /// <param name="slow">A restart would end the probation of such a host, so it gets other advice.</param>
+    private static CliFailure HostsMissing(HostCount hosts, int expected, IReadOnlyList<SessionProtocol.MissingRow> missing, Alarm? slow)
     {
         var names = missing.Select(host => host.NodeName).ToList();
         return new CliFailure(
             ExitCode.HostsMissing,
             $"{hosts} are there, {expected} were expected{(names.Count > 0 ? $"; missing: {string.Join(", ", names)}" : "")}",
-            names.Count > 0 ? $"start {string.Join(" and ", names)} again. To remove one permanently: checkpoint drain {names[0]}" : "start the others, and see their logs if they run");
+            slow is not null && names.Count <= 1 ? slow.Advice
+            : names.Count > 0 ? $"start {string.Join(" and ", names)} again. To remove one permanently: checkpoint drain {names[0]}" : "start the others, and see their logs if they run");
     }
 }

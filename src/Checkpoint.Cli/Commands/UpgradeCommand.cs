@@ -52,6 +52,10 @@ public static class UpgradeCommand
         {
             await link.CallAsync(client => client.Calls.CallAsync(new Upgrade(isForced), cancel), cancel);
         }
+        catch (CheckpointException slow) when (slow.Reason.StartsWith(Alarm.SlowHostText, StringComparison.Ordinal))
+        {
+            throw CliFailure.Refused(slow.Status, $"nothing was done: {slow.Reason}", "repair the link, or restart the hosts in turn with one of these settings");
+        }
         catch (CheckpointException refused) when (refused.Status == AisStatus.BadOperation)
         {
             var advice = isForced || before.Rows.Any(row => row.Release?.NewestProtocol == before.Protocol)

@@ -23,7 +23,7 @@ public static class ExitCode
     /// <summary><c>status</c>: the host answers, and does not serve.</summary>
     public const int NotServing = 6;
 
-    /// <summary><c>status --expect</c>: the host serves, and hosts are missing or not ready.</summary>
+    /// <summary><c>status</c>: the host serves, but commits are stuck or, with <c>--expect</c>, hosts are missing or not ready.</summary>
     public const int HostsMissing = 7;
 
     /// <summary><c>verify</c>: the replicas of a checkpoint differ.</summary>

@@ -9,12 +9,15 @@ namespace Checkpoint.Cli.Views;
 /// <param name="nameOf">The name of a host's node.</param>
 public sealed class LinksView(IReadOnlyList<SessionProtocol.LinkRow>? rows, Func<HostId, string> nameOf)
 {
+    /// <summary>Of the links between the host that answered and the others of its view.</summary>
+    public IReadOnlyList<SessionProtocol.LinkDelay> Delays { get; init; } = [];
+
     public void WriteText(TextWriter to, Style style)
     {
         if (rows is null or [])
             return;
         to.WriteLine();
-        var links = new TextTable("LINK TO", "CONTROL", "BULK", ">SENT", ">RECEIVED", ">ROUND TRIP", ">HEARTBEAT GAPS", ">P50", ">P99", ">P99.9", ">MAX");
+        var links = new TextTable("LINK TO", "CONTROL", "BULK", ">SENT", ">RECEIVED", ">ROUND TRIP", ">HEARTBEAT GAPS", ">P50", ">P99", ">P99.9", ">MAX", ">DELAY");
         foreach (var row in rows)
         {
             links.Add(
@@ -28,7 +31,8 @@ public sealed class LinksView(IReadOnlyList<SessionProtocol.LinkRow>? rows, Func
                 Milliseconds(row.Gaps.P50),
                 Milliseconds(row.Gaps.P99),
                 Milliseconds(row.Gaps.P999),
-                Milliseconds(row.Gaps.Max));
+                Milliseconds(row.Gaps.Max),
+                DelayOf(row) is { } delay ? Milliseconds(delay) : "?");
         }
 
         links.Write(to, style);
@@ -61,6 +65,10 @@ public sealed class LinksView(IReadOnlyList<SessionProtocol.LinkRow>? rows, Func
             json.WriteNumber("roundTrip", roundTrip);
         else
             json.WriteNull("roundTrip");
+        if (DelayOf(row) is { } delay)
+            json.WriteNumber("delay", delay);
+        else
+            json.WriteNull("delay");
         json.WriteStartObject("heartbeatGaps");
         json.WriteNumber("count", row.Gaps.Count);
         json.WriteNumber("p50", row.Gaps.P50);
@@ -70,6 +78,8 @@ public sealed class LinksView(IReadOnlyList<SessionProtocol.LinkRow>? rows, Func
         json.WriteEndObject();
         json.WriteEndObject();
     }
+
+    private long? DelayOf(SessionProtocol.LinkRow row) => Delays.FirstOrDefault(link => link.Has(row.Host))?.Delay;
 
     private static string Text(SessionProtocol.LinkEnds ends) => ends switch
     {

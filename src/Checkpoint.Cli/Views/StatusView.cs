@@ -28,6 +28,8 @@ public sealed class StatusView(
     /// <summary>Null: the host is older than the question.</summary>
     public SessionProtocol.NodeStore? Store { get; init; }
 
+    public IReadOnlyList<SessionProtocol.LinkDelay> Delays { get; init; } = [];
+
     public HostsView Hosts { get; init; } = new(status, null, 0);
 
     public RelaysView Relays { get; init; } = new(null);
@@ -36,11 +38,16 @@ public sealed class StatusView(
 
     private string WhatGoesOn => !status.Serving ? "" : $": {(status.Journal is "etcd" or "kubernetes" ? OnlyViewsWait : WhatWaits)}";
 
-    private LinksView Links => new(links, host => status.Nodes.FirstOrDefault(node => node.Host == host)?.NodeName ?? host.Address);
+    private LinksView Links => new(links, host => status.Nodes.FirstOrDefault(node => node.Host == host)?.NodeName ?? host.Address)
+    {
+        Delays = [.. Delays.Where(link => link.Has(status.Host))],
+    };
 
     public void WriteText(TextWriter to, Style style)
     {
         var serving = status.Serving ? style.Good("serving") : style.Bad("not serving");
+        if (status.Serving && Alarms.Any(alarm => alarm.Kind == Alarm.CommitsStuck))
+            serving = style.Bad("commits are stuck");
         to.WriteLine($"view {status.ViewNumber}, {serving}, {HostCount.Of(status, missing)}; answered by {style.Bold(status.NodeName)}{Relays.Through}");
         to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("unavailable")}{WhatGoesOn}" : "")}");
         if (Store?.Figures is { } store)

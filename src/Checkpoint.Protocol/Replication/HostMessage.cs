@@ -54,6 +54,31 @@ public abstract record HostMessage(long View)
     /// </summary>
     public sealed record GossipVerdict(long View, HostId Unreachable) : HostMessage(View);
 
+    // ---- Slow hosts, from protocol 8 on. ----
+
+    /// <summary>To each host of the view, about once per second.</summary>
+    /// <param name="Delays">The sender's delay to each host, in the order of the view.</param>
+    /// <param name="Awaited">The hosts for which the sender's commits have waited too long.</param>
+    /// <param name="IsStoreBehind">The sender's store fails or hangs.</param>
+    public sealed record Health(long View, IReadOnlyList<long> Delays, IReadOnlyList<HostId> Awaited, bool IsStoreBehind) : HostMessage(View);
+
+    /// <summary>The sender finds that the receiver slows the cluster. It is repeated while that holds.</summary>
+    /// <param name="Reason">For the operator.</param>
+    public sealed record SlowVerdict(long View, string Reason) : HostMessage(View);
+
+    /// <summary>Tests a link, and renews no lease. A host in any view answers with <see cref="EchoAnswer"/>.</summary>
+    /// <param name="Padding">Unless it is empty, it makes request and answer travel in chunks.</param>
+    public sealed record Echo(long View, long SentAt, ReadOnlyMemory<byte> Padding) : HostMessage(View);
+
+    /// <param name="SentAt">As in the request.</param>
+    /// <param name="Slowest">The delay of the view's slowest link.</param>
+    /// <param name="IsNeeded">The view has fewer than two full hosts, or a restore waits for a store.</param>
+    public sealed record EchoAnswer(long View, long SentAt, long Slowest, bool IsNeeded, ReadOnlyMemory<byte> Padding) : HostMessage(View);
+
+    /// <summary>From a host on probation to the hosts of the newest view, about once per second.</summary>
+    /// <param name="State">For the operator: the reason, the delays and the time that is left.</param>
+    public sealed record OnProbation(long View, string State) : HostMessage(View);
+
     // ---- The membership that programs see, from protocol 6 on. The agent passes these on, and its machine never sees them. ----
 
     /// <summary>From the first host of a started view, until a <see cref="MemberReport"/> confirms it.</summary>

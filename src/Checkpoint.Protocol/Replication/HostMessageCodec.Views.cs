@@ -2,7 +2,7 @@ using static Checkpoint.Protocol.HostMessage;
 
 namespace Checkpoint.Protocol;
 
-/// <content>Views, leases and START.</content>
+/// <content>Views, leases, START and the health of hosts.</content>
 public static partial class HostMessageCodec
 {
     private static bool WriteView(WireWriter to, HostMessage message)
@@ -98,6 +98,46 @@ public static partial class HostMessageCodec
             States = from.List(64, static (ref from) => from.State()),
             Missing = StoreWire.ReadRequiredStores(ref from),
         },
+        _ => null,
+    };
+
+    private static bool WriteHealth(WireWriter to, HostMessage message)
+    {
+        switch (message)
+        {
+            case Health health:
+                to.List(health.Delays, static (to, delay) => to.I64(delay));
+                to.Hosts(health.Awaited);
+                to.Bool(health.IsStoreBehind);
+                return true;
+            case SlowVerdict verdict:
+                to.Text(verdict.Reason);
+                return true;
+            case Echo echo:
+                to.I64(echo.SentAt);
+                to.Data(echo.Padding);
+                return true;
+            case EchoAnswer answer:
+                to.I64(answer.SentAt);
+                to.I64(answer.Slowest);
+                to.Bool(answer.IsNeeded);
+                to.Data(answer.Padding);
+                return true;
+            case OnProbation probation:
+                to.Text(probation.State);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private static HostMessage? ReadHealth(Kind kind, long view, ref WireReader from) => kind switch
+    {
+        Kind.Health => new Health(view, from.List(sizeof(long), static (ref from) => from.I64()), from.Hosts(), from.Bool()),
+        Kind.SlowVerdict => new SlowVerdict(view, from.Text()),
+        Kind.Echo => new Echo(view, from.I64(), from.Bytes()),
+        Kind.EchoAnswer => new EchoAnswer(view, from.I64(), from.I64(), from.Bool(), from.Bytes()),
+        Kind.OnProbation => new OnProbation(view, from.Text()),
         _ => null,
     };
 

@@ -108,7 +108,7 @@ public static partial class HostMessageCodec
     {
         to.U8((byte)KindOf(message));
         to.I64(message.View);
-        if (!WriteView(to, message) && !WriteUpdate(to, message) && !WriteRequest(to, message))
+        if (!WriteView(to, message) && !WriteUpdate(to, message) && !WriteRequest(to, message) && !WriteHealth(to, message))
             throw new InvalidOperationException($"no bytes for {message.GetType().Name}");
     }
 
@@ -119,6 +119,7 @@ public static partial class HostMessageCodec
         return ReadView(kind, view, ref from)
             ?? ReadUpdate(kind, view, ref from)
             ?? ReadRequest(kind, view, ref from)
+            ?? ReadHealth(kind, view, ref from)
             ?? throw new WireFormatException($"{(byte)kind} is not a kind of message between hosts");
     }
 
@@ -159,6 +160,11 @@ public static partial class HostMessageCodec
         Control => Kind.Control,
         ControlAnswer => Kind.ControlAnswer,
         Letter => Kind.Letter,
+        Health => Kind.Health,
+        SlowVerdict => Kind.SlowVerdict,
+        Echo => Kind.Echo,
+        EchoAnswer => Kind.EchoAnswer,
+        OnProbation => Kind.OnProbation,
         _ => throw new InvalidOperationException($"no kind for {message.GetType().Name}"),
     };
 
@@ -200,5 +206,10 @@ public static partial class HostMessageCodec
         Letter = 41,
         MemberOffer = 42,
         MemberReport = 43,
+        Health = 44,
+        SlowVerdict = 45,
+        Echo = 46,
+        EchoAnswer = 47,
+        OnProbation = 48,
     }
 }

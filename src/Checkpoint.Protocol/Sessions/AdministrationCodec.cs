@@ -92,6 +92,10 @@ internal static class AdministrationCodec
                 to.U8(50);
                 RedisReportCodec.Write(to, refusals);
                 break;
+            case NodeDelays delays:
+                to.U8(51);
+                HostReportCodec.Write(to, delays);
+                break;
             case NodeLoss loss:
                 to.U8(41);
                 to.Bool(loss.Last is not null);
@@ -119,6 +123,7 @@ internal static class AdministrationCodec
         Takeovers takeovers => takeovers.Rows.Sum(row => 96L + (4L * row.Without.Address.Length)),
         Activity activity => (8L * activity.Bounds.Count) + activity.Calls.Sum(row => 16L + (4L * row.Call.Length) + (8L * row.Counts.Count)) + (24L * activity.Updates.Count),
         Members members => MemberCodec.SizeOf(members),
+        NodeDelays delays => delays.Rows.Sum(row => 32L + (4L * (row.One.Address.Length + row.Other.Address.Length))),
         NodeHosts hosts => HostReportCodec.SizeOf(hosts),
         SnapshotChunk chunk => 8L + chunk.Bytes.Length,
         StaleSection stale => 48L + stale.Bytes.Length,

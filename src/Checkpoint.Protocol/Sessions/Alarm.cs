@@ -45,10 +45,26 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>The host has little or no room for content to grow. It serves.</summary>
     public const string MemoryFull = "memory-full";
 
+    /// <summary>Commits have waited for a host for seconds, although no failover is under way. The host serves what needs none.</summary>
+    public const string CommitsStuck = "commits-stuck";
+
+    /// <summary>The delay between two hosts stays above <c>delay-max</c>. The host serves.</summary>
+    public const string LinkSlow = "link-slow";
+
+    /// <summary>A host slows the cluster and stays, or it has left for that reason. The host that reports it serves.</summary>
+    public const string HostSlow = "host-slow";
+
+    /// <summary>Why an upgrade is refused while a link is slow.</summary>
+    public const string SlowHostText = "with the new protocol a slow host would leave";
+
+    /// <summary>A host waits outside the view until its links and its store are healthy.</summary>
+    public const string Probation = "probation";
+
     /// <summary>Whether it keeps the hosts from recording a view, so that they could not go on without one of them.</summary>
     public bool BlocksViews => Kind is JournalBehind or JournalDiverged or JournalWithoutQuorum or JournalUnwritable or FailoverBlocked;
 
     /// <summary>Whether it is a reason why the host does not serve.</summary>
     public bool StopsService =>
-        Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or JournalUnwritable or StoreFailing or GossipBlocked or MemoryFull);
+        Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or JournalUnwritable or StoreFailing or GossipBlocked or MemoryFull
+            or CommitsStuck or LinkSlow or HostSlow or Probation);
 }

@@ -123,6 +123,7 @@ internal static class CommandCodec
             55 => new CloseUnused(from.Name()),
             56 => new GetRedisRefusals(),
             57 => new ListStreamCheckpoints(),
+            58 => new GetNodeDelays(),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -219,6 +220,9 @@ internal static class CommandCodec
                 break;
             case GetNodeRedis:
                 to.U8(54);
+                break;
+            case GetNodeDelays:
+                to.U8(58);
                 break;
             case GetRedisRefusals:
                 to.U8(56);

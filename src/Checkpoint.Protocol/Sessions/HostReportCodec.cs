@@ -2,7 +2,7 @@ using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Protocol;
 
-/// <summary>The bytes of <see cref="NodeHosts"/>.</summary>
+/// <summary>The bytes of <see cref="NodeHosts"/> and <see cref="NodeDelays"/>.</summary>
 internal static class HostReportCodec
 {
     private const int RowMinBytes = 26;
@@ -33,6 +33,16 @@ internal static class HostReportCodec
             CheckpointsLeft = from.I32(),
             BytesCopied = from.I64(),
         }));
+
+    public static void Write(WireWriter to, NodeDelays delays) => to.List(delays.Rows, static (to, row) =>
+    {
+        to.Host(row.One);
+        to.Host(row.Other);
+        to.I64(row.Delay);
+    });
+
+    public static NodeDelays ReadDelays(ref WireReader from) =>
+        new(from.List(RowMinBytes, static (ref from) => new LinkDelay(from.Host(), from.Host(), from.I64())));
 
     public static long SizeOf(NodeHosts hosts) =>
         8 + hosts.Rows.Sum(row => 40L + (4L * (row.Host.Address.Length + (row.Release?.Version.Length ?? 0))));

@@ -105,6 +105,7 @@ internal static class ResultCodec
             48 => RelayCodec.ReadRelays(ref from),
             49 => RedisReportCodec.Read(ref from),
             50 => RedisReportCodec.ReadRefusals(ref from),
+            51 => HostReportCodec.ReadDelays(ref from),
             _ => throw new WireFormatException($"result {tag} is unknown"),
         };
     }

@@ -255,6 +255,9 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="RedisRefusals"/>. Likewise.</summary>
     public sealed record GetRedisRefusals : Command;
 
+    /// <summary>Ok with <see cref="NodeDelays"/>. Only for a host that speaks <see cref="ProtocolFor.LinkDelays"/>.</summary>
+    public sealed record GetNodeDelays : Command;
+
     /// <summary>Sends <see cref="PeerMessage.CloseUnused"/> to all hosts, and does not wait for them. NOT_SUPPORTED before protocol 6.</summary>
     public sealed record CloseUnused(CheckpointName Name) : Command;
 
@@ -376,6 +379,15 @@ public static class SessionProtocol
 
     /// <summary>What the host that answers knows of its links to each other host of the cluster.</summary>
     public sealed record NodeLinks(IReadOnlyList<LinkRow> Rows) : Report;
+
+    /// <param name="Rows">Each link of the view whose delay the host knows. Before protocol 8, these are only its own.</param>
+    public sealed record NodeDelays(IReadOnlyList<LinkDelay> Rows) : Report;
+
+    /// <param name="Delay">In nanoseconds: the larger of what its two ends have measured.</param>
+    public sealed record LinkDelay(HostId One, HostId Other, long Delay)
+    {
+        public bool Has(HostId host) => One == host || Other == host;
+    }
 
     /// <param name="Control">The connections for small messages.</param>
     /// <param name="Bulk">Those for parcels of large ones; each is made for the first of them.</param>

@@ -59,4 +59,10 @@ public static class ProtocolFor
 
     /// <summary>Export format 3, and the question which checkpoints have streams.</summary>
     public const int StreamExports = 8;
+
+    /// <summary>Hosts report their delays to each other, a slow host leaves, and it returns after a probation.</summary>
+    public const int SlowHosts = 8;
+
+    /// <summary>A host that speaks it can be asked for the delays of its links, whatever the protocol of its view is.</summary>
+    public const int LinkDelays = 8;
 }

@@ -77,7 +77,7 @@ internal sealed class Database : IQueueHost
     /// <summary>Shrinks a cache to its limit, and closes the checkpoint if it was unlinked, which frees its memory. Called by one timer.</summary>
     public void Check()
     {
-        _driver.CheckWatch();
+        _driver.Check();
         if (!_check.IsCompleted)
             return;
         if (_memory.Excess > 0 && _host.HasLease)

@@ -49,7 +49,13 @@ internal sealed class QueueDriver(
 
     public void Post(QueueInput input) => OnLoop(() => Step(input));
 
-    public void CheckWatch() => OnLoop(() => Watch.Check(_queue.HasWaiters));
+    /// <summary>Called about once per second.</summary>
+    public void Check() => OnLoop(() =>
+    {
+        Watch.Check(_queue.HasWaiters);
+        if (_unanswered.Count > 0)
+            Step(new QueueInput.Sweep());
+    });
 
     public void StopWatch() => OnLoop(() => Watch.Stop());
 

@@ -120,6 +120,9 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             case QueueInput.Gap:
                 Waiters.OnGap(now.Monotonic);
                 break;
+            case QueueInput.Sweep:
+                DropAbandoned();
+                break;
             case QueueInput.Closed closed:
                 Waiters.OnClosed(closed.Work, now.Monotonic);
                 break;
@@ -158,6 +161,26 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             else
                 Waiters.OnChanged(change.Id, _now.Monotonic);
         }
+    }
+
+    /// <summary>No command runs behind a stuck commit, so the connections of clients that have given up would pile up.</summary>
+    private void DropAbandoned()
+    {
+        var preparing = _preparing?.Works.Select(work => work.Source).ToHashSet() ?? [];
+        List<Work> abandoned = [];
+        foreach (var commands in _waiting.Turns)
+        {
+            var first = commands.Peek();
+            if (first.Blocking is not null || preparing.Contains(first.Source))
+                continue;
+            first.Source.Check(first.BeganAt);
+            if (first.Source.IsAbandoned)
+                abandoned.AddRange(commands);
+        }
+
+        abandoned.ForEach(work => work.Refuse(work.Source.Refusal!));
+        _waiting.Remove(abandoned);
+        Answer(abandoned);
     }
 
     private void Proceed()

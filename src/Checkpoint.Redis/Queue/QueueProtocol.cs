@@ -43,6 +43,9 @@ internal abstract record QueueInput
     /// <summary>Updates may have been applied without a <see cref="Changed"/>.</summary>
     public sealed record Gap : QueueInput;
 
+    /// <summary>About once per second: the queue looks for clients that have given up.</summary>
+    public sealed record Sweep : QueueInput;
+
     /// <summary>The source of this blocking command has been abandoned.</summary>
     public sealed record Closed(Work Work) : QueueInput;
 

@@ -13,6 +13,9 @@ internal sealed class WorkQueue
     /// <summary>The number of connections that are not paused.</summary>
     public int Ready => _turns.Count;
 
+    /// <summary>The commands of each connection that is not paused.</summary>
+    public IEnumerable<Queue<Work>> Turns => _turns;
+
     public IEnumerable<Work> Works => _byConnection.Values.SelectMany(turn => turn.Value);
 
     public void Add(Work work)

@@ -154,6 +154,9 @@ public sealed class LinkSocket : IDisposable
         }
     }
 
+    /// <summary>Ends it at once, and discards what the kernel has not sent, which would compete with the next connection.</summary>
+    public void Reset() => _socket.Close(timeout: 0);
+
     /// <summary>Ends it at once; a thread that reads wakes up.</summary>
     public void Dispose()
     {

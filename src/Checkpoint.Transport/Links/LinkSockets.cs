@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Checkpoint.Transport.Connections;
 using Checkpoint.Transport.Secrets;
+using Checkpoint.Transport.Tcp;
 
 namespace Checkpoint.Transport.Links;
 
@@ -51,7 +52,11 @@ public sealed class LinkSockets : IDisposable
         return (link, link.ReadFrame() ?? throw new FrameException("the connection ended before the first message"));
     }
 
-    private LinkSocket Between(ThreadSocket connection) => connection.Peer is null or Role.Host
-        ? new LinkSocket(connection.Socket, connection.Raw, connection.Stream, _frameMaxBytes)
-        : throw new FrameException($"the other side is a {connection.Peer.ToString()!.ToLowerInvariant()}, and links are between hosts");
+    private LinkSocket Between(ThreadSocket connection)
+    {
+        if (connection.Peer is not (null or Role.Host))
+            throw new FrameException($"the other side is a {connection.Peer.ToString()!.ToLowerInvariant()}, and links are between hosts");
+        TcpKeepAlive.Enable(connection.Socket, TcpKeepAlive.LongTimeout);
+        return new LinkSocket(connection.Socket, connection.Raw, connection.Stream, _frameMaxBytes);
+    }
 }

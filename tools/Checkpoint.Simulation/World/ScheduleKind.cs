@@ -38,4 +38,7 @@ public enum ScheduleKind
 
     /// <summary>Redis clients send pipelines through the commit queues of all hosts, and some give up on theirs.</summary>
     Redis,
+
+    /// <summary>Hosts or links have delays, losses or pauses. Half of the schedules have no other fault.</summary>
+    Sick,
 }

@@ -215,6 +215,15 @@ public sealed class SimChecker(SimWorld world)
         }
     }
 
+    /// <summary>L4: where every primary was handed over, asynchronous checkpoints keep each acknowledged write too.</summary>
+    public void CheckNoWriteLost()
+    {
+        var kept = _operations.Values.Where(operation => operation.Checkpoint is { WasDeletionAsked: false, MayBeLost: false });
+        foreach (var write in kept.Where(operation => operation is { Change: not null, Status: AisStatus.Ok }))
+            if (!write.Checkpoint.SequenceOf.ContainsKey(write.Id))
+                Fail("L4", $"{write} is lost, although no host has failed");
+    }
+
     public void Fail(string property, string text) =>
         throw new SimViolation($"{property} at {world.Time / 1_000_000} ms, seed {world.Seed}: {text}");
 

@@ -110,7 +110,9 @@ public sealed record SimProfile
 
     public FirewallKind Firewall { get; init; }
 
-    /// <summary>Nothing but a firewall makes a host fail or seem to.</summary>
+    public SicknessKind Sickness { get; init; }
+
+    /// <summary>Nothing but a firewall or a sickness makes a host fail or seem to.</summary>
     public bool IsCalm => Loss + LongDelay + Crashes + Cuts + OneWayCuts + Pauses + JournalOutages + Drains + Throws == 0;
 
     /// <summary>That of a schedule in a long run: the seed says all.</summary>
@@ -135,6 +137,7 @@ public sealed record SimProfile
                 Firewall = (FirewallKind)(1 + (seed % 3)),
                 FaultTime = 5 * Second,
             },
+            ScheduleKind.Sick => drawn.Sick(seed),
             _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "no such kind"),
         };
     }
@@ -163,6 +166,19 @@ public sealed record SimProfile
             Drains = random.Chance(0.3) ? 0.5 : 0,
             KernelKnows = random.Chance(0.6),
             CallIntervalMax = random.Pick([60, 150, 250, 400]) * Millisecond,
+        };
+    }
+
+    /// <summary>A verdict needs a view that lasts, so other faults are rare, and every second schedule has none.</summary>
+    private SimProfile Sick(ulong seed)
+    {
+        var sickness = (SicknessKind)(1 + (seed / 2 % (ulong)SicknessKind.Needed));
+        var others = seed % 2 == 0 ? this with { FaultInterval = 4 * FaultInterval, DelayMax = Calm.DelayMax } : Calm with { Hosts = Hosts };
+        return others with
+        {
+            Sickness = sickness,
+            CallIntervalMax = 2 * CallIntervalMax,
+            FaultTime = (sickness is SicknessKind.Moving or SicknessKind.Needed ? 6 : 4) * Second,
         };
     }
 

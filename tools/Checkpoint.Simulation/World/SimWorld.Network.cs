@@ -69,7 +69,7 @@ public sealed partial class SimWorld
     {
         foreach (var host in Hosts)
             if (host.Id == to)
-                return IsCut(from.Slot, host.Slot) || (IsFaulty && Random.Chance(Profile.Loss)) ? null : host;
+                return IsCut(from.Slot, host.Slot) || (IsFaulty && Random.Chance(Profile.Loss)) || Sickness.Loses(from.Slot, host.Slot) ? null : host;
         return null;
     }
 
@@ -78,7 +78,7 @@ public sealed partial class SimWorld
         var delay = Random.Between(50_000, Profile.DelayMax);
         if (IsFaulty && Random.Chance(Profile.LongDelay))
             delay *= Random.Between(2, 30);
-        var arrival = Time + delay;
+        var arrival = Time + delay + Sickness.DelayBetween(from.Slot, to.Slot);
         if (!Profile.Reorders)
         {
             var key = (from.Slot * Profile.Hosts) + to.Slot;

@@ -60,6 +60,7 @@ public sealed partial class SimWorld
         _map = new SimMap(Checker);
         _upgrades = new SimUpgrades(this);
         _firewall = new SimFirewall(this);
+        Sickness = new SimSickness(this);
         Stores = profile.Disks ? new SimStores(this) : null;
         for (var slot = 0; slot < profile.Hosts; slot++)
             Start(slot, Random.Between(0, 200) * Millisecond);
@@ -86,6 +87,8 @@ public sealed partial class SimWorld
     public SimNames Names { get; }
 
     public SimRemotes Remotes { get; }
+
+    public SimSickness Sickness { get; }
 
     /// <summary>Null where hosts have none.</summary>
     public SimStores? Stores { get; }
@@ -236,6 +239,7 @@ public sealed partial class SimWorld
         _cuts.Clear();
         _aloneSince.Clear();
         _firewall.End();
+        Sickness.End();
         Journal.IsAway = false;
         foreach (var host in Hosts)
         {
@@ -258,6 +262,7 @@ public sealed partial class SimWorld
             ContentFault = (step, _, op) => Throw(host, step, op),
             ArrivalPatience = Profile.ArrivalPatience,
             FirstProtocol = Profile.FirstProtocol,
+            Health = Sickness.OptionsOf(slot),
         };
         if (Profile.Idles)
             options = options with { IdleAfter = Millisecond };
@@ -295,7 +300,7 @@ public sealed partial class SimWorld
 
     public void TellMembership()
     {
-        var members = Alive.Where(_firewall.IsMember).ToList();
+        var members = Alive.Where(host => _firewall.IsMember(host) && !host.Machine.IsOnProbation).ToList();
         HostId[] up = [.. members.Select(host => host.Id)];
         foreach (var host in members)
         {
@@ -306,6 +311,7 @@ public sealed partial class SimWorld
 
     private void CarryOut(SimHost host, MachineOutput output)
     {
+        Sickness.OnOutput(host, output);
         switch (output)
         {
             case MachineOutput.Continue:
@@ -363,6 +369,7 @@ public sealed partial class SimWorld
         Checker.OnRow(row);
         _upgrades.OnRow(row);
         _firewall.OnRow(row);
+        Sickness.OnRow(row);
         Names.OnView();
     }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Checkpoint.Trials.Faults;
 using Checkpoint.Trials.Gossip;
 using Checkpoint.Trials.Partitions;
+using Checkpoint.Trials.Sickness;
 using Checkpoint.Trials.Stale;
 using Checkpoint.Trials.Takeovers;
 using static Checkpoint.Trials.Commands.OptionKinds;
@@ -44,6 +45,25 @@ internal static class FailoverCommands
             _ => [NeedFirewall, BuildHostAndTool, BuildWriter, BuildCaller, "use_machines_with_postgresql 3"],
             options => new GossipTrial(options)),
         new(
+            "sick",
+            """
+            Makes one machine slow, or its link or disk bad (root, iproute2, nftables, etcd, vde-switch, vde-wirefilter).
+            Each case has a time within which writes must have their usual latency again, or an alarm must name the host.
+            The same is measured for etcd on these machines. After the repair the host must return by itself.
+            """,
+            [Cases, Number("hold", 45, "Seconds for which the fault goes on after the host has left", min: 0)],
+            _ => [NeedFirewall, NeedEtcd, NeedDelay, BuildHostAndTool, "build_faulty_disk", "use_machines_with_tls 5"],
+            options => new SickTrial(options)),
+        new(
+            "steady",
+            """
+            Checks that no host leaves by mistake (needs the same as "sick", and redis-tools).
+            The cases are heavy loads, slow links between all hosts, outages of all, and connections that a firewall forgets.
+            """,
+            [Cases, Number("seconds", 600, "How long each load lasts")],
+            _ => [NeedFirewall, NeedEtcd, NeedDelay, NeedRedisBenchmark, BuildHost, "use_machines_with_tls 3"],
+            options => new SteadyTrial(options)),
+        new(
             "stale",
             """
             Checks stale reads under writes, and while two of three hosts hang.
@@ -55,6 +75,8 @@ internal static class FailoverCommands
         JournalOutage("stop"),
         JournalOutage("hang"),
     ];
+
+    private static Option Cases => Text("cases", null, "Only these, with commas between them; a wrong name lists all");
 
     private static Option Carrier => Switch("carrier", "Use the profile hocon/carrier.conf");
 

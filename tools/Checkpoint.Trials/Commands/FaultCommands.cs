@@ -20,7 +20,8 @@ internal static class FaultCommands
             A model checks every answer against docs/PROPERTIES.md, and prints what was broken with its seed.
             The kinds are faulty (writes and reads), sliced (vectors in slices), throwing (work on content throws),
             owners (ephemeral sections), names (create, open, close and unlink), disks (stores, power cuts and restores),
-            journals, upgrades, remotes (remote sessions), transactions, firewalls (gossip is cut) and redis (commit queues).
+            journals, upgrades, remotes (remote sessions), transactions, firewalls (gossip is cut), redis (commit queues)
+            and sick (slow hosts and links).
             """,
             [
                 Number("schedules", 10_000, "How many of each kind"),
@@ -37,13 +38,14 @@ internal static class FaultCommands
             """
             Injects one fault after another under C and .NET clients, and checks every answer.
             The clients create, write, read and delete sections, let some expire, open and unlink names, and elect leaders.
-            Meanwhile hosts are killed, paused and stopped, also while they start and two at once. A leader is killed, a
-            clock is wrong, and the journal's disk is full. The next fault comes as soon as the service is back.
+            Meanwhile hosts are killed, paused and stopped, also while they start and two at once, and one stutters. A leader
+            is killed, a clock is wrong, and the journal's disk is full. The next fault comes as soon as the service is back.
             When each kind has had its turn, one order of the calls must explain all answers (linearizability).
             The line "also judged" counts the checks of S2, S3, S9, S13, S15, S17 and S18 in docs/PROPERTIES.md.
 
             With --network, the hosts have TLS and PostgreSQL, which ends or hangs. Their network is cut, cut one way or slow,
-            resets connections and damages bytes. With --etcd, its members are cut off, killed, paused and restored instead.
+            resets connections and damages bytes. It also delays or loses one host's packets, drops the large ones, and forgets
+            idle connections. With --etcd, its members are cut off, killed, paused and restored instead.
 
             With --store, all hosts end at once under load, by default three times for each of these kinds:
             kill all, stop all, power cut, store wiped, store truncated, store flipped, store full.
@@ -54,7 +56,7 @@ internal static class FaultCommands
                 Text("kinds", null, "Only these, as the last line names them: \"kill,two at once\""),
                 Number("nodes", 3, "The number of hosts: 2, 3 or 5, and with --store 1 to 5", max: 5),
                 OneOf("profile", ["default", "carrier"], "The hosts' timeouts"),
-                Switch("network", "Each host has a network namespace (root, iproute2, nftables, PostgreSQL)"),
+                Switch("network", "Each host has a network namespace (root, iproute2, nftables, PostgreSQL; for delays vde-switch, vde-wirefilter)"),
                 Switch("etcd", "As --network, with three members of etcd (etcd-server, etcd-client)"),
                 Switch("store", "Test the stores instead"),
                 Switch("no-fsync", "With --store: no name has the level fsync, as in the packages"),

@@ -11,6 +11,7 @@ internal static class Steps
     public const string ClientCertificate = "issue peer IP:127.0.0.1";
     public const string NeedEtcd = "need etcd-server etcd";
     public const string NeedFirewall = "need nftables nft";
+    public const string NeedDelay = "need_delay";
     public const string NeedRedisBenchmark = "need redis-tools redis-benchmark";
     public const string RunTrial = "run_trial";
 

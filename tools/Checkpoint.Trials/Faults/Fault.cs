@@ -1,3 +1,5 @@
+using Checkpoint.Trials.Partitions;
+
 namespace Checkpoint.Trials.Faults;
 
 /// <summary>Something that goes wrong once.</summary>
@@ -22,6 +24,13 @@ public sealed record Fault(string Text, Func<CancellationToken, Task> StrikeAsyn
             await Task.Delay(length, TimeProvider.System, cancel);
             await end(cancel);
         });
+
+    /// <summary>About half of them last long enough for the host to leave as a slow one.</summary>
+    public static Fault Sickness(string text, TrialHost host, Random random, Func<Task<BadLinks.Repair>> begin)
+    {
+        BadLinks.Repair? repair = null;
+        return Lasting(text, random.Seconds(5, 35), async _ => repair = await begin(), _ => repair!()).Silencing(host);
+    }
 
     /// <summary>It may silence these hosts.</summary>
     public Fault Silencing(params IReadOnlyList<TrialHost> hosts) => this with { Hosts = hosts, MaySilence = true };

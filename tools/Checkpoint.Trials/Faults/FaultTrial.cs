@@ -40,7 +40,7 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
     {
         var etcd = await CreateClusterAsync();
         _keeper = Own(new HostKeeper(Hosts, Report.Fault));
-        var links = new LinkFaults(Hosts, Random);
+        var links = new LinkFaults(Hosts, Random, Site.Directory);
         var plan = new FaultPlan(Kinds(links, etcd), Random);
         foreach (var host in Hosts)
             host.Start();
@@ -54,6 +54,7 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
             await WindowAsync(window, plan);
         await _judging;
         await _promises.EndAsync(Cancel);
+        Report.Say($"{LogLines.Count(line => line.Contains("slows the cluster, and leaves", StringComparison.Ordinal))} hosts left as slow ones");
         Report.Say($"{_leaders.Turns} turns of active programs; two at once for {_leaders.LongestOverlap.TotalMilliseconds:0} ms at most; "
             + $"{_follower.Told} changes followed{(HasNetwork ? $"; {links.DamagedPackets} packets damaged" : "")}");
     }
@@ -66,6 +67,9 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
             ? count
             : throw new FormatException("--nodes has to be 2, 3 or 5");
         var site = Site.With("checkpoint.faults.enabled=on", "checkpoint.startup-timeout=3m"); // Hosts and builds may share the machine.
+
+        // Nearly every fault evicts a host, so with the default probation there would be few faults.
+        site = site.With("checkpoint.replication.probation=500ms") with { HasProbation = true };
         if (!HasNetwork)
         {
             CreateHosts(site with { Journal = TrialSite.SqliteIn(JournalDirectory) }, TrialPlace.OnLoopback(nodes));
@@ -94,6 +98,8 @@ public sealed class FaultTrial(TrialOptions options) : Trial(options)
         kinds.Add(new ProgramFaults(Hosts, Random, Report.Fault).Kind);
         var servers = etcd is null ? journal.OfServer : new EtcdFaults(etcd, Hosts, journal, Random).Kinds;
         kinds.AddRange(HasNetwork ? [.. links.Kinds, .. servers] : journal.OfFile);
+        if (HasNetwork && !BadLinks.CanDelay)
+            Report.Say("the kind \"delay\" is left out: apt-get install vde-switch vde-wirefilter");
         return Options.Choice("kinds", kinds.FindAll(kind => kind.Takes < Hosts.Count), kind => kind.Name);
     }
 

@@ -3,7 +3,7 @@ using Checkpoint.Trials.Partitions;
 namespace Checkpoint.Trials.Faults;
 
 /// <summary>The network between the hosts fails, in the namespaces of <see cref="PartitionNetwork"/>. Clients reach every host all the while.</summary>
-public sealed class LinkFaults(IReadOnlyList<TrialHost> hosts, Random random)
+public sealed class LinkFaults(IReadOnlyList<TrialHost> hosts, Random random, string directory)
 {
     /// <summary>The shortest record of TLS, whose first five bytes are its head.</summary>
     private const int RecordBytesMin = 22;
@@ -18,6 +18,10 @@ public sealed class LinkFaults(IReadOnlyList<TrialHost> hosts, Random random)
         new("slow", FaultPart.Network, 1, whole => Slow(random.Pick(whole))),
         new("reset", FaultPart.Network, 1, whole => Reset(random.Pick(whole))),
         new("damaged", FaultPart.Network, 1, whole => Damage(random.Pick(whole))),
+        Sickness("lossy", host => BadLinks.LoseAsync(host, random.Next(5, 21))),
+        Sickness("small packets", BadLinks.DropLargePacketsAsync),
+        Sickness("forgotten", async host => await BadLinks.ForgetAsync(host, await BadLinks.ConnectionsAsync(host, "sport > :0", onlyIdle: true))),
+        .. BadLinks.CanDelay ? [Sickness("delay", host => BadLinks.DelayAsync(host, random.Next(100, 401), directory))] : Array.Empty<FaultKind>(),
     ];
 
     /// <summary>By the kernel's count.</summary>
@@ -32,6 +36,12 @@ public sealed class LinkFaults(IReadOnlyList<TrialHost> hosts, Random random)
         var way = random.Pick([.. Partition.Of(hosts.Count).Where(one => one.IsOneWay == isOneWay)]);
         return Cut(way.Among(random.Shuffled(Enumerable.Range(1, hosts.Count))), AnyLength()).Silencing(hosts);
     }
+
+    private FaultKind Sickness(string name, Func<int, Task<BadLinks.Repair>> begin) => new(name, FaultPart.Network, 1, whole =>
+    {
+        var host = random.Pick(whole);
+        return Fault.Sickness($"the link of {host.Name}: {name}", host, random, () => begin(NumberOf(host)));
+    });
 
     private Fault Slow(TrialHost host)
     {

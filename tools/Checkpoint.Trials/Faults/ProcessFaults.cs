@@ -13,6 +13,7 @@ public sealed class ProcessFaults(HostKeeper keeper, Random random)
     [
         new("kill", FaultPart.Hosts, 1, whole => Kill(random.Pick(whole))),
         new("stop", FaultPart.Hosts, 1, whole => Hang(random.Pick(whole))),
+        new("stutter", FaultPart.Hosts, 1, whole => StopRepeatedly(random.Pick(whole))),
         new("leave", FaultPart.Hosts, 1, whole => Leave(random.Pick(whole))),
         new("restarts", FaultPart.Hosts, 1, whole => Restart(random.Pick(whole))),
         new("two at once", FaultPart.Hosts, 2, Two),
@@ -37,6 +38,9 @@ public sealed class ProcessFaults(HostKeeper keeper, Random random)
         random.Seconds(0.2, 3.5),
         cancel => Task.Run(host.Stop, cancel),
         cancel => Task.Run(host.Continue, cancel)).Silencing(host);
+
+    private Fault StopRepeatedly(TrialHost host) =>
+        Fault.Sickness($"{host.Name} stutters", host, random, () => Stutter.BeginAsync(host.Stop, host.Continue));
 
     private static Fault Leave(TrialHost host) => new($"{host.Name} ended by SIGTERM", host.LeaveAsync, _ => Task.CompletedTask) { Hosts = [host] };
 

@@ -63,5 +63,5 @@ public static class PartitionNetwork
 
     private static string[] LauncherOf(int host) => ["ip", "netns", "exec", $"ckpt-cut{host}"];
 
-    private static string AddressOf(int host) => $"10.78.0.1{host}";
+    public static string AddressOf(int host) => $"10.78.0.1{host}";
 }

@@ -1,13 +1,14 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using Google.Protobuf;
 
 namespace Checkpoint.Trials.Peers;
 
 /// <summary>Puts at the leader of an etcd over gRPC, its native protocol.</summary>
-public sealed class EtcdMeter(string leaderUrl) : IDisposable
+public sealed class EtcdMeter(string leaderUrl, SslClientAuthenticationOptions? tls = null) : IDisposable
 {
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, SslOptions = tls ?? new() });
 
     /// <summary>Each client puts its own key at the leader, one put at a time.</summary>
     public async Task<PeerSample> MeasureAsync(int clients, int bytes, CancellationToken cancel)
@@ -27,6 +28,8 @@ public sealed class EtcdMeter(string leaderUrl) : IDisposable
         }));
         return PeerSample.Of([.. latencies.SelectMany(own => own)], since.Elapsed - PeerOptions.WarmUp);
     }
+
+    public Task PutAsync(string key, int bytes, CancellationToken cancel) => SendAsync(PutOf(key, bytes), cancel);
 
     public void Dispose() => _http.Dispose();
 

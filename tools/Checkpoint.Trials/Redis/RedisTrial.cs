@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
 namespace Checkpoint.Trials.Redis;
@@ -13,7 +12,7 @@ public abstract class RedisTrial(TrialOptions options) : Trial(options)
 
     protected string Password { get; } = RedisUser.NewPassword();
 
-    protected IReadOnlyList<int> Ports { get; } = LoopbackPorts.Free(TrialSite.Hosts);
+    protected virtual IReadOnlyList<int> Ports { get; } = LoopbackPorts.Free(TrialSite.Hosts);
 
     protected virtual IReadOnlyList<TrialPlace> Places => TrialPlace.WithEndpoints("redis", Ports);
 
@@ -69,10 +68,8 @@ public abstract class RedisTrial(TrialOptions options) : Trial(options)
 
     private async Task<Stream> SecureAsync(Stream plain, string address)
     {
-        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        trust.CustomTrustStore.ImportFromPemFile(Options.Certificates.FileOf("authority"));
         var stream = new SslStream(plain);
-        await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = address, CertificateChainPolicy = trust });
+        await stream.AuthenticateAsClientAsync(Options.Certificates.ForClientOf(address));
         return stream;
     }
 }

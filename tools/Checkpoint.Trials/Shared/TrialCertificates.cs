@@ -1,3 +1,5 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Trials;
@@ -15,6 +17,13 @@ public sealed record TrialCertificates(string Directory)
         ClientAddress = clientAddress,
         Settings = [.. site.Settings, "checkpoint.tls.enabled=on", $"checkpoint.tls.authority={FileOf("authority")}"],
     };
+
+    public SslClientAuthenticationOptions ForClientOf(string address)
+    {
+        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        trust.CustomTrustStore.ImportFromPemFile(FileOf("authority"));
+        return new() { TargetHost = address, CertificateChainPolicy = trust };
+    }
 
     public string SettingOf(string host) => $"checkpoint.tls.certificate={FileOf(host)}";
 

@@ -94,6 +94,8 @@ public sealed class TrialHost : IAsyncDisposable
 
     public void Start()
     {
+        if (!_site.HasProbation && _run is not null && Directory.Exists(_launch.DataDirectory))
+            File.Delete(Path.Combine(_launch.DataDirectory, "departures"));
         _run = HostProcess.StartWithLogFile(_launch with { Command = [.. _place.Launcher, .. Command] });
         _site.OnStarted(_run.Process);
     }

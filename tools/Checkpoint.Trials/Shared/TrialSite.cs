@@ -25,6 +25,9 @@ public sealed record TrialSite(string Directory, IReadOnlyList<string> HostComma
     /// <summary>For a host to become ready, which includes to hold every checkpoint.</summary>
     public TimeSpan StartPatience { get; init; } = TimeSpan.FromSeconds(90);
 
+    /// <summary>Most trials evict the same hosts again and again, and each start then clears their count.</summary>
+    public bool HasProbation { get; init; }
+
     /// <summary>Is told of every process that was started.</summary>
     public Action<Process> OnStarted { get; init; } = _ => { };
 

@@ -1,5 +1,5 @@
 /* A layer under the SQLite files of a host, loaded with LD_PRELOAD. Each sync copies the file to NAME.synced, which is all that a power cut would leave of it.
- * While a file called "full" lies beside it, writes fail as on a full disk. */
+ * While a file called "full" lies beside it, writes fail as on a full disk. With "broken" they fail with EIO, and with "hangs" they wait. */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -63,12 +63,20 @@ int unlink(const char *name) {
     return unlinkat(AT_FDCWD, name, 0);
 }
 
+static bool lies_beside(const char *path, const char *name) {
+    char sign[NAME_BYTES];
+    (void)snprintf(sign, sizeof sign, "%.*s/%s", (int)(strrchr(path, '/') - path), path, name);
+    return access(sign, F_OK) == 0;
+}
+
 ssize_t pwrite64(int fd, const void *buf, size_t n, off64_t offset) {
-    char path[PATH_MAX], full[NAME_BYTES];
+    char path[PATH_MAX];
     if (database_of(fd, path)) {
-        (void)snprintf(full, sizeof full, "%.*s/full", (int)(strrchr(path, '/') - path), path);
-        if (access(full, F_OK) == 0) {
-            errno = ENOSPC;
+        while (lies_beside(path, "hangs"))
+            usleep(100000);
+        bool is_full = lies_beside(path, "full");
+        if (is_full || lies_beside(path, "broken")) {
+            errno = is_full ? ENOSPC : EIO;
             return -1;
         }
     }

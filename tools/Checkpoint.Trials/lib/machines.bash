@@ -36,3 +36,5 @@ use_machines_for_handshakes() {
   issue node4 IP:10.78.0.4
   issue peer "IP:10.78.0.1$lanes"
 }
+
+need_delay() { need "vde-switch vde-wirefilter" vde_switch wirefilter; }

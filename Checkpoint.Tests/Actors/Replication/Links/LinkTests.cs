@@ -141,13 +141,13 @@ public sealed class LinkTests
                 else
                     wire.DeliverOne(now);
                 now += Timeout / 4;
-                wire.Sender.Tick(now, wire.Pieces);
+                wire.Tick(now);
             }
 
             for (var round = 0; round < 200 && (wire.Sender.IsBusy || wire.Pieces.Count > 0); round++)
             {
                 wire.DeliverAll(now);
-                wire.Sender.Tick(now += Timeout, wire.Pieces);
+                wire.Tick(now += 10 * AisTime.NanosecondsPerSecond);
             }
 
             Assert.False(wire.Sender.IsBusy);
@@ -161,6 +161,68 @@ public sealed class LinkTests
             wire.DeliverAll(now);
             Assert.True(Assert.Single(wire.Delivered).Span.SequenceEqual(last));
         }, iter: 25);
+    }
+
+    [Fact(DisplayName = "What a stuck connection has swallowed arrives on the next one, whole and in order")]
+    public void Restart()
+    {
+        var wire = new Wire();
+        int[] sizes = [200_000, 40, 900_000, 50];
+        foreach (var size in sizes)
+            wire.Sender.Send(LaneA, new(Bytes(size, size)), 0, wire.Pieces);
+        wire.DeliverOne(0);
+        wire.Pieces.Clear();
+
+        wire.Tick(Timeout);
+        wire.DeliverAll(Timeout);
+
+        Assert.Equal(sizes.Select(size => Convert.ToHexString(Bytes(size, size))), wire.Delivered.Select(bytes => Convert.ToHexString(bytes.Span)));
+        Assert.Equal((false, 0L, 0L), (wire.Sender.IsBusy, wire.Sender.QueuedBytes, wire.Sender.Lost));
+    }
+
+    [Fact(DisplayName = "The timeout doubles up to 8 s, old messages are given up, and only an acknowledgement ends the stall")]
+    public void Stall()
+    {
+        const long Second = AisTime.NanosecondsPerSecond;
+        var sender = new OutgoingLink(Second);
+        sender.Send(LaneA, new(Bytes(100_000, 1)), 0, []);
+        List<int> restarts = [];
+        foreach (var second in Enumerable.Range(0, 60).Where(second => sender.IsOverdue(second * Second)))
+        {
+            restarts.Add(second);
+            sender.Restart(second * Second, []);
+        }
+
+        List<LinkPiece> pieces = [];
+        sender.Send(LaneA, new(Bytes(200_000, 2)), 60 * Second, pieces);
+        Assert.Equal([1, 3, 7, 15, 23], restarts);
+        Assert.Equal(new(60 * Second, 24 * Second), sender.Backlog(61 * Second));
+        sender.Arrived(((LinkPiece.Parcel)pieces[0]).Number, 61 * Second, pieces);
+        Assert.Equal(new(60 * Second, 0), sender.Backlog(61 * Second));
+    }
+
+    [Fact(DisplayName = "A link on which each chunk takes longer than the first timeout delivers a message of many chunks")]
+    public void Narrow()
+    {
+        var wire = new Wire();
+        wire.Sender.Send(LaneA, new(Bytes(2_000_000, 1)), 0, wire.Pieces);
+        var chunkBegan = 0L;
+        for (var now = 0L; now < 100 * Timeout; now += Timeout)
+        {
+            if (wire.Sender.IsOverdue(now))
+            {
+                wire.Pieces.Clear();
+                wire.Tick(now);
+                chunkBegan = now;
+            }
+            else if (now - chunkBegan == 3 * Timeout)
+            {
+                wire.DeliverOne(now);
+                chunkBegan = now;
+            }
+        }
+
+        Assert.Equal(2_000_000, Assert.Single(wire.Delivered).Length);
     }
 
     [Fact(DisplayName = "A message above the limit, or a queue above it, is given up at once and counted")]
@@ -190,6 +252,12 @@ public sealed class LinkTests
         public List<LinkPiece> Pieces { get; } = [];
 
         public List<ReadOnlyMemory<byte>> Delivered { get; } = [];
+
+        public void Tick(long now)
+        {
+            if (Sender.IsOverdue(now))
+                Sender.Restart(now, Pieces);
+        }
 
         public void DeliverAll(long now)
         {

@@ -1,7 +1,6 @@
-using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 
-namespace Checkpoint.Actors.Sessions;
+namespace Checkpoint.Actors.Replication;
 
 /// <summary>
 /// Finds the checkpoints that would be lost if a host left now. Another host's replica counts only if it is complete and that host stays. A

@@ -1,0 +1,106 @@
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Replication;
+
+/// <content>Connects the rules for slow links, stuck commits and slow hosts.</content>
+public sealed partial class HostMachine
+{
+    private readonly LinkDelays _delays;
+    private readonly SlowLinks _slowLinks;
+    private readonly StuckCommits _stuck;
+    private readonly SlowVerdicts _verdicts;
+    private readonly SlowLeave _leave;
+    private readonly Probation _probation;
+    private readonly ProbationPeers _probationPeers;
+    private readonly AlarmLog _alarmLog;
+    private long? _periodAt;
+
+    internal bool IsOnProbation => _probation.IsOn;
+
+    internal bool HasBacklogs => !_context.Backlogs.IsEmpty;
+
+    private bool IsJournalBlocked => _journal.IsAway || _journal.HasFailedAppend || _journalAlarm is { BlocksViews: true };
+
+    private List<Alarm> HealthAlarms =>
+    [
+        .. new[] { _probation.Alarm, _stuck.Alarm, _leave.Alarm, _slowLinks.Alarm, HostDeparted() }.OfType<Alarm>(),
+        .. _probationPeers.Alarms,
+    ];
+
+    /// <inheritdoc cref="Views.ViewKeeper.IsStarting"/>
+    internal bool IsStarting(HostId host) => _keeper.IsStarting(host);
+
+    private void TickHealth()
+    {
+        _probation.Tick();
+        var period = _context.Options.Health.Period;
+        _periodAt ??= _context.Now + period;
+        if (_context.Now < _periodAt)
+            return;
+
+        // A late tick does not lengthen the periods, and those that a pause has missed are not made up for.
+        _periodAt = Math.Max(_periodAt.Value + period, _context.Now + (period / 2));
+        _probation.OnPeriod();
+        _probationPeers.ForgetOld();
+        if (_keeper is { Current: { } view, IsSuspended: false })
+            JudgeHealth(view);
+        _alarmLog.Update(HealthAlarms);
+    }
+
+    private void JudgeHealth(View view)
+    {
+        var delays = _delays.Measure();
+        _slowLinks.OnPeriod();
+        if (_recovery.IsStarted)
+            _stuck.OnPeriod();
+        if (view.Protocol < ProtocolFor.SlowHosts)
+            return;
+
+        var health = new HostMessage.Health(view.Number, delays, _stuck.Own, IsStoreBehind);
+        foreach (var host in view.Hosts)
+            if (host != _context.Self && !_heartbeats.IsDead(host))
+                _context.Send(host, health);
+        var isLeaving = _drain.HasBegun || _leave.DecidedAt is not null;
+        var canChangeView = !IsJournalBlocked && !_repair.IsNeeded;
+        _verdicts.OnPeriod(maySend: !isLeaving && canChangeView);
+    }
+
+    private void ResetHealth(View view)
+    {
+        _delays.OnAdopted(view);
+        _stuck.OnAdopted();
+        _verdicts.OnAdopted(view);
+        _leave.OnAdopted();
+        _probationPeers.ForgetOld();
+    }
+
+    private Alarm? HostDeparted() => _verdicts.Departed is { } left && !_probationPeers.Has(left.Host.Address)
+        ? new(
+            Alarm.HostSlow,
+            $"{left.Host.Address} has left, because {left.Reason}",
+            "check its network, its load and its disk, and that its supervisor starts it again; if it is gone for good, drain it",
+            [])
+        : null;
+
+    /// <summary>The verdicts have just shown that the other hosts are ready and stay, so they are not asked again over a bad link.</summary>
+    private string? LastReplicasHere() =>
+        LastReplicas.Of(StatusOf(0, _replicas.All), _context.Self, "it", new Dictionary<HostId, string>());
+
+    /// <summary>A slow host does not wait for the whole drain timeout if one of its links makes no progress.</summary>
+    private bool IsDrainStuck() =>
+        _context.Now - _leave.DecidedAt > _context.Options.Detection && _delays.SlowestWith(_context.Self) > _context.Options.Detection;
+
+    private bool WaitsFor(HostId host) =>
+        _stuck.WaitsFor(host) || _requests.Open.Any(request => request.Peer == host || request.Stage == RequestStage.Held);
+
+    /// <summary>Before protocol 8 a host knows only its own links, so any slow one is a reason. The quickest round trip shows distance.</summary>
+    private string? WhyUpgradeCostsHost()
+    {
+        var options = _context.Options.Health;
+        if (!options.LeavesWhenSlow || _keeper.Current is not { Protocol: < ProtocolFor.SlowHosts, Hosts.Length: >= SlowVerdicts.HostsMin } view)
+            return null;
+        var far = view.Hosts.FirstOrDefault(host => 2 * _heartbeats.SkewOf(host)?.Error > options.DelayMax);
+        var cause = far is null ? _slowLinks.Alarm?.What : $"the round trip to {far.Address} is above {LinkDelays.TextOf(options.DelayMax)}";
+        return cause is null ? null : $"{Alarm.SlowHostText}: {cause}. {SlowLinks.FarAwayAdvice}, or set checkpoint.replication.leave-when-slow = off";
+    }
+}
