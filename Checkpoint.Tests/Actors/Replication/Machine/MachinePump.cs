@@ -137,7 +137,8 @@ internal sealed class MachinePump
 
     public (AisStatus Status, IncarnationId Incarnation) TryCreate(int host, CreationAttributes attributes, string name)
     {
-        var incarnation = new IncarnationId(Guid.NewGuid());
+        // Random ids would now and then share a stamp of the shared-memory cache, and hide each other's sections.
+        var incarnation = new IncarnationId(new Guid((int)_number + 1, 0, 0, new byte[8]));
         var done = Ask<ReplicaAgentProtocol.Done>(host, (number, deadline) => new ReplicaAgentProtocol.Control(
             number, incarnation, new ControlBody.Create(IncarnationState.Of(incarnation, new CheckpointName(name), attributes, Hosts[host], WallNow)), deadline));
         return (done.Status, incarnation);
