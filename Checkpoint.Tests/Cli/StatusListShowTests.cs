@@ -39,8 +39,8 @@ public sealed class StatusListShowTests
             node1  127.0.0.1:4711  Up      reachable     yes      0.4.0           0          1  words
             node2  127.0.0.1:4712  Up      unreachable   yes      0.3      -1.500 s          0
 
-            LINK TO  CONTROL  BULK    SENT  RECEIVED  ROUND TRIP  HEARTBEAT GAPS       P50       P99     P99.9       MAX
-            node2    both     out   64 MiB     4 KiB      0.4 ms            1200  100.0 ms  120.0 ms  180.0 ms  250.0 ms
+            LINK TO  CONTROL  BULK    SENT  RECEIVED  ROUND TRIP  HEARTBEAT GAPS       P50       P99     P99.9       MAX  DELAY
+            node2    both     out   64 MiB     4 KiB      0.4 ms            1200  100.0 ms  120.0 ms  180.0 ms  250.0 ms      ?
 
             CLIENT     HANDLES  SESSION
             worker 12        2  00000001000000000000000000000000
@@ -85,6 +85,25 @@ public sealed class StatusListShowTests
 
         Assert.Equal((exitCode, error.Length > 0 ? $"checkpoint: {error}\n" : ""), (run.ExitCode, run.Error));
         Assert.Equal(ExitCode.Ok, (await CliRun.OfAsync("status", "--socket", host.Path)).ExitCode);
+    }
+
+    [Fact(DisplayName = "status fails while commits are stuck, also without --expect, and shows the delay of the link")]
+    public async Task Stuck_commits()
+    {
+        await using var host = FakeGateway.Answering(command => command switch
+        {
+            SessionProtocol.GetNodeAlarms => new SessionProtocol.NodeAlarms([new(Alarm.CommitsStuck, "they wait for b", "check b", [])]),
+            SessionProtocol.GetNodeHosts => new SessionProtocol.NodeHosts(8, [new(FakeGateway.Host, new("0.7.0", 4, 8), HostReadiness.Ready)]),
+            SessionProtocol.GetNodeDelays => new SessionProtocol.NodeDelays([new(FakeGateway.Host, Samples.Other, 5_000_000_000)]),
+            SessionProtocol.GetNodeRedis => new SessionProtocol.NodeRedis([], []),
+            _ => Samples.Answer(command),
+        });
+
+        var run = await CliRun.OfAsync("status", "--socket", host.Path);
+
+        Assert.Equal((ExitCode.HostsMissing, "checkpoint: they wait for b\n  next: check b\n"), (run.ExitCode, run.Error));
+        Assert.StartsWith("view 3, commits are stuck,", run.Out, StringComparison.Ordinal);
+        Assert.Contains(" 5000.0 ms\n", run.Out, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "status says in one line that all limits are as configured")]
@@ -229,6 +248,7 @@ public sealed class StatusListShowTests
                   "bytesSent": 67108864,
                   "bytesReceived": 4096,
                   "roundTrip": 420000,
+                  "delay": null,
                   "heartbeatGaps": {
                     "count": 1200,
                     "p50": 100000000,

@@ -33,12 +33,17 @@ public sealed class UrgentFirstMailboxTests() : TestKit(ConfigurationFactory.Par
         Assert.Equal([.. beats, .. calls], ReceiveN(beats.Length + calls.Length));
     }
 
-    [Fact(DisplayName = "Of what hosts say to each other heartbeats and messages about views are urgent, and nothing else")]
+    [Fact(DisplayName = "Of what hosts say to each other heartbeats and messages about views and delays are urgent, and nothing else")]
     public void Urgent()
     {
         var urgent = HostMessageSamples.All().Where(sample => Arrival(sample.Message).IsUrgent).Select(sample => sample.Name);
 
-        Assert.Equal(["beat", "beat-ack", "row", "beat-store", "row-keepers", "recover-offer", "v5-logs", "v6-gossip-verdict", "logs-offer", "start-recovering", "recover", "logs", "start"], urgent);
+        Assert.Equal(
+            [
+                "beat", "beat-ack", "row", "beat-store", "row-keepers", "recover-offer", "v5-logs", "v6-gossip-verdict",
+                "v8-health", "v8-slow-verdict", "v8-echo", "v8-echo-answer", "logs-offer", "start-recovering", "recover", "logs", "start",
+            ],
+            urgent);
         Assert.False(new LinkArrival(Other, new LinkPiece.Arrived(1)).IsUrgent);
     }
 

@@ -175,7 +175,10 @@ public sealed class SimSickness(SimWorld world)
             world.Checker.Fail("L4", $"{host.Id} is the second host that leaves {view}");
         if (_ready.Count(other => other != host && view.Contains(other.Id)) < 2)
             world.Checker.Fail("L4", $"{host.Id} leaves fewer than two full hosts in {view}");
-        if (!IsOnlyFault)
+
+        // A host that hangs can find verdicts when it wakes.
+        var hasHung = _neededAt is not null && host.Slot == NextSlot;
+        if (!IsOnlyFault || hasHung)
             return;
         var isSick = host.Slot == _slot || (Kind is SicknessKind.Link or SicknessKind.CutLink && host.Slot == NextSlot);
         if (!isSick || Kind is SicknessKind.All or SicknessKind.Two || _leavers.Exists(other => other.Slot != host.Slot))

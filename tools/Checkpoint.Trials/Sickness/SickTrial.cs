@@ -131,7 +131,7 @@ public sealed class SickTrial(TrialOptions options) : SupervisedTrial(options)
         ExpectNobodyLeft();
         await InjectAsync(BadLinks.DropLargePacketsAsync(4));
         await InjectAsync(BadLinks.LoseAsync(5, 20));
-        await SetLargeAsync(host: 0, 100_000, mustSucceed: false);
+        await TrySetLargeAsync();
         await PauseAsync(45);
         var healthy = Views[before][..3];
         Check(!Departed.Intersect(healthy).Any(), $"gone: [{string.Join(", ", Departed)}]");

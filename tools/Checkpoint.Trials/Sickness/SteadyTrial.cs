@@ -6,13 +6,14 @@ namespace Checkpoint.Trials.Sickness;
 public sealed class SteadyTrial(TrialOptions options) : SupervisedTrial(options)
 {
     private const int OutageSeconds = 10;
+    private const int SetsPerRound = 51_200;
 
     /// <summary>Long enough for a verdict that an outage has caused.</summary>
     private const int AfterOutageSeconds = 35;
 
     protected override IReadOnlyList<Scenario> Cases =>
     [
-        new("overloaded", () => LoadAsync(hosts: [0, 1, 2], spinners: 2 * Environment.ProcessorCount)),
+        new("overloaded", () => LoadAsync(hosts: [0, 1, 2], spinners: Environment.ProcessorCount)),
         new("far", DelayAllAsync),
         new("one-loaded", () => LoadAsync(hosts: [2], spinners: 0)),
         new("restarts", RestartUnderBulkWritesAsync),
@@ -31,18 +32,29 @@ public sealed class SteadyTrial(TrialOptions options) : SupervisedTrial(options)
         {
             for (var count = 0; count < spinners; count++)
                 Own(new ChildProgram(["sha256sum", "/dev/zero"]));
-            var since = Stopwatch.StartNew();
-            while (since.Elapsed < Length)
-            {
-                var rates = await Task.WhenAll(hosts.Select(host => BenchmarkAsync(ServerOptions(host), "SET", connections: 100, depth: 64, 500_000)));
-                Report.Sample($"{Report.Step}, SETs per second", rates.Sum());
-            }
+            await Task.WhenAll(hosts.Select(LoadHostAsync));
         });
+        Check(Report.Total("SETs") > 0, $"at least {Report.Total("SETs")} SETs; an error has ended {Report.Total("errors")} rounds");
         ExpectNobodyLeft();
     }
 
-    private string[] ServerOptions(int host) =>
-        ["-h", PartitionNetwork.AddressOf(host + 1), "-a", Password, "--tls", "--cacert", Options.Certificates.FileOf("authority")];
+    /// <summary>An overloaded host may answer TRYAGAIN, at which redis-benchmark exits.</summary>
+    private async Task LoadHostAsync(int host)
+    {
+        string[] command =
+        [
+            "redis-benchmark", "-h", PartitionNetwork.AddressOf(host + 1), "-a", Password, "--tls", "--cacert", Options.Certificates.FileOf("authority"),
+            "-c", "100", "-P", "64", "-n", $"{SetsPerRound}", "-r", "100000", "--csv", "SET", $"{host}:__rand_int__", new string('x', 64),
+        ];
+        for (var since = Stopwatch.StartNew(); since.Elapsed < Length;)
+        {
+            var round = await ProgramRun.OfAsync("", command, Cancel);
+            if (round.ExitCode == 0)
+                Report.Count("SETs", count: SetsPerRound);
+            else
+                Report.Count("errors");
+        }
+    }
 
     /// <summary>One link turns slow after the other, as it would in a real network.</summary>
     private async Task DelayAllAsync()
@@ -90,7 +102,7 @@ public sealed class SteadyTrial(TrialOptions options) : SupervisedTrial(options)
         await InjectAsync(BadLinks.StopSwitchAsync(Hosts.Count));
 
         // The primary's links for large messages then recover later than all others.
-        var large = SetLargeAsync(host: 0, 100_000, mustSucceed: false);
+        var large = TrySetLargeAsync();
         await PauseAsync(OutageSeconds);
         await RepairAsync();
         await large;

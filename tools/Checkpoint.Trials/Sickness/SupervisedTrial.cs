@@ -79,12 +79,26 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
 
     protected void ExpectNobodyLeft() => Check(Departed.Count == 0, $"{Departed.Count} hosts have left");
 
-    protected async Task SetLargeAsync(int host, int bytes, bool mustSucceed = true)
+    protected async Task SetLargeAsync(int host, int bytes)
     {
         using var client = await ConnectAsync(host);
         var reply = await client.CallAsync("SET", "large", new string('x', bytes));
-        if (mustSucceed && reply.Kind != '+')
+        if (reply.Kind != '+')
             Report.Fault($"a SET of {bytes} bytes got {reply}");
+    }
+
+    /// <summary>For a large write that may fail. A host that does not serve closes its clients' connections.</summary>
+    protected async Task TrySetLargeAsync()
+    {
+        using var client = await ConnectAsync(0);
+        try
+        {
+            Report.Say($"{Report.Step}: a large SET gets {await client.CallAsync("SET", "large", new string('x', 100_000))}");
+        }
+        catch (IOException)
+        {
+            Report.Say($"{Report.Step}: a large SET loses its connection");
+        }
     }
 
     private async Task RunCaseAsync(Scenario chosen)

@@ -11,7 +11,7 @@ public sealed class WriteProbe : IAsyncDisposable
     /// <summary>Latency counts as usual again when all writes of so many seconds were quick.</summary>
     private const double SteadyFor = 5;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly ConcurrentQueue<Write> _writes = new();

@@ -306,3 +306,23 @@ tests:
           - { labels: '{alertname="CheckpointDown"}', value: 1 }
           - { labels: '{alertname="CheckpointRelayNotReady"}', value: 1 }
           - { labels: '{alertname="CheckpointRelayCertificateRefused"}', value: 1 }
+
+  - name: Two hosts report that commits wait for a slow third one, and each alert fires once
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x40" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", instance="a"}', values: "3x40" }
+      - { series: 'checkpoint_commits_stuck{job="checkpoint", instance="a", host="b"}', values: "0x40" }
+      - { series: 'checkpoint_commits_stuck{job="checkpoint", instance="a", host="c"}', values: "0x3 1x36" }
+      - { series: 'checkpoint_commits_stuck{job="checkpoint", instance="b", host="c"}', values: "0x3 1x36" }
+      - { series: 'checkpoint_link_slow{job="checkpoint", instance="a"}', values: "0x3 1x36" }
+      - { series: 'checkpoint_link_slow{job="checkpoint", instance="b"}', values: "0x3 1x36" }
+      - { series: 'checkpoint_host_slow{job="checkpoint", instance="a"}', values: "0x3 1x36" }
+    promql_expr_test:
+      - { expr: "ALERTS", eval_time: 30s, exp_samples: [] }
+      - expr: 'count by (alertname, host) (ALERTS{alertstate="firing"})'
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="CheckpointCommitsStuck", host="c"}', value: 1 }
+          - { labels: '{alertname="CheckpointLinkSlow"}', value: 1 }
+          - { labels: '{alertname="CheckpointHostSlow"}', value: 1 }

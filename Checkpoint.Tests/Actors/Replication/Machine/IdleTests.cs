@@ -26,7 +26,7 @@ public sealed class IdleTests
         pump.CutOff.Add(0);
         pump.Pass(TimeSpan.FromSeconds(2));
 
-        Assert.All(sent, message => Assert.True(message is HostMessage.Beat or HostMessage.BeatAck || StartsView(message), $"{message}"));
+        Assert.All(sent, message => Assert.True(message is HostMessage.Beat or HostMessage.BeatAck or HostMessage.Health || StartsView(message), $"{message}"));
         Assert.All(sent.OfType<HostMessage.Start>(), start => Assert.Equal((0, 0, 0), (start.Items.Count, start.Idle.Count, start.States.Count)));
         Assert.All(sent.OfType<HostMessage.Logs>(), logs => Assert.Equal((0, 0), (logs.Summaries.Count, logs.Idle.Count)));
         Assert.Equal(100, pump.Machines[1].Status().Ordered.Values.Sum());
