@@ -26,6 +26,9 @@ internal sealed class Batch(List<Work> works)
     /// <summary>More commands were waiting than it could take.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>Its client has given up, and its only command has been answered. The response to its request is ignored.</summary>
+    public bool IsDropped { get; set; }
+
     /// <summary>Of the last run.</summary>
     public Keyspace Keys { get; private set; } = null!;
 

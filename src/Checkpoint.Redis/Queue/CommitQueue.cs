@@ -33,6 +33,9 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     /// <summary>Priority does not help against plain writes of other interfaces, and the queue must go on.</summary>
     private const int ConflictsMax = 100;
 
+    /// <summary>A dropped read leaves its call to the host behind, so the number of connections does not bound those calls.</summary>
+    private const int ReadsAtHostMax = 1024;
+
     private readonly long _timeout = AisTime.FromTimeSpan(timeout);
 
     /// <summary>A connection is paused while it is in a commit, which keeps its commands in order.</summary>
@@ -40,6 +43,9 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
 
     /// <summary>Those that are not <see cref="Work.IsQueued"/>. Each is a batch of its own.</summary>
     private readonly Queue<Work> _reads = new();
+
+    /// <summary>Those of them whose lookup or commit is under way.</summary>
+    private readonly HashSet<Batch> _readsAtHost = [];
 
     /// <summary>The oldest first. None has read or changed a key that an earlier one changes.</summary>
     private readonly List<Batch> _inFlight = [];
@@ -58,11 +64,13 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     private List<QueueEffect> _effects = [];
 
     /// <summary>From when on <see cref="QueueInput.Proceed"/> has something to do; <see cref="long.MaxValue"/> if it has to wait for another input.</summary>
-    public long DueAt => Math.Min(Waiters.DueAt, _reads.Count > 0 || MayBegin ? _pausedUntil : long.MaxValue);
+    public long DueAt => Math.Min(Waiters.DueAt, MayRead || MayBegin ? _pausedUntil : long.MaxValue);
 
     public bool HasWaiters => Waiters.Count > 0;
 
     private Waiters Waiters => field ??= new(_waiting, effect => _effects.Add(effect));
+
+    private bool MayRead => _reads.Count > 0 && _readsAtHost.Count < ReadsAtHostMax;
 
     private bool MayBegin =>
         _preparing is null && _awaited is null && _waiting.Ready > 0 && _inFlight.Count < (_inFlight is [.., { IsFull: true }] ? FullCommitsMax : CommitsMax);
@@ -84,8 +92,12 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     {
         _now = now;
         _effects = effects;
+        if (input is QueueInput.Response response)
+            _readsAtHost.Remove(response.Batch);
         switch (input)
         {
+            case QueueInput.Response { Batch.IsDropped: true }:
+                break;
             case QueueInput.Proceed:
                 Proceed();
                 break;
@@ -122,6 +134,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
                 break;
             case QueueInput.Sweep:
                 DropAbandoned();
+                DropAbandonedReads();
                 break;
             case QueueInput.Closed closed:
                 Waiters.OnClosed(closed.Work, now.Monotonic);
@@ -183,12 +196,38 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         Answer(abandoned);
     }
 
+    /// <summary>A read of a key waits for the commit that changes it, whichever host has sent that.</summary>
+    private void DropAbandonedReads()
+    {
+        var asking = _readsAtHost.Where(static batch => !batch.IsDropped).ToList();
+        List<Work> waiting = [.. _reads];
+        List<Work> reads = [.. asking.Select(static batch => batch.Works[0]), .. waiting];
+        reads.ForEach(static read => read.Source.Check(read.BeganAt));
+        var abandoned = reads.Where(static read => read.Source.IsAbandoned).ToHashSet();
+
+        foreach (var batch in asking)
+            batch.IsDropped = abandoned.Contains(batch.Works[0]);
+        _reads.Clear();
+        foreach (var read in waiting.Except(abandoned))
+            _reads.Enqueue(read);
+        foreach (var read in abandoned)
+            read.Refuse(read.Source.Refusal!);
+        Answer([.. abandoned]);
+    }
+
+    private void AskHost(QueueEffect.Request request)
+    {
+        if (!request.Batch.IsQueued)
+            _readsAtHost.Add(request.Batch);
+        _effects.Add(request);
+    }
+
     private void Proceed()
     {
         Waiters.OnTime(_now.Monotonic);
         if (_now.Monotonic < _pausedUntil)
             return;
-        if (_reads.Count > 0)
+        if (MayRead)
             Run(new([_reads.Dequeue()]));
         if (!MayBegin)
             return;
@@ -267,7 +306,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         else if (batch.IsQueued && LastToAwait(batch) is { } earlier)
             PutBehind(batch, earlier);
         else if (batch.Lookup is not null)
-            _effects.Add(new QueueEffect.LookUp(batch));
+            AskHost(new QueueEffect.LookUp(batch));
         else if (batch.Transaction is null)
             Finish(batch);
         else if (HasRoomFor(batch))
@@ -339,7 +378,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         // Any later commit of the session would end its priority.
         if (asksPriority)
             _awaited = batch;
-        _effects.Add(new QueueEffect.Commit(batch, transaction with { AsksPriority = asksPriority }));
+        AskHost(new QueueEffect.Commit(batch, transaction with { AsksPriority = asksPriority }));
     }
 
     private void OnAnswered(Batch batch, SessionProtocol.Answer answer)
