@@ -99,13 +99,13 @@ groups:
           increase(checkpoint_redis_refusals_total[10m]) > 0
           or (checkpoint_redis_refusals_total unless last_over_time(checkpoint_redis_refusals_total[1d] offset 10m))
         annotations: { summary: "{{ $labels.instance }} has refused {{ $labels.command }} of the Redis user {{ $labels.user }}; 'checkpoint status' says why" }
-      # A cache is meant to be full, and only its evictions tell it from another database.
       - alert: CheckpointRedisDatabaseFull
-        expr: >-
-          max by (job, cluster, user, db) (checkpoint_redis_database_bytes / (checkpoint_redis_database_limit_bytes > 0)) > 0.9
-          unless on (job, cluster, user, db) max_over_time(checkpoint_redis_database_evictions_total[1d]) > 0
-        for: 5m
-        annotations: { summary: "Database {{ $labels.db }} of the Redis user {{ $labels.user }} is close to its limit" }
+        expr: max by (job, cluster, user, db, limit) (checkpoint_redis_database_fill_ratio) >= 0.8
+        for: 1m
+        annotations:
+          summary: >-
+            Database {{ $labels.db }} of the Redis user {{ $labels.user }} has reached {{ $value | humanizePercentage }}
+            of the limit of its {{ $labels.limit }}; 'checkpoint status' says what to do
       - alert: CheckpointRedisLoginsFail
         expr: increase(checkpoint_redis_failed_logins_total[5m]) > 0
         for: 10m

@@ -1,4 +1,5 @@
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Actors.Content;
 
@@ -135,35 +136,40 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
     private ContentResult Patch(ContentOp.Patch patch)
     {
         var result = SetExpiration(patch.Id, patch.ExpirationTime);
-        return result.Status == AisStatus.Ok && patch.Elements.Count > 0 ? Write(new(patch.Elements)) : result;
+        if (result.Status != AisStatus.Ok || patch.Elements.Count == 0)
+            return result;
+        var mayBeLarge = attributes == RedisKeys.Attributes && RedisKeys.IsPaged(OutlineOf(patch.Id)!.Value.Tag.Type);
+        return Write(new(patch.Elements), mayBeLarge);
     }
 
-    private ContentResult Write(ContentOp.Write write)
+    private ContentResult Write(ContentOp.Write write, bool mayBeLarge = false)
     {
         if (write.Elements.Count == 0)
             return new(AisStatus.InvalidParam, "a vector of 0 elements");
         for (var index = 0; index < write.Elements.Count; index++)
-            if (Element(write.Elements[index], write.Elements.Count) is { } refused)
+            if (Element(write.Elements[index], write.Elements.Count, mayBeLarge) is { } refused)
                 return refused with { ErroneousIndex = index };
         return ContentResult.Ok;
     }
 
     /// <param name="count">Elements of the vector.</param>
-    private ContentResult? Element(WriteElement element, int count)
+    private ContentResult? Element(WriteElement element, int count, bool mayBeLarge = false)
     {
         if (TooLong(element.Data.Length) is { } tooLong)
             return tooLong;
         var range = element.Range;
-        if (!range.IsEmpty && !range.IsWithin(attributes.MaxSectionSize))
+        if (!mayBeLarge && !range.IsEmpty && !range.IsWithin(attributes.MaxSectionSize))
             return new(AisStatus.InvalidParam, $"{range} is above max-section-size {attributes.MaxSectionSize}");
         if (OutlineOf(element.Id) is not { } outline)
             return Absent(element.Id);
         if (outline.IsCorrupted)
             return new(AisStatus.NotExist, CorruptedReason(element.Id));
+        if (!mayBeLarge && outline.Size > ContentLimits.SectionSizeMaxBytes)
+            return new(AisStatus.NoResources, LargeReason(element.Id, outline.Size));
         var size = _grown?.TryGetValue(element.Id, out var grown) == true ? grown : outline.Size;
         if (range.IsEmpty || range.IsWithin((ulong)size))
             return null;
-        if (Grow(element.Id, size, range) is { } refused)
+        if (Grow(element.Id, size, range, mayBeLarge) is { } refused)
             return refused;
         if (count > 1)
             (_grown ??= new(count)).At(element.Id) = range.EndSize;
@@ -172,11 +178,15 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
 
     internal static string CorruptedReason(SectionId id) => $"section {id} is corrupted; only overwrite and delete work on it";
 
+    internal static string LargeReason(SectionId id, long size) =>
+        $"section {id} is a Redis collection of {size} bytes, above the limit of {ContentLimits.SectionSizeMaxBytes}: use a Redis client";
+
     /// <summary>May the section reach to the end of the range? What it grows by is counted.</summary>
-    private ContentResult? Grow(SectionId id, long sizeBefore, ByteRange range)
+    private ContentResult? Grow(SectionId id, long sizeBefore, ByteRange range, bool mayBeLarge = false)
     {
-        if (!range.IsWithin((ulong)ContentLimits.SectionSizeMaxBytes))
-            return new(AisStatus.NoResources, $"a section of {range.End} bytes is above the service's limit of {ContentLimits.SectionSizeMaxBytes}");
+        var most = mayBeLarge ? ContentLimits.CollectionSizeMaxBytes : ContentLimits.SectionSizeMaxBytes;
+        if (!range.IsWithin((ulong)most))
+            return new(AisStatus.NoResources, $"a section of {range.End} bytes is above the service's limit of {most}");
         _growthBytes += Math.Max(0, SectionPages.FootprintOf(id.Length, range.EndSize) - SectionPages.FootprintOf(id.Length, sizeBefore));
         return null;
     }

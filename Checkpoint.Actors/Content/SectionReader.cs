@@ -83,6 +83,8 @@ internal sealed class SectionReader(
             Refuse(AisStatus.NotExist, ContentCheck.CorruptedReason(element.Id), index);
         else if (range.Offset > (ulong)section.Size)
             Refuse(AisStatus.InvalidParam, $"offset {range.Offset} is beyond the section's {section.Size} bytes", index);
+        else if (section.LengthIn(range) > ContentLimits.SectionSizeMaxBytes)
+            Refuse(AisStatus.NoResources, ContentCheck.LargeReason(element.Id, section.Size), index);
         else if (room?.TryReserve(section.LengthIn(range) + (withHead ? SectionHead.SizeBytes : 0)) == false)
             Refuse(AisStatus.NoMemory, room.Refused!, -1);
         else if (room is null && Bytes + section.LengthIn(range) > LinkCodec.UpdateMaxBytes)
@@ -92,7 +94,7 @@ internal sealed class SectionReader(
             _last = section;
             if (Facts is not null)
                 section.Facts.Write(Facts);
-            var length = section.LengthIn(range);
+            var length = (int)section.LengthIn(range);
             return Take(stable, (long)range.Offset, length, overlay?.Writes ?? []) + (ContentWork.OfId(element.Id) * (1 + SectionPages.CountOf(length)));
         }
 

@@ -14,6 +14,11 @@ public sealed class SectionTable
     /// <summary>A longer vector is applied in slices whatever its ids are.</summary>
     private const int LookedAtMax = 1_024;
 
+    /// <summary>No smaller collection is near its limit.</summary>
+    private const long WatchedMinBytes = (long)(RedisKeys.ValueMaxBytes * RedisKeys.WarningRatio);
+
+    /// <summary>The collections of at least <see cref="WatchedMinBytes"/>.</summary>
+    private HashSet<SectionId>? _watched;
     private ExpiryQueue? _expiry;
     private EphemeralSections? _ephemeral;
     private Deletions? _deletions;
@@ -55,8 +60,8 @@ public sealed class SectionTable
     /// <value>Sections that have an expiration time.</value>
     public int ExpiringCount { get; private set; }
 
-    /// <value>Sections that are Redis streams. An export must know of them before it writes its first byte.</value>
-    public int StreamCount { get; private set; }
+    /// <value>Sections that are Redis streams or above 64 MiB. An export must know of them before it writes its first byte.</value>
+    public int ExportVersion3Count { get; private set; }
 
     /// <value>Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> when nothing expires.</value>
     public long NextExpiration => _expiry?.Next ?? AisTime.End;
@@ -80,7 +85,10 @@ public sealed class SectionTable
         var count = pending?.Count ?? Count;
         var addedData = (pending?.BytesUsed ?? BytesUsed) - BytesUsed;
         var meanOverhead = Count == 0 ? 0 : (FootprintBytes - BytesUsed) / Count;
-        return new(count, Math.Min(count, ExpiringCount), FootprintBytes + addedData + ((count - Count) * meanOverhead));
+        return new(count, Math.Min(count, ExpiringCount), FootprintBytes + addedData + ((count - Count) * meanOverhead))
+        {
+            CollectionBytes = _watched is { Count: > 0 } ? _watched.Max(UsedBytesOf) : 0,
+        };
     }
 
     /// <summary>Null when the section is absent.</summary>
@@ -306,7 +314,11 @@ public sealed class SectionTable
         FootprintBytes += (after is { } now ? SectionPages.FootprintOf(id.Length, now.Size) : 0) - (before is { } old ? SectionPages.FootprintOf(id.Length, old.Size) : 0);
         CorruptCount += (after is { IsCorrupted: true } ? 1 : 0) - (before is { IsCorrupted: true } ? 1 : 0);
         ExpiringCount += (after is { ExpirationTime: not AisTime.End } ? 1 : 0) - (before is { ExpirationTime: not AisTime.End } ? 1 : 0);
-        StreamCount += (IsStream(after) ? 1 : 0) - (IsStream(before) ? 1 : 0);
+        ExportVersion3Count += (NeedsExportVersion3(after) ? 1 : 0) - (NeedsExportVersion3(before) ? 1 : 0);
+        if (IsWatched(after) && !IsWatched(before))
+            (_watched ??= []).Add(new(id.ToArray()));
+        else if (IsWatched(before) && !IsWatched(after))
+            _watched!.Remove(new(id.ToArray()));
         if (after is { ExpirationTime: not AisTime.End } && _expiry is null)
             Records.Reshaped = (_expiry = new()).LookThrough;
         _expiry?.Move(part, before?.ExpirationTime ?? AisTime.End, after?.ExpirationTime ?? AisTime.End);
@@ -314,5 +326,15 @@ public sealed class SectionTable
             (_ephemeral ??= new()).Move(new(id.ToArray()), before?.Owner, after?.Owner);
     }
 
-    private static bool IsStream(SectionOutline? section) => section is { Tag.Type: var type } && RedisKeys.TypeOf(type) == KeyType.Stream;
+    private static bool NeedsExportVersion3(SectionOutline? section) =>
+        section is { } known && (known.Size > ContentLimits.SectionSizeMaxBytes || RedisKeys.TypeOf(known.Tag.Type) == KeyType.Stream);
+
+    private static bool IsWatched(SectionOutline? section) => section is { Size: >= WatchedMinBytes } known && RedisKeys.IsPaged(known.Tag.Type);
+
+    private long UsedBytesOf(SectionId collection)
+    {
+        Span<byte> summary = stackalloc byte[PagedTree.SummaryBytes];
+        Find(collection.Bytes.Span).CopyTo(0, summary);
+        return PagedTree.UsedBytesOf(summary);
+    }
 }

@@ -9,6 +9,9 @@ public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : 
     /// <summary>A chunk ends with the page that reaches this size.</summary>
     private const int ChunkBytes = 128 * 1024;
 
+    /// <summary>Of each record of a <see cref="StoreDumpRecord.LargeSection"/>.</summary>
+    private const int PieceBytes = 1 << 20;
+
     private int _part;
     private int _offset;
     private int _page;
@@ -63,10 +66,18 @@ public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : 
             return true;
         }
 
+        var isLarge = section.Size > ContentLimits.SectionSizeMaxBytes;
+        if (_page == 0 && isLarge)
+        {
+            to.U32(sizeof(byte) + sizeof(long));
+            to.U8((byte)StoreDumpRecord.LargeSection);
+            to.I64(section.Size);
+        }
+
         if (_page == 0)
         {
             var tagBytes = section.Tag.IsNone ? 0 : SectionTag.SizeBytes;
-            to.U32((uint)(sizeof(byte) + tagBytes + sizeof(ushort) + header.Id.Length + sizeof(long) + section.Size));
+            to.U32((uint)(sizeof(byte) + tagBytes + sizeof(ushort) + header.Id.Length + sizeof(long) + (isLarge ? PieceBytes : section.Size)));
             to.U8((byte)(tagBytes > 0 ? StoreDumpRecord.TaggedSection : StoreDumpRecord.Section));
             if (tagBytes > 0)
                 section.Tag.Write(to);
@@ -80,19 +91,20 @@ public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : 
         {
             if (_page > 0 && to.Length >= ChunkBytes)
                 return false;
-            var length = Math.Min(ContentLimits.PageSizeBytes, (int)section.Size - (_page * ContentLimits.PageSizeBytes));
+            var offset = (long)_page * ContentLimits.PageSizeBytes;
+            if (isLarge && offset > 0 && offset % PieceBytes == 0)
+            {
+                to.U32((uint)(sizeof(byte) + Math.Min(PieceBytes, section.Size - offset)));
+                to.U8((byte)StoreDumpRecord.Piece);
+            }
+
+            var length = (int)Math.Min(ContentLimits.PageSizeBytes, section.Size - offset);
             SectionPages.Copy(Find(new RecordKey(header.Id).Of(_page)), 0, to.Space(length));
         }
 
         return true;
     }
 
-    /// <summary>A part's index belongs to the live table, so this scans the part. Empty for a page that was never written.</summary>
-    private ReadOnlySpan<byte> Find(scoped RecordKey key)
-    {
-        foreach (var record in table.Parts[RecordHashTable.NumberOf(key.Hash, table.Parts.Count)].From(0))
-            if (record.Is(key))
-                return record.Value;
-        return default;
-    }
+    /// <summary>Empty for a page that was never written.</summary>
+    private ReadOnlySpan<byte> Find(scoped RecordKey key) => table.Parts[RecordHashTable.NumberOf(key.Hash, table.Parts.Count)].ValueOf(key);
 }

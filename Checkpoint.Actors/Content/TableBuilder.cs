@@ -75,7 +75,7 @@ public sealed class TableBuilder(CreationAttributes attributes, long sequence, C
     private void TakePage(ReadOnlySpan<byte> id, int page, ReadOnlySpan<byte> value)
     {
         var isHeader = page == PageRecord.Header;
-        if (page < (id.IsEmpty ? PageRecord.Fencing : PageRecord.Header) || page >= SectionPages.CountOf(ContentLimits.SectionSizeMaxBytes) || value.Length > (isHeader ? ushort.MaxValue : ContentLimits.PageSizeBytes))
+        if (page < (id.IsEmpty ? PageRecord.Fencing : PageRecord.Header) || page >= SectionPages.CountOf(ContentLimits.CollectionSizeMaxBytes) || value.Length > (isHeader ? ushort.MaxValue : ContentLimits.PageSizeBytes))
             throw new WireFormatException($"page {page} of {value.Length} bytes");
         var key = new RecordKey(id).Of(page);
         if (_part is null || _part.Count == _records || RecordHashTable.NumberOf(key.Hash, _parts) != _part.Number || _part.Find(key).Exists)

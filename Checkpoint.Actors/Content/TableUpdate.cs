@@ -8,6 +8,9 @@ namespace Checkpoint.Actors.Content;
 /// </summary>
 internal sealed class TableUpdate
 {
+    /// <summary>The work of a step of <see cref="Memory.RecordHashTable.RemovePages"/> besides the bytes that it copies.</summary>
+    private const int RemovalWork = 256;
+
     private readonly SectionTable _table;
     private readonly long _wallTime;
     private readonly IEnumerator<long> _steps;
@@ -138,11 +141,8 @@ internal sealed class TableUpdate
     private IEnumerable<long> ChangePages(ContentOp op, SectionId id, SectionOutline? before, SectionOutline? after)
     {
         var pages = SectionPages.CountOf(after?.Size ?? 0);
-        for (var page = SectionPages.CountOf(before?.Size ?? 0) - 1; page >= pages; page--)
-        {
-            _table.RemovePage(id, page);
-            yield return ContentLimits.PageSizeBytes + ContentWork.OfId(id);
-        }
+        foreach (var work in RemovePages(id, before?.Size ?? 0, pages))
+            yield return work;
 
         var content = SectionOps.ContentOf(op);
         if (content is { } whole && pages > 0)
@@ -150,6 +150,24 @@ internal sealed class TableUpdate
                 yield return work;
         _table.Put(id, before, after, content);
         Tell(op, id, after);
+    }
+
+    /// <summary>Hosts of earlier releases have no large sections, so only those can be removed in the quicker way.</summary>
+    private IEnumerable<long> RemovePages(SectionId id, long sizeBefore, int kept)
+    {
+        var end = SectionPages.CountOf(sizeBefore);
+        if (sizeBefore > ContentLimits.SectionSizeMaxBytes && kept < end)
+        {
+            foreach (var copied in _table.Records.RemovePages(id.Bytes, kept, end))
+                yield return RemovalWork + copied;
+            yield break;
+        }
+
+        for (var page = end - 1; page >= kept; page--)
+        {
+            _table.RemovePage(id, page);
+            yield return ContentLimits.PageSizeBytes + ContentWork.OfId(id);
+        }
     }
 
     /// <param name="isWhole">Nothing stays of what the pages had.</param>

@@ -31,7 +31,8 @@ internal readonly ref struct PageRecord(Span<byte> bytes)
 
     public uint Hash => MemoryMarshal.Read<uint>(_bytes[4..]);
 
-    public int Page => MemoryMarshal.Read<short>(_bytes[10..]);
+    /// <summary>A number that does not fit in its field follows from the hash.</summary>
+    public int Page => StoredPage < short.MaxValue ? StoredPage : unchecked((int)(Hash - new RecordKey(Id).Of(0).Hash));
 
     public ReadOnlySpan<byte> Id => _bytes.Slice(OverheadBytes, IdLength);
 
@@ -46,6 +47,8 @@ internal readonly ref struct PageRecord(Span<byte> bytes)
 
     public ReadOnlySpan<byte> Whole => _bytes[..Size];
 
+    private int StoredPage => MemoryMarshal.Read<short>(_bytes[10..]);
+
     private int IdLength => MemoryMarshal.Read<ushort>(_bytes[8..]);
 
     private int ValueLength => MemoryMarshal.Read<ushort>(_bytes[12..]);
@@ -58,13 +61,14 @@ internal readonly ref struct PageRecord(Span<byte> bytes)
         MemoryMarshal.Write(bytes, 0u);
         MemoryMarshal.Write(bytes[4..], key.Hash);
         MemoryMarshal.Write(bytes[8..], checked((ushort)key.Id.Length));
-        MemoryMarshal.Write(bytes[10..], checked((short)key.Page));
+        MemoryMarshal.Write(bytes[10..], short.CreateSaturating(key.Page));
         MemoryMarshal.Write(bytes[12..], checked((ushort)valueLength));
         key.Id.CopyTo(bytes[OverheadBytes..]);
         return new(bytes);
     }
 
-    public bool Is(RecordKey key) => Hash == key.Hash && Page == key.Page && Id.SequenceEqual(key.Id);
+    /// <summary>The hash and the id together determine the page.</summary>
+    public bool Is(RecordKey key) => Hash == key.Hash && Id.SequenceEqual(key.Id);
 
     /// <summary>As in docs/WIRE.md, "Pages and state transfer".</summary>
     public void WriteTo(WireWriter to)

@@ -119,5 +119,14 @@ public sealed class PartSnapshot : IDisposable
         return new(_block is null ? default : _block.Span, Math.Max(offset, _start), _end, _generation);
     }
 
+    /// <summary>For the snapshot's owner only. It scans the part. Empty if there is no such record.</summary>
+    internal ReadOnlySpan<byte> ValueOf(scoped RecordKey key)
+    {
+        foreach (var record in From(0))
+            if (record.Is(key))
+                return record.Value;
+        return default;
+    }
+
     private static int Compare(PageRecord x, PageRecord y) => x.Id.SequenceCompareTo(y.Id) is not 0 and var byId ? byId : x.Page.CompareTo(y.Page);
 }

@@ -31,6 +31,8 @@ internal sealed class RecordHashTable(ContentMemory memory)
 
     public bool HasChanges => _changed is not null;
 
+    private bool IsSparse => _liveBytes < (long)(_parts.Count - 1) * memory.PartBytes / MergeDivisor;
+
     public TablePart PartOf(RecordKey key) => _parts[NumberOf(key.Hash, _parts.Count)];
 
     public PageRecord Find(RecordKey key) => PartOf(key).Find(key);
@@ -73,6 +75,38 @@ internal sealed class RecordHashTable(ContentMemory memory)
         part.Remove(key);
         if (part.LiveBytes != before)
             Rebalance(part, before);
+    }
+
+    /// <summary>
+    /// Removes many pages of a section, and only then compacts and merges parts. <see cref="Remove"/> would copy each page several times
+    /// before its turn. The parts get other stamps than by that method, so all hosts must make the same choice.
+    /// </summary>
+    /// <returns>The bytes that each step has copied.</returns>
+    public IEnumerable<long> RemovePages(ReadOnlyMemory<byte> id, int first, int end)
+    {
+        for (var page = first; page < end; page++)
+        {
+            var key = new RecordKey(id.Span).Of(page);
+            var part = PartOf(key);
+            _liveBytes -= part.LiveBytes;
+            part.Remove(key);
+            _liveBytes += part.LiveBytes;
+            MarkChanged(part);
+            yield return id.Length;
+        }
+
+        foreach (var part in _parts)
+        {
+            part.Compact();
+            yield return part.LiveBytes;
+        }
+
+        while (IsSparse)
+        {
+            var moved = _parts[^1].LiveBytes;
+            Merge();
+            yield return 2L * moved;
+        }
     }
 
     /// <summary>For a state transfer, which delivers the parts in order.</summary>
@@ -138,7 +172,7 @@ internal sealed class RecordHashTable(ContentMemory memory)
         part.Compact();
         while (_liveBytes > (long)_parts.Count * memory.PartBytes && _parts.Count < memory.PartsMax)
             Split();
-        while (_liveBytes < (long)(_parts.Count - 1) * memory.PartBytes / MergeDivisor)
+        while (IsSparse)
             Merge();
     }
 

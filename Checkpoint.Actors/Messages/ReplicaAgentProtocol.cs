@@ -49,19 +49,20 @@ public static class ReplicaAgentProtocol
         /// <summary>If this host is the first of the view, where Sentinel sends Redis clients, it becomes the checkpoint's primary.</summary>
         public bool WantsPrimary { get; init; }
 
-        int ICommand.Protocol => Op switch
-        {
-            ContentOp.Transaction { Count: > ContentOp.Transaction.CountMax } => ProtocolFor.LargeTransactions,
-            ContentOp.Transaction all => all.Changes.Aggregate(
-                all.Messages.Count > 0 ? ProtocolFor.Collections : ProtocolFor.Transactions,
-                static (protocol, change) => Math.Max(protocol, ProtocolOf(change))),
-            _ => HostProtocol.Oldest,
-        };
+        int ICommand.Protocol => Op is ContentOp.Transaction all
+            ? all.Changes.Aggregate(ProtocolOf(all), static (protocol, change) => Math.Max(protocol, ProtocolOf(change)))
+            : HostProtocol.Oldest;
 
         private static int ProtocolOf(ContentOp change) => change switch
         {
-            ContentOp.CreateSection create => RedisKeys.ProtocolOf(create.Tag.Type),
-            ContentOp.Set set => RedisKeys.ProtocolOf(set.Tag.Type),
+            ContentOp.Transaction { Count: > ContentOp.Transaction.LargeCountMax } => ProtocolFor.LongTransactions,
+            ContentOp.Transaction { RetryTime: > 0 } => ProtocolFor.LongTransactions,
+            ContentOp.Transaction { Count: > ContentOp.Transaction.CountMax } => ProtocolFor.LargeTransactions,
+            ContentOp.Transaction { Messages.Count: > 0 } => ProtocolFor.Collections,
+            ContentOp.CreateSection create => RedisKeys.ProtocolOf(create.Tag.Type, create.Data.Span),
+            ContentOp.Set set => RedisKeys.ProtocolOf(set.Tag.Type, set.Data.Span),
+            ContentOp.Patch patch when patch.Elements.Any(static element => !element.Range.IsWithin(RedisKeys.ValueMaxBytes)) =>
+                ProtocolFor.LargeCollections,
             ContentOp.Patch => ProtocolFor.Collections,
             _ => ProtocolFor.Transactions,
         };
@@ -326,7 +327,7 @@ public static class ReplicaAgentProtocol
         /// <summary>It has, or once had, Redis keys.</summary>
         public bool HasHadTags { get; init; }
 
-        public bool HasStreams { get; init; }
+        public bool NeedsExportVersion3 { get; init; }
     }
 
     /// <summary>Hands every orderer of this host over (graceful leave). Answered by <see cref="Done"/> when none is left, or at the deadline.</summary>

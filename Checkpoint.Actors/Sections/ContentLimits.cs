@@ -9,6 +9,9 @@ public static class ContentLimits
     /// <summary>Above this size a checkpoint's section is refused (NO_RESOURCES), whatever max-section-size says.</summary>
     public const long SectionSizeMaxBytes = 64L * 1024 * 1024;
 
+    /// <summary>Patches may grow a paged collection in a Redis database to this size, which no host's memory exceeds.</summary>
+    public const long CollectionSizeMaxBytes = 64L << 30;
+
     /// <summary>Ephemeral sections that one update deletes: as many as a slice of work has elements. More take several.</summary>
     public const int EphemeralAtOnceMax = 64;
 

@@ -66,7 +66,7 @@ internal static class SectionHeader
         if (page.Length < LengthBytes)
             throw new WireFormatException($"a header page of {page.Length} bytes");
         var size = BinaryPrimitives.ReadInt64LittleEndian(page);
-        if (size is < 0 or > ContentLimits.SectionSizeMaxBytes)
+        if (size is < 0 or > ContentLimits.CollectionSizeMaxBytes)
             throw new WireFormatException($"a section of {size} bytes");
         if (StateOf(page) is not (SectionState.Valid or SectionState.Corrupted))
             throw new WireFormatException($"a section in state {page[32]}");

@@ -40,7 +40,7 @@ public readonly record struct SectionOutline(long Size, long ExpirationTime, boo
         : before;
 
     /// <summary>How many bytes of a range, which begins inside or at the end, the section has.</summary>
-    public int LengthIn(ByteRange range) => (int)Math.Min(range.Length, (ulong)Size - range.Offset);
+    public long LengthIn(ByteRange range) => (long)Math.Min(range.Length, (ulong)Size - range.Offset);
 
     public SectionDescriptor Describe(SectionId id) =>
         new(id, ExpirationTime, Size, IsCorrupted ? SectionState.Corrupted : SectionState.Valid, LastUpdate);

@@ -9,6 +9,8 @@ public sealed class RedisClients
 
     public Func<SessionProtocol.RedisRefusals> Refusals { get; set; } = () => new([]);
 
+    public Func<IEnumerable<Alarm>> Alarms { get; set; } = () => [];
+
     /// <summary>Takes the messages that are meant for the server.</summary>
     public Action<PeerMessage> Receive { get; set; } = _ => { };
 }

@@ -51,7 +51,7 @@ public sealed class Administration : ReceiveActor
     protected override void PreStart()
     {
         var listsAll = _order.Command is SessionProtocol.GetActivity or SessionProtocol.ListCheckpoints or SessionProtocol.Drain or SessionProtocol.InjectFault
-            or SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListStreamCheckpoints;
+            or SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListVersion3Checkpoints;
         var name = (_order.Command as SessionProtocol.ShowCheckpoint)?.Name ?? (_order.Command as SessionProtocol.GetNodeStore)?.Name;
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, listsAll, name), Self);
         _setup.Registry.Tell(new SessionRegistry.GetNodes(), Self);
@@ -100,7 +100,7 @@ public sealed class Administration : ReceiveActor
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeMissing(_nodes!.Missing));
                 break;
             case SessionProtocol.GetNodeAlarms:
-                Finish(AisStatus.Ok, body: new SessionProtocol.NodeAlarms(_status!.Alarms));
+                Finish(AisStatus.Ok, body: new SessionProtocol.NodeAlarms([.. _status!.Alarms, .. _setup.Node.Redis.Alarms()]));
                 break;
             case SessionProtocol.GetNodeHosts:
                 Finish(AisStatus.Ok, body: _status!.Hosts);
@@ -139,8 +139,8 @@ public sealed class Administration : ReceiveActor
             case SessionProtocol.ListTaggedCheckpoints:
                 Finish(AisStatus.Ok, body: report.Checkpoints.List(held => held.HasHadTags));
                 break;
-            case SessionProtocol.ListStreamCheckpoints:
-                Finish(AisStatus.Ok, body: report.Checkpoints.List(held => held.HasStreams));
+            case SessionProtocol.ListVersion3Checkpoints:
+                Finish(AisStatus.Ok, body: report.Checkpoints.List(held => held.NeedsExportVersion3));
                 break;
             case SessionProtocol.ShowCheckpoint show:
                 _setup.Node.Checkpoints.Tell(new CheckpointProtocol.Describe(show.Name, _order.Number, _order.Deadline) { Asker = _setup.Id }, Self);

@@ -107,6 +107,8 @@ internal sealed class StaleReader : ReceiveActor
             FinishAbsent($"section {wanted.Section} does not exist");
         else if (outline.IsCorrupted)
             FinishAbsent(ContentCheck.CorruptedReason(wanted.Section));
+        else if (outline.Size > ContentLimits.SectionSizeMaxBytes)
+            Finish(AisStatus.NoResources, ContentCheck.LargeReason(wanted.Section, outline.Size));
         else if (SectionPages.CountOf(outline.Size) > wanted.Pages)
             Locate(wanted with { Pages = SectionPages.CountOf(outline.Size) });
         else

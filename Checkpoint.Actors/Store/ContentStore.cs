@@ -24,6 +24,7 @@ public sealed class ContentStore(IStoreRows rows)
     private readonly List<Action> _onCommit = [];
     private long _lastNumber;
     private ulong _sum;
+    private bool _isOfProtocol8;
 
     /// <value>The number of the last commit; 0 if there was none.</value>
     public long Commits { get; private set; }
@@ -61,6 +62,7 @@ public sealed class ContentStore(IStoreRows rows)
         }
 
         Commits = header?.Commit ?? 0;
+        _isOfProtocol8 = header?.Version == StoreFormat.VersionOfProtocol8;
         return header is null ? null : new(header.Metadata, header.Cluster, loader.Checkpoints);
 
         void Take(long key, ReadOnlySpan<byte> sealedValue)
@@ -73,7 +75,7 @@ public sealed class ContentStore(IStoreRows rows)
             }
 
             var (number, part, slice) = StoreFormat.PlaceOf(key);
-            if (part >= 0 && entry?.Number != number && header.HasGarbage)
+            if (part >= 0 && entry?.Number != number && header.Version >= StoreFormat.VersionWithGarbage)
             {
                 (_garbage[number], _lastNumber) = (part + 1, number);
                 return;
@@ -98,6 +100,7 @@ public sealed class ContentStore(IStoreRows rows)
     /// <exception cref="IOException">The commit failed, and nothing has changed.</exception>
     public void Commit(WriteBatch batch)
     {
+        _isOfProtocol8 |= batch.Protocol >= ProtocolFor.LargeCollections;
         var before = _sum;
         try
         {
@@ -166,9 +169,17 @@ public sealed class ContentStore(IStoreRows rows)
         foreach (var change in batch.Checkpoints)
             Write(_entries.GetValueOrDefault(change.State.Incarnation) ?? new Entry(++_lastNumber), change, batch.Metadata.WrittenInView);
         _row.Clear();
-        StoreFormat.Write(_row, new StoreHeader(batch.Metadata, batch.Cluster, Commits + 1, _sum, hasGarbage));
+        StoreFormat.Write(_row, new StoreHeader(batch.Metadata, batch.Cluster, Commits + 1, _sum, VersionFor(hasGarbage)));
         StoreFormat.Seal(StoreFormat.HeaderKey, _row);
         rows.Put(StoreFormat.HeaderKey, _row.Written.Span);
+    }
+
+    /// <summary>It is the oldest one that fits, so that a host can go back to its earlier release.</summary>
+    private ushort VersionFor(bool hasGarbage)
+    {
+        if (_isOfProtocol8)
+            return StoreFormat.VersionOfProtocol8;
+        return hasGarbage ? StoreFormat.VersionWithGarbage : StoreFormat.Version;
     }
 
     private void Write(Entry entry, CheckpointDelta change, long view)

@@ -19,6 +19,9 @@ internal static class StoreFormat
     /// <summary>The same, with parts of deleted checkpoints, which are not in the sum. Written only while there are such parts.</summary>
     public const ushort VersionWithGarbage = 2;
 
+    /// <summary>It may also have what only host protocol 8 can use. A store gets it with that protocol, and keeps it.</summary>
+    public const ushort VersionOfProtocol8 = 3;
+
     /// <summary>The host protocol that <see cref="VersionWithGarbage"/> needs.</summary>
     public const int GarbageProtocol = 5;
 
@@ -66,7 +69,7 @@ internal static class StoreFormat
     public static void Write(WireWriter to, StoreHeader header)
     {
         var store = header.Metadata;
-        to.U16(header.HasGarbage ? VersionWithGarbage : Version);
+        to.U16(header.Version);
         to.Guid(store.Id);
         to.Text(store.Node);
         to.Guid(header.Cluster);
@@ -81,11 +84,11 @@ internal static class StoreFormat
     {
         var from = new WireReader(value.ToArray());
         var version = from.U16();
-        if (version is not (Version or VersionWithGarbage))
-            throw new NotSupportedException($"it has format {version}, and this release reads {Version} and {VersionWithGarbage}");
+        if (version is < Version or > VersionOfProtocol8)
+            throw new NotSupportedException($"it has format {version}, and this release reads {Version} to {VersionOfProtocol8}");
         var (id, node, cluster) = (from.Guid(), from.Text(), from.Guid());
         var (written, completeIn, commit) = (from.I64(), from.I64(), from.I64());
-        return new(new(id, node, written, completeIn, from.Bool()), cluster, commit, from.U64(), version == VersionWithGarbage);
+        return new(new(id, node, written, completeIn, from.Bool()), cluster, commit, from.U64(), version);
     }
 
     /// <summary>Host ids are not stored: no host process survives until a restore.</summary>
@@ -119,4 +122,4 @@ internal static class StoreFormat
 
 /// <param name="Commit">The number of the last commit.</param>
 /// <param name="Sum">The sum of the checksums of all other rows.</param>
-internal sealed record StoreHeader(StoreMetadata Metadata, Guid Cluster, long Commit, ulong Sum, bool HasGarbage);
+internal sealed record StoreHeader(StoreMetadata Metadata, Guid Cluster, long Commit, ulong Sum, ushort Version);

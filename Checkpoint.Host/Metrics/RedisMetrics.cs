@@ -36,11 +36,16 @@ internal static class RedisMetrics
         OfDatabases("checkpoint_redis_database_keys", Gauge, "", "Keys of a user's database.", database => database.Usage.Sections),
         OfDatabases("checkpoint_redis_database_bytes", Gauge, "By", "Memory of a user's database.", database => database.Usage.Bytes),
         OfDatabases("checkpoint_redis_database_limit_bytes", Gauge, "By", "Its limit; 0: it has none.", database => database.MaxBytes),
+        new("checkpoint_redis_database_fill_ratio", Gauge, "", "The share that is used of a limit: of the database, of a key, or of the hosts.",
+            reading => reading.Redis?.Fills.Select(SampleOf) ?? []),
         OfDatabases("checkpoint_redis_database_evictions_total", Counter, "", "Keys that this host has evicted from a cache.",
             database => database.Evicted),
     ];
 
     private static KeyValuePair<string, object?> UserLabel(string user) => new("user", user);
+
+    private static Sample SampleOf(DatabaseFill fill) =>
+        new(fill.Ratio, "", UserLabel(fill.Database.User), new("db", fill.Database.Number), new("limit", fill.Limit));
 
     private static Metric OfUsers(string name, string unit, string help, Func<RedisUserRow, long> read) => new(
         name, Gauge, unit, help, reading => reading.Redis?.Report().Users.Select(user => new Sample(read(user), "", UserLabel(user.Name))) ?? []);

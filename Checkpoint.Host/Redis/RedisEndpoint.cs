@@ -52,6 +52,7 @@ internal sealed class RedisEndpoint : IDisposable
         var server = _server = Starting(() => new RedisServer(_socket, _address, _options, new RedisHost(node, configuration, _address, _clients)));
         node.Services.Redis.Report = server.Report;
         node.Services.Redis.Refusals = server.Refusals;
+        node.Services.Redis.Alarms = server.Alarms;
         node.Services.Redis.Receive = server.Receive;
         node.System.Log.Info("Redis clients are served at {0}://{1}", _options.Tls is null ? "redis" : "rediss", _socket.LocalEndPoint);
         CoordinatedShutdown.Get(node.System).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "stop-redis", async () =>

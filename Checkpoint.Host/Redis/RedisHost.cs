@@ -34,6 +34,10 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
 
     public long InFlightMaxBytes => configuration.Node.Sessions.InFlightBytesMax;
 
+    public long MemoryMaxBytes => configuration.Node.Machine.BytesMax;
+
+    public long MemoryBytes => node.Services.Machine!.ContentBytes;
+
     public bool HasLease => node.Services.Machine!.HasLease;
 
     /// <summary>Of two hosts each needs the other for its lease. Among more, one silent host leaves a majority.</summary>

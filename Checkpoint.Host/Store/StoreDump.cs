@@ -35,8 +35,8 @@ public static class StoreDump
                 .Select(sameName => sameName.MaxBy(checkpoint => checkpoint.State.CreationTime)!).ToList();
             foreach (var checkpoint in newest.Where(checkpoint => checkpoint.Table.HasHadTags()))
                 WriteName(StoreDumpRecord.TaggedCheckpoint, checkpoint.State.Name, buffered);
-            foreach (var checkpoint in newest.Where(checkpoint => checkpoint.Table.StreamCount > 0))
-                WriteName(StoreDumpRecord.StreamCheckpoint, checkpoint.State.Name, buffered);
+            foreach (var checkpoint in newest.Where(checkpoint => checkpoint.Table.ExportVersion3Count > 0))
+                WriteName(StoreDumpRecord.Version3Checkpoint, checkpoint.State.Name, buffered);
             foreach (var checkpoint in newest)
                 Write(checkpoint, buffered);
             return null;

@@ -90,6 +90,8 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     [InlineData("ZADD z 0.1 m; ZRANK z m WITHSCORE; ZRANDMEMBER z 2 WITHSCORES", ":1; *[:0, $0.1]; *[$m, $0.1]")]
     [InlineData("SET a 1; SELECT 1; SET b 1; FLUSHALL; DBSIZE; SELECT 0; DBSIZE", "+OK; +OK; +OK; +OK; :0; +OK; :0")]
     [InlineData("SET a 1; MULTI; SET b 1; DEL a; KEYS *; EXEC", "+OK; +OK; +QUEUED; +QUEUED; +QUEUED; *[+OK, :1, *[$b]]")]
+    [InlineData("ZADD z 1 a 2 b 3 c 4 d; ZRANGE z [b [c BYLEX; ZLEXCOUNT z (a +", ":4; *[$b, $c]; :3")]
+    [InlineData("EVAL return{pcall(redis.sha1hex)} 0", "*[$(nil), $ERR wrong number of arguments]")]
     public async Task Replies(string commands, string replies) => Assert.Equal(replies, await _client.SayAsync(commands));
 
     [Theory(DisplayName = "RANDOMKEY finds the last key after its own transaction has deleted all others")]
@@ -216,7 +218,7 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     {
         await _client.SayAsync("SADD key m");
 
-        Assert.StartsWith("-ERR ", await _client.SayAsync(command));
+        Assert.StartsWith("-OOM ", await _client.SayAsync(command));
 
         Assert.Equal(":1", await _client.SayAsync("DBSIZE"));
     }

@@ -49,4 +49,27 @@ public sealed class RedisMigrationSpecs
         Task<CliRun> MigrateAsync(string login, params string[] options) => CliRun.OfAsync(
             ["migrate", $"redis://{login}@127.0.0.1:{redis.Port}", "zero", "--socket", cluster.Hosts.SocketPath(0), "--timeout", "60s", .. options]);
     }
+
+    [NeedsFact("redis-server", DisplayName = "A list above 64 MiB keeps its jobs and its expiration through migrate, export and import")]
+    public async Task Large()
+    {
+        const string Reads = "LLEN jobs; LINDEX jobs 0; LINDEX jobs 1700; LINDEX jobs -1";
+        await using var cluster = new RedisCluster(1);
+        await cluster.StartAsync(0);
+        await using var redis = await RedisServers.StartAsync("redis-server", Path.Combine(cluster.Hosts.Directory, "r"), default);
+        using var theirs = await RespClient.ConnectAsync(redis.Port);
+        await theirs.CallAsync("EVAL", "for job = 1001, 4400 do redis.call('rpush', 'jobs', string.rep(job, 5000)) end", "0");
+        await theirs.SayAsync("EXPIRE jobs 5000");
+        var file = Path.Combine(cluster.Hosts.Directory, "export");
+
+        await cluster.RunAsync("migrate", $"redis://127.0.0.1:{redis.Port}", "zero");
+        await cluster.RunAsync("export", file);
+        await cluster.RunAsync("unlink", "zero");
+        await cluster.RunAsync("import", file);
+
+        using var ours = await cluster.ConnectAsync();
+        Assert.Equal(await theirs.SayAsync(Reads), await ours.SayAsync(Reads));
+        Assert.InRange((await ours.CallAsync("TTL", "jobs")).Number, 4000, 5000);
+        Assert.Equal(3, File.ReadAllBytes(file)["CKPTEXPT".Length]);
+    }
 }

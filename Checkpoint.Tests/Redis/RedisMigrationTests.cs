@@ -143,6 +143,7 @@ public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
 
     [Theory(DisplayName = "migrate refuses a source that it cannot read whole, and creates no checkpoint")]
     [InlineData("HELLO", "*2\r\n$4\r\nmode\r\n$7\r\ncluster\r\n", 2, "a Sentinel or a Redis Cluster")]
+    [InlineData("INFO", "$58\r\nmaster_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n", 3, "has never reached its master")]
     [InlineData("SCAN", "-NOPERM no scan\r\n", 3, "NOPERM no scan")]
     [InlineData("SCAN", "HTTP/1.1 400 Bad Request\r\n", 3, "does not speak the Redis protocol")]
     public async Task Unusable(string name, string reply, int exitCode, string error)
@@ -155,6 +156,25 @@ public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
         Assert.Equal(exitCode, run.ExitCode);
         Assert.DoesNotContain("copy", (await host.OkAsync("list")).Out);
     }
+
+    [Fact(DisplayName = "migrate names a HyperLogLog as not copied, because nobody could count it afterwards")]
+    public async Task HyperLogLog()
+    {
+        _redis.Keys["visitors"] = ["HYLL".PadRight(18, '\0')];
+
+        var run = await MigrateAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("not copied: visitors: it is a HyperLogLog", run.Error);
+    }
+
+    [Theory(DisplayName = "migrate says what to do with a dump, or with files for TLS that it cannot use")]
+    [InlineData("dump.rdb", "redis-server --bind")]
+    [InlineData("redis://127.0.0.1:1 --redis-certificate absent.pem", "write rediss://")]
+    [InlineData("rediss://127.0.0.1:1 --redis-key absent.key", "add --redis-certificate")]
+    [InlineData("rediss://127.0.0.1:1 --redis-authority absent.pem", "absent.pem")]
+    public async Task Wrong_source(string arguments, string advice) =>
+        Assert.Contains(advice, (await host.RunAsync(["migrate", .. arguments.Split(' '), "copy"])).Error);
 
     private Task<CliRun> MigrateAsync(params string[] options) => host.RunAsync(["migrate", _redis.Url, "copy", .. options]);
 

@@ -41,6 +41,8 @@ internal sealed class QueueHost : TimeProvider, IQueueHost, IKeyReader
 
     public long MaxBytes => 1 << 20;
 
+    public long CollectionMaxBytes => ValueMaxBytes;
+
     public long ValueMaxBytes => RedisKeys.ValueMaxBytes;
 
     public override long TimestampFrequency => AisTime.NanosecondsPerSecond;
@@ -59,6 +61,8 @@ internal sealed class QueueHost : TimeProvider, IQueueHost, IKeyReader
     }
 
     public FoundSection? TryPeek(SectionId id, long offset, int bytes) => Find(id);
+
+    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids) => new SectionSnapshot(_table, ids);
 
     public FoundSection Find(SectionId id) =>
         _table.Outline(id) is { } outline ? new(outline.Facts, _table.BytesOf(id)) : new(SectionFacts.Absent, default);

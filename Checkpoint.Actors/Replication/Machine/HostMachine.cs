@@ -233,6 +233,9 @@ public sealed partial class HostMachine
     /// <inheritdoc cref="Queries.TryPeek"/>
     internal FoundSection? TryPeek(IncarnationId incarnation, SectionId id, long offset, int bytes) => _queries.TryPeek(incarnation, id, offset, bytes);
 
+    /// <inheritdoc cref="Queries.TrySnapshot"/>
+    internal ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId> ids) => _queries.TrySnapshot(incarnation, ids);
+
     /// <summary>Between two steps. Null if this host has no content of that name.</summary>
     internal ContentUsage? UsageOf(CheckpointName name) =>
         _replicas.Named(name).LastOrDefault(replica => !replica.State.Unlinked) is { Table: { } table } named

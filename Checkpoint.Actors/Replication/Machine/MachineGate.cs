@@ -173,6 +173,21 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
         }
     }
 
+    /// <inheritdoc cref="Queries.TrySnapshot"/>
+    public ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId> ids)
+    {
+        if (!_gate.TryEnter(ServingPatienceMilliseconds))
+            return null;
+        try
+        {
+            return _isWhole ? machine.TrySnapshot(incarnation, ids) : null;
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
     /// <inheritdoc cref="Queries.TryLookup"/>
     /// <returns>Null if the agent has to be asked.</returns>
     public FoundSection? TryLookup(IncarnationId incarnation, SectionId id, long bytes, out long state)

@@ -85,7 +85,7 @@ internal static class StatusReport
         {
             Level = state.Level,
             HasHadTags = replica.Table?.HasHadTags() == true,
-            HasStreams = replica.Table?.StreamCount > 0,
+            NeedsExportVersion3 = replica.Table?.ExportVersion3Count > 0,
             Quarantined = replica is { IsSetAside: false, Orderer: { } orderer } ? [.. replica.FullHosts.Where(orderer.Aside.IsKnownAt)] : [],
         };
     }

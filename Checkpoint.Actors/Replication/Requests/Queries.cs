@@ -38,7 +38,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             var id = element.Id.Span;
             if (replica.Pending!.TouchesBytes(id) || table.Find(id) is not { Exists: true } section || !TableReader.IsPlain(element, section.Outline, table.Attributes))
                 return false;
-            var length = section.Outline.LengthIn(element.Range);
+            var length = (int)Math.Min(section.Outline.LengthIn(element.Range), bytesMax);
             bytesMax -= sizeof(uint) + length;
             if (bytesMax < 0)
                 return false;
@@ -91,6 +91,12 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             section.CopyTo(offset, data);
         return new(section.Outline.Facts, data);
     }
+
+    /// <summary>Sections as they are committed here. After a lookup of them, that state is at least as new as the lookup's.</summary>
+    public ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId> ids) =>
+        replicas.Find(incarnation) is { IsFull: true, IsSetAside: false, IsPublishing: false, IsDeleted: false, Table: { } table }
+            ? new SectionSnapshot(table, ids)
+            : null;
 
     public void OnQuery(HostId from, HostMessage.Query query) => requests.Submit(new QueryRequest(
         context, this, new(0, query.Incarnation, query.Body, Remaining.From(query.Remaining, context.Now)), caller: null) { Peer = from, Id = query.Id });

@@ -20,6 +20,9 @@ internal sealed class RetryPriority
     /// <summary>Nanoseconds more for each of its conditions, since it has to read them again.</summary>
     public const long DurationPerCondition = 80_000;
 
+    /// <summary>Whatever a session asks for, it holds the others up for no longer.</summary>
+    private const long DurationMax = 25 * AisTime.NanosecondsPerSecond;
+
     private readonly Dictionary<IncarnationId, Holder> _holders = [];
 
     /// <summary>Whether it would change a section that another session has reserved.</summary>
@@ -44,7 +47,8 @@ internal sealed class RetryPriority
         var holder = _holders.GetValueOrDefault(incarnation);
         if (status == AisStatus.FailedOperation && transaction.AsksPriority)
         {
-            var until = now + Duration + (DurationPerCondition * transaction.Conditions.Count);
+            var retryTime = Math.Max(transaction.RetryTime, DurationPerCondition * transaction.Conditions.Count);
+            var until = now + Duration + Math.Min(retryTime, DurationMax);
             _holders[incarnation] = holder ?? new(session, [.. transaction.Conditions.Select(condition => condition.Id)], until, expiryTime);
         }
         else if (holder?.Session == session && (holder.ExpiryTime is null || transaction.AsksPriority || !transaction.IsEmpty))

@@ -84,8 +84,10 @@ public static class ArgumentChecks
     {
         if (transaction.Messages.Count > ContentOp.Transaction.CountMax)
             return Refusal.Invalid($"a transaction of {transaction.Messages.Count} messages, at most {ContentOp.Transaction.CountMax}");
-        if (transaction.Count > ContentOp.Transaction.LargeCountMax)
-            return Refusal.Invalid($"a transaction of {transaction.Count} conditions or changes, at most {ContentOp.Transaction.LargeCountMax} of each");
+        if (transaction.Changes.Count > ContentOp.Transaction.LargeCountMax)
+            return Refusal.Invalid($"a transaction of {transaction.Changes.Count} changes, at most {ContentOp.Transaction.LargeCountMax}");
+        if (transaction.Conditions.Count > ContentOp.Transaction.ConditionsMax)
+            return Refusal.Invalid($"a transaction of {transaction.Conditions.Count} conditions, at most {ContentOp.Transaction.ConditionsMax}");
         for (var index = 0; index < transaction.Changes.Count; index++)
         {
             var change = transaction.Changes[index];

@@ -14,11 +14,15 @@ public sealed class CollectionTests
 
     private readonly Random _random = new(1);
     private byte _stored;
+    private TreeVersion _newest = TreeVersion.First;
     private byte[] _section = [];
 
-    [Fact(DisplayName = "A hash has what a dictionary has")]
-    public void Hash()
+    [Theory(DisplayName = "A hash has what a dictionary has")]
+    [InlineData(TreeVersion.First)]
+    [InlineData(TreeVersion.Second)]
+    public void Hash(TreeVersion newest)
     {
+        _newest = newest;
         Dictionary<string, string> plain = [];
         Run<FieldMap>(
             KeyType.Hash,
@@ -48,7 +52,7 @@ public sealed class CollectionTests
         set.Verify();
     }
 
-    [Fact(DisplayName = "A collection that loses 70% of its members, one in each commit, is rewritten once or twice and gives back a third")]
+    [Fact(DisplayName = "A collection that loses 80% of its members, one in each commit, is rewritten once or twice and gives back a third")]
     public void Shrinks()
     {
         const int Count = 3000;
@@ -59,9 +63,9 @@ public sealed class CollectionTests
         var before = _section.Length;
         var rewrites = 0;
 
-        for (var number = 0; number < Count * 7 / 10; number++)
+        for (var number = 0; number < Count * 8 / 10; number++)
         {
-            hash = (FieldMap)CollectionValue.Open(_stored, _section);
+            hash = (FieldMap)CollectionValue.Open(_stored, _section, _newest);
             hash.Remove(BytesOf($"{number}"));
             Store(hash);
             rewrites += hash.CanPatch ? 0 : 1;
@@ -71,9 +75,12 @@ public sealed class CollectionTests
         Assert.InRange(_section.Length, 1, before * 2 / 3);
     }
 
-    [Fact(DisplayName = "A sorted set has the order and the ranks of a sorted dictionary")]
-    public void Sorted_set()
+    [Theory(DisplayName = "A sorted set has the order and the ranks of a sorted dictionary")]
+    [InlineData(TreeVersion.First)]
+    [InlineData(TreeVersion.Second)]
+    public void Sorted_set(TreeVersion newest)
     {
+        _newest = newest;
         Dictionary<string, double> plain = [];
         Run<ScoredMembers>(
             KeyType.SortedSet,
@@ -98,9 +105,12 @@ public sealed class CollectionTests
             });
     }
 
-    [Fact(DisplayName = "A list has what a plain list has")]
-    public void List()
+    [Theory(DisplayName = "A list has what a plain list has")]
+    [InlineData(TreeVersion.First)]
+    [InlineData(TreeVersion.Second)]
+    public void List(TreeVersion newest)
     {
+        _newest = newest;
         List<string> plain = [];
         Run<ElementList>(
             KeyType.List,
@@ -128,7 +138,7 @@ public sealed class CollectionTests
         for (var number = 0; number < 2000; number++)
             list.Insert(number, BytesOf($"{number}"));
         Store(list);
-        var stored = (ElementList)CollectionValue.Open(_stored, _section);
+        var stored = (ElementList)CollectionValue.Open(_stored, _section, _newest);
 
         stored.RemoveRange(1, 1999);
 
@@ -183,7 +193,7 @@ public sealed class CollectionTests
         var longest = 0;
         for (var round = 0; round < Rounds; round++)
         {
-            var collection = (T)CollectionValue.Open(_stored, _section);
+            var collection = (T)CollectionValue.Open(_stored, _section, _newest);
             var grows = round < Rounds / 3;
             for (var count = _random.Next(1, grows ? 20 : 60); count > 0; count--)
                 change(collection, grows && _random.Next(5) > 0);
@@ -193,11 +203,11 @@ public sealed class CollectionTests
             longest = Math.Max(longest, _section.Length);
             if (round % 25 != 0)
                 continue;
-            CollectionValue.Open(_stored, _section).Verify();
-            check((T)CollectionValue.Open(_stored, _section));
+            CollectionValue.Open(_stored, _section, _newest).Verify();
+            check((T)CollectionValue.Open(_stored, _section, _newest));
         }
 
-        check((T)CollectionValue.Open(_stored, _section));
+        check((T)CollectionValue.Open(_stored, _section, _newest));
         Assert.InRange(longest, 50 * PagedTree.PageBytes, int.MaxValue);
         Assert.InRange(_section.Length, 0, longest / 4);
     }

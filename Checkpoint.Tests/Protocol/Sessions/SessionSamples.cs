@@ -108,7 +108,7 @@ internal static class SessionSamples
         new GetNodeRedis(),
         new CloseUnused(Name),
         new GetRedisRefusals(),
-        new ListStreamCheckpoints(),
+        new ListVersion3Checkpoints(),
         new GetNodeDelays(),
     ];
 

@@ -45,6 +45,7 @@ internal sealed class RandomCommands
 
         "XADD xk newid f v|f n", "XADD xk newid pairs", "XADD xk trim newid f v", "XADD xk trim trim newid f v", "XTRIM xk trim|trim",
         "XTRIM log about", "XDEL xk id|id", "XLEN xk", "XRANGE xk from to|some", "XREVRANGE xk to from|some", "XREAD STREAMS xk after",
+        "XINFO STREAM xk", "XINFO GROUPS xk", "PFCOUNT k|k",
         "XREAD reading STREAMS xk xk after after", "XREAD reading reading STREAMS xk after",
     ];
 

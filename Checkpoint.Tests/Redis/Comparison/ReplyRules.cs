@@ -33,6 +33,7 @@ internal sealed partial class ReplyRules(bool isOld)
         {
             ["SMEMBERS" or "SUNION" or "SINTER" or "SDIFF" or "SPOP" or "HKEYS" or "HVALS" or "KEYS", ..] or ["PUBSUB", "CHANNELS", ..] =>
                 Sorted(ours, width: 1).SequenceEqual(Sorted(theirs, width: 1)),
+            ["XINFO", "STREAM", _] => !Sorted(ours, width: 2).Except(Sorted(theirs, width: 2)).Any(),
             ["HGETALL", ..] => Sorted(ours, width: 2).SequenceEqual(Sorted(theirs, width: 2)),
             ["TTL" or "PTTL" or "EXPIRETIME" or "PEXPIRETIME", ..] => AreSameTime(ours.Number, theirs.Number, command[0][0] == 'P' ? 1000 : 1),
 

@@ -77,6 +77,12 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
         }
     }
 
+    public ISectionSnapshot Snapshot(IReadOnlyCollection<SectionId> ids)
+    {
+        lock (_gate)
+            return new SectionSnapshot(_table, ids);
+    }
+
     /// <summary>Tells the trackers that they have missed updates.</summary>
     public void LoseTrack() => Tracked?.Invoke(new Gap(0, _table.Sequence));
 

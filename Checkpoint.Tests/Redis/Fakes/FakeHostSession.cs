@@ -38,8 +38,10 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
     public FoundSection? TryPeek(ulong handle, SectionId id, long offset, int bytes)
     {
         host.OnPeek();
-        return _open?.Checkpoint.TryPeek(id, offset, bytes);
+        return host.HasNoPeeks ? null : _open?.Checkpoint.TryPeek(id, offset, bytes);
     }
+
+    public ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId> ids) => _open?.Checkpoint.Snapshot(ids);
 
     public void Dispose()
     {

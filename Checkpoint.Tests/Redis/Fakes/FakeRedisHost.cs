@@ -29,11 +29,18 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     public long InFlightMaxBytes => inFlightMaxBytes;
 
+    public long MemoryMaxBytes { get; set; } = 2L << 30;
+
+    public long MemoryBytes { get; set; }
+
     /// <summary>The transactions that the server has sent, including those that failed.</summary>
     public ConcurrentQueue<ContentOp.Transaction> Commits { get; } = new();
 
     /// <summary>While this is set, each commit ends with this status and is not applied.</summary>
     public AisStatus? CommitFailure { get; set; }
+
+    /// <summary>A commit with more data is refused, as by hosts whose memory is full.</summary>
+    public long CommitMaxBytes { get; set; } = long.MaxValue;
 
     /// <summary>Commits wait for it on their way to the primary, as they do while another host hangs.</summary>
     public Task CommitDelay { get; set; } = Task.CompletedTask;
@@ -43,6 +50,9 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     /// <summary>Every key has an uncommitted change, as while another host keeps writing it, so no lookup is answered at once.</summary>
     public bool IsAlwaysPending { get; set; }
+
+    /// <summary>No range can be read at once, as while the host applies a large update.</summary>
+    public bool HasNoPeeks { get; set; }
 
     /// <summary>Called before each lookup that waits.</summary>
     public Action OnLookup { get; set; } = () => { };
@@ -135,7 +145,7 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
     public async Task<Answer> CommitAsync(FakeCheckpoint checkpoint, Change change)
     {
         var delay = CommitDelay;
-        var failure = CommitFailure;
+        var failure = change.Op.DataBytes > CommitMaxBytes ? AisStatus.NoResources : CommitFailure;
         Commits.Enqueue((ContentOp.Transaction)change.Op);
         await delay;
         StaleSections.Clear();

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Checkpoint.Cli.Connection;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Cli.Commands;
 
@@ -39,11 +40,12 @@ public static class DumpCommand
         var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
         var sections = await link.SectionsAsync(opened, cancel);
         var corrupted = sections.Where(section => section.State == SectionState.Corrupted).Select(section => section.Id).ToHashSet();
+        var large = sections.Where(section => section.Size > RedisKeys.ValueMaxBytes).ToList();
         var types = raw ? new() : await KeyTypes.ReadAsync(link, opened, cancel);
         using (var output = SectionOutput.Create(invocation, name, raw))
         {
             output.Types = types;
-            await foreach (var (section, data) in link.ReadAllAsync(opened, sections, cancel))
+            await foreach (var (section, data) in link.ReadAllAsync(opened, [.. sections.Except(large)], cancel))
             {
                 output.Write(section, data, isDescribed: true);
                 corrupted.Remove(section.Id);
@@ -53,5 +55,10 @@ public static class DumpCommand
         await link.CloseAsync(opened, cancel);
         if (corrupted.Count > 0)
             throw CliFailure.Refused(AisStatus.NotExist, $"{name} also has corrupted sections, whose content is lost: {string.Join(", ", corrupted)}", "overwrite or delete them");
+        if (large.Count > 0)
+            throw CliFailure.Refused(
+                AisStatus.NoResources,
+                $"{name} also has collections above {RedisKeys.ValueMaxBytes >> 20} MiB: {string.Join(", ", large.Select(section => section.Id))}",
+                "read them with a Redis client, or save them with 'checkpoint export'");
     }
 }

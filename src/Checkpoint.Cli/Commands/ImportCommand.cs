@@ -40,7 +40,7 @@ public static class ImportCommand
         if (input.Plan.FirstOrDefault(planned => planned.Protocol > protocol) is { } tagged)
             throw CliFailure.Refused(
                 AisStatus.NotSupported,
-                $"{tagged.Checkpoint.Name} has Redis keys, whose types and fencing numbers this cluster cannot store; nothing was imported",
+                $"{tagged.Checkpoint.Name} has Redis keys, whose types, sizes or fencing numbers this cluster cannot store; nothing was imported",
                 "upgrade every host, then run 'checkpoint upgrade'");
         var notes = replaced.Count > 0 ? await KeepAsync(link, replaced, kept, invocation.Terminal, cancel) : [];
         var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal)

@@ -19,26 +19,39 @@ public static class MigrateCommand
         var url = new Argument<string>("URL") { Description = $"redis://HOST:PORT/DATABASE, or rediss://. The password may be in {RedisAddress.PasswordVariable}" };
         var name = Values.Name();
         var overwrite = new Option<bool>("--overwrite") { Description = "Copy into a checkpoint that has keys, and overwrite those of the same names" };
-        var command = new Command("migrate", "Copy the keys of a running Redis, with their types and expirations") { url, name, overwrite };
+        var certificate = FileOption("--redis-certificate", "The client certificate for a Redis with TLS");
+        var key = FileOption("--redis-key", "Its private key [default: in the certificate's file]");
+        var authority = FileOption("--redis-authority", "The authority of Redis's own certificate [default: those of this machine]");
+        var command = new Command("migrate", "Copy the keys of a running Redis, with their types and expirations")
+        {
+            url, name, overwrite, certificate, key, authority,
+        };
         tree.SetAction(command, (invocation, parsed, cancel) =>
-            RunAsync(invocation, parsed.GetRequiredValue(url), parsed.GetRequiredValue(name), parsed.GetValue(overwrite), cancel));
+        {
+            var tls = new RedisTls(parsed.GetValue(certificate), parsed.GetValue(key), parsed.GetValue(authority));
+            return RunAsync(invocation, parsed.GetRequiredValue(url), tls, parsed.GetRequiredValue(name), parsed.GetValue(overwrite), cancel);
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(Invocation invocation, string url, CheckpointName name, bool overwrites, CancellationToken cancel)
+    private static Option<string?> FileOption(string name, string description) => new(name) { Description = description, HelpName = "FILE" };
+
+    private static async Task<int> RunAsync(Invocation invocation, string url, RedisTls tls, CheckpointName name, bool overwrites, CancellationToken cancel)
     {
         var address = RedisAddress.Parse(url, invocation.Terminal);
+        var security = tls.For(address);
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
         var protocol = await link.ProtocolAsync(cancel);
         if (protocol is null or < ProtocolFor.Collections)
             throw CliFailure.Refused(AisStatus.NotSupported, "migrate needs host protocol 6", "upgrade every host, then run 'checkpoint upgrade'");
+        var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
         var clock = invocation.Terminal.Clock;
         var report = new MigrationReport(name);
         ICheckpoint? target = null;
         try
         {
-            using var redis = RedisConnection.Open(address, TimeoutOf(invocation.Budget), clock, cancel);
-            var source = new RedisSource(redis, address, clock);
+            using var redis = RedisConnection.Open(address, security, TimeoutOf(invocation.Budget), clock, cancel);
+            var source = new RedisSource(redis, address, new(protocol.Value, status.BytesMax), clock);
             target = await OpenAsync(link, name, overwrites, cancel);
             await MigrateAsync(invocation.Terminal, source, link, target, report, cancel);
         }

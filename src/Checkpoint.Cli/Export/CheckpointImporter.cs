@@ -65,6 +65,8 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
         using var progress = new SectionProgress(terminal, plan.Count);
         HashSet<SectionId> stale = [];
         Target? target = null;
+        ExportRecord? last = null;
+        LargeKey? large = null;
         var count = 0;
         foreach (var record in reader.Records())
         {
@@ -85,11 +87,26 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
                 case ExportRecord.Section section when section.ExpirationTime <= AisTime.Now(terminal.Clock):
                     Expired++;
                     break;
+                case ExportRecord.LargeSection:
+                    large = null; // If the section has expired, its pieces are skipped too.
+                    break;
+                case ExportRecord.Section section when last is ExportRecord.LargeSection announced:
+                    large = new(section.Id, section.Tag, section.ExpirationTime, announced.Size);
+                    Sections++;
+                    await AddAsync(target!, large, section.Data, cancel);
+                    progress.AddSection(section.Data.Length);
+                    break;
+                case ExportRecord.Piece piece when large is not null:
+                    await AddAsync(target!, large, piece.Data, cancel);
+                    progress.AddBytes(piece.Data.Length);
+                    break;
                 case ExportRecord.Section section:
                     await AddAsync(target!, section, cancel);
                     progress.AddSection(section.Data.Length);
                     break;
             }
+
+            last = record;
         }
 
         await EndAsync(target, cancel);
@@ -153,6 +170,16 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
         Bytes += section.Data.Length;
     }
 
+    private async Task AddAsync(Target target, LargeKey key, ReadOnlyMemory<byte> piece, CancellationToken cancel)
+    {
+        foreach (var change in key.ChangesOf(piece))
+            await SendAsync(target, [new ContentOp.Transaction([], [change])], change.DataBytes, cancel);
+        Bytes += piece.Length;
+    }
+
+    private Task SendAsync(Target target, List<ContentOp> batch, long bytes, CancellationToken cancel) =>
+        _steps.ContinueAsync(bytes, () => target.Link.CallAsync(client => TryWriteAsync(client, target.Opened, batch, cancel), cancel));
+
     private async Task FlushAsync(Target target, CancellationToken cancel)
     {
         var batch = _batch;
@@ -165,7 +192,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
             batch.Add(new ContentOp.Transaction([], creates));
         }
 
-        await _steps.ContinueAsync(_batchBytes, () => target.Link.CallAsync(client => TryWriteAsync(client, target.Opened, batch, cancel), cancel));
+        await SendAsync(target, batch, _batchBytes, cancel);
         _batch = [];
         _batchBytes = 0;
     }

@@ -46,9 +46,9 @@ internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isW
         {
             file.HasRedisKeys |= isWanted(record.Name());
         }
-        else if (kind == StoreDumpRecord.StreamCheckpoint)
+        else if (kind == StoreDumpRecord.Version3Checkpoint)
         {
-            file.HasStreams |= isWanted(record.Name());
+            file.NeedsExportVersion3 |= isWanted(record.Name());
         }
         else if (kind == StoreDumpRecord.Checkpoint)
         {
@@ -58,6 +58,15 @@ internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isW
                 return;
             file.Checkpoint(name, record.Attributes(), record.I64());
             Checkpoints.Add(new(name, 0, 0, 0, 0, IsOneMoment: true, record.I64()));
+        }
+        else if (_isWanted && kind == StoreDumpRecord.LargeSection)
+        {
+            file.LargeSection(record.I64());
+        }
+        else if (_isWanted && kind == StoreDumpRecord.Piece)
+        {
+            Checkpoints[^1] = Checkpoints[^1] with { Bytes = Checkpoints[^1].Bytes + record.Remaining };
+            file.Piece(record.Raw(record.Remaining).Span);
         }
         else if (_isWanted)
         {

@@ -11,7 +11,7 @@ internal static class ExportFormat
     /// </summary>
     public const ushort RedisVersion = 2;
 
-    /// <summary>The newest version. It marks a file with a <see cref="StreamSection"/>, which release 0.5 cannot read.</summary>
+    /// <summary>The newest version. It marks a file with a stream or a <see cref="LargeSection"/>.</summary>
     public const ushort Version = 3;
 
     public const byte Checkpoint = 1;
@@ -23,10 +23,15 @@ internal static class ExportFormat
     public const byte TaggedSection = 5;
 
     /// <summary>
-    /// A tagged section that is a Redis stream. A stream can be created after the file's version was written, and its own kind makes older
-    /// releases refuse that file too.
+    /// A tagged section that is a Redis stream, or has pages of version 2. It can be in a file of an older version, and its own kind makes
+    /// older releases refuse that file too.
     /// </summary>
-    public const byte StreamSection = 6;
+    public const byte NewerSection = 6;
+
+    /// <inheritdoc cref="ExportRecord.LargeSection"/>
+    public const byte LargeSection = 7;
+
+    public const byte Piece = 8;
 
     /// <summary>Kind and length of a record.</summary>
     public const int HeadBytes = sizeof(byte) + sizeof(uint);

@@ -73,9 +73,15 @@ public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
             case ExportFormat.Checkpoint:
                 record = new ExportRecord.Checkpoint(reader.Name(), reader.Attributes(), reader.I64());
                 break;
-            case ExportFormat.Section or ExportFormat.TaggedSection or ExportFormat.StreamSection:
+            case ExportFormat.Section or ExportFormat.TaggedSection or ExportFormat.NewerSection:
                 var tag = kind == ExportFormat.Section ? default : SectionTag.Read(ref reader);
                 record = new ExportRecord.Section(reader.Section(), reader.I64(), reader.Raw(reader.Remaining), tag);
+                break;
+            case ExportFormat.LargeSection:
+                record = new ExportRecord.LargeSection(reader.I64());
+                break;
+            case ExportFormat.Piece:
+                record = new ExportRecord.Piece(reader.Raw(reader.Remaining));
                 break;
             case ExportFormat.Changed:
                 var ids = new SectionId[reader.Count(sizeof(ushort))];

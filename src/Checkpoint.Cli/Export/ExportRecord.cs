@@ -11,6 +11,11 @@ public abstract record ExportRecord
     /// <param name="ExpirationTime">Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> is never.</param>
     public sealed record Section(SectionId Id, long ExpirationTime, ReadOnlyMemory<byte> Data, SectionTag Tag = default) : ExportRecord;
 
+    /// <summary>The next section is a collection above 64 MiB. Its record has the first MiB, and pieces with the rest follow.</summary>
+    public sealed record LargeSection(long Size) : ExportRecord;
+
+    public sealed record Piece(ReadOnlyMemory<byte> Data) : ExportRecord;
+
     /// <summary>What the checkpoint's sections of these ids were so far counts no more: those of them that still existed follow.</summary>
     public sealed record Changed(IReadOnlyList<SectionId> Ids) : ExportRecord;
 }

@@ -22,7 +22,7 @@ public sealed class ExportWriter : IDisposable
     public bool HasRedisKeys { get; set; }
 
     /// <inheritdoc cref="HasRedisKeys"/>
-    public bool HasStreams { get; set; }
+    public bool NeedsExportVersion3 { get; set; }
 
     /// <summary>It is false while the cluster can go back to release 0.6, which must then be able to restore the file.</summary>
     public bool MarksStreams { get; set; } = true;
@@ -50,12 +50,25 @@ public sealed class ExportWriter : IDisposable
         _body.I64(expirationTime);
         var kind = tag.IsNone ? ExportFormat.Section : ExportFormat.TaggedSection;
         var isStream = RedisKeys.TypeOf(tag.Type) == KeyType.Stream;
-        if (isStream && MarksStreams)
-            kind = ExportFormat.StreamSection;
+        if ((isStream && MarksStreams) || RedisKeys.ProtocolOf(tag.Type, data) >= ProtocolFor.LargeCollections)
+            kind = ExportFormat.NewerSection;
         else if (isStream)
             Warning = "the export has Redis streams: do not import it with release 0.5, which would make unreadable strings of them";
         Record(kind, data);
         Progress?.AddSection(data.Length);
+    }
+
+    /// <inheritdoc cref="ExportRecord.LargeSection"/>
+    public void LargeSection(long size)
+    {
+        _body.I64(size);
+        Record(ExportFormat.LargeSection, default);
+    }
+
+    public void Piece(ReadOnlySpan<byte> data)
+    {
+        Record(ExportFormat.Piece, data);
+        Progress?.AddBytes(data.Length);
     }
 
     public void Changed(IReadOnlyCollection<SectionId> ids)
@@ -98,7 +111,7 @@ public sealed class ExportWriter : IDisposable
     {
         _hasHeader = true;
         _buffer.Raw(ExportFormat.Magic);
-        if (HasStreams)
+        if (NeedsExportVersion3)
             _buffer.U16(ExportFormat.Version);
         else
             _buffer.U16(HasRedisKeys ? ExportFormat.RedisVersion : ExportFormat.FirstVersion);

@@ -19,7 +19,7 @@ public static class ImportPlan
     {
         using var reader = new ExportReader(file, copy);
         List<PlannedCheckpoint> plan = [];
-        foreach (var record in reader.Records())
+        foreach (var record in WithWholeSections(reader.Records()))
         {
             if (record is ExportRecord.Checkpoint checkpoint)
                 plan.Add(new PlannedCheckpoint(checkpoint, []));
@@ -28,16 +28,42 @@ public static class ImportPlan
             else if (record is ExportRecord.Changed changed)
                 plan[^1].Changed.UnionWith(changed.Ids);
             else if (record is ExportRecord.Section { Tag.IsNone: false } section)
-                plan[^1].Protocol = Math.Max(plan[^1].Protocol, ProtocolOf(section.Tag));
+                plan[^1].Protocol = Math.Max(plan[^1].Protocol, ProtocolOf(section.Tag, section.Data.Span));
+            else if (record is ExportRecord.LargeSection)
+                plan[^1].Protocol = ProtocolFor.LargeCollections;
         }
 
         return plan;
     }
 
-    private static int ProtocolOf(SectionTag tag)
+    /// <summary>Checks that each large section is a paged collection, and has exactly the bytes that were announced.</summary>
+    private static IEnumerable<ExportRecord> WithWholeSections(IEnumerable<ExportRecord> records)
+    {
+        var damaged = new WireFormatException("is damaged: the pieces of a large section do not fit together");
+        var missing = 0L;
+        ExportRecord? last = null;
+        foreach (var record in records)
+        {
+            missing = (last, record) switch
+            {
+                (ExportRecord.LargeSection large, ExportRecord.Section { Data.Length: >= PagedTree.PageBytes } first)
+                    when RedisKeys.IsPaged(first.Tag.Type) => large.Size - first.Data.Length,
+                (ExportRecord.LargeSection, _) => throw damaged,
+                (_, ExportRecord.Piece piece) => missing > 0 ? missing - piece.Data.Length : throw damaged,
+                _ => missing == 0 ? 0 : throw damaged,
+            };
+            last = record;
+            yield return record;
+        }
+
+        if (missing != 0 || last is ExportRecord.LargeSection)
+            throw damaged;
+    }
+
+    private static int ProtocolOf(SectionTag tag, ReadOnlySpan<byte> data)
     {
         if (!Enum.IsDefined(RedisKeys.TypeOf(tag.Type)))
             throw new WireFormatException($"has a Redis key of the unknown type {tag.Type}, so it is damaged or of a later release");
-        return RedisKeys.ProtocolOf(tag.Type);
+        return RedisKeys.ProtocolOf(tag.Type, data);
     }
 }

@@ -20,9 +20,14 @@ public sealed class SectionProgress(Terminal terminal, int checkpoints) : IDispo
         Show();
     }
 
-    public void AddSection(int bytes)
+    public void AddSection(long bytes)
     {
         _sections++;
+        AddBytes(bytes);
+    }
+
+    public void AddBytes(long bytes)
+    {
         _bytes += bytes;
         Show();
     }

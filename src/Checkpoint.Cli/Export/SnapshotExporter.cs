@@ -17,8 +17,8 @@ internal sealed class SnapshotExporter(HostLink link, ExportWriter file, Checkpo
         file.MarksStreams = await link.ProtocolAsync(cancel) >= ProtocolFor.StreamExports;
         if (!file.HasRedisKeys || !file.MarksStreams)
             return;
-        var withStreams = await link.AskAsync<CheckpointList>(new ListStreamCheckpoints(), cancel);
-        file.HasStreams = withStreams.Rows.Any(listed => !listed.Unlinked && isChosen(listed.Name));
+        var newer = await link.AskAsync<CheckpointList>(new ListVersion3Checkpoints(), cancel);
+        file.NeedsExportVersion3 = newer.Rows.Any(listed => !listed.Unlinked && isChosen(listed.Name));
     }
 
     /// <inheritdoc cref="CheckpointExporter.RunAsync"/>

@@ -8,11 +8,11 @@ internal static class KeyBatches
 
     private const int CountMax = 1024;
 
-    public static int BytesOf(ContentOp.Set key) => key.Id.Length + key.Data.Length;
+    public static long BytesOf(SourceKey key) => key.Name.Length + (key.Large?.Size ?? key.Change!.Data.Length);
 
-    public static IEnumerable<List<ContentOp.Set>> Of(IEnumerable<ContentOp.Set> keys)
+    public static IEnumerable<List<SourceKey>> Of(IEnumerable<SourceKey> keys)
     {
-        List<ContentOp.Set> batch = [];
+        List<SourceKey> batch = [];
         long bytes = 0;
         foreach (var key in keys)
         {

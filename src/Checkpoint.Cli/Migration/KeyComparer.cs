@@ -20,7 +20,7 @@ internal sealed class KeyComparer(HostLink link, ICheckpoint target, RedisSource
         foreach (var batch in KeyBatches.Of(ValuesInRedis()))
         {
             await CompareAsync(batch, cancel);
-            batch.ForEach(key => progress.AddSection(key.Data.Length));
+            batch.ForEach(key => progress.AddSection(key.Large?.Size ?? key.Change!.DataBytes));
         }
 
         await FindOtherKeysAsync(cancel);
@@ -43,7 +43,7 @@ internal sealed class KeyComparer(HostLink link, ICheckpoint target, RedisSource
     }
 
     /// <summary>It skips the keys that were not copied, since the report names them already.</summary>
-    private IEnumerable<ContentOp.Set> ValuesInRedis()
+    private IEnumerable<SourceKey> ValuesInRedis()
     {
         foreach (var key in source.ReadAll())
         {
@@ -54,28 +54,51 @@ internal sealed class KeyComparer(HostLink link, ICheckpoint target, RedisSource
             if (key.Change is null)
                 report.Differences[key.Text] = key.Problem!;
             else
-                yield return key.Change;
+                yield return key;
         }
     }
 
-    private async Task CompareAsync(List<ContentOp.Set> batch, CancellationToken cancel)
+    private async Task CompareAsync(List<SourceKey> batch, CancellationToken cancel)
     {
-        var lookup = new SessionProtocol.Lookup(Handle, [.. batch.Select(key => new ReadElement(key.Id, 0, key.Data.Length + 1))]);
-        var answer = await link.AskAsync<SessionProtocol.Data>(lookup, cancel);
-        foreach (var (theirs, ours) in batch.Zip(FoundSection.AllOf(answer.Buffers)))
+        var found = await LookUpAsync([.. batch.Select(key => new ReadElement(key.Change!.Id, 0, key.Change.Data.Length))], cancel);
+        foreach (var (key, ours) in batch.Zip(found))
         {
-            if (DifferenceOf(theirs, ours) is { } difference)
-                report.Differences[$"{theirs.Id}"] = difference;
+            var theirs = key.Change!;
+            var isSame = key.Large is { } image ? await HaveSameValueAsync(theirs.Id, image, ours.Facts, cancel) : HaveSameValue(theirs, ours);
+            if (DifferenceOf(theirs, ours, isSame) is { } difference)
+                report.Differences[key.Text] = difference;
         }
     }
 
-    private string? DifferenceOf(ContentOp.Set theirs, FoundSection ours)
+    private async Task<bool> HaveSameValueAsync(SectionId id, PagedImage theirs, SectionFacts ours, CancellationToken cancel)
+    {
+        if (ours.Size != theirs.Size)
+            return false;
+        var offset = 0L;
+        foreach (var piece in theirs.Pieces(KeyBatches.BytesMax))
+        {
+            var found = await LookUpAsync([new(id, offset, piece.Length)], cancel);
+            if (found[0].Facts != ours || !found[0].Data.Span.SequenceEqual(piece))
+                return false;
+            offset += piece.Length;
+        }
+
+        return true;
+    }
+
+    private async Task<FoundSection[]> LookUpAsync(List<ReadElement> elements, CancellationToken cancel)
+    {
+        var answer = await link.AskAsync<SessionProtocol.Data>(new SessionProtocol.Lookup(Handle, elements), cancel);
+        return FoundSection.AllOf(answer.Buffers);
+    }
+
+    private string? DifferenceOf(ContentOp.Set theirs, FoundSection ours, bool haveSameValue)
     {
         if (ours.Facts.Sequence == SectionCondition.Absent)
             return HasExpired(theirs.ExpirationTime) ? null : "only Redis has it";
         if (RedisKeys.TypeOf(ours.Facts.Tag.Type) != RedisKeys.TypeOf(theirs.Tag.Type))
             return "the type is different";
-        if (!HaveSameValue(theirs, ours))
+        if (!haveSameValue)
             return "the value is different";
         return Math.Abs(ours.Facts.ExpirationTime - theirs.ExpirationTime) > Tolerance ? "the expiration is different" : null;
     }

@@ -12,10 +12,10 @@ internal sealed class KeyCopier(HostLink link, ICheckpoint target, MigrationRepo
     {
         var protocol = await link.ProtocolAsync(cancel) ?? HostProtocol.Implied;
         foreach (var batch in KeyBatches.Of(ChangesOf(source, protocol)))
-            await WriteAsync([.. batch.DistinctBy(change => change.Id)], cancel);
+            await WriteAsync([.. batch.DistinctBy(key => key.Change!.Id)], cancel);
     }
 
-    private IEnumerable<ContentOp.Set> ChangesOf(RedisSource source, int protocol)
+    private IEnumerable<SourceKey> ChangesOf(RedisSource source, int protocol)
     {
         foreach (var key in source.ReadAll())
         {
@@ -30,26 +30,54 @@ internal sealed class KeyCopier(HostLink link, ICheckpoint target, MigrationRepo
             else if (!report.Copied.Contains(key.Change.Id))
             {
                 progress.AddSection(key.Change.Data.Length);
-                yield return key.Change;
+                yield return key;
             }
         }
     }
 
-    private async Task WriteAsync(List<ContentOp.Set> batch, CancellationToken cancel)
+    private async Task WriteAsync(List<SourceKey> batch, CancellationToken cancel)
     {
-        var transaction = new ContentOp.Transaction([], [.. batch]) { NeedsLink = true };
-        var change = new SessionProtocol.Change(((SessionCheckpoint)target).Id, transaction);
         var isLarge = KeyBatches.BytesOf(batch[0]) > KeyBatches.BytesMax;
         try
         {
-            await link.CallAsync(client => client.Calls.CallAsync(change, cancel), cancel);
-            report.Copied.UnionWith(batch.Select(key => key.Id));
-            report.Bytes += transaction.DataBytes;
+            if (batch is [{ Large: { } image } only])
+                await WriteInPiecesAsync(only.Change!, image, cancel);
+            else
+                await CommitAsync([.. batch.Select(key => key.Change!)], cancel);
+            report.Copied.UnionWith(batch.Select(key => key.Change!.Id));
+            report.Bytes += batch.Sum(key => key.Large?.Size ?? key.Change!.DataBytes);
         }
         catch (CheckpointException refused) when (isLarge && refused.Status is not (AisStatus.Timeout or AisStatus.TryAgain))
         {
             // The hosts may still take the keys that are smaller than this one.
-            report.NotCopied[$"{batch.Single().Id}"] = refused.Reason ?? $"{refused.Status}";
+            report.NotCopied[batch.Single().Text] = refused.Reason ?? $"{refused.Status}";
         }
+    }
+
+    /// <summary>A part of a key is of no use, so it is deleted if the hosts refuse the rest.</summary>
+    private async Task WriteInPiecesAsync(ContentOp.Set key, PagedImage image, CancellationToken cancel)
+    {
+        var large = new LargeKey(key.Id, key.Tag, key.ExpirationTime, image.Size);
+        var hasBegun = false;
+        try
+        {
+            foreach (var change in image.Pieces(KeyBatches.BytesMax).SelectMany(piece => large.ChangesOf(piece)))
+            {
+                await CommitAsync([change], cancel);
+                hasBegun = true;
+                progress.AddBytes(change.DataBytes);
+            }
+        }
+        catch (CheckpointException) when (hasBegun)
+        {
+            await CommitAsync([new ContentOp.DeleteSection(key.Id)], cancel);
+            throw;
+        }
+    }
+
+    private async Task CommitAsync(List<ContentOp> changes, CancellationToken cancel)
+    {
+        var change = new SessionProtocol.Change(((SessionCheckpoint)target).Id, new ContentOp.Transaction([], changes) { NeedsLink = true });
+        await link.CallAsync(client => client.Calls.CallAsync(change, cancel), cancel);
     }
 }

@@ -6,7 +6,7 @@ namespace Checkpoint.Cli.Migration;
 /// Reads keys with their types and expirations. Replies count against the <c>maxmemory</c> of Redis, and could make it evict keys. So it
 /// first asks for the sizes, and then for about <see cref="ReplyBytes"/> at a time.
 /// </summary>
-internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
+internal sealed class KeyReader(RedisConnection redis, TargetLimits limits, TimeProvider clock)
 {
     private const int ReplyBytes = 256 * 1024;
     private const int FieldsPerCommand = 1000;
@@ -15,8 +15,6 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
     private const long Forever = -1;
 
     private const long Absent = -2;
-
-    private static readonly string TooLarge = $"a key may take {RedisKeys.ValueMaxBytes >> 20} MiB";
 
     /// <summary>Fields can expire from Redis 7.4 on. Any other error leaves it open, so each hash is then asked.</summary>
     private readonly bool _fieldsMayExpire =
@@ -28,7 +26,7 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
     /// <summary>It leaves out the keys that are gone.</summary>
     public IEnumerable<SourceKey> Read(IEnumerable<byte[]> names)
     {
-        List<Key> keys = [.. names.Select(name => new Key(name))];
+        List<Key> keys = [.. names.Select(name => new Key(name, limits))];
         Ask(keys, key => ["TYPE", key.Name], TakeType);
         ReadSizes([.. keys.Where(key => key.IsReadable)]);
         foreach (var group in GroupsOf(keys))
@@ -54,9 +52,9 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
             key.Problem = $"the type {ByteText.Of(reply.Bytes)} is not supported";
     }
 
-    private static void TakeStream(Key key, RedisReply info)
+    private void TakeStream(Key key, RedisReply info)
     {
-        key.Stream = new(info);
+        key.Stream = new(info, limits.TreeVersion);
         if (key.Stream.HasGroups)
             key.Problem = "the stream has consumer groups, which are not supported";
     }
@@ -178,7 +176,7 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
     }
 
     /// <summary>What is known of a key so far.</summary>
-    private sealed class Key(byte[] name)
+    private sealed class Key(byte[] name, TargetLimits limits)
     {
         private long _bytesRead;
 
@@ -209,6 +207,8 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
             {
                 Strings.AddRange(reply.Strings);
                 _bytesRead += reply.Strings.Sum(bytes => (long)bytes.Length);
+                if (Type!.Type != KeyType.Text && reply.Strings.Any(bytes => bytes.Length > RedisKeys.ValueMaxBytes))
+                    Problem = $"an element may take {RedisKeys.ValueMaxBytes >> 20} MiB";
             }
             else
             {
@@ -216,8 +216,7 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
                 _bytesRead = Stream.Bytes;
             }
 
-            if (_bytesRead > RedisKeys.ValueMaxBytes)
-                Problem = TooLarge;
+            Problem ??= limits.ProblemOf(Type!.Type, _bytesRead);
         }
 
         /// <summary>It releases the strings, because the keys of one SCAN may be too large for memory together.</summary>
@@ -229,10 +228,25 @@ internal sealed class KeyReader(RedisConnection redis, TimeProvider clock)
             Stream = null;
             if (Problem is not null)
                 return new(name, null, Problem);
-            var (stored, data) = stream?.Encode() ?? Type!.Encode(strings);
-            return data.Length > RedisKeys.ValueMaxBytes
-                ? new(name, null, TooLarge)
-                : new(name, new(new(name), data, ExpirationTime) { Tag = new(stored, SectionTag.New) }, null);
+            if (Type!.Type != KeyType.Text)
+                return KeyOf(stream?.Collect() ?? Type.Collect(strings, limits.TreeVersion));
+            var text = SourceType.Joined(strings);
+            return RedisKeys.IsHyperLogLog(text) ? new(name, null, "it is a HyperLogLog, which is not supported") : KeyOf((byte)KeyType.Text, text);
         }
+
+        private SourceKey KeyOf(CollectionValue collection)
+        {
+            if (!collection.IsLarge && collection.Size <= RedisKeys.ValueMaxBytes)
+                return KeyOf((byte)collection.Type, collection.Encode(mayPage: false).Data);
+            var image = collection.ToImage();
+            if (limits.ProblemOf(collection.Type, image.Size) is { } problem)
+                return new(name, null, problem);
+            return image.Size > RedisKeys.ValueMaxBytes
+                ? KeyOf(image.StoredType, default) with { Large = image }
+                : KeyOf(image.StoredType, image.Pieces(RedisKeys.ValueMaxBytes).Single());
+        }
+
+        private SourceKey KeyOf(byte stored, ReadOnlyMemory<byte> data) =>
+            new(name, new(new(name), data, ExpirationTime) { Tag = new(stored, SectionTag.New) }, null);
     }
 }

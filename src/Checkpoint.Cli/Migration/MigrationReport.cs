@@ -37,7 +37,7 @@ internal sealed class MigrationReport(CheckpointName name)
             foreach (var note in Notes)
                 yield return note;
             if (OtherDatabases is null)
-                yield return "Redis refuses INFO, so it is unknown whether it has other databases, or has evicted keys during the copy";
+                yield return "Redis refuses INFO, so it is unknown whether it is a stale replica, has other databases, or has evicted keys during the copy";
             foreach (var number in OtherDatabases ?? [])
                 yield return $"Redis also has keys in database {number}, which needs a run and a checkpoint of its own";
             if (OtherKeys > 0)

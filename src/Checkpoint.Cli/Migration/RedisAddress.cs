@@ -14,6 +14,12 @@ internal sealed record RedisAddress(string Host, int Port, bool UsesTls, int Dat
     /// <exception cref="CliFailure">It is no such URL. The message does not repeat it, because it may have a password.</exception>
     public static RedisAddress Parse(string text, Terminal terminal)
     {
+        if (!text.Contains("://", StringComparison.Ordinal) && (File.Exists(text) || Path.GetExtension(text) == ".rdb"))
+            throw new CliFailure(
+                ExitCode.Usage,
+                "migrate reads a running Redis, and no file",
+                "serve the dump with 'redis-server --bind 127.0.0.1 --port 6390 --save \"\" --dir DIRECTORY --dbfilename dump.rdb', "
+                + "and name redis://127.0.0.1:6390 when it has loaded");
         var wrong = new CliFailure(ExitCode.Usage, "URL is not the address of a Redis database", "write redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS");
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url is not { Scheme: "redis" or "rediss", Host: not "", Port: not 0, Query: "", Fragment: "" })
             throw wrong;

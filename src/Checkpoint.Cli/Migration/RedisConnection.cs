@@ -29,7 +29,8 @@ internal sealed class RedisConnection : IDisposable
     }
 
     /// <param name="timeout">For the connection, and for each wait on it.</param>
-    public static RedisConnection Open(RedisAddress address, TimeSpan timeout, TimeProvider clock, CancellationToken cancel)
+    public static RedisConnection Open(
+        RedisAddress address, SslClientAuthenticationOptions? security, TimeSpan timeout, TimeProvider clock, CancellationToken cancel)
     {
         Socket? socket = null;
         try
@@ -38,11 +39,11 @@ internal sealed class RedisConnection : IDisposable
             socket.ReceiveTimeout = (int)timeout.TotalMilliseconds;
             socket.SendTimeout = socket.ReceiveTimeout;
             var plain = new NetworkStream(socket, ownsSocket: true);
-            if (!address.UsesTls)
+            if (security is null)
                 return new(socket, plain, cancel);
             var tls = new SslStream(plain);
             using (cancel.Register(socket.Dispose))
-                tls.AuthenticateAsClient(address.Host);
+                tls.AuthenticateAsClient(security);
             return new(socket, tls, cancel);
         }
         catch (Exception failed) when (IsOfConnection(failed))
@@ -101,10 +102,12 @@ internal sealed class RedisConnection : IDisposable
 
     private static RedisSourceException FailureOf(Exception failed) => failed.GetBaseException() switch
     {
-        var cause when failed is AuthenticationException =>
-            new($"the TLS handshake has failed: {cause.Message}", "check the port, and that this machine trusts the certificate of that name"),
+        // With TLS 1.3, the refusal of a client's certificate comes only with the first reply.
+        var cause when failed is AuthenticationException || cause is System.Security.Cryptography.CryptographicException => new(
+            $"the TLS handshake has failed: {cause.Message}",
+            "check the port, that this machine or --redis-authority trusts the certificate of that name, and whether Redis needs --redis-certificate"),
         EndOfStreamException or SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown } =>
-            new("it has closed the connection", "check that Redis runs, and whether it needs rediss://"),
+            new("it has closed the connection", "check that Redis runs, and whether it needs rediss:// and --redis-certificate"),
         SocketException { SocketErrorCode: SocketError.TimedOut } => new("it does not answer within --timeout", "check the port, and whether it has TLS"),
         var cause => new(cause.Message),
     };

@@ -15,7 +15,7 @@ internal sealed class RedisSource
 
     /// <summary>Logs in, selects the database, and checks that its keys can be listed.</summary>
     /// <exception cref="CliFailure">The server has only a part of the keys, or none.</exception>
-    public RedisSource(RedisConnection redis, RedisAddress address, TimeProvider clock)
+    public RedisSource(RedisConnection redis, RedisAddress address, TargetLimits limits, TimeProvider clock)
     {
         _redis = redis;
         _database = address.Database;
@@ -25,12 +25,13 @@ internal sealed class RedisSource
         var mode = AskMode();
         if (mode is "cluster" or "sentinel")
             throw new CliFailure(ExitCode.Usage, "URL names a Sentinel or a Redis Cluster", "name one Redis that has all keys");
+        CheckReplica();
         if (_database != 0)
             Require($"database {_database} cannot be selected", "SELECT", _database);
         Require("its keys cannot be listed", "SCAN", 0, "COUNT", 1);
         if (IsNearlyFull(_infoAtStart))
             Notes.Add("Redis was within 1 MiB of its maxmemory, so even connecting to it may have evicted keys");
-        _reader = new(redis, clock);
+        _reader = new(redis, limits, clock);
     }
 
     /// <summary>What the user should know, though it makes no copy wrong.</summary>
@@ -71,6 +72,18 @@ internal sealed class RedisSource
         info?.GetValueOrDefault("maxmemory_policy") is not (null or "noeviction")
         && NumberOf(info, "maxmemory") is > 0 and var limit
         && limit - NumberOf(info, "used_memory") < HeadroomBytes;
+
+    /// <summary>A replica whose master has died may be the last copy, so only one that has never had the data is refused.</summary>
+    private void CheckReplica()
+    {
+        if (_infoAtStart?.GetValueOrDefault("master_link_status") != "down")
+            return;
+        // For such a replica, older releases count the seconds from 1970.
+        var seconds = NumberOf(_infoAtStart, "master_link_down_since_seconds");
+        if (seconds < 0 || seconds > NumberOf(_infoAtStart, "uptime_in_seconds"))
+            throw new RedisSourceException("it is a replica that has never reached its master", "name the master, or wait until the replica has synchronized");
+        Notes.Add($"Redis is a replica that lost its master {seconds} s ago, so it lacks all later writes");
+    }
 
     private void Require(string failure, params object[] command)
     {

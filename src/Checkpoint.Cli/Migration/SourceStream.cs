@@ -4,9 +4,9 @@ namespace Checkpoint.Cli.Migration;
 
 /// <summary>A stream of a Redis, as far as it has been read.</summary>
 /// <param name="info">The reply to XINFO STREAM.</param>
-internal sealed class SourceStream(RedisReply info)
+internal sealed class SourceStream(RedisReply info, TreeVersion newest)
 {
-    private readonly StreamEntries _entries = (StreamEntries)CollectionValue.Empty(KeyType.Stream);
+    private readonly StreamEntries _entries = (StreamEntries)CollectionValue.Empty(KeyType.Stream, newest);
     private readonly StreamId _lastId = IdOf(FieldOf(info, "last-generated-id"));
 
     public bool HasGroups { get; } = FieldOf(info, "groups").Number > 0;
@@ -31,10 +31,10 @@ internal sealed class SourceStream(RedisReply info)
     }
 
     /// <summary>It keeps the last id even if that entry was deleted, because readers may have seen it.</summary>
-    public (byte Stored, ReadOnlyMemory<byte> Data) Encode()
+    public CollectionValue Collect()
     {
         _entries.SetLastId(new(UInt128.Max(_lastId.Value, _entries.LastId.Value)));
-        return _entries.Encode(mayPage: true);
+        return _entries;
     }
 
     private static RedisReply FieldOf(RedisReply info, string name) =>

@@ -32,19 +32,16 @@ internal sealed record SourceType(KeyType Type, string LengthCommand, Func<byte[
         Type == KeyType.SortedSet ? [ChunkCommand, key, first, last, "WITHSCORES"] : [ChunkCommand, key, first, last];
 
     /// <param name="strings">Those of all replies, in their order.</param>
-    /// <returns>The type for the section's tag, and the bytes.</returns>
-    public (byte Stored, ReadOnlyMemory<byte> Data) Encode(List<byte[]> strings)
+    public CollectionValue Collect(List<byte[]> strings, TreeVersion newest)
     {
-        if (Type == KeyType.Text)
-            return ((byte)Type, Joined(strings));
-        var collection = CollectionValue.Empty(Type);
+        var collection = CollectionValue.Empty(Type, newest);
         var stringsPerElement = Type is KeyType.Hash or KeyType.SortedSet ? 2 : 1;
         foreach (var element in strings.Chunk(stringsPerElement))
             Add(collection, element);
-        return collection.Encode(mayPage: true);
+        return collection;
     }
 
-    private static byte[] Joined(List<byte[]> chunks)
+    public static byte[] Joined(List<byte[]> chunks)
     {
         var whole = new byte[chunks.Sum(chunk => chunk.Length)];
         var offset = 0;

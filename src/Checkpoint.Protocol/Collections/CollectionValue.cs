@@ -10,10 +10,16 @@ namespace Checkpoint.Protocol.Collections;
 /// <remarks>Its members throw <see cref="WireFormatException"/> if the stored value is damaged.</remarks>
 public abstract class CollectionValue
 {
+    /// <summary>A member of a sorted set has two entries.</summary>
+    public const int EntriesMax = 1 << 30;
+
     private protected const int HashBytes = sizeof(uint);
 
     /// <summary>So few entries stay flat however long they are, as the three fields of an ASP.NET session do.</summary>
     private const int FlatEntriesMax = 4;
+
+    /// <summary>A rebuild delays the other commands on the key, so a collection with more bytes of entries only reuses its free pages.</summary>
+    private const int RebuiltMaxBytes = 8 << 20;
 
     private protected CollectionValue(KeyType type, PagedTree tree)
     {
@@ -28,6 +34,8 @@ public abstract class CollectionValue
     /// <summary>Only a stream exists without elements.</summary>
     public bool Exists => Tree.Count > 0;
 
+    public bool HasTooManyEntries => Tree.Count > EntriesMax;
+
     /// <summary>It rises with each change.</summary>
     public int Version { get; private protected set; }
 
@@ -40,23 +48,31 @@ public abstract class CollectionValue
     /// <inheritdoc cref="PagedTree.HasShrunk"/>
     public bool HasShrunk => Tree.HasShrunk;
 
+    public bool IsRebuilt { get; private set; }
+
     private protected PagedTree Tree { get; set; }
 
-    private protected bool IsLarge => Tree.Count > FlatEntriesMax && Tree.Bytes > PagedTree.PageBytes;
+    /// <summary>It is stored as pages.</summary>
+    public bool IsLarge => Tree.Count > FlatEntriesMax && Tree.Bytes > PagedTree.PageBytes;
 
     /// <summary>As a flat value has them.</summary>
     private protected virtual IEnumerable<TreeEntry> FlatEntries => Tree.Range(0, Tree.Count);
 
-    public static CollectionValue Empty(KeyType type) => Of(type, new([]));
+    /// <param name="newest">The newest version that its pages may get.</param>
+    public static CollectionValue Empty(KeyType type, TreeVersion newest = TreeVersion.First) => Of(type, new([], newest));
 
     /// <param name="stored">The type in the section's tag.</param>
-    public static CollectionValue Open(byte stored, ReadOnlyMemory<byte> whole) => RedisKeys.IsPaged(stored)
-        ? Open(stored, (offset, length) =>
-            offset + length <= whole.Length ? whole.Slice((int)offset, length) : throw new WireFormatException("a page lies beyond its end"))
-        : Of(RedisKeys.TypeOf(stored), new(EntriesOf(whole)));
+    public static CollectionValue Open(byte stored, ReadOnlyMemory<byte> whole, TreeVersion newest = TreeVersion.First)
+    {
+        return RedisKeys.IsPaged(stored) ? Open(stored, Read, newest) : Of(RedisKeys.TypeOf(stored), new(EntriesOf(whole), newest));
+
+        ReadOnlyMemory<byte> Read(long offset, int length) =>
+            offset + length <= whole.Length ? whole.Slice((int)offset, length) : throw new WireFormatException("a page lies beyond its end");
+    }
 
     /// <summary>Opens a paged one, of which only the needed pages are read.</summary>
-    public static CollectionValue Open(byte stored, RangeReader read) => Of(RedisKeys.TypeOf(stored), new(read));
+    public static CollectionValue Open(byte stored, RangeReader read, TreeVersion newest = TreeVersion.First) =>
+        Of(RedisKeys.TypeOf(stored), new(read, newest));
 
     /// <summary>The whole section. It reads all pages.</summary>
     /// <param name="mayPage">False keeps even a large one flat, as protocol 5 needs it.</param>
@@ -71,13 +87,12 @@ public abstract class CollectionValue
             return ((byte)Type, flat.Written);
         }
 
-        var tree = Tree.Rebuilt();
-        var writes = tree.Flush();
-        var image = new byte[tree.Size];
-        foreach (var (offset, data) in writes)
-            data.CopyTo(image.AsMemory((int)offset));
-        return ((byte)((byte)Type | RedisKeys.Paged), image);
+        var image = ToImage();
+        return (image.StoredType, image.Pieces(int.MaxValue).Single());
     }
+
+    /// <summary>The whole section in pages, of any size.</summary>
+    public PagedImage ToImage() => new(Type, Tree.Rebuilt());
 
     /// <inheritdoc cref="PagedTree.Flush()"/>
     public List<(long Offset, ReadOnlyMemory<byte> Data)> ToPatch() => Tree.Flush();
@@ -86,8 +101,12 @@ public abstract class CollectionValue
     /// <param name="readMaxBytes">A collection that still has more waits until it has shrunk further.</param>
     public void RebuildIfSparse(long readMaxBytes)
     {
-        if (Tree.IsStored && Tree.IsSparse && Tree.UsedBytes <= readMaxBytes)
-            Tree = Tree.Rebuilt();
+        // The first version loses free pages, which only a rebuild brings back.
+        var isSmall = Tree.UsedBytes <= readMaxBytes && (Tree.Bytes <= RebuiltMaxBytes || Tree.Newest == TreeVersion.First);
+        if (!Tree.IsStored || !isSmall || !Tree.IsSparse)
+            return;
+        Tree = Tree.Rebuilt();
+        IsRebuilt = true;
     }
 
     /// <inheritdoc cref="PagedTree.Verify(bool)"/>

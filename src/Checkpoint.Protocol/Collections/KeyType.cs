@@ -14,7 +14,11 @@ public enum KeyType : byte
 /// <summary>How Redis keys are stored as sections.</summary>
 public static class RedisKeys
 {
+    /// <summary>Of a string, and of a collection that is written whole. Only patches make a collection larger.</summary>
     public const int ValueMaxBytes = 64 << 20;
+
+    /// <summary>The operator is warned when a database has reached this share of a limit.</summary>
+    public const double WarningRatio = 0.8;
 
     /// <summary>Added to the type of a collection that is stored as a <see cref="PagedTree"/>, and not as one flat value.</summary>
     public const byte Paged = 16;
@@ -22,6 +26,17 @@ public static class RedisKeys
     /// <summary>Of a database: synchronous, kept forever, and limited only by the hosts' memory.</summary>
     public static readonly CreationAttributes Attributes =
         new(CreationFlags.WriteAllReplicas, 0, AisTime.End, int.MaxValue, ValueMaxBytes, SectionId.LengthMaxBytes);
+
+    /// <summary>The last quarter is for the keys that workers need to empty a queue.</summary>
+    /// <param name="memoryMaxBytes">Of its database, or else of the hosts.</param>
+    public static long CollectionMaxBytes(int protocol, long memoryMaxBytes) =>
+        protocol < ProtocolFor.LargeCollections ? ValueMaxBytes : Math.Max(ValueMaxBytes, memoryMaxBytes / 4 * 3);
+
+    public static TreeVersion TreeVersionOf(int protocol) => protocol < ProtocolFor.LargeCollections ? TreeVersion.First : TreeVersion.Second;
+
+    /// <summary>The first host protocol that can store a key of this type that begins with these bytes.</summary>
+    public static int ProtocolOf(byte stored, ReadOnlySpan<byte> data) =>
+        IsPaged(stored) && data is [(byte)TreeVersion.Second, ..] ? ProtocolFor.LargeCollections : ProtocolOf(stored);
 
     public static KeyType TypeOf(byte stored) => (KeyType)(stored & ~Paged);
 
@@ -37,6 +52,9 @@ public static class RedisKeys
             return ProtocolFor.Streams;
         return NeedsProtocol6(stored) ? ProtocolFor.Collections : ProtocolFor.Transactions;
     }
+
+    /// <summary>Redis stores one as a string with a header of 16 bytes, which begins with a mark and an encoding.</summary>
+    public static bool IsHyperLogLog(ReadOnlySpan<byte> text) => text.Length >= 16 && text.StartsWith("HYLL"u8) && text[4] <= 1;
 
     /// <summary>As the command TYPE answers.</summary>
     public static string NameOf(KeyType type) => type switch

@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace Checkpoint.Protocol.Collections;
 
 /// <summary>Returns exactly these bytes of one state of a section, or throws.</summary>
@@ -13,7 +15,8 @@ public sealed class PagedTree
 {
     public const int PageBytes = 4096;
 
-    private const byte Version = 1;
+    /// <summary>The beginning of the header that <see cref="UsedBytesOf"/> needs. It ends with the number of used pages.</summary>
+    public const int SummaryBytes = sizeof(byte) + sizeof(long) + TreeLink.OverheadBytes + (2 * sizeof(int));
 
     /// <summary>A tree is sparse if its section is this many times as large as its entries. No new tree is, however long its keys are.</summary>
     private const int SparseFactor = 8;
@@ -28,29 +31,43 @@ public sealed class PagedTree
     private TreeLink _root;
 
     /// <param name="entries">In the order of their keys, unless the tree is used by rank only.</param>
-    public PagedTree(IEnumerable<TreeEntry> entries)
+    public PagedTree(IEnumerable<TreeEntry> entries, TreeVersion newest)
     {
+        Newest = newest;
         var leaf = new TreeNode(0) { Entries = [.. entries] };
         Bytes = leaf.Entries.Sum(entry => (long)entry.Size);
         _root = TreeLink.To(leaf);
-        RepairRoot();
+        SplitRoot(Growth.AtBack);
     }
 
     /// <summary>Opens a stored tree.</summary>
-    public PagedTree(RangeReader read)
+    public PagedTree(RangeReader read, TreeVersion newest)
     {
         _read = read;
         _header = read(0, PageBytes);
         var from = new WireReader(_header);
-        if (from.U8() != Version)
-            throw new WireFormatException("its header is of an unknown version");
+        var version = (TreeVersion)from.U8();
+        if (version is not (TreeVersion.First or TreeVersion.Second))
+            throw new WireFormatException(version == 0 ? "its import or migration has not finished" : "its header is of an unknown version");
+        Newest = version > newest ? version : newest;
         _storedBytes = from.I64();
         Bytes = _storedBytes;
         _root = TreeLink.Read(ref from);
-        _space = PageSpace.Read(ref from);
+        _space = PageSpace.Read(ref from, version, read);
         if (Count < 0)
             throw new WireFormatException("its header has a negative count");
     }
+
+    /// <summary>Where an entry was added. A queue grows at one end, so leaves that are halved there would stay half empty.</summary>
+    private enum Growth
+    {
+        Inside,
+        AtFront,
+        AtBack,
+    }
+
+    /// <summary>The newest version that it may get.</summary>
+    public TreeVersion Newest { get; }
 
     public int Count => _root.Count;
 
@@ -73,8 +90,12 @@ public sealed class PagedTree
         || (Exceeds(ShrunkFactor, Bytes) && !Exceeds(ShrunkFactor, _storedBytes))
         || _space.LostPages > _space.Pages / 4;
 
+    /// <summary>The <see cref="UsedBytes"/> of a stored tree.</summary>
+    public static long UsedBytesOf(ReadOnlySpan<byte> summary) =>
+        (long)BinaryPrimitives.ReadInt32LittleEndian(summary[(SummaryBytes - sizeof(int))..]) * PageBytes;
+
     /// <summary>The same entries in new pages.</summary>
-    public PagedTree Rebuilt() => new(Range(0, Count));
+    public PagedTree Rebuilt() => new(Range(0, Count), Newest);
 
     /// <returns>The number of entries whose keys are less, and the value if the key is there.</returns>
     public (int Rank, ReadOnlyMemory<byte>? Value) Find(ReadOnlyMemory<byte> key)
@@ -128,15 +149,16 @@ public sealed class PagedTree
 
     public void RemoveAt(int rank) => Edit(rank, null, (entries, index) => entries.RemoveAt(index), -Range(rank, 1).First().Size);
 
-    /// <summary>Gives the changed nodes their pages. The tree is not used afterwards.</summary>
+    /// <summary>Gives the changed nodes their pages, for which it may read a chain of free ones. The tree is not used afterwards.</summary>
     /// <returns>What has to be written over the stored section, or over zeros.</returns>
     public List<(long Offset, ReadOnlyMemory<byte> Data)> Flush()
     {
         List<(long Offset, ReadOnlyMemory<byte> Data)> writes = [];
         var pagesBefore = _space.Pages;
         Flush(_root, writes);
+        _space.Spill(Newest, writes);
         var header = new WireWriter();
-        header.U8(Version);
+        header.U8((byte)_space.Version);
         header.I64(Bytes);
         _root.Write(header);
         _space.Write(header);
@@ -151,7 +173,7 @@ public sealed class PagedTree
     /// <summary>Checks the invariants. It reads all pages.</summary>
     public void Verify(bool isOrdered)
     {
-        List<Extent> extents = [.. _space.FreeExtents];
+        List<Extent> extents = [];
         Verify(_root, parent: null, extents, isOrdered);
         var entries = Range(0, Count).ToList();
         Require(entries.Sum(entry => (long)entry.Size) == Bytes, "the header has a wrong number of bytes");
@@ -177,13 +199,22 @@ public sealed class PagedTree
     }
 
     /// <summary>Splits the node of a link until no part is overfull.</summary>
-    private static List<TreeLink> PartsOf(TreeLink link)
+    private List<TreeLink> PartsOf(TreeLink link, Growth growth)
     {
-        if (!link.Node!.IsOverfull)
+        var node = link.Node!;
+        if (node.Level == 0 && growth != Growth.Inside)
+        {
+            List<TreeLink> parts = [.. node.CutsOfFullLeaves(growth == Growth.AtFront, Newest).Select(node.SplitAt), link];
+            link.Count = node.Count;
+            parts.Reverse();
+            return parts;
+        }
+
+        if (!node.IsOverfull(Newest))
             return [link];
-        var right = link.Node.Split();
+        var right = node.Split();
         link.Count -= right.Count;
-        return [.. PartsOf(link), .. PartsOf(right)];
+        return [.. PartsOf(link, growth), .. PartsOf(right, growth)];
     }
 
     private bool Exceeds(int factor, long bytes) => Size > factor * Math.Max(bytes, PageBytes / 2);
@@ -195,7 +226,7 @@ public sealed class PagedTree
         Require(node.Count == link.Count, "a link has a wrong count");
         Require(parent is null || (node.Count > 0 && node.Level == parent.Level - 1), "a node is empty, or at a wrong level");
         Require(parent is not null || node.Level == 0 || node.Links.Count > 1, "the root has only one link");
-        Require(!node.IsOverfull, "a node is overfull");
+        Require(Newest == TreeVersion.First ? !node.IsOverfull(Newest) : !node.IsOversized, "a node is overfull");
         Require(parent is null || parent.IsChanged || !node.IsChanged, "a changed node would not be written");
         if (link.Place is { } place)
             extents.Add(place);
@@ -210,12 +241,12 @@ public sealed class PagedTree
             return;
         node.Links.ForEach(child => Flush(child, writes));
         var bytes = node.Encode();
-        var power = Extent.PowerFor(bytes.Length);
-        var stays = link.Place?.Power == power;
+        var pages = Extent.PagesFor(bytes.Length, Newest);
+        var stays = node.MayMove ? link.Place?.Pages == pages : link.Place?.Pages >= pages;
         if (!stays)
         {
             _space.Free(link.Place);
-            link.Place = _space.Take(power);
+            link.Place = _space.Take(pages);
         }
 
         AddDifference(writes, link.Place!.Value.Offset, stays ? node.Stored : default, bytes);
@@ -257,6 +288,8 @@ public sealed class PagedTree
         leaf.IsChanged = true;
         var added = leaf.Entries.Count - countBefore;
         Bytes += addedBytes;
+        leaf.MayMove |= added >= 0;
+        var growth = added > 0 ? GrowthAt(index + path.Sum(step => step.Node.CountBefore(step.Link))) : Growth.Inside;
 
         // A node can only have become overfull if the one below it was split.
         var mayBeOverfull = addedBytes > 0;
@@ -265,7 +298,7 @@ public sealed class PagedTree
             var link = node.Links[position];
             node.IsChanged = true;
             link.Count += added;
-            List<TreeLink> parts = link.Count == 0 ? [] : mayBeOverfull ? PartsOf(link) : [link];
+            List<TreeLink> parts = link.Count == 0 ? [] : mayBeOverfull ? PartsOf(link, growth) : [link];
             mayBeOverfull = parts.Count > 1;
             if (parts.Count == 1)
                 continue;
@@ -276,14 +309,29 @@ public sealed class PagedTree
         }
 
         _root.Count += added;
-        if (mayBeOverfull || added < 0)
-            RepairRoot();
+        if (mayBeOverfull)
+            SplitRoot(growth);
+        if (added < 0)
+            ShortenRoot();
     }
 
-    private void RepairRoot()
+    /// <summary>A stream adds its entries before its last one.</summary>
+    /// <param name="rank">Of a new entry that is not counted yet.</param>
+    private Growth GrowthAt(int rank)
     {
-        while (_root.Node!.IsOverfull)
-            _root = TreeLink.To(new(_root.Node.Level + 1) { Links = PartsOf(_root) });
+        if (rank == 0)
+            return Growth.AtFront;
+        return rank >= Count - 1 ? Growth.AtBack : Growth.Inside;
+    }
+
+    private void SplitRoot(Growth growth)
+    {
+        for (var parts = PartsOf(_root, growth); parts.Count > 1; parts = PartsOf(_root, growth))
+            _root = TreeLink.To(new(_root.Node!.Level + 1) { Links = parts });
+    }
+
+    private void ShortenRoot()
+    {
         while (_root.Node is { Level: > 0, Links.Count: < 2 } top)
         {
             _space.Free(_root.Place);

@@ -31,6 +31,19 @@ public sealed class ScoredMembers : CollectionValue
     /// <summary>The number of members with this score or a lower one.</summary>
     public int CountUpTo(double score) => double.IsPositiveInfinity(score) ? Count : RankOf(Math.BitIncrement(score), []);
 
+    /// <summary>It means something only if the names are in the order of the scores, as they are if all have one score.</summary>
+    public int CountBeforeName(byte[] name)
+    {
+        if (Count == 0)
+            return 0;
+        var lowest = At(0).Score;
+        return lowest == At(Count - 1).Score
+            ? RankOf(lowest, name)
+            : TreeNode.FirstWhere(0, Count, rank => At(rank).Member.Span.SequenceCompareTo(name) >= 0);
+
+        ScoredMember At(int rank) => Range(rank, 1).First();
+    }
+
     /// <inheritdoc cref="PagedTree.Range"/>
     public IEnumerable<ScoredMember> Range(int first, int count, bool isReversed = false) => Tree.Range(Count + first, count, isReversed)
         .Select(entry => new ScoredMember(entry.Key[(1 + sizeof(double))..], Decode(entry.Key.Span[1..])));

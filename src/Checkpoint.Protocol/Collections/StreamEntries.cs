@@ -61,13 +61,19 @@ public sealed class StreamEntries : CollectionValue
         return true;
     }
 
-    public void RemoveFirst(int count)
+    /// <param name="bytesMax">It stops early when it has removed this much.</param>
+    /// <returns>The number of entries that it has removed.</returns>
+    public int RemoveFirst(int count, long bytesMax)
     {
-        for (var rank = count - 1; rank >= 0; rank--)
+        var bytesBefore = Tree.Bytes;
+        var removed = 0;
+        for (; removed < count && bytesBefore - Tree.Bytes < bytesMax; removed++)
         {
-            Tree.RemoveAt(rank);
+            Tree.RemoveAt(0);
             Version++;
         }
+
+        return removed;
     }
 
     private static List<ReadOnlyMemory<byte>> FieldsOf(ReadOnlyMemory<byte> value)

@@ -50,6 +50,12 @@ internal sealed class TreeNode(int level)
 {
     private const int OverheadBytes = sizeof(byte) + sizeof(uint);
 
+    /// <summary>A leaf takes further pages until its entries fill this much of them. From five pages on they always do.</summary>
+    private const int FillPercentMin = 80;
+
+    /// <summary>A longer entry shares no leaf, because it would be read and moved for each change of its neighbors.</summary>
+    private const int SharedEntryMaxBytes = 8 * PagedTree.PageBytes;
+
     public int Level => level;
 
     public List<TreeEntry> Entries { get; init; } = [];
@@ -61,10 +67,13 @@ internal sealed class TreeNode(int level)
 
     public bool IsChanged { get; set; } = true;
 
+    /// <summary>False while it has only lost entries. It then keeps its extent, so that a removal needs no new pages.</summary>
+    public bool MayMove { get; set; }
+
     public int Count => level == 0 ? Entries.Count : CountBefore(Links.Count);
 
-    /// <summary>A leaf keeps one entry and an inner node two links, however long they are.</summary>
-    public bool IsOverfull => Width >= 2 * WidthMin && SizeOfFirst(Width) > PagedTree.PageBytes - OverheadBytes;
+    /// <summary>No split leaves such a node. Whether a smaller leaf is overfull depends on the end from which it was filled.</summary>
+    public bool IsOversized => IsOverfull(TreeVersion.First) && (level > 0 || SizeOfFirst(Width) > 2 * SharedEntryMaxBytes);
 
     private int Width => level == 0 ? Entries.Count : Links.Count;
 
@@ -122,12 +131,40 @@ internal sealed class TreeNode(int level)
     /// <summary>The number of entries of a leaf whose keys are less.</summary>
     public int IndexFor(ReadOnlyMemory<byte> key) => FirstWhere(0, Entries.Count, index => Entries[index].Key.Span.SequenceCompareTo(key.Span) >= 0);
 
+    /// <summary>A leaf keeps one entry and an inner node two links, however long they are.</summary>
+    public bool IsOverfull(TreeVersion version)
+    {
+        var exceedsPage = Width >= 2 * WidthMin && SizeOfFirst(Width) > PagedTree.PageBytes - OverheadBytes;
+        return exceedsPage && (level > 0 || FullWidthFrom(0, step: 1, version) < Width);
+    }
+
+    /// <summary>Where to split a leaf so that all parts are full, except the one at the end where more entries will come.</summary>
+    /// <returns>The highest index first.</returns>
+    public IEnumerable<int> CutsOfFullLeaves(bool growsAtFront, TreeVersion version)
+    {
+        List<int> cuts = [];
+        for (var done = 0; done < Width;)
+        {
+            if (done > 0)
+                cuts.Add(growsAtFront ? Width - done : done);
+            done += growsAtFront ? FullWidthFrom(Width - 1 - done, step: -1, version) : FullWidthFrom(done, step: 1, version);
+        }
+
+        return cuts.OrderDescending();
+    }
+
     /// <summary>Moves the second half of its bytes to a new node.</summary>
     public TreeLink Split()
     {
         var half = SizeOfFirst(Width) / 2;
-        var at = Math.Clamp(FirstWhere(0, Width, count => SizeOfFirst(count) >= half), WidthMin, Width - WidthMin);
+        return SplitAt(Math.Clamp(FirstWhere(0, Width, count => SizeOfFirst(count) >= half), WidthMin, Width - WidthMin));
+    }
+
+    /// <summary>Moves the entries or links from this index on to a new node.</summary>
+    public TreeLink SplitAt(int at)
+    {
         IsChanged = true;
+        MayMove = true;
         if (level > 0)
         {
             var inner = new TreeNode(level) { Links = Links[at..] };
@@ -144,7 +181,7 @@ internal sealed class TreeNode(int level)
     }
 
     /// <summary>A binary search, for a condition that holds from some index on.</summary>
-    private static int FirstWhere(int low, int high, Predicate<int> holds)
+    public static int FirstWhere(int low, int high, Predicate<int> holds)
     {
         while (low < high)
         {
@@ -156,6 +193,27 @@ internal sealed class TreeNode(int level)
         }
 
         return low;
+    }
+
+    /// <summary>How many entries from this one on make a full leaf.</summary>
+    private int FullWidthFrom(int first, int step, TreeVersion version)
+    {
+        var bytes = (long)OverheadBytes + Entries[first].Size;
+        if (bytes > (version == TreeVersion.First ? PagedTree.PageBytes : SharedEntryMaxBytes))
+            return 1;
+        var count = 1;
+        for (var index = first + step; index >= 0 && index < Width; index += step)
+        {
+            var next = Entries[index].Size;
+            var room = (bytes + PagedTree.PageBytes - 1) / PagedTree.PageBytes * PagedTree.PageBytes;
+            var mayWiden = version != TreeVersion.First && bytes * 100 < room * FillPercentMin && next <= SharedEntryMaxBytes;
+            if (bytes + next > room && !mayWiden)
+                break;
+            bytes += next;
+            count++;
+        }
+
+        return count;
     }
 
     private long SizeOfFirst(int count)

@@ -36,8 +36,11 @@ public abstract record ContentOp
         /// <summary>Of the messages; and before host protocol 7, whose primaries check in slices, of the conditions and of the changes.</summary>
         public const int CountMax = 10_240;
 
-        /// <summary>Of the conditions, and of the changes.</summary>
+        /// <summary>Of the changes; and before host protocol 8, of the conditions.</summary>
         public const int LargeCountMax = ContentOpCodec.ElementsMax;
+
+        /// <summary>A script that deletes jobs names several absent keys for each one that exists.</summary>
+        public const int ConditionsMax = 4 * LargeCountMax;
 
         /// <summary>The number of its conditions or of its changes, whichever is larger.</summary>
         public int Count => Math.Max(Conditions.Count, Changes.Count);
@@ -47,6 +50,9 @@ public abstract record ContentOp
 
         /// <summary>If a condition fails, the primary briefly holds other sessions' transactions back, so that a retry succeeds.</summary>
         public bool AsksPriority { get; init; }
+
+        /// <summary>The nanoseconds by which that priority has to last longer, because the retry is slow. It needs host protocol 8.</summary>
+        public long RetryTime { get; init; }
 
         /// <summary>Every host passes them on to its Redis subscribers when it applies the update. They need host protocol 6.</summary>
         public IReadOnlyList<ChannelMessage> Messages { get; init; } = [];

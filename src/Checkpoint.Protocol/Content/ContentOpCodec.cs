@@ -20,6 +20,7 @@ public static class ContentOpCodec
     private const byte Transaction = 12;
     private const byte Patch = 13;
     private const byte PublishingTransaction = 14;
+    private const byte SlowTransaction = 15;
 
     /// <summary>An id's length, an offset, a data length.</summary>
     private const int WriteElementSizeMinBytes = 2 + 8 + 4;
@@ -69,6 +70,12 @@ public static class ContentOpCodec
                 WriteCreate(writer, create);
                 if (create.Owner is not null)
                     writer.Owner(create.Owner);
+                break;
+            case ContentOp.Transaction { RetryTime: > 0 } slow:
+                writer.U8(SlowTransaction);
+                WriteTransaction(writer, slow);
+                writer.List(slow.Messages, WriteMessage);
+                writer.I64(slow.RetryTime);
                 break;
             case ContentOp.Transaction transaction:
                 writer.U8(transaction.Messages.Count == 0 ? Transaction : PublishingTransaction);
@@ -141,10 +148,8 @@ public static class ContentOpCodec
     {
         IfUnchanged => new ContentOp.IfUnchanged(reader.I64(), ReadPlain(reader.U8(), ref reader)),
         Transaction => ReadTransaction(ref reader),
-        PublishingTransaction => ReadTransaction(ref reader) with
-        {
-            Messages = reader.List(2 * sizeof(uint), static (ref reader) => new ChannelMessage(reader.Bytes(), reader.Bytes())),
-        },
+        PublishingTransaction => ReadTransaction(ref reader) with { Messages = ReadMessages(ref reader) },
+        SlowTransaction => ReadTransaction(ref reader) with { Messages = ReadMessages(ref reader), RetryTime = reader.I64() },
         var kind => ReadPlain(kind, ref reader),
     };
 
@@ -191,6 +196,9 @@ public static class ContentOpCodec
         });
         return new(conditions, changes) { NeedsLink = reader.Bool(), AsksPriority = reader.Bool() };
     }
+
+    private static IReadOnlyList<ChannelMessage> ReadMessages(ref WireReader reader) =>
+        reader.List(2 * sizeof(uint), static (ref reader) => new ChannelMessage(reader.Bytes(), reader.Bytes()));
 
     private static void WriteMessage(WireWriter writer, ChannelMessage message)
     {

@@ -45,6 +45,9 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>The host has little or no room for content to grow. It serves.</summary>
     public const string MemoryFull = "memory-full";
 
+    /// <summary>A Redis database is close to a limit on its memory or on a key. The host serves.</summary>
+    public const string DatabaseFull = "database-nearly-full";
+
     /// <summary>Commits have waited for a host for seconds, although no failover is under way. The host serves what needs none.</summary>
     public const string CommitsStuck = "commits-stuck";
 
@@ -66,5 +69,5 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>Whether it is a reason why the host does not serve.</summary>
     public bool StopsService =>
         Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or JournalUnwritable or StoreFailing or GossipBlocked or MemoryFull
-            or CommitsStuck or LinkSlow or HostSlow or Probation);
+            or CommitsStuck or LinkSlow or HostSlow or Probation or DatabaseFull);
 }

@@ -122,7 +122,7 @@ internal static class CommandCodec
             54 => new GetNodeRedis(),
             55 => new CloseUnused(from.Name()),
             56 => new GetRedisRefusals(),
-            57 => new ListStreamCheckpoints(),
+            57 => new ListVersion3Checkpoints(),
             58 => new GetNodeDelays(),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
@@ -227,7 +227,7 @@ internal static class CommandCodec
             case GetRedisRefusals:
                 to.U8(56);
                 break;
-            case ListStreamCheckpoints:
+            case ListVersion3Checkpoints:
                 to.U8(57);
                 break;
             case CloseUnused close:

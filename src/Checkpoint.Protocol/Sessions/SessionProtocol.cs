@@ -294,8 +294,8 @@ public static class SessionProtocol
     /// <summary>Ok with a <see cref="CheckpointList"/> of those that have, or once had, Redis keys. A host before release 0.5 ends the session.</summary>
     public sealed record ListTaggedCheckpoints : Command;
 
-    /// <summary>Ok with a <see cref="CheckpointList"/> of those that have Redis streams. A host before release 0.7 ends the session.</summary>
-    public sealed record ListStreamCheckpoints : Command;
+    /// <summary>Ok with a <see cref="CheckpointList"/> of those with streams or large sections. A host before release 0.7 ends the session.</summary>
+    public sealed record ListVersion3Checkpoints : Command;
 
     /// <summary>Ok with <see cref="CheckpointDetail"/>, or NOT_EXIST.</summary>
     public sealed record ShowCheckpoint(CheckpointName Name) : Command;

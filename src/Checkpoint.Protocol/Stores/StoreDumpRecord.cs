@@ -21,6 +21,15 @@ public enum StoreDumpRecord : byte
     /// <summary>The name of a checkpoint that has, or once had, tagged sections. Only the dump of a store has these, before all other records.</summary>
     TaggedCheckpoint,
 
-    /// <summary>As <see cref="TaggedCheckpoint"/>, for a checkpoint that has Redis streams.</summary>
-    StreamCheckpoint,
+    /// <summary>As <see cref="TaggedCheckpoint"/>, for a checkpoint that has Redis streams or a <see cref="LargeSection"/>.</summary>
+    Version3Checkpoint,
+
+    /// <summary>
+    /// The size of the next section, which is above 64 MiB and goes on in records of the kind <see cref="Piece"/>. Earlier releases take
+    /// any unknown record for a section. This one is too short for that, so their export fails.
+    /// </summary>
+    LargeSection,
+
+    /// <summary>The next bytes of a large section.</summary>
+    Piece,
 }

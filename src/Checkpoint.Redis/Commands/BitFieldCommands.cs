@@ -52,7 +52,7 @@ internal static class BitFieldCommands
         // As in Redis, the string also grows for a step that then fails.
         var length = Math.Max(key.Size, steps.Where(step => step.Writes).Max(step => step.Field.EndBytes));
         if (length > RedisKeys.ValueMaxBytes)
-            throw ReplyException.Refusal($"bit offset is out of range, because a key may take {RedisKeys.ValueMaxBytes >> 20} MiB");
+            throw ReplyException.TooLarge($"bit offset is out of range, because a key may take {RedisKeys.ValueMaxBytes >> 20} MiB");
         call.Keys.Charge(length);
         var value = new byte[length];
         key.Data.CopyTo(value);

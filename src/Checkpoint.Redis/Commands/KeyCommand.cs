@@ -84,7 +84,7 @@ internal sealed record KeyCommand(string Name, int Arity, Effect Effect, Func<Ca
         }
         catch (WireFormatException damaged)
         {
-            throw new LimitException($"the value of a key is damaged: {damaged.Message}");
+            throw LimitException.Damaged(damaged);
         }
     }
 }

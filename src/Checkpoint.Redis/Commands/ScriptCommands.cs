@@ -46,10 +46,12 @@ internal static class ScriptCommands
 
     private static Reply Execute(Call call)
     {
-        var name = call[0].Keyword();
         var run = call.Keys.Current;
-        if (KeyCommand.All.GetValueOrDefault(name) is not { } command)
-            return run.OnError(name, new($"ERR Unknown Redis command called from script: '{call[0].Quoted()}'", ErrorKind.UnknownCommand));
+        var command = KeyCommand.Find(call[0]);
+        if (command is null && call.Count > 1)
+            command = KeyCommand.All.GetValueOrDefault($"{call[0].Keyword()}|{call[1].Keyword()}");
+        if (command is null)
+            return run.OnError(call[0].Keyword(), new($"ERR Unknown Redis command called from script: '{call[0].Quoted()}'", ErrorKind.UnknownCommand));
         if (!KeyCommand.Fits(command.Arity, call.Count))
             return new Reply.Error("ERR Wrong number of args calling Redis command from script");
         if (command.Effect == Effect.Script)
@@ -58,6 +60,7 @@ internal static class ScriptCommands
         var keysBefore = call.Keys.Count;
         var reply = command.Run(call);
         run.Scripts!.Keys += call.Keys.Count - keysBefore;
+        run.Scripts.OnReply(reply, call.Keys.MaxBytes);
         return reply;
     }
 }

@@ -97,7 +97,6 @@ internal static class SortedRangeCommands
         return isOpen == isUpper ? set => set.RankOf(score, []) : set => set.CountUpTo(score);
     }
 
-    /// <summary>A range of names means something only if all members have one score.</summary>
     /// <inheritdoc cref="ScoreBound" path="/returns"/>
     private static Func<ScoredMembers, int> NameBound(byte[] bound, bool isUpper)
     {
@@ -109,7 +108,7 @@ internal static class SortedRangeCommands
         // No name lies between a name and the same one with a zero byte appended.
         var isOpen = bound[0] == '(';
         byte[] limit = isOpen == isUpper ? name : [.. name, 0];
-        return set => set.Count == 0 ? 0 : set.RankOf(set.Range(0, 1).First().Score, limit);
+        return set => set.CountBeforeName(limit);
     }
 
     /// <summary>What is null is left to the command's options.</summary>

@@ -8,6 +8,8 @@ internal static class StreamCommands
         new("xtrim", -4, Effect.Writes, Trim),
         new("xdel", -3, Effect.Writes, Delete),
         new("xlen", 2, Effect.Reads, call => StreamOf(call).Count),
+        new("xinfo|stream", -3, Effect.Reads, Describe),
+        new("xinfo|groups", 3, Effect.Reads, Groups),
         new("xrange", -4, Effect.Reads, call => Range(call, call[2], call[3], isReversed: false)),
         new("xrevrange", -4, Effect.Reads, call => Range(call, call[3], call[2], isReversed: true)),
         new("xread", -4, Effect.Reads, call => StreamRead.Parse(call.Arguments, call.IsInScript).Run(call))
@@ -28,6 +30,34 @@ internal static class StreamCommands
     ]);
 
     private static StreamEntries StreamOf(Call call) => call.Keys.Open<StreamEntries>(call[1], KeyType.Stream);
+
+    private static StreamEntries DescribedStream(Call call)
+    {
+        var stream = call.Keys.Open<StreamEntries>(call[2], KeyType.Stream);
+        return stream.Exists ? stream : throw new ReplyException("ERR no such key");
+    }
+
+    /// <summary>It leaves out the fields that describe the memory of Redis, or serve consumer groups.</summary>
+    private static Reply.Map Describe(Call call)
+    {
+        var stream = DescribedStream(call);
+        if (call.Count > 3)
+            throw ReplyException.Refusal("XINFO STREAM takes no options");
+        return new(
+        [
+            "length", stream.Count, "last-generated-id", $"{stream.LastId}", "groups", 0,
+            "first-entry", EntryAt(0), "last-entry", EntryAt(stream.Count - 1),
+        ]);
+
+        Reply EntryAt(int rank) => stream.Count == 0 ? Reply.Nil : RepliesOf(call, stream.Range(rank, 1)).Items[0];
+    }
+
+    /// <summary>No command creates a consumer group.</summary>
+    private static Reply.List Groups(Call call)
+    {
+        DescribedStream(call);
+        return new([]);
+    }
 
     private static Reply Add(Call call)
     {
@@ -52,7 +82,7 @@ internal static class StreamCommands
         // The clock of this host may be behind that of the host that made the last id.
         var id = lowest.Value > last.Value ? lowest : last.Next;
         stream.Add(id, fields);
-        stream.RemoveFirst(options.ExcessOf(stream));
+        options.Trim(stream, call.Keys);
         return $"{id}";
     }
 
@@ -69,10 +99,7 @@ internal static class StreamCommands
         if (options.End < call.Count)
             throw ReplyException.Syntax;
         options.Check(mustTrim: true);
-        var stream = StreamOf(call);
-        var excess = options.ExcessOf(stream);
-        stream.RemoveFirst(excess);
-        return excess;
+        return options.Trim(StreamOf(call), call.Keys);
     }
 
     private static Reply Delete(Call call)

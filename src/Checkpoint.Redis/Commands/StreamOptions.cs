@@ -43,8 +43,12 @@ internal sealed class StreamOptions
             throw new ReplyException("ERR syntax error, LIMIT cannot be used without the special ~ option");
     }
 
+    /// <summary>With "~" it stops well before the limit of a command, or an XADD behind long entries would be refused for ever.</summary>
+    /// <returns>The number of entries that it has removed.</returns>
+    public int Trim(StreamEntries stream, Keyspace keys) => stream.RemoveFirst(ExcessOf(stream), _isApproximate ? keys.MaxBytes / 8 : long.MaxValue);
+
     /// <summary>How many of the first entries have to go.</summary>
-    public int ExcessOf(StreamEntries stream)
+    private int ExcessOf(StreamEntries stream)
     {
         var excess = _minId is { } id ? stream.CountBefore(id) : (int)Math.Max(0, stream.Count - (_maxLength ?? stream.Count));
         if (!_isApproximate)

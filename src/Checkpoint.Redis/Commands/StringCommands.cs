@@ -165,8 +165,11 @@ internal static class StringCommands
     /// <returns>The new length.</returns>
     private static long WriteAt(Call call, Key key, long offset, byte[] bytes)
     {
+        const int RedisMaxBytes = 512 << 20;
+        if (offset > RedisMaxBytes - bytes.Length)
+            throw new ReplyException("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
         if (offset > RedisKeys.ValueMaxBytes - bytes.Length)
-            throw ReplyException.Refusal("string exceeds maximum allowed size (proto-max-bulk-len)");
+            throw ReplyException.TooLarge($"string exceeds maximum allowed size of {RedisKeys.ValueMaxBytes >> 20} MiB");
         var length = Math.Max(key.Size, offset + bytes.Length);
         call.Keys.Charge(length);
         var value = new byte[length];

@@ -40,6 +40,8 @@ internal sealed class Database : IQueueHost
 
     long IQueueHost.Room => _memory.Room;
 
+    long IQueueHost.CollectionMaxBytes => _memory.CollectionMaxBytes;
+
     private DatabaseHandle? Current => _handle is { IsCompletedSuccessfully: true, Result: { IsStale: false } handle } ? handle : null;
 
     /// <summary>Runs a read once, if this host can answer it without waiting for anything. Most reads end here.</summary>

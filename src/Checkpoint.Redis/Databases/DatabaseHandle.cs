@@ -45,12 +45,21 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
 
     public FoundSection? TryPeek(SectionId id, long offset, int bytes) => session.TryPeek(opened.Handle, id, offset, bytes);
 
+    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids) => session.TrySnapshot(opened.Handle, ids);
+
+    /// <summary>Only a lookup that prepares a snapshot has more elements than one call takes, and it need not see one state.</summary>
     public async Task<Fetched> LookupAsync(List<ReadElement> elements)
     {
         try
         {
-            var data = (SessionProtocol.Data)(await CallAsync(new SessionProtocol.Lookup(opened.Handle, elements))).Body!;
-            return new(elements, FoundSection.AllOf(data.Buffers));
+            List<FoundSection> found = new(elements.Count);
+            foreach (var some in elements.Chunk(ContentOpCodec.ElementsMax))
+            {
+                var answer = await CallAsync(new SessionProtocol.Lookup(opened.Handle, some));
+                found.AddRange(FoundSection.AllOf(((SessionProtocol.Data)answer.Body!).Buffers));
+            }
+
+            return new(elements, found);
         }
         catch (HostException refused) when (refused.Status == AisStatus.InvalidParam && elements.Exists(element => element.Offset > 0))
         {

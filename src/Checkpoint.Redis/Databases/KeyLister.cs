@@ -44,7 +44,7 @@ internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
             pages++;
             bytes += BytesOf(found);
             if (bytes > handle.MaxBytes)
-                throw ReplyException.Refusal($"a command, script or transaction may list {handle.MaxBytes} bytes of keys, so use SCAN; nothing was applied");
+                throw ReplyException.TooLarge($"a command, script or transaction may list {handle.MaxBytes} bytes of keys, so use SCAN; nothing was applied");
             var hasRoom = await work.ReserveAsync(bytes, timeout);
             if (!hasRoom)
                 return null;

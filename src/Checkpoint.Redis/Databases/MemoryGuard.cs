@@ -28,6 +28,8 @@ internal sealed class MemoryGuard(RedisGrant grant, IRedisHost host, Func<Databa
     /// <summary>Bytes by which a cache that may be written is above its limit; otherwise at most 0.</summary>
     public long Excess => grant.MayWrite && limitOf() is { IsCache: true } limit ? Used - limit.MaxBytes : 0;
 
+    public long CollectionMaxBytes => DatabaseFill.CollectionMaxBytes(host, limitOf()?.MaxBytes ?? 0);
+
     private long Used => host.UsageOf(grant.Checkpoint)?.Bytes ?? 0;
 
     /// <param name="keys">The run that has made the transaction.</param>
@@ -42,17 +44,15 @@ internal sealed class MemoryGuard(RedisGrant grant, IRedisHost host, Func<Databa
             return;
 
         // After a limit was lowered, a commit evicts only for itself, so that none of them takes long.
-        var needed = Math.Min(excess, written);
-        if (limit.IsCache && keys.FootprintAfter <= limit.MaxBytes)
-        {
-            var spared = transaction.Conditions.Select(condition => condition.Id).ToHashSet();
-            var wanted = needed + Math.Min(limit.MaxBytes / SlackDivisor, SlackMaxBytes);
-            await _forCommits.EvictAsync(handle, spared, freed => wanted - freed);
-        }
-        else if (await ReplacedBytesAsync(handle, transaction) < needed)
-        {
+        var replaced = await ReplacedBytesAsync(handle, transaction);
+        var needed = Math.Min(excess, written) - replaced;
+        if (needed <= 0)
+            return;
+        if (!limit.IsCache || keys.FootprintAfter > limit.MaxBytes)
             throw HostException.OutOfMemory($"this database may take {limit.MaxBytes} bytes");
-        }
+
+        var wanted = needed + Math.Min(limit.MaxBytes / SlackDivisor, SlackMaxBytes);
+        await _forCommits.EvictAsync(handle, spared: [.. keys.Ids], freed => wanted - freed);
     }
 
     /// <summary>Evicts keys until there is no <see cref="Excess"/>.</summary>

@@ -15,6 +15,12 @@ public interface IRedisHost
     /// <summary>Bytes that one session may have in flight. All connections together may buffer as many.</summary>
     long InFlightMaxBytes { get; }
 
+    /// <summary>What the content of all checkpoints may take.</summary>
+    long MemoryMaxBytes { get; }
+
+    /// <summary>What it takes.</summary>
+    long MemoryBytes { get; }
+
     /// <summary>Whether a majority of the hosts has lately confirmed this one.</summary>
     bool HasLease { get; }
 
@@ -86,4 +92,7 @@ public interface IHostSession : IDisposable
     /// section has the sequence that a lookup has found.
     /// </summary>
     FoundSection? TryPeek(ulong handle, SectionId id, long offset, int bytes);
+
+    /// <summary>Sections as this host has committed them. That state is recent enough only after a lookup of them.</summary>
+    ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId> ids);
 }

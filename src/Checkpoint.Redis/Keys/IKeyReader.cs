@@ -21,4 +21,7 @@ internal interface IKeyReader
 
     /// <inheritdoc cref="IHostSession.TryPeek"/>
     FoundSection? TryPeek(SectionId id, long offset, int bytes);
+
+    /// <inheritdoc cref="IHostSession.TrySnapshot"/>
+    ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids);
 }

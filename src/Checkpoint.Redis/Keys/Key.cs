@@ -42,7 +42,7 @@ internal sealed class Key(SectionId id)
     /// <summary>Of the whole value, even if only its beginning was read.</summary>
     public long Size => HasChangedElements ? Elements!.Size : IsPartial ? Stored!.Value.Size : Data.Length;
 
-    private bool HasChangedElements => Elements is { Version: > 0 };
+    public bool HasChangedElements => Elements is { Version: > 0 };
 
     public static Key Of(SectionId id, FoundSection found) => found.Facts.Sequence == SectionCondition.Absent
         ? new(id) { Stored = found.Facts, _isNew = true }
@@ -83,8 +83,7 @@ internal sealed class Key(SectionId id)
     }
 
     /// <summary>Called after each command that has opened <see cref="Elements"/>.</summary>
-    /// <inheritdoc cref="CollectionValue.RebuildIfSparse" path="/param"/>
-    public void SaveElements(long readMaxBytes)
+    public void SaveElements()
     {
         if (Elements is not { } elements || elements.Version == _savedVersion)
             return;
@@ -94,7 +93,6 @@ internal sealed class Key(SectionId id)
             return;
         }
 
-        elements.RebuildIfSparse(readMaxBytes);
         _savedVersion = elements.Version;
         StoredType = Exists ? StoredType : (byte)elements.Type;
         Exists = true;
@@ -137,7 +135,7 @@ internal sealed class Key(SectionId id)
     }
 
     /// <exception cref="LimitException">The value is too large.</exception>
-    public ContentOp ToChange(bool mayPage)
+    public ContentOp ToChange(bool mayPage, long collectionMaxBytes)
     {
         if (!Exists)
             return new ContentOp.DeleteSection(id);
@@ -146,7 +144,10 @@ internal sealed class Key(SectionId id)
         if (!_isReplaced && Elements!.CanPatch)
         {
             var writes = Elements.ToPatch();
-            CheckSize(Elements.Size);
+            if (Elements.Size > Math.Max(collectionMaxBytes, Stored!.Value.Size))
+                throw new LimitException($"a key may take {collectionMaxBytes >> 20} MiB, and 'checkpoint status' says how to raise that");
+            if (Elements.HasTooManyEntries)
+                throw new LimitException($"a collection may have {CollectionValue.EntriesMax} entries");
             return new ContentOp.Patch(id, ExpirationTime, writes.ConvertAll(write => new WriteElement(id, write.Offset, write.Data)));
         }
 
@@ -155,9 +156,11 @@ internal sealed class Key(SectionId id)
         return new ContentOp.Set(id, data, ExpirationTime) { Tag = new(type, _isNew ? SectionTag.New : SectionTag.Kept) };
     }
 
-    private static void CheckSize(long size)
+    /// <summary>For a value that is read or written whole.</summary>
+    public static void CheckSize(long size)
     {
         if (size > RedisKeys.ValueMaxBytes)
-            throw new LimitException($"a key may take {RedisKeys.ValueMaxBytes >> 20} MiB");
+            throw new LimitException(
+                $"a key may take {RedisKeys.ValueMaxBytes >> 20} MiB if one command creates, copies or renames it: {LimitException.SmallerSteps}");
     }
 }

@@ -16,7 +16,8 @@ internal sealed class NeedsPoolException : Exception;
 /// deletes it and the commit fails, so the next run finds it absent.
 /// <para>
 /// A lookup fetches all pages that the last run has needed, in one state. Pages keep their places when they change, so the next run
-/// nearly always needs the same ones, however often others write the key.
+/// nearly always needs the same ones, however often others write the key. A long run would still miss a page after each such
+/// write, so it reads a snapshot, and its lookup only waits until this host has the recent writes.
 /// </para>
 /// </remarks>
 /// <param name="fetched">The result of that lookup; null in a first run.</param>
@@ -27,10 +28,13 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>Bytes that are read of a key whose value is not needed yet. For a short value that saves a second read.</summary>
     private const int PeekBytes = 256;
 
-    /// <summary>A lookup reads a whole collection instead of this many pages, or after this many lookups that were not enough.</summary>
-    private const int RangesMax = 256;
+    /// <summary>The next run reads a snapshot instead of this many pages of a key, or after this many lookups that were not enough.</summary>
+    private const int RangesMax = 64;
 
-    private const int LookupsMax = 6;
+    private const int LookupsMax = 4;
+
+    /// <summary>About what a key takes in a run and in its transaction.</summary>
+    private const int KeyOverheadBytes = 256;
 
     /// <summary>Each waits for a millisecond at most.</summary>
     private const int PeekAttemptsMax = 100;
@@ -65,6 +69,17 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     public bool HasProtocol6 { get; } = reader.Protocol >= ProtocolFor.Collections;
 
     public int Count => _keys.Count;
+
+    public IEnumerable<SectionId> Ids => _keys.Keys;
+
+    /// <summary>If it is given, the keys of the lookup are read from it.</summary>
+    public ISectionSnapshot? Snapshot { get; init; }
+
+    /// <summary>The limit of <see cref="Bytes"/>.</summary>
+    public long MaxBytes => reader.MaxBytes;
+
+    /// <summary>The collections that <see cref="ToTransaction"/> has written anew to give pages back.</summary>
+    public IEnumerable<SectionId> RebuiltIds => _keys.Values.Where(key => key.Elements is { IsRebuilt: true }).Select(key => key.Id);
 
     /// <summary>The run ends with a <see cref="NeedsPoolException"/> unless it <see cref="FitsLoop"/> and is quick.</summary>
     public bool IsOnLoop { get; init; }
@@ -112,6 +127,10 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     public long FootprintAfter { get; private set; }
 
     private static ReplyException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+    private int KeysMax => reader.Protocol < ProtocolFor.LongTransactions
+        ? ContentOp.Transaction.LargeCountMax
+        : (int)Math.Clamp(MaxBytes / KeyOverheadBytes, ContentOp.Transaction.LargeCountMax, ContentOp.Transaction.ConditionsMax);
 
     public static bool IsName(byte[] name) => name.Length is > 0 and <= SectionId.LengthMaxBytes;
 
@@ -169,7 +188,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>Called after each command.</summary>
     public void SaveElements()
     {
-        _opened?.ForEach(key => key.SaveElements(reader.MaxBytes / 4));
+        _opened?.ForEach(key => key.SaveElements());
         _opened?.Clear();
     }
 
@@ -208,7 +227,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     {
         Bytes = Saturating.Add(Bytes, bytes);
         if (Bytes > reader.MaxBytes)
-            throw new LimitException($"a command, script or transaction may read and write {reader.MaxBytes} bytes");
+            throw new LimitException(
+                $"a command, script or transaction may read and write {MaxBytes} bytes (checkpoint.sessions.in-flight-max): {LimitException.SmallerSteps}");
         if (!FitsLoop)
             RequirePool();
         CountStep();
@@ -253,29 +273,27 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     public long FootprintOf(byte[] name) => reader.FootprintOf(name.Length, Find(name).Size);
 
     /// <param name="earlierLookups">How many the batch has had in a row.</param>
-    public List<ReadElement> ToLookup(int earlierLookups)
+    public bool NeedsSnapshot(int earlierLookups)
+    {
+        var rangesMax = earlierLookups < LookupsMax ? RangesMax : 0;
+        return IsLarge || _keys.Values.Any(key => key.WantedRanges.Count > rangesMax);
+    }
+
+    public List<ReadElement> ToLookup(bool isForSnapshot)
     {
         List<ReadElement> elements = [];
-        foreach (var (id, key) in _keys)
+        foreach (var key in _keys.Values.Where(key => key.Stored is not null))
         {
-            if (key.Stored is not { } stored)
-                continue;
-            var hasManyRanges = key.WantedRanges.Count > (earlierLookups < LookupsMax ? RangesMax : 0);
-            if (key.WantedBytes == long.MaxValue || (hasManyRanges && stored.Size <= reader.MaxBytes / 2))
-            {
-                elements.Add(new(id, 0, ReadElement.Whole));
-                continue;
-            }
-
-            elements.Add(new(id, 0, Math.Min(key.WantedBytes, reader.ValueMaxBytes)));
-            elements.AddRange(key.WantedRanges.Select(range => new ReadElement(id, range.Key, range.Value)));
+            elements.Add(new(key.Id, 0, isForSnapshot ? 0 : Math.Min(key.WantedBytes, reader.ValueMaxBytes)));
+            if (!isForSnapshot && key.WantedBytes != long.MaxValue)
+                elements.AddRange(key.WantedRanges.Select(range => new ReadElement(key.Id, range.Key, range.Value)));
         }
 
         return elements;
     }
 
-    /// <summary>Called once, at the end of the run.</summary>
-    public ContentOp.Transaction ToTransaction()
+    /// <summary>Called once, at the end of the run. Like a command, it can miss a page.</summary>
+    public ContentOp.Transaction ToTransaction(CollectionLimits limits)
     {
         List<SectionCondition> conditions = [];
         List<ContentOp> changes = [];
@@ -283,7 +301,9 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         {
             if (key.Stored is { } stored)
                 conditions.Add(new(id, stored.Sequence));
-            var change = key.IsChanged ? key.ToChange(HasProtocol6) : null;
+            if (key.HasChangedElements && !limits.NotRebuilt.Contains(id))
+                key.Elements!.RebuildIfSparse((MaxBytes - Bytes) / 4);
+            var change = key.IsChanged ? key.ToChange(HasProtocol6, limits.MaxBytes) : null;
             if (change is not null)
                 changes.Add(change);
             if (change is ContentOp.Patch && !key.Elements!.HasShrunk)
@@ -295,12 +315,17 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
             FootprintWritten += change is ContentOp.Set ? footprint : 0;
         }
 
+        if (changes.Count > ContentOp.Transaction.LargeCountMax)
+            throw new LimitException(
+                $"a command, script or transaction may change {ContentOp.Transaction.LargeCountMax} keys: {LimitException.SmallerSteps}");
         return new(conditions, changes) { Messages = _messages ?? [] };
     }
 
     private static SectionId IdOf(byte[] name) => IsName(name)
         ? new(name)
-        : throw new LimitException($"a key must have 1 to {SectionId.LengthMaxBytes} bytes, and this one has {name.Length}");
+        : throw new LimitException(
+            $"a key must have 1 to {SectionId.LengthMaxBytes} bytes, and this one has {name.Length}",
+            name.Length == 0 ? "ERR" : LimitException.Prefix);
 
     /// <summary>Most runs end before they read the clock.</summary>
     private void CountStep()
@@ -321,7 +346,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         if (!_keys.TryGetValue(id, out var key))
         {
             var state = FetchedState;
-            var found = fetched?.At(id, 0) ?? reader.TryLookup(id, bytes, out state);
+            var found = IsInSnapshot(id) ? Snapshot!.Read(id, 0, bytes) : fetched?.At(id, 0);
+            found ??= reader.TryLookup(id, bytes, out state);
             _hasGuessed |= found is null;
             found ??= TryPeek(id, 0, bytes);
             _hasMissed |= found is null;
@@ -344,8 +370,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         if (_keys.Count == ContentOp.Transaction.CountMax && reader.Protocol < ProtocolFor.LargeTransactions)
             throw new LimitException(
                 $"a command, script or transaction on more than {Count} keys needs host protocol {ProtocolFor.LargeTransactions}: {UpgradeAdvice}");
-        if (_keys.Count == ContentOp.Transaction.LargeCountMax)
-            throw new LimitException($"a command, script or transaction may use {Count} keys");
+        if (_keys.Count >= ContentOp.Transaction.LargeCountMax && _keys.Count >= KeysMax)
+            throw new LimitException($"a command, script or transaction may use {Count} keys: {LimitException.SmallerSteps}");
         Charge(key.Id.Length);
         _keys[key.Id] = key;
         return key;
@@ -354,10 +380,14 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>A value that cannot be read at once counts as absent, so that the run finds all such keys before the lookup.</summary>
     private void Complete(Key key)
     {
+        if (key.IsPartial)
+            Key.CheckSize(key.Stored!.Value.Size);
         key.WantedBytes = long.MaxValue;
         if (!key.IsPartial)
             return;
         var size = (int)key.Stored!.Value.Size;
+        if (size > MaxBytes - Bytes)
+            Charge(size); // That refuses the command before a snapshot copies the value.
         if (TryPeek(key, 0, size) is { } data)
         {
             Charge(size);
@@ -372,13 +402,14 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     private CollectionValue ElementsOf(Key key, KeyType type)
     {
+        var newest = RedisKeys.TreeVersionOf(reader.Protocol);
         if (RedisKeys.IsPaged(key.StoredType))
             return key.IsPartial
-                ? CollectionValue.Open(key.StoredType, (offset, length) => ReadRange(key, offset, length))
-                : CollectionValue.Open(key.StoredType, key.Data);
+                ? CollectionValue.Open(key.StoredType, (offset, length) => ReadRange(key, offset, length), newest)
+                : CollectionValue.Open(key.StoredType, key.Data, newest);
         if (key.Exists)
             Complete(key);
-        return key.Exists ? CollectionValue.Open(key.StoredType, key.Data) : CollectionValue.Empty(type);
+        return key.Exists ? CollectionValue.Open(key.StoredType, key.Data, newest) : CollectionValue.Empty(type, newest);
     }
 
     private ReadOnlyMemory<byte> ReadRange(Key key, long offset, int length)
@@ -409,10 +440,14 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>Among thousands of reads, one is sure to find the host busy for a moment.</summary>
     private FoundSection? TryPeek(SectionId id, long offset, int length)
     {
-        var attempts = Count > LoopLimits.KeysMax && !_hasMissed ? PeekAttemptsMax : 1;
+        if (IsInSnapshot(id))
+            return Snapshot!.Read(id, offset, length);
+        var attempts = !FitsLoop && !_hasMissed ? PeekAttemptsMax : 1;
         FoundSection? found = null;
         for (; attempts > 0 && found is null; attempts--)
             found = reader.TryPeek(id, offset, length);
         return found;
     }
+
+    private bool IsInSnapshot(SectionId id) => Snapshot is not null && fetched!.At(id, 0) is not null;
 }

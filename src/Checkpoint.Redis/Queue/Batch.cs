@@ -14,6 +14,7 @@ internal sealed class Batch(List<Work> works)
     private Fetched? _fetched;
     private long _fetchedAt;
     private int _lookups;
+    private bool _readsSnapshot;
 
     /// <summary>A run leaves out those at the end that do not fit. They stay in the queue.</summary>
     public List<Work> Works => works;
@@ -22,6 +23,11 @@ internal sealed class Batch(List<Work> works)
 
     /// <summary>Null until the checkpoint is open. The lookups and the commit must go to the same incarnation.</summary>
     public IKeyReader? Reader { get; set; }
+
+    public CollectionLimits Limits { get; set; } = new(RedisKeys.ValueMaxBytes, []);
+
+    /// <summary>What its last run has taken, if that was on the thread pool.</summary>
+    public TimeSpan RunTime { get; private set; }
 
     /// <summary>More commands were waiting than it could take.</summary>
     public bool IsFull { get; set; }
@@ -75,7 +81,9 @@ internal sealed class Batch(List<Work> works)
 
     private void RunOnce(long now, bool isOnLoop)
     {
-        Keys = new(Reader!, _fetched, _fetched is null ? now : _fetchedAt) { IsOnLoop = isOnLoop };
+        using var snapshot = _readsSnapshot ? Reader!.TrySnapshot(_fetched!.Ids) : null;
+        var fetched = _readsSnapshot && snapshot is null ? null : _fetched;
+        Keys = new(Reader!, fetched, fetched is null ? now : _fetchedAt) { IsOnLoop = isOnLoop, Snapshot = snapshot };
         Lookup = null;
         Transaction = null;
         Failure = null;
@@ -85,9 +93,17 @@ internal sealed class Batch(List<Work> works)
 
             // A session that has priority gives it back with its retry, even an empty one.
             if (Keys.NeedsLookup)
-                Lookup = Keys.ToLookup(_lookups);
+                PrepareLookup();
             else if (Keys.NeedsCommit || works[0].HasAskedPriority)
-                Transaction = Keys.ToTransaction();
+                Transaction = Keys.ToTransaction(Limits);
+        }
+        catch (MissingPageException)
+        {
+            PrepareLookup();
+        }
+        catch (WireFormatException damage)
+        {
+            Failure = LimitException.Damaged(damage);
         }
         catch (Exception failure)
         {
@@ -97,19 +113,26 @@ internal sealed class Batch(List<Work> works)
         }
     }
 
+    private void PrepareLookup()
+    {
+        _readsSnapshot |= Keys.NeedsSnapshot(_lookups);
+        works[0].NeedsPool |= _readsSnapshot;
+        Lookup = Keys.ToLookup(_readsSnapshot);
+    }
+
     /// <summary>Runs commands until the batch is full, and shortens it to those.</summary>
     private void RunWorks()
     {
         var count = 0;
-        var time = TimeSpan.Zero;
+        RunTime = TimeSpan.Zero;
         try
         {
-            while (count < works.Count && Keys is { Count: < CountMax, Bytes: < BytesMax } && time < TimeMax)
+            while (count < works.Count && Keys is { Count: < CountMax, Bytes: < BytesMax } && RunTime < TimeMax)
             {
                 var work = works[count++];
                 var before = work.RunTime;
                 work.Run(Keys);
-                time += work.RunTime - before;
+                RunTime += work.RunTime - before;
             }
 
             IsFull |= count < works.Count || Keys.Bytes >= BytesMax;

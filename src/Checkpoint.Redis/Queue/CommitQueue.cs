@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using static Checkpoint.Redis.Invariant;
 
 namespace Checkpoint.Redis;
@@ -33,6 +34,15 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     /// <summary>Priority does not help against plain writes of other interfaces, and the queue must go on.</summary>
     private const int ConflictsMax = 100;
 
+    /// <summary>Nanoseconds for which a collection is not rebuilt after the hosts had no memory for that.</summary>
+    private const long RebuildPause = 10 * AisTime.NanosecondsPerSecond;
+
+    /// <summary>A slow run asks for priority for this many times its duration, because its retry may find the host busier.</summary>
+    private const int RetryTimeFactor = 4;
+
+    /// <summary>A longer run would lose every race on a key in use, so it asks for priority with its first commit.</summary>
+    private static readonly TimeSpan SlowRun = TimeSpan.FromMilliseconds(50);
+
     /// <summary>A dropped read leaves its call to the host behind, so the number of connections does not bound those calls.</summary>
     private const int ReadsAtHostMax = 1024;
 
@@ -59,6 +69,8 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     /// <summary>It shrinks while commits are refused, until the command that causes this is alone.</summary>
     private int _batchMax = Batch.CountMax;
 
+    private ImmutableHashSet<SectionId> _notRebuilt = [];
+    private long _notRebuiltUntil;
     private long _pausedUntil = long.MinValue;
     private QueueTime _now;
     private List<QueueEffect> _effects = [];
@@ -254,6 +266,9 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             return;
         }
 
+        if (_now.Monotonic >= _notRebuiltUntil)
+            _notRebuilt = [];
+        batch.Limits = new(host.CollectionMaxBytes, _notRebuilt);
         batch.Reader ??= host.Reader;
         if (batch.Reader is null)
         {
@@ -368,7 +383,10 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     {
         var first = batch.Works[0];
         var transaction = batch.Transaction!;
-        var asksPriority = first.HasAskedPriority || (!transaction.IsEmpty && (batch.Keys.IsLarge || first.Conflicts >= ConflictsBeforePriority));
+        var isSlow = batch.Keys.IsLarge || batch.RunTime > SlowRun;
+        if (isSlow && batch.Reader!.Protocol >= ProtocolFor.LongTransactions)
+            transaction = transaction with { RetryTime = RetryTimeFactor * AisTime.FromTimeSpan(batch.RunTime) };
+        var asksPriority = first.HasAskedPriority || (!transaction.IsEmpty && (isSlow || first.Conflicts >= ConflictsBeforePriority));
         foreach (var work in batch.Works)
             work.HasAskedPriority = asksPriority;
         SetAside(batch);
@@ -418,6 +436,10 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         {
             OnTryAgain(batch, failure.Reply);
         }
+        else if (failure.Status == AisStatus.NoResources && batch.Transaction is not null && batch.Keys.RebuiltIds.Any())
+        {
+            RetryWithoutRebuild(batch);
+        }
         else if (failure.Status == AisStatus.Unavailable || batch.Works.Count == 1)
         {
             Fail(batch, failure.Reply);
@@ -427,6 +449,15 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             _batchMax = batch.Works.Count / 2;
             PutBack(batch);
         }
+    }
+
+    /// <summary>A rebuild writes the whole collection, so full hosts would refuse the very pops that make room.</summary>
+    private void RetryWithoutRebuild(Batch batch)
+    {
+        if (_notRebuilt.IsEmpty)
+            _notRebuiltUntil = _now.Monotonic + RebuildPause;
+        _notRebuilt = _notRebuilt.Union(batch.Keys.RebuiltIds);
+        PutBack(batch);
     }
 
     private void OnTryAgain(Batch batch, Reply.Error refusal)

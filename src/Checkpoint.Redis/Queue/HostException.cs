@@ -21,6 +21,8 @@ internal sealed class HostException(AisStatus status, Reply.Error error) : Reply
         // A host answers UNAVAILABLE only to a call that it has not begun.
         AisStatus.Unavailable => new(answer.Status, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
         AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace => OutOfMemory(answer.Reason),
+        // A checkpoint that a C or .NET program has created has its own limits on keys and values.
+        AisStatus.InvalidParam when isChange => Refused(answer.Status, $"{LimitException.Prefix} {answer.Reason}"),
         _ => Refused(answer.Status, $"ERR {answer.Reason}"),
     };
 }

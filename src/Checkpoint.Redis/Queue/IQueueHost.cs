@@ -14,4 +14,7 @@ internal interface IQueueHost
 
     /// <summary>Bytes by which the database may grow, as this host has applied it. <see cref="long.MaxValue"/> without a limit.</summary>
     long Room { get; }
+
+    /// <summary>The size to which one collection may grow.</summary>
+    long CollectionMaxBytes { get; }
 }

@@ -116,13 +116,24 @@ internal class ReplyException(Reply.Error reply) : Exception(reply.Text)
 
     /// <inheritdoc cref="ErrorKind.Refusal"/>
     public static ReplyException Refusal(string what) => new(new Reply.Error($"ERR {what}", ErrorKind.Refusal));
+
+    /// <inheritdoc cref="LimitException.Prefix"/>
+    public static ReplyException TooLarge(string what) => new(new Reply.Error($"{LimitException.Prefix} {what}", ErrorKind.Refusal));
 }
 
 /// <summary>A command, script or EXEC has exceeded a limit. All its changes are discarded, and a script cannot catch this.</summary>
-internal sealed class LimitException(string what) : Exception($"ERR {what}; nothing was applied")
+internal sealed class LimitException(string what, string prefix = LimitException.Prefix) : Exception($"{prefix} {what}; nothing was applied")
 {
+    /// <summary>Every library raises an error with this prefix. For ERR, phpredis only returns false, and Laravel then loses the job.</summary>
+    public const string Prefix = "OOM";
+
+    /// <summary>For the limits on the work of one command.</summary>
+    public const string SmallerSteps = "work in smaller steps, as under Limits in REDIS-QUEUES.md";
+
     public Reply.Error Reply => new(Message, ErrorKind.Refusal);
 
     /// <summary>For a command that a bug has stopped before its commit.</summary>
-    public static LimitException Of(Exception bug) => new($"{bug.GetType().Name} in the host, whose log has the details");
+    public static LimitException Of(Exception bug) => new($"{bug.GetType().Name} in the host, whose log has the details", "ERR");
+
+    public static LimitException Damaged(WireFormatException damage) => new($"the value of a key is damaged: {damage.Message}", "ERR");
 }

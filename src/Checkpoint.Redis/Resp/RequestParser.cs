@@ -107,7 +107,7 @@ internal sealed class RequestParser
         if (digits.TryInteger() is not (>= 0 and var length))
             throw new WireFormatException("invalid bulk length");
         if (length > MaxBytes - _bytes || _arguments.Count == MaxBytes / ArgumentOverhead)
-            throw ReplyException.Refusal(
+            throw ReplyException.TooLarge(
                 $"Protocol error: invalid bulk length: this connection's requests may have {MaxBytes} bytes and {MaxBytes / ArgumentOverhead} arguments");
         (_argument, _length, _taken) = ([], (int)length, 0);
     }

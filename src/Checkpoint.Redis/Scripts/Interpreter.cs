@@ -15,11 +15,14 @@ internal sealed class Interpreter : IDisposable
     /// <summary>One instruction can copy megabytes, so their number alone does not bound the time.</summary>
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Each key raises the limits by this much, so that a script can delete a whole tag and an endless loop still ends soon.</summary>
-    private const int InstructionsPerKey = 250;
+    /// <summary>Each key or element raises the limits by this much, so that a script can move a backlog and an endless loop still ends soon.</summary>
+    private const int InstructionsPerItem = 250;
 
-    /// <inheritdoc cref="InstructionsPerKey"/>
-    private static readonly TimeSpan TimePerKey = TimeSpan.FromMicroseconds(50);
+    /// <inheritdoc cref="InstructionsPerItem"/>
+    private static readonly TimeSpan TimePerItem = TimeSpan.FromMicroseconds(50);
+
+    /// <summary>That makes 20 s in all, so the commands that wait behind a script do not reach their usual timeout.</summary>
+    private const int TimedItemsMax = 300_000;
 
     private readonly LuaMemory _memory;
     private readonly Lua _lua;
@@ -75,6 +78,7 @@ internal sealed class Interpreter : IDisposable
         _admitLargeUnpack = admitLargeUnpack;
         _onMissing = input.OnMissing;
         _usage = input.Usage;
+        _memory.Usage = input.Usage;
         Spend(0);
         _lua.PushCopy(1);
         _lua.PushBuffer(script.Source);
@@ -112,11 +116,11 @@ internal sealed class Interpreter : IDisposable
     {
         _usage.Instructions += instructions;
         _usage.BeganAt ??= _clock.GetTimestamp();
-        if (_usage.Instructions > _instructionsMax + ((long)InstructionsPerKey * _usage.Keys))
+        if (_usage.Instructions > _instructionsMax + ((long)InstructionsPerItem * _usage.Items))
             throw new LimitException($"the script needs more than checkpoint.redis.script-instructions-max = {_instructionsMax}");
-        var timeMax = TimeMax + (TimePerKey * _usage.Keys);
+        var timeMax = TimeMax + (TimePerItem * Math.Min(_usage.Items, TimedItemsMax));
         if (_clock.GetElapsedTime(_usage.BeganAt.Value) > timeMax)
-            throw new LimitException($"the script has run for {timeMax.TotalSeconds:0} s");
+            throw new LimitException($"the script has run for {timeMax.TotalSeconds:0} s: {LimitException.SmallerSteps}");
         return Reply.Nil;
     }
 

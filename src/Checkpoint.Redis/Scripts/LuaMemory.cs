@@ -6,15 +6,20 @@ namespace Checkpoint.Redis;
 /// <summary>The allocator of one Lua state.</summary>
 internal sealed unsafe class LuaMemory
 {
+    private readonly long _maxBytes;
+
     public LuaMemory(long maxBytes)
     {
-        MaxBytes = maxBytes;
+        _maxBytes = maxBytes;
         Allocator = (_, block, oldSize, newSize) => Resize(block, block == 0 ? 0 : (long)oldSize, long.CreateSaturating(newSize));
     }
 
     public LuaAlloc Allocator { get; }
 
-    public long MaxBytes { get; }
+    /// <summary>Of the script that is running.</summary>
+    public ScriptUsage Usage { get; set; } = new();
+
+    public long MaxBytes => _maxBytes + Usage.ExtraMemoryBytes;
 
     public long Bytes { get; private set; }
 
@@ -24,7 +29,7 @@ internal sealed unsafe class LuaMemory
     /// </summary>
     public bool Refuses { get; set; }
 
-    public LimitException Exceeded => new($"the script needs more than checkpoint.redis.script-memory-max = {MaxBytes} bytes");
+    public LimitException Exceeded => new($"the script needs more than checkpoint.redis.script-memory-max = {_maxBytes} bytes");
 
     /// <summary>All calls go through <see cref="NativeMemory"/>, so one library allocates and frees, also if another is preloaded.</summary>
     private nint Resize(nint block, long oldSize, long newSize)

@@ -27,6 +27,11 @@ internal sealed record ScriptInput(byte[][] Keys, byte[][] Arguments, int Seed, 
 /// <summary>What the scripts of one command or EXEC have used together.</summary>
 internal sealed class ScriptUsage
 {
+    /// <summary>A short string takes several times its length in a table, and scripts often make a second table of the first.</summary>
+    private const int MemoryPerReplyByte = 6;
+
+    private int _longestReply;
+
     public long? BeganAt { get; set; }
 
     public double Instructions { get; set; }
@@ -34,8 +39,21 @@ internal sealed class ScriptUsage
     /// <summary>The different keys of their commands.</summary>
     public int Keys { get; set; }
 
+    /// <summary>The keys or elements that they work on, each of which raises their limits on instructions and time.</summary>
+    public int Items => Math.Max(Keys, _longestReply);
+
+    /// <summary>By which the replies that they have read raise their limit on memory.</summary>
+    public long ExtraMemoryBytes { get; private set; }
+
     public long ReplyBytes { get; set; }
 
     /// <summary>Set by <see cref="ScriptRun"/>. It stays set, so that only one script of an EXEC gets its instructions back.</summary>
     public bool LimitsUnpack { get; set; }
+
+    public void OnReply(Reply reply, long extraMemoryMaxBytes)
+    {
+        ExtraMemoryBytes = Math.Min(ExtraMemoryBytes + (MemoryPerReplyByte * reply.Size()), extraMemoryMaxBytes);
+        if (reply is Reply.List list)
+            _longestReply = Math.Max(_longestReply, list.Items.Count);
+    }
 }

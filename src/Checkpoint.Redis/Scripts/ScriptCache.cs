@@ -39,7 +39,7 @@ internal sealed class ScriptCache(InterpreterPool interpreters)
     public Script Load(byte[] text, Usage usage)
     {
         if (text.Length > Script.MaxBytes)
-            throw ReplyException.Refusal($"a script may have {Script.MaxBytes} bytes, and this one has {text.Length}");
+            throw ReplyException.TooLarge($"a script may have {Script.MaxBytes} bytes, and this one has {text.Length}");
         if (text.StartsWith("#!"u8))
             throw ReplyException.Refusal("Error compiling script (new function): a script cannot begin with #!");
         var hash = Script.HashOf(text);

@@ -69,7 +69,11 @@ globals.redis = {
     local message = string.match(text_reply('err', text).err, '^%-?(.*)')
     return { err = string.find(message, ' ', 1, true) and message or 'ERR ' .. message }
   end,
-  sha1hex = function(text) return checked(host_sha1(globals.tostring(text or ''))) end,
+  sha1hex = function(...)
+    if select('#', ...) ~= 1 then error({ err = 'ERR wrong number of arguments' }) end
+    local is_text = type(...) == 'string' or type(...) == 'number'
+    return checked(host_sha1(is_text and globals.tostring(...) or ''))
+  end,
   -- Effects are always what is replicated.
   replicate_commands = function() return true end,
   -- A script may run several times, and the host's log never has content.

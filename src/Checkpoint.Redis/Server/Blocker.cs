@@ -25,9 +25,9 @@ internal sealed class Blocker(Action beginning)
         var keys = work.Blocking!.Keys.Length;
         var bytes = RequestParser.BytesOf(work.Arguments) + (keys * KeyOverheadBytes);
         if (keys > KeysMax)
-            throw ReplyException.Refusal($"a blocking command may wait for {KeysMax} keys");
+            throw ReplyException.TooLarge($"a blocking command may wait for {KeysMax} keys");
         if (user[UserCount.BlockedBytes] + bytes > UserMaxBytes)
-            throw ReplyException.Refusal($"the blocking commands of a user may take {UserMaxBytes >> 20} MiB on one host");
+            throw ReplyException.TooLarge($"the blocking commands of a user may take {UserMaxBytes >> 20} MiB on one host");
         lock (_gate)
         {
             _running = new(database, work);

@@ -97,7 +97,7 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
     private static ReplyException Unknown(string error) => new(new Reply.Error(error, ErrorKind.UnknownCommand));
 
     private static bool HasSubcommands(string name) =>
-        name is "client" or "command" or "config" or "latency" or "memory" or "pubsub" or "script" or "sentinel" or "slowlog";
+        name is "client" or "command" or "config" or "latency" or "memory" or "pubsub" or "script" or "sentinel" or "slowlog" or "xinfo";
 
     private static ClientCommand Of(string name, int arity, Func<Client, byte[][], Reply> body) =>
         new(name, arity, (client, arguments) => Task.FromResult(body(client, arguments)));

@@ -97,7 +97,7 @@ internal sealed class Multi(Client client, int maxBytes)
         var bytes = Bytes + RequestParser.BytesOf(arguments);
         var overhead = count * RequestParser.ArgumentOverhead;
         if (Math.Max(overhead, bytes - overhead) > maxBytes)
-            throw ReplyException.Refusal(
+            throw ReplyException.TooLarge(
                 $"a transaction may have checkpoint.redis.request-max = {maxBytes} bytes, and {maxBytes / RequestParser.ArgumentOverhead} arguments");
         _arguments = count;
         Bytes = bytes;

@@ -26,6 +26,9 @@ public sealed class RedisServer : IDisposable
     private readonly InterpreterPool _interpreters;
     private readonly MajorityWatch _majority;
 
+    /// <summary>The alarms that are in the log and have not ended.</summary>
+    private HashSet<(string Database, string Limit)> _logged = [];
+
     /// <summary>Begins to accept clients.</summary>
     /// <param name="listener">From <see cref="Bind"/>. The server takes it over.</param>
     /// <param name="address">Where clients reach it.</param>
@@ -54,6 +57,9 @@ public sealed class RedisServer : IDisposable
     }
 
     public RedisCounters Counters { get; } = new();
+
+    /// <summary>As of the last second.</summary>
+    public IReadOnlyList<DatabaseFill> Fills { get; private set; } = [];
 
     /// <summary>Null without TLS.</summary>
     public TlsSource? Tls { get; }
@@ -85,6 +91,8 @@ public sealed class RedisServer : IDisposable
     internal long StartedAt { get; }
 
     internal IEnumerable<Connection> Connections => _connections.Select(pair => pair.Key);
+
+    private IEnumerable<DatabaseFill> NearlyFull => Fills.Where(fill => fill.Ratio >= RedisKeys.WarningRatio);
 
     /// <summary>Takes the port. Clients are refused until a server has the socket, so they try another host.</summary>
     /// <exception cref="SocketException">The port is in use.</exception>
@@ -130,6 +138,9 @@ public sealed class RedisServer : IDisposable
     /// <inheritdoc cref="Report"/>
     public SessionProtocol.RedisRefusals Refusals() =>
         new([.. Accounts.All.OrderBy(account => account.Name, StringComparer.Ordinal).SelectMany(account => account.Activity.Refusals.Rows())]);
+
+    /// <inheritdoc cref="Report"/>
+    public IEnumerable<Alarm> Alarms() => NearlyFull.Select(fill => fill.Alarm);
 
     /// <summary>How many connections of each user wait in a blocking command.</summary>
     public Dictionary<string, int> BlockedClients()
@@ -333,6 +344,7 @@ public sealed class RedisServer : IDisposable
         foreach (var (connection, _) in _connections)
             connection.Check(Host.Clock.GetTimestamp());
         CheckDatabases();
+        CheckMemory();
         Feeds.Check();
     }
 
@@ -347,6 +359,22 @@ public sealed class RedisServer : IDisposable
             Host.Warn("Redis connections are closed and refused until this host reaches a majority of the hosts again");
         foreach (var (connection, _) in _connections)
             connection.Close();
+    }
+
+    private void CheckMemory()
+    {
+        List<SessionProtocol.RedisDatabaseRow> all = [];
+        foreach (var account in Accounts.All.OrderBy(account => account.Name, StringComparer.Ordinal))
+        {
+            var own = DatabasesOf(account).DistinctBy(database => database.Name).ToList();
+            account.Activity.PeakBytes = Math.Max(account.Activity.PeakBytes, own.Sum(database => database.Usage.Bytes));
+            all.AddRange(own);
+        }
+
+        Fills = [.. DatabaseFill.Of(Host, [.. all.DistinctBy(database => database.Name)])];
+        foreach (var fill in NearlyFull.Where(fill => !_logged.Contains((fill.Database.Name, fill.Limit))))
+            Host.Warn($"{fill.Alarm.What}. Next: {fill.Alarm.Advice}");
+        _logged = [.. NearlyFull.Select(fill => (fill.Database.Name, fill.Limit))];
     }
 
     private void CheckDatabases()

@@ -19,6 +19,8 @@ internal static class ServerCommands
         var distinct = databases.DistinctBy(database => database.Name).ToList();
         var used = distinct.Sum(database => database.Usage.Bytes);
         var most = MaxMemoryOf(client);
+        var peak = Math.Max(used, activity.PeakBytes);
+        var total = server.Host.MemoryMaxBytes;
         string[][] sections =
         [
             [
@@ -31,7 +33,8 @@ internal static class ServerCommands
             ],
             [
                 "Memory", $"used_memory:{used}", $"used_memory_human:{Human(used)}", $"maxmemory:{most}", $"maxmemory_human:{Human(most)}",
-                $"maxmemory_policy:{PolicyOf(client)}",
+                $"maxmemory_policy:{PolicyOf(client)}", $"used_memory_peak:{peak}", $"used_memory_peak_human:{Human(peak)}",
+                $"total_system_memory:{total}", $"total_system_memory_human:{Human(total)}",
             ],
             ["Persistence", "loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:0", "aof_rewrite_in_progress:0"],
             [

@@ -23,6 +23,9 @@ internal sealed class UserActivity
 
     public Refusals Refusals { get; } = new();
 
+    /// <summary>The most memory that the user's databases have taken at one of the server's checks.</summary>
+    public long PeakBytes { get; set; }
+
     public long this[UserCount count] => Volatile.Read(ref _counts[(int)count]);
 
     public void Add(UserCount count, long amount = 1)

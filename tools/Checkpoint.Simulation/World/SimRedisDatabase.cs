@@ -36,6 +36,8 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
 
     public long MaxBytes => 1 << 20;
 
+    public long CollectionMaxBytes => ValueMaxBytes;
+
     public long ValueMaxBytes => (long)SimCheckpoint.Attributes.MaxSectionSize;
 
     /// <summary>Null if all are answered, or the host has ended.</summary>
@@ -53,6 +55,8 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
     public FoundSection? TryLookup(SectionId id, long bytes, out long state) => host.Gate.TryLookup(incarnation, id, bytes, out state);
 
     public FoundSection? TryPeek(SectionId id, long offset, int bytes) => host.Gate.TryPeek(incarnation, id, offset, bytes);
+
+    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids) => host.Gate.TrySnapshot(incarnation, ids);
 
     /// <param name="arrivedAt">By the host's clock.</param>
     public Work Add(SimRedisCommand command, CommandSource source, long arrivedAt, Action<Work> answered)

@@ -35,6 +35,21 @@ internal static class RedisCommands
             _ => [BuildHost, "use_machines_with_tls 3", "issue node IP:10.78.0.11,IP:10.78.0.12,IP:10.78.0.13", "use_postgresql"],
             options => new QueueTrial(options)),
         new(
+            "backlog",
+            """
+            Takes long job queues through a kill, a restart of all hosts, an export and an import.
+            Every job must come out once and in order, and no host may be evicted. It also times pops and a deletion.
+            """,
+            [
+                Text("types", "list", "Some of list, zset and stream, with commas; each gets one queue"),
+                Number("jobs", 1_000_000, "The length of each queue", min: 10),
+                Number("bytes", 1000, "The size of a job"),
+                Number("mebibytes", 2048, "checkpoint.replication.memory-max"),
+                Switch("tls", "Redis clients use TLS (openssl)"),
+            ],
+            options => [BuildHostAndTool, .. If(options.Has("tls"), HostCertificate)],
+            options => new BacklogTrial(options)),
+        new(
             "neighbors",
             """
             Lets one Redis user misbehave beside another on three small hosts (root).

@@ -266,14 +266,9 @@ tests:
     interval: 1m
     input_series:
       - { series: 'up{job="checkpoint", instance="a"}', values: "1x20" }
-      - { series: 'checkpoint_redis_database_bytes{job="checkpoint", instance="a", user="shop", db="0"}', values: "95x20" }
-      - { series: 'checkpoint_redis_database_limit_bytes{job="checkpoint", instance="a", user="shop", db="0"}', values: "100x20" }
-      - { series: 'checkpoint_redis_database_evictions_total{job="checkpoint", instance="a", user="shop", db="0"}', values: "0x20" }
-      - { series: 'checkpoint_redis_database_bytes{job="checkpoint", instance="a", user="shop", db="1"}', values: "99x20" }
-      - { series: 'checkpoint_redis_database_limit_bytes{job="checkpoint", instance="a", user="shop", db="1"}', values: "100x20" }
-      - { series: 'checkpoint_redis_database_evictions_total{job="checkpoint", instance="b", user="shop", db="1"}', values: "7x20" }
-      - { series: 'checkpoint_redis_database_bytes{job="checkpoint", instance="a", user="shop", db="2"}', values: "99x20" }
-      - { series: 'checkpoint_redis_database_limit_bytes{job="checkpoint", instance="a", user="shop", db="2"}', values: "0x20" }
+      - { series: 'checkpoint_redis_database_fill_ratio{job="checkpoint", instance="a", user="shop", db="0", limit="key"}', values: "0.81x20" }
+      - { series: 'checkpoint_redis_database_fill_ratio{job="checkpoint", instance="b", user="shop", db="0", limit="key"}', values: "0.81x20" }
+      - { series: 'checkpoint_redis_database_fill_ratio{job="checkpoint", instance="a", user="shop", db="1", limit="key"}', values: "0.79x20" }
       - { series: 'checkpoint_redis_failed_logins_total{job="checkpoint", instance="a"}', values: "0+1x20" }
       - { series: 'checkpoint_redis_failed_logins_total{job="checkpoint", instance="b"}', values: "0x12 1x7" }
       - { series: 'checkpoint_redis_users_file_broken{job="checkpoint", instance="a"}', values: "1x20" }

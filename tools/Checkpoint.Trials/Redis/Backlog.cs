@@ -1,0 +1,67 @@
+using static Checkpoint.Trials.Redis.RedisHistory;
+
+namespace Checkpoint.Trials.Redis;
+
+/// <summary>One queue of numbered jobs, which must come out once and in order.</summary>
+/// <param name="type">list, zset or stream.</param>
+internal sealed class Backlog(string type, string key, int jobBytes)
+{
+    private long _pushed;
+    private long _popped;
+
+    public string Type => type;
+
+    public string Key => key;
+
+    public long Length => _pushed - _popped;
+
+    /// <summary>After an unknown outcome, the length of the queue tells whether the jobs are there.</summary>
+    public async Task PushAsync(RespClient client, int count)
+    {
+        var numbers = Enumerable.Range(1, count).Select(index => _pushed + index);
+        string[][] commands = type switch
+        {
+            "list" => [["LPUSH", key, .. numbers.Select(JobOf)]],
+            "zset" => [["ZADD", key, .. numbers.SelectMany(number => new[] { $"{number}", JobOf(number) })]],
+            _ => [["MULTI"], .. numbers.Select(number => new[] { "XADD", key, $"{number}", "job", JobOf(number) }), ["EXEC"]],
+        };
+        try
+        {
+            Served((await client.PipelineAsync(commands))[^1]);
+            _pushed += count;
+        }
+        catch (IOException)
+        {
+            var added = await StoredLengthAsync(client) - Length;
+            Check(added == 0 || added == count, $"a push of {count} jobs has added {added} to the {type}");
+            _pushed += added;
+        }
+    }
+
+    public async Task PopAsync(RespClient client, int count)
+    {
+        string[][] commands = type switch
+        {
+            "list" => [["RPOP", key, $"{count}"]],
+            "zset" => [["ZPOPMIN", key, $"{count}"]],
+            _ => [["XRANGE", key, "-", "+", "COUNT", $"{count}"], ["XTRIM", key, "MINID", $"{_popped + count + 1}"]],
+        };
+        var replies = await client.PipelineAsync(commands);
+        Check(replies.TrueForAll(reply => reply.Kind != '-' && !reply.IsNil), $"a pop from the {type} has failed: {replies[^1].Text}");
+        var items = replies[0].Items!;
+        var jobs = type switch
+        {
+            "list" => items,
+            "zset" => items.Chunk(2).Select(pair => pair[0]),
+            _ => items.Select(entry => entry.Items![1].Items![1]),
+        };
+        var expected = Enumerable.Range(1, count).Select(index => JobOf(_popped + index));
+        Check(jobs.Select(job => job.Text).SequenceEqual(expected), $"the {type} has wrong jobs after job {_popped}");
+        _popped += count;
+    }
+
+    public async Task<long> StoredLengthAsync(RespClient client) =>
+        Served(await client.CallAsync(type switch { "list" => "LLEN", "zset" => "ZCARD", _ => "XLEN" }, key)).Number;
+
+    private string JobOf(long number) => $"{number}".PadRight(jobBytes, (char)('a' + (number % 26)));
+}
