@@ -26,12 +26,20 @@ public sealed class HostPages(HostState state, ContentGuard guard)
             "/healthz" => state.WhyNotLive() is { } hang ? new HttpAnswer(503, $"{hang}\n") : new HttpAnswer(200, "ok\n"),
             "/readyz" => state.WhyNotReady() is { } reason ? new HttpAnswer(503, $"{reason}\n")
                 : new HttpAnswer(200, state.WhyDegraded() is { } trouble ? $"ready\ndegraded: {trouble}\n" : "ready\n"),
+            "/primary" => WhyNotPrimary() is { } why ? new HttpAnswer(503, $"{why}\n") : new HttpAnswer(200, "primary\n"),
             "/cluster" => state.Node is { } node && state.Read().Agent is { } agent ? ClusterPage.Answer(node.Services, agent, Hellos()) : NotYet,
             var path when path.StartsWith("/content/", StringComparison.Ordinal) => Content(request, isOfCluster),
-            _ => new HttpAnswer(404, "there are /, /metrics, /healthz and /readyz\n"),
+            _ => new HttpAnswer(404, "there are /, /metrics, /healthz, /readyz and /primary\n"),
         };
         return isOfCluster ? answer with { ReadableBy = request.Origin } : answer;
     }
+
+    private string? WhyNotPrimary() => state.WhyNotReady() ?? state.Redis switch
+    {
+        null => "this host serves no Redis clients",
+        { IsPrimary: false } => "Sentinel names another host",
+        _ => null,
+    };
 
     private IReadOnlyList<HostHello> Hellos() => state.Node is { } node ? _peers.Learn(node, state.Read().Agent?.ViewHosts ?? []) : [];
 

@@ -37,8 +37,6 @@ public sealed class RedisBitTests : IDisposable
     [InlineData("BITCOUNT k")]
     [InlineData("BITPOS k 1")]
     [InlineData("BITOP AND other k k")]
-    [InlineData("SETBIT k 0 1")]
-    [InlineData("BITFIELD k INCRBY u8 0 1")]
     public async Task Charged(string command)
     {
         using var client = await _cluster.ConnectAsync();
@@ -59,5 +57,29 @@ public sealed class RedisBitTests : IDisposable
         Assert.Equal(":1", await client.SayAsync("SETBIT k 9 1"));
 
         Assert.Empty(_cluster.Hosts[0].Commits);
+    }
+
+    [Theory(DisplayName = "Many small changes of a long string are charged its length once")]
+    [InlineData("'setbit', 'k', i * 20000, 1")]
+    [InlineData("'setrange', 'k', i * 2000, '@'")]
+    [InlineData("'append', 'k', '@'")]
+    public async Task Many_changes(string arguments)
+    {
+        using var client = await _cluster.ConnectAsync();
+        await client.SayAsync("SETBIT k 7200000 1");
+
+        var reply = await client.CallAsync("EVAL", $"for i = 1, 350 do redis.call('getbit', 'k', i) redis.call({arguments}) end", "0");
+
+        Assert.Equal("$(nil) :351", $"{reply} {await client.SayAsync("BITCOUNT k")}");
+    }
+
+    [Fact(DisplayName = "A change in place alters neither an earlier reply nor a copy")]
+    public async Task Changes_are_not_shared()
+    {
+        using var client = await _cluster.ConnectAsync();
+
+        var replies = await client.SayAsync("MULTI; SETRANGE k 0 a; GET k; SETRANGE k 0 b; COPY k c; SETBIT k 7 1; MGET k c; EXEC");
+
+        Assert.EndsWith("*[:1, $a, :1, :1, :0, *[$c, $b]]", replies);
     }
 }

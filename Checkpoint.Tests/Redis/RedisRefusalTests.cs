@@ -69,7 +69,7 @@ public sealed class RedisRefusalTests : IAsyncLifetime
     {
         var reply = await _client.CallAsync(["DEL", .. Enumerable.Repeat(new string('k', length), arguments)]);
 
-        Assert.StartsWith("ERR Protocol error", reply.Text);
+        Assert.StartsWith("OOM Protocol error", reply.Text);
         Assert.Equal(["default del 1"], _cluster.Refusals);
     }
 

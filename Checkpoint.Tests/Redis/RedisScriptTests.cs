@@ -5,7 +5,7 @@ public sealed class RedisScriptTests : IDisposable
     private const string Instructions = "script-instructions-max";
     private const string Memory = "script-memory-max";
 
-    private readonly FakeRedisCluster _cluster = new();
+    private readonly FakeRedisCluster _cluster = new(1, "checkpoint.sessions.in-flight-max=16MiB");
 
     public void Dispose() => _cluster.Dispose();
 
@@ -42,7 +42,7 @@ public sealed class RedisScriptTests : IDisposable
 
         var reply = await client.CallAsync("EVAL", $"redis.call('set', 'touched', 1) {script}", "0");
 
-        Assert.Matches($"^ERR .*{limit}.*nothing was applied$", reply.Text);
+        Assert.Matches($"^OOM .*{limit}.*nothing was applied$", reply.Text);
         Assert.Equal(":0", await client.SayAsync("EVAL return(redis.call('exists','touched')) 0"));
     }
 
@@ -56,6 +56,33 @@ public sealed class RedisScriptTests : IDisposable
         var replies = await client.PipelineAsync([["MULTI"], .. Enumerable.Repeat<string[]>(["EVAL", script, "0"], 20), ["EXEC"]]);
 
         Assert.Contains(limit, replies[^1].Text);
+    }
+
+    [Theory(DisplayName = "A compiled script keeps nothing of its last run")]
+    [InlineData("local old = rawget(_G, 'kept') rawset(_G, 'kept', 1) return old")]
+    [InlineData("local old = redis.kept redis.kept = 1 return old")]
+    [InlineData("local old = rawget(_ENV, 'kept') _ENV = { kept = 1, rawget = rawget } return old")]
+    [InlineData("local old = rawget(__join, 'kept') rawset(__join, 'kept', 1) return old")]
+    public async Task Runs_are_apart(string script)
+    {
+        using var client = await _cluster.ConnectAsync();
+
+        var replies = await client.PipelineAsync(["EVAL", script, "0"], ["EVAL", script, "0"]);
+
+        Assert.Equal("$(nil); $(nil)", string.Join("; ", replies));
+    }
+
+    [Fact(DisplayName = "Compiled scripts are bounded, and take none of the memory of the next script")]
+    public async Task Compiled_scripts()
+    {
+        using var client = await _cluster.ConnectAsync();
+        for (var number = 0; number < 40; number++)
+        {
+            await client.CallAsync("EVAL", $"return {number}, [[{new string('x', 200_000)}]]", "0");
+            Assert.Equal(":1400000", await client.SayAsync("EVAL return#('x'):rep(14e5) 0"));
+        }
+
+        Assert.Contains(Memory, await client.SayAsync("EVAL return#('x'):rep(25e5) 0"));
     }
 
     [Fact(DisplayName = "Usual patterns on long texts stay within the limit")]

@@ -87,6 +87,15 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     public Task Neighbors() => RunAsync(
         "run.sh neighbors --seconds 10 --cache 1 --mebibytes 400 --slowest 20000", "writes without OOM(?s:.*)standby ran the job(?s:.*)\n0 faults");
 
+    [Fact(DisplayName = "run.sh takes queues of each type through a kill, a restart, an export and an import")]
+    [Trait("Category", "Release")]
+    public Task Backlog() => RunAsync("run.sh backlog --types list,zset,stream --jobs 5000", "ok: stream: each job came once and in order");
+
+    [NeedsFact("redis-server", "npm", DisplayName = "run.sh times libraries and a standby")]
+    [Trait("Category", "Release")]
+    public Task Applications() =>
+        RunAsync("run.sh applications --rows bullmq,cache,standby --sections 100 --warm 0 --rounds 1", "standby, this build: seconds to read");
+
     [Fact(DisplayName = "run.sh times commands on a small and a large collection")]
     [Trait("Category", "Release")]
     public Task Collections() => RunAsync("run.sh collections --elements 2000 --rounds 1", $@"\| LPUSH \| yes \| {Positive} \| {Positive} ");

@@ -30,7 +30,7 @@ fi
 
 helm lint --quiet --strict "$chart"
 # The defaults leave the optional parts out.
-helm lint --quiet --strict "$chart" --set redis.usersSecret=users,tls.issuerRef.name=issuer,metrics.podMonitor=true
+helm lint --quiet --strict "$chart" --set redis.usersSecret=users,redis.proxy.replicas=2,tls.issuerRef.name=issuer,metrics.podMonitor=true
 
 rendered=$(render)
 if [[ $# == 0 ]]; then

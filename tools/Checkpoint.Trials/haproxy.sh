@@ -53,19 +53,33 @@ await() { # what is waited for, command
 
 await_hosts() { await "three hosts" env CHECKPOINT_SOCKET=/run/netns/ckpt-a.sock "$programs/checkpoint" status --expect 3; }
 
-is_first_host_gone() { [ ! -e "/proc/${pids[1]}" ]; }
+is_victim_gone() { [ ! -e "/proc/${pids[victim]}" ]; }
 
-is_first_host_in_use() { [[ $(grep 'Server hosts/ckpt-a is' "$run/haproxy.log" | tail -n 1) == *"is UP"* ]]; }
+is_in_use() { [[ $(grep "Server hosts/${names[$1]} is" "$run/haproxy.log" | tail -n 1) != *"is DOWN"* ]]; }
 
-# The proxy sends new clients to the first host, so each fault is aimed at that one.
-restart_first_host() {
-  is_first_host_gone || kill -KILL "${pids[1]}"
-  await "the end of ckpt-a" is_first_host_gone
-  ip link set to1 up
-  ip -n ckpt-cut1 route flush type blackhole
-  start_host 1
+# The proxy must use exactly one host, and each fault is aimed at that one.
+find_victim() {
+  local number used=()
+  for number in 1 2 3; do
+    if is_in_use "$number"; then used+=("$number"); fi
+  done
+  [ "${#used[@]}" = 1 ] || return 1
+  victim=${used[0]}
+}
+
+restart_victim() {
+  local restarted=$victim
+  is_victim_gone || kill -KILL "${pids[victim]}"
+  await "the end of ${names[victim]}" is_victim_gone
+  ip link set "to$victim" up
+  ip -n "ckpt-cut$victim" route flush type blackhole
+  start_host "$victim"
   await_hosts
-  await "the proxy to use ckpt-a" is_first_host_in_use
+  await "the proxy to use one host" find_victim
+  if [ "$victim" = "$restarted" ]; then
+    echo "$trial.sh: the proxy has gone back to the restarted host" >&2
+    exit 1
+  fi
 }
 
 clients() { /usr/bin/python3 tools/Checkpoint.Trials/haproxy/clients.py "$@"; }
@@ -86,11 +100,12 @@ haproxy -c -dW -f "$run/haproxy.cfg"
 haproxy -db -f "$run/haproxy.cfg" >"$run/haproxy.log" 2>&1 &
 await "the proxy" bash -c ': </dev/tcp/127.0.0.1/6380'
 
+await "the proxy to use one host" find_victim
 clients idle "$idle"
-clients kill "kill -KILL ${pids[1]}"
-restart_first_host
-clients hang "kill -STOP ${pids[1]}"
-restart_first_host
-clients cut "ip -n ckpt-cut1 route add blackhole 10.78.0.12/31"
-restart_first_host
-clients unplug "ip link set to1 down"
+clients kill "kill -KILL ${pids[victim]}"
+restart_victim
+clients hang "kill -STOP ${pids[victim]}"
+restart_victim
+clients cut "ip -n ckpt-cut$victim route add blackhole 10.78.0.8/29"
+restart_victim
+clients unplug "ip link set to$victim down"

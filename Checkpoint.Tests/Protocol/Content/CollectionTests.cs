@@ -155,7 +155,7 @@ public sealed class CollectionTests
 
         var (stored, data) = sorted.Encode(mayPage: true);
 
-        Assert.Equal((19, "6BD152DFA23036BD"), (stored, Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(data.Span))[..16]));
+        Assert.Equal((19, "479839BFF5D3023E"), (stored, Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(data.Span))[..16]));
     }
 
     [Fact(DisplayName = "Damaged pages are read, or refused as damaged, and nothing else")]

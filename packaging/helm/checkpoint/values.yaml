@@ -43,6 +43,11 @@ redis:
   usersSecret: ""
   # With false, clients use plain TCP, and anybody on the network can read their passwords and data.
   tls: true
+  # HAProxy, which takes all connections to the Service checkpoint-primary to one host. That suits queues, counters and rate limits.
+  proxy:
+    # With 0, there is neither the proxy nor that Service. Use at least 2.
+    replicas: 0
+    image: haproxy:3.2
 
 metrics:
   # Creates a PodMonitor for the Prometheus Operator.

@@ -26,7 +26,7 @@ internal static class BitCommands
         var end = call.Count > 2 ? call[3].Integer() : -1;
         if (start < 0 && start > end)
             return 0;
-        var range = BitRange.Of(key.Data.Span, start, end, UnitBitsAt(call, 4));
+        var range = BitRange.Of(key.Span, start, end, UnitBitsAt(call, 4));
         call.Keys.Charge(range.LengthBytes);
         return range.CountOnes();
     }
@@ -45,7 +45,7 @@ internal static class BitCommands
         var start = call.Count > 3 ? call[3].Integer() : 0;
         var unitBits = UnitBitsAt(call, 5);
         var hasEnd = call.Count > 4;
-        var range = BitRange.Of(key.Data.Span, start, hasEnd ? call[4].Integer() : -1, unitBits);
+        var range = BitRange.Of(key.Span, start, hasEnd ? call[4].Integer() : -1, unitBits);
         call.Keys.Charge(range.LengthBytes);
         if (range.Find(isOne: bit == 1) is { } position)
             return position;

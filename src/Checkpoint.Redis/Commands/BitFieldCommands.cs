@@ -47,20 +47,24 @@ internal static class BitFieldCommands
     {
         var key = call.Keys.ReadText(call[1]);
         if (!steps.Exists(step => step.Writes))
-            return steps.ConvertAll<Reply>(step => step.Field.Read(key.Data.Span));
+            return steps.ConvertAll<Reply>(step => step.Field.Read(key.Span));
 
         // As in Redis, the string also grows for a step that then fails.
         var length = Math.Max(key.Size, steps.Where(step => step.Writes).Max(step => step.Field.EndBytes));
         if (length > RedisKeys.ValueMaxBytes)
             throw ReplyException.TooLarge($"bit offset is out of range, because a key may take {RedisKeys.ValueMaxBytes >> 20} MiB");
-        call.Keys.Charge(length);
-        var value = new byte[length];
-        key.Data.CopyTo(value);
-        var replies = steps.ConvertAll(step => step.Apply(value));
+        var value = key.Edit((int)length, call.Keys.Charge);
+        List<Reply> replies = [];
+        foreach (var step in steps)
+        {
+            var old = step.Field.Read(value);
+            replies.Add(step.Apply(value));
 
-        // Setting a bit again is common, and must neither replicate the string nor abort a transaction that watches it.
-        if (!key.Data.Span.SequenceEqual(value))
-            key.Set(value);
+            // Setting a bit again is common, and must neither replicate the string nor abort a transaction that watches it.
+            if (step.Field.Read(value) != old)
+                key.OnEdited();
+        }
+
         return replies;
     }
 

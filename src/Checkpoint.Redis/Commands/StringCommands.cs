@@ -171,11 +171,8 @@ internal static class StringCommands
         if (offset > RedisKeys.ValueMaxBytes - bytes.Length)
             throw ReplyException.TooLarge($"string exceeds maximum allowed size of {RedisKeys.ValueMaxBytes >> 20} MiB");
         var length = Math.Max(key.Size, offset + bytes.Length);
-        call.Keys.Charge(length);
-        var value = new byte[length];
-        key.Data.CopyTo(value);
-        bytes.CopyTo(value, offset);
-        key.Set(value);
+        bytes.CopyTo(key.Edit((int)length, call.Keys.Charge)[(int)offset..]);
+        key.OnEdited();
         return length;
     }
 

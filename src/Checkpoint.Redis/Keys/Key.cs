@@ -6,6 +6,10 @@ internal sealed class Key(SectionId id)
     private bool _isReplaced;
     private bool _isNew;
     private int _savedVersion;
+    private ReadOnlyMemory<byte> _data;
+
+    /// <summary>It begins with <see cref="Data"/>, and has zeros behind that. Null if a reply or another key may refer to those bytes.</summary>
+    private byte[]? _unshared;
 
     public SectionId Id => id;
 
@@ -23,7 +27,24 @@ internal sealed class Key(SectionId id)
     public long ExpirationTime { get; private set; } = AisTime.End;
 
     /// <summary>The value, or its beginning, without the changes of <see cref="Elements"/>.</summary>
-    public ReadOnlyMemory<byte> Data { get; private set; }
+    /// <remarks>The caller may keep it, so the next <see cref="Edit"/> makes a copy.</remarks>
+    public ReadOnlyMemory<byte> Data
+    {
+        get
+        {
+            _unshared = null;
+            return _data;
+        }
+
+        private set
+        {
+            _unshared = null;
+            _data = value;
+        }
+    }
+
+    /// <summary><see cref="Data"/>, for a caller that does not keep it.</summary>
+    public ReadOnlySpan<byte> Span => _data.Span;
 
     /// <summary>Only the beginning of the value was read.</summary>
     public bool IsPartial { get; private set; }
@@ -40,7 +61,7 @@ internal sealed class Key(SectionId id)
     public CollectionValue? Elements { get; private set; }
 
     /// <summary>Of the whole value, even if only its beginning was read.</summary>
-    public long Size => HasChangedElements ? Elements!.Size : IsPartial ? Stored!.Value.Size : Data.Length;
+    public long Size => HasChangedElements ? Elements!.Size : IsPartial ? Stored!.Value.Size : _data.Length;
 
     public bool HasChangedElements => Elements is { Version: > 0 };
 
@@ -75,8 +96,34 @@ internal sealed class Key(SectionId id)
     public void Set(ReadOnlyMemory<byte> data, byte storedType = (byte)KeyType.Text)
     {
         Complete(data);
-        Elements = null;
         StoredType = storedType;
+        OnEdited();
+    }
+
+    /// <summary>
+    /// The bytes of a string, lengthened with zeros, to be changed in place. A run copies them once for any number of changes. The caller
+    /// reports a change with <see cref="OnEdited"/>.
+    /// </summary>
+    /// <param name="charge">Told how many bytes are about to be allocated.</param>
+    public Span<byte> Edit(int length, Action<long> charge)
+    {
+        if (_unshared is null || _unshared.Length < length)
+        {
+            var capacity = Math.Max(length, Math.Min(2 * (_unshared?.Length ?? 0), RedisKeys.ValueMaxBytes));
+            charge(capacity);
+            _unshared = new byte[capacity];
+            _data.CopyTo(_unshared);
+        }
+
+        if (length > _data.Length)
+            OnEdited();
+        _data = _unshared.AsMemory(0, length);
+        return _unshared.AsSpan(0, length);
+    }
+
+    public void OnEdited()
+    {
+        Elements = null;
         Exists = true;
         IsChanged = true;
         _isReplaced = true;

@@ -137,7 +137,14 @@ internal sealed class Batch(List<Work> works)
 
             IsFull |= count < works.Count || Keys.Bytes >= BytesMax;
         }
-        catch (Exception ended) when (ended is not (WaitException or NeedsPoolException) && Keys.NeedsLookup)
+        catch (NeedsPoolException)
+        {
+            // The commands behind it go to the pool too. Otherwise each of a pipeline of such commands would get a commit of its own.
+            works[count - 1].NeedsPool = true;
+            count = works.Count;
+            throw;
+        }
+        catch (Exception ended) when (ended is not WaitException && Keys.NeedsLookup)
         {
             // It has run on wrong values, or lacks some. The run after the lookup decides.
         }

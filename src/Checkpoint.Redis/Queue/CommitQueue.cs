@@ -337,7 +337,6 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         switch (failure)
         {
             case NeedsPoolException:
-                batch.Works[^1].NeedsPool = true;
                 _effects.Add(new QueueEffect.Run(batch));
                 break;
             case WaitException wait:

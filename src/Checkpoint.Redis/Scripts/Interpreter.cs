@@ -9,9 +9,6 @@ namespace Checkpoint.Redis;
 /// </summary>
 internal sealed class Interpreter : IDisposable
 {
-    /// <summary>Above this, garbage is collected when a script ends.</summary>
-    private const long IdleMaxBytes = 1 << 20;
-
     /// <summary>One instruction can copy megabytes, so their number alone does not bound the time.</summary>
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(5);
 
@@ -27,6 +24,7 @@ internal sealed class Interpreter : IDisposable
     private readonly LuaMemory _memory;
     private readonly Lua _lua;
     private readonly LuaValues _values;
+    private readonly CompiledScripts _compiled;
     private readonly int _instructionsMax;
     private readonly TimeProvider _clock;
 
@@ -44,6 +42,7 @@ internal sealed class Interpreter : IDisposable
         (_memory, _instructionsMax, _clock) = (new(memoryMaxBytes), instructionsMax, clock);
         _lua = new Lua(_memory.Allocator, 0);
         _values = new(_lua, _memory);
+        _compiled = new(_lua, _memory);
         _lua.OpenLibs();
         LoadResource("sandbox.lua");
         LoadResource("library.lua");
@@ -81,7 +80,7 @@ internal sealed class Interpreter : IDisposable
         _memory.Usage = input.Usage;
         Spend(0);
         _lua.PushCopy(1);
-        _lua.PushBuffer(script.Source);
+        _compiled.Push(script);
         _lua.PushString(script.Hash);
         _values.Push(input.Keys.Select(key => new Reply.Bulk(key)));
         _values.Push(input.Arguments.Select(argument => new Reply.Bulk(argument)));
@@ -108,7 +107,7 @@ internal sealed class Interpreter : IDisposable
 
     private void Tidy()
     {
-        if (_memory.Bytes > IdleMaxBytes)
+        if (_memory.HasMuchGarbage)
             _lua.GarbageCollector(LuaGC.Collect, 0);
     }
 

@@ -6,6 +6,8 @@ namespace Checkpoint.Redis;
 /// <summary>The allocator of one Lua state.</summary>
 internal sealed unsafe class LuaMemory
 {
+    private const long IdleMaxBytes = 4 << 20;
+
     private readonly long _maxBytes;
 
     public LuaMemory(long maxBytes)
@@ -19,7 +21,13 @@ internal sealed unsafe class LuaMemory
     /// <summary>Of the script that is running.</summary>
     public ScriptUsage Usage { get; set; } = new();
 
-    public long MaxBytes => _maxBytes + Usage.ExtraMemoryBytes;
+    /// <summary>Those of the <see cref="CompiledScripts"/>, which do not count against the running script.</summary>
+    public long CompiledBytes { get; set; }
+
+    public long MaxBytes => _maxBytes + CompiledBytes + Usage.ExtraMemoryBytes;
+
+    /// <summary>It is time for a collection if no script is running. Lua does not collect before it fails to allocate a buffer.</summary>
+    public bool HasMuchGarbage => Bytes - CompiledBytes > Math.Min(IdleMaxBytes, _maxBytes / 4);
 
     public long Bytes { get; private set; }
 

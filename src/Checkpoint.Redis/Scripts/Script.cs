@@ -5,13 +5,13 @@ namespace Checkpoint.Redis;
 
 /// <summary>A script that compiles.</summary>
 /// <param name="Hash">What EVALSHA calls it.</param>
-/// <param name="Source">As sandbox.lua expects it.</param>
+/// <param name="Source">As sandbox.lua expects it. The environment is an argument, so the compiled script keeps nothing of a run.</param>
 internal sealed record Script(string Hash, byte[] Source)
 {
     public const int MaxBytes = 256 * 1024;
 
     /// <param name="translated">From <see cref="LuaSource"/>.</param>
-    public static Script Of(string hash, byte[] translated) => new(hash, [.. "local __join = ...; "u8, .. translated]);
+    public static Script Of(string hash, byte[] translated) => new(hash, [.. "local __join, _ENV = ...; "u8, .. translated]);
 
     [SuppressMessage("Security", "CA5350", Justification = "The protocol names scripts by SHA-1. Each user has a cache of their own.")]
     public static string HashOf(byte[] text) => Convert.ToHexStringLower(SHA1.HashData(text));

@@ -4,6 +4,7 @@ local make_library, make_patterns, make_bit = ...
 local host_spend, host_call, host_sha1, host_search, host_libraries, host_missing, host_admit_unpack, null = select(4, ...)
 
 local HOOK_INTERVAL = 100
+local REPORT_INTERVAL = 5000
 
 -- From here on every instruction fails, so pcall does not save the script.
 local function stop()
@@ -138,16 +139,27 @@ local function describe(problem)
   return { text, 1 }
 end
 
-debug.sethook(function() spend(HOOK_INTERVAL) end, '', HOOK_INTERVAL)
+-- A call to the host costs far more than a look at the clock. So it hears of quick instructions rarely, and of slow ones once per second.
+local unreported, reported_at, time = 0, 0, os.time
+local function report()
+  spend(unreported)
+  unreported, reported_at = 0, time()
+end
 
-return function(source, hash, keys, arguments, seed)
+debug.sethook(function()
+  unreported = unreported + HOOK_INTERVAL
+  if unreported >= REPORT_INTERVAL or time() ~= reported_at then report() end
+end, '', HOOK_INTERVAL)
+
+return function(script, hash, keys, arguments, seed)
+  if type(script) == 'string' then return { err = 'ERR Error compiling script (new function): ' .. script } end
   local own = { KEYS = keys, ARGV = arguments }
   own._G = own
-  local script, problem = load(source, '@user_script', 't', setmetatable(own, environment))
-  if not script then return { err = 'ERR Error compiling script (new function): ' .. problem } end
   math.randomseed(seed)
-  local ok, result = xpcall(script, describe, join())
+  local ok, result = xpcall(script, describe, join(), setmetatable(own, environment))
+  report()
   if ok then return result end
+
   -- Lack of memory bypasses the handler.
   if type(result) ~= 'table' then error(result, 0) end
   return { err = string.format('%s script: %s, on @user_script:%d.', result[1], hash, result[2]) }

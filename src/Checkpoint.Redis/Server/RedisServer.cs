@@ -61,6 +61,9 @@ public sealed class RedisServer : IDisposable
     /// <summary>As of the last second.</summary>
     public IReadOnlyList<DatabaseFill> Fills { get; private set; } = [];
 
+    /// <summary>Whether Sentinel sends clients here. This host then becomes the primary of the databases that they write.</summary>
+    public bool IsPrimary => Sentinel.NamesThisHost && !_stop.IsCancellationRequested;
+
     /// <summary>Null without TLS.</summary>
     public TlsSource? Tls { get; }
 

@@ -15,6 +15,9 @@ internal sealed class Sentinel(IRedisHost host, DnsEndPoint self)
 
     private volatile IReadOnlyList<DnsEndPoint> _hosts = [self];
     private long _servedAt = host.Clock.GetTimestamp();
+    private volatile bool _hasServed;
+
+    public bool NamesThisHost => _hasServed && !IsDown && _hosts[0].Equals(self);
 
     private bool IsDown => host.Clock.GetElapsedTime(Volatile.Read(ref _servedAt)) > DownAfter;
 
@@ -31,6 +34,7 @@ internal sealed class Sentinel(IRedisHost host, DnsEndPoint self)
             return [];
         var old = _hosts[0];
         _hosts = hosts;
+        _hasServed = true;
         Volatile.Write(ref _servedAt, host.Clock.GetTimestamp());
         if (master.Equals(old))
             return [];

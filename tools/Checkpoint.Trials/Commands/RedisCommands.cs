@@ -1,3 +1,4 @@
+using Checkpoint.Trials.Applications;
 using Checkpoint.Trials.Redis;
 using static Checkpoint.Trials.Commands.OptionKinds;
 using static Checkpoint.Trials.Commands.Steps;
@@ -67,6 +68,25 @@ internal static class RedisCommands
             ],
             options => [BuildHostAndTool, $"contain_hosts {options.Number("mebibytes")}", .. If(options.Has("tls"), HostCertificate)],
             options => new NeighborTrial(options)),
+        new(
+            "applications",
+            """
+            Times real Redis libraries and AIS programs, by turns with Redis (the packages of ./test.sh --long).
+            Each library has 20 clients at the primary. The hosts have stores, and Redis has two replicas and appendonly yes.
+            """,
+            [
+                Text("rows", ApplicationBench.Rows, "Which of them, with commas"),
+                Text("against", null, "Also run the hosts of this revision"),
+                Number("sections", 40_000, "Of each of the five AIS programs", min: 2),
+                Number("warm", 4, "Rounds of each library that do not count", min: 0),
+                Rounds(5),
+            ],
+            options =>
+            [
+                "need redis-server redis-server", BuildHost, "build_c Applications/standby.c", "copy_redis_libraries",
+                .. options.Has("against") ? [$"add_hosts_of {options.Text("against")}"] : Array.Empty<string>(),
+            ],
+            options => new ApplicationBench(options)),
         new(
             "collections",
             """

@@ -39,6 +39,19 @@ use_hosts_of() {
   host_program=$(host_of "$other")
 }
 
+# REVISION: the trial finds its host in --other-host.
+add_hosts_of() {
+  build_revision "$1"
+  provided+=(--other-host "$(host_of "$other")")
+}
+
+# The programs that use Redis libraries, as $run/programs/libraries.
+copy_redis_libraries() {
+  Checkpoint.Tests/Redis/install-libraries.sh >&2
+  cp -r Checkpoint.Tests/Redis/Libraries "$run/programs/libraries"
+  ln -s "$PWD/.build/redis-libraries/node_modules" "$run/programs/libraries/"
+}
+
 # ROLE COMMIT: the trial finds that release's programs in --ROLE-build. Its C programs load the library of the release that is named last.
 use_release() {
   build_revision "$2" src/Checkpoint.Cli samples/Hello

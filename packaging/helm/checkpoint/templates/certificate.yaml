@@ -16,4 +16,7 @@ spec:
     - checkpoint-{{ . }}.{{ include "checkpoint.domain" $ }}
     {{- end }}
     - {{ include "checkpoint.redisName" . }}
+    {{- if (.Values.redis.proxy).replicas }}
+    - {{ include "checkpoint.primaryName" . }}
+    {{- end }}
 {{- end }}

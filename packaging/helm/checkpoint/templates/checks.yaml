@@ -5,6 +5,9 @@
 {{- if not (or .Values.redis.tls .Values.redis.usersSecret) }}
   {{- fail "redis.tls=false needs redis.usersSecret" }}
 {{- end }}
+{{- if and (.Values.redis.proxy).replicas (not .Values.redis.usersSecret) }}
+  {{- fail "redis.proxy.replicas needs redis.usersSecret" }}
+{{- end }}
 
 {{- /* Scaling ignores the disruption budget, and the running hosts would keep their old seeds. */}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace "checkpoint" }}
