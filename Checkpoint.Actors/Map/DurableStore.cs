@@ -89,7 +89,7 @@ public sealed class DurableStore : ReceiveActor
         {
             Receive<Commit>(commit =>
             {
-                Sender.Tell(new SectionMapProtocol.SaveResult(Failure(Store, commit.Batch), Store.Count, Store.Bytes)
+                Sender.Tell(Save(Store, commit.Batch) with
                 {
                     NeedsRewrite = Store.NeedsRewrite,
                     IsShrinking = _isReclaiming || commit.Batch.Deleted.Count > 0,
@@ -119,18 +119,18 @@ public sealed class DurableStore : ReceiveActor
                 Self.Tell(new NextStep());
         }
 
-        private static string? Failure(ContentStore store, WriteBatch batch)
+        private static SectionMapProtocol.SaveResult Save(ContentStore store, WriteBatch batch)
         {
             if (batch.Checkpoints.FirstOrDefault(delta => delta.PartCount == 0) is { } lacking)
-                return $"the section map lacks a part of {lacking.State.Name}";
+                return new($"the section map lacks a part of {lacking.State.Name}", store.Count, store.Bytes);
             try
             {
-                store.Commit(batch);
-                return null;
+                var rewrites = store.Commit(batch);
+                return new(Failure: null, store.Count, store.Bytes) { Rewrites = rewrites };
             }
             catch (Exception e) // After any error the host keeps serving from memory, and reports it.
             {
-                return e.Message.ReplaceLineEndings(" ");
+                return new(e.Message.ReplaceLineEndings(" "), store.Count, store.Bytes);
             }
         }
     }

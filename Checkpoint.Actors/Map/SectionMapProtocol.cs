@@ -47,6 +47,9 @@ public static class SectionMapProtocol
 
         /// <summary>The store may be giving back disk space, so its size is not final.</summary>
         public bool IsShrinking { get; init; }
+
+        /// <summary>The result of <see cref="ContentStore.Commit"/>.</summary>
+        public Dictionary<IncarnationId, PartRewrites> Rewrites { get; init; } = [];
     }
 
     /// <summary><see cref="PartsChanged"/>, <see cref="Dropped"/> and <see cref="Save"/>, in order. A message for each would cost more than its work does.</summary>

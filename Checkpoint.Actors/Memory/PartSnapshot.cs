@@ -31,6 +31,9 @@ public sealed class PartSnapshot : IDisposable
     /// <value>Bytes of the records; a little more than they take on the wire.</value>
     public int LiveBytes { get; }
 
+    /// <summary>By hash, what has changed since the store's last snapshot. Null if that is not known, or the store has used it.</summary>
+    internal Dictionary<uint, RecordChange>? Changes { get; set; }
+
     /// <summary>Whether replacing this snapshot with <paramref name="later"/> frees a large block.</summary>
     public bool HoldsMoreThan(PartSnapshot later) => _block != later._block && _end >= ContentMemory.LargeBytes;
 
@@ -61,9 +64,9 @@ public sealed class PartSnapshot : IDisposable
         }
     }
 
-    /// <summary>Writes each record to the writer that its hash chooses. It may run while another thread disposes of the snapshot.</summary>
-    /// <returns>False if its block is freed; nothing is written then.</returns>
-    internal bool TryWriteEach(Func<uint, WireWriter> writerOf)
+    /// <summary>Passes each record to the visitor. It may run while another thread disposes of the snapshot.</summary>
+    /// <returns>False if its block is freed; none is visited then.</returns>
+    internal bool TryVisit(Action<PageRecord> visit)
     {
         if (_block is not { } block)
             return true;
@@ -72,7 +75,7 @@ public sealed class PartSnapshot : IDisposable
         try
         {
             foreach (var record in new RecordWalk(block.Span, _start, _end, _generation))
-                record.WriteTo(writerOf(record.Hash));
+                visit(record);
             return true;
         }
         finally

@@ -65,6 +65,7 @@ internal sealed class RecordHashTable(ContentMemory memory)
         var value = part.Edit(key, length, isKept: front.Length + data.Length < length);
         front.CopyTo(value);
         data.CopyTo(value[at..]);
+        part.Note(key.Hash, RecordChange.Of(0, front.Length).And(RecordChange.Of(at, data.Length)));
         Rebalance(part, before);
     }
 
@@ -123,30 +124,30 @@ internal sealed class RecordHashTable(ContentMemory memory)
         return part;
     }
 
-    /// <summary>For a restore from disk, where several stored parts may map to one part in memory.</summary>
-    public TablePart Extend(int number, int records, int bytes)
-    {
-        _parts[number].Reserve(records, bytes);
-        _liveBytes += bytes;
-        return _parts[number];
-    }
+    /// <summary>For a restore from disk, which has filled the parts directly.</summary>
+    public void Recount() => _liveBytes = _parts.Sum(part => (long)part.LiveBytes);
 
-    /// <summary>Makes the next <see cref="TakeChanges"/> include every part that changed after this sequence.</summary>
-    public void MarkChangedAfter(long sequence)
+    /// <summary>As <see cref="MarkWhole"/>, for every part that changed after this sequence.</summary>
+    public void MarkChangedAfter(long sequence) => MarkWhole(_parts.Where(part => part.Stamp > sequence).Select(part => part.Number));
+
+    /// <summary>Makes the next <see cref="TakeChanges"/> include those of these parts that still exist, so that the store writes them whole.</summary>
+    public void MarkWhole(IEnumerable<int> numbers)
     {
-        foreach (var part in _parts)
-            if (part.Stamp > sequence)
-                AddToChanged(part);
+        foreach (var number in numbers.Where(number => number < _parts.Count))
+        {
+            _parts[number].ForgetChanges();
+            AddToChanged(_parts[number]);
+        }
     }
 
     /// <summary>The parts that have changed since the last call. One that was merged into another is empty.</summary>
-    public PartSnapshot[] TakeChanges()
+    public PartSnapshot[] TakeChanges(bool isForStore = false)
     {
         Dictionary<int, TablePart> newest = []; // A number that was merged away may have been split off again.
         foreach (var part in _changed ?? [])
             (newest[part.Number], part.IsChanged) = (part, false);
         _changed = null;
-        return [.. newest.Values.Select(part => part.Snapshot())];
+        return [.. newest.Values.Select(part => isForStore ? part.SnapshotForStore() : part.Snapshot())];
     }
 
     /// <summary>Frees all blocks that no snapshot holds. The table is empty afterwards.</summary>
@@ -198,6 +199,8 @@ internal sealed class RecordHashTable(ContentMemory memory)
     {
         MarkChanged(one);
         MarkChanged(other);
+        one.ForgetChanges();
+        other.ForgetChanges();
         Reshaped?.Invoke(one);
         Reshaped?.Invoke(other);
     }

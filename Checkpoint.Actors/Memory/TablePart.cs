@@ -21,10 +21,25 @@ internal sealed class TablePart(ContentMemory memory, int number)
     private const int SlotsMin = 4;
     private const int CacheLineBytes = 64;
 
+    /// <summary>A part of the usual size divided by this fits in one page of the store, so its changes are not worth noting.</summary>
+    private const int SmallPartDivisor = 16;
+
+    /// <summary>
+    /// Beyond the first few, a part notes one change for so many bytes. That bounds their memory behind a slow disk, and with more of them
+    /// it is cheaper to write the part.
+    /// </summary>
+    private const int BytesPerChange = 512;
+
+    private const int ChangesMin = 4;
+
     private ContentBlock? _block;
     private int _slots;
     private int _frozen;
     private uint _generation = 1;
+    private bool _notesChanges;
+
+    /// <summary>By hash, since the last <see cref="SnapshotForStore"/>. Null if there are none, or they are not known.</summary>
+    private Dictionary<uint, RecordChange>? _changes;
 
     public int Number => number;
 
@@ -105,6 +120,7 @@ internal sealed class TablePart(ContentMemory memory, int number)
     {
         if (Find(key) is not { Exists: true } record)
             return;
+        Note(key.Hash, RecordChange.Removal);
         var hole = SlotOf(key);
         EndRecord(record);
 
@@ -115,6 +131,37 @@ internal sealed class TablePart(ContentMemory memory, int number)
             if (((slot - HomeOf(At(index[slot]).Hash)) & mask) >= ((slot - hole) & mask))
                 (index[hole], hole) = (index[slot], slot);
         index[hole] = 0;
+    }
+
+    /// <summary>Removes all records with this hash.</summary>
+    public void RemoveAll(uint hash)
+    {
+        for (var slot = HomeOf(hash); _block is not null && Index[slot] != 0;)
+        {
+            var record = At(Index[slot]);
+            if (record.Hash == hash)
+                Remove(new RecordKey(record.Id).Of(record.Page)); // A later record may move into this slot.
+            else
+                slot = (slot + 1) & (_slots - 1);
+        }
+    }
+
+    public void Note(uint hash, RecordChange change)
+    {
+        if (!_notesChanges)
+            return;
+        _changes ??= [];
+        ref var noted = ref CollectionsMarshal.GetValueRefOrAddDefault(_changes, hash, out _);
+        noted = noted.And(change);
+        if (_changes.Count > ChangesMin + (LiveBytes / BytesPerChange))
+            ForgetChanges();
+    }
+
+    /// <summary>The store then writes the whole part.</summary>
+    public void ForgetChanges()
+    {
+        _notesChanges = false;
+        _changes = null;
     }
 
     /// <summary>Call this after a change. It rebuilds the block if too much of it is dead.</summary>
@@ -155,10 +202,19 @@ internal sealed class TablePart(ContentMemory memory, int number)
         Rebuild(Count, LiveBytes);
     }
 
-    public PartSnapshot Snapshot()
+    /// <summary>It has the changes since the last such snapshot, if they are known.</summary>
+    public PartSnapshot SnapshotForStore()
+    {
+        var snapshot = Snapshot(_changes);
+        _changes = null;
+        _notesChanges = LiveBytes > memory.PartBytes / SmallPartDivisor;
+        return snapshot;
+    }
+
+    public PartSnapshot Snapshot(Dictionary<uint, RecordChange>? changes = null)
     {
         _frozen = End;
-        return new(number, Stamp, Count, LiveBytes, _block?.Hold(), Start, End, _generation++);
+        return new(number, Stamp, Count, LiveBytes, _block?.Hold(), Start, End, _generation++) { Changes = changes };
     }
 
     /// <summary>The value of a record from an offset on. Later updates do not change these bytes.</summary>

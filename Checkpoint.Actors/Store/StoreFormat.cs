@@ -9,6 +9,7 @@ namespace Checkpoint.Actors.Store;
 /// The keys and values of a store's rows (docs/WIRE.md, "The content store").
 /// <code>
 ///   0: header | n * 2^24: checkpoint n | n * 2^24 + 1 + 64 * part + slice: the pages of one slice of one part
+///   from format 3 on also:  n * 2^24 + 2^23 + 1 + part: a whole part | n * 2^24 + 3 * 2^22 + number % 2^22: a change row
 /// </code>
 /// Each value ends in a checksum that is seeded with its key. The header has the sum of all others.
 /// </summary>
@@ -19,7 +20,7 @@ internal static class StoreFormat
     /// <summary>The same, with parts of deleted checkpoints, which are not in the sum. Written only while there are such parts.</summary>
     public const ushort VersionWithGarbage = 2;
 
-    /// <summary>It may also have what only host protocol 8 can use. A store gets it with that protocol, and keeps it.</summary>
+    /// <summary>It may also have large sections, whole parts and change rows. A store gets it with host protocol 8, and keeps it.</summary>
     public const ushort VersionOfProtocol8 = 3;
 
     /// <summary>The host protocol that <see cref="VersionWithGarbage"/> needs.</summary>
@@ -28,6 +29,11 @@ internal static class StoreFormat
     public const long HeaderKey = 0;
     public const int SlicesMax = 64;
 
+    /// <summary>Of one checkpoint. Their keys are used in a circle.</summary>
+    public const int ChangeRowsMax = 1 << 22;
+
+    private const int FirstWholePart = (1 << 23) + 1;
+    private const int FirstChangeRow = 3 << 22;
     private const int CheckpointShift = 24;
 
     /// <summary>The upper bound of the mean row size. A change of one small section rewrites one such row.</summary>
@@ -37,11 +43,23 @@ internal static class StoreFormat
 
     public static long KeyOf(long checkpoint, int part, int slice = 0) => KeyOf(checkpoint) + 1 + ((long)part * SlicesMax) + slice;
 
-    /// <returns>The part is -1 for the checkpoint's own row.</returns>
-    public static (long Checkpoint, int Part, int Slice) PlaceOf(long key) =>
-        (int)(key & ((1 << CheckpointShift) - 1)) - 1 is >= 0 and var index
-            ? (key >> CheckpointShift, index / SlicesMax, index % SlicesMax)
-            : (key >> CheckpointShift, -1, 0);
+    public static long KeyOfWhole(long checkpoint, int part) => KeyOf(checkpoint) + FirstWholePart + part;
+
+    public static long KeyOfChanges(long checkpoint, long number) => KeyOf(checkpoint) + FirstChangeRow + (number % ChangeRowsMax);
+
+    /// <returns>The index counts the checkpoint's keys of that kind.</returns>
+    public static (long Checkpoint, RowKind Kind, int Index) PlaceOf(long key)
+    {
+        var checkpoint = key >> CheckpointShift;
+        var within = (int)(key - KeyOf(checkpoint));
+        return within switch
+        {
+            0 => (checkpoint, RowKind.Checkpoint, 0),
+            < FirstWholePart => (checkpoint, RowKind.Slice, within - 1),
+            < FirstChangeRow => (checkpoint, RowKind.WholePart, within - FirstWholePart),
+            _ => (checkpoint, RowKind.Changes, within - FirstChangeRow),
+        };
+    }
 
     /// <summary>A power of two. Readers do not depend on it, nor on <see cref="SliceOf"/>.</summary>
     public static int SlicesFor(int partBytes) => (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp((partBytes + SliceBytes - 1) / SliceBytes, 1, SlicesMax));
@@ -92,7 +110,7 @@ internal static class StoreFormat
     }
 
     /// <summary>Host ids are not stored: no host process survives until a restore.</summary>
-    public static void Write(WireWriter to, CheckpointDelta checkpoint, long written)
+    public static void Write(WireWriter to, CheckpointDelta checkpoint, long written, long firstChangeRow)
     {
         to.I64(written);
         to.Incarnation(checkpoint.State.Incarnation);
@@ -104,9 +122,11 @@ internal static class StoreFormat
         to.U8((byte)checkpoint.State.Level);
         to.I64(checkpoint.Sequence);
         to.I32(checkpoint.PartCount);
+        if (firstChangeRow > 0)
+            to.I64(firstChangeRow);
     }
 
-    public static CheckpointDelta ReadCheckpoint(ReadOnlySpan<byte> value, out long written)
+    public static CheckpointDelta ReadCheckpoint(ReadOnlySpan<byte> value, out long written, out long firstChangeRow)
     {
         var from = new WireReader(value.ToArray());
         written = from.I64();
@@ -114,10 +134,20 @@ internal static class StoreFormat
         {
             Level = (SaveLevel)from.U8(),
         };
-        return new(state, from.I64(), from.I32(), []);
+        var checkpoint = new CheckpointDelta(state, from.I64(), from.I32(), []);
+        firstChangeRow = from.Remaining > 0 ? from.I64() : 0;
+        return checkpoint;
     }
 
     private static ulong ChecksumOf(long key, ReadOnlySpan<byte> bytes) => XxHash3.HashToUInt64(bytes, key) | 1;
+}
+
+internal enum RowKind
+{
+    Checkpoint,
+    Slice,
+    WholePart,
+    Changes,
 }
 
 /// <param name="Commit">The number of the last commit.</param>

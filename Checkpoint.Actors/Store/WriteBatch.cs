@@ -24,6 +24,15 @@ public sealed record WriteBatch(
 /// </param>
 public sealed record CheckpointDelta(IncarnationState State, long Sequence, int PartCount, IReadOnlyList<PartSnapshot> Parts);
 
+/// <summary>The parts of a checkpoint that keep its oldest change rows alive. The store reads nothing, so a later batch has to bring them.</summary>
+/// <param name="Due">Those for the next batch, because the change rows take too much.</param>
+/// <param name="Oldest">Those to begin with once the checkpoint is idle.</param>
+public sealed record PartRewrites(IReadOnlyList<int> Due, IReadOnlyList<int> Oldest)
+{
+    /// <summary>About 2 MiB.</summary>
+    public const int OldestMax = 32;
+}
+
 /// <summary>What a host read from its store at startup. The receiver owns the tables.</summary>
 /// <param name="Cluster">Empty if the store was never written in a view.</param>
 public sealed record StoreContents(StoreMetadata Metadata, Guid Cluster, IReadOnlyList<StoredCheckpoint> Checkpoints)

@@ -27,9 +27,9 @@ internal sealed class TranscriptDisk(string node)
     {
         try
         {
-            _store!.Commit(batch);
+            var rewrites = _store!.Commit(batch);
             Commits++;
-            return new(null, 0, 0);
+            return new(null, 0, 0) { Rewrites = rewrites };
         }
         catch (Exception damage) when (damage is StoreDamagedException or IOException)
         {

@@ -121,6 +121,9 @@ public sealed record MachineOptions
     /// <summary>Between two commits of the store that no caller waits for.</summary>
     public long SaveInterval { get; init; } = 500 * Millisecond;
 
+    /// <summary>After so long without a change, a checkpoint's change rows are merged into its parts, so that deleted content leaves the disk.</summary>
+    public long StoreIdle { get; init; } = 60_000 * Millisecond;
+
     /// <summary>A store that is further behind raises an alarm, even if no commit has failed.</summary>
     public long SaveLagMax { get; init; } = 10_000 * Millisecond;
 

@@ -23,6 +23,9 @@ internal sealed class Saver(
     private readonly Dictionary<Replica, Capture> _staged = [];
     private readonly HashSet<IncarnationId> _deleted = [];
 
+    /// <summary>The replicas that have change rows in the store, with the parts that need the oldest of them.</summary>
+    private readonly Dictionary<Replica, IReadOnlyList<int>> _oldestParts = [];
+
     /// <summary>For each replica, the hosts that wait for it to be on disk, and up to which sequence.</summary>
     private readonly Dictionary<Replica, Dictionary<HostId, long>> _waiting = [];
     private readonly List<(ReplicaAgentProtocol.SaveAll Command, object Caller)> _stops = [];
@@ -65,6 +68,7 @@ internal sealed class Saver(
     {
         _dirty.Remove(replica);
         _waiting.Remove(replica);
+        _oldestParts.Remove(replica);
         if (_staged.Remove(replica, out var staged))
             Dispose(staged);
         if (replica.Saving is { } saving && (saving.Submitted >= 0 || replica.IsFull))
@@ -191,6 +195,7 @@ internal sealed class Saver(
 
         foreach (var capture in captures)
         {
+            PlanRewrites(capture, outcome.Rewrites.GetValueOrDefault(capture.Replica.Id));
             (capture.Saving.Committed, capture.Saving.AwaitsFirstWrite) = (capture.Delta.Sequence, false);
             NotifyWaiting(capture.Replica, capture.Delta.Sequence);
         }
@@ -236,8 +241,37 @@ internal sealed class Saver(
             return;
         }
 
+        RewriteIdleParts();
         var captures = CaptureEach([.. _dirty.Keys.Union(_staged.Keys)]);
         Submit(captures, MetadataAfter());
+    }
+
+    /// <summary>The parts that are due go with the replica's next change, so they cause no commit of their own.</summary>
+    private void PlanRewrites(Capture committed, PartRewrites? rewrites)
+    {
+        if (committed.Delta.Sequence != committed.Saving.Committed)
+            committed.Saving.ChangedAt = context.Now;
+        _oldestParts.Remove(committed.Replica);
+        if (rewrites is null)
+            return;
+        _oldestParts[committed.Replica] = rewrites.Oldest;
+        committed.Replica.Table!.Records.MarkWhole(rewrites.Due);
+    }
+
+    /// <summary>A few in each batch. They must neither delay a stop nor keep a full disk from recovering.</summary>
+    private void RewriteIdleParts()
+    {
+        var left = _stops.Count == 0 && Failure is null ? PartRewrites.OldestMax : 0;
+        foreach (var (replica, parts) in _oldestParts)
+        {
+            if (left <= 0)
+                return;
+            if (context.Now - replica.Saving!.ChangedAt < context.Options.StoreIdle)
+                continue;
+            replica.Table!.Records.MarkWhole(parts);
+            OnChanged(replica);
+            left -= parts.Count;
+        }
     }
 
     /// <summary>The new store keeps the id of the damaged one, so it must have everything from its first commit on.</summary>
@@ -326,7 +360,8 @@ internal sealed class Saver(
             table.Records.MarkChangedAfter(saving.Committed);
         (saving.NeedsRescan, saving.WasSkipped) = (false, false);
         _dirty.Remove(replica, out var since);
-        return new(replica, saving, new(replica.State, table.Sequence, table.Records.Parts.Count, table.Records.TakeChanges()), since);
+        var parts = table.Records.TakeChanges(isForStore: keeper.Current?.Protocol >= ProtocolFor.ChangeRows);
+        return new(replica, saving, new(replica.State, table.Sequence, table.Records.Parts.Count, parts), since);
     }
 
     private void OnFailed(WriteBatch batch, List<Capture> captures, string failure)

@@ -25,4 +25,7 @@ internal sealed class SaveProgress
 
     /// <summary>The last batch skipped the replica, because it was in the middle of a large update.</summary>
     public bool WasSkipped { get; set; }
+
+    /// <summary>When the store last committed an update of the table.</summary>
+    public long ChangedAt { get; set; }
 }

@@ -66,9 +66,12 @@ public static class ProtocolFor
     /// <summary>A host that speaks it can be asked for the delays of its links, whatever the protocol of its view is.</summary>
     public const int LinkDelays = 8;
 
-    /// <summary>Collections above 64 MiB, version 2 of their pages, and format 3 of the store.</summary>
+    /// <summary>Collections above 64 MiB, and version 2 of their pages.</summary>
     public const int LargeCollections = 8;
 
     /// <summary>Transactions with more conditions than <see cref="ContentOp.Transaction.LargeCountMax"/>, or with a retry time.</summary>
     public const int LongTransactions = 8;
+
+    /// <summary>Format 3 of the store.</summary>
+    public const int ChangeRows = 8;
 }

@@ -72,27 +72,27 @@ public sealed class SimStores(SimWorld world)
 
     public void Commit(SimHost host, WriteBatch batch) => world.At(Delay(), () =>
     {
-        var failure = host.IsAlive ? TryCommit(host.Slot, batch) : null;
+        var result = host.IsAlive ? TryCommit(host.Slot, batch) : new(null, 0, 0);
         foreach (var part in batch.Checkpoints.SelectMany(checkpoint => checkpoint.Parts))
             part.Dispose();
-        world.At(Delay() / 4, () => world.Step(host, new MachineInput.Stored(new SectionMapProtocol.SaveResult(failure, 0, 0))));
+        world.At(Delay() / 4, () => world.Step(host, new MachineInput.Stored(result)));
     });
 
     private long Delay() => (world.IsFaulty && world.Random.Chance(0.1) ? world.Random.Between(50, 900) : world.Random.Between(1, 10)) * Millisecond;
 
-    private string? TryCommit(int slot, WriteBatch batch)
+    private SectionMapProtocol.SaveResult TryCommit(int slot, WriteBatch batch)
     {
         try
         {
-            _stores[slot].Commit(batch);
+            var rewrites = _stores[slot].Commit(batch);
             CompleteInView[slot] = batch.Metadata.CompleteInView;
             foreach (var id in batch.Deleted)
                 Deleted(slot, id);
-            return null;
+            return new(null, 0, 0) { Rewrites = rewrites };
         }
         catch (IOException e)
         {
-            return e.Message;
+            return new(e.Message, 0, 0);
         }
     }
 

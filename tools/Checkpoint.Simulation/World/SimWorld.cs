@@ -22,6 +22,7 @@ public sealed partial class SimWorld
         BytesMax = 2L * 1024 * 1024 * 1024,
         IncarnationsMax = 100_000,
         JournalPatience = 5_000 * Millisecond,
+        StoreIdle = 1 * Second,
         FillWindow = 2,
         RoundsMax = 2,
         UnreachablePatience = 600 * Millisecond,
