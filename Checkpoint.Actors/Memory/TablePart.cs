@@ -101,6 +101,9 @@ internal sealed class TablePart(ContentMemory memory, int number)
         var old = At(offset);
         if (FitsInPlace(offset, length))
             return old.Value;
+        // If the value grows again, zeros take the place of the bytes that it loses now.
+        if (length < old.Value.Length)
+            Note(key.Hash, RecordChange.Of(length, old.Value.Length - length));
         var value = PageRecord.Begin(Bytes[End..], key, length).Value;
         if (isKept)
         {

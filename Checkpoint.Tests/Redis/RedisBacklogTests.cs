@@ -24,6 +24,7 @@ public sealed class RedisBacklogTests : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A list ends at 64 MiB before the upgrade and at three quarters of the memory after it, with an alarm while it is nearly full")]
+    [Trait("Category", "Long")]
     public async Task Limit_of_a_key()
     {
         Host.Protocol = ProtocolFor.LargeCollections - 1;

@@ -13,6 +13,21 @@ public sealed class RedisFailoverTests : IDisposable
 
     public void Dispose() => _cluster.Dispose();
 
+    [Fact(DisplayName = "A host is the primary for proxies only while it serves and Sentinel names it")]
+    public async Task Primary()
+    {
+        var server = _cluster.Servers[0];
+        List<bool> answers = [server.IsPrimary];
+        foreach (var view in new System.Net.DnsEndPoint[]?[] { [new("a", 1), server.Address], [server.Address, new("a", 1)], null })
+        {
+            Host.View = view;
+            await _cluster.AdvanceAsync(TimeSpan.FromSeconds(4));
+            answers.Add(server.IsPrimary);
+        }
+
+        Assert.Equal([false, false, true, false], answers);
+    }
+
     [Fact(DisplayName = "When the master has failed, Sentinel publishes +sdown, +odown and +switch-master")]
     public async Task Events()
     {

@@ -59,8 +59,12 @@ public sealed class ChangeRowTests
 
         Assert.All(seen[..30], round => Assert.Equal(0, round.ChangeRows));
         Assert.InRange(seen.Count(round => round.ChangeRows > 1), 150, 400);
-        Assert.Contains(seen.Zip(seen.Skip(1)), pair => pair.Second.Parts < pair.First.Parts);
+        Assert.Contains(true, seen.Zip(seen.Skip(1), (earlier, later) => later.Parts < earlier.Parts));
     }
+
+    [Fact(DisplayName = "D1: the same holds for many more seeds")]
+    [Trait("Category", "Release")]
+    public void Many_seeds() => Assert.All(Enumerable.Range(5, 100), seed => new ChangeRowTests().Follows_the_table(seed));
 
     [Fact(DisplayName = "D1: sections whose ids have the same hash are changed and deleted one by one")]
     public void Equal_hashes()

@@ -30,6 +30,8 @@ internal sealed partial class HostLanguage
                 (host, Change(section, host, id => new ContentOp.Transaction([new(id, Number(sequence))], []))),
             ["purge", .. var sections, "as", var sequence, "at", var host] => (host, Purging(sections, sequence, host, asksPriority: false)),
             ["purge", .. var sections, "as", var sequence, "at", var host, "with", "priority"] => (host, Purging(sections, sequence, host, asksPriority: true)),
+            ["purge", .. var sections, "as", var sequence, "at", var host, "with", "priority", "for", var time] =>
+                (host, Purging(sections, sequence, host, asksPriority: true, Number(time) * Millisecond)),
             ["burst", var name, "of", var count, "at", var host] => (host, Change($"{name}/s", host, _ => Burst((int)Number(count)))),
             ["remove", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.DeleteSection(id))),
             ["read", .. var sections, "at", var host] => (host, Reading(sections)),
@@ -103,13 +105,13 @@ internal sealed partial class HostLanguage
         new([], [.. Enumerable.Range(0, count).Select(index => new ContentOp.CreateSection($"{_number}.{index}", _hosts.Wall, default))]);
 
     /// <summary>Conditions on absent sections make it too long for one step.</summary>
-    private ICommand Purging(string[] sections, string sequences, string host, bool asksPriority)
+    private ICommand Purging(string[] sections, string sequences, string host, bool asksPriority, long retryTime = 0)
     {
         var ids = sections.Select(section => Of(section).Section).ToList();
         var conditions = ids.Zip(sequences.Split(','), (id, sequence) => new SectionCondition(id, Number(sequence)));
         var padding = Enumerable.Range(0, 2 * ElementsOfVector).Select(number => new SectionCondition($"absent{number}", SectionCondition.Absent));
         var transaction = new ContentOp.Transaction([.. padding, .. conditions], ids.ConvertAll(id => new ContentOp.DeleteSection(id)));
-        return Change(sections[0], host, _ => transaction with { AsksPriority = asksPriority });
+        return Change(sections[0], host, _ => transaction with { AsksPriority = asksPriority, RetryTime = retryTime });
     }
 
     private static string[] Padded(string[] sections, string count) => [.. Enumerable.Repeat(sections[0], (int)Number(count) - sections.Length), .. sections];

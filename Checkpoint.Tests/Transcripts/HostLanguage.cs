@@ -26,7 +26,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   100 times CALL               all at once, and nobody waits; equal answers in a row take one line
 ///   for 100 ms CALL              once in each millisecond; one line counts the answers
 ///   burst x of 200 at a          one transaction creates so many sections, which expire at once; "create x at a deep" has room for them
-///   purge x/s x/t as 4,5 at a [with priority]     a transaction that is checked in slices deletes these, if they have those sequences
+///   purge x/s x/t as 4,5 at a [with priority [for 900]]     a transaction that is checked in slices deletes these, if they have those sequences
 ///   own x/s at a                 an ephemeral section              owner x/s at a           whose it is, and for how long at least
 ///   list x at a                  its sections                      synchronize x at a
 ///   track x at a      track x after 4 at a: by who was told that much elsewhere
@@ -42,7 +42,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   journal in a server          before the hosts start            journal loses 2          its newest rows
 ///   stores fsync                 before the hosts start: each has a store, and saves every checkpoint at that level (or background)
 ///   disk a hangs                 no commit of its store ends       disk a works             disk a wiped: under its running host
-///   disk a commits               how many its store has made
+///   disk a commits               how many its store has made       disk a changes: how many change rows it has
 ///   memory a short               nothing may grow there
 ///   protocol 4                   before the hosts start            start d old              it reports the previous release
 ///   upgrade at a                 protocols: that of each host      readiness at a           how it judges the hosts of its view
@@ -137,6 +137,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["disk", var name, "commits"]:
                 Say($"{name} has made {_hosts.DiskOf(name).Commits} commits");
+                break;
+            case ["disk", var name, "changes"]:
+                Say($"{name} has {_hosts.DiskOf(name).ChangeRows} change rows");
                 break;
             case ["disk", var name, "wiped"]:
                 _hosts.DiskOf(name).Wipe();

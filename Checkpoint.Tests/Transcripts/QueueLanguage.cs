@@ -22,6 +22,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   tracking lost             updates are not told           tracking back                 the queue hears of the gap
 ///   a stalls                  its unread replies fill the buffers, until its wait for room is answered
 ///   list 1 k l                that listing has found these keys
+///   s: INCR n                 the commands of the connection s count as scripts
 ///   sweep                     the queue looks for clients that have given up
 /// </code>
 /// </summary>
@@ -85,7 +86,8 @@ internal sealed class QueueLanguage : ITranscriptLanguage
             _ => "a deletion",
         });
         var conditions = transaction.Conditions.Count == 0 ? "" : $" if unchanged {string.Join(' ', transaction.Conditions.Select(one => one.Id))}";
-        return $"{Shorten([.. changes.DefaultIfEmpty("nothing")])}{conditions}{(transaction.AsksPriority ? ", with priority" : "")}";
+        var time = transaction.RetryTime > 0 ? $" for {transaction.RetryTime / TranscriptTime.Millisecond} ms" : "";
+        return $"{Shorten([.. changes.DefaultIfEmpty("nothing")])}{conditions}{(transaction.AsksPriority ? ", with priority" : "")}{time}";
     }
 
     private static string Shorten(List<string> items) => items.Count > 4 ? $"{items[0]} ... {items[^1]} ({items.Count})" : string.Join("; ", items);
@@ -190,7 +192,7 @@ internal sealed class QueueLanguage : ITranscriptLanguage
     private void Add(string connection, string[] words)
     {
         var blocking = KeyCommand.Find(BytesOf(words[0]))!.BlockingOf?.Invoke(Array.ConvertAll(words, BytesOf));
-        var work = new Work(BodyOf(words), SourceOf(connection), _host.Now, finished: null) { Blocking = blocking };
+        var work = new Work(BodyOf(words), SourceOf(connection), _host.Now, finished: null) { Blocking = blocking, HasScript = connection == "s" };
         if (blocking is not null)
             _blocked[connection] = work;
         Queue.Add(work);

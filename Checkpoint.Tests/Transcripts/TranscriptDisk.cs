@@ -16,6 +16,8 @@ internal sealed class TranscriptDisk(string node)
 
     public int Commits { get; private set; }
 
+    public int ChangeRows => _rows.Rows.Keys.Count(key => StoreFormat.PlaceOf(key).Kind == RowKind.Changes);
+
     /// <summary>Loads the store as a starting host does.</summary>
     public StoreContents Open()
     {

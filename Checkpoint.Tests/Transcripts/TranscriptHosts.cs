@@ -22,6 +22,7 @@ internal sealed class TranscriptHosts
         Lease = 500 * Millisecond,
         BytesMax = 1024 * 1024,
         IncarnationsMax = 100,
+        StoreIdle = 3_000 * Millisecond,
         JournalPatience = 5_000 * Millisecond,
         ArrivalPatience = 0,
         UnreachablePatience = 1_000 * Millisecond,

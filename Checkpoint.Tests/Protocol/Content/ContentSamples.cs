@@ -32,6 +32,7 @@ internal static class ContentSamples
         {
             Messages = [new("c"u8.ToArray(), "m"u8.ToArray())],
         }),
+        ("v8-slow-transaction", new ContentOp.Transaction([new(new("a"), 3)], []) { AsksPriority = true, RetryTime = 9 }),
         ("if-unchanged", new ContentOp.IfUnchanged(12, new ContentOp.DeleteSection(A))),
         ("delete-ephemeral", new ContentOp.DeleteEphemeral(Owner.Session, [A, Binary])),
     ];

@@ -4,6 +4,7 @@ require 'sidekiq'
 $stdout.sync = true
 Sidekiq.logger = Sidekiq::Logger.new($stderr, level: :warn)
 Redis.silence_deprecations = true
+Sidekiq.configure_server { |config| config.redis = { size: 50, network_timeout: 30 } }
 FINISHED = Thread::Queue.new
 
 class BenchJob

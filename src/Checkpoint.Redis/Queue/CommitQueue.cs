@@ -37,6 +37,12 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     /// <summary>Nanoseconds for which a collection is not rebuilt after the hosts had no memory for that.</summary>
     private const long RebuildPause = 10 * AisTime.NanosecondsPerSecond;
 
+    /// <summary>
+    /// Nanoseconds for which no batch runs beside a commit, after scripts have run in vain because their keys were being committed. On a
+    /// hot key each script would otherwise run twice.
+    /// </summary>
+    private const long SerialTime = 100 * AisTime.NanosecondsPerMillisecond;
+
     /// <summary>A slow run asks for priority for this many times its duration, because its retry may find the host busier.</summary>
     private const int RetryTimeFactor = 4;
 
@@ -71,6 +77,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
 
     private ImmutableHashSet<SectionId> _notRebuilt = [];
     private long _notRebuiltUntil;
+    private long _serialUntil = long.MinValue;
     private long _pausedUntil = long.MinValue;
     private QueueTime _now;
     private List<QueueEffect> _effects = [];
@@ -84,8 +91,17 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
 
     private bool MayRead => _reads.Count > 0 && _readsAtHost.Count < ReadsAtHostMax;
 
-    private bool MayBegin =>
-        _preparing is null && _awaited is null && _waiting.Ready > 0 && _inFlight.Count < (_inFlight is [.., { IsFull: true }] ? FullCommitsMax : CommitsMax);
+    private bool MayBegin => _preparing is null && _awaited is null && _waiting.Ready > 0 && _inFlight.Count < InFlightMax;
+
+    private int InFlightMax
+    {
+        get
+        {
+            if (_now.Monotonic < _serialUntil)
+                return 1;
+            return _inFlight is [.., { IsFull: true }] ? FullCommitsMax : CommitsMax;
+        }
+    }
 
     /// <summary>A queued command takes effect after all that its connection has added before.</summary>
     public void Add(Work work)
@@ -316,6 +332,8 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     {
         foreach (var bug in batch.Bugs ?? [])
             _effects.Add(new QueueEffect.Report(bug));
+        if (batch.Lookup is not null && batch.Works.Exists(static work => work.HasScript))
+            _serialUntil = _now.Monotonic + SerialTime;
         if (batch.Failure is { } failure)
             OnEnded(batch, failure);
         else if (batch.IsQueued && LastToAwait(batch) is { } earlier)

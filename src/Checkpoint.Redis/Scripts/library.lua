@@ -1,6 +1,7 @@
 -- Lua 5.1's library on top of 5.4's, without files, processes, coroutines and the loading of code.
 -- No hook interrupts a C function, so those that could run for long are written in Lua or count their own work.
 local spend, make_patterns, search, admit_large_unpack = ...
+local type = type
 
 -- Lua 5.1 has only floats, prints them without '.0', and truncates them where it needs an integer.
 local function text(value)
@@ -164,12 +165,14 @@ function globals.pcall(...) return handled(message_of, pcall(...)) end
 local join = {
   __metatable = false,
   __concat = function(left, right)
-    local is_first = getmetatable(left) == false and type(left) == 'table'
-    local value = text(left)
-    if is_first then value = text(right) end
-    if type(value) ~= 'string' then error('attempt to concatenate a ' .. type(value) .. ' value', 2) end
-    if is_first then return rawset(left, 1, value) end
-    return value .. right[1]
+    if type(left) == 'string' then return left .. right[1] end
+    if type(right) == 'string' then
+      left[1] = right
+      return left
+    end
+    if type(left) == 'number' or type(right) == 'number' then return text(left) .. text(right) end
+    if type(left) == 'table' then left = right end
+    error('attempt to concatenate a ' .. type(left) .. ' value', 2)
   end,
 }
 

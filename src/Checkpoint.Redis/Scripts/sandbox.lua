@@ -3,6 +3,9 @@
 local make_library, make_patterns, make_bit = ...
 local host_spend, host_call, host_sha1, host_search, host_libraries, host_missing, host_admit_unpack, null = select(4, ...)
 
+-- Nearly all objects die with their run, so a collection need not visit the libraries and the compiled scripts.
+collectgarbage('generational')
+
 local HOOK_INTERVAL = 100
 local REPORT_INTERVAL = 5000
 
@@ -61,7 +64,8 @@ end
 globals.redis = {
   pcall = function(...) return checked(host_call(...)) end,
   call = function(...)
-    local reply = checked(host_call(...))
+    local reply = host_call(...)
+    if reply == nil then stop() end
     if type(reply) == 'table' and reply.err then error(reply) end
     return reply
   end,

@@ -29,7 +29,7 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
         _targets.Add(new("Redis", redis.Port, Password: "", () => redis.Cpu, Hosts: []));
 
         foreach (var row in rows)
-            await StepAsync(row, () => row == "standby" ? CompareStandbysAsync() : CompareAsync(row));
+            await StepAsync(row, () => row == "standby" ? CompareStandbysAsync() : CompareAsync(row, isFirst: row == rows[0]));
     }
 
     private async Task AddHostsAsync(string name, TrialSite site)
@@ -41,12 +41,13 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
     }
 
     /// <summary>Each round has as many operations as should take <see cref="RoundSeconds"/>, judged by the one before.</summary>
-    private async Task CompareAsync(string row)
+    private async Task CompareAsync(string row, bool isFirst)
     {
         var programs = _targets.ConvertAll(target => row == "cache" ? StartCache(target) : StartProgram(row, target));
         await Task.WhenAll(programs.Select(run => run(Clients)));
         var counts = _targets.ConvertAll(_ => 10 * Clients);
-        for (var round = -Options.Number("warm"); round < Options.Number("rounds"); round++)
+        var warmRounds = Options.Number("warm") * (isFirst ? 10 : 1); // New hosts are slow while the runtime compiles.
+        for (var round = -warmRounds; round < Options.Number("rounds"); round++)
         {
             foreach (var (index, target) in _targets.Index())
             {

@@ -78,7 +78,7 @@ internal static class RedisCommands
                 Text("rows", ApplicationBench.Rows, "Which of them, with commas"),
                 Text("against", null, "Also run the hosts of this revision"),
                 Number("sections", 40_000, "Of each of the five AIS programs", min: 2),
-                Number("warm", 4, "Rounds of each library that do not count", min: 0),
+                Number("warm", 2, "Rounds of each library that do not count; the first one has ten times as many", min: 0),
                 Rounds(5),
             ],
             options =>
