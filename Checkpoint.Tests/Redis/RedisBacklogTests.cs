@@ -76,17 +76,18 @@ public sealed class RedisBacklogTests : IAsyncLifetime
         Assert.InRange(_cluster.Content["zero"].Usage.Bytes, 30_000, 50_000);
     }
 
-    [Fact(DisplayName = "A push looks up a chain of free pages that it cannot read at once")]
+    [Fact(DisplayName = "A host without its own replica looks up a chain of free pages, and a long range")]
     public async Task Chain_is_looked_up()
     {
         await PushAsync(2000, bytes: 4000);
         await _client.SayAsync("LTRIM q 800 -1");
         var size = await _client.SayAsync("MEMORY USAGE q");
-        Host.HasNoPeeks = true;
+        Host.IsQuarantined = true;
 
         await PushAsync(700, bytes: 4000);
 
         Assert.Equal($"{size}; :1900", await _client.SayAsync("MEMORY USAGE q; LLEN q"));
+        Assert.Equal(200, (await _client.CallAsync("LRANGE", "q", "0", "199")).Items?.Count);
     }
 
     [Fact(DisplayName = "A long read ends after a few lookups, although another host writes the key before each step")]

@@ -32,16 +32,16 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
         state = 0;
         if (host.StaleSections.TryGetValue(id, out var stale))
             return stale;
-        return host.IsAlwaysPending ? null : _open?.Checkpoint.TryLookup(id, bytes, out state);
+        return host.IsAlwaysPending || host.IsQuarantined ? null : _open?.Checkpoint.TryLookup(id, bytes, out state);
     }
 
     public FoundSection? TryPeek(ulong handle, SectionId id, long offset, int bytes)
     {
         host.OnPeek();
-        return host.HasNoPeeks ? null : _open?.Checkpoint.TryPeek(id, offset, bytes);
+        return host.IsQuarantined ? null : _open?.Checkpoint.TryPeek(id, offset, bytes);
     }
 
-    public ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId> ids) => _open?.Checkpoint.Snapshot(ids);
+    public ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId> ids) => host.IsQuarantined ? null : _open?.Checkpoint.Snapshot(ids);
 
     public void Dispose()
     {

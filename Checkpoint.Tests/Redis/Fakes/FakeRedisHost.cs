@@ -51,8 +51,8 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
     /// <summary>Every key has an uncommitted change, as while another host keeps writing it, so no lookup is answered at once.</summary>
     public bool IsAlwaysPending { get; set; }
 
-    /// <summary>No range can be read at once, as while the host applies a large update.</summary>
-    public bool HasNoPeeks { get; set; }
+    /// <summary>The host cannot read its own replica, so only lookups that wait are answered.</summary>
+    public bool IsQuarantined { get; set; }
 
     /// <summary>Called before each lookup that waits.</summary>
     public Action OnLookup { get; set; } = () => { };

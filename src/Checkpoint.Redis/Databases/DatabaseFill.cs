@@ -13,7 +13,7 @@ public sealed record DatabaseFill(SessionProtocol.RedisDatabaseRow Database, str
 
     internal Alarm Alarm => new(
         Alarm.DatabaseFull,
-        $"{Subject} takes {Bytes >> 20} of {MaxBytes >> 20} MiB; at that limit writes get OOM, and queues can lose jobs",
+        $"{Subject} takes {Bytes >> 20} of {MaxBytes >> 20} MiB; near that limit writes get OOM, and queues can lose jobs",
         $"let the workers catch up, or {Remedy}",
         []);
 

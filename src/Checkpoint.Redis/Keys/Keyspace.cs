@@ -28,7 +28,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>Bytes that are read of a key whose value is not needed yet. For a short value that saves a second read.</summary>
     private const int PeekBytes = 256;
 
-    /// <summary>The next run reads a snapshot instead of this many pages of a key, or after this many lookups that were not enough.</summary>
+    /// <summary>A snapshot, or else the whole key, takes the place of this many pages, and follows this many lookups that were not enough.</summary>
     private const int RangesMax = 64;
 
     private const int LookupsMax = 4;
@@ -74,6 +74,9 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     /// <summary>If it is given, the keys of the lookup are read from it.</summary>
     public ISectionSnapshot? Snapshot { get; init; }
+
+    /// <summary>It has read this host's own replica. A host that has quarantined that asks another host, and has no snapshot.</summary>
+    public bool HasReadReplica { get; private set; }
 
     /// <summary>The limit of <see cref="Bytes"/>.</summary>
     public long MaxBytes => reader.MaxBytes;
@@ -273,20 +276,24 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     public long FootprintOf(byte[] name) => reader.FootprintOf(name.Length, Find(name).Size);
 
     /// <param name="earlierLookups">How many the batch has had in a row.</param>
-    public bool NeedsSnapshot(int earlierLookups)
-    {
-        var rangesMax = earlierLookups < LookupsMax ? RangesMax : 0;
-        return IsLarge || _keys.Values.Any(key => key.WantedRanges.Count > rangesMax);
-    }
+    public bool NeedsSnapshot(int earlierLookups) => IsLarge || _keys.Values.Any(key => HasManyRanges(key, earlierLookups));
 
-    public List<ReadElement> ToLookup(bool isForSnapshot)
+    /// <summary>A lookup that only waits until this host has the recent writes of the run's keys.</summary>
+    public List<ReadElement> ToLookupForSnapshot() => [.. _keys.Values.Where(key => key.Stored is not null).Select(key => new ReadElement(key.Id, 0, 0))];
+
+    /// <inheritdoc cref="NeedsSnapshot" path="/param"/>
+    public List<ReadElement> ToLookup(int earlierLookups)
     {
         List<ReadElement> elements = [];
-        foreach (var key in _keys.Values.Where(key => key.Stored is not null))
+        foreach (var (id, key) in _keys)
         {
-            elements.Add(new(key.Id, 0, isForSnapshot ? 0 : Math.Min(key.WantedBytes, reader.ValueMaxBytes)));
-            if (!isForSnapshot && key.WantedBytes != long.MaxValue)
-                elements.AddRange(key.WantedRanges.Select(range => new ReadElement(key.Id, range.Key, range.Value)));
+            if (key.Stored is not { } stored)
+                continue;
+            var fitsWhole = stored.Size <= Math.Min(MaxBytes / 2, RedisKeys.ValueMaxBytes);
+            var wanted = fitsWhole && HasManyRanges(key, earlierLookups) ? long.MaxValue : key.WantedBytes;
+            elements.Add(new(id, 0, Math.Min(wanted, reader.ValueMaxBytes)));
+            if (wanted != long.MaxValue)
+                elements.AddRange(key.WantedRanges.Select(range => new ReadElement(id, range.Key, range.Value)));
         }
 
         return elements;
@@ -321,6 +328,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         return new(conditions, changes) { Messages = _messages ?? [] };
     }
 
+    private static bool HasManyRanges(Key key, int earlierLookups) => key.WantedRanges.Count > (earlierLookups < LookupsMax ? RangesMax : 0);
+
     private static SectionId IdOf(byte[] name) => IsName(name)
         ? new(name)
         : throw new LimitException(
@@ -348,6 +357,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
             var state = FetchedState;
             var found = IsInSnapshot(id) ? Snapshot!.Read(id, 0, bytes) : fetched?.At(id, 0);
             found ??= reader.TryLookup(id, bytes, out state);
+            HasReadReplica |= found is not null && state != FetchedState;
             _hasGuessed |= found is null;
             found ??= TryPeek(id, 0, bytes);
             _hasMissed |= found is null;
@@ -446,6 +456,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         FoundSection? found = null;
         for (; attempts > 0 && found is null; attempts--)
             found = reader.TryPeek(id, offset, length);
+        HasReadReplica |= found is not null;
         return found;
     }
 

@@ -15,6 +15,7 @@ internal sealed class Batch(List<Work> works)
     private long _fetchedAt;
     private int _lookups;
     private bool _readsSnapshot;
+    private bool _hasReplica;
 
     /// <summary>A run leaves out those at the end that do not fit. They stay in the queue.</summary>
     public List<Work> Works => works;
@@ -115,9 +116,10 @@ internal sealed class Batch(List<Work> works)
 
     private void PrepareLookup()
     {
-        _readsSnapshot |= Keys.NeedsSnapshot(_lookups);
+        _hasReplica |= Keys.HasReadReplica;
+        _readsSnapshot |= (_hasReplica && Keys.NeedsSnapshot(_lookups)) || Keys.Count > ContentOpCodec.ElementsMax;
         works[0].NeedsPool |= _readsSnapshot;
-        Lookup = Keys.ToLookup(_readsSnapshot);
+        Lookup = _readsSnapshot ? Keys.ToLookupForSnapshot() : Keys.ToLookup(_lookups);
     }
 
     /// <summary>Runs commands until the batch is full, and shortens it to those.</summary>
