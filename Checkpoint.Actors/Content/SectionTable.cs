@@ -302,8 +302,6 @@ public sealed class SectionTable
         Records.Write(key, Math.Max(start + data.Length, isWhole ? 0 : Records.Find(key).Value.Length), default, start, data);
     }
 
-    internal void RemovePage(SectionId id, int page) => Records.Remove(new RecordKey(id.Bytes.Span).Of(page));
-
     /// <summary>The sums and indexes follow a section whose header page in <paramref name="part"/> has changed.</summary>
     internal void Account(ReadOnlySpan<byte> id, TablePart part, SectionOutline? before, SectionOutline? after)
     {

@@ -141,8 +141,11 @@ internal sealed class TableUpdate
     private IEnumerable<long> ChangePages(ContentOp op, SectionId id, SectionOutline? before, SectionOutline? after)
     {
         var pages = SectionPages.CountOf(after?.Size ?? 0);
-        foreach (var work in RemovePages(id, before?.Size ?? 0, pages))
-            yield return work;
+
+        // Hosts of earlier releases have no large sections, so only for those may the order of the merges differ from theirs.
+        var mergesLast = before?.Size > ContentLimits.SectionSizeMaxBytes;
+        foreach (var copied in _table.Records.RemovePages(id.Bytes, pages, SectionPages.CountOf(before?.Size ?? 0), mergesLast))
+            yield return RemovalWork + copied;
 
         var content = SectionOps.ContentOf(op);
         if (content is { } whole && pages > 0)
@@ -150,24 +153,6 @@ internal sealed class TableUpdate
                 yield return work;
         _table.Put(id, before, after, content);
         Tell(op, id, after);
-    }
-
-    /// <summary>Hosts of earlier releases have no large sections, so only those can be removed in the quicker way.</summary>
-    private IEnumerable<long> RemovePages(SectionId id, long sizeBefore, int kept)
-    {
-        var end = SectionPages.CountOf(sizeBefore);
-        if (sizeBefore > ContentLimits.SectionSizeMaxBytes && kept < end)
-        {
-            foreach (var copied in _table.Records.RemovePages(id.Bytes, kept, end))
-                yield return RemovalWork + copied;
-            yield break;
-        }
-
-        for (var page = end - 1; page >= kept; page--)
-        {
-            _table.RemovePage(id, page);
-            yield return ContentLimits.PageSizeBytes + ContentWork.OfId(id);
-        }
     }
 
     /// <param name="isWhole">Nothing stays of what the pages had.</param>

@@ -79,30 +79,36 @@ internal sealed class RecordHashTable(ContentMemory memory)
     }
 
     /// <summary>
-    /// Removes many pages of a section, and only then compacts and merges parts. <see cref="Remove"/> would copy each page several times
-    /// before its turn. The parts get other stamps than by that method, so all hosts must make the same choice.
+    /// Removes pages of a section, the last one first, and only then compacts their parts. <see cref="Remove"/> would copy each page several
+    /// times before its turn.
     /// </summary>
-    /// <returns>The bytes that each step has copied.</returns>
-    public IEnumerable<long> RemovePages(ReadOnlyMemory<byte> id, int first, int end)
+    /// <param name="mergesLast">That saves further copies. But the parts then get other stamps, so all hosts must make the same choice.</param>
+    /// <returns>About the bytes that each step has copied.</returns>
+    public IEnumerable<long> RemovePages(ReadOnlyMemory<byte> id, int first, int end, bool mergesLast)
     {
-        for (var page = first; page < end; page++)
+        for (var page = end - 1; page >= first; page--)
         {
             var key = new RecordKey(id.Span).Of(page);
             var part = PartOf(key);
-            _liveBytes -= part.LiveBytes;
+            var before = part.LiveBytes;
             part.Remove(key);
-            _liveBytes += part.LiveBytes;
-            MarkChanged(part);
-            yield return id.Length;
+            var existed = part.LiveBytes != before;
+            if (existed)
+                OnChanged(part, before);
+            var parts = _parts.Count;
+            if (existed && !mergesLast)
+                Reshape();
+            yield return id.Length + (_parts.Count == parts ? 0 : memory.PartBytes);
         }
 
-        foreach (var part in _parts)
+        for (var page = first; page < end; page++)
         {
+            var part = PartOf(new RecordKey(id.Span).Of(page));
             part.Compact();
-            yield return part.LiveBytes;
+            yield return id.Length + part.LiveBytes;
         }
 
-        while (IsSparse)
+        while (mergesLast && IsSparse)
         {
             var moved = _parts[^1].LiveBytes;
             Merge();
@@ -168,9 +174,19 @@ internal sealed class RecordHashTable(ContentMemory memory)
 
     private void Rebalance(TablePart part, int bytesBefore)
     {
+        OnChanged(part, bytesBefore);
+        part.Compact();
+        Reshape();
+    }
+
+    private void OnChanged(TablePart part, int bytesBefore)
+    {
         _liveBytes += part.LiveBytes - bytesBefore;
         MarkChanged(part);
-        part.Compact();
+    }
+
+    private void Reshape()
+    {
         while (_liveBytes > (long)_parts.Count * memory.PartBytes && _parts.Count < memory.PartsMax)
             Split();
         while (IsSparse)
@@ -191,6 +207,7 @@ internal sealed class RecordHashTable(ContentMemory memory)
         var last = _parts[^1];
         var target = _parts[last.Number - (int)BitOf(last.Number)];
         last.MoveTo(target, bits: 0);
+        last.Release();
         _parts.RemoveAt(last.Number);
         MarkBothChanged(target, last);
     }
