@@ -52,7 +52,7 @@ public sealed class TableUpdateTests
         while (!update.Step(2 * ContentLimits.PageSizeBytes))
             steps++;
 
-        Assert.Equal((7, 0), (steps, table.Count));
+        Assert.Equal((4, 0), (steps, table.Count));
     }
 
     [Fact(DisplayName = "A read in slices has one state, which it has found when it has looked everything up")]

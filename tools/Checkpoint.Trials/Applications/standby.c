@@ -32,19 +32,19 @@ static bool must_repeat(SaAisErrorT status, const char *call) {
     do {           \
     } while (must_repeat((call), #call))
 
-static void fill(SaCkptCheckpointHandleT checkpoint, uint32_t sections) {
+static void fill(SaCkptCheckpointHandleT checkpoint, const SaCkptCheckpointCreationAttributesT *limits) {
     uint32_t data[SECTION_BYTES / sizeof(uint32_t)] = {0};
     SaCkptSectionIdT id = {sizeof data[0], (SaUint8T *)data};
     SaCkptSectionCreationAttributesT attributes = {&id, SA_TIME_END};
-    for (; data[0] < sections; data[0]++)
+    for (; data[0] < limits->maxSections; data[0]++)
         MUST(saCkptSectionCreate(checkpoint, &attributes, (SaUint8T *)data, sizeof data));
     MUST(saCkptCheckpointSynchronize(checkpoint, TIMEOUT));
 }
 
-static void read_all(SaCkptCheckpointHandleT checkpoint, uint32_t sections) {
+static void read_all(SaCkptCheckpointHandleT checkpoint, const SaCkptCheckpointCreationAttributesT *limits) {
     SaCkptSectionIterationHandleT iteration;
     MUST(saCkptSectionIterationInitialize(checkpoint, SA_CKPT_SECTIONS_ANY, 0, &iteration));
-    for (uint32_t number = 0; number < sections; number++) {
+    for (uint32_t number = 0; number < limits->maxSections; number++) {
         SaCkptSectionDescriptorT section;
         char data[SECTION_BYTES];
         MUST(saCkptSectionIterationNext(iteration, &section));
@@ -78,9 +78,9 @@ int main(int count, char **arguments) {
     MUST(saCkptCheckpointOpen(client, &name, &attributes, flags, TIMEOUT, &checkpoint));
     MUST(saCkptActiveReplicaSet(checkpoint));
     if (strcmp(arguments[3], "fill") == 0) {
-        fill(checkpoint, sections);
+        fill(checkpoint, &attributes);
     } else {
-        read_all(checkpoint, sections);
+        read_all(checkpoint, &attributes);
         MUST(saCkptCheckpointUnlink(client, &name));
     }
     MUST(saCkptFinalize(client));
