@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Does anything notice when a rule of the replication is broken? Plants each fault of tools/Checkpoint.Trials/Mutants/mutants.txt, one at a time, in a copy of the sources, and runs the transcripts
-# (Checkpoint.Tests/Transcripts) with it; what they miss is for the simulation, or for CollectionTests. Prints what found each, and which transcripts pass with the fault that they name.
+# (Checkpoint.Tests/Transcripts) with it; what they miss is for the simulation, or for the seeded tests. Prints what found each, and which transcripts pass with the fault that they name.
 # usage: tools/Checkpoint.Trials/mutants.sh [--schedules N] [--only NAME,...] [--simulate]     (500 schedules of each kind; a build, about a second for each fault, and up to a minute for those that transcripts miss)
 #        tools/Checkpoint.Trials/mutants.sh --harness [--only NAME]           (a build, and 1 to 10 minutes for each fault)
-#   --simulate what the transcripts find does not count, so the simulation or CollectionTests have to find each fault alone
+#   --simulate what the transcripts find does not count, so the simulation or the seeded tests have to find each fault alone
 #   --harness  the faults of harness.txt, which sit in what transcripts and simulation do not contain: ./checkpoint faults has to find them, on real hosts and clients (one needs its --network)
 # Ends with 1 when there is such a fault or transcript. Everything it writes is in .build/mutants; results/NAME.said there has what the hosts said with that fault.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
@@ -32,14 +32,18 @@ SOURCE
   env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet build "$tree/Player" -c Release -v quiet -nologo -p:RunAnalyzers=false "-clp:ErrorsOnly;NoSummary"
 }
 
-# The same for the tests of Redis collections, which no transcript contains.
-build_collection_tests() {
-  mkdir "$tree/Collections"
-  cat >"$tree/Collections/Collections.csproj" <<'SOURCE'
+# The same for the seeded tests of Redis collections and of change rows, which need more data than a transcript has.
+build_seeded_tests() {
+  mkdir "$tree/Seeded"
+  cat >"$tree/Seeded/Seeded.csproj" <<'SOURCE'
 <Project Sdk="Microsoft.NET.Sdk">
+  <PropertyGroup>
+    <AssemblyName>Checkpoint.Tests</AssemblyName>
+  </PropertyGroup>
   <ItemGroup>
     <Compile Include="../Checkpoint.Tests/Protocol/Content/CollectionTests.cs" />
-    <ProjectReference Include="../src/Checkpoint.Protocol/Checkpoint.Protocol.csproj" />
+    <Compile Include="../Checkpoint.Tests/Stores/ChangeRowTests.cs" />
+    <ProjectReference Include="../tools/Checkpoint.Simulation/Checkpoint.Simulation.csproj" />
     <PackageReference Include="Microsoft.NET.Test.Sdk" />
     <PackageReference Include="xunit" />
     <PackageReference Include="xunit.runner.visualstudio" />
@@ -47,12 +51,12 @@ build_collection_tests() {
   </ItemGroup>
 </Project>
 SOURCE
-  env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet build "$tree/Collections" -c Release -v quiet -nologo -p:RunAnalyzers=false "-clp:ErrorsOnly;NoSummary"
+  env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet build "$tree/Seeded" -c Release -v quiet -nologo -p:RunAnalyzers=false "-clp:ErrorsOnly;NoSummary"
 }
 
-collections_tested() { # NAME
-  env CHECKPOINT_MUTANT="$1" DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet test "$tree/Collections" -c Release --no-build \
-    >"$results/$1.collections" 2>&1 || echo "CollectionTests: $results/$1.collections"
+run_seeded_tests() { # NAME
+  env CHECKPOINT_MUTANT="$1" DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet test "$tree/Seeded" -c Release --no-build --filter 'Category!=Release' \
+    >"$results/$1.seeded" 2>&1 || echo "seeded tests: $results/$1.seeded"
 }
 
 kind_of() { # NAME
@@ -63,7 +67,7 @@ simulated() { # NAME
   local kind schedules=$schedules status=0
   kind=$(kind_of "$1")
   case $kind in
-    collections) collections_tested "$1"; return ;;
+    seeded) run_seeded_tests "$1"; return ;;
     disks | journals | remotes) schedules=$((schedules * 8)) ;;
   esac
   CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net10.0/Checkpoint.Simulation" --schedules "$schedules" --seed 1 --kind "$kind" \
@@ -101,9 +105,9 @@ done
 [ -z "$only" ] || tr , '\n' <<<"$only" >"$results.names"
 mapfile -t names <"$results.names"
 kinds=$(for name in "${names[@]}"; do kind_of "$name"; done)
-if grep -qx collections <<<"$kinds"; then
-  build_collection_tests
-  [ -z "$(collections_tested none)" ] || { echo "mutants.sh: without any fault CollectionTests fail; see $results/none.collections"; exit 1; }
+if grep -qx seeded <<<"$kinds"; then
+  build_seeded_tests
+  [ -z "$(run_seeded_tests none)" ] || { echo "mutants.sh: without any fault the seeded tests fail; see $results/none.seeded"; exit 1; }
 fi
 # "none" comes last, so it also shows that no fault has left anything behind in the process.
 "$tree/Player/bin/Release/net10.0/Checkpoint.Tests" "$tree/Checkpoint.Tests/Transcripts/testdata" "$results" "${names[@]}" none
