@@ -354,6 +354,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         var id = IdOf(name);
         if (!_keys.TryGetValue(id, out var key))
         {
+            // No lookup fetches a key beyond the limit, so reading it would ask for one lookup after another.
+            RequireRoomForKey();
             var state = FetchedState;
             var found = IsInSnapshot(id) ? Snapshot!.Read(id, 0, bytes) : fetched?.At(id, 0);
             found ??= reader.TryLookup(id, bytes, out state);
@@ -375,13 +377,18 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         return key;
     }
 
-    private Key Add(Key key)
+    private void RequireRoomForKey()
     {
         if (_keys.Count == ContentOp.Transaction.CountMax && reader.Protocol < ProtocolFor.LargeTransactions)
             throw new LimitException(
                 $"a command, script or transaction on more than {Count} keys needs host protocol {ProtocolFor.LargeTransactions}: {UpgradeAdvice}");
         if (_keys.Count >= ContentOp.Transaction.LargeCountMax && _keys.Count >= KeysMax)
             throw new LimitException($"a command, script or transaction may use {Count} keys: {LimitException.SmallerSteps}");
+    }
+
+    private Key Add(Key key)
+    {
+        RequireRoomForKey();
         Charge(key.Id.Length);
         _keys[key.Id] = key;
         return key;
