@@ -7,18 +7,22 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
 {
     private const int SectionBytes = 1024;
     private const string Loss = "age of the oldest lost write, s";
+    private const string Rewrites = "stores cut during a rewrite of parts";
+
+    /// <summary>At the level fsync, the change rows of so many writes are larger than a large ring, so its parts are being rewritten.</summary>
+    private const int WritesUntilRewrite = 300;
 
     private static readonly string[] Kinds = ["kill all", "stop all", "power cut"];
     private static readonly string[] KindsWithPeers = ["store wiped", "store truncated", "store flipped", "store full"];
-    private static readonly string[] BackgroundNames = ["background-1", "background-2"];
-    private static readonly string[] Names = [.. BackgroundNames, "fsync-1", "fsync-2"];
+    private static readonly string[] BackgroundNames = ["background-small", "background-large"];
+    private static readonly string[] Names = [.. BackgroundNames, "fsync-small", "fsync-large"];
     private static readonly TimeSpan BackgroundLossMax = TimeSpan.FromSeconds(2);
 
-    private readonly NumberRing[] _rings =
-        [.. (HasFsync(options) ? Names : BackgroundNames).Select(name => new NumberRing(name, heads: 3, slots: 64, SectionBytes, cellsPerSection: 1))];
+    private readonly NumberRing[] _rings = [.. (HasFsync(options) ? Names : BackgroundNames).Select(RingOf)];
     private long _endedAt;
 
     protected override string Summary => $"{Report.Kinds("faults")}; {Hosts.Count} hosts; {Report.Total("writes")} writes; "
+        + $"{Report.Total(Rewrites)} {Rewrites}; "
         + $"the oldest lost background write was {Report.Samples(Loss).DefaultIfEmpty().Max():0.00} s old; "
         + $"{(Report.Faults.Count == 0 ? "nothing" : "something")} wrong";
 
@@ -38,10 +42,16 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
         for (var round = 0; round < rounds; round++)
             foreach (var kind in kinds)
                 await StepAsync(kind, () => StrikeAsync(kind, withFsync: HasFsync(Options) && round % 3 != 2));
+        if (HasFsync(Options) && kinds.Contains("power cut"))
+            Report.Check(Report.Total(Rewrites) > 0, "no power cut came while parts were being rewritten");
     }
 
     /// <summary>Without that level, hosts sync the journal only before a commit of their store.</summary>
     private static bool HasFsync(TrialOptions options) => !options.Has("no-fsync");
+
+    /// <summary>A large ring has many parts.</summary>
+    private static NumberRing RingOf(string name) =>
+        new(name, heads: 3, slots: name.EndsWith("large", StringComparison.Ordinal) ? 1000 : 64, SectionBytes, cellsPerSection: 1);
 
     private static bool IsBackground(NumberRing ring) => ring.Name.StartsWith("background", StringComparison.Ordinal);
 
@@ -59,6 +69,8 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
         var victim = Random.Pick(Hosts);
         await ScopeAsync(() => EndUnderLoadAsync(kind, victim, withFsync));
         Harm(kind, victim.StoreDirectory);
+        if (kind == "power cut")
+            Report.Count(Rewrites, count: Hosts.Count(host => StoreRewrites.AreUnderWay(host.StoreDirectory)));
         var starting = StartAsync(Random.Shuffled(Hosts));
         if (kind == "store wiped")
             await UntilAsync($"{victim.Name} to show the alarm of a missing store", () => GiveUpAsync(victim));
@@ -94,6 +106,8 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
 
         if (kind == "store full")
             await FillAsync(victim);
+        if (kind == "power cut" && withFsync)
+            await UntilAsync("many writes", () => ValueTask.FromResult(rings.TrueForAll(ring => ring.Acknowledged.Count >= WritesUntilRewrite)));
         await PauseAsync(Random.Seconds(0.5, withFsync ? 1.2 : 2.6));
         await UntilAsync("a write of each writer", () => ValueTask.FromResult(!rings.Exists(ring => ring.Acknowledged.IsEmpty)));
         _endedAt = Stopwatch.GetTimestamp();
