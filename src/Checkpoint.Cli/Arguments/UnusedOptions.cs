@@ -12,6 +12,8 @@ internal static class UnusedOptions
     [
         new("serve", Host, Instead: "use --port or --data"),
         new("demo config certs users/list users/remove completion manual faults", Host),
+        new("cluster", $"{Host} --json"),
+        new("cluster/init cluster/replace cluster/add cluster/remove cluster/renew", "--timeout"),
         new("relay", "--socket --host", Instead: "use HOSTS and --listen"),
         new("serve relay demo config certs users/list users/remove completion manual faults", "--timeout"),
         new("users/set", $"{Host} --timeout", Without: "--keep-old-password"),

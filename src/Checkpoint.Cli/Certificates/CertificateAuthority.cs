@@ -33,6 +33,9 @@ public sealed class CertificateAuthority : IDisposable
     private CertificateAuthority(string directory, X509Certificate2 certificate, TimeProvider clock) =>
         (_directory, _certificate, _clock) = (directory, certificate, clock);
 
+    /// <summary>When a certificate expires that it issues now.</summary>
+    public DateTimeOffset IssuesUntil => Earlier(_clock.GetUtcNow() + IssuedLife, _certificate.NotAfter);
+
     public static string CertificateOf(string directory, string name) => Path.Combine(directory, name + ".pem");
 
     public static string KeyOf(string directory, string name) => Path.Combine(directory, name + ".key");
@@ -50,7 +53,10 @@ public sealed class CertificateAuthority : IDisposable
 
     /// <summary>Makes a key and a certificate by which a host, or a program, is a server and a client.</summary>
     /// <param name="names">Host names and addresses; the first one is also that of the files.</param>
-    public void Issue(IReadOnlyList<string> names)
+    public void Issue(IReadOnlyList<string> names) => Write(KeyOf(_directory, names[0]), CertificateOf(_directory, names[0]), IssueAsPem(names));
+
+    /// <summary>The same, without writing files.</summary>
+    public (string Key, string Certificate) IssueAsPem(IReadOnlyList<string> names)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(new X500DistinguishedName($"CN=\"{names[0]}\""), key, HashAlgorithmName.SHA256);
@@ -72,8 +78,8 @@ public sealed class CertificateAuthority : IDisposable
         extensions.Add(alternatives.Build());
         var now = _clock.GetUtcNow();
         using var issued = request.Create(
-            _certificate, Later(now - Margin, _certificate.NotBefore), Earlier(now + IssuedLife, _certificate.NotAfter), RandomNumberGenerator.GetBytes(16));
-        Write(KeyOf(_directory, names[0]), key, CertificateOf(_directory, names[0]), issued);
+            _certificate, Later(now - Margin, _certificate.NotBefore), IssuesUntil, RandomNumberGenerator.GetBytes(16));
+        return PemOf(key, issued);
     }
 
     public void Dispose() => _certificate.Dispose();
@@ -86,17 +92,20 @@ public sealed class CertificateAuthority : IDisposable
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         var made = request.CreateSelfSigned(now - Margin, now + OwnLife);
-        Write(keyFile, key, certificateFile, made);
+        Write(keyFile, certificateFile, PemOf(key, made));
         return made;
     }
 
+    private static (string Key, string Certificate) PemOf(ECDsa key, X509Certificate2 certificate) =>
+        (key.ExportPkcs8PrivateKeyPem() + "\n", certificate.ExportCertificatePem() + "\n");
+
     /// <summary>Both are written before either gets its name: one without the other would be in the way of the next try.</summary>
-    private static void Write(string keyPath, ECDsa key, string certificatePath, X509Certificate2 certificate)
+    private static void Write(string keyPath, string certificatePath, (string Key, string Certificate) pem)
     {
         using var keyFile = new AtomicFile(keyPath, AtomicFile.OwnerOnly);
         using var certificateFile = new AtomicFile(certificatePath, AtomicFile.OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
-        keyFile.Stream.Write(Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem() + "\n"));
-        certificateFile.Stream.Write(Encoding.ASCII.GetBytes(certificate.ExportCertificatePem() + "\n"));
+        keyFile.Stream.Write(Encoding.ASCII.GetBytes(pem.Key));
+        certificateFile.Stream.Write(Encoding.ASCII.GetBytes(pem.Certificate));
         keyFile.Commit(replaces: false);
         certificateFile.Commit(replaces: false);
     }

@@ -26,7 +26,8 @@ public sealed class CommandTree
         ("Back up, restore and watch", [ExportCommand.Build, ImportCommand.Build, MigrateCommand.Build, WatchCommand.Build]),
         ("Manage hosts", [DrainCommand.Build, ForceCommand.Build, UpgradeCommand.Build, FaultCommand.Build]),
         ("Run a leader", [RunCommand.Build]),
-        ("Set up", [ConfigCommand.Build, DoctorCommand.Build, CertsCommand.Build, UsersCommand.Build, CompletionCommand.Build, ManualCommand.Build]),
+        ("Set up",
+            [ClusterCommand.Build, ConfigCommand.Build, DoctorCommand.Build, CertsCommand.Build, UsersCommand.Build, CompletionCommand.Build, ManualCommand.Build]),
         ("Measure and test", [BenchCommand.Build, ConformanceCommand.Build, FaultsCommand.Build]),
     ];
 

@@ -1,0 +1,236 @@
+using Checkpoint.Cli;
+using Checkpoint.Cli.Clusters;
+
+namespace Checkpoint.Tests.Cli.Clusters;
+
+/// <summary>The rules of <c>cluster install</c>. three-machines.sh runs it on machines with systemd and etcd.</summary>
+public sealed class InstallTests : IAsyncLifetime, IDisposable
+{
+    private static readonly Dictionary<string, Action<FakeMachine>> Obstacles = new()
+    {
+        ["does not have its address"] = machine => machine.Names["c.example"] = "192.0.2.9",
+        ["that name does not resolve"] = machine => machine.Names.Remove("c.example"),
+        ["b.example does not resolve"] = machine => machine.Names.Remove("b.example"),
+        ["resolve to this machine"] = machine => machine.Names["b.example"] = "192.0.2.3",
+        ["etcd is not-found"] = machine => machine.Units.Remove("etcd"),
+        ["listens on port 6379"] = machine => machine.Ports.Add(6379),
+        ["the host refuses"] = machine => machine.FailingArgument = "--check",
+        ["may belong to another cluster"] = machine => machine.Put("/etc/checkpoint/node.conf", "include \"node-production.conf\""),
+        ["holds data of others"] = machine => machine.ForeignKeys = 1,
+        ["cannot be read"] = machine => machine.Running.Remove("127.0.0.1"),
+        ["is stopped, and may hold data"] = machine => machine.Units["etcd"] = "inactive",
+        ["as /etc/default/etcd shows"] = machine => machine.Put("/etc/default/etcd", "ETCD_NAME=kubernetes"),
+        ["member/wal shows"] = machine => machine.Put("/var/lib/etcd/checkpoint/member/wal/0", ""),
+        ["has known another c.example"] = machine => machine.Members[^1]["clientURLs"] = "https://c.example:2379",
+    };
+
+    private readonly ClusterFolder _folder = new();
+    private readonly List<string> _said = [];
+    private readonly List<string> _warnings = [];
+    private FakeMachine _machine;
+
+    public InstallTests() => _machine = NewMachine(hasRun: false);
+
+    public static TheoryData<string> Reasons => [.. Obstacles.Keys];
+
+    public Task InitializeAsync() => _folder.InitAsync();
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact(DisplayName = "A dry run prints the steps of the real one, which keeps the single host's store and hides the key")]
+    public async Task First_installation()
+    {
+        _machine.Put("/var/lib/checkpoint/store.single/content.db", "older");
+        var before = _machine.Files();
+        await InstallAsync(isDryRun: true);
+        var announced = _said[..^1];
+        Assert.Equal(before, _machine.Files());
+        Assert.Empty(_machine.Changes);
+
+        await InstallAsync();
+
+        Assert.Equal([.. announced, "c is installed, and serves."], _said);
+        Assert.Equal("older", _machine.Read("/var/lib/checkpoint/store.single/content.db"));
+        Assert.Equal("single", _machine.Read("/var/lib/checkpoint/store.single-2/content.db"));
+        Assert.False(File.GetUnixFileMode($"{_machine.Root}/etc/checkpoint/c.example.key").HasFlag(UnixFileMode.OtherRead));
+    }
+
+    [Theory(DisplayName = "A machine that is not fit is refused before any change")]
+    [MemberData(nameof(Reasons))]
+    public Task Unfit_machine(string reason)
+    {
+        Obstacles[reason](_machine);
+        return RefusesAsync(reason);
+    }
+
+    [Fact(DisplayName = "An installed machine refuses an older bundle, another machine's and another cluster's")]
+    public async Task Wrong_bundles()
+    {
+        using var other = new ClusterFolder();
+        await other.InitAsync();
+        var older = _folder.BundleOf("c");
+        await _folder.RunAsync("renew");
+        await InstallAsync();
+
+        await RefusesAsync("revision 1, and 2 is installed", older);
+        await RefusesAsync("is for b.example, and this is c.example", _folder.BundleOf("b"));
+        await RefusesAsync("belongs to another cluster", other.BundleOf("c"));
+    }
+
+    [Theory(DisplayName = "An installation that is interrupted before any of its steps, and repeated, ends like a whole one")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Interruptions(bool isReplacement)
+    {
+        if (isReplacement)
+            await _folder.RunAsync("replace c");
+        _machine = NewMachine(hasRun: isReplacement);
+        await InstallAsync();
+        var whole = _machine;
+
+        foreach (var step in Enumerable.Range(0, _said.Count))
+        {
+            _machine = NewMachine(hasRun: isReplacement);
+            await Assert.ThrowsAsync<OperationCanceledException>(() => InstallAsync(interruptedAt: step));
+            await InstallAsync();
+            Assert.Equal(whole.Files(), _machine.Files());
+            Assert.Equal(whole.Units, _machine.Units);
+            Assert.Equal(isReplacement ? ["1", "2", "4"] : ["1", "2", "3"], _machine.Members.Select(member => $"{member["ID"]}"));
+        }
+    }
+
+    [Fact(DisplayName = "A replacement needs etcd's quorum and the end of the old machine, and starts with the members that etcd has")]
+    public async Task Replacement()
+    {
+        await _folder.RunAsync("replace c old.example");
+        await _folder.RunAsync("replace old c.example");
+        _machine.Members.RemoveRange(1, 2);
+        _machine.AddMember("old");
+        _machine.Running.Add("old.example");
+        await RefusesAsync("its etcd still runs");
+        _machine.Running.Remove("old.example");
+        _machine.HasLeader = false;
+        await RefusesAsync("no quorum");
+        _machine.HasLeader = true;
+
+        await InstallAsync();
+
+        Assert.Contains("CLUSTER=a=https://a.example:2380,c=https://c.example:2380\n", _machine.Read("/etc/default/etcd"));
+        Assert.Contains("STATE=existing\n", _machine.Read("/etc/default/etcd"));
+    }
+
+    [Fact(DisplayName = "New certificates need only a reload, and files that the operator has changed on the machine stay")]
+    public async Task Renewal()
+    {
+        await InstallAsync();
+        _machine.Put("/etc/checkpoint/node.conf", "mine");
+        _machine.Put("/etc/checkpoint/redis-users", "mine");
+        await _folder.RunAsync("renew");
+
+        await InstallAsync();
+
+        Assert.Equal(["reload checkpointd"], _machine.Changes);
+        Assert.Equal(_folder.BundleOf("c").Files["c.example.pem"], _machine.Read("/etc/checkpoint/c.example.pem"));
+        Assert.Equal(("mine", "mine", 2), (_machine.Read("/etc/checkpoint/node.conf"), _machine.Read("/etc/checkpoint/redis-users"), _warnings.Count));
+    }
+
+    [Fact(DisplayName = "New settings restart the host only if the cluster can spare it, also after an interruption")]
+    public async Task New_settings()
+    {
+        await InstallAsync();
+        await File.AppendAllTextAsync(_folder.PathOf("node.conf"), "akka.loglevel = debug\n");
+        await _folder.RunAsync("renew");
+        _machine.FailingArgument = "--expect";
+        await RefusesAsync("cannot spare it");
+        _machine.FailingArgument = "stop";
+        await Assert.ThrowsAsync<CliFailure>(() => InstallAsync());
+        _machine.FailingArgument = null;
+
+        await InstallAsync();
+
+        Assert.Equal(["stop checkpointd", "start checkpointd"], _machine.Changes);
+        Assert.EndsWith("debug\n", _machine.Read("/etc/checkpoint/node.conf"));
+    }
+
+    [Fact(DisplayName = "A new authority restarts etcd only if a quorum stays, and no certificate is installed that the others refuse")]
+    public async Task New_authority()
+    {
+        await InstallAsync();
+        await _folder.RunAsync("renew --authority-step 1");
+        _machine.Running.Remove("b.example");
+        await RefusesAsync("would lose its quorum");
+        _machine.Running.Add("b.example");
+        await InstallAsync();
+        Assert.Equal(["stop etcd", "start etcd", "reload checkpointd"], _machine.Changes);
+
+        _machine.TrustedCertificate = _machine.Read("/etc/checkpoint/c.example.pem");
+        await _folder.RunAsync("renew --authority-step 2");
+        await RefusesAsync("do not work with a.example");
+    }
+
+    [Fact(DisplayName = "A renewal does not start a host whose unit the operator has disabled")]
+    public async Task Disabled_unit()
+    {
+        await InstallAsync();
+        _machine.Units["checkpointd"] = "inactive";
+        _machine.UnitFileState = "disabled";
+        await _folder.RunAsync("renew");
+
+        await InstallAsync();
+
+        Assert.Empty(_machine.Changes);
+        Assert.Contains("is disabled", _said[^1]);
+    }
+
+    [Fact(DisplayName = "The first machine says that it waits for the others, also if its name has Debian's loopback address")]
+    public async Task First_machine()
+    {
+        _machine.Names["c.example"] = "127.0.1.1";
+        _machine.Running.ExceptWith(["a.example", "b.example"]);
+        _machine.HostStateAfterStart = "activating";
+
+        await InstallAsync();
+
+        Assert.StartsWith("c is installed, and waits for etcd on a.example and b.example.", _said[^1]);
+    }
+
+    [Theory(DisplayName = "A host that does not come to serve fails the command")]
+    [InlineData("failed", "has failed")]
+    [InlineData("activating", "is not ready after 60 s")]
+    public async Task Failed_start(string state, string message)
+    {
+        _machine.HostStateAfterStart = state;
+
+        var failure = await Assert.ThrowsAsync<CliFailure>(() => InstallAsync());
+
+        Assert.Equal(ExitCode.NotServing, failure.ExitCode);
+        Assert.Contains(message, failure.Message);
+    }
+
+    private FakeMachine NewMachine(bool hasRun)
+    {
+        var machine = new FakeMachine(Path.Combine(_folder.Parent, Path.GetRandomFileName()));
+        machine.AddMember("c", hasRun);
+        return machine;
+    }
+
+    private async Task RefusesAsync(string reason, Bundle? bundle = null)
+    {
+        var before = _machine.Files();
+        var failure = await Assert.ThrowsAsync<CliFailure>(() => InstallAsync(bundle));
+        Assert.Contains(reason, failure.Message);
+        Assert.Equal(before, _machine.Files());
+        Assert.Empty(_machine.Changes);
+    }
+
+    private Task InstallAsync(Bundle? bundle = null, bool isDryRun = false, int interruptedAt = -1)
+    {
+        _said.Clear();
+        _machine.Changes.Clear();
+        return new Installer(_machine, "checkpoint", TimeSpan.FromMinutes(1), Say, _warnings.Add).RunAsync(bundle ?? _folder.BundleOf("c"), isDryRun);
+
+        void Say(string line) => _said.Add(_said.Count == interruptedAt ? throw new OperationCanceledException() : line);
+    }
+}

@@ -1,0 +1,57 @@
+using System.Globalization;
+
+namespace Checkpoint.Cli.Clusters;
+
+/// <summary>Tells the operator what to do with the bundles that a command has written.</summary>
+internal sealed class BundleReport(TextWriter to, ClusterDirectory directory)
+{
+    private const string Install = "run 'checkpoint cluster install BUNDLE' there as root";
+
+    public void Created(ClusterPlan plan, string? redisUser)
+    {
+        List($"Copy each bundle to its machine, and {Install}:", plan.Machines);
+        if (redisUser is not null)
+            to.WriteLine($"The password of the Redis user {redisUser} is in {directory.PathOf(ClusterDirectory.PasswordName)}.");
+        if (plan.HasProxy)
+            to.WriteLine($"For HAProxy, copy {directory.PathOf(ClusterDirectory.ProxyName)} and {ClusterFiles.Authority} to /etc/haproxy.");
+        to.WriteLine($"Keep {directory.PathOf("")} secret, and back it up: you need it to replace a machine, and its keys admit to the cluster.");
+    }
+
+    public void Joins(ClusterMachine machine)
+    {
+        List($"Copy this bundle to the new machine, and {Install}:", [machine]);
+        to.WriteLine($"It has the settings and Redis users of {directory.PathOf("")}, and none that you have changed only on the machines.");
+    }
+
+    /// <summary>What a change of the machines means for the rest of the cluster.</summary>
+    public void Consequences(ClusterPlan before, ClusterPlan after)
+    {
+        foreach (var gone in before.Machines.ExceptBy(NamesOf(after.Machines), machine => machine.Name))
+            to.WriteLine($"If the hosts still list {gone.Node}, run 'checkpoint drain {gone.Node}' on one of them.");
+        if (after.EtcdMachines().Count < before.EtcdMachines().Count)
+            to.WriteLine("Remove its member of etcd with 'etcdctl member remove'.");
+        if (!NamesOf(before.EtcdMachines()).SequenceEqual(NamesOf(after.EtcdMachines())))
+            List("Then install these bundles, one at a time, so that all hosts know etcd's members:", after.Machines.Intersect(before.Machines));
+        if (after.HasProxy && !NamesOf(before.Machines).SequenceEqual(NamesOf(after.Machines)))
+            to.WriteLine($"Give each HAProxy the new {directory.PathOf(ClusterDirectory.ProxyName)}: it reaches only the hosts that its file lists.");
+    }
+
+    public void Renewed(ClusterPlan plan, DateTimeOffset validUntil)
+    {
+        List($"Copy each bundle to its machine, and {Install}, one machine at a time:", plan.Machines);
+        to.WriteLine(string.Create(CultureInfo.InvariantCulture, $"The certificates are valid until {validUntil:yyyy-MM-dd}."));
+        if (plan.AuthoritySteps % 3 == 1)
+            to.WriteLine($"Before step 2, give {directory.PathOf(ClusterFiles.Authority)} to all remote clients, relays and proxies.");
+        if (plan.AuthoritySteps % 3 == 2)
+            to.WriteLine("Before step 3, give new certificates to all remote .NET programs and relays.");
+    }
+
+    private static IEnumerable<string> NamesOf(IEnumerable<ClusterMachine> machines) => machines.Select(machine => machine.Name);
+
+    private void List(string heading, IEnumerable<ClusterMachine> machines)
+    {
+        to.WriteLine(heading);
+        foreach (var machine in machines)
+            to.WriteLine($"  {directory.BundleOf(machine.Name)}");
+    }
+}

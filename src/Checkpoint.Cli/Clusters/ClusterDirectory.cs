@@ -1,0 +1,122 @@
+using System.Text;
+using Checkpoint.Cli.Certificates;
+using Checkpoint.Cli.Files;
+using Checkpoint.Cli.Users;
+
+namespace Checkpoint.Cli.Clusters;
+
+/// <summary>The operator's directory with a cluster's plan, its authority and its bundles. One command at a time uses it.</summary>
+internal sealed class ClusterDirectory : IDisposable
+{
+    public const string PasswordName = "redis-password";
+    public const string ProxyName = "haproxy.cfg";
+
+    /// <summary>A link to the authority that issues now, for <c>checkpoint certs init</c>.</summary>
+    private const string AuthorityLink = "tls";
+
+    private const string PlanName = "cluster.json";
+    private const int RedisDatabases = 16;
+    private const UnixFileMode Public = AtomicFile.OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    private readonly string _path;
+    private readonly TimeProvider _clock;
+    private readonly FileStream _lock;
+
+    private ClusterDirectory(string path, TimeProvider clock)
+    {
+        _path = path;
+        _clock = clock;
+        _lock = new FileStream(PathOf(".lock"), FileMode.OpenOrCreate, FileAccess.Read, FileShare.None);
+    }
+
+    /// <param name="redisUser">Null leaves Redis off.</param>
+    public static ClusterDirectory Create(string path, IEnumerable<string> settings, string? redisUser, TimeProvider clock)
+    {
+        if (Directory.Exists(path) && Directory.EnumerateFileSystemEntries(path).Any())
+            throw new CliFailure(
+                ExitCode.LocalFile, $"{path} is not empty", "name a new directory. 'checkpoint cluster renew' writes a cluster's bundles again");
+        var password = RedisUser.NewPassword();
+        var user = redisUser is null
+            ? null
+            : new UserChange(redisUser, [$"write:{redisUser}"], RedisDatabases) { Password = Encoding.ASCII.GetBytes(password) }.ApplyTo(null);
+
+        Directory.CreateDirectory(path);
+        File.SetUnixFileMode(path, AtomicFile.OwnerOnly | UnixFileMode.UserExecute);
+        var directory = new ClusterDirectory(path, clock);
+        directory.CreateAuthority(1);
+        directory.Write(ClusterFiles.Settings, ClusterFiles.SettingsOf(settings), AtomicFile.OwnerOnly);
+        if (user is not null)
+        {
+            directory.Write(ClusterFiles.Users, $"{user.Line}\n", AtomicFile.OwnerOnly);
+            directory.Write(PasswordName, $"{password}\n", AtomicFile.OwnerOnly);
+        }
+
+        return directory;
+    }
+
+    public static ClusterDirectory Open(string path, TimeProvider clock) => File.Exists(Path.Combine(path, PlanName))
+        ? new(path, clock)
+        : throw new CliFailure(ExitCode.LocalFile, $"{path} has no {PlanName}", "name the directory that 'checkpoint cluster init' has made");
+
+    public string PathOf(string name) => Path.Combine(_path, name);
+
+    public string BundleOf(string machine) => PathOf($"{machine}.bundle");
+
+    public ClusterPlan ReadPlan() => ClusterJson.Read(Read(PlanName), ClusterJson.Default.ClusterPlan, PathOf(PlanName));
+
+    /// <summary>Keeps one that exists.</summary>
+    public void CreateAuthority(int number) => CertificateAuthority.In(PathOf(AuthorityName(number)), _clock).Dispose();
+
+    /// <summary>Writes all bundles with new certificates. The plan comes last, so that an interrupted command can be repeated.</summary>
+    /// <returns>When the certificates expire.</returns>
+    public DateTimeOffset Save(ClusterPlan changed)
+    {
+        var plan = changed with { Revision = changed.Revision + 1 };
+        var trusted = string.Concat(plan.TrustedAuthorities().Select(number => Read($"{AuthorityName(number)}/{ClusterFiles.Authority}")));
+        var shared = new Dictionary<string, string> { [ClusterFiles.Authority] = trusted, [ClusterFiles.Settings] = Read(ClusterFiles.Settings) };
+        if (File.Exists(PathOf(ClusterFiles.Users)))
+            shared[ClusterFiles.Users] = Read(ClusterFiles.Users);
+
+        var issuing = AuthorityName(plan.IssuingAuthority());
+        using var authority = CertificateAuthority.In(PathOf(issuing), _clock);
+        foreach (var machine in plan.Machines)
+            BundleOf(plan, machine, authority, shared).Write(BundleOf(machine.Name));
+        foreach (var name in plan.Retired)
+            File.Delete(BundleOf(name));
+
+        File.Delete(PathOf(AuthorityLink));
+        Directory.CreateSymbolicLink(PathOf(AuthorityLink), issuing);
+        Write(ClusterFiles.Authority, trusted, Public);
+        if (plan.HasProxy)
+            Write(ProxyName, ClusterFiles.ProxyOf(plan), Public);
+        Write(PlanName, ClusterJson.Write(plan, ClusterJson.Default.ClusterPlan), Public);
+        return authority.IssuesUntil;
+    }
+
+    public void Dispose() => _lock.Dispose();
+
+    private static string AuthorityName(int number) => $"authority-{number}";
+
+    private static Bundle BundleOf(ClusterPlan plan, ClusterMachine machine, CertificateAuthority authority, Dictionary<string, string> shared)
+    {
+        var issued = authority.IssueAsPem([machine.Name]);
+        var files = new Dictionary<string, string>(shared)
+        {
+            [$"{machine.Name}.pem"] = issued.Certificate,
+            [$"{machine.Name}.key"] = issued.Key,
+            [ClusterFiles.Generated] = ClusterFiles.HostOf(plan, machine, hasRedis: shared.ContainsKey(ClusterFiles.Users)),
+        };
+        if (machine.HasEtcd)
+            files[ClusterFiles.Etcd] = ClusterFiles.EtcdOf(plan, machine);
+        return Bundle.Of(plan, machine, files);
+    }
+
+    private string Read(string name) => File.ReadAllText(PathOf(name));
+
+    private void Write(string name, string text, UnixFileMode mode)
+    {
+        using var file = new AtomicFile(PathOf(name), mode);
+        file.Stream.Write(Encoding.UTF8.GetBytes(text));
+        file.Commit(replaces: true);
+    }
+}

@@ -1,0 +1,97 @@
+using System.Net;
+
+namespace Checkpoint.Cli.Clusters;
+
+/// <param name="Name">Its DNS name or IPv4 address.</param>
+/// <param name="Node">The name of its host, and of its member of etcd.</param>
+/// <param name="IsFounder">It was named when the cluster was created. Any other machine must find etcd running.</param>
+internal sealed record ClusterMachine(string Name, string Node, bool HasEtcd, bool IsFounder)
+{
+    public static string PeerUrlOf(string name) => $"https://{name}:{ClusterFiles.EtcdPeerPort}";
+
+    public static string ClientUrlOf(string name) => $"https://{name}:{ClusterFiles.EtcdClientPort}";
+}
+
+/// <summary>What a cluster consists of. Pure. A change that is not possible throws <see cref="CliFailure"/>.</summary>
+/// <param name="Revision">Rises whenever the bundles are written.</param>
+/// <param name="Retired">The names of former machines, whose members a joining machine removes from etcd.</param>
+/// <param name="AuthoritySteps">The steps that were taken to replace the authority; a replacement has three.</param>
+internal sealed record ClusterPlan(
+    Guid Id, int Revision, IReadOnlyList<ClusterMachine> Machines, IReadOnlyList<string> Retired, int RedisPort, bool HasProxy, int AuthoritySteps)
+{
+    public const int MachinesMin = 3;
+
+    /// <summary>A host accepts no more endpoints of etcd.</summary>
+    private const int MachinesMax = 9;
+
+    public static ClusterPlan Of(Guid id, IReadOnlyList<string> names, int redisPort, bool hasProxy)
+    {
+        if (names.Count < MachinesMin)
+            throw new CliFailure(ExitCode.Usage, $"name at least {MachinesMin} machines, because etcd needs a majority after the loss of one");
+
+        // An even number of members survives no more failures than one member fewer.
+        var members = names.Count >= 5 ? 5 : 3;
+        var plan = new ClusterPlan(id, Revision: 0, [], [], redisPort, hasProxy, AuthoritySteps: 0);
+        foreach (var (index, name) in names.Index())
+            plan = plan.Add(name, hasEtcd: index < members, isFounder: true);
+        return plan;
+    }
+
+    public IReadOnlyList<ClusterMachine> EtcdMachines() => [.. Machines.Where(machine => machine.HasEtcd)];
+
+    /// <summary>Authorities are numbered from 1. A new one issues from the second step on.</summary>
+    public int IssuingAuthority() => 1 + ((AuthoritySteps + 1) / 3);
+
+    /// <summary>The first step adds the new authority, and the third removes the old one.</summary>
+    public IEnumerable<int> TrustedAuthorities() => Enumerable.Range(1 + (AuthoritySteps / 3), AuthoritySteps % 3 == 0 ? 1 : 2);
+
+    public ClusterMachine Find(string name) =>
+        Machines.FirstOrDefault(machine => IsSame(machine.Name, name) || IsSame(machine.Node, name))
+        ?? throw new CliFailure(ExitCode.Usage, $"the cluster has no machine {name}, only {string.Join(", ", Machines.Select(one => one.Name))}");
+
+    /// <summary>The new machine becomes the last of the list.</summary>
+    public ClusterPlan Add(string name, bool hasEtcd, bool isFounder = false)
+    {
+        name = name.ToLowerInvariant();
+        if (!HostNames.IsHostName(name) || !HostNames.IsNodeName(name) || name is "authority" or "localhost")
+            throw new CliFailure(ExitCode.Usage, $"'{name}' cannot name a machine: use a DNS name of up to 64 characters, or an IPv4 address");
+        if (Machines.Any(machine => machine.Name == name || machine.Node == name))
+            throw new CliFailure(ExitCode.Usage, $"the cluster would have {name} twice");
+        if (Machines.Count == MachinesMax)
+            throw new CliFailure(ExitCode.Usage, $"these commands set up at most {MachinesMax} machines", "further machines can run a relay");
+
+        var label = name.Split('.')[0];
+        var isLabelTaken = Machines.Any(machine => machine.Node == label) || Retired.Any(old => old != name && old.Split('.')[0] == label);
+        var node = isLabelTaken || IPAddress.TryParse(name, out _) ? name : label;
+        return this with { Machines = [.. Machines, new(name, node, hasEtcd, isFounder)], Retired = [.. Retired.Except([name])] };
+    }
+
+    /// <param name="successor">Null if it has the name of the lost machine.</param>
+    public ClusterPlan Replace(ClusterMachine lost, string? successor) => successor is null || IsSame(successor, lost.Name)
+        ? this with { Machines = [.. Machines.Select(machine => machine == lost ? lost with { IsFounder = false } : machine)] }
+        : Without(lost).Add(successor, lost.HasEtcd);
+
+    public ClusterPlan Remove(ClusterMachine machine)
+    {
+        var smaller = Without(machine);
+        return smaller.EtcdMachines().Count >= MachinesMin
+            ? smaller
+            : throw new CliFailure(ExitCode.Usage, $"etcd would have fewer than {MachinesMin} members", "use 'checkpoint cluster replace'");
+    }
+
+    /// <param name="step">1 to 3. The last step and the one before it may be repeated, for a machine that has missed them.</param>
+    public ClusterPlan TakeAuthorityStep(int step)
+    {
+        var last = AuthoritySteps == 0 ? 0 : 1 + ((AuthoritySteps - 1) % 3);
+        var next = 1 + (last % 3);
+        if (step == next)
+            return this with { AuthoritySteps = AuthoritySteps + 1 };
+        if (step > 0 && (step == last || step == last - 1))
+            return this with { AuthoritySteps = AuthoritySteps - (last - step) };
+        throw new CliFailure(ExitCode.Usage, $"the next step of replacing the authority is {next}, not {step}");
+    }
+
+    private static bool IsSame(string one, string other) => string.Equals(one, other, StringComparison.OrdinalIgnoreCase);
+
+    private ClusterPlan Without(ClusterMachine machine) => this with { Machines = [.. Machines.Except([machine])], Retired = [.. Retired, machine.Name] };
+}

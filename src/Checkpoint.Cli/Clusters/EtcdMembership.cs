@@ -1,0 +1,101 @@
+using System.Text.Json.Nodes;
+
+namespace Checkpoint.Cli.Clusters;
+
+/// <summary>Reads and changes etcd's members through the other machines.</summary>
+internal sealed class EtcdMembership(ILocalSystem local, Bundle bundle)
+{
+    /// <summary>etcd refuses a change until its members have been connected for 5 s.</summary>
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly string _ownUrl = ClusterMachine.PeerUrlOf(bundle.Machine.Name);
+
+    public IReadOnlyList<string> Others { get; } = [.. bundle.Cluster.EtcdMachines().Select(other => other.Name).Except([bundle.Machine.Name])];
+
+    public Task<EtcdAnswer> StatusAsync(string machine, EtcdCredentials credentials) =>
+        local.AskEtcdAsync($"{ClusterMachine.ClientUrlOf(machine)}/v3/maintenance/status", [], credentials);
+
+    public async Task<bool> HasLeaderAsync(string machine) => HasLeader(await StatusAsync(machine, bundle.Credentials));
+
+    /// <summary>A member that starts again with an empty disk has forgotten its votes, so it must be replaced.</summary>
+    public async Task RequireFirstStartAsync()
+    {
+        var lists = await Task.WhenAll(Others.Select(ListAsync));
+        if (lists.OfType<List<Member>>().Any(members => !members.Exists(member => member.PeerUrl == _ownUrl && !member.HasRun)))
+            throw InstallPlan.Refusal(
+                $"the cluster's etcd has known another {bundle.Machine.Name}, whose data is not here",
+                $"if that machine or its disk is lost, use a bundle of 'checkpoint cluster replace DIR {bundle.Machine.Name}'");
+    }
+
+    /// <returns>The machine through which this one can join, and what that will do.</returns>
+    public async Task<(string Contact, string Text)> PlanJoinAsync()
+    {
+        var answers = Others.Zip(await Task.WhenAll(Others.Select(other => StatusAsync(other, bundle.Credentials)))).ToList();
+        var (contact, status) = answers.OrderByDescending(one => HasLeader(one.Second)).ThenBy(one => one.Second.Body is null).First();
+        var members = status.Body is null ? null : await ListAsync(contact);
+
+        // A cluster of one has no quorum between the addition of its second member and that member's start.
+        if (members is null || !(HasLeader(status) || IsJoined(members)))
+        {
+            var reasons = answers.Select(one => $"{one.First}: {(one.Second.Body is null ? one.Second.Failure : "no leader")}");
+            throw InstallPlan.Refusal(
+                $"etcd has no quorum, or cannot be reached ({string.Join("; ", reasons)})",
+                "check the other machines and the network. If most machines are lost for good, see RECOVERY.md");
+        }
+
+        foreach (var retired in bundle.Cluster.Retired.Where(name => members.Exists(member => member.PeerUrl == ClusterMachine.PeerUrlOf(name))))
+            if (await StatusAsync(retired, bundle.Credentials) is { Body: not null })
+                throw InstallPlan.Refusal($"{retired} is to be replaced, and its etcd still runs", "if it is the right machine, shut it down first");
+        var removals = members.Where(IsObsolete).Select(member => $"remove etcd's member {member.PeerUrl}, and ");
+        return (contact, $"{string.Concat(removals)}add this machine to etcd");
+    }
+
+    /// <summary>Reads the members before each change, so a change with an unknown outcome is not made twice.</summary>
+    /// <returns>All members as NAME=URL.</returns>
+    public async Task<IReadOnlyList<string>> JoinAsync(string contact)
+    {
+        var started = local.Clock.GetTimestamp();
+        var failure = $"{contact} does not answer";
+        while (local.Clock.GetElapsedTime(started) < ChangeTimeout)
+        {
+            var members = await ListAsync(contact);
+            if (members is not null && IsJoined(members))
+                return [.. members.Select(member => $"{(member.PeerUrl == _ownUrl ? bundle.Machine.Node : member.Name ?? member.Id)}={member.PeerUrl}")];
+            if (members is not null)
+            {
+                var answer = members.Find(IsObsolete) is { } obsolete
+                    ? await AskAsync(contact, "remove", new() { ["ID"] = obsolete.Id })
+                    : await AskAsync(contact, "add", new() { ["peerURLs"] = new JsonArray(JsonValue.Create(_ownUrl)) });
+                failure = answer.Body is null ? answer.Failure : failure;
+            }
+
+            await local.PauseAsync();
+        }
+
+        throw new CliFailure(
+            ExitCode.Refused,
+            $"etcd's members cannot be changed: {failure}",
+            "all other members must run. Start them, or remove one that is lost for good with 'etcdctl member remove'. Then repeat this command");
+    }
+
+    private static bool HasLeader(EtcdAnswer status) => status.Body?["leader"]?.ToString() is not (null or "0");
+
+    private bool IsJoined(List<Member> members) => !members.Exists(IsObsolete) && members.Exists(member => member.PeerUrl == _ownUrl);
+
+    private bool IsObsolete(Member member) =>
+        member.PeerUrl == _ownUrl ? member.Name is not null : bundle.Cluster.Retired.Select(ClusterMachine.PeerUrlOf).Contains(member.PeerUrl);
+
+    private async Task<List<Member>?> ListAsync(string machine)
+    {
+        var answer = await AskAsync(machine, "list", []);
+        return answer.Body?["members"]?.AsArray()
+            .Select(one => new Member($"{one!["ID"]}", one["name"]?.ToString(), $"{one["peerURLs"]?[0]}", HasRun: one["clientURLs"] is not null))
+            .ToList();
+    }
+
+    private Task<EtcdAnswer> AskAsync(string machine, string call, JsonObject request) =>
+        local.AskEtcdAsync($"{ClusterMachine.ClientUrlOf(machine)}/v3/cluster/member/{call}", request, bundle.Credentials);
+
+    /// <param name="Name">Null for one that was added and has not started.</param>
+    private sealed record Member(string Id, string? Name, string PeerUrl, bool HasRun);
+}

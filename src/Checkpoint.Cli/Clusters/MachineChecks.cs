@@ -1,0 +1,114 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Checkpoint.Cli.Clusters;
+
+/// <summary>Checks that a bundle is meant for this machine, and that the machine has what it needs.</summary>
+internal sealed class MachineChecks(InstallPlan plan)
+{
+    private const string HostProgram = "/usr/lib/checkpoint/checkpointd";
+    private const string NameAdvice = "correct DNS or /etc/hosts";
+
+    private ClusterMachine Machine => plan.Bundle.Machine;
+
+    public async Task RunAsync()
+    {
+        CheckPrevious();
+        CheckOwnName();
+        CheckOtherNames();
+        await CheckPackagesAsync();
+        await CheckConfigurationAsync();
+    }
+
+    private void CheckPrevious()
+    {
+        if (plan.Previous is not { } previous)
+            return;
+        if (previous.Cluster.Id != plan.Bundle.Cluster.Id)
+            throw InstallPlan.Refusal(
+                $"this machine belongs to another cluster, as {previous.Machine.Name}",
+                "use a bundle from that cluster's directory. RECOVERY.md, \"Reuse a machine\", says how to take a machine out of its cluster");
+        if (previous.Machine.Name != Machine.Name)
+            throw InstallPlan.Refusal($"the bundle is for {Machine.Name}, and this is {previous.Machine.Name}", "use this machine's own bundle");
+        if (previous.Cluster.Revision > plan.Bundle.Cluster.Revision)
+            throw InstallPlan.Refusal(
+                $"the bundle has revision {plan.Bundle.Cluster.Revision}, and {previous.Cluster.Revision} is installed",
+                "copy the newest bundle. Each 'checkpoint cluster renew' raises the revision");
+    }
+
+    private void CheckOwnName()
+    {
+        var addresses = plan.Local.AddressesOf(Machine.Name);
+        if (addresses.Count == 0)
+            throw InstallPlan.Refusal($"the bundle is for {Machine.Name}, and that name does not resolve", NameAdvice);
+        if (!addresses.Any(IsOwn))
+            throw InstallPlan.Refusal(
+                $"the bundle is for {Machine.Name}, and this machine does not have its address {addresses[0]}",
+                $"use this machine's own bundle, or {NameAdvice}");
+        if (plan.Previous is null && addresses.All(address => address.AddressFamily == AddressFamily.InterNetworkV6))
+            plan.Warnings.Add($"{Machine.Name} has no IPv4 address: set the endpoints of HTTP and Redis to \"[::]:PORT\" in {ClusterFiles.Settings}");
+    }
+
+    private void CheckOtherNames()
+    {
+        foreach (var other in plan.Bundle.Cluster.Machines.Where(other => other != Machine))
+        {
+            var addresses = plan.Local.AddressesOf(other.Name);
+            if (addresses.Any(IsOwn))
+                throw InstallPlan.Refusal($"both {Machine.Name} and {other.Name} resolve to this machine", NameAdvice);
+            if (addresses.Count > 0)
+                continue;
+
+            // Later, a lost machine may have taken its name with it.
+            if (plan.Previous is null && Machine.IsFounder)
+                throw InstallPlan.Refusal($"{other.Name} does not resolve", NameAdvice);
+            plan.Warnings.Add($"{other.Name} does not resolve");
+        }
+    }
+
+    /// <summary>Debian maps a machine's own name to 127.0.1.1. The host then listens on all addresses.</summary>
+    private bool IsOwn(IPAddress address) => IPAddress.IsLoopback(address) || plan.Local.HasAddress(address);
+
+    private async Task CheckPackagesAsync()
+    {
+        if (!plan.Exists("/run/systemd/system"))
+            throw InstallPlan.Refusal("systemd does not run here", "install the bundle's files as THREE-MACHINES.md, \"With your own tools\", says");
+        await RequireUnitAsync(HostSetup.Unit, "checkpointd");
+        if (Machine.HasEtcd)
+            await RequireUnitAsync(EtcdSetup.Unit, "etcd-server");
+    }
+
+    private async Task RequireUnitAsync(string unit, string package)
+    {
+        var state = await plan.UnitPropertyAsync(unit, "LoadState");
+        if (state != "loaded")
+            throw InstallPlan.Refusal($"the unit {unit} is {state}", $"install the package {package}, or unmask its unit");
+    }
+
+    /// <summary>The installed host checks a copy, so that a wrong setting never replaces a working one.</summary>
+    private async Task CheckConfigurationAsync()
+    {
+        var copy = Directory.CreateTempSubdirectory();
+        try
+        {
+            foreach (var name in plan.Bundle.HostFiles)
+            {
+                var text = plan.Bundle.Files[name];
+                var moved = name == ClusterFiles.Generated ? text.Replace(ClusterFiles.Folder, copy.FullName, StringComparison.Ordinal) : text;
+                var path = Path.Combine(copy.FullName, name);
+                await File.WriteAllTextAsync(path, moved);
+                File.SetUnixFileMode(path, UnixFileMode.UserRead);
+            }
+
+            var check = await plan.Local.RunAsync(HostProgram, "--config", Path.Combine(copy.FullName, ClusterFiles.Settings), "--check");
+            var faults = check.Output.Replace($"{copy.FullName}/", "", StringComparison.Ordinal).ReplaceLineEndings(" ");
+            if (check.ExitCode != 0)
+                throw InstallPlan.Refusal(
+                    $"the host refuses the bundle's files: {faults}", "correct them in the cluster's directory, and run 'checkpoint cluster renew' there");
+        }
+        finally
+        {
+            copy.Delete(recursive: true);
+        }
+    }
+}

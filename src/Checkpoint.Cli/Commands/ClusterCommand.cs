@@ -1,0 +1,165 @@
+using System.CommandLine;
+using System.Net;
+using System.Security.Cryptography;
+using Checkpoint.Cli.Clusters;
+using Checkpoint.Cli.Output;
+
+namespace Checkpoint.Cli.Commands;
+
+/// <summary>Sets up and changes a cluster of machines with systemd, TLS and etcd.</summary>
+public static class ClusterCommand
+{
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+
+    public static Command Build(CommandTree tree) => new("cluster", "Set up and change a cluster of several machines, with TLS and etcd")
+    {
+        Init(tree), Install(tree), Replace(tree), Add(tree), Remove(tree), Renew(tree),
+    };
+
+    private static Command Init(CommandTree tree)
+    {
+        var path = new Argument<string>("DIR") { Description = "A new directory for the bundles and the certificate authority" };
+        var names = new Argument<string[]>("MACHINE") { Description = "The DNS names or IPv4 addresses of 3 to 9 machines", Arity = ArgumentArity.OneOrMore };
+        var user = new Option<string?>("--redis-user") { Description = "Serve Redis clients, and make this user with 16 databases", HelpName = "NAME" };
+        var port = new Option<int?>("--redis-port") { Description = $"The port for them [default: {ClusterFiles.DefaultRedisPort}]", HelpName = "PORT" };
+        var proxy = new Option<bool>("--haproxy") { Description = "Also write HAProxy's file, for Redis clients that need one address" };
+        var settings = new Option<string[]>("--set") { Description = "A line of HOCON for all hosts; repeatable", HelpName = "KEY=VALUE" };
+        var command = new Command("init", "Write a bundle of certificates and settings for each machine") { path, names, user, port, proxy, settings };
+        SetAction(tree, command, (invocation, parsed, _) =>
+        {
+            var redisUser = parsed.GetValue(user);
+            if (redisUser is null && (parsed.GetValue(proxy) || parsed.GetValue(port) is not null))
+                throw new CliFailure(ExitCode.Usage, "--haproxy and --redis-port need --redis-user");
+            var plan = ClusterPlan.Of(Guid.NewGuid(), parsed.GetRequiredValue(names), RedisPortOf(parsed.GetValue(port)), parsed.GetValue(proxy));
+            using var directory = ClusterDirectory.Create(parsed.GetRequiredValue(path), parsed.GetValue(settings) ?? [], redisUser, invocation.Terminal.Clock);
+            directory.Save(plan);
+            new BundleReport(invocation.Terminal.Out, directory).Created(plan, redisUser);
+            return Task.CompletedTask;
+        });
+        return command;
+    }
+
+    private static Command Install(CommandTree tree)
+    {
+        var path = new Argument<string>("BUNDLE") { Description = "This machine's bundle" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Make the checks and print the steps, but change nothing" };
+        var command = new Command("install", "Set this machine up from its bundle, and start it; waits up to 5 minutes, or --timeout") { path, dryRun };
+        SetAction(tree, command, (invocation, parsed, cancel) =>
+        {
+            var terminal = invocation.Terminal;
+            var bundle = Bundle.Read(parsed.GetRequiredValue(path));
+            if (!Environment.IsPrivilegedProcess)
+                throw new CliFailure(ExitCode.NotPermitted, "only root can check and set up a machine", "run it with sudo");
+            var timeout = invocation.HasOwnTimeout ? TimeSpan.FromTicks(invocation.Budget.Left / TimeSpan.NanosecondsPerTick) : StartTimeout;
+            var installer = new Installer(
+                new LocalSystem(terminal.Clock, cancel), Environment.ProcessPath!, timeout, Say, warning => FailureReport.Warn(terminal, [warning], json: false));
+            return installer.RunAsync(bundle, parsed.GetValue(dryRun));
+
+            void Say(string line)
+            {
+                terminal.Out.WriteLine(line);
+                terminal.Flush();
+            }
+        });
+        return command;
+    }
+
+    private static Command Replace(CommandTree tree)
+    {
+        var name = new Argument<string>("MACHINE") { Description = "The lost machine" };
+        var successor = new Argument<string?>("NEW") { Description = "The new machine, if it has another name", Arity = ArgumentArity.ZeroOrOne };
+        var command = new Command("replace", "Write the bundle for a machine that takes the place of a lost one") { name, successor };
+        return WithDirectory(tree, command, (parsed, directory, report) =>
+        {
+            var before = directory.ReadPlan();
+            var lost = before.Find(parsed.GetRequiredValue(name));
+            var after = before.Replace(lost, parsed.GetValue(successor));
+            directory.Save(after);
+            report.Joins(after.Find(parsed.GetValue(successor) ?? lost.Name));
+            report.Consequences(before, after);
+        });
+    }
+
+    private static Command Add(CommandTree tree)
+    {
+        var name = new Argument<string>("MACHINE") { Description = "The new machine" };
+        var etcd = new Option<bool>("--etcd") { Description = "It also gets a member of etcd; five members survive the loss of two" };
+        var command = new Command("add", "Write the bundle for a further machine") { name, etcd };
+        return WithDirectory(tree, command, (parsed, directory, report) =>
+        {
+            var before = directory.ReadPlan();
+            var after = before.Add(parsed.GetRequiredValue(name), parsed.GetValue(etcd));
+            directory.Save(after);
+            report.Joins(after.Machines[^1]);
+            report.Consequences(before, after);
+        });
+    }
+
+    private static Command Remove(CommandTree tree)
+    {
+        var name = new Argument<string>("MACHINE") { Description = "The machine that leaves" };
+        var command = new Command("remove", "Take a machine out of the bundles; 'drain' takes its host out of the running cluster") { name };
+        return WithDirectory(tree, command, (parsed, directory, report) =>
+        {
+            var before = directory.ReadPlan();
+            var after = before.Remove(before.Find(parsed.GetRequiredValue(name)));
+            directory.Save(after);
+            report.Consequences(before, after);
+        });
+    }
+
+    private static Command Renew(CommandTree tree)
+    {
+        var step = new Option<int?>("--authority-step")
+        {
+            Description = "Replace the certificate authority: 1 adds a new one, 2 lets it issue the certificates, and 3 removes the old one",
+            HelpName = "N",
+        };
+        var command = new Command("renew", "Write all bundles again, with new certificates and the directory's settings and users") { step };
+        return WithDirectory(tree, command, (parsed, directory, report) =>
+        {
+            var plan = directory.ReadPlan();
+            if (parsed.GetValue(step) is { } number)
+                plan = plan.TakeAuthorityStep(number);
+            if (parsed.GetValue(step) == 1)
+                directory.CreateAuthority(plan.IssuingAuthority() + 1);
+            var validUntil = directory.Save(plan);
+            report.Renewed(plan, validUntil);
+        });
+    }
+
+    private static int RedisPortOf(int? port) => port switch
+    {
+        null => ClusterFiles.DefaultRedisPort,
+        < 1024 or > IPEndPoint.MaxPort => throw new CliFailure(ExitCode.Usage, $"--redis-port must be from 1024 to {IPEndPoint.MaxPort}"),
+        (>= ClusterFiles.LinkPort and <= ClusterFiles.HttpPort) or ClusterFiles.EtcdClientPort or ClusterFiles.EtcdPeerPort =>
+            throw new CliFailure(ExitCode.Usage, $"the cluster needs port {port} itself"),
+        _ => port.Value,
+    };
+
+    private static Command WithDirectory(CommandTree tree, Command command, Action<ParseResult, ClusterDirectory, BundleReport> change)
+    {
+        var path = new Argument<string>("DIR") { Description = "The directory that 'cluster init' has made" };
+        command.Arguments.Insert(0, path);
+        SetAction(tree, command, (invocation, parsed, _) =>
+        {
+            using var directory = ClusterDirectory.Open(parsed.GetRequiredValue(path), invocation.Terminal.Clock);
+            change(parsed, directory, new BundleReport(invocation.Terminal.Out, directory));
+            return Task.CompletedTask;
+        });
+        return command;
+    }
+
+    private static void SetAction(CommandTree tree, Command command, Func<Invocation, ParseResult, CancellationToken, Task> run) =>
+        tree.SetAction(command, async (invocation, parsed, cancel) =>
+        {
+            try
+            {
+                await run(invocation, parsed, cancel);
+            }
+            catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+            {
+                throw new CliFailure(ExitCode.LocalFile, $"'cluster {command.Name}' cannot use a file: {fault.Message}");
+            }
+        });
+}
