@@ -21,7 +21,7 @@ public sealed partial class TrialRules
         ["mutants.sh"] = "compiles a copy of the sources; ./test.sh --mutants runs it",
         ["pacemaker.sh"] = "boots machines with systemd",
         ["packages.sh"] = "boots a machine with systemd",
-        ["three-machines.sh"] = "needs root and overlay mounts, and builds the packages",
+        ["three-machines.sh"] = "boots five machines with systemd, and builds the packages",
         ["trimmed.sh"] = "packs the client and compiles a program with it",
     };
 

@@ -24,27 +24,13 @@ finish() {
 }
 trap finish EXIT
 
-# What the three machines have in common. Packages start nothing while they are installed outside of a running system.
-if [ ! -d "$folder/pacemaker" ]; then
-  mount_disk pacemaker "$folder/base"
-  common=$folder/machines/pacemaker/all
-  cp -L /etc/resolv.conf /etc/hosts "$common/etc/"
-  printf '#!/bin/sh\nexit 101\n' >"$common/usr/sbin/policy-rc.d"
-  chmod +x "$common/usr/sbin/policy-rc.d"
-  mount -t proc proc "$common/proc"
-  chroot "$common" env PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive sh -c \
-    'apt-get update -q && apt-get install -y -q --no-install-recommends pacemaker corosync pacemaker-cli-utils resource-agents crmsh libxml2-utils && apt-get clean' >"$run/apt"
-  rm "$common/usr/sbin/policy-rc.d"
-  umount "$common/proc" "$common"
-  mv "$folder/machines/pacemaker/upper" "$folder/pacemaker"
-fi
+# What the three machines have in common.
+make_layer pacemaker pacemaker corosync pacemaker-cli-utils resource-agents crmsh libxml2-utils
 mount_disk installed "$folder/pacemaker:$folder/base"
 common=$folder/machines/installed/all
 mkdir "$common/srv/packages"
 cp "$packages"/*.deb "$common/srv/packages"
-mount -t proc proc "$common/proc"
-chroot "$common" env PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c 'dpkg -i /srv/packages/*.deb && systemctl disable checkpointd corosync pacemaker' >"$run/dpkg" 2>&1
-umount "$common/proc"
+run_on_disk installed 'dpkg -i /srv/packages/*.deb && systemctl disable checkpointd corosync pacemaker' >"$run/dpkg" 2>&1
 rm -r "$common/srv/packages"
 cat >"$common/etc/hosts" <<END
 127.0.0.1 localhost

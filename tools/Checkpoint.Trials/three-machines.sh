@@ -1,99 +1,87 @@
 #!/usr/bin/env bash
 # docs/THREE-MACHINES.md and docs/RECOVERY.md, tried out: their commands run in order, each on the machine that its prompt names, and what they print
 # is compared with what the page shows. A comment "<!-- trial: COMMAND -->" in a page causes a failure, or repeats a section. Meanwhile a witness
-# writes through each host at the level fsync; at each heading it checks its history, and that "status" agreed with what it saw.
-# A machine is a set of namespaces (network, processes, mounts, name) on a bridge; its disk is this machine's with a layer of its own on top.
-# The kernel takes all of it back at the end, however that comes.
-# usage: tools/Checkpoint.Trials/three-machines.sh [--until WORDS] [--replace N] [--keep]     (some 10 minutes; root; etcd-server and etcd-client installed)
-#   --until WORDS   stops at the page's heading that begins so; from "7." on there are hosts on all three
-#   --replace N     then ckpt-c is replaced N times more, and its host starts at once, or up to 5 s later: the others may still be removing the dead one
-#   --keep          then runs commands that are typed: ckpt-a checkpoint status
+# writes through each host, for the second page at the level fsync; at each heading it checks its history, and that "status" agreed with what it saw.
+# A machine is a Debian 12 with systemd, SSH and the installed packages, which boots in namespaces on a bridge.
+# usage: tools/Checkpoint.Trials/three-machines.sh [--folder FOLDER] [--packages FOLDER] [--until WORDS] [--replace N] [--keep]
+#   (some 10 minutes; root; debootstrap and systemd-container installed)
+#   --folder FOLDER     where the Debian is made, once, and kept for the next time (.run/debian)
+#   --packages FOLDER   what packaging/deb.sh has made there, instead of making them
+#   --until WORDS       stops at the first page's heading that begins so; from "Connect" on there are hosts on all three
+#   --replace N         then ckpt-c is replaced N times more, and each installation is first killed after a random step
+#   --keep              then runs commands that are typed: ckpt-a checkpoint status
 # The page's text is the test: "..." stands for anything, alone for any lines; a number stands for any number. What only shows something is asked again
 # for 60 s until it shows that. Exit code 0 when everything was as on the page.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
-until="" keep="" replace=0 texts=until
+folder=.run/debian packages="" until="" keep="" replace=0 texts="folder packages until"
 read_options replace keep "$@"
-# Its own mounts and processes, of which this is the first.
-if [ $$ != 1 ]; then
-  [ "$(id -u)" = 0 ] || { echo "$trial.sh: namespaces need root" >&2; exit 2; }
-  for tool in ip nsenter runuser etcd etcdctl openssl; do
-    command -v "$tool" >/dev/null || { echo "$trial.sh: $tool is missing: apt-get install iproute2 util-linux etcd-server etcd-client openssl" >&2; exit 2; }
+need_root "a namespace"
+prepare checkpoint Checkpoint.Trials
+. tools/Checkpoint.Trials/lib/debian.bash
+network=ckpt-$$
+declare -A address=([admin]=10.77.0.2 [ckpt-a]=10.77.0.11 [ckpt-b]=10.77.0.12 [ckpt-c]=10.77.0.13 [ckpt-d]=10.77.0.14)
+
+finish() {
+  local name
+  [ -z "${witness_PID-}" ] || kill -KILL "$witness_PID"
+  for name in "${!first[@]}"; do inside "$name" journalctl >"$run/$name.log" || true; done
+  end_machines
+  for name in bridge "${!address[@]}"; do
+    [ ! -e "/run/netns/$network-$name" ] || ip netns delete "$network-$name"
   done
-  prepare checkpoint Checkpoint.Trials
-  exec unshare --mount --pid --fork --kill-child --mount-proc "$PWD/tools/Checkpoint.Trials/$trial.sh" --seed "$seed" "$@"
-fi
+}
+trap finish EXIT
 
-stand_ins=$PWD/tools/Checkpoint.Trials/three-machines
-disks=$PWD/$run/disks
-rm -rf "$run"
-mkdir -p "$disks"
-mount -t tmpfs machines "$disks"
-mkdir "$disks/machines"
-trap 'exit 130' INT TERM
-
-declare -A init address
-make_disk() { # machine
-  local name=$1 disk=$disks/$1
-  mkdir -p "$disk"/{top,work,all}
-  mount -t overlay "$name" -o "lowerdir=/,upperdir=$disk/top,workdir=$disk/work" "$disk/all"
-  # This machine may have the packages; that one begins without.
-  rm -rf "$disk/all"/{usr/lib,usr/bin,etc,var/lib}/checkpoint
-  rm -rf "$disk/all"/var/lib/etcd/*
-  sed -i '/^checkpoint:/d' "$disk/all"/etc/{passwd,group,shadow,gshadow}
-  install -m 755 "$stand_ins"/* "$disk/all/usr/local/bin/"
-  printf '%s\n' "127.0.0.1 localhost" "10.77.0.11 ckpt-a.example" "10.77.0.12 ckpt-b.example" "10.77.0.13 ckpt-c.example" \
-    "10.77.0.14 ckpt-d.example" >"$disk/all/etc/hosts"
+install_packages() {
+  local root=$folder/machines/installed/all name
+  make_layer guide etcd-server etcd-client redis-tools openssh-server openssh-client
+  mount_disk installed "$folder/guide:$folder/base"
+  cp "$packages"/{checkpointd,checkpoint-tools}_*.deb "$root/srv"
+  run_on_disk installed 'dpkg -i /srv/*.deb; rm /srv/*.deb
+    mkdir -p /root/.ssh; cd /root/.ssh; ssh-keygen -t ed25519 -N "" -f id_ed25519; cp id_ed25519.pub authorized_keys
+    sed "s/^/* /" /etc/ssh/ssh_host_ed25519_key.pub >known_hosts' >"$run/dpkg" 2>&1
+  echo "127.0.0.1 localhost" >"$root/etc/hosts"
+  for name in "${!address[@]}"; do echo "${address[$name]} $name.example $name"; done >>"$root/etc/hosts"
+  umount "$root"
 }
 
-# Its first process has all others of that machine under it.
-start_machine() { # name, options of unshare
-  local name=$1 disk=$disks/$1 child=""
-  shift
-  [ -d "$disk" ] || make_disk "$name"
-  unshare "$@" --uts --ipc --mount --fork --kill-child bash -c '
-    hostname "$1"
-    mount --rbind /dev "$2/dev"
-    mount -t proc proc "$2/proc"
-    mount -t tmpfs run "$2/run"
-    mkdir "$2/run/machines"
-    mount --bind "$3" "$2/run/machines"
-    exec chroot "$2" bash -c "trap : CHLD; while :; do sleep 1d & wait; done"' - "$name" "$disk/all" "$disks/machines" 2>>"$run/machines.log" &
-  local parent=$!
-  disown
-  until [ -n "$child" ] && [ "$(readlink "/proc/$child/root")" = "$disk/all" ]; do
-    child=$(<"/proc/$parent/task/$parent/children") child=${child% }
-    sleep 0.05
-  done
-  init[$name]=$child
-  ln -sfn "/proc/$child/root" "$disks/machines/$name"
+# Boots a machine from the disk that it has.
+restart_machine() {
+  local own=$network-$1
+  ip netns add "$own"
+  ip -n "$network-bridge" link add "$1" type veth peer name eth0 netns "$own"
+  ip -n "$network-bridge" link set "$1" master bridge up
+  ip -n "$own" address add "${address[$1]}/24" dev eth0
+  ip -n "$own" link set lo up
+  # It announces its new hardware address, as a real machine does.
+  ip netns exec "$own" sh -c 'echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_notify'
+  ip -n "$own" link set eth0 up
+  boot "$1" "--network-namespace-path=/run/netns/$own" --resolv-conf=off --link-journal=no
 }
 
-connect() { # machine, address
-  address[$1]=$2
-  nsenter --target "$switch" --net ip link add "$1" type veth peer name eth0 netns "${init[$1]}"
-  nsenter --target "$switch" --net ip link set "$1" master bridge up
-  nsenter --target "${init[$1]}" --net bash -c "ip link set lo up; ip address add $2/24 dev eth0; ip link set eth0 up"
-}
-
-# As after `poweroff`, with another machine in its place: the same name and address, and nothing on its disk.
-replace_machine() {
-  power_off "$1"
-  remove_disk "$1"
-  power_on "$1"
+# A new machine has the packages, so it runs a single host and an etcd of its own.
+power_on() {
+  mount_disk "$1" "$folder/machines/installed/upper:$folder/guide:$folder/base"
+  restart_machine "$1"
 }
 
 # The links go first, so that no other machine sees a connection close.
 power_off() { # machines
   local name
-  for name in "$@"; do nsenter --target "$switch" --net ip link delete "$name"; done
-  for name in "$@"; do kill -KILL "${init[$name]}"; done
-  for name in "$@"; do until [ ! -e "/proc/${init[$name]}" ]; do sleep 0.05; done; done
+  for name in "$@"; do ip -n "$network-bridge" link delete "$name"; done
+  for name in "$@"; do kill -KILL "${first[$name]}"; done
+  for name in "$@"; do
+    wait "${nspawn[$name]}" || true
+    unset "first[$name]" "nspawn[$name]"
+    ip netns delete "$network-$name"
+    rm -f "$run/$name.sock"
+  done
 }
 
-remove_disk() {
-  umount --lazy "$disks/$1/all"
-  rm -rf "${disks:?}/$1"
+replace_machine() {
+  power_off "$1"
+  power_on "$1"
 }
 
 # All machines stop, and those that are not named start again. Their disks keep even what was not synced.
@@ -102,20 +90,13 @@ power_cut() {
   power_off ckpt-a ckpt-b ckpt-c
   for name in ckpt-a ckpt-b ckpt-c; do
     [[ $* != *$name* ]] || continue
-    power_on "$name"
-    inside "$name" 'systemctl restart --no-block etcd; systemctl start --no-block checkpointd'
+    boot_target=basic.target restart_machine "$name" # Its host will wait for the other stores.
+    show_to_witness "$name"
   done
 }
 
-power_on() {
-  start_machine "$1" --net --pid
-  connect "$1" "${address[$1]}"
-}
-
-inside() { # machine, command
-  nsenter --target "${init[$1]}" --mount --uts --ipc --net --pid --root --wd="/proc/${init[$1]}/root${home[$1]:-/}" \
-    env HOME="$HOME" LC_ALL=C timeout --foreground 600 bash -c "$2" </dev/null
-}
+# Not before it is in the cluster, or the witness would write to the single host.
+show_to_witness() { ln -sfn "/proc/${first[$1]}/root/run/checkpoint/checkpoint.sock" "$run/$1.sock"; }
 
 # Numbers with their units are all alike, and so are blanks.
 plain() { sed -E 's/-?[0-9]+([.,][0-9]+)*( ?(ns|us|ms|s|min|[KMG]i?B|B)\b)?/0/g; s/[[:space:]]+/ /g; s/ $//' "$1"; }
@@ -139,16 +120,11 @@ faults=0
 run_step() { # machine, command; $run/shown is what the page shows
   local code since=$SECONDS
   printf '%s> %s\n' "$1" "$2" | tee -a "$run/transcript"
-  if [[ -n ${CHECKPOINT_TRIAL_PROGRAMS-} && $2 == dotnet\ publish* ]]; then
-    local program=checkpoint
-    [[ $2 != *Checkpoint.Host* ]] || program=checkpointd
-    set -- "$1" "mkdir -p ${2##* } && cp -r '$(dirname "$(realpath "$programs/$program")")/.' ${2##* }"
-  fi
-  [ "$2" != "poweroff --force --force" ] || { replace_machine "$1"; return; }
   while :; do
     code=0
-    inside "$1" "$2" >"$run/printed" 2>&1 || code=$?
-    if [ -s "$run/shown" ]; then is_shown && break; else [ "$code" = 0 ] && break; fi
+    inside "$1" "cd; PATH=/usr/local/bin:\$PATH; $2" >"$run/printed" 2>&1 || code=$?
+    [[ $code != 0 || $2 != "checkpoint cluster install"*.bundle ]] || show_to_witness "$1"
+    if [ -s "$run/shown" ] && [[ $code = 0 || $2 != *--expect* ]]; then is_shown && break; else [ "$code" = 0 ] && break; fi
     if ! [[ $2 =~ ^(runuser -u checkpoint -- )?(checkpoint (status|get|doctor)|journalctl|tail)(\ |$) ]] || ((SECONDS - since > 60)); then
       faults=$((faults + 1))
       printf 'not as on the page (exit code %s), missing: %s\n' "$code" "${missing:-}"
@@ -161,7 +137,7 @@ run_step() { # machine, command; $run/shown is what the page shows
 }
 
 start_witness() {
-  coproc witness { "$programs/Checkpoint.Trials" witness "$programs/checkpoint" "$disks"/machines/ckpt-{a,b,c}/run/checkpoint/checkpoint.sock; }
+  coproc witness { exec "$programs/Checkpoint.Trials" witness "$programs/checkpoint" "$run"/ckpt-{a,b,c}.sock; }
   tell_witness start
 }
 
@@ -173,14 +149,47 @@ tell_witness() { # a command of Procedures/Witness.cs
   [[ $answer == ok:* ]] || faults=$((faults + 1))
 }
 
-run_section() { # heading in RECOVERY.md, a script of sed that adapts the section
-  run_page <(sed -n "/^## $1/,/^## /{/^## /!p}" docs/RECOVERY.md | sed "$2")
+run_section() { # heading, a script of sed that adapts the section
+  run_page <(sed -n "/^## $1\$/,/^## /{/^## \|^<!--/!p}" docs/THREE-MACHINES.md docs/RECOVERY.md | sed "$2")
 }
 
 bring_back() { # machines
   local name
-  for name in "$@"; do run_section "Return to three" "s/ckpt-b/$name/g"; done
+  for name in "$@"; do
+    power_on "$name"
+    run_section "Replace a machine" "s/ckpt-c/$name/g; /--expect\|^remove etcd/d"
+  done
   run_step ckpt-a "checkpoint status --expect 3"
+}
+
+restore_names() {
+  power_off ckpt-d
+  power_on ckpt-c
+  run_section "Replace a machine under another name" 's/ckpt-c/ckpt-x/g; s/ckpt-d/ckpt-c/g; s/ckpt-x/ckpt-d/g; s/b,d}/b,c}/'
+}
+
+replace_authority() {
+  local step ask="checkpoint list --host ckpt-a.example --certificate old/admin.pem"
+  inside admin 'cp -rL ~/cluster/tls ~/old'
+  for step in 1 2 3; do
+    run_section "Renew certificates.*" "s/cluster renew/& --authority-step $step/"
+    [ "$step" = 3 ] || run_step admin "cp cluster/authority.pem old && $ask"
+  done
+  run_step admin "! $ask"
+}
+
+# Only the level fsync keeps every write through a power cut.
+use_fsync() {
+  local name
+  tell_witness check
+  tell_witness stop
+  run_step ckpt-a "checkpoint unlink history"
+  inside admin 'echo "checkpoint.store.fsync = [history]" >>~/cluster/node.conf'
+  for name in ckpt-a ckpt-b ckpt-c; do run_step "$name" "systemctl stop checkpointd"; done
+  run_section "Renew certificates.*" '/^each/s/$/ >log 2>\&1 \&/'
+  run_step ckpt-a "checkpoint status --expect 3"
+  tell_witness restored
+  tell_witness start
 }
 
 run_page() { # file
@@ -218,20 +227,11 @@ run_page() { # file
   done 4<"$1"
 }
 
-unshare --net sleep infinity &
-switch=$!
-disown
-until [ "$(readlink "/proc/$switch/ns/net")" != "$(readlink /proc/self/ns/net)" ]; do sleep 0.05; done
-nsenter --target "$switch" --net bash -c 'ip link add bridge type bridge; ip link set bridge up'
-
-declare -A home=([admin]=$PWD)
-last=11
-for name in ckpt-a ckpt-b ckpt-c ckpt-d; do
-  start_machine "$name" --net --pid
-  connect "$name" "10.77.0.$((last++))"
-done
-start_machine admin # It has this machine's network, to build, and its processes' disks, to copy to them.
-inside admin 'echo "checkpoint.store.fsync = [history]" >>hocon/node-production.conf'
+install_packages
+ip netns add "$network-bridge"
+ip -n "$network-bridge" link add bridge up type bridge
+for name in admin ckpt-a ckpt-b ckpt-c; do power_on "$name"; done
+inside admin 'systemctl stop checkpointd etcd'
 run_page docs/THREE-MACHINES.md
 # The standby began with the number after the last that was written; that one need not have been said.
 if [ -z "$until" ]; then
@@ -239,27 +239,21 @@ if [ -z "$until" ]; then
   next=$(inside ckpt-b "grep -m 1 '^ckpt-b ' /var/log/count") next=${next#* } # Before it stands that it waits for its turn.
   echo "ckpt-a counted to $said, ckpt-b went on with $next"
   ((next == said + 1 || next == said + 2)) || faults=$((faults + 1))
+  use_fsync
   run_page docs/RECOVERY.md
   tell_witness check
 fi
-if ((replace > 0)); then
-  cp -r "$disks/ckpt-c/all/usr/lib/checkpoint" "$disks/machines/program" # To copy it each time would take longer than what is to be seen.
-  for ((; replace > 0; replace--)); do
-    replace_machine ckpt-c
-    inside admin 'scp -r ~/cluster/ckpt-c/. root@ckpt-c.example:/etc/checkpoint'
-    inside ckpt-c 'mkdir /usr/lib/checkpoint; mount --bind /run/machines/program /usr/lib/checkpoint; useradd --system --no-create-home checkpoint
-      chown -R root:checkpoint /etc/checkpoint; chmod -R u=rwX,g=rX,o= /etc/checkpoint; ln -s /usr/lib/checkpoint/cli/checkpoint /usr/bin'
-    wait=$((RANDOM % 5)).$((RANDOM % 10))
-    sleep "$wait"
-    begun=$(date +%s%N)
-    inside ckpt-c 'systemctl start checkpointd' || faults=$((faults + 1))
-    echo "replaced; its host began $wait s later, and was there after $((($(date +%s%N) - begun) / 1000000)) ms"
-  done
-fi
+for ((; replace > 0; replace--)); do
+  replace_machine ckpt-c
+  run_section "Replace a machine" '/^ckpt-c#/,/--expect/d'
+  run_step ckpt-c "exec 3< <(exec checkpoint cluster install *.bundle); head -n $((1 + RANDOM % 19)) <&3; kill -KILL \$!"
+  run_section "Replace a machine" '/^admin\|^remove etcd/d'
+  [ -z "${witness_PID-}" ] || tell_witness check
+done
 if [ -n "$keep" ]; then
   echo "The machines stay until the end of the input. A line runs a command on one: ckpt-a checkpoint status"
   while read -r name command; do
-    if [ -n "${init[$name]:-}" ]; then inside "$name" "$command" || echo "exit code $?"; else echo "machines: ${!init[*]}"; fi
+    if [ -n "${first[$name]:-}" ]; then inside "$name" "$command" || echo "exit code $?"; else echo "machines: ${!first[*]}"; fi
   done
 fi
 echo "$faults steps were not as on the page; everything that was printed is in $run/transcript"
