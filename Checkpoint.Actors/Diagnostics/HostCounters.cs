@@ -41,6 +41,9 @@ public sealed class HostCounters
         set => Volatile.Write(ref _clients, value);
     }
 
+    /// <summary><see cref="Clients"/> without the sessions of the host's own Redis server.</summary>
+    public int Programs { get; set; }
+
     /// <summary>The relays that are connected to this host.</summary>
     public IReadOnlyList<SessionProtocol.RelayRow> Relays { get; set; } = [];
 

@@ -16,6 +16,9 @@ public interface IClientLink
     /// <summary>The client is on another machine, and may outlive its connection: <see cref="SessionRegistry.ClientLost"/> need not come, its silence ends it then.</summary>
     bool IsRemote => false;
 
+    /// <summary>The client is the host's own Redis server, and not a program.</summary>
+    bool IsRedisServer => false;
+
     /// <summary>The client repeats a change that is refused for now by itself, so the session answers TRY_AGAIN at once.</summary>
     bool RepeatsChanges => false;
 

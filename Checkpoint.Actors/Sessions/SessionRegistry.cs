@@ -29,6 +29,7 @@ public sealed class SessionRegistry : ReceiveActor
     private readonly RollCallTerms _terms;
     private readonly Dictionary<HostId, string> _nodeNames;
     private readonly MissingHosts _missing = new();
+    private readonly HashSet<IActorRef> _redisSessions = [];
     private readonly RelayTable _relays = new();
 
     /// <summary>Members that were there before this host: they know who is missing.</summary>
@@ -150,6 +151,8 @@ public sealed class SessionRegistry : ReceiveActor
         };
         session = Context.Watch(Context.ActorOf(Session.Props(setup), id.ToString()));
         _sessions.Add(session, new SessionProtocol.SessionRow(id, hello.ClientName, 0));
+        if (link is { IsRedisServer: true })
+            _redisSessions.Add(session);
         Count();
         return null;
     }
@@ -166,7 +169,12 @@ public sealed class SessionRegistry : ReceiveActor
             $"{kind} need host protocol {needed}, and the cluster uses {machine.Protocol}: upgrade every host, then run 'checkpoint upgrade' on one");
     }
 
-    private void Count() => (_node.Counters.Clients, _node.Counters.Relays) = (_sessions.Count - _relays.ControlCount, _relays.Rows);
+    private void Count()
+    {
+        _node.Counters.Clients = _sessions.Count - _relays.ControlCount;
+        _node.Counters.Programs = _node.Counters.Clients - _redisSessions.Count;
+        _node.Counters.Relays = _relays.Rows;
+    }
 
     /// <summary>A program of this node has no other host: when its node is no member any more it is told so (ais-ckpt 2.11). Others go elsewhere.</summary>
     private SessionProtocol.Farewell Closed(SessionProtocol.Hello hello, IClientLink? link)
@@ -178,6 +186,7 @@ public sealed class SessionRegistry : ReceiveActor
 
     private void OnStopped(Terminated stopped)
     {
+        _redisSessions.Remove(stopped.ActorRef);
         if (_sessions.Remove(stopped.ActorRef, out var row) && !_keepingOpens.Remove(stopped.ActorRef))
         {
             var (left, owned) = (_openers.Take(row.Session), _openers.TakeOwned(row.Session));

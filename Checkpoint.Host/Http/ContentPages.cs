@@ -37,8 +37,9 @@ public sealed class ContentPages(CheckpointNode node)
                 "/content/checkpoints" => Checkpoints(request.Parameter("filter")),
                 "/content/sections" => Sections(Incarnation(), request.Parameter("filter")),
                 "/content/bytes" => Bytes(Incarnation(), Section(), Number("offset") ?? 0),
+                "/content/key" => Key(Incarnation(), Section(), Number("first") ?? 0),
                 "/content/changes" => Changes(Incarnation(), Number("after")),
-                _ => new HttpAnswer(404, "there are checkpoints, sections, bytes and changes\n"),
+                _ => new HttpAnswer(404, "there are checkpoints, sections, bytes, key, changes and refusals\n"),
             };
         }
         catch (Exception e) when (e is FormatException or OverflowException)
@@ -76,18 +77,32 @@ public sealed class ContentPages(CheckpointNode node)
         if (node.Services.Memory.IsNearlyOver)
             return new HttpAnswer(503, "the host has no memory for a list now\n");
         var (count, first) = FirstOf(Read<QueryResult.Listed>(incarnation, new QueryBody.List(SectionsChosen.Any, 0)).Ids, id => id.ToString(), filter);
+        var described = Describe(incarnation, first);
+        using var snapshot = node.Services.Machine?.TrySnapshot(incarnation, first);
         return HttpAnswer.Json(new
         {
             Count = count,
-            Rows = Describe(incarnation, first).Select(section => new
+            Rows = described.Select(section => new
             {
                 Id = section.Id.Length <= IdMaxBytes ? Convert.ToHexStringLower(section.Id.Bytes.Span) : null,
                 Name = NameOf(section.Id),
+                Type = KeyPage.TypeOf(snapshot, section.Id),
                 Bytes = section.Size,
                 Corrupted = section.State == SectionState.Corrupted,
                 Updated = section.LastUpdate / AisTime.NanosecondsPerMillisecond,
             }),
         });
+    }
+
+    private HttpAnswer Key(IncarnationId incarnation, SectionId id, long first)
+    {
+        // A snapshot needs no lease, so this query keeps a host that is cut off from showing old content.
+        if (!Describe(incarnation, [id]).Any())
+            return new HttpAnswer(404, "there is no such key\n");
+        using var snapshot = node.Services.Machine?.TrySnapshot(incarnation, [id]);
+        return snapshot is null
+            ? new HttpAnswer(503, "this host cannot read the key now: it is busy, or has no full replica\n")
+            : KeyPage.Answer(snapshot, id, first, AisTime.Now(node.Services.Clock));
     }
 
     /// <param name="offset">Behind the section's end: its last bytes are shown.</param>

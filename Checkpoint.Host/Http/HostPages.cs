@@ -1,6 +1,9 @@
+using Akka.Cluster;
 using Checkpoint.Actors.Node;
+using Checkpoint.Actors.Views;
 using Checkpoint.Host.Lifecycle;
 using Checkpoint.Host.Metrics;
+using Checkpoint.Host.Overview;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Http;
@@ -12,6 +15,7 @@ public sealed class HostPages(HostState state, ContentGuard guard)
     private static readonly TimeSpan TurnPatience = TimeSpan.FromSeconds(1);
 
     private readonly PeerHellos _peers = new();
+    private readonly PeerSummaries _summaries = new(state.Clock);
 
     /// <summary>A list of sections may be long: the host holds one at a time.</summary>
     private readonly Lock _content = new();
@@ -27,7 +31,9 @@ public sealed class HostPages(HostState state, ContentGuard guard)
             "/readyz" => state.WhyNotReady() is { } reason ? new HttpAnswer(503, $"{reason}\n")
                 : new HttpAnswer(200, state.WhyDegraded() is { } trouble ? $"ready\ndegraded: {trouble}\n" : "ready\n"),
             "/primary" => WhyNotPrimary() is { } why ? new HttpAnswer(503, $"{why}\n") : new HttpAnswer(200, "primary\n"),
-            "/cluster" => state.Node is { } node && state.Read().Agent is { } agent ? ClusterPage.Answer(node.Services, agent, Hellos()) : NotYet,
+            "/cluster" => state.Node is { } node && state.Read().Agent is { } agent
+                ? ClusterPage.Answer(node.Services, agent, Members(node), Hellos(), Summaries(node, ofAll: request.Parameter("all") == "true"))
+                : NotYet,
             var path when path.StartsWith("/content/", StringComparison.Ordinal) => Content(request, isOfCluster),
             _ => new HttpAnswer(404, "there are /, /metrics, /healthz, /readyz and /primary\n"),
         };
@@ -41,7 +47,17 @@ public sealed class HostPages(HostState state, ContentGuard guard)
         _ => null,
     };
 
-    private IReadOnlyList<HostHello> Hellos() => state.Node is { } node ? _peers.Learn(node, state.Read().Agent?.ViewHosts ?? []) : [];
+    /// <summary>Akka's members include the hosts that are outside the view because they start, or are on probation.</summary>
+    private static IEnumerable<HostId> Members(CheckpointNode node) =>
+        Cluster.Get(node.System).State.Members.Select(member => HostIds.Of(member.UniqueAddress));
+
+    private IReadOnlyList<HostId> ViewHosts() => state.Read().Agent?.ViewHosts ?? [];
+
+    private IReadOnlyList<HostHello> Hellos() =>
+        state.Node is { } node ? _peers.Learn(node, ViewHosts().Concat(Members(node)).DistinctBy(host => host.Address)) : [];
+
+    private List<PeerSummaries.Row> Summaries(CheckpointNode node, bool ofAll) =>
+        [new(node.Services.Self, OwnSummary.Of(state, node.Services), IsSilent: false), .. ofAll ? _summaries.Learn(node, ViewHosts()) : []];
 
     private HttpAnswer Content(HttpRequest request, bool isOfCluster)
     {
@@ -49,6 +65,8 @@ public sealed class HostPages(HostState state, ContentGuard guard)
             return NotYet;
         if (guard.Refusal(request, isOfCluster, node.Services.Self.Uid) is { } refusal)
             return refusal;
+        if (request.Path == "/content/refusals")
+            return ClusterPage.RefusalReasons(Summaries(node, ofAll: true));
         if (!_content.TryEnter(TurnPatience))
             return new HttpAnswer(503, "the host is busy with another page's question\n");
         try

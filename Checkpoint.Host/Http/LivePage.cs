@@ -10,7 +10,8 @@ namespace Checkpoint.Host.Http;
 public static class LivePage
 {
     /// <summary>The last one starts the page.</summary>
-    private static readonly string[] Scripts = ["readings.js", "plots.js", "figures.js", "cluster.js", "content.js", "rhythm.js"];
+    private static readonly string[] Scripts =
+        ["readings.js", "plots.js", "figures.js", "cluster.js", "summaries.js", "overview.js", "redis.js", "content.js", "rhythm.js"];
 
     /// <summary>Made when somebody asks for it.</summary>
     private static readonly Lazy<HttpAnswer> Made = new(() => Of(Text("page.html")

@@ -37,6 +37,11 @@ public sealed class HostState(TimeProvider clock) : IServiceState
     /// <value>Null while it serves no Redis clients.</value>
     public RedisServer? Redis { get; set; }
 
+    /// <summary>The last views that this host has adopted, the oldest first.</summary>
+    public IReadOnlyList<ViewChange> ViewChanges { get; set; } = [];
+
+    public TimeProvider Clock => clock;
+
     /// <summary>The start reads its store or waits for others, which has no time limit.</summary>
     public bool AwaitsStores { get; set; }
 

@@ -33,6 +33,8 @@ internal sealed class InProcessSession : IClientLink, IHostSession
     /// <summary>The commit queue first drops the commands of clients that have given up.</summary>
     public bool RepeatsChanges => true;
 
+    public bool IsRedisServer => true;
+
     public bool WantsPrimary => true;
 
     public DirectHandles Direct { get; } = new();

@@ -18,6 +18,9 @@ const originOf = host => host.address === reports.get(location.origin)?.said?.ad
 /** Each host by itself: one that hangs holds up no other. */
 function askHosts() {
   for (const origin of new Set([source, ...(cluster?.hosts.map(originOf).filter(Boolean) ?? [])])) askHost(origin);
+  recordTotals();
+  showCluster(); // The figures also age while no answer comes.
+  showLine();
 }
 
 async function askHost(origin) {
@@ -25,13 +28,16 @@ async function askHost(origin) {
   const report = reports.get(origin);
   if (report.isAsked) return;
   report.isAsked = true;
-  const answer = await ask(`${origin}/cluster`);
+  const answer = await ask(`${origin}/cluster?all=${origin === source}`);
   report.isAsked = false;
   report.at = answer.ok ? Date.now() : 0;
-  if (answer.ok) report.said = JSON.parse(answer.text);
+  if (answer.ok) {
+    report.said = JSON.parse(answer.text);
+    keepSummaries(report.said.summaries ?? []); // A host of an earlier release has none.
+  }
   for (const host of report.said?.hosts ?? []) if (host.name !== host.address) names.set(host.address, host.name);
   cluster = saidBy(source) ?? cluster;
-  if (cluster) showCluster();
+  showCluster();
 }
 
 /** One that serves, else any that answers. */
@@ -45,7 +51,7 @@ function goTo(host) {
   source = originOf(host);
   cluster = saidBy(source) ?? cluster;
   readings.length = 0; // Each host counts for itself.
-  tracks.clear();
+  for (const name of tracks.keys()) if (!name.startsWith("cluster ")) tracks.delete(name);
   if (silences.length) silences.at(-1)[1] ??= Date.now();
   $("page").dataset.figures = "old";
   delete $("page").dataset.state;
@@ -55,42 +61,24 @@ function goTo(host) {
 
 function showSource() {
   put($("host"), nameOf(reports.get(source)?.said?.address) ?? new URL(source).host);
-  document.title = `${$("word").textContent}: Checkpoint host ${$("host").textContent}`; // Title and icon tell the hosts' tabs apart.
   for (const link of document.querySelectorAll("footer a")) link.href = source + link.pathname;
 }
 
-/** [class, words] */
-function stateOf(host) {
-  const said = saidBy(originOf(host));
-  if (said) return said.serving ? ["up", "serving"] : ["down", "not serving"];
-  if (!host.inView) return ["down", "missing"];
-  if (!saidBy(source)) return ["unknown", "unknown"];
-  return host.linked ? ["up", "up, but not reachable from this browser"] : ["down", "not responding"];
-}
-
-/** Up when each end that answers the page says so. */
+/** Up when each end that answers the page says so. If neither does, a delay that they have reported is the sign. */
 function linkOf(one, other) {
   const words = [[one, other], [other, one]].flatMap(([from, to]) => saidBy(originOf(from))?.hosts.some(host => host.address === to.address && host.linked) ?? []);
-  return !words.length ? "unknown" : words.every(Boolean) ? "up" : "down";
+  if (words.length) return words.every(Boolean) ? "up" : "down";
+  return delayOf(one, other) !== undefined && [one, other].every(host => stateOf(host)[0] !== "down") ? "up" : "unknown";
 }
 
 function showCluster() {
-  const hosts = cluster.hosts;
   showSource();
-  rows($("nodes"), "node", hosts.map(host => host.address), (address, row) => {
-    const at = hosts.findIndex(host => host.address === address), host = hosts[at], [state, words] = stateOf(host), button = row.querySelector("button");
-    const cut = state === "up" ? hosts.filter(other => other !== host && other.inView && linkOf(host, other) === "down") : [];
-    button.disabled = !saidBy(originOf(host));
-    button.setAttribute("aria-pressed", originOf(host) === source);
-    button.onclick = () => goTo(host);
-    row.querySelector("[data-is=state]").className = state;
-    const notes = [words, host.notReady, cut.length && `no link to ${cut.map(other => other.name).join(", ")}`].filter(Boolean);
-    const release = host.release ? `release ${host.release.split("+")[0]}` : "";
-    return { place: `${at + 1}`, name: host.name, state: notes.join("; "), address, release };
-  });
+  if (cluster || $("page").dataset.state) showHealth();
+  if (!cluster) return;
+  showOverview();
   put($("protocol"), protocolText(cluster));
   put($("relays"), cluster.relays?.length ? `Relays: ${cluster.relays.map(relay => `${relay.name} (${relay.address})`).join(", ")}.` : "");
-  drawCluster(hosts);
+  drawCluster(cluster.hosts);
   showTimeLine(cluster.takeovers.slice(-TAKEOVERS_MAX).reverse());
 }
 

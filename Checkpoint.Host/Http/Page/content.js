@@ -6,7 +6,7 @@ const TYPING = 300;        // Milliseconds after the last key.
 
 const runs = new Map(); // By origin: the uid of the host that was asked there.
 let key = null;
-let chosen = {}; // { checkpoint, sections, isListed, position, section, offset }
+let chosen = {}; // { checkpoint, sections, isListed, position, section, isKey, offset, first }
 let round = 0, nextRound; // What comes for an earlier round is not shown.
 
 class Refusal extends Error {
@@ -61,25 +61,38 @@ async function showChosen() {
   const wasAtLock = $("lock").contains(document.activeElement);
   [$("lock").hidden, $("browser").hidden] = [true, false];
   if (wasAtLock) $("checkpoint-filter").focus();
-  const { checkpoint, section, offset } = chosen;
+  if (saidBy(source)?.summaries && $("refusals").children.length) keepReasons(await askContent("refusals"));
+  const { checkpoint, section } = chosen;
   chosen.sections = all.rows.find(row => row.id === checkpoint)?.sections ?? chosen.sections;
   $("again").hidden = !(chosen.sections > FOLLOWED_MAX);
   if (checkpoint && !(chosen.isListed && chosen.sections > FOLLOWED_MAX)) {
     showChanges(await askContent("changes", { checkpoint, after: chosen.position ?? "" }));
     showList("section", await askContent("sections", { checkpoint, filter: $("section-filter").value }), chooseSection,
-      row => ({ note: row.corrupted ? "corrupted" : "", more: moment(row.updated) }));
+      row => ({ note: row.corrupted ? "corrupted" : row.type ?? "", more: moment(row.updated) }));
     [$("sections-part").hidden, chosen.isListed] = [false, true];
   }
-  if (section !== undefined) showBytes(await askContent("bytes", { checkpoint, section, offset }));
+  if (section !== undefined) await showSection(chosen);
   put($("refusal"), "");
+}
+
+async function showSection({ checkpoint, section, isKey, offset, first }) {
+  if (isKey) {
+    const found = await askContent("key", { checkpoint, section, first });
+    showKey(found);
+    if (found.elements) return;
+  }
+  showBytes(await askContent("bytes", { checkpoint, section, offset }));
 }
 
 function showRefusal({ status, message, what }) {
   put($("refusal"), status === 401 && key ? `That is not this host's secret. ${message}` : message);
-  if (status === 401 || status === 403) [$("lock").hidden, $("browser").hidden] = [status === 403, true];
+  if (status === 401 || status === 403) {
+    [$("lock").hidden, $("browser").hidden] = [status === 403, true];
+    keepReasons(null);
+  }
   if (status !== 404) return;
   $("bytes-part").hidden = true;
-  if (what !== "bytes") $("sections-part").hidden = true;
+  if (what !== "bytes" && what !== "key") $("sections-part").hidden = true;
   if (what !== "changes") return;
   chosen = {};
   tell(Date.now(), "The checkpoint is gone.", $("changes"));
@@ -106,9 +119,9 @@ function chooseCheckpoint({ id, name, sections }) {
   browse();
 }
 
-function chooseSection({ id, name }) {
-  Object.assign(chosen, { section: id, offset: 0 });
-  $("bytes-part").hidden = true;
+function chooseSection({ id, name, type }) {
+  Object.assign(chosen, { section: id, isKey: Boolean(type), offset: 0, first: 0 });
+  $("bytes-part").hidden = $("key-facts").hidden = true;
   put($("section-name"), name);
   browse();
 }
@@ -123,6 +136,8 @@ function showChanges({ position, gap, rows: changes }) {
 function showBytes(content) {
   const isText = content.text !== null && !chosen.asHex;
   [$("bytes-part").hidden, $("as-hex").hidden, $("earlier").hidden, $("later").hidden] = [false, content.text === null, isText, isText];
+  $("elements-part").hidden = true;
+  $("raw-part").hidden = false;
   $("as-hex").setAttribute("aria-pressed", !isText);
   $("as-hex").onclick = () => { chosen.asHex = isText; showBytes(content); };
   $("dump").classList.toggle("text", isText);

@@ -30,20 +30,13 @@ function say(state, word, why, cause = why) {
   $("page").dataset.cause = cause;
   put($("word"), word);
   put($("why"), why);
-  if (!isNew) return;
   $("page").dataset.state = state;
-  showSource();
-  const colour = { ready: "seagreen", degraded: "orange", unready: "orange", away: "crimson" }[state];
-  $("icon").href = `data:image/svg+xml,<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="${colour}"/></svg>`;
 }
 
 // --- the parts of the page ---
 
 function record(now, before) {
   const calls = rates(now, before, "checkpoint_call_seconds_count", "call");
-  note("calls", now.at, [...calls.values()].reduce((sum, rate) => sum + rate, 0));
-  const codes = rates(now, before, "checkpoint_call_seconds_count", "code");
-  note("faults", now.at, FAULTS.reduce((sum, code) => sum + (codes.get(code) ?? 0), 0));
   for (const [kind, rate] of calls) note(`${kind} rate`, now.at, rate);
   for (const [code, count] of growth(now, before, "checkpoint_call_seconds_count", "code")) note(`${code} count`, now.at, count);
   for (const [kind, spread] of spreads(now, before, "checkpoint_call_seconds", "call")) noteTimes(kind, now.at, spread);
@@ -77,11 +70,13 @@ function showHead(now, ago) {
 }
 
 function showLine() {
-  const peak = peakOf(track("calls")), power = 10 ** Math.floor(Math.log10(peak || 1));
+  const [calls, commands, faults] = ["calls", "commands", "faults"].map(name => track(`cluster ${name}`));
+  const peak = peakOf([...calls, ...commands]), power = 10 ** Math.floor(Math.log10(peak || 1));
   const top = Math.max(2, [1, 2, 3, 4, 5, 6, 8, 10].find(step => step * power >= peak) * power), height = upTo(top);
   put($("line-top"), number(top));
   put($("line-middle"), number(top / 2));
-  draw($("line").firstElementChild, { fill: area(track("calls"), height), calls: line(track("calls"), height), faults: peakOf(track("faults")) ? line(track("faults"), height) : "" });
+  const lineIfAny = points => peakOf(points) ? line(points, height) : "";
+  draw($("line").firstElementChild, { fill: area(calls, height), calls: line(calls, height), commands: lineIfAny(commands), faults: lineIfAny(faults) });
   const isClear = ([at], index) => index === views.length - 1 || across(views[index + 1][0]) - across(at) > 50;
   $("marks").replaceChildren(...views.filter(isClear).map(([at, view]) => {
     const mark = document.createElement("span");
@@ -102,7 +97,7 @@ function showCalls(now, ago) {
   });
   $("calls").hidden = !$("kinds").children.length;
   const idle = [...lately.keys()].filter(kind => !isBusy(kind)).map(words);
-  put($("idle"), idle.length ? `No recent calls: ${idle.join(", ")}.` : lately.size ? "" : "No program has called yet.");
+  put($("idle"), idle.length ? `No recent calls: ${idle.join(", ")}.` : lately.size ? "" : "This host has had no call since it started.");
 }
 
 function showRedis(now, ago) {
@@ -191,5 +186,5 @@ function showWeb(peers) {
 function showTakeovers(now) {
   const counts = sums(now, "checkpoint_takeover_seconds_count", "phase"), spent = sums(now, "checkpoint_takeover_seconds_sum", "phase");
   const count = counts.get("start") ?? 0, mean = phase => seconds(spent.get(phase) / counts.get(phase));
-  put($("takeovers"), count ? `${counted(count, "failover")} since the host started; on average ${mean("decide")} until the new view was decided, and ${mean("start")} until it served.` : "No failover since the host started.");
+  put($("takeovers"), count ? `${counted(count, "failover")} since the host started; on average ${mean("decide")} until the new view was decided, and ${mean("start")} until it served.` : "This host has seen no failover since it started. The view changes above may go further back.");
 }

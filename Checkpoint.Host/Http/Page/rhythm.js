@@ -57,7 +57,7 @@ function silent() {
   const now = Date.now();
   if (!silences.length || silences.at(-1)[1] !== null) silences.push([readings.at(-1)?.at ?? now, null]);
   const since = silences.at(-1)[0];
-  for (const points of tracks.values()) if (points.at(-1)?.[1] !== null) points.push([now, null]);
+  for (const [name, points] of tracks) if (!name.startsWith("cluster ") && points.at(-1)?.[1] !== null) points.push([now, null]);
   $("page").dataset.figures = "old";
   say("away", "No answer", `No response since ${clock(since)}. The page shows the last metrics, and keeps trying.`);
   put($("missed"), `Silent for ${Math.round((now - since) / 1000)} s.`); // Beside the status, or a screen reader would say it each second.
@@ -82,14 +82,12 @@ async function look() {
     if (asked !== source) return;
     forget();
     if (metrics.ok && ready.status) answered(metrics.text, ready); else silent();
-    showLine();
     for (const node of document.querySelectorAll(".span")) put(node, minutes() === 1 ? "1 minute" : `${minutes()} minutes`);
   } finally {
     setTimeout(look, Math.max(PAUSE_MIN, PERIOD - (Date.now() - began))); // Whatever was wrong with one look, there is a next one.
   }
 }
 
-showSource();
 look();
 askHosts();
 setInterval(askHosts, PERIOD);

@@ -119,9 +119,11 @@ public sealed class ClusterPageSpecs
         using var http = new HttpClient { BaseAddress = new Uri(origin) };
         var proof = ContentGuardTests.ProofOf(TestSecret.File, $"P {http.BaseAddress.Authority} {uid}");
         Assert.DoesNotContain("safCkpt", await http.GetStringAsync("/cluster"), StringComparison.Ordinal);
-        foreach (var what in (string[])["checkpoints", "sections", "bytes", "changes"])
+        foreach (var what in (string[])["checkpoints", "sections", "bytes", "changes", "key", "refusals"])
             await IsAsync(HttpStatusCode.Unauthorized, $"/content/{what}?checkpoint={calls}");
         await IsAsync(HttpStatusCode.BadRequest, $"/content/bytes?checkpoint={calls}&offset=-1&proof={proof}");
+        await IsAsync(HttpStatusCode.BadRequest, $"/content/key?checkpoint={calls}&first=-1&proof={proof}");
+        await IsAsync(HttpStatusCode.NotFound, $"/content/key?checkpoint={calls}&section=00&proof={proof}");
         await IsAsync(HttpStatusCode.NotFound, $"/content/bytes?checkpoint={calls}&section=00&proof={proof}");
         await IsAsync(HttpStatusCode.NotFound, $"/content/changes?checkpoint={Guid.NewGuid()}&proof={proof}");
         await IsAsync(HttpStatusCode.OK, $"/content/sections?checkpoint={calls}&filter=nothing&proof={proof}");
@@ -137,7 +139,7 @@ public sealed class ClusterPageSpecs
     }
 
     /// <summary>Light and dark, narrow and wide: nothing overflows, and axe-core finds nothing; its rule of contrast asks for 4.5.</summary>
-    private static async Task LooksRightAsync(IPage page, string name)
+    internal static async Task LooksRightAsync(IPage page, string name)
     {
         foreach (var (scheme, width) in new[] { (ColorScheme.Light, 360), (ColorScheme.Dark, 360), (ColorScheme.Dark, 1280), (ColorScheme.Light, 1280) })
         {
@@ -166,5 +168,5 @@ public sealed class ClusterPageSpecs
         await page.Keyboard.PressAsync("Enter");
     }
 
-    private static Task ShowsAsync(IPage page, string selector, string text) => page.Locator(selector, new() { HasText = text }).WaitForAsync();
+    internal static Task ShowsAsync(IPage page, string selector, string text) => page.Locator(selector, new() { HasText = text }).WaitForAsync();
 }

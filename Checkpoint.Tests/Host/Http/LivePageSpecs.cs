@@ -20,6 +20,15 @@ public sealed class LivePageSpecs
 
         """;
 
+    /// <summary>One other host is up but sends no summary, as before an upgrade, and one is on probation.</summary>
+    private const string Incomplete = """
+        {"address": "a:1", "serving": true, "view": 3, "asksHosts": false, "takeovers": [],
+         "hosts": [{"address": "a:1", "name": "own", "inView": true}, {"address": "b:2", "name": "old", "inView": true, "linked": true},
+                   {"address": "c:3", "name": "sick"}],
+         "summaries": [{"address": "a:1", "time": 1, "programs": 4, "redis": {"connections": 0}, "users": [], "refusals": [], "views": [],
+                        "alarms": [{"kind": "probation", "subject": "c:3", "text": "c:3 is on probation: it was evicted repeatedly"}]}]}
+        """;
+
     [Fact(DisplayName = "The live page shows a host, says when it does not serve and when it is gone, goes on when it is back, and fits a telephone")]
     public async Task Follows_a_host()
     {
@@ -58,6 +67,11 @@ public sealed class LivePageSpecs
             cluster = $$"""{"hosts": [{"address": "{{missing}}", "name": "late"}], "takeovers": []}""";
             await page.Locator("#why", new() { HasText = "Missing: late." }).WaitForAsync();
             Assert.Equal(1, await page.Locator("#events li", new() { HasText = "Degraded" }).CountAsync());
+
+            cluster = Incomplete;
+            await page.Locator("#nodes", new() { HasText = "sick on probation" }).WaitForAsync();
+            await page.Locator("#troubles", new() { HasText = "sick is on probation: it was evicted repeatedly." }).WaitForAsync();
+            await page.Locator("#lacking", new() { HasText = "of old. Hosts exchange them only after" }).WaitForAsync();
 
             reason = "it leaves: SIGTERM received\n";
             await page.Locator("#why", new() { HasText = "It leaves: SIGTERM received." }).WaitForAsync();

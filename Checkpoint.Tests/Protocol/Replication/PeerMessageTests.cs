@@ -9,6 +9,23 @@ public sealed class PeerMessageTests
     private static readonly HostId A = new("a:1", 7);
     private static readonly HostId B = new("b:2", -8);
 
+    private static readonly HostSummary Figures = new()
+    {
+        Time = 1,
+        WhyNotReady = "w",
+        Programs = 2,
+        Primaries = 3,
+        BytesUsed = 4,
+        BytesMax = 5,
+        Calls = [6],
+        FailedCalls = 7,
+        Redis = new("", 1, 2, 3, 4),
+        Users = [new("u", 5, 6, 7, 8)],
+        Refusals = [new("u", "c", 1, 2, "r")],
+        Alarms = [new("k", "s", "t")],
+        Views = [new(1, 2, IsComplete: true, "r")],
+    };
+
     /// <summary>Each message, the hello that release 0.4 sends for it, if any, and the bytes behind its sender in protocol 6.</summary>
     private static readonly (PeerMessage Message, HostHello? Hello, byte Kind, string Fields)[] Samples =
     [
@@ -34,6 +51,15 @@ public sealed class PeerMessageTests
             "03000000623A32F8FFFFFFFFFFFFFF0200000000000000010100000001006301000000FF0103000000"),
         (new SubscribersConfirmed(A, B, 2), null, 13, "03000000623A32F8FFFFFFFFFFFFFF0200000000000000"),
         (new TurnWanted(A, new("c"), new("k"), 3), null, 14, "01006301006B03000000"),
+        (new SummaryQuery(A), null, 15, ""),
+        (
+            new Summary(A, Figures),
+            null,
+            16,
+            "01000000000000000101000000770200000003000000040000000000000005000000000000000100000006000000000000000700000000000000"
+            + "00000000010000000200000003000000000000000400000000000000010000000100000075050000000600000007000000000000000800000000000000"
+            + "0100000001000000750100000063010000000000000002000000000000000100000072"
+            + "01000000010000006B01010000007301000000740100000001000000000000000200000000000000010100000072"),
     ];
 
     [Fact(DisplayName = "Every kind of message has a sample")]

@@ -13,7 +13,7 @@ public abstract class CollectionValue
     /// <summary>A member of a sorted set has two entries.</summary>
     public const int EntriesMax = 1 << 30;
 
-    private protected const int HashBytes = sizeof(uint);
+    internal const int HashBytes = sizeof(uint);
 
     /// <summary>So few entries stay flat however long they are, as the three fields of an ASP.NET session do.</summary>
     private const int FlatEntriesMax = 4;

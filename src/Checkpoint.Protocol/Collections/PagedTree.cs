@@ -46,9 +46,7 @@ public sealed class PagedTree
         _read = read;
         _header = read(0, PageBytes);
         var from = new WireReader(_header);
-        var version = (TreeVersion)from.U8();
-        if (version is not (TreeVersion.First or TreeVersion.Second))
-            throw new WireFormatException(version == 0 ? "its import or migration has not finished" : "its header is of an unknown version");
+        var version = VersionOf(from.U8());
         Newest = version > newest ? version : newest;
         _storedBytes = from.I64();
         Bytes = _storedBytes;
@@ -181,6 +179,11 @@ public sealed class PagedTree
             Require(entries[index - 1].Key.Span.SequenceCompareTo(entries[index].Key.Span) < 0, "the keys are out of order");
         _space.Verify(extents);
     }
+
+    /// <param name="first">The first byte of the header.</param>
+    internal static TreeVersion VersionOf(byte first) => (TreeVersion)first is TreeVersion.First or TreeVersion.Second
+        ? (TreeVersion)first
+        : throw new WireFormatException(first == 0 ? "its import or migration has not finished" : "its header is of an unknown version");
 
     internal static void Require(bool holds, string otherwise)
     {

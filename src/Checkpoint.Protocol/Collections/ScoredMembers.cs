@@ -98,7 +98,7 @@ public sealed class ScoredMembers : CollectionValue
         return bytes;
     }
 
-    private static double Decode(ReadOnlySpan<byte> bytes) => BinaryPrimitives.TryReadUInt64BigEndian(bytes, out var bits)
+    internal static double Decode(ReadOnlySpan<byte> bytes) => BinaryPrimitives.TryReadUInt64BigEndian(bytes, out var bits)
         ? BitConverter.UInt64BitsToDouble((bits & SignBit) != 0 ? bits & ~SignBit : ~bits)
         : throw new WireFormatException("a score is cut short");
 }

@@ -48,7 +48,7 @@ internal sealed class TreeLink(ReadOnlyMemory<byte> separator)
 /// <summary>A leaf with entries, at level 0, or an inner node with links. Not thread-safe.</summary>
 internal sealed class TreeNode(int level)
 {
-    private const int OverheadBytes = sizeof(byte) + sizeof(uint);
+    public const int OverheadBytes = sizeof(byte) + sizeof(uint);
 
     /// <summary>A leaf takes further pages until its entries fill this much of them. From five pages on they always do.</summary>
     private const int FillPercentMin = 80;

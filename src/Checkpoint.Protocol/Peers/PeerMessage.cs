@@ -57,6 +57,11 @@ public abstract record PeerMessage(HostId Sender)
 
     /// <summary>A blocked Redis client of the sender has lost so many elements of a key to other clients, and should get the next one.</summary>
     public sealed record TurnWanted(HostId Sender, CheckpointName Name, SectionId Key, int Losses) : PeerMessage(Sender);
+
+    /// <summary>The sender's live page is open. It is answered by <see cref="Summary"/>, and both need protocol 8.</summary>
+    public sealed record SummaryQuery(HostId Sender) : PeerMessage(Sender);
+
+    public sealed record Summary(HostId Sender, HostSummary Figures) : PeerMessage(Sender);
 }
 
 /// <summary>How many connections of one host have subscribed to a channel or pattern.</summary>

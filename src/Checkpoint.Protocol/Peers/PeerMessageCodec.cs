@@ -26,6 +26,8 @@ public static class PeerMessageCodec
         Subscribers = 12,
         SubscribersConfirmed = 13,
         TurnWanted = 14,
+        SummaryQuery = 15,
+        Summary = 16,
     }
 
     /// <summary>Encodes the message as the cluster's protocol has it.</summary>
@@ -112,6 +114,12 @@ public static class PeerMessageCodec
                 to.Section(turn.Key);
                 to.I32(turn.Losses);
                 break;
+            case SummaryQuery:
+                Begin(Kind.SummaryQuery);
+                break;
+            case Summary summary:
+                HostSummaryCodec.Write(Begin(Kind.Summary), summary.Figures);
+                break;
             default:
                 throw new ArgumentException($"{message.GetType().Name} cannot be encoded", nameof(message));
         }
@@ -157,6 +165,8 @@ public static class PeerMessageCodec
             Kind.Subscribers => new Subscribers(sender, from.Host(), from.I64(), from.Bool(), from.List(CountMinBytes, ReadCount)),
             Kind.SubscribersConfirmed => new SubscribersConfirmed(sender, from.Host(), from.I64()),
             Kind.TurnWanted => new TurnWanted(sender, from.Name(), from.Section(), from.I32()),
+            Kind.SummaryQuery => new SummaryQuery(sender),
+            Kind.Summary => new Summary(sender, HostSummaryCodec.Read(ref from)),
             _ => throw new WireFormatException($"{(byte)kind} is not a kind of message between the actors of hosts"),
         };
     }

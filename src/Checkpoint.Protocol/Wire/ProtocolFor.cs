@@ -74,4 +74,7 @@ public static class ProtocolFor
 
     /// <summary>Format 3 of the store.</summary>
     public const int ChangeRows = 8;
+
+    /// <summary>A host whose live page is open asks the others for their figures.</summary>
+    public const int HostSummaries = 8;
 }

@@ -1,0 +1,37 @@
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Host.Overview;
+
+/// <summary>Alarms as the live page shows them without the secret: with no name of a checkpoint, and no error of the journal's server.</summary>
+public static class PublicAlarms
+{
+    private const int TextMaxChars = 500;
+    private const string ThisHost = "this host";
+    private const string Details = "'checkpoint status' has the details";
+
+    /// <param name="self">The address of the host that has raised it.</param>
+    public static AlarmSummary Of(Alarm alarm, string self)
+    {
+        // The page shows the alarms of all hosts in one list.
+        var text = TextOf(alarm).Replace(ThisHost, self, StringComparison.Ordinal);
+
+        // An alarm of these kinds begins with the host that it is about.
+        var subject = alarm.Kind is Alarm.HostSlow or Alarm.Probation ? text.Split(' ')[0] : null;
+        return new(alarm.Kind, subject, Shortened(text));
+    }
+
+    internal static string Shortened(string text) => text.Length > TextMaxChars ? $"{text[..TextMaxChars]}…" : text;
+
+    private static string TextOf(Alarm alarm) => alarm.Kind switch
+    {
+        // The second sentence says why the host stays, which can be a list of checkpoints.
+        Alarm.HostSlow => alarm.What.Split(". ")[0],
+        Alarm.Probation or Alarm.LinkSlow or Alarm.CommitsStuck or Alarm.GossipBlocked or Alarm.MemoryFull or Alarm.FailoverBlocked
+            or Alarm.StoreMissing or Alarm.AddressChanged or Alarm.SecondCluster => alarm.What,
+        Alarm.StoreFailing => $"at {ThisHost}, {alarm.What}",
+        Alarm.DatabaseFull => $"a Redis database is nearly full; {Details}",
+        Alarm.JournalDegraded => $"the journal is degraded; {Details}",
+        _ when alarm.BlocksViews => $"{Alarm.NoViewText}, so no failover is possible; {Details}",
+        _ => $"the alarm {alarm.Kind} is raised; {Details}",
+    };
+}

@@ -1,0 +1,21 @@
+using Checkpoint.Host.Overview;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Tests.Host.Overview;
+
+public sealed class PublicAlarmsTests
+{
+    [Theory(DisplayName = "An alarm on the page names its host, and no checkpoint")]
+    [InlineData(Alarm.HostSlow, "this host slows the cluster: X. It stays, because it has the last replica of payroll", "a:1")]
+    [InlineData(Alarm.Probation, "b:2 is on probation: X", "b:2")]
+    [InlineData(Alarm.DatabaseFull, "the Redis database payroll takes 9 of 10 MiB", null)]
+    [InlineData(Alarm.JournalUnwritable, "the journal cannot be written: payroll", null)]
+    [InlineData("a-later-kind", "payroll", null)]
+    public void Names(string kind, string what, string? subject)
+    {
+        var shown = PublicAlarms.Of(new(kind, what, "", []), "a:1");
+
+        Assert.Equal(subject, shown.Subject);
+        Assert.DoesNotContain("payroll", shown.Text, StringComparison.Ordinal);
+    }
+}
