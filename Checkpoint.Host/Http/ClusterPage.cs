@@ -63,7 +63,9 @@ public static class ClusterPage
 
         HostHello? HelloOf(string address) => hellos.FirstOrDefault(hello => hello.Sender.Address == address);
 
-        string NameOf(string address) => HelloOf(address)?.NodeName ?? missing.FirstOrDefault(row => row.Host.Address == address)?.NodeName ?? address;
+        string NameOf(string address) => address == node.Self.Address
+            ? node.NodeName
+            : HelloOf(address)?.NodeName ?? missing.FirstOrDefault(row => row.Host.Address == address)?.NodeName ?? address;
     }
 
     /// <summary><c>/content/refusals</c>. A reason can quote a command or name a database, so it is guarded as content is.</summary>

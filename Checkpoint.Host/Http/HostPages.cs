@@ -47,7 +47,7 @@ public sealed class HostPages(HostState state, ContentGuard guard)
         _ => null,
     };
 
-    /// <summary>Akka's members include the hosts that are outside the view because they start, or are on probation.</summary>
+    /// <summary>Akka's members include the hosts that are outside the view because they are joining, or were just evicted.</summary>
     private static IEnumerable<HostId> Members(CheckpointNode node) =>
         Cluster.Get(node.System).State.Members.Select(member => HostIds.Of(member.UniqueAddress));
 

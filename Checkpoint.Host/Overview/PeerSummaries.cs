@@ -55,7 +55,8 @@ public sealed class PeerSummaries(TimeProvider clock)
     /// <param name="ended">The last question that was answered or has timed out.</param>
     private Row RowOf(HostId host, Question? ended)
     {
-        if (ended is null)
+        // A timeout takes longer than an answer, so it counts for longer. An older one is from a page that was closed since.
+        if (ended is null || clock.GetElapsedTime(ended.AskedAt) > AgeMax + Patience)
             return new(host, null, IsSilent: false);
         if (ended.Answer.Exception is not null || ended.Answer.IsCanceled || ended.Answer.Result.Sender != host)
             return new(host, null, IsSilent: true);

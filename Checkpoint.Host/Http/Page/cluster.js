@@ -33,7 +33,7 @@ async function askHost(origin) {
   report.at = answer.ok ? Date.now() : 0;
   if (answer.ok) {
     report.said = JSON.parse(answer.text);
-    keepSummaries(report.said.summaries ?? []); // A host of an earlier release has none.
+    keepSummaries(report.said); // A host of an earlier release has none.
   }
   for (const host of report.said?.hosts ?? []) if (host.name !== host.address) names.set(host.address, host.name);
   cluster = saidBy(source) ?? cluster;
@@ -66,6 +66,7 @@ function showSource() {
 
 /** Up when each end that answers the page says so. If neither does, a delay that they have reported is the sign. */
 function linkOf(one, other) {
+  if (!one.inView || !other.inView) return "unused";
   const words = [[one, other], [other, one]].flatMap(([from, to]) => saidBy(originOf(from))?.hosts.some(host => host.address === to.address && host.linked) ?? []);
   if (words.length) return words.every(Boolean) ? "up" : "down";
   return delayOf(one, other) !== undefined && [one, other].every(host => stateOf(host)[0] !== "down") ? "up" : "unknown";

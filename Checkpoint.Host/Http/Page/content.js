@@ -67,8 +67,9 @@ async function showChosen() {
   $("again").hidden = !(chosen.sections > FOLLOWED_MAX);
   if (checkpoint && !(chosen.isListed && chosen.sections > FOLLOWED_MAX)) {
     showChanges(await askContent("changes", { checkpoint, after: chosen.position ?? "" }));
-    showList("section", await askContent("sections", { checkpoint, filter: $("section-filter").value }), chooseSection,
-      row => ({ note: row.corrupted ? "corrupted" : row.type ?? "", more: moment(row.updated) }));
+    const listed = await askContent("sections", { checkpoint, filter: $("section-filter").value });
+    chosen.isKey ||= listed.rows.some(row => row.id === section && row.type); // A busy host may have listed it without its type before.
+    showList("section", listed, chooseSection, row => ({ note: row.corrupted ? "corrupted" : row.type ?? "", more: moment(row.updated) }));
     [$("sections-part").hidden, chosen.isListed] = [false, true];
   }
   if (section !== undefined) await showSection(chosen);

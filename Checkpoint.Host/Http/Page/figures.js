@@ -186,5 +186,7 @@ function showWeb(peers) {
 function showTakeovers(now) {
   const counts = sums(now, "checkpoint_takeover_seconds_count", "phase"), spent = sums(now, "checkpoint_takeover_seconds_sum", "phase");
   const count = counts.get("start") ?? 0, mean = phase => seconds(spent.get(phase) / counts.get(phase));
-  put($("takeovers"), count ? `${counted(count, "failover")} since the host started; on average ${mean("decide")} until the new view was decided, and ${mean("start")} until it served.` : "This host has seen no failover since it started. The view changes above may go further back.");
+  put($("takeovers"), count
+    ? `${counted(count, "failover")} since the host started; on average ${mean("decide")} until the new view was decided, and ${mean("start")} until it served.`
+    : "This host has seen no failover since it started. The view changes above may go further back.");
 }

@@ -9,7 +9,8 @@ const ICON_COLOURS = { ready: "seagreen", degraded: "orange", unready: "orange",
 const perSecond = rate => rate === undefined ? NONE : `${number(rate)} /s`;
 const withNames = text => text.replace(/[\w.:[\]-]+:\d+/g, nameOf);
 const namesOf = hosts => hosts.map(host => nameOf(host.address)).join(", ");
-const allSummaries = () => cluster.hosts.flatMap(host => summaryOf(host.address) ?? []);
+const summariesOf = hosts => hosts.flatMap(host => summaryOf(host.address) ?? []);
+const allSummaries = () => summariesOf(cluster.hosts);
 const allAlarms = () => allSummaries().flatMap(summary => summary.alarms);
 
 /** A sentence that begins with a host keeps the case of its name. */
@@ -24,7 +25,7 @@ function stateOf(host) {
   if (hasAlarm("host-slow")) return host.inView ? ["warn", "slow"] : ["down", "left as slow"];
   if (!direct) {
     if (!saidBy(source)) return host.address === cluster.address ? ["down", "not responding"] : ["unknown", "unknown"];
-    if (!cluster.view && !cluster.serving) return ["unknown", "unknown"];
+    if (cluster.view === 0) return ["unknown", "unknown"];
     if (!host.inView) return host.linked && !host.missing ? ["warn", "not in the view"] : ["down", "missing"];
     if (!host.linked || host.silent) return ["down", "not responding"];
   }
@@ -48,10 +49,13 @@ function clusterTroubles() {
 
 /** [state, word, sentences] */
 function clusterHealth() {
-  if (!saidBy(source)) return ["away", "Unknown", `${$("host").textContent} does not report on the cluster. ${$("why").textContent}`];
+  if (!saidBy(source)) {
+    const why = $("page").dataset.state === "away" ? "It does not answer, and the page keeps trying." : $("why").textContent;
+    return ["away", "Unknown", `${$("host").textContent} does not report on the cluster. ${why}`];
+  }
   const troubles = clusterTroubles().join(" ");
   const isServing = cluster.serving || allSummaries().some(summary => !summary.whyNotReady);
-  if (!isServing && !cluster.view) return ["unready", "Unknown", `${$("host").textContent} is in no view, so open another host's page. ${troubles}`];
+  if (!isServing && cluster.view === 0) return ["unready", "Unknown", `${$("host").textContent} is in no view, so open another host's page. ${troubles}`];
   if (!isServing) return ["away", "Not serving", `No host that this page reaches is serving. ${troubles}`];
   if (troubles) return ["degraded", "Degraded", troubles];
   return ["ready", "Healthy", cluster.hosts.length === 1 ? "The only host is up." : `All ${cluster.hosts.length} hosts are up.`];
@@ -68,23 +72,30 @@ function showHealth() {
   $("icon").href = `data:image/svg+xml,<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8">${circle}</svg>`;
 }
 
+/** The hosts whose figures are added up. None until the first answer of another host, so that one host's zeros do not pass for the cluster's. */
+function countedHosts() {
+  const hosts = cluster?.hosts.filter(host => host.inView) ?? [];
+  const isAwaited = host => cluster.asksHosts && host.linked && !host.silent && !summaryOf(host.address);
+  return summariesOf(hosts).length === 1 && hosts.some(isAwaited) ? [] : hosts;
+}
+
 function showOverview() {
   showTotals();
   showHosts();
   showDelays();
   showViewChanges();
-  showRedisTotals(allSummaries(), intervalsOf(cluster.hosts));
+  showRedisTotals(summariesOf(countedHosts()), intervalsOf(countedHosts()));
 }
 
 function showTotals() {
-  const summaries = allSummaries();
-  const intervals = intervalsOf(cluster.hosts);
+  const summaries = summariesOf(countedHosts());
+  const intervals = intervalsOf(countedHosts());
   const total = figure => summaries.length ? number(sumOf(summaries, figure)) : NONE;
   const up = cluster.hosts.filter(host => host.inView && ["up", "warn"].includes(stateOf(host)[0]));
   const shares = summaries.filter(summary => summary.bytesMax).map(summary => summary.bytesUsed / summary.bytesMax);
   put($("total-hosts"), saidBy(source) && up.length ? `${up.length} of ${cluster.hosts.length}` : NONE);
   put($("total-calls"), perSecond(rateOf(intervals, callsOf)));
-  put($("total-p99"), seconds(latencyOf(intervals, cluster.callBounds ?? [], .99)));
+  put($("total-p99"), seconds(latencyOf(intervals, .99)));
   put($("total-commands"), perSecond(rateOf(intervals, commandsOf)));
   put($("total-clients"), total(clientsOf));
   put($("total-blocked"), total(summary => summary.redis.blocked));
@@ -93,11 +104,12 @@ function showTotals() {
 
   const lacking = cluster.hosts.filter(host => host.inView && !summaryOf(host.address));
   const cause = cluster.asksHosts ? "" : ` Hosts exchange them only after "checkpoint upgrade".`;
+  $("head").classList.toggle("is-partial", lacking.length > 0 && intervals.length > 0);
   put($("lacking"), lacking.length ? `The page lacks the figures, alarms and view changes of ${namesOf(lacking)}.${cause}` : "");
 }
 
 function recordTotals() {
-  const intervals = intervalsOf(cluster?.hosts ?? [], 1);
+  const intervals = intervalsOf(countedHosts(), 1);
   note("cluster calls", Date.now(), rateOf(intervals, callsOf));
   note("cluster commands", Date.now(), rateOf(intervals, commandsOf));
   note("cluster faults", Date.now(), rateOf(intervals, summary => summary.failedCalls));
@@ -117,12 +129,13 @@ function showHosts() {
     button.onclick = () => goTo(host);
     row.querySelector("[data-is=state]").className = colour;
     return {
+      place: `${cluster.hosts.indexOf(host) + 1}`,
       name: nameOf(address),
       state,
       address: [address, host.release?.split("+")[0]].filter(Boolean).join(", "),
       note: withNames(summary?.whyNotReady ?? host.notReady ?? ""),
       calls: perSecond(rateOf(intervals, callsOf)),
-      p99: seconds(latencyOf(intervals, cluster.callBounds ?? [], .99)),
+      p99: seconds(latencyOf(intervals, .99)),
       commands: perSecond(rateOf(intervals, commandsOf)),
       clients: number(summary && clientsOf(summary)),
       blocked: number(summary?.redis.blocked),
@@ -155,7 +168,7 @@ function showViewChanges() {
   if (!changes.size) return; // The last ones stay while no host answers.
   rows($("view-changes"), "view-change", [...changes.keys()], view => {
     const { at, reason } = changes.get(view);
-    return { at: moment(at), view: `View ${view}`, reason: withNames(reason) };
+    return { at: moment(at), view: `View ${view}:`, reason: withNames(reason) };
   });
   put($("witnesses"), `as seen by ${counted(allSummaries().length, "running host")}`);
 }

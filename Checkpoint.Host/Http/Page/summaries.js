@@ -6,11 +6,11 @@ const histories = new Map(); // By address: the recent summaries of one run of t
 const sumOf = (items, figure = item => item) => items.reduce((sum, item) => sum + figure(item), 0);
 
 /** A summary can come twice, from its own host and through another one. One that follows another too closely would give a noisy rate. */
-function keepSummaries(summaries) {
+function keepSummaries({ summaries = [], callBounds }) {
   for (const summary of summaries) {
     const isRecent = old => old.uid === summary.uid && summary.time - old.time < READINGS_MAX * PERIOD;
     const history = (histories.get(summary.address) ?? []).filter(isRecent);
-    if (!history.length || summary.time - history.at(-1).time > PERIOD / 2) history.push({ ...summary, receivedAt: Date.now() });
+    if (!history.length || summary.time - history.at(-1).time > PERIOD / 2) history.push({ ...summary, callBounds, receivedAt: Date.now() });
     histories.set(summary.address, history);
   }
   for (const address of histories.keys()) if (!summaryOf(address)) histories.delete(address);
@@ -22,10 +22,11 @@ function summaryOf(address) {
   return Date.now() - newest?.receivedAt < FRESH ? newest : undefined;
 }
 
-/** For each of these hosts that has reported twice, its newest summary and one that is at most so many steps older. */
+/** For each host that reports, its newest summary and one that is at most so many steps older. None until all have two, or a sum would be too low. */
 function intervalsOf(hosts, steps = Infinity) {
-  return hosts.filter(host => summaryOf(host.address)).map(host => histories.get(host.address)).filter(history => history.length > 1)
-    .map(history => ({ now: history.at(-1), before: history[Math.max(0, history.length - 1 - steps)] }));
+  const reported = hosts.filter(host => summaryOf(host.address)).map(host => histories.get(host.address));
+  if (reported.some(history => history.length < 2)) return [];
+  return reported.map(history => ({ now: history.at(-1), before: history[Math.max(0, history.length - 1 - steps)] }));
 }
 
 /** The growth of a count per second, by each host's own clock. Undefined without intervals, because that is not a rate of 0. */
@@ -39,7 +40,8 @@ const commandsOf = summary => summary.redis.commands;
 const clientsOf = summary => summary.programs + summary.redis.connections;
 
 /** The seconds within which that share of the calls was answered. The bounds of the buckets are milliseconds. */
-function latencyOf(intervals, bounds, share) {
+function latencyOf(intervals, share) {
+  const bounds = intervals[0]?.now.callBounds ?? [];
   const upTo = (summary, bucket) => sumOf(summary.calls.slice(0, bucket + 1));
   const countOf = bucket => sumOf(intervals, ({ now, before }) => upTo(now, bucket) - upTo(before, bucket));
   return quantile([...bounds, Infinity].map((bound, bucket) => [bound / 1000, countOf(bucket)]), share);

@@ -62,6 +62,7 @@ public sealed class OverviewPageSpecs
         await page.Locator("#total-clients:text-is('1')").WaitForAsync();
         other.Kill();
         await ShowsAsync(page, "#nodes", "node2 missing");
+        await ShowsAsync(page, "#delays", "node2 – node3 unused");
         Assert.Empty(faults);
     }
 
