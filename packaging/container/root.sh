@@ -1,12 +1,32 @@
 #!/usr/bin/env bash
-# Makes FOLDER/root.tar, the smallest Debian 12 with what the packages depend on: the Containerfile begins with it. Needs root and debootstrap.
+# Makes FOLDER/root.tar, the smallest Debian 12 with what the packages depend on, CA certificates and all updates: the Containerfile begins with it.
+# Needs root and debootstrap. Security updates come from SECURITY_MIRROR, by default MIRROR with "-security" appended.
 # usage: [MIRROR=URL] packaging/container/root.sh FOLDER
 set -euo pipefail
 [ $# = 1 ] && [ -d "$1" ] || { echo "usage: [MIRROR=URL] $0 FOLDER" >&2; exit 2; }
+mirror=${MIRROR:-http://deb.debian.org/debian}
+security=${SECURITY_MIRROR:-${mirror%/}-security}
 
 making=$(mktemp -d "$(realpath "$1")/root.XXXXXX")
 trap 'rm -rf --one-file-system "$making"' EXIT
-debootstrap --variant=minbase --include=adduser,libssl3 bookworm "$making/root" ${MIRROR:+"$MIRROR"}
+debootstrap --variant=minbase --include=adduser,ca-certificates,libssl3 bookworm "$making/root" "$mirror"
+
+# The new system has neither this machine's locale nor its temporary directory.
+apt_get() { env -u TMPDIR LC_ALL=C DEBIAN_FRONTEND=noninteractive chroot "$making/root" apt-get --quiet --yes -o Dpkg::Use-Pty=false "$@"; }
+
+# debootstrap reads one archive, and security updates are in another.
+cat >"$making/root/etc/apt/sources.list" <<END
+deb $mirror bookworm main
+deb $mirror bookworm-updates main
+deb $security bookworm-security main
+END
+# Without this option, apt only warns of an archive that it cannot reach.
+if ! apt_get update --error-on=any -o Acquire::Languages=none; then
+  echo "root.sh: cannot read Debian's updates from $mirror and $security; set MIRROR and SECURITY_MIRROR to their HTTP addresses" >&2
+  exit 1
+fi
+apt_get dist-upgrade --no-install-recommends -o Dpkg::Options::=--force-unsafe-io
+
 # Without what was downloaded, and what debootstrap copies from this machine.
 tar -C "$making/root" -cf "$making/root.tar" --numeric-owner --exclude='./dev/*' --exclude='./var/cache/apt/*' --exclude='./var/lib/apt/lists/*' \
   --exclude=./etc/hostname --exclude=./etc/resolv.conf .

@@ -3,6 +3,7 @@
 #   CHECKPOINT_REDIS_PASSWORD, or CHECKPOINT_REDIS_PASSWORD_FILE   the password of the user "default"
 #   CHECKPOINT_REDIS_CERTIFICATE, _KEY, _PLAIN_TCP, _ANNOUNCE      these keys of checkpoint.redis
 # The variables override the host's file, and a --set among the arguments overrides the variables.
+# Without --config, that file is /etc/checkpoint/node.conf.
 set -euo pipefail
 users=/var/lib/checkpoint/redis-users
 settings=()
@@ -17,6 +18,15 @@ pass_on() {
   [ -z "${!1-}" ] || settings+=("--set=checkpoint.redis.$2=${!1}")
 }
 
+# ARGUMENT...: checkpointd also takes a value after a colon, and reads more arguments from @FILE.
+may_name_config() {
+  local argument
+  for argument in "$@"; do
+    case $argument in --config | --config[=:]* | @*) return 0 ;; esac
+  done
+  return 1
+}
+
 # It reads the password from standard input.
 serve_redis() {
   local rights=(write:redis --databases 16)
@@ -27,8 +37,11 @@ serve_redis() {
   settings+=(--set=checkpoint.redis.endpoint=0.0.0.0:6379 "--set=checkpoint.redis.users-file=$users")
 }
 
-# This option must be the only one, and it starts no host.
-[ "${1-}" != --dump-store ] || exec /usr/lib/checkpoint/checkpointd "$@"
+# Each of these options must be the only one, and starts no host.
+case ${1-} in --dump-store | --version) exec /usr/lib/checkpoint/checkpointd "$@" ;; esac
+
+# Any argument replaces the whole of the image's CMD.
+may_name_config "$@" || settings+=(--config=/etc/checkpoint/node.conf)
 
 if [[ -v CHECKPOINT_REDIS_PASSWORD && -v CHECKPOINT_REDIS_PASSWORD_FILE ]]; then
   fail "set only one of CHECKPOINT_REDIS_PASSWORD and CHECKPOINT_REDIS_PASSWORD_FILE"
