@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Aspire.Hosting;
@@ -73,6 +74,16 @@ public sealed class AppModelTests : IDisposable
         var variables = await VariablesAsync(web.WithReference(west, "checkpoint-west"));
 
         Assert.NotEqual(variables["ConnectionStrings__checkpoint"].Split(';')[0], variables["ConnectionStrings__checkpoint-west"].Split(';')[0]);
+    }
+
+    [Fact(DisplayName = "The ports are above those that Aspire's templates draw for the dashboard")]
+    public void TemplatePorts()
+    {
+        var state = NewBuilder().AddCheckpoint("state", hosts: 1);
+
+        var address = IPEndPoint.Parse(state.Resource.ConnectionStringExpression.ValueExpression.Split(';')[0]);
+
+        Assert.InRange(address.Port, 23301, 32767);
     }
 
     [Theory(DisplayName = "A number of hosts or a port out of range is refused")]

@@ -10,8 +10,9 @@ internal sealed record ClusterPorts(int First, int Hosts)
 
     private const int Count = 3 * HostsMax;
 
-    // This range is above the ports that serve takes by itself, and below those that Linux gives to outgoing connections.
-    private const int SearchStart = 19011;
+    // Aspire's templates draw ports up to 23300, and those still look free here, because the dashboard starts later.
+    // The range is also above the ports that serve takes by itself, and below those that Linux gives to outgoing connections.
+    private const int SearchStart = 24711;
     private const int SearchEnd = 32000;
 
     public IEnumerable<string> HostAddresses => AddressesFrom(First);
