@@ -21,7 +21,10 @@ public sealed partial class ContainerTests : IDisposable
         var block = Block().Match(text);
         var file = Path.Combine(_directory.FullName, "cluster.conf");
         File.WriteAllText(file, block.Success ? block.Groups[1].Value : text);
-        var settings = Setting().Matches(Repository.Read($"packaging/container/{manifest}")).Select(match => match.Groups[1].Value.Replace("$(POD)", node, StringComparison.Ordinal)).Take(4);
+        var settings = Setting().Matches(Repository.Read($"packaging/container/{manifest}"))
+            .Select(match => match.Groups[1].Value.Replace("$(POD)", node, StringComparison.Ordinal))
+            .Select(setting => setting.Replace("$(POD_IP)", "192.0.2.1", StringComparison.Ordinal))
+            .DistinctBy(setting => setting.Split('=')[0]);
 
         var refused = Assert.Throws<ConfigurationFaultsException>(() => HostConfiguration.Load(file, settings, process: null));
 
@@ -34,6 +37,12 @@ public sealed partial class ContainerTests : IDisposable
     [InlineData("  maxUnavailable: 1")]
     [InlineData("  unhealthyPodEvictionPolicy: IfHealthyBudget")]
     public void Updates_respect_the_budget(string line) => Assert.Contains(line, Repository.Read("packaging/container/kubernetes.yaml").Split('\n'));
+
+    [Theory(DisplayName = "A deletion of the manifest keeps the journal, as it keeps the volumes")]
+    [InlineData("kubernetes.yaml", false)]
+    [InlineData("kubernetes-journal.yaml", true)]
+    public void Journal(string manifest, bool hasJournal) =>
+        Assert.Equal(hasJournal, Repository.Read($"packaging/container/{manifest}").Contains("\n  name: checkpoint-views\n", StringComparison.Ordinal));
 
     /// <summary>What stands in a manifest as a file.</summary>
     [GeneratedRegex(@"^  cluster\.conf: \|\n((?:    .*\n)+)", RegexOptions.Multiline)]

@@ -15,6 +15,7 @@ data:
       ]
       data-directory = "/run/checkpoint/relay"
       gateway.socket = "/run/checkpoint/checkpoint.sock"
+      # If pods have IPv6 addresses, write "[::]:4713".
       http.endpoint = "0.0.0.0:4713"
       tls {
         enabled = on

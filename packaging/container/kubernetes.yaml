@@ -1,11 +1,12 @@
-# Three hosts in Kubernetes (packaging/helm/checkpoint/README.md). They need the image, and the secret tls in the namespace checkpoint.
-# packaging/helm/render.sh writes this file from the Helm chart, so contributors change the chart instead.
+# Three hosts in Kubernetes. They need the image, kubernetes-journal.yaml, and the secret tls in the namespace checkpoint.
+# packaging/helm/render.sh writes this file from the Helm chart (packaging/helm/checkpoint/README.md), so contributors change the chart instead.
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: checkpoint
   namespace: "checkpoint"
+  labels: { app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint" }
 spec:
   maxUnavailable: 1
   # Never AlwaysAllow: a host that has lost its peers is not ready, and has the last replica.
@@ -18,12 +19,14 @@ kind: ServiceAccount
 metadata:
   name: checkpoint
   namespace: "checkpoint"
+  labels: { app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint" }
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: checkpoint
   namespace: "checkpoint"
+  labels: { app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint" }
 data:
   cluster.conf: |
     include "host.conf" # Built into checkpointd.
@@ -49,21 +52,12 @@ data:
       ]
     }
 ---
-# The hosts write their views here. Do not delete it, and give it no data: `kubectl apply` then leaves theirs alone.
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: checkpoint-views
-  namespace: "checkpoint"
-  annotations:
-    # The volumes outlast `helm uninstall`, and a host refuses its store without this journal.
-    helm.sh/resource-policy: keep
----
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: checkpoint
   namespace: "checkpoint"
+  labels: { app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint" }
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -75,6 +69,7 @@ kind: RoleBinding
 metadata:
   name: checkpoint
   namespace: "checkpoint"
+  labels: { app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint" }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: checkpoint }
 subjects:
   - { kind: ServiceAccount, name: checkpoint, namespace: "checkpoint" }
@@ -85,7 +80,7 @@ kind: Service
 metadata:
   name: hosts
   namespace: "checkpoint"
-  labels: { app: checkpoint }
+  labels: { app: checkpoint, app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint" }
 spec:
   clusterIP: None
   # Hosts have to find each other before they are ready.
@@ -102,6 +97,7 @@ kind: StatefulSet
 metadata:
   name: checkpoint
   namespace: "checkpoint"
+  labels: { app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint" }
 spec:
   serviceName: hosts
   replicas: 3
@@ -114,7 +110,7 @@ spec:
     matchLabels: { app: checkpoint }
   template:
     metadata:
-      labels: { app: checkpoint }
+      labels: { app: checkpoint, app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint" }
     spec:
       serviceAccountName: checkpoint
       # Above checkpoint.shutdown-timeout (40 s): a host that stops hands over first.
@@ -141,13 +137,18 @@ spec:
           args:
             - --config=/etc/checkpoint/cluster/cluster.conf
             - --set=checkpoint.node-name=$(POD)
-            - --set=akka.remote.checkpoint-tcp.hostname=$(POD).hosts.checkpoint.svc.cluster.local
+            # In a dual-stack pod the name has two addresses, but the other hosts learn only this one.
+            - --set=akka.remote.checkpoint-tcp.hostname=$(POD_IP)
+            - --set=akka.remote.checkpoint-tcp.public-hostname=$(POD).hosts.checkpoint.svc.cluster.local
             - --set=checkpoint.tls.certificate=/etc/checkpoint/tls/$(POD).hosts.checkpoint.svc.cluster.local.pem
             - --set=checkpoint.tls.key=/etc/checkpoint/tls/$(POD).hosts.checkpoint.svc.cluster.local.key
           env:
             - name: POD
               valueFrom:
                 fieldRef: { fieldPath: metadata.name }
+            - name: POD_IP
+              valueFrom:
+                fieldRef: { fieldPath: status.podIP }
           ports:
             - { name: link, containerPort: 4710 }
             - { name: remoting, containerPort: 4711 }
@@ -184,7 +185,7 @@ spec:
           secret:
             secretName: "tls"
             defaultMode: 0440
-  # The store of each host: three times the content, which checkpoint.replication.memory-max limits to 2 GiB.
+  # The store of each host: three times the content, which checkpoint.replication.memory-max limits.
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # packaging/helm/checkpoint/README.md on a real Kubernetes: an API server with its controllers, and three nodes with containerd and a kubelet each, in namespaces of this machine.
 # The page's commands start three hosts; one hangs, is cut off and is killed, a pod is deleted, all are restarted one by one, a node is drained, and in the end all pods are deleted.
+# Then the plain manifest takes over, is deleted and applied again, and the page's rescue follows a loss of the journal.
 # usage: tools/Checkpoint.Trials/kubernetes.sh [--folder FOLDER] [--packages FOLDER | --image FILE] [--keep]     (some 10 minutes, and the packages; root; 12 GB of memory)
 #   --folder FOLDER     where the image's Debian is made, once, and kept for the next time (.run/debian)
 #   --packages FOLDER   what packaging/deb.sh has made there, instead of making them
@@ -77,7 +78,7 @@ for number in 1 2 3; do # This cluster has no storage class.
 END
 done
 check "its last one" "cd '$run/page'; source '$run/after'"
-soon "three hosts are ready" "$all_ready"
+check "Helm has waited for three ready hosts" "$all_ready"
 check "each is on a node of its own" "kubectl get pods -o wide; [ \$(kubectl get pods -o jsonpath='{range .items[*]}{.spec.nodeName}{\"\n\"}{end}' | sort -u | wc -l) = 3 ]"
 check "no limit is lowered but that on Redis connections" "! kubectl logs checkpoint-0 | grep -v redis.connections-max | grep 'is lowered'"
 
@@ -129,6 +130,12 @@ check "it is installed again" "cd '$run/page'; source '$run/after'"
 soon "three hosts are ready" "$all_ready"
 content "restored from the volumes"
 check "a program writes" "$(at 2) put safCkpt=other section --text new --timeout 60s"
+
+echo "== the plain manifest, and a lost journal"
+. tools/Checkpoint.Trials/kubernetes/manifest.sh
+
+echo "== values"
+. tools/Checkpoint.Trials/kubernetes/values.sh
 
 if [ -n "$keep" ]; then
   echo "The cluster stays until the end of the input. A line is a command: kubectl get pods"

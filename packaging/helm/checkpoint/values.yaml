@@ -1,5 +1,8 @@
 # README.md has the steps. A value that is not listed here is refused.
 
+# A parent chart can name this as the condition of its dependency. It has no default, which would override the parent's tags.
+# enabled: true
+
 # The number of hosts: 3 or 5. It cannot change after the installation.
 hosts: 3
 
@@ -9,26 +12,39 @@ spreadBy: kubernetes.io/hostname
 # The DNS domain of the Kubernetes cluster. It is part of the names in the hosts' certificates.
 clusterDomain: cluster.local
 
+# Set this if `kubectl get pods --output wide` shows IPv6 addresses in your cluster.
+ipv6: false
+
+# The id of the pods' user and group. With auto, the platform must assign both, as OpenShift does. It cannot change after the installation.
+user: 471
+
+# With true, the chart leaves out the ConfigMap checkpoint-views, so that `kubectl delete` of a rendered manifest keeps the journal.
+separateJournal: false
+
 image:
   # The default is the name that podman gives the image. Write the name in your registry here.
   repository: localhost/checkpointd
-  tag: latest
+  # With "", it is the chart's version, but an installation that runs latest keeps that.
+  tag: ""
   pullPolicy: IfNotPresent
   # As in a pod, for example [{name: registry}].
   pullSecrets: []
 
 # For each host.
 resources:
-  # This is a request. There is no limit, because a host that is throttled may be evicted.
+  # This is a request.
   cpu: 1
-  # This is both the request and the limit. Below 3.4Gi, a host holds less than the default of 2 GiB of content.
+  # Set a limit only if your cluster requires one, because a host that is throttled may be evicted.
+  cpuLimit: ""
+  # This is both the request and the limit. A host holds about half as much content, if its volume has room for that.
   memory: 4Gi
 
 store:
   # The level of new checkpoints: background or fsync.
   level: background
   # Each host's volume needs three times the size of the content. Kubernetes refuses a later change of the size or the class.
-  size: 6Gi
+  # With "", `helm install` takes 1.5 times the memory and at least 6Gi, `helm upgrade` keeps the size, and `helm template` takes 6Gi.
+  size: ""
   # With "", the volumes have the default class.
   storageClass: ""
 

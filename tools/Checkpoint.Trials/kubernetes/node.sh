@@ -22,4 +22,6 @@ ip link set cni0 up
 containerd --config "$place/containerd.toml" >"$place/containerd.log" 2>&1 &
 until ctr version >/dev/null 2>&1; do sleep 0.2; done
 for image in "$@"; do ctr --namespace k8s.io images import "$image"; done
+version=$(sed -n 's/^appVersion: //p' packaging/helm/checkpoint/Chart.yaml)
+ctr --namespace k8s.io images tag --force localhost/checkpointd:latest "localhost/checkpointd:$version"
 exec kubelet --config="$place/kubelet.yaml" --kubeconfig="$KUBECONFIG" --hostname-override="node$number" --node-ip="10.79.$number.1" >"$place/kubelet.log" 2>&1

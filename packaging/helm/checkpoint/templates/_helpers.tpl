@@ -1,3 +1,35 @@
+{{/* With --reuse-values, Helm ignores values.yaml. So the templates must work without any value that an earlier chart lacked. */}}
+
+{{/* Selectors and the template of the claims cannot change, so they do not have these labels. */}}
+{{- define "checkpoint.labels" -}}
+app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* An installation that runs "latest" keeps it, because its nodes or its registry may have no other tag. */}}
+{{- define "checkpoint.image" -}}
+  {{- $tag := .Chart.AppVersion | replace "+" "_" }}
+  {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace "checkpoint" }}
+    {{- range .spec.template.spec.containers }}
+      {{- if and (eq .name "checkpointd") (hasSuffix ":latest" .image) }}
+        {{- $tag = "latest" }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- .Values.image.repository }}:{{ .Values.image.tag | default $tag }}
+{{- end }}
+
+{{/* It is empty if the platform assigns the user. Helm reads numbers as floats, and would print a large one with an exponent. */}}
+{{- define "checkpoint.user" -}}
+  {{- if ne (toString .Values.user) "auto" }}
+    {{- .Values.user | default 471 | int64 }}
+  {{- end }}
+{{- end }}
+
+{{/* A quota on CPU limits refuses any pod that has none, so every container gets this. */}}
+{{- define "checkpoint.cpuLimit" -}}
+  {{- with .Values.resources.cpuLimit }}, cpu: {{ quote . }}{{ end }}
+{{- end }}
+
 {{/* A host's DNS name is its pod's name in this domain. */}}
 {{- define "checkpoint.domain" -}}
 hosts.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
@@ -15,6 +47,7 @@ checkpoint-primary.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- define "checkpoint.proxyConfiguration" -}}
 global
     maxconn 8192
+    hard-stop-after 10s
     max-spread-checks 1ms
 resolvers cluster
     parse-resolv-conf
@@ -24,7 +57,7 @@ resolvers cluster
     hold other 24d
 listen redis
     mode tcp
-    bind :6379
+    bind {{ if .Values.ipv6 }}:::6379 v4v6{{ else }}:6379{{ end }}
     timeout client 24d
     timeout server 24d
     timeout client-fin 30s
@@ -38,7 +71,7 @@ listen redis
     retries 5
     option redispatch 1
     default-server check port 4713 inter 1s downinter 250ms fall 4 rise 1 on-marked-down shutdown-sessions
-    default-server resolvers cluster resolve-prefer ipv4 init-addr libc,none
+    default-server resolvers cluster resolve-prefer {{ if .Values.ipv6 }}ipv6{{ else }}ipv4{{ end }} init-addr libc,none
     {{- range until (int .Values.hosts) }}
     server checkpoint-{{ . }} checkpoint-{{ . }}.{{ include "checkpoint.domain" $ }}:6379
     {{- end }}

@@ -4,6 +4,7 @@ kind: Certificate
 metadata:
   name: checkpoint
   namespace: {{ .Release.Namespace | quote }}
+  labels: { {{ include "checkpoint.labels" . }} }
 spec:
   secretName: {{ .Values.tls.secret | quote }}
   issuerRef: {{ toJson .Values.tls.issuerRef }}

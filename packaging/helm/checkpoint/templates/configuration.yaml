@@ -3,6 +3,7 @@ kind: ConfigMap
 metadata:
   name: checkpoint
   namespace: {{ .Release.Namespace | quote }}
+  labels: { {{ include "checkpoint.labels" . }} }
 data:
   cluster.conf: |
     include "host.conf" # Built into checkpointd.
@@ -17,7 +18,7 @@ data:
       }
       link.port = 4710
       gateway.endpoint = 4712
-      http.endpoint = "0.0.0.0:4713"
+      http.endpoint = "{{ if .Values.ipv6 }}[::]{{ else }}0.0.0.0{{ end }}:4713"
     }
     akka {
       remote.checkpoint-tcp.port = 4711

@@ -4,7 +4,7 @@ kind: Service
 metadata:
   name: hosts
   namespace: {{ .Release.Namespace | quote }}
-  labels: { app: checkpoint }
+  labels: { app: checkpoint, {{ include "checkpoint.labels" . }} }
 spec:
   clusterIP: None
   # Hosts have to find each other before they are ready.

@@ -4,7 +4,7 @@ kind: PodMonitor
 metadata:
   name: checkpoint
   namespace: {{ .Release.Namespace | quote }}
-  labels: {{ toJson .Values.metrics.labels }}
+  labels: {{ include "checkpoint.labels" . | printf "{%s}" | fromYaml | merge (dict) (.Values.metrics.labels | default dict) | toJson }}
 spec:
   selector:
     matchLabels: { app: checkpoint }

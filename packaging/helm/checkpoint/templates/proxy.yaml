@@ -5,7 +5,7 @@ kind: Service
 metadata:
   name: checkpoint-primary
   namespace: {{ .Release.Namespace | quote }}
-  labels: { app: checkpoint-proxy }
+  labels: { app: checkpoint-proxy, {{ include "checkpoint.labels" . }} }
 spec:
   selector: { app: checkpoint-proxy }
   ports:
@@ -16,6 +16,7 @@ kind: ConfigMap
 metadata:
   name: checkpoint-proxy
   namespace: {{ .Release.Namespace | quote }}
+  labels: { {{ include "checkpoint.labels" . }} }
 data:
   haproxy.cfg: |
     {{- include "checkpoint.proxyConfiguration" . | nindent 4 }}
@@ -25,13 +26,14 @@ kind: Deployment
 metadata:
   name: checkpoint-proxy
   namespace: {{ .Release.Namespace | quote }}
+  labels: { {{ include "checkpoint.labels" . }} }
 spec:
   replicas: {{ .Values.redis.proxy.replicas }}
   selector:
     matchLabels: { app: checkpoint-proxy }
   template:
     metadata:
-      labels: { app: checkpoint-proxy }
+      labels: { app: checkpoint-proxy, {{ include "checkpoint.labels" . }} }
       annotations:
         # HAProxy reads its file only when it starts.
         checksum/configuration: {{ include "checkpoint.proxyConfiguration" . | sha256sum | quote }}
@@ -51,11 +53,13 @@ spec:
       {{- end }}
       securityContext:
         runAsNonRoot: true
-        runAsUser: 99
+        {{- with include "checkpoint.user" . }}
+        runAsUser: {{ . }}
+        {{- end }}
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: haproxy
-          image: {{ .Values.redis.proxy.image | quote }}
+          image: {{ .Values.redis.proxy.image | default "haproxy:3.2" | quote }}
           command: [haproxy, -W, -db, -f, /etc/checkpoint/haproxy.cfg]
           ports:
             - { name: redis, containerPort: 6379 }
@@ -66,7 +70,7 @@ spec:
             failureThreshold: 60
           resources:
             requests: { cpu: 100m, memory: 128Mi }
-            limits: { memory: 512Mi }
+            limits: { memory: 512Mi{{ include "checkpoint.cpuLimit" . }} }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -6,7 +6,7 @@ metadata:
   # The name "redis" would set REDIS_PORT to a URL in every pod of the namespace, and frameworks read that variable as a number.
   name: checkpoint-redis
   namespace: {{ .Release.Namespace | quote }}
-  labels: { app: checkpoint }
+  labels: { app: checkpoint, {{ include "checkpoint.labels" . }} }
 spec:
   selector: { app: checkpoint }
   ports:

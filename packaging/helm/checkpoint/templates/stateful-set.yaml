@@ -1,8 +1,10 @@
+{{- $user := include "checkpoint.user" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: checkpoint
   namespace: {{ .Release.Namespace | quote }}
+  labels: { {{ include "checkpoint.labels" . }} }
 spec:
   serviceName: hosts
   replicas: {{ .Values.hosts }}
@@ -15,7 +17,7 @@ spec:
     matchLabels: { app: checkpoint }
   template:
     metadata:
-      labels: { app: checkpoint }
+      labels: { app: checkpoint, {{ include "checkpoint.labels" . }} }
       {{- with .Values.podAnnotations }}
       annotations: {{ toJson . }}
       {{- end }}
@@ -47,24 +49,36 @@ spec:
       securityContext:
         runAsNonRoot: true
         seccompProfile: { type: RuntimeDefault }
-        runAsUser: 471
-        runAsGroup: 471
-        fsGroup: 471
+        {{- with $user }}
+        runAsUser: {{ . }}
+        runAsGroup: {{ . }}
+        fsGroup: {{ . }}
+        {{- end }}
         # Otherwise each start would make the store readable for the group.
         fsGroupChangePolicy: OnRootMismatch
       containers:
         - name: checkpointd
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag }}
+          image: {{ include "checkpoint.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - --config=/etc/checkpoint/cluster/cluster.conf
             - --set=checkpoint.node-name=$(POD)
-            - --set=akka.remote.checkpoint-tcp.hostname=$(POD).{{ include "checkpoint.domain" . }}
+            # In a dual-stack pod the name has two addresses, but the other hosts learn only this one.
+            - --set=akka.remote.checkpoint-tcp.hostname=$(POD_IP)
+            - --set=akka.remote.checkpoint-tcp.public-hostname=$(POD).{{ include "checkpoint.domain" . }}
             - --set=checkpoint.tls.certificate={{ include "checkpoint.credentials" . }}.pem
             - --set=checkpoint.tls.key={{ include "checkpoint.credentials" . }}.key
+            {{- with include "checkpoint.memoryMax" . }}
+            # This is half of resources.memory, and at most a third of the volume (store.size).
+            # It is not in the ConfigMap, because an older pod with less memory would refuse it when its container restarts.
+            - --set=checkpoint.replication.memory-max={{ . }}MiB
+            {{- end }}
+            {{- if ne $user "471" }}
+            - --set=checkpoint.gateway.socket=$(CHECKPOINT_SOCKET)
+            {{- end }}
             {{- if .Values.redis.usersSecret }}
             # These are not in the ConfigMap, because an older pod reads that when its container restarts, and has no users file.
-            - --set=checkpoint.redis.endpoint=0.0.0.0:6379
+            - --set=checkpoint.redis.endpoint={{ if .Values.ipv6 }}"[::]:6379"{{ else }}0.0.0.0:6379{{ end }}
             - --set=checkpoint.redis.users-file=/etc/checkpoint/redis/redis-users
             {{- if .Values.redis.tls }}
             - --set=checkpoint.redis.certificate={{ include "checkpoint.credentials" . }}.pem
@@ -77,6 +91,13 @@ spec:
             - name: POD
               valueFrom:
                 fieldRef: { fieldPath: metadata.name }
+            - name: POD_IP
+              valueFrom:
+                fieldRef: { fieldPath: status.podIP }
+            {{- if ne $user "471" }}
+            # Only the image's own user may write to /run/checkpoint, and an emptyDir there would stop `kubectl drain`.
+            - { name: CHECKPOINT_SOCKET, value: /var/lib/checkpoint/checkpoint.sock }
+            {{- end }}
           ports:
             - { name: link, containerPort: 4710 }
             - { name: remoting, containerPort: 4711 }
@@ -101,7 +122,7 @@ spec:
           # A host plans with its limit, so keep the request equal to it.
           resources:
             requests: { cpu: {{ .Values.resources.cpu | quote }}, memory: {{ .Values.resources.memory }} }
-            limits: { memory: {{ .Values.resources.memory }} }
+            limits: { memory: {{ .Values.resources.memory }}{{ include "checkpoint.cpuLimit" . }} }
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
@@ -133,7 +154,7 @@ spec:
             items:
               - { key: redis-users, path: redis-users }
         {{- end }}
-  # The store of each host: three times the content, which checkpoint.replication.memory-max limits to 2 GiB.
+  # The store of each host: three times the content, which checkpoint.replication.memory-max limits.
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
@@ -142,4 +163,4 @@ spec:
         storageClassName: {{ toJson . }}
         {{- end }}
         resources:
-          requests: { storage: {{ .Values.store.size }} }
+          requests: { storage: {{ include "checkpoint.storeSize" . }} }

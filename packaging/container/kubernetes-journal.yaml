@@ -1,0 +1,13 @@
+# The journal has its own file, because it must outlast a deletion of kubernetes.yaml, as the volumes do.
+# packaging/helm/render.sh writes this file from the Helm chart (packaging/helm/checkpoint/README.md), so contributors change the chart instead.
+---
+# The hosts write their views here. Do not delete it, and give it no data: `kubectl apply` then leaves theirs alone.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: checkpoint-views
+  namespace: "checkpoint"
+  labels: { app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint" }
+  annotations:
+    # The volumes outlast `helm uninstall`, and a host refuses its store without this journal.
+    helm.sh/resource-policy: keep
