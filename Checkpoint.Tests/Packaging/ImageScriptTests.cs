@@ -53,7 +53,7 @@ public sealed class ImageScriptTests : IDisposable
 
     private Task<NativeRun> MakeRootAsync(string chroot)
     {
-        WriteProgram("debootstrap", """echo "$@"; mkdir -p "$4"/etc/apt""");
+        WriteProgram("debootstrap", """echo "$@"; mkdir -p "$4"/etc/apt; echo "deb $5 $3 main" >"$4"/etc/apt/sources.list""");
         WriteProgram("chroot", chroot);
         return BashAsync([Repository.PathOf("packaging/container/root.sh"), _directory]);
     }

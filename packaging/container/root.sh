@@ -4,18 +4,20 @@
 # usage: [MIRROR=URL] packaging/container/root.sh FOLDER
 set -euo pipefail
 [ $# = 1 ] && [ -d "$1" ] || { echo "usage: [MIRROR=URL] $0 FOLDER" >&2; exit 2; }
-mirror=${MIRROR:-http://deb.debian.org/debian}
-security=${SECURITY_MIRROR:-${mirror%/}-security}
 
 making=$(mktemp -d "$(realpath "$1")/root.XXXXXX")
 trap 'rm -rf --one-file-system "$making"' EXIT
-debootstrap --variant=minbase --include=adduser,ca-certificates,libssl3 bookworm "$making/root" "$mirror"
+system=$making/root
+debootstrap --variant=minbase --include=adduser,ca-certificates,libssl3 bookworm "$system" ${MIRROR:+"$MIRROR"}
 
 # The new system has neither this machine's locale nor its temporary directory.
-apt_get() { env -u TMPDIR LC_ALL=C DEBIAN_FRONTEND=noninteractive chroot "$making/root" apt-get --quiet --yes -o Dpkg::Use-Pty=false "$@"; }
+apt_get() { env -u TMPDIR LC_ALL=C DEBIAN_FRONTEND=noninteractive chroot "$system" apt-get --quiet --yes -o Dpkg::Use-Pty=false "$@"; }
 
 # debootstrap reads one archive, and security updates are in another.
-cat >"$making/root/etc/apt/sources.list" <<END
+sources=$system/etc/apt/sources.list
+read -r _ mirror _ <"$sources"
+security=${SECURITY_MIRROR:-${mirror%/}-security}
+cat >"$sources" <<END
 deb $mirror bookworm main
 deb $mirror bookworm-updates main
 deb $security bookworm-security main
@@ -28,6 +30,6 @@ fi
 apt_get dist-upgrade --no-install-recommends -o Dpkg::Options::=--force-unsafe-io
 
 # Without what was downloaded, and what debootstrap copies from this machine.
-tar -C "$making/root" -cf "$making/root.tar" --numeric-owner --exclude='./dev/*' --exclude='./var/cache/apt/*' --exclude='./var/lib/apt/lists/*' \
+tar -C "$system" -cf "$making/root.tar" --numeric-owner --exclude='./dev/*' --exclude='./var/cache/apt/*' --exclude='./var/lib/apt/lists/*' \
   --exclude=./etc/hostname --exclude=./etc/resolv.conf .
 mv "$making/root.tar" "$1/root.tar"
