@@ -178,6 +178,13 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
     public Task Journal_hang() => RunAsync(
         "run.sh journal-hang --seconds 2", @"\(hang\)(?s:.*)put: exit code 0(?s:.*): 0 faults", DefaultLease);
 
+    [NeedsFact(Root, "etcd", "nft", "wirefilter", DisplayName = "run.sh soak loses nothing through a kill and a slow link")]
+    [Trait("Category", "Release")]
+    public Task Soak() => RunAsync(
+        "run.sh soak --minutes 1 --every 30",
+        $"minute 1: memory {Positive}(?s:.*)never restarted(?s:.*)kill 1(?s:.*)lack 0 of {Positive} ",
+        "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
+
     [Fact(DisplayName = "run.sh times the failover after a pause")]
     public Task Pause() => RunAsync(
         "run.sh pause --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults", EarlyDetection);

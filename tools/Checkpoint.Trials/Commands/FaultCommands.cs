@@ -1,6 +1,7 @@
 using Checkpoint.Trials.Faults;
 using Checkpoint.Trials.Handshakes;
 using Checkpoint.Trials.Relays;
+using Checkpoint.Trials.Soak;
 using Checkpoint.Trials.Stores;
 using Checkpoint.Trials.Upgrades;
 using static Checkpoint.Trials.Commands.OptionKinds;
@@ -63,6 +64,18 @@ internal static class FaultCommands
             ],
             SetUpFaults,
             options => options.Has("store") ? new StoreFaultTrial(options) : new FaultTrial(options)),
+        new(
+            "soak",
+            $"""
+            Runs three supervised hosts for an hour, with a kill or a sick host every few minutes (needs the same as "sick").
+            C programs write, leaders take turns, Redis sessions expire, and two backlogs rise and fall. Nothing may be lost,
+            and every host must return by itself. The third host gets no fault, and must never end.
+            In a run of at least {UsageHistory.JudgedFromMinutes} minutes, it may grow from the third quarter to the last by at most
+            5% of its memory, 4 descriptors, 2 threads and 10% of its store. That includes ten new keys per second, which stay.
+            """,
+            [Number("minutes", 60, "How long it runs", max: 120), Number("every", 180, "Seconds from one fault to the next, if all hosts are back")],
+            _ => [NeedFirewall, NeedEtcd, NeedDelay, BuildHost, BuildWriter, "use_machines_with_tls 3"],
+            options => new SoakTrial(options)),
         new(
             "handshakes",
             """

@@ -9,11 +9,33 @@ internal sealed class Backlog(string type, string key, int jobBytes)
     private long _pushed;
     private long _popped;
 
+    /// <summary>The change of length whose outcome is not known yet.</summary>
+    private int _pending;
+
     public string Type => type;
 
     public string Key => key;
 
     public long Length => _pushed - _popped;
+
+    public long Popped => _popped;
+
+    /// <summary>Pushes or pops at most <paramref name="stepMax"/> jobs, to bring the queue closer to that length.</summary>
+    /// <exception cref="IOException">The outcome is unknown, and the next call finds it out.</exception>
+    public async Task ApproachAsync(RespClient client, long length, int stepMax)
+    {
+        var change = await StoredLengthAsync(client) - Length;
+        Check(change == 0 || change == _pending, $"the {type} has {Length + change} jobs instead of {Length}");
+        _pushed += Math.Max(change, 0);
+        _popped += Math.Max(-change, 0);
+
+        _pending = (int)Math.Clamp(length - Length, -stepMax, stepMax);
+        if (_pending > 0)
+            await PushAsync(client, _pending);
+        else if (_pending < 0)
+            await PopAsync(client, -_pending);
+        _pending = 0;
+    }
 
     /// <summary>After an unknown outcome, the length of the queue tells whether the jobs are there.</summary>
     public async Task PushAsync(RespClient client, int count)
@@ -47,7 +69,7 @@ internal sealed class Backlog(string type, string key, int jobBytes)
             _ => [["XRANGE", key, "-", "+", "COUNT", $"{count}"], ["XTRIM", key, "MINID", $"{_popped + count + 1}"]],
         };
         var replies = await client.PipelineAsync(commands);
-        Check(replies.TrueForAll(reply => reply.Kind != '-' && !reply.IsNil), $"a pop from the {type} has failed: {replies[^1].Text}");
+        Check(replies.TrueForAll(reply => !Served(reply).IsNil), $"the {type} is empty after job {_popped}");
         var items = replies[0].Items!;
         var jobs = type switch
         {

@@ -32,7 +32,7 @@ public abstract partial class Trial(TrialOptions options)
         {
             await ScopeAsync(RunScenarioAsync);
         }
-        catch (Exception failure) when (failure is TrialException or CheckpointException or TimeoutException or OperationCanceledException)
+        catch (Exception failure) when (failure is TrialException or IOException or CheckpointException or TimeoutException or OperationCanceledException)
         {
             Report.Fault($"broken off: {(Cancel.IsCancellationRequested ? "interrupted" : failure.Message)}");
         }

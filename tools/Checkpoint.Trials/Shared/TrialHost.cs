@@ -71,6 +71,9 @@ public sealed class TrialHost : IAsyncDisposable
         }
     }
 
+    /// <summary>Of the process that runs now.</summary>
+    public int Pid => _run!.Pid;
+
     /// <summary>What all its runs have printed.</summary>
     public string LogFile => _launch.LogFile;
 

@@ -184,12 +184,6 @@ public sealed class SickTrial(TrialOptions options) : SupervisedTrial(options)
         return () => Task.Run(() => File.Delete(file));
     }
 
-    private async Task<BadLinks.Repair> CutAsync(Partition cut)
-    {
-        await PartitionNetwork.CutAsync(cut, Cancel);
-        return () => PartitionNetwork.HealAsync(cut, Cancel);
-    }
-
     /// <summary>Pauses etcd's leaders until the one on A is elected, and connects to the member on the client's machine.</summary>
     private async Task<EtcdMeter> ConnectToEtcdAsync()
     {

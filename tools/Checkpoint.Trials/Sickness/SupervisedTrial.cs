@@ -77,6 +77,14 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
             await _repairs.Pop()();
     }
 
+    protected async Task<BadLinks.Repair> CutAsync(Partition cut)
+    {
+        await PartitionNetwork.CutAsync(cut, Cancel);
+        return () => PartitionNetwork.HealAsync(cut, Cancel);
+    }
+
+    protected Task AllReturnAsync() => Wait.ForAsync("the return of all hosts", AreAllWholeAsync, ReturnPatience, Cancel);
+
     protected void ExpectNobodyLeft() => Check(Departed.Count == 0, $"{Departed.Count} hosts have left");
 
     protected async Task SetLargeAsync(int host, int bytes)
@@ -116,7 +124,7 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
             await RepairAsync();
         }
 
-        var seconds = await SecondsOfAsync(() => Wait.ForAsync("the return of all hosts", AreAllWholeAsync, ReturnPatience, Cancel));
+        var seconds = await SecondsOfAsync(AllReturnAsync);
         var acknowledged = Probe.Acknowledged.Select(number => $"key{number}").ToList();
         var lost = await Task.WhenAll(Hosts.Select((_, index) => CountMissingAsync(index, acknowledged)));
         Check(lost.Sum() == 0, $"all hosts serve {seconds:0} s after the repair, and lack {lost.Sum()} of {acknowledged.Count} writes");

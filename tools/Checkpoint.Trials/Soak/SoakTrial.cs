@@ -1,0 +1,213 @@
+using Checkpoint.Trials.Faults;
+using Checkpoint.Trials.Partitions;
+using Checkpoint.Trials.Redis;
+using Checkpoint.Trials.Sickness;
+using Checkpoint.Trials.Writers;
+
+namespace Checkpoint.Trials.Soak;
+
+/// <summary>A mixed load, with faults at machines A and B. The host on C must run throughout, and must not grow.</summary>
+public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
+{
+    private const int A = 1;
+    private const int B = 2;
+    private const int C = 3;
+    private const int JobsPerSecond = 100;
+    private const int JobBytes = 700;
+    private const int StepsPerConnection = 50;
+    private const double StepPause = 0.2;
+
+    /// <summary>A multiple of four, so that each quarter of the run has the same load.</summary>
+    private const int BacklogCycles = 12;
+
+    private readonly Stopwatch _clock = new();
+
+    protected override IReadOnlyList<Scenario> Cases => [new("soak", () => ScopeAsync(OperateAsync)) { ClientAt = C - 1 }];
+
+    private TrialHost Spared => Hosts[C - 1];
+
+    private int Minutes => Options.Number("minutes");
+
+    private bool IsOver => _clock.Elapsed.TotalMinutes >= Minutes;
+
+    private static bool IsExplainedByFailover(FailedCall call) => Wait.IsTransient(call.Status) && call.Call != "last-read";
+
+    private async Task OperateAsync()
+    {
+        var sparedEnd = Spared.EndedAsync(Cancel);
+        var leaders = Own(new Leaders(Report.Fault));
+        await leaders.StartAsync(Hosts, Options.Number("seed"), Cancel);
+        await StartWritersAsync();
+        var sessions = new ExpiringSessions();
+
+        _clock.Start();
+        await Task.WhenAll(
+            ReportFailureAsync(WatchUsageAsync(sparedEnd)),
+            ReportFailureAsync(InjectFaultsAsync(leaders)),
+            ReportFailureAsync(RepeatAsync(sessions.StepAsync, () => IsOver)),
+            ReportFailureAsync(CycleBacklogAsync("list")),
+            ReportFailureAsync(CycleBacklogAsync("zset")));
+
+        Check(!sparedEnd.IsCompleted, $"{Spared.Name} {(sparedEnd.IsCompleted ? "has ended" : "was never restarted")}");
+        Report.Say($"{Departed.Count} hosts have left in {Report.Total("faults")} faults: {Report.Kinds("faults")}");
+        Check(sessions.Found > 0 && sessions.Expired > 0, $"{sessions.Found} sessions were read back, and a sample of {sessions.Expired} has expired");
+        Check(leaders.Turns > 0, $"{leaders.Turns} leaders, with an overlap of at most {leaders.LongestOverlap.TotalMilliseconds:0} ms");
+        var gaps = await TakeGapsAsync(Load);
+        await EndAsync(Load);
+        Report.Say($"{Report.Total("writes")} writes in C; errors during failovers: [{Report.Kinds("allowed errors")}]; longest gaps: {TextOf(Load, gaps)}");
+    }
+
+    /// <summary>A failure is printed at once, and the other parts of the trial go on.</summary>
+    private async Task ReportFailureAsync(Task part)
+    {
+        try
+        {
+            await part;
+        }
+        catch (Exception failure) when (failure is TrialException or TimeoutException or IOException)
+        {
+            Report.Fault(failure.Message);
+        }
+    }
+
+    private async Task StartWritersAsync()
+    {
+        var contacts = $"checkpoint.relay.hosts=[\"{Hosts[A - 1].Address}\",\"{Hosts[B - 1].Address}\"]";
+        var relay = Own(Spared.Relay(0, Options.Certificates.SettingOf("peer"), contacts));
+        await StartAsync(relay);
+        foreach (var host in new[] { Spared, relay })
+        {
+            var writer = Own(new NativeWriter($"c-{host.Name}", host, Report) { Allows = IsExplainedByFailover });
+            await writer.StartAsync(Options.Program("writer"), "relayed");
+            Load.Add(writer);
+        }
+    }
+
+    private async Task WatchUsageAsync(Task sparedEnd)
+    {
+        var usage = new UsageHistory(Report);
+        for (var minute = 1; minute <= Minutes; minute++)
+        {
+            await PauseUntilAsync(minute * 60);
+            if (sparedEnd.IsCompleted)
+                throw new TrialException($"{Spared.Name} has ended in minute {minute}; see {Spared.LogFile}");
+            usage.Add(Usage.Of(Spared));
+        }
+
+        usage.Judge();
+    }
+
+    private async Task InjectFaultsAsync(Leaders leaders)
+    {
+        var every = Options.Number("every");
+        for (var round = 0; round < Minutes * 60 / every && !IsOver; round++)
+        {
+            await PauseUntilAsync((round + (Random.NextDouble() / 4)) * every);
+            var began = Probe.Now;
+            var departed = Departed.Count;
+            await (round % 2 == 0 ? KillAsync(round) : MakeSickAsync(round));
+            await leaders.NextAsync(Cancel);
+            Report.Say($"  all serve after {Probe.Now - began:0} s; {Departed.Count - departed} had left; longest gap {Probe.LongestGap(began):0.00} s");
+        }
+    }
+
+    /// <summary>A C program writes at full speed at that host, and must find its writes when the host is back.</summary>
+    private async Task KillAsync(int round)
+    {
+        var host = Hosts[round / 2 % 2];
+        using var writer = new NativeWriter($"c-{round}", host, Report) { Allows = IsExplainedByFailover };
+        await writer.StartAsync(Options.Program("writer"));
+        await PauseAsync(2);
+        Announce("kill", host);
+        host.Kill();
+        await AllReturnAsync();
+        await ReportFailureAsync(writer.ProgressAsync());
+        await TakeGapsAsync(writer);
+        await writer.EndAsync();
+    }
+
+    /// <summary>
+    /// Only B is slow, because the hosts send away only one slow host per hour. Every second fault is too short to make a host leave,
+    /// because each departure lengthens the next probation.
+    /// </summary>
+    private Task MakeSickAsync(int round)
+    {
+        if (round % 4 == 3)
+            return HarmAsync("short stutter", B, seconds: 6, StutterAsync);
+        return (round / 4 % 5) switch
+        {
+            0 => HarmAsync("delay", B, seconds: 60, machine => BadLinks.DelayAsync(machine, milliseconds: 100, Site.Directory)),
+            1 => HarmAsync("hang", A, seconds: 10, HangAsync),
+            2 => HarmAsync("stutter", B, seconds: 60, StutterAsync),
+            3 => HarmAsync("cut", A, seconds: 10, machine => CutAsync(Partition.Between([machine], [B, C]))),
+            _ => HarmAsync("large packets dropped", A, seconds: 30, BadLinks.DropLargePacketsAsync),
+        };
+    }
+
+    /// <param name="seconds">The fault is repaired after this time, or as soon as the host has exited.</param>
+    private async Task HarmAsync(string kind, int machine, int seconds, Func<int, Task<BadLinks.Repair>> fault)
+    {
+        var host = Hosts[machine - 1];
+        var end = host.EndedAsync(Cancel);
+        Announce(kind, host);
+        await InjectAsync(fault(machine));
+        await Task.WhenAny(end, PauseAsync(seconds));
+        await RepairAsync();
+        await AllReturnAsync();
+    }
+
+    private Task<BadLinks.Repair> StutterAsync(int machine) => Stutter.BeginAsync(Hosts[machine - 1].Stop, Hosts[machine - 1].Continue);
+
+    private Task<BadLinks.Repair> HangAsync(int machine)
+    {
+        var host = Hosts[machine - 1];
+        host.Stop();
+        return Task.FromResult<BadLinks.Repair>(() => Task.Run(host.Continue));
+    }
+
+    private void Announce(string kind, TrialHost host)
+    {
+        Report.Count("faults", kind);
+        Report.Say($"{TimeProvider.System.GetUtcNow():HH:mm:ss} {host.Name}: {kind}");
+    }
+
+    private async Task CycleBacklogAsync(string type)
+    {
+        var backlog = new Backlog(type, type, JobBytes);
+        await RepeatAsync(client => backlog.ApproachAsync(client, PlannedBacklog(), JobsPerSecond), () => IsOver && backlog.Length == 0);
+        Check(backlog.Popped > 0, $"{backlog.Popped} jobs have passed the {type}, once and in order");
+    }
+
+    private long PlannedBacklog()
+    {
+        var period = Minutes * 60.0 / BacklogCycles;
+        var phase = _clock.Elapsed.TotalSeconds % period;
+        return IsOver ? 0 : (long)(JobsPerSecond * Math.Min(phase, period - phase));
+    }
+
+    /// <summary>Connections come and go, so that the host would grow if it kept anything of them.</summary>
+    private async Task RepeatAsync(Func<RespClient, Task> step, Func<bool> isDone)
+    {
+        var sinceServed = Stopwatch.StartNew();
+        while (!isDone())
+        {
+            try
+            {
+                using var client = await ConnectAsync(ClientAt);
+                for (var count = 0; count < StepsPerConnection && !isDone(); count++)
+                {
+                    await step(client);
+                    sinceServed.Restart();
+                    await PauseAsync(StepPause);
+                }
+            }
+            catch (IOException) when (sinceServed.Elapsed < Patience)
+            {
+                Report.Count("allowed errors", "Redis");
+                await PauseAsync(StepPause);
+            }
+        }
+    }
+
+    private Task PauseUntilAsync(double second) => PauseAsync(Math.Max(0, second - _clock.Elapsed.TotalSeconds));
+}
