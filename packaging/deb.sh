@@ -81,20 +81,8 @@ put_program() { # folder path-in-the-package name
   [ ! -f "$tree/$2/createdump" ] || chmod 755 "$tree/$2/createdump"
 }
 
-# The licences of what a program contains, as its packages state them.
-put_notices() { # program's folder, name, path-in-the-package
-  local name version about
-  {
-    echo "Packages from nuget.org in this program, with the licence that each states, and whose they are:"
-    sed -n 's|^      "\([^"/]*\)/\([^"/]*\)": {$|\1 \2|p' "$1/$2.deps.json" | sort -u | while read -r name version; do
-      about=${NUGET_PACKAGES:-$HOME/.nuget/packages}/${name,,}/${version,,}/${name,,}.nuspec
-      [ ! -f "$about" ] || printf '%s %s: %s; %s\n' "$name" "$version" \
-        "$(sed -n 's:.*<license[^>]*>\(.*\)</license>.*:\1:p; t; s:.*<licenseUrl>\(.*\)</licenseUrl>.*:\1:p' "$about" | head -1)" \
-        "$(sed -n 's:.*<copyright>\(.*\)</copyright>.*:\1:p; t; s:.*<authors>\(.*\)</authors>.*:\1:p' "$about" | head -1)"
-    done
-  } >"$tree.notices"
-  install -D -m 644 "$tree.notices" "$tree/$3"
-  rm "$tree.notices"
+put_notices() { # package, the .deps.json of each of its programs
+  packaging/release/notices.sh "${@:2}" | put /dev/stdin "usr/share/doc/$1/THIRD-PARTY"
 }
 
 # The newest glibc whose functions the package's programs call.
@@ -135,7 +123,7 @@ flags() { DEB_BUILD_MAINT_OPTIONS=hardening=+all dpkg-buildflags --get "$1"; }
 
 mkdir -p "$output"
 put_program "$programs/host" usr/lib/checkpoint checkpointd
-put_notices "$programs/host" checkpointd usr/share/doc/checkpointd/THIRD-PARTY
+put_notices checkpointd "$programs/host/checkpointd.deps.json"
 put packaging/checkpointd.service usr/lib/systemd/system/checkpointd.service
 put packaging/node.conf usr/share/checkpointd/node.conf
 mkdir -p "$tree/etc/checkpoint"
@@ -156,11 +144,10 @@ put_program "$programs/tools" usr/lib/checkpoint-tools checkpoint
 chmod 755 "$tree/usr/lib/checkpoint-tools/WordCount"
 # "serve" and "demo" have a host of their own, since the package checkpointd would start one for the whole machine. Equal files are stored once.
 put_program "$programs/host" "usr/lib/checkpoint-tools/host/$runtime" checkpointd
-put_notices "$programs/host" checkpointd usr/share/doc/checkpoint-tools/THIRD-PARTY-HOST
 for file in "$tree/usr/lib/checkpoint-tools/host/$runtime"/*; do
   ! cmp -s "$file" "$tree/usr/lib/checkpoint-tools/${file##*/}" || ln -f "$tree/usr/lib/checkpoint-tools/${file##*/}" "$file"
 done
-put_notices "$programs/tools" checkpoint usr/share/doc/checkpoint-tools/THIRD-PARTY
+put_notices checkpoint-tools "$programs/tools/checkpoint.deps.json" "$programs/host/checkpointd.deps.json"
 mkdir -p "$tree"/usr/{bin,share/man/man1,share/bash-completion/completions,share/zsh/vendor-completions,share/fish/vendor_completions.d}
 read -ra compile <<<"$(flags CPPFLAGS) $(flags CFLAGS) $(flags LDFLAGS)"
 gcc "${compile[@]}" -s packaging/launcher.c -o "$tree/usr/bin/checkpoint"

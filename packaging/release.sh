@@ -4,8 +4,8 @@
 #   --tag TAG              fails unless TAG is "v" and the version in Directory.Build.props
 #   --repository URL       where the sources are, for the pages of the NuGet packages
 #   --last-release FOLDER  has the NuGet packages of the last release. By default they are built from the history
-# Needs the .NET 10 SDK, helm, and what packaging/release/install-tools.sh installs. debootstrap runs as root, through sudo if necessary.
-# MIRROR names a Debian mirror. DEBFULLNAME and DEBEMAIL name the maintainer of the Debian packages.
+# Needs the .NET 10 SDK, helm, and what packaging/release/install-tools.sh installs. debootstrap and the smoke test run as root, through sudo if necessary.
+# MIRROR and SECURITY_MIRROR name Debian mirrors. DEBFULLNAME and DEBEMAIL name the maintainer of the Debian packages.
 set -euo pipefail
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 
@@ -50,7 +50,7 @@ commit=$(git rev-parse HEAD)
 
 as_root=()
 [ "$(id -u)" -eq 0 ] || as_root=(sudo)
-for tool in dotnet helm python3 gcc make objdump dpkg-buildflags debootstrap "${as_root[@]}"; do
+for tool in dotnet helm python3 gcc make objdump dpkg-buildflags debootstrap ip unshare "${as_root[@]}"; do
   PATH=$PATH:/usr/sbin command -v "$tool" >/dev/null || fail "$tool is missing (--help lists what is needed)"
 done
 
@@ -61,12 +61,14 @@ trap 'rm -rf --one-file-system "$work"' EXIT
 release=$work/release
 mkdir -p "$release/image"
 
+# This is tried before the builds, which take minutes.
+"${as_root[@]}" unshare --mount --net --ipc --pid --mount-proc --fork true || fail "the smoke test needs namespaces, so a container must be privileged"
+
 step "packing the chart"
 helm package packaging/helm/checkpoint --version "$version" --app-version "$version" --destination "$release/helm"
 
-# This comes before the builds, because sudo may ask for a password.
 step "downloading the image's Debian system"
-"${as_root[@]}" env MIRROR="${MIRROR:-}" packaging/container/root.sh "$release/image"
+"${as_root[@]}" env MIRROR="${MIRROR:-}" SECURITY_MIRROR="${SECURITY_MIRROR:-}" packaging/container/root.sh "$release/image"
 
 if [ -z "$last" ]; then
   step "building the last release"
@@ -81,8 +83,16 @@ step "making the Debian packages"
 packaging/deb.sh "$release/debian"
 cp packaging/container/Containerfile "$release"/debian/{checkpointd,checkpoint-tools}_*.deb "$release/image"
 
-step "writing the SBOM and the third-party notices"
-packaging/release/third_party.py "$version" "$release"
+step "checking the third-party notices of each package"
+packaging/release/check_notices.py "$release"/debian/*.deb "$release"/nuget/*.nupkg
+
+step "installing and starting the packages"
+"${as_root[@]}" packaging/release/smoke-test.sh "$release" "$version" "$(command -v dotnet)"
+
+step "writing the SBOM, the third-party notices and the page on installing"
+packaging/release/sbom.py "$version" "$release"
+packaging/release/notices.sh .build/deb/programs/{host/checkpointd,tools/checkpoint}.deps.json >"$release/THIRD-PARTY-NOTICES.txt"
+sed "s/@VERSION@/$version/g" packaging/release/INSTALL.md.in >"$release/INSTALL.md"
 
 step "writing the checksums"
 cp LICENSE CHANGELOG.md "$release"

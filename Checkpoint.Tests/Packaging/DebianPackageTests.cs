@@ -45,6 +45,7 @@ public sealed partial class DebianPackageTests : IDisposable
         foreach (var file in files.Values)
             Assert.DoesNotMatch(@"libc6 \(>= 2\.(3[7-9]|[4-9]\d)", await RunAsync("dpkg-deb", "--field", file, "Depends")); // Debian 12 has 2.36.
         await AssertNoConffileChangesAsync();
+        await RunAsync(Repository.PathOf("packaging/release/check_notices.py"), [.. files.Values]);
         var started = ExecStart().Match(File.ReadAllText(PathOf("usr/lib/systemd/system/checkpointd.service")));
         Assert.True(File.GetUnixFileMode(PathOf(started.Groups[1].Value)).HasFlag(UnixFileMode.OtherExecute));
         Assert.Equal("/etc/checkpoint/node.conf", started.Groups[2].Value);
