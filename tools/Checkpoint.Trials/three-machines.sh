@@ -8,7 +8,7 @@
 #   --folder FOLDER     where the Debian is made, once, and kept for the next time (.run/debian)
 #   --packages FOLDER   what packaging/deb.sh has made there, instead of making them
 #   --until WORDS       stops at the first page's heading that begins so; from "Connect" on there are hosts on all three
-#   --replace N         then ckpt-c is replaced N times more, and each installation is first killed after a random step
+#   --replace N         then ckpt-c is replaced N times more, each time after refusals, a dry run, and an installation that is killed
 #   --keep              then runs commands that are typed: ckpt-a checkpoint status
 # The page's text is the test: "..." stands for anything, alone for any lines; a number stands for any number. What only shows something is asked again
 # for 60 s until it shows that. Exit code 0 when everything was as on the page.
@@ -24,7 +24,7 @@ declare -A address=([admin]=10.77.0.2 [ckpt-a]=10.77.0.11 [ckpt-b]=10.77.0.12 [c
 
 finish() {
   local name
-  [ -z "${witness_PID-}" ] || kill -KILL "$witness_PID"
+  [ -z "${witness_PID-}" ] || { kill -KILL "$witness_PID" && wait "$witness_PID"; } 2>/dev/null || true
   for name in "${!first[@]}"; do inside "$name" journalctl >"$run/$name.log" || true; done
   end_machines
   for name in bridge "${!address[@]}"; do
@@ -63,6 +63,8 @@ restart_machine() {
 # A new machine has the packages, so it runs a single host and an etcd of its own.
 power_on() {
   mount_disk "$1" "$folder/machines/installed/upper:$folder/guide:$folder/base"
+  # Debian's installer gives a machine's own name this address.
+  [ "$1" != ckpt-b ] || sed -i "s/^${address[$1]} /127.0.1.1 /" "$folder/machines/$1/all/etc/hosts"
   restart_machine "$1"
 }
 
@@ -246,7 +248,11 @@ fi
 for ((; replace > 0; replace--)); do
   replace_machine ckpt-c
   run_section "Replace a machine" '/^ckpt-c#/,/--expect/d'
-  run_step ckpt-c "exec 3< <(exec checkpoint cluster install *.bundle); head -n $((1 + RANDOM % 19)) <&3; kill -KILL \$!"
+  run_step admin "scp cluster/ckpt-a.example.bundle root@ckpt-c.example:other"
+  run_step ckpt-c "checkpoint cluster install other 2>&1 | grep 'does not have its address'"
+  run_step ckpt-c "etcdctl put theirs 1 && checkpoint cluster install *.bundle 2>&1 | grep 'holds data of others'"
+  run_step ckpt-c "etcdctl del theirs && checkpoint cluster install *.bundle --dry-run && [ \$(ls /etc/checkpoint) = node.conf ]"
+  run_step ckpt-c "exec 3< <(exec checkpoint cluster install *.bundle); head -n $((1 + RANDOM % 17)) <&3; kill -KILL \$!"
   run_section "Replace a machine" '/^admin\|^remove etcd/d'
   [ -z "${witness_PID-}" ] || tell_witness check
 done

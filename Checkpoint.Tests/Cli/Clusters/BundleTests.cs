@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Checkpoint.Cli;
 using Checkpoint.Cli.Clusters;
 using Checkpoint.Host.Configuration;
+using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Cli.Clusters;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Checkpoint.Cli.Clusters;
+using Checkpoint.Tests.Tidy;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Checkpoint.Tests.Cli.Clusters;
