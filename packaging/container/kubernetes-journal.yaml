@@ -7,7 +7,7 @@ kind: ConfigMap
 metadata:
   name: checkpoint-views
   namespace: "checkpoint"
-  labels: { app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint" }
+  labels: {app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint"}
   annotations:
     # The volumes outlast `helm uninstall`, and a host refuses its store without this journal.
     helm.sh/resource-policy: keep

@@ -5,7 +5,7 @@ kind: ConfigMap
 metadata:
   name: checkpoint-views
   namespace: {{ .Release.Namespace | quote }}
-  labels: { {{ include "checkpoint.labels" . }} }
+  labels: {{ include "checkpoint.labels" . | printf "{%s}" }}
   annotations:
     # The volumes outlast `helm uninstall`, and a host refuses its store without this journal.
     helm.sh/resource-policy: keep
