@@ -58,11 +58,18 @@ public abstract class CollectionValue
     /// <summary>As a flat value has them.</summary>
     private protected virtual IEnumerable<TreeEntry> FlatEntries => Tree.Range(0, Tree.Count);
 
+    // These three are overloads instead of optional parameters, because programs built against release 0.6 need their signatures.
+    public static CollectionValue Empty(KeyType type) => Empty(type, TreeVersion.First);
+
+    public static CollectionValue Open(byte stored, ReadOnlyMemory<byte> whole) => Open(stored, whole, TreeVersion.First);
+
+    public static CollectionValue Open(byte stored, RangeReader read) => Open(stored, read, TreeVersion.First);
+
     /// <param name="newest">The newest version that its pages may get.</param>
-    public static CollectionValue Empty(KeyType type, TreeVersion newest = TreeVersion.First) => Of(type, new([], newest));
+    public static CollectionValue Empty(KeyType type, TreeVersion newest) => Of(type, new([], newest));
 
     /// <param name="stored">The type in the section's tag.</param>
-    public static CollectionValue Open(byte stored, ReadOnlyMemory<byte> whole, TreeVersion newest = TreeVersion.First)
+    public static CollectionValue Open(byte stored, ReadOnlyMemory<byte> whole, TreeVersion newest)
     {
         return RedisKeys.IsPaged(stored) ? Open(stored, Read, newest) : Of(RedisKeys.TypeOf(stored), new(EntriesOf(whole), newest));
 
@@ -71,7 +78,7 @@ public abstract class CollectionValue
     }
 
     /// <summary>Opens a paged one, of which only the needed pages are read.</summary>
-    public static CollectionValue Open(byte stored, RangeReader read, TreeVersion newest = TreeVersion.First) =>
+    public static CollectionValue Open(byte stored, RangeReader read, TreeVersion newest) =>
         Of(RedisKeys.TypeOf(stored), new(read, newest));
 
     /// <summary>The whole section. It reads all pages.</summary>

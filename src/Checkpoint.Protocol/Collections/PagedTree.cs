@@ -30,6 +30,18 @@ public sealed class PagedTree
     private readonly long _storedBytes;
     private TreeLink _root;
 
+    /// <summary>For programs built against release 0.6.</summary>
+    public PagedTree(IEnumerable<TreeEntry> entries)
+        : this(entries, TreeVersion.First)
+    {
+    }
+
+    /// <summary>For programs built against release 0.6.</summary>
+    public PagedTree(RangeReader read)
+        : this(read, TreeVersion.First)
+    {
+    }
+
     /// <param name="entries">In the order of their keys, unless the tree is used by rank only.</param>
     public PagedTree(IEnumerable<TreeEntry> entries, TreeVersion newest)
     {

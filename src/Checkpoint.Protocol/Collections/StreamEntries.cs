@@ -61,6 +61,9 @@ public sealed class StreamEntries : CollectionValue
         return true;
     }
 
+    /// <summary>For programs built against release 0.6.</summary>
+    public void RemoveFirst(int count) => RemoveFirst(count, long.MaxValue);
+
     /// <param name="bytesMax">It stops early when it has removed this much.</param>
     /// <returns>The number of entries that it has removed.</returns>
     public int RemoveFirst(int count, long bytesMax)
