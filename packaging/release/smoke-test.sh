@@ -26,7 +26,7 @@ root=$2 release=$3 version=$4 dotnet=$5
 log=$root/host.log
 trap 'echo "smoke-test.sh: line $LINENO has failed" >&2' ERR
 
-environment=(env -i PATH="$PATH" HOME=/tmp/home DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1)
+environment=(env -i PATH="$PATH" HOME=/tmp/user DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1)
 as_root() { "${environment[@]}" timeout --foreground --kill-after=10 "$patience" chroot "$root" "$@"; }
 as_user() { as_root "${user[@]}" "$@"; }
 user=(setpriv --reuid=checkpoint --regid=checkpoint --clear-groups env)
@@ -63,7 +63,7 @@ build_image() {
       CMD) read -ra default_arguments <<<"${rest//[][\",]/}" ;;
     esac
   done <"$release/image/Containerfile"
-  as_user mkdir /tmp/home
+  as_user mkdir /tmp/user
 }
 
 # PATTERN COMMAND...
@@ -139,7 +139,7 @@ echo "ok: a C program writes with libsackpt, and reads that with checkpoint-open
 # The image has deleted this package's own host. Each "serve" must work without the hosts of the other packages.
 as_root dpkg --remove checkpointd >/dev/null
 install_packages checkpoint-tools
-try_serve checkpoint /tmp/home/debian
+try_serve checkpoint /tmp/user/debian
 as_root dpkg --remove checkpoint-tools >/dev/null
 echo "ok: 'checkpoint serve' of checkpoint-tools serves"
 
@@ -148,5 +148,5 @@ share "$(dirname "$(realpath "$dotnet")")" /usr/share/dotnet
 share "$release/nuget" /tmp/nuget
 environment+=(PATH="$PATH:/usr/share/dotnet" DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false)
 expect 'successfully installed' as_root env HOME=/root dotnet tool install Checkpoint.Tool --version "$version" --source /tmp/nuget --tool-path /opt/tool
-try_serve /opt/tool/checkpoint /tmp/home/nuget
+try_serve /opt/tool/checkpoint /tmp/user/nuget
 echo "ok: 'checkpoint serve' of the NuGet tool serves"
