@@ -140,6 +140,18 @@ public sealed class RedisBacklogTests : IAsyncLifetime
         Assert.StartsWith("OOM a command, script or transaction may use 262144 keys", (await _client.CallAsync(drain)).Text);
     }
 
+    [Fact(DisplayName = "A read that passes the limit on bytes with a key that it has not looked up gets OOM")]
+    public async Task Limit_at_a_new_key()
+    {
+        using var cluster = new FakeRedisCluster(1, "checkpoint.sessions.in-flight-max=16MiB");
+        using var client = await cluster.ConnectAsync();
+        cluster.Hosts[0].IsAlwaysPending = true;
+
+        var reply = await client.CallAsync("EVAL", "for job = 1, 20000 do redis.call('exists', string.rep('k', 1000) .. job) end", "0");
+
+        Assert.StartsWith("OOM a command, script or transaction may read and write", reply.Text);
+    }
+
     [Fact(DisplayName = "A cache evicts nothing for a value that replaces one of its size")]
     public async Task Replacement_in_a_cache()
     {

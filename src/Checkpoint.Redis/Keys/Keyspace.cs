@@ -354,8 +354,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         var id = IdOf(name);
         if (!_keys.TryGetValue(id, out var key))
         {
-            // No lookup fetches a key beyond the limit, so reading it would ask for one lookup after another.
-            RequireRoomForKey();
+            // No lookup fetches a key that was refused, so no refusal may come between reading a key and adding it.
+            Admit(id);
             var state = FetchedState;
             var found = IsInSnapshot(id) ? Snapshot!.Read(id, 0, bytes) : fetched?.At(id, 0);
             found ??= reader.TryLookup(id, bytes, out state);
@@ -364,12 +364,13 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
             found ??= TryPeek(id, 0, bytes);
             _hasMissed |= found is null;
             _hasSeenSeveralStates |= (_state ??= state) != state;
-            Charge(found?.Data.Length ?? 0);
-            key = Add(Key.Of(id, found ?? new(SectionFacts.Absent, default)));
+            key = Key.Of(id, found ?? new(SectionFacts.Absent, default));
+            _keys[id] = key;
             HasOverdueKey |= key.ExpirationTime <= now;
 
             // A further lookup must fetch again what the last one has. Otherwise two collections could take turns for ever.
             key.WantedBytes = key.Data.Length;
+            Charge(key.Data.Length);
         }
 
         key.WantedBytes = Math.Max(key.WantedBytes, bytes);
@@ -377,19 +378,19 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         return key;
     }
 
-    private void RequireRoomForKey()
+    private void Admit(SectionId id)
     {
         if (_keys.Count == ContentOp.Transaction.CountMax && reader.Protocol < ProtocolFor.LargeTransactions)
             throw new LimitException(
                 $"a command, script or transaction on more than {Count} keys needs host protocol {ProtocolFor.LargeTransactions}: {UpgradeAdvice}");
         if (_keys.Count >= ContentOp.Transaction.LargeCountMax && _keys.Count >= KeysMax)
             throw new LimitException($"a command, script or transaction may use {Count} keys: {LimitException.SmallerSteps}");
+        Charge(id.Length);
     }
 
     private Key Add(Key key)
     {
-        RequireRoomForKey();
-        Charge(key.Id.Length);
+        Admit(key.Id);
         _keys[key.Id] = key;
         return key;
     }
