@@ -85,8 +85,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         options = options with { Machine = options.Machine with { Predecessors = _store.Predecessors, Health = health } };
         if (configuration.Seeds.TrueForAll(self.Address.Equals))
             options = options with { Machine = options.Machine with { FoundPatience = 0 } }; // It expects no other host to form the cluster.
-        ViewRecorder.Start(system, state);
-        SummaryActor.Start(system, state);
+        OverviewActors.Start(system, state);
         var node = await StartNodeAsync(options);
         state.Joined(node);
         losses.Follow(node);

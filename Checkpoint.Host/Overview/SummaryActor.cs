@@ -22,5 +22,5 @@ internal sealed class SummaryActor : ReceiveActor
         Sender.Tell(new PeerMessage.Summary(node.Self, summary));
     });
 
-    public static void Start(ActorSystem system, HostState state) => system.ActorOf(Props.Create(() => new SummaryActor(state)), Name);
+    public static Props Props(HostState state) => Akka.Actor.Props.Create(() => new SummaryActor(state));
 }

@@ -21,13 +21,7 @@ internal sealed class ViewRecorder : ReceiveActor
         Receive<AgentStatus>(status => Complete((long)status.Number, status.Alarms));
     }
 
-    /// <summary>To be called before the agent starts, so that no view is missed.</summary>
-    public static void Start(ActorSystem system, HostState state)
-    {
-        var recorder = system.ActorOf(Props.Create(() => new ViewRecorder(state)), "checkpoint-view-changes");
-        system.EventStream.Subscribe(recorder, typeof(ViewAdopted));
-        system.EventStream.Subscribe(recorder, typeof(ViewServing));
-    }
+    public static Props Props(HostState state) => Akka.Actor.Props.Create(() => new ViewRecorder(state));
 
     private void OnAdopted(ViewAdopted adopted)
     {

@@ -20,6 +20,7 @@ need_root "a namespace"
 prepare checkpoint Checkpoint.Trials
 . tools/Checkpoint.Trials/lib/debian.bash
 network=ckpt-$$
+socket=/run/checkpoint/checkpoint.sock
 declare -A address=([admin]=10.77.0.2 [ckpt-a]=10.77.0.11 [ckpt-b]=10.77.0.12 [ckpt-c]=10.77.0.13 [ckpt-d]=10.77.0.14)
 
 finish() {
@@ -39,7 +40,7 @@ install_packages() {
   mount_disk installed "$folder/guide:$folder/base"
   cp "$packages"/{checkpointd,checkpoint-tools}_*.deb "$root/srv"
   run_on_disk installed 'dpkg -i /srv/*.deb; rm /srv/*.deb
-    mkdir -p /root/.ssh; cd /root/.ssh; ssh-keygen -t ed25519 -N "" -f id_ed25519; cp id_ed25519.pub authorized_keys
+    mkdir -p ~root/.ssh; cd ~root/.ssh; ssh-keygen -t ed25519 -N "" -f id_ed25519; cp id_ed25519.pub authorized_keys
     sed "s/^/* /" /etc/ssh/ssh_host_ed25519_key.pub >known_hosts' >"$run/dpkg" 2>&1
   echo "127.0.0.1 localhost" >"$root/etc/hosts"
   for name in "${!address[@]}"; do echo "${address[$name]} $name.example $name"; done >>"$root/etc/hosts"
@@ -98,7 +99,7 @@ power_cut() {
 }
 
 # Not before it is in the cluster, or the witness would write to the single host.
-show_to_witness() { ln -sfn "/proc/${first[$1]}/root/run/checkpoint/checkpoint.sock" "$run/$1.sock"; }
+show_to_witness() { ln -sfn "/proc/${first[$1]}/root$socket" "$run/$1.sock"; }
 
 # Numbers with their units are all alike, and so are blanks.
 plain() { sed -E 's/-?[0-9]+([.,][0-9]+)*( ?(ns|us|ms|s|min|[KMG]i?B|B)\b)?/0/g; s/[[:space:]]+/ /g; s/ $//' "$1"; }

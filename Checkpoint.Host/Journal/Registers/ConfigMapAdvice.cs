@@ -25,7 +25,7 @@ internal sealed class ConfigMapAdvice(KubernetesOptions options)
     {
         HttpStatusCode.Unauthorized => Token,
         HttpStatusCode.Forbidden => isPatch ? $"{Rights}; if it has them, {Admission}" : Rights,
-        HttpStatusCode.NotFound => $"create the ConfigMap {options.ConfigMap} again before any pod stops: run helm upgrade, or apply the manifest",
+        HttpStatusCode.NotFound => $"create the ConfigMap {options.ConfigMap} again before any pod stops: run helm upgrade, or apply kubernetes-journal.yaml",
         HttpStatusCode.TooManyRequests => Throttled,
         >= HttpStatusCode.InternalServerError => isPatch ? $"{Admission}, and {ServerHealth}" : ServerHealth,
         >= HttpStatusCode.BadRequest when isPatch => $"{Admission}, and check that it is not immutable",
