@@ -26,7 +26,7 @@ public sealed class KeptHostsSpecs
             Assert.Matches("\n3 hosts run, each with all the data\n", said);
             Assert.Equal(["node1", "node2", "node3"], Living(directory).Select(host => host.Name).Order());
             using var http = new HttpClient();
-            Assert.Contains("Checkpoint host", await http.GetStringAsync(File.ReadAllText(Path.Combine(directory, "page")).Trim()));
+            Assert.Contains("Checkpoint cluster", await http.GetStringAsync(File.ReadAllText(Path.Combine(directory, "page")).Trim()));
             var socket = File.ReadAllText(Path.Combine(directory, "socket")).Trim();
             var shown = await CliRun.OfAsync("show", "safCkpt=wordcount", "--socket", socket);
             Assert.Equal((0, ""), (shown.ExitCode, shown.Error));
