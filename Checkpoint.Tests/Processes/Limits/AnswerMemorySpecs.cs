@@ -47,7 +47,12 @@ public sealed class AnswerMemorySpecs(ITestOutputHelper output)
         }
 
         var large = Stopwatch.StartNew();
-        Assert.Equal(Large, await served.ReadLengthAsync(handle, 1));
+        var answer = await served.AskAsync(SocketClient.Reading(handle, 1));
+
+        // Waiting reads have no order, so deaf clients can take the room for longer than one read waits. Each wait cuts some of them off.
+        for (var left = Deaf; left > 0 && answer.Status == AisStatus.NoMemory; left--)
+            answer = await served.AskAsync(SocketClient.Reading(handle, 1));
+        Assert.Equal(Large, Assert.IsType<Data>(answer.Body).Buffers[0].Length);
         output.WriteLine($"small write and read: worst {worst.TotalMilliseconds:0} ms; large read: {large.Elapsed.TotalSeconds:0.0} s; "
             + $"before {before >> 20} MiB, peak {Memory(host.Pid, "VmHWM") >> 20} MiB");
         Assert.InRange(Memory(host.Pid, "VmHWM"), 0, HeapLimit + BesidesHeap);
