@@ -238,7 +238,7 @@ inside admin 'systemctl stop checkpointd etcd'
 run_page docs/THREE-MACHINES.md
 # The standby began with the number after the last that was written; that one need not have been said.
 if [ -z "$until" ]; then
-  said=$(inside ckpt-a "sed '/lost leadership/,\$d' /var/log/count | tail -n 1") said=${said#* }
+  said=$(inside ckpt-a "sed '/lost leadership/,\$d' /var/log/count | grep '^ckpt-a ' | tail -n 1") said=${said#* }
   next=$(inside ckpt-b "grep -m 1 '^ckpt-b ' /var/log/count") next=${next#* } # Before it stands that it waits for its turn.
   echo "ckpt-a counted to $said, ckpt-b went on with $next"
   ((next == said + 1 || next == said + 2)) || faults=$((faults + 1))
