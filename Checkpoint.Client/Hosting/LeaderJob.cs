@@ -22,14 +22,18 @@ internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyA
     private readonly ILogger _logger = services.GetRequiredService<ILogger<TJob>>();
     private readonly TimeProvider _clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
     private readonly CancellationTokenSource _overdue = new();
+    private readonly TaskCompletionSource _executes = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ICheckpointClient _client = null!;
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public override Task StartAsync(CancellationToken cancellationToken)
+    public override async Task StartAsync(CancellationToken cancellationToken)
     {
         _client = services.GetService<ICheckpointClient>() ?? throw new InvalidOperationException($"the leader job '{name}' needs a client: call AddCheckpointClient on the builder");
-        return base.StartAsync(cancellationToken);
+        await base.StartAsync(cancellationToken).ConfigureAwait(false);
+
+        // A stop would cancel a task that has not begun yet, and during StoppingAsync .NET's host takes that for a failure.
+        await Task.WhenAny(_executes.Task, ExecuteTask!).ConfigureAwait(false);
     }
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -47,6 +51,7 @@ internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyA
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        _executes.TrySetResult();
         do
         {
             try

@@ -36,6 +36,24 @@ public sealed class ApplicationStartTests : IDisposable
         Assert.DoesNotContain(log.All, line => line.Contains("failed", StringComparison.Ordinal));
     }
 
+    [Fact(DisplayName = "A leader job that is stopped right after its start does not end as cancelled, which .NET's host would log as a failure")]
+    public async Task Stopped_at_once()
+    {
+        _builder.AddCheckpointClient(options => options with { SocketPath = _folder.PathOf("none") });
+        for (var index = 0; index < 200; index++)
+            _builder.Services.AddLeaderJob<Server>($"job{index}");
+        using var application = _builder.Build();
+        var jobs = application.Services.GetServices<IHostedService>().OfType<BackgroundService>().ToList();
+
+        foreach (var job in jobs)
+        {
+            await job.StartAsync(CancellationToken.None).WaitAsync(Patience);
+            await job.StopAsync(CancellationToken.None).WaitAsync(Patience);
+        }
+
+        Assert.Equal(200, jobs.Count(job => job.ExecuteTask!.IsCompletedSuccessfully));
+    }
+
     [Fact(DisplayName = "While an embedded host waits, later services start, the liveness check passes, and calls outlast their timeout")]
     public async Task Embedded_host_waits()
     {
