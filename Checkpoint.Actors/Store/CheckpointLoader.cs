@@ -80,6 +80,7 @@ internal sealed class CheckpointLoader(ContentMemory memory)
 
         var table = Table;
         table.Records.Recount();
+        Rows.OnLoaded(table.Records.Parts, _changes);
         foreach (var part in table.Records.Parts)
             foreach (var record in part.Records)
                 if (record.Page == PageRecord.Header)

@@ -1,4 +1,6 @@
+using System.IO.Hashing;
 using Checkpoint.Actors.Memory;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Store;
 
@@ -33,6 +35,9 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
     private long _contentBytes;
     private long _changeBytes;
     private long _lastChangeBytes;
+
+    /// <summary>By number, for the parts that were loaded with change rows. Null after the first commit.</summary>
+    private Dictionary<int, ulong>? _loadedDigests;
 
     public long Number => number;
 
@@ -71,7 +76,8 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         var firstNeeded = _firstChangeRow;
         if (usesChangeRows)
         {
-            var whole = WriteChanges(to, parts);
+            var differing = change.PartCount == _parts.Count ? parts.FindAll(part => !IsAsLoaded(part, to.Row)) : parts;
+            var whole = WriteChanges(to, differing);
             whole.ForEach(part => WriteWhole(to, part, isMerged: change.PartCount < _parts.Count));
             firstNeeded = DeleteChangeRows(to, [.. whole.Select(part => part.Number)], change.PartCount);
         }
@@ -86,6 +92,7 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         to.OnCommit(() =>
         {
             _checksum = written;
+            _loadedDigests = null;
             parts.ForEach(part => SetBytes(_parts[part.Number], part.LiveBytes));
         });
     }
@@ -145,10 +152,45 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         _lastChangeBytes += bytes;
     }
 
+    /// <summary>
+    /// All rows were loaded into these parts. The first commit is given every part whole, and the host is not ready before its end. So it
+    /// must recognize the parts that the rows already have, or it would merge all change rows at once.
+    /// </summary>
+    public void OnLoaded(IReadOnlyList<TablePart> parts, WireWriter buffer)
+    {
+        if (_changed.Count == 0 || parts.Count != _parts.Count)
+            return;
+        _loadedDigests = [];
+        foreach (var stored in _changed)
+        {
+            var digest = 0UL;
+            foreach (var record in parts[stored.Number].Records)
+                digest += DigestOf(record, buffer);
+            _loadedDigests.Add(stored.Number, digest);
+        }
+    }
+
+    /// <summary>A part's digest is the sum over its records, because their order differs between hosts.</summary>
+    private static ulong DigestOf(PageRecord record, WireWriter buffer)
+    {
+        buffer.Clear();
+        record.WriteTo(buffer);
+        return XxHash3.HashToUInt64(buffer.Written.Span);
+    }
+
     private static void RequireInMap(PartSnapshot part, bool wasRead)
     {
         if (!wasRead)
             throw new IOException($"part {part.Number} of a checkpoint has left the section map");
+    }
+
+    private bool IsAsLoaded(PartSnapshot part, WireWriter buffer)
+    {
+        if (_loadedDigests is null || !_loadedDigests.TryGetValue(part.Number, out var loaded))
+            return false;
+        var digest = 0UL;
+        RequireInMap(part, part.TryVisit(record => digest += DigestOf(record, buffer)));
+        return digest == loaded;
     }
 
     private void DeleteParts(StoreTransaction to, int first)

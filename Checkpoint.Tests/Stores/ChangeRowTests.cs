@@ -127,6 +127,28 @@ public sealed class ChangeRowTests
         Assert.Equal(DigestOf(_table), LoadedDigest());
     }
 
+    [Theory(DisplayName = "The first commit after a restart writes only the parts that differ, and later ones merge the change rows")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Restarted(bool isTransferred)
+    {
+        Fill(500);
+        Overwrite(commits: 20, sections: 500);
+        Restart();
+        Apply(Set("7", 200));
+        if (isTransferred)
+            Transfer();
+        var before = _disk.Rows.ToList();
+
+        Commit();
+
+        Assert.Single(_disk.Rows.Except(before), row => row.Key != StoreFormat.HeaderKey && StoreFormat.PlaceOf(row.Key).Kind == RowKind.WholePart);
+        Assert.Equal(DigestOf(_table), LoadedDigest());
+        for (var step = 0; step < 3; step++)
+            _table.Records.MarkWhole(Commit()?.Oldest ?? []);
+        Assert.Empty(ChangeKeys);
+    }
+
     [Fact(DisplayName = "D1: change rows apply in their order when their keys go round the circle")]
     public void Keys_wrap()
     {
