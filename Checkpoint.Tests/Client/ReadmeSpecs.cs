@@ -12,6 +12,7 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
 {
     [Fact(DisplayName = "A project elsewhere takes the packages and builds the README's program without a warning; run again it goes on where it stopped; the installed tool shows the hosts and runs the demonstration; another program is a host itself; programs of earlier releases build and run")]
     [Trait("Category", "Release")]
+    [Trait("Runs", "Alone")] // Its programs have the default times.
     public async Task Packages_and_program_of_the_readme()
     {
         await using var cluster = HostCluster.Of(2);
@@ -39,6 +40,7 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
 
     [Fact(DisplayName = "A program builds and runs with each package alone and with all together; no package brings names, usings or analyzers that get in its way")]
     [Trait("Category", "Release")]
+    [Trait("Runs", "Alone")] // Its programs have the default times.
     public async Task Each_package_and_all_together()
     {
         await project.PackAsync();

@@ -27,6 +27,7 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
 
     [NeedsFact(Root, "etcd", "nft", "wirefilter", DisplayName = "run.sh sick finds a forgotten connection replaced")]
     [Trait("Category", "Release")]
+    [Trait("Runs", "Alone")] // It judges the latency of writes.
     public Task Sick() => RunAsync("run.sh sick --cases forgotten", "ok: forgotten: all hosts serve .* lack 0 of");
 
     [NeedsFact(Root, "etcd", "nft", "wirefilter", DisplayName = "run.sh steady finds Akka's forgotten connections replaced")]
