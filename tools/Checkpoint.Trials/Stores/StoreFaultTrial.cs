@@ -43,7 +43,7 @@ public sealed class StoreFaultTrial(TrialOptions options) : Trial(options)
             foreach (var kind in kinds)
                 await StepAsync(kind, () => StrikeAsync(kind, withFsync: HasFsync(Options) && round % 3 != 2));
         if (HasFsync(Options) && kinds.Contains("power cut"))
-            Report.Check(Report.Total(Rewrites) > 0, "no power cut came while parts were being rewritten");
+            Report.Check(Report.Total(Rewrites) > 0, $"{Report.Total(Rewrites)} stores lost power while parts were being rewritten");
     }
 
     /// <summary>Without that level, hosts sync the journal only before a commit of their store.</summary>
