@@ -29,6 +29,7 @@ public sealed class VersionsTests
     [InlineData(5, "B115FA5BA10781A5")]
     [InlineData(6, "34E6272F5FDF0483")]
     [InlineData(7, "B958D6727A578AD9")]
+    [InlineData(8, "A52B99AAF52448F1")]
     public void Additions(int protocol, string hash) => AssertPinned(
         SamplesOf(protocol), protocol, (protocol, hash),
         "A released protocol never changes: add a kind that only HostProtocol.Version sends");

@@ -24,6 +24,9 @@ public sealed class PreviousReleaseTests
     [NeedsFact(History, DisplayName = "The previous release reads every message and view of the simulation at protocol 7")]
     public Task At_protocol_7() => AssertDecodesAsync(7);
 
+    [NeedsFact(History, DisplayName = "The previous release reads every message and view of the simulation at protocol 8")]
+    public Task At_protocol_8() => AssertDecodesAsync(8);
+
     private static async Task AssertDecodesAsync(int protocol)
     {
         var script = Repository.PathOf("tools/Checkpoint.Trials/run.sh");
@@ -57,7 +60,8 @@ public sealed class PreviousReleaseTests
 
         Type[] ofSlowHosts =
             [typeof(HostMessage.Health), typeof(HostMessage.SlowVerdict), typeof(HostMessage.Echo), typeof(HostMessage.EchoAnswer), typeof(HostMessage.OnProbation)];
-        Assert.All(ofSlowHosts, type => Assert.True(unseen.Remove(type), $"{type.Name} was sent before protocol 8"));
+        if (protocol < ProtocolFor.SlowHosts)
+            Assert.All(ofSlowHosts, type => Assert.True(unseen.Remove(type), $"{type.Name} was sent before protocol 8"));
 
         // Letters and the membership log bypass the state machine, and few schedules need a fetch.
         unseen.ExceptWith([typeof(HostMessage.MemberOffer), typeof(HostMessage.MemberReport)]);

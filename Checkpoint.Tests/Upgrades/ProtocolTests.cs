@@ -38,6 +38,7 @@ public sealed class ProtocolTests
     [Theory(DisplayName = "A row of a later protocol differs from one of protocol 6 only in its first byte")]
     [InlineData(7)]
     [InlineData(8)]
+    [InlineData(9)]
     public void Later_row_bytes(byte protocol)
     {
         var evicted = Row with { Protocol = 6, GossipEviction = new(new("b", 2), 3) };

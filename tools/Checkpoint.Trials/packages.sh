@@ -14,7 +14,7 @@ folder=.run/debian packages="" keep="" texts="folder packages"
 read_options "" keep "$@"
 . tools/Checkpoint.Trials/lib/debian.bash
 
-declare -A commits=([0.5]=6c9dda5b [0.6]=200460c6)
+declare -A commits=([0.5]=6c9dda5b [0.6]=200460c6 [0.7]=57462770)
 
 build_release() { # commit
   local output=.build/revisions/$1-packages sources

@@ -7,7 +7,7 @@ public static class HostProtocol
     /// The newest protocol of this release. A host sends and stores only what <see cref="View.Protocol"/> has. Anything that the previous
     /// release would reject or misread belongs to this one, and waits for <c>checkpoint upgrade</c>. <see cref="ProtocolFor"/> names the features.
     /// </summary>
-    public const int Version = 8;
+    public const int Version = 9;
 
     /// <summary>The oldest protocol that this release speaks.</summary>
     public const int Oldest = 4;

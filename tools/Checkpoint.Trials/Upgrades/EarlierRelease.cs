@@ -12,6 +12,7 @@ internal sealed record EarlierRelease(string Name, string Commit, int NewestProt
         new("0.4", "c9a503e8", 5),
         new("0.5", "6c9dda5b", 6),
         new("0.6", "200460c6", 7),
+        new("0.7", "57462770", 8),
     ];
 
     /// <summary>Its build output.</summary>
