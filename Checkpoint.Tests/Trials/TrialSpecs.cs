@@ -146,17 +146,17 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     public Task Restarts() => RunAsync("run.sh restarts --rounds 1", $"3 restarts: {Positive} writes, 0 errors, .* 0 faults");
 
     // The machine may be noisy, so these allow any gap that a client survives. The earlier releases take no lease above 10 s.
-    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of the previous release one by one, from protocol 7, with SQLite")]
+    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of the previous release one by one, from protocol 8, with SQLite")]
     public Task Upgrade() => RunAsync(
         "run.sh upgrade --gap 10000 --lease 10000",
-        "from 7 to 8(?s:.*)0.6 is refused with exit code 2(?s:.*)0.6 neither imports nor replaces(?s:.*)nothing lost",
+        "from 8 to 9(?s:.*)0.7 is refused with exit code 2(?s:.*)nothing lost",
         hostOptions: "");
 
     [NeedsFact(History, "etcd", "openssl", DisplayName = "run.sh upgrade does the same from protocol 4, with etcd and TLS")]
     [Trait("Category", "Release")]
     public Task Upgrade_with_etcd() => RunAsync(
         "run.sh upgrade --protocol 4 --etcd --gap 10000 --lease 10000",
-        "from 4 to 8(?s:.*)0.3 is refused with exit code 4(?s:.*)0.6 is refused with exit code 2(?s:.*)nothing lost",
+        "from 4 to 9(?s:.*)0.3 is refused with exit code 4(?s:.*)0.7 is refused with exit code 2(?s:.*)0.3 neither imports nor replaces(?s:.*)nothing lost",
         hostOptions: "");
 }
 
