@@ -11,6 +11,7 @@ namespace Checkpoint.Client;
 public sealed class CheckpointClient : ICheckpointClient
 {
     private readonly ClusterWay? _cluster;
+    private readonly IgnoredRetentions _ignoredRetentions = new();
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ConnectionChangedEventArgs _present = new(ConnectionStatus.Joining, "", "no host was asked yet");
@@ -121,8 +122,14 @@ public sealed class CheckpointClient : ICheckpointClient
         CheckpointName name,
         CheckpointAttributes? attributes = null,
         OpenFlags access = OpenFlags.Read | OpenFlags.Write,
-        CancellationToken cancel = default) =>
-        await OpenExactlyAsync(name, (attributes ?? CheckpointAttributes.Default).ToCreationAttributes(), access, cancel).ConfigureAwait(false);
+        CancellationToken cancel = default)
+    {
+        var wanted = (attributes ?? CheckpointAttributes.Default).ToCreationAttributes();
+        var opened = await OpenExactlyAsync(name, wanted, access, cancel).ConfigureAwait(false);
+        if (attributes is not null)
+            await _ignoredRetentions.CheckAsync(this, opened, attributes.Retention).ConfigureAwait(false);
+        return opened;
+    }
 
     /// <inheritdoc/>
     public async ValueTask<ICheckpoint> OpenAsync(
@@ -189,6 +196,15 @@ public sealed class CheckpointClient : ICheckpointClient
     {
         var open = new SessionProtocol.Open(NotNull(name), access | OpenFlags.Create, attributes);
         return Handle(name, await Calls.CallAsync<SessionProtocol.Opened>(open, cancel).ConfigureAwait(false));
+    }
+
+    /// <summary>See <see cref="CheckpointClientOptions.OnWarning"/>.</summary>
+    internal static void Warn(ICheckpointClient client, string warning)
+    {
+        if (client is CheckpointClient { Options.OnWarning: { } handler })
+            handler(warning);
+        else
+            Console.Error.WriteLine($"checkpoint client: warning: {warning}");
     }
 
     internal void KeepUntil(Task end) => Kept = end;

@@ -33,6 +33,26 @@ internal static class ModelConversions
             Unsigned(attributes.MaxSectionIdSize));
     }
 
+    /// <exception cref="CheckpointException">INVALID_PARAM.</exception>
+    public static LimitSet ToLimitSet(this CheckpointLimits limits)
+    {
+        if (limits is not { MaxSections: >= 0 and <= uint.MaxValue, MaxSectionSize: >= 0, MaxSectionIdSize: >= 0, CheckpointSize: >= 0 })
+            throw new CheckpointException(
+                AisStatus.InvalidParam, $"{limits}: no limit may be negative, and MaxSections may be at most {uint.MaxValue}");
+        return new(
+            (uint)limits.MaxSections, Unsigned(limits.MaxSectionSize), Unsigned(limits.MaxSectionIdSize), Unsigned(limits.CheckpointSize));
+    }
+
+    public static CheckpointLimits ToLimits(this CheckpointAttributes attributes) => new()
+    {
+        MaxSections = attributes.MaxSections,
+        MaxSectionSize = attributes.MaxSectionSize,
+        MaxSectionIdSize = attributes.MaxSectionIdSize,
+        CheckpointSize = attributes.CheckpointSize,
+    };
+
+    public static string RetentionText(TimeSpan retention) => AisTime.FromTimeSpan(retention) == AisTime.End ? "forever" : $"{retention}";
+
     public static CheckpointStatus ToStatus(this CheckpointDescriptor told) => new(CheckpointAttributes.Of(told.Attributes), told.SectionCount, told.MemoryUsed);
 
     public static SectionInfo ToInfo(this SectionDescriptor told) =>

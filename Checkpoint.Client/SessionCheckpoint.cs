@@ -17,6 +17,7 @@ internal sealed class SessionCheckpoint : ICheckpoint
     private readonly CheckpointClient _client;
     private readonly ulong _id;
     private readonly ChangeGate _changes = new();
+    private readonly Lock _limitsGate = new();
     private int _isDisposed;
 
     internal SessionCheckpoint(
@@ -33,13 +34,13 @@ internal sealed class SessionCheckpoint : ICheckpoint
     internal ulong Id => _id;
 
     /// <summary>Not rounded to .NET's types, as <see cref="Attributes"/> are.</summary>
-    internal CreationAttributes ExactAttributes { get; }
+    internal CreationAttributes ExactAttributes { get; private set; }
 
     public CheckpointName Name { get; }
 
     public IncarnationId Incarnation { get; }
 
-    public CheckpointAttributes Attributes { get; }
+    public CheckpointAttributes Attributes { get; private set; }
 
     public async ValueTask SetAsync(
         SectionId id, ReadOnlyMemory<byte> data, SectionExpiration expiration = default, SectionPosition? ifPosition = null, CancellationToken cancel = default)
@@ -190,8 +191,24 @@ internal sealed class SessionCheckpoint : ICheckpoint
     public async ValueTask<CheckpointStatus> GetStatusAsync(CancellationToken cancel = default) =>
         (await DescriptorAsync(cancel).ConfigureAwait(false)).ToStatus();
 
-    internal async ValueTask<CheckpointDescriptor> DescriptorAsync(CancellationToken cancel) =>
-        (await _client.Calls.CallAsync<SessionProtocol.Status>(new SessionProtocol.GetStatus(_id), cancel).ConfigureAwait(false)).Descriptor;
+    internal async ValueTask<CheckpointDescriptor> DescriptorAsync(CancellationToken cancel)
+    {
+        var status = await _client.Calls.CallAsync<SessionProtocol.Status>(new SessionProtocol.GetStatus(_id), cancel).ConfigureAwait(false);
+        LearnLimits(LimitSet.Of(status.Descriptor.Attributes));
+        return status.Descriptor;
+    }
+
+    public async ValueTask RaiseLimitsAsync(CheckpointLimits limits, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(limits);
+        await RaiseExactlyAsync(limits.ToLimitSet(), cancel).ConfigureAwait(false);
+    }
+
+    internal async ValueTask RaiseExactlyAsync(LimitSet limits, CancellationToken cancel)
+    {
+        await CallAsync(new SessionProtocol.RaiseLimits(_id, limits), cancel).ConfigureAwait(false);
+        LearnLimits(limits);
+    }
 
     public async ValueTask SetRetentionAsync(TimeSpan retention, CancellationToken cancel = default) =>
         await CallAsync(new SessionProtocol.SetRetention(_id, AisTime.FromTimeSpan(retention)), cancel).ConfigureAwait(false);
@@ -226,6 +243,15 @@ internal sealed class SessionCheckpoint : ICheckpoint
             if (elements[index] is null)
                 throw new ArgumentNullException(nameof(elements), $"element {index} is null");
         return elements;
+    }
+
+    private void LearnLimits(LimitSet limits)
+    {
+        lock (_limitsGate)
+        {
+            ExactAttributes = LimitSet.Of(ExactAttributes).Max(limits).ApplyTo(ExactAttributes);
+            Attributes = CheckpointAttributes.Of(ExactAttributes);
+        }
     }
 
     private void CheckSettable(SectionId id)

@@ -53,6 +53,9 @@ groups:
       - alert: CheckpointHostSlow
         expr: max by (job, cluster) (checkpoint_host_slow) == 1
         annotations: { summary: "A host slows the cluster, has left for that reason, or is on probation; 'checkpoint status' says why" }
+      - alert: CheckpointLimitReached
+        expr: max by (job, cluster) (checkpoint_limit_reached) == 1
+        annotations: { summary: "A limit of a checkpoint refuses writes; 'checkpoint status' names both" }
       - alert: CheckpointMemory
         expr: checkpoint_memory_used_bytes / checkpoint_memory_limit_bytes > 0.8
         annotations: { summary: "{{ $labels.instance }} will soon refuse growth with NO_RESOURCES" }

@@ -110,7 +110,9 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         if (!create.Id.IsDefault && OutlineOf(create.Id) is not null)
             return new(AisStatus.Exist, $"section {create.Id} exists");
         if ((uint)(sections.Count + Added) >= attributes.MaxSections)
-            return new(AisStatus.NoSpace, $"all {attributes.MaxSections} sections of max-sections are in use");
+            return new(
+                AisStatus.NoSpace,
+                $"all {attributes.MaxSections} sections of max-sections are in use: {LimitSet.HowToRaise("--max-sections N")}");
         _growthBytes += SectionPages.FootprintOf(create.Id.Length, 0);
         return Grow(create.Id, 0, new(0, (ulong)create.Data.Length)) ?? ContentResult.Ok;
     }

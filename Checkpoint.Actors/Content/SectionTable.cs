@@ -17,6 +17,9 @@ public sealed class SectionTable
     /// <summary>No smaller collection is near its limit.</summary>
     private const long WatchedMinBytes = (long)(RedisKeys.ValueMaxBytes * RedisKeys.WarningRatio);
 
+    /// <summary>Generated ids keep this size while one is free, because a C handle from before a raise has no room for a longer one.</summary>
+    private readonly byte _idSizeAtCreation;
+
     /// <summary>The collections of at least <see cref="WatchedMinBytes"/>.</summary>
     private HashSet<SectionId>? _watched;
     private ExpiryQueue? _expiry;
@@ -33,9 +36,11 @@ public sealed class SectionTable
             Put(SectionId.Default, null, new(0, AisTime.End, false, creationTime, 0, null), null);
     }
 
-    private SectionTable(CreationAttributes attributes, ContentMemory memory) => (Attributes, Records) = (attributes, new(memory));
+    private SectionTable(CreationAttributes attributes, ContentMemory memory) =>
+        (Attributes, Records, _idSizeAtCreation) = (attributes, new(memory), byte.CreateSaturating(attributes.MaxSectionIdSize));
 
-    public CreationAttributes Attributes { get; }
+    /// <summary>These have the present limits.</summary>
+    public CreationAttributes Attributes { get; internal set; }
 
     /// <value>Sections; the default one counts.</value>
     public int Count { get; private set; }
@@ -149,8 +154,12 @@ public sealed class SectionTable
         if (verdict.Concrete is null || op is not ContentOp.CreateSection { Id.IsDefault: true } create)
             return verdict;
 
-        if (GeneratedIds.Next(Attributes.MaxSectionIdSize, pending.Count, Exists, random) is not { } id)
-            return ContentVerdict.Refused(new(AisStatus.NoSpace, $"every id of {Attributes.MaxSectionIdSize} bytes is in use"));
+        var generated = _idSizeAtCreation == 0 ? null : GeneratedIds.Next(_idSizeAtCreation, pending.Count, Exists, random);
+        generated ??= GeneratedIds.Next(Attributes.MaxSectionIdSize, pending.Count, Exists, random);
+        if (generated is not { } id)
+            return ContentVerdict.Refused(new(
+                AisStatus.NoSpace,
+                $"every id of {Attributes.MaxSectionIdSize} bytes is in use: {LimitSet.HowToRaise("--max-section-id-size SIZE")}"));
 
         // Once more with its own id, which takes memory too.
         verdict = BeginCheck(pending).Run(create with { Id = id });

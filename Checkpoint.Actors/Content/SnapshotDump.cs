@@ -47,9 +47,11 @@ public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : 
         to.U32(0);
         to.U8((byte)StoreDumpRecord.Checkpoint);
         to.Name(state.Name);
-        to.Attributes(state.Attributes);
+        to.Attributes(state.PresentAttributes);
         to.I64(state.RetentionDuration);
         to.I64(state.CreationTime);
+        if (state.Raised is not null)
+            to.Limits(LimitSet.Of(state.Attributes));
         to.PatchU32(0, (uint)(to.Length - sizeof(uint)));
     }
 

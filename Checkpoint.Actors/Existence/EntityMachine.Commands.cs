@@ -52,11 +52,11 @@ internal sealed partial class EntityMachine
 
         yield return Record(Compare(live), AisStatus.TryAgain);
         yield return Record(RetentionEnds(), AisStatus.TryAgain); // An open that comes late finds nothing, even when this entity was not awake in time.
-        foreach (var wait in Execute(command))
+        foreach (var wait in Execute(command, live))
             yield return wait;
     }
 
-    private IEnumerable<Wait?> Execute(CheckpointProtocol.ICommand command)
+    private IEnumerable<Wait?> Execute(CheckpointProtocol.ICommand command, ReplicaAgentProtocol.Live live)
     {
         switch (command)
         {
@@ -81,7 +81,7 @@ internal sealed partial class EntityMachine
 
         return command switch
         {
-            CheckpointProtocol.Open open => Open(open),
+            CheckpointProtocol.Open open => Open(open, live.Held.FirstOrDefault(held => held.State.Incarnation == State.Linked?.Id)?.State),
             CheckpointProtocol.Unlink unlink => Unlink(unlink),
             CheckpointProtocol.SetRetention set => SetRetention(set),
             CheckpointProtocol.SetActive set => SetActive(set),
@@ -89,7 +89,7 @@ internal sealed partial class EntityMachine
         };
     }
 
-    private IEnumerable<Wait?> Open(CheckpointProtocol.Open open)
+    private IEnumerable<Wait?> Open(CheckpointProtocol.Open open, IncarnationState? replica)
     {
         var key = OpenerKey.Of(open.Opener);
         if (_closed.Contains(key))
@@ -99,7 +99,7 @@ internal sealed partial class EntityMachine
         else if (State.OpenedBy(key) is { } joined)
             Opened(joined.Id, open.Opener); // Asked again: the first answer was lost on its way.
         else
-            switch (Vacated(open).Decide(open))
+            switch (Vacated(open).Decide(open, replica))
             {
                 case CheckpointDecision.Refuse refuse:
                     Refuse(refuse.Status, refuse.Reason);

@@ -131,6 +131,9 @@ public static class ReplicaAgentProtocol
 
     public sealed record Untrack(ulong Number, IncarnationId Incarnation) : ICommand;
 
+    /// <summary>A session has refused a write that needs a higher limit. Answered by <see cref="Done"/>.</summary>
+    internal sealed record ReportRefusal(ulong Number, IncarnationId Incarnation, LimitSet Needed) : ICommand;
+
     /// <summary>Pushed to trackers, in order of <paramref name="Position"/>; a hole in the positions was an update without section changes.</summary>
     public sealed record Update(
         IncarnationId Incarnation, long Position, SessionId Writer, ulong WriterHandle, IReadOnlyList<SectionChange> Changes)
@@ -144,7 +147,10 @@ public static class ReplicaAgentProtocol
     // ---- existence: from CheckpointActors ----
 
     /// <summary>Done for every host of the view before it is answered by <see cref="Done"/>. Idempotent: a repeated one is Ok.</summary>
-    public sealed record Control(ulong Number, IncarnationId Incarnation, ControlBody Body, long Deadline) : ICommand;
+    public sealed record Control(ulong Number, IncarnationId Incarnation, ControlBody Body, long Deadline) : ICommand
+    {
+        int ICommand.Protocol => Body is ControlBody.Raise ? ProtocolFor.RaisedLimits : HostProtocol.Oldest;
+    }
 
     /// <summary>Which incarnations of this name this view has (full somewhere). Answered by <see cref="Live"/>, TRY_AGAIN before START.</summary>
     public sealed record GetLive(ulong Number, CheckpointName Name) : ICommand;
@@ -328,6 +334,9 @@ public static class ReplicaAgentProtocol
         public bool HasHadTags { get; init; }
 
         public bool NeedsExportVersion3 { get; init; }
+
+        /// <summary>Null unless they were raised.</summary>
+        internal LimitSet? LimitsAtCreation { get; init; }
     }
 
     /// <summary>Hands every orderer of this host over (graceful leave). Answered by <see cref="Done"/> when none is left, or at the deadline.</summary>

@@ -51,8 +51,10 @@ public sealed class Administration : ReceiveActor
     protected override void PreStart()
     {
         var listsAll = _order.Command is SessionProtocol.GetActivity or SessionProtocol.ListCheckpoints or SessionProtocol.Drain or SessionProtocol.InjectFault
-            or SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListVersion3Checkpoints;
-        var name = (_order.Command as SessionProtocol.ShowCheckpoint)?.Name ?? (_order.Command as SessionProtocol.GetNodeStore)?.Name;
+            or SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListVersion3Checkpoints
+            or SessionProtocol.ListRaised { Name: null };
+        var name = (_order.Command as SessionProtocol.ShowCheckpoint)?.Name ?? (_order.Command as SessionProtocol.GetNodeStore)?.Name
+            ?? (_order.Command as SessionProtocol.ListRaised)?.Name;
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, listsAll, name), Self);
         _setup.Registry.Tell(new SessionRegistry.GetNodes(), Self);
     }
@@ -126,6 +128,11 @@ public sealed class Administration : ReceiveActor
             case SessionProtocol.GetNodeStore store:
                 var level = store.Name is { } name ? report.Find(name)?.Level : null;
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeStore(_setup.Settings.StoreDirectory, _status!.Store, level ?? SaveLevel.Memory));
+                break;
+            case SessionProtocol.ListRaised:
+                var raised = _status!.Incarnations.Where(held => held is { Unlinked: false, LimitsAtCreation: not null })
+                    .Select(held => new SessionProtocol.RaisedRow(held.Name, held.LimitsAtCreation!));
+                Finish(AisStatus.Ok, body: new SessionProtocol.RaisedList([.. raised]));
                 break;
             case SessionProtocol.GetTakeovers:
                 Finish(AisStatus.Ok, body: new SessionProtocol.Takeovers(_setup.Node.Machine?.Takeovers.Read() ?? []));

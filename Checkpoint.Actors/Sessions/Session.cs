@@ -65,6 +65,7 @@ public sealed class Session : ReceiveActor
             WantsPrimary = setup.Link?.WantsPrimary == true,
             HasRemoteReplicas = () => setup.IsRemote && setup.Node.Machine?.Protocol >= ProtocolFor.RemoteSessions,
             HasVendorRules = () => setup.Node.Machine?.Protocol >= ProtocolFor.VendorRules,
+            RaisedAttributes = incarnation => setup.Node.Machine?.RaisedLimits.Of(incarnation),
         };
         _assembler = new ParcelAssembler(setup.Settings.Limits.InFlightBytesMax, room: _requests);
         _timer = setup.Node.Clock.CreateTimer(_ => self.Tell(Tick.Instance), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);

@@ -20,6 +20,7 @@ public sealed class ContentStore(IStoreRows rows)
     private readonly StoreTransaction _transaction = new(rows);
     private long _lastNumber;
     private bool _isOfProtocol8;
+    private bool _hasRaisedLimits;
 
     /// <value>The number of the last commit; 0 if there was none.</value>
     public long Commits { get; private set; }
@@ -56,7 +57,8 @@ public sealed class ContentStore(IStoreRows rows)
         }
 
         Commits = header?.Commit ?? 0;
-        _isOfProtocol8 = header?.Version == StoreFormat.VersionOfProtocol8;
+        _isOfProtocol8 = header?.Version >= StoreFormat.VersionOfProtocol8;
+        _hasRaisedLimits = header?.Version >= StoreFormat.VersionWithRaisedLimits;
         return header is null ? null : new(header.Metadata, header.Cluster, loader.Checkpoints);
 
         void Take(long key, ReadOnlySpan<byte> sealedValue)
@@ -97,6 +99,7 @@ public sealed class ContentStore(IStoreRows rows)
     public Dictionary<IncarnationId, PartRewrites> Commit(WriteBatch batch)
     {
         _isOfProtocol8 |= batch.Protocol >= ProtocolFor.ChangeRows;
+        _hasRaisedLimits |= batch.Checkpoints.Any(change => change.State.Raised is not null);
         try
         {
             if (batch.IsRewrite)
@@ -185,6 +188,8 @@ public sealed class ContentStore(IStoreRows rows)
     /// <summary>It is the oldest one that fits, so that a host can go back to its earlier release.</summary>
     private ushort VersionFor(bool hasGarbage)
     {
+        if (_hasRaisedLimits)
+            return StoreFormat.VersionWithRaisedLimits;
         if (_isOfProtocol8)
             return StoreFormat.VersionOfProtocol8;
         return hasGarbage ? StoreFormat.VersionWithGarbage : StoreFormat.Version;

@@ -23,6 +23,9 @@ internal static class StoreFormat
     /// <summary>It may also have large sections, whole parts and change rows. A store gets it with host protocol 8, and keeps it.</summary>
     public const ushort VersionOfProtocol8 = 3;
 
+    /// <summary>A checkpoint's row may also have raised limits. A store gets it with the first such row, and keeps it.</summary>
+    public const ushort VersionWithRaisedLimits = 4;
+
     /// <summary>The host protocol that <see cref="VersionWithGarbage"/> needs.</summary>
     public const int GarbageProtocol = 5;
 
@@ -102,8 +105,8 @@ internal static class StoreFormat
     {
         var from = new WireReader(value.ToArray());
         var version = from.U16();
-        if (version is < Version or > VersionOfProtocol8)
-            throw new NotSupportedException($"it has format {version}, and this release reads {Version} to {VersionOfProtocol8}");
+        if (version is < Version or > VersionWithRaisedLimits)
+            throw new NotSupportedException($"it has format {version}, and this release reads {Version} to {VersionWithRaisedLimits}");
         var (id, node, cluster) = (from.Guid(), from.Text(), from.Guid());
         var (written, completeIn, commit) = (from.I64(), from.I64(), from.I64());
         return new(new(id, node, written, completeIn, from.Bool()), cluster, commit, from.U64(), version);
@@ -122,8 +125,10 @@ internal static class StoreFormat
         to.U8((byte)checkpoint.State.Level);
         to.I64(checkpoint.Sequence);
         to.I32(checkpoint.PartCount);
-        if (firstChangeRow > 0)
+        if (firstChangeRow > 0 || checkpoint.State.Raised is not null)
             to.I64(firstChangeRow);
+        if (checkpoint.State.Raised is { } raised)
+            to.Limits(raised);
     }
 
     public static CheckpointDelta ReadCheckpoint(ReadOnlySpan<byte> value, out long written, out long firstChangeRow)
@@ -136,7 +141,7 @@ internal static class StoreFormat
         };
         var checkpoint = new CheckpointDelta(state, from.I64(), from.I32(), []);
         firstChangeRow = from.Remaining > 0 ? from.I64() : 0;
-        return checkpoint;
+        return from.Remaining > 0 ? checkpoint with { State = state with { Raised = from.Limits() } } : checkpoint;
     }
 
     private static ulong ChecksumOf(long key, ReadOnlySpan<byte> bytes) => XxHash3.HashToUInt64(bytes, key) | 1;

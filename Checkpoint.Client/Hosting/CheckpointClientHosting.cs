@@ -57,10 +57,13 @@ public static partial class CheckpointClientHosting
     /// A checkpoint of the application's own, as a singleton: take an <see cref="ICheckpoint"/> by injection and call it. Its first call opens it, and creates it where it is
     /// new; <see cref="ICheckpoint.Incarnation"/> and <see cref="ICheckpoint.Attributes"/> are known from then on. It is closed as the application stops.
     /// </summary>
-    /// <param name="attributes">As of <see cref="ICheckpointClient.OpenOrCreateAsync"/>.</param>
+    /// <param name="attributes">
+    /// As of <see cref="CheckpointOwner.OpenAsOwnerAsync"/>. An existing checkpoint is opened, and raised to them, as the application starts.
+    /// </param>
     public static IServiceCollection AddCheckpoint(this IServiceCollection services, CheckpointName name, CheckpointAttributes? attributes = null)
     {
         ArgumentNullException.ThrowIfNull(name);
+        services.AddSingleton<IHostedService>(provider => StartOf(provider, name, key: null));
         return services.AddSingleton<ICheckpoint>(provider => new OwnCheckpoint(provider.GetRequiredService<ICheckpointClient>(), name, attributes));
     }
 
@@ -68,6 +71,7 @@ public static partial class CheckpointClientHosting
     public static IServiceCollection AddKeyedCheckpoint(this IServiceCollection services, string key, CheckpointName name, CheckpointAttributes? attributes = null)
     {
         ArgumentNullException.ThrowIfNull(name);
+        services.AddSingleton<IHostedService>(provider => StartOf(provider, name, key));
         return services.AddKeyedSingleton<ICheckpoint>(key, (provider, _) => new OwnCheckpoint(provider.GetRequiredService<ICheckpointClient>(), name, attributes));
     }
 
@@ -91,6 +95,13 @@ public static partial class CheckpointClientHosting
             key is null ? services.GetRequiredService<CheckpointClient>() : services.GetRequiredKeyedService<CheckpointClient>(key);
     }
 
+    private static OwnerStart StartOf(IServiceProvider services, CheckpointName name, string? key) => new(
+        services.GetService<ICheckpointClient>(),
+        name,
+        cancel => Task.WhenAll(services.GetKeyedServices<ICheckpoint>(key).OfType<OwnCheckpoint>()
+            .Where(own => own.Name.Equals(name))
+            .Select(own => own.Open().WaitAsync(cancel))));
+
     private static void AddOptions(IHostApplicationBuilder builder, ClientRegistration registration)
     {
         builder.Services.AddSingleton(registration);
@@ -101,7 +112,9 @@ public static partial class CheckpointClientHosting
     private static CheckpointClient Create(IServiceProvider services, string name)
     {
         var log = LogOf(services, name);
-        var client = CheckpointClient.Create(services.GetRequiredService<IOptionsMonitor<CheckpointClientOptions>>().Get(name), log.OnConnectionChanged, log.OnTurnLost);
+        var options = services.GetRequiredService<IOptionsMonitor<CheckpointClientOptions>>().Get(name);
+        options = options with { OnWarning = options.OnWarning ?? log.OnWarning };
+        var client = CheckpointClient.Create(options, log.OnConnectionChanged, log.OnTurnLost);
         client.Calls.Gate = services.GetService<Connection.StartGate>();
         return client;
     }

@@ -30,6 +30,11 @@ internal sealed partial class ConnectionLog(ILogger logger, string client)
 
     public void UnusedOptions() => UnusedOptions(client);
 
+    public void OnWarning(string warning) => Warning(client, warning);
+
+    [LoggerMessage(7, LogLevel.Warning, "{Client}: {Warning}")]
+    private partial void Warning(string client, string warning);
+
     [LoggerMessage(6, LogLevel.Warning, "{Client}: ContactPoints and Tls have no effect with Transport = Socket")]
     private partial void UnusedOptions(string client);
 

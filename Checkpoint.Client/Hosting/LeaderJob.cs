@@ -98,7 +98,7 @@ internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyA
 
         async Task LeadAsync(long fencing, CancellationToken lost)
         {
-            await using var checkpoint = await _client.OpenOrCreateAsync(name, attributes, cancel: lost).ConfigureAwait(false);
+            await using var checkpoint = await _client.OpenAsOwnerAsync(name, attributes, cancel: lost).ConfigureAwait(false);
             await using var scope = services.CreateAsyncScope();
             object[] offered = [checkpoint, new LeaderTerm(fencing)];
             using var job = ActivatorUtilities.CreateInstance<TJob>(scope.ServiceProvider, [.. offered.Where(IsWanted)]);

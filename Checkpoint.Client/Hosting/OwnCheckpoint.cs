@@ -105,6 +105,9 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
 
     public ValueTask SetRetentionAsync(TimeSpan retention, CancellationToken cancel = default) => DoAsync(own => own.SetRetentionAsync(retention, cancel), cancel);
 
+    public ValueTask RaiseLimitsAsync(CheckpointLimits limits, CancellationToken cancel = default) =>
+        DoAsync(own => own.RaiseLimitsAsync(limits, cancel), cancel);
+
     public ValueTask SetActiveReplicaAsync(CancellationToken cancel = default) => DoAsync(own => own.SetActiveReplicaAsync(cancel), cancel);
 
     /// <summary>A call after it opens the checkpoint again.</summary>
@@ -147,10 +150,10 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
     }
 
     /// <summary>One attempt for all who wait for it, so none of them can cancel it.</summary>
-    private Task<ICheckpoint> Open()
+    public Task<ICheckpoint> Open()
     {
         lock (_gate)
-            return _opened is null or { IsFaulted: true } or { IsCanceled: true } ? _opened = client.OpenOrCreateAsync(name, attributes).AsTask() : _opened;
+            return _opened is null or { IsFaulted: true } or { IsCanceled: true } ? _opened = client.OpenAsOwnerAsync(name, attributes).AsTask() : _opened;
     }
 
     private void Forget(Task<ICheckpoint> opened)

@@ -87,6 +87,8 @@ public static class HostMetrics
         OfAgent("checkpoint_journal_losses_total", Counter, "", "Times that this host found the journal without its view.", agent => agent.JournalLosses),
         OfAgent("checkpoint_second_cluster", Gauge, "", "1 while this host does not serve because a seed serves another cluster.",
             agent => agent.Alarms.Any(alarm => alarm.Kind == Alarm.SecondCluster) ? 1 : 0),
+        OfAgent("checkpoint_limit_reached", Gauge, "", "1 while a limit of a checkpoint has refused writes in the last minute.",
+            agent => agent.Alarms.Any(alarm => alarm.Kind == Alarm.LimitReached) ? 1 : 0),
         OfStore("checkpoint_store_failing", "", "1 while this host's store cannot be written, or is more than 10 s behind.", store => store.IsFailing ? 1 : 0),
         OfStore("checkpoint_store_lag_seconds", "s", "Age of the oldest change that this host's store lacks.", store => store.Lag / Nanoseconds),
         OfStore("checkpoint_store_bytes", "By", "Size of this host's store.", store => store.Bytes),

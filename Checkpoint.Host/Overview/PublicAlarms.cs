@@ -30,6 +30,8 @@ public static class PublicAlarms
             or Alarm.StoreMissing or Alarm.AddressChanged or Alarm.SecondCluster => alarm.What,
         Alarm.StoreFailing => $"at {ThisHost}, {alarm.What}",
         Alarm.DatabaseFull => $"a Redis database is nearly full; {Details}",
+        Alarm.LimitReached => $"a limit of a checkpoint refuses writes; {Details}",
+        Alarm.LevelDiffers => $"a checkpoint has another store level than is configured; {Details}",
         Alarm.JournalDegraded => $"the journal is degraded; {Details}",
         _ when alarm.BlocksViews => $"{Alarm.NoViewText}, so no failover is possible; {Details}",
         _ => $"the alarm {alarm.Kind} is raised; {Details}",

@@ -37,6 +37,8 @@ public static class StoreDump
                 WriteName(StoreDumpRecord.TaggedCheckpoint, checkpoint.State.Name, buffered);
             foreach (var checkpoint in newest.Where(checkpoint => checkpoint.Table.ExportVersion3Count > 0))
                 WriteName(StoreDumpRecord.Version3Checkpoint, checkpoint.State.Name, buffered);
+            foreach (var checkpoint in newest.Where(checkpoint => checkpoint.State.Raised is not null))
+                WriteName(StoreDumpRecord.RaisedCheckpoint, checkpoint.State.Name, buffered);
             foreach (var checkpoint in newest)
                 Write(checkpoint, buffered);
             return null;

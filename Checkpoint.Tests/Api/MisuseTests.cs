@@ -70,6 +70,16 @@ public sealed class MisuseTests : IAsyncLifetime
                 typeof(Func<CheckpointTransaction, CancellationToken, T>), _checkpoint, typeof(ICheckpoint).GetMethod(name)!.MethodHandle.GetFunctionPointer())!;
     }
 
+    [Fact(DisplayName = "An application's own ICheckpoint from before raised limits refuses a raise by name")]
+    public async Task Default_raise()
+    {
+        var address = typeof(ICheckpoint).GetMethod(nameof(ICheckpoint.RaiseLimitsAsync))!.MethodHandle.GetFunctionPointer();
+        var raise = (Func<CheckpointLimits, CancellationToken, ValueTask>)Activator.CreateInstance(
+            typeof(Func<CheckpointLimits, CancellationToken, ValueTask>), _checkpoint, address)!;
+
+        Assert.Contains("cannot raise", (await Assert.ThrowsAsync<NotSupportedException>(async () => await raise(new(), default))).Message);
+    }
+
     [Fact(DisplayName = "An option that is null is refused by its name, or is the empty text where that has a meaning")]
     public void Null_option()
     {

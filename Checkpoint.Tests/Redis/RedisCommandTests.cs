@@ -86,6 +86,22 @@ public sealed class RedisCommandTests : IAsyncLifetime
         Assert.StartsWith("+OK; -ERR loose is asynchronous", await client.SayAsync("SELECT 1; GET a"));
     }
 
+    [Fact(DisplayName = "The log tells of a checkpoint's own limits, and after a raise an open database reads larger values whole")]
+    public async Task Raised_checkpoint()
+    {
+        var checkpoint = _cluster.Content.Create("raised", maxSections: 2);
+        await _cluster.SetUserAsync("raiser", RedisCluster.Password, "write:raised");
+        using var client = await _cluster.ConnectAsync(user: "raiser");
+        await client.SayAsync("SET a 1");
+        Assert.Contains("MaxSections 2, MaxSectionSize 1024", await _cluster.Hosts[0].WarningWithAsync("not created as a Redis database"));
+
+        checkpoint.RaiseSectionSize(1 << 20);
+        var value = new string('x', 100_000);
+        await client.SayAsync($"SET a {value}");
+
+        Assert.Equal(value, (await client.PipelineAsync([["GET", "a"]]))[0].Text);
+    }
+
     [Fact(DisplayName = "A client may write a large pipeline before it reads, and is dropped when too much is unread")]
     public async Task Unread_replies()
     {

@@ -20,6 +20,7 @@ internal sealed partial class HostLanguage
         {
             ["create", var name, "at", var host, .. var kind] => (host, Creation(name, host, kind)),
             ["open", var name, "at", var host] => (host, Control(name, new ControlBody.AddReplica(_hosts.Running(host).Id))),
+            ["raise", var name, "to", var count, "at", var host] => (host, Control(name, new ControlBody.Raise(new((uint)Number(count))))),
             ["delete", var name, "at", var host] => (host, Control(name, new ControlBody.Delete())),
             ["move", var name, "to", var host] => (host, Control(name, new ControlBody.SetActive(_hosts.Running(host).Id))),
             ["write", var section, var text, "at", var host] => (host, Change(section, host, id => new ContentOp.Set(id, Encoding.ASCII.GetBytes(text), AisTime.End))),

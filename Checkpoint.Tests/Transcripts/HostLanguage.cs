@@ -15,6 +15,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   create x at a [async] [collocated]    a checkpoint, synchronous and on all hosts unless told      delete x at a
 ///   create x at a narrow         of 2 sections, not 100; wide: of sections of 1 MiB, not 4 KiB
 ///   create x at a leaders        the one that holds the leaders' claims; "owner" then tells the fencing number
+///   raise x to 3 at a            its limit on sections
 ///   open x at a                  a collocated checkpoint has a replica there from then on
 ///   write x/s TEXT at a          read x/s x/t at a      remove x/s at a      expire x/s in 300 at a
 ///   set x/s TEXT at a            the same as a Redis client's commit

@@ -12,7 +12,7 @@ public sealed record CheckpointDetails
     /// <summary>By the clock of a host.</summary>
     public DateTimeOffset Created { get; init; }
 
-    /// <summary>As at creation.</summary>
+    /// <summary>As at creation, but with the present limits.</summary>
     public CheckpointAttributes Attributes { get; init; } = new();
 
     /// <summary>The present one; <see cref="Timeout.InfiniteTimeSpan"/> is for ever.</summary>

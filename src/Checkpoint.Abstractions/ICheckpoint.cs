@@ -19,7 +19,10 @@ public interface ICheckpoint : IAsyncDisposable
     /// <summary>Which life of the name this is.</summary>
     IncarnationId Incarnation { get; }
 
-    /// <summary>As the checkpoint was created, whoever created it.</summary>
+    /// <summary>
+    /// As the checkpoint was created, whoever created it, but with the limits that this handle last heard of: at its open, by
+    /// <see cref="RaiseLimitsAsync"/> or by <see cref="GetStatusAsync"/>.
+    /// </summary>
     CheckpointAttributes Attributes { get; }
 
     /// <summary>
@@ -196,6 +199,17 @@ public interface ICheckpoint : IAsyncDisposable
     /// <param name="retention">How long the checkpoint stays after its last close; <see cref="Timeout.InfiniteTimeSpan"/> is for ever.</param>
     /// <exception cref="CheckpointException">INVALID_PARAM (negative), BAD_OPERATION (unlinked).</exception>
     ValueTask SetRetentionAsync(TimeSpan retention, CancellationToken cancel = default);
+
+    /// <summary>
+    /// Raises limits while the checkpoint is in use, for all its handles. It lowers none, and can safely be repeated. Programs that name
+    /// the earlier attributes can still open the checkpoint.
+    /// </summary>
+    /// <exception cref="CheckpointException">
+    /// NOT_SUPPORTED until <c>checkpoint upgrade</c> has raised the cluster to host protocol 9. TRY_AGAIN while a joining host copies the
+    /// checkpoint. BAD_OPERATION for more sections where MaxSections is 1, and for a Redis database. INVALID_PARAM.
+    /// </exception>
+    ValueTask RaiseLimitsAsync(CheckpointLimits limits, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} cannot raise limits");
 
     /// <summary>Makes the replica on this client's host the active one.</summary>
     /// <exception cref="CheckpointException">BAD_OPERATION unless the checkpoint is collocated and asynchronous.</exception>

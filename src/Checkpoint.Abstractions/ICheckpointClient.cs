@@ -20,7 +20,8 @@ public interface ICheckpointClient : IAsyncDisposable
     /// <summary>Opens a checkpoint, and creates it when it does not exist.</summary>
     /// <param name="name">Taken literally. A C program of AIS B.02 can open it only if it begins with <c>safCkpt=</c>.</param>
     /// <param name="attributes">
-    /// Null is <c>new CheckpointAttributes()</c>. An existing checkpoint must have been created with equal ones; the retention is not compared.
+    /// Null is <c>new CheckpointAttributes()</c>. An existing checkpoint must have the same flags, and each limit must be between its
+    /// value at creation and the present one. It keeps its retention, and the client warns if that differs. <c>OpenAsOwnerAsync</c> raises both.
     /// </param>
     /// <exception cref="CheckpointException">EXIST (it has other attributes), INVALID_PARAM.</exception>
     ValueTask<ICheckpoint> OpenOrCreateAsync(

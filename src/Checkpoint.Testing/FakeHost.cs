@@ -64,6 +64,8 @@ internal sealed class FakeHost
     /// <value>Nanoseconds since 1970 UTC.</value>
     public long Wall => AisTime.Now(_clock);
 
+    public RaisedLimits RaisedLimits => _machine.Replicas.RaisedLimits;
+
     public ReplicaAgentProtocol.AgentStatus Status() => _machine.Status();
 
     public void Ask(ReplicaAgentProtocol.ICommand command, IAsker asker) => Step(new MachineInput.Local(command, asker));

@@ -31,7 +31,10 @@ internal sealed class FakeSession : ISessionLink, IAsker
     {
         (_service, _host, _names, _connection) = (service, host, names, connection);
         _room = new SessionRoom(new TransitBudgets(Limits.NodeInFlightBytesMax, TimeProvider.System), new MemoryWatch(() => (0, 1), () => { }), Limits, _ => { });
-        _state = new SessionState(Id, FakeHost.Self, ProfileRules.For(Profile.Strict, AisVersion.B22)!, Limits, _room);
+        _state = new SessionState(Id, FakeHost.Self, ProfileRules.For(Profile.Strict, AisVersion.B22)!, Limits, _room)
+        {
+            RaisedAttributes = host.RaisedLimits.Of,
+        };
     }
 
     public string Way => "in this process";

@@ -24,7 +24,8 @@ public static class CheckpointRules
     public const int OpenersMax = 8192;
 
     /// <summary>Refuse, Create or Join.</summary>
-    public static CheckpointDecision Decide(this CheckpointState state, CheckpointProtocol.Open open)
+    /// <param name="replica">That of the linked incarnation. Only the replicas know of raised limits.</param>
+    public static CheckpointDecision Decide(this CheckpointState state, CheckpointProtocol.Open open, IncarnationState? replica = null)
     {
         if (open.Reattach is { } incarnation)
             return state.Lives.TryGetValue(incarnation, out var life)
@@ -34,7 +35,9 @@ public static class CheckpointRules
         if (open.Opener.Flags.HasFlag(OpenFlags.Create) != open.Create is not null)
             return new Refuse(AisStatus.InvalidParam, "creation attributes go with CREATE and with nothing else");
         if (open.Create is { } wanted)
-            return state.CreatedBy(open) is { } created ? state.DecideJoin(created, open.Opener) : state.DecideCreate(open, wanted);
+            return state.CreatedBy(open) is { } created
+                ? state.DecideJoin(created, open.Opener)
+                : state.DecideCreate(open, wanted, replica?.Raised);
 
         return state.Linked is { } linked
             ? state.DecideJoin(linked, open.Opener)
@@ -121,7 +124,8 @@ public static class CheckpointRules
         ? state.Lives.Values.FirstOrDefault(life => life.CreatedBy == id)
         : null;
 
-    private static CheckpointDecision DecideCreate(this CheckpointState state, CheckpointProtocol.Open open, CreationAttributes wanted)
+    private static CheckpointDecision DecideCreate(
+        this CheckpointState state, CheckpointProtocol.Open open, CreationAttributes wanted, LimitSet? raised)
     {
         if (wanted.Fault() is { } fault)
             return new Refuse(AisStatus.InvalidParam, fault);
@@ -138,9 +142,13 @@ public static class CheckpointRules
                 compared = compared with { Flags = compared.Flags | (existing.Flags & CreationFlags.Collocated) };
             if (wanted.IsOpenAis070) // Its programs need not set it.
                 compared = compared with { MaxSectionIdSize = existing.MaxSectionIdSize };
-            return compared == existing
+
+            // Each limit may be anything from its value at creation to the present one, so that all versions of a program can open it.
+            var present = raised ?? LimitSet.Of(existing);
+            var nearest = LimitSet.Of(compared).Max(LimitSet.Of(existing)).Min(present).ApplyTo(existing);
+            return compared == nearest
                 ? state.DecideJoin(linked, open.Opener)
-                : new Refuse(AisStatus.Exist, $"{open.Name} was created with {existing.Differences(compared)}");
+                : new Refuse(AisStatus.Exist, WhyExists(open.Name, existing, nearest, compared));
         }
 
         if (declared.IsLinuxHa && state.Lives.Count > 0)
@@ -148,6 +156,18 @@ public static class CheckpointRules
         if (state.Lives.Count >= IncarnationsMax)
             return new Refuse(AisStatus.NoResources, $"{open.Name} has {state.Lives.Count} incarnations that are open; the limit is {IncarnationsMax}");
         return state.OpenersFull(open.Opener) ?? new Create(wanted);
+    }
+
+    /// <param name="nearest">Of all attributes that would open the checkpoint, those that differ least from the wanted ones.</param>
+    private static string WhyExists(CheckpointName name, CreationAttributes created, CreationAttributes nearest, CreationAttributes wanted)
+    {
+        var what = $"{name} {(nearest == created ? "was created with" : "has")} {nearest.Differences(wanted)}";
+        var limits = LimitSet.Of(wanted);
+        var wouldMatch = limits.Max(LimitSet.Of(nearest)).ApplyTo(nearest) == wanted;
+        if (!wouldMatch || (nearest.MaxSections == 1 && wanted.MaxSections > 1))
+            return $"{what}: open it without attributes (OpenAsync), or use another name";
+        var options = string.Join(' ', limits.Above(LimitSet.Of(nearest)).Select(limit => $"{limit.Option} {limit.Value}"));
+        return $"{what}: raise its limits with 'checkpoint raise NAME {options}', or open it with OpenAsOwnerAsync";
     }
 
     private static CheckpointDecision DecideJoin(this CheckpointState state, CheckpointLife life, CheckpointProtocol.Opener opener) =>

@@ -36,6 +36,10 @@ public sealed partial class HostMachine
                     tracked.Trackers.Remove(caller);
                 _context.Reply(caller, Done.Ok(untrack.Number));
                 break;
+            case ReportRefusal refusal:
+                _limitRefusals.OnRefused(refusal.Incarnation, refusal.Needed);
+                _context.Reply(caller, Done.Ok(refusal.Number));
+                break;
             case DeclareDead dead:
                 OnDeclaredDead(dead, caller);
                 break;

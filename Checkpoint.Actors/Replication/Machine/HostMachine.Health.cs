@@ -12,6 +12,7 @@ public sealed partial class HostMachine
     private readonly SlowLeave _leave;
     private readonly Probation _probation;
     private readonly ProbationPeers _probationPeers;
+    private readonly LimitRefusals _limitRefusals;
     private readonly AlarmLog _alarmLog;
     private long? _periodAt;
 
@@ -23,8 +24,9 @@ public sealed partial class HostMachine
 
     private List<Alarm> HealthAlarms =>
     [
-        .. new[] { _probation.Alarm, _stuck.Alarm, _leave.Alarm, _slowLinks.Alarm, HostDeparted() }.OfType<Alarm>(),
+        .. new[] { _probation.Alarm, _stuck.Alarm, _leave.Alarm, _slowLinks.Alarm, HostDeparted(), LevelDiffers() }.OfType<Alarm>(),
         .. _probationPeers.Alarms,
+        .. _limitRefusals.Alarms,
     ];
 
     /// <inheritdoc cref="Views.ViewKeeper.IsStarting"/>
@@ -41,6 +43,7 @@ public sealed partial class HostMachine
         // A late tick does not lengthen the periods, and those that a pause has missed are not made up for.
         _periodAt = Math.Max(_periodAt.Value + period, _context.Now + (period / 2));
         _probation.OnPeriod();
+        _limitRefusals.OnPeriod();
         _probationPeers.ForgetOld();
         if (_keeper is { Current: { } view, IsSuspended: false })
             JudgeHealth(view);

@@ -103,6 +103,9 @@ public sealed partial class HostMachine
             case HostMessage.Health health:
                 _delays.OnReport(from, health);
                 break;
+            case HostMessage.LimitReached reached:
+                _limitRefusals.OnReport(reached);
+                break;
             case HostMessage.SlowVerdict verdict:
                 _leave.OnVerdict(from, verdict.Reason);
                 break;

@@ -59,6 +59,21 @@ public sealed partial class HostMachine
             [last])
         : null;
 
+    private Alarm? LevelDiffers()
+    {
+        if (_replicas.OfOtherLevel.FirstOrDefault(replica => !replica.State.Unlinked)?.State is not { } state)
+            return null;
+        var level = state.Level.ToString().ToLowerInvariant();
+        var configured = _context.Options.Levels.Of(state.Name).ToString().ToLowerInvariant();
+        var others = _replicas.OfOtherLevel.Count > 1 ? $"; {_replicas.OfOtherLevel.Count} checkpoints differ in all" : "";
+        return new(
+            Alarm.LevelDiffers,
+            $"{state.Name} keeps the store level {level} of its creation, although this host's configuration says {configured}{others}",
+            "give all hosts the same checkpoint.store. To change a level, stop the checkpoint's programs, "
+                + "and run 'checkpoint export FILE NAME' and 'checkpoint import FILE --replace'",
+            []);
+    }
+
     private bool IsOwn(RequiredStore store) => store.StoreId == _loaded.Metadata?.Id;
 
     private Alarm? StoreFailing() => StoreFigures is { IsFailing: true } figures

@@ -90,7 +90,8 @@ public sealed partial class HostMachine
         _saver = store is null ? null : new Saver(_context, _keeper, _replicas, _recovery, _loaded, _barriers);
         _quota = new Quota(_context, _keeper, _heartbeats, _replicas, _updates);
         _requests = new Requests(_context);
-        _executor = new ChangeExecutor(_context, _keeper, _heartbeats, _replicas, _quota);
+        _limitRefusals = new LimitRefusals(_context, _keeper, _replicas);
+        _executor = new ChangeExecutor(_context, _keeper, _heartbeats, _replicas, _quota, _limitRefusals);
         _changes = new Changes(_context, _keeper, _heartbeats, _replicas, _recovery, _requests, _executor);
         _queries = new Queries(_context, _keeper, _heartbeats, _replicas, _recovery, _requests);
         _tracking = new Tracking(_context, _replicas, _recovery);

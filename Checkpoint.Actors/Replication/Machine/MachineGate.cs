@@ -53,6 +53,9 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
     /// <summary>The memory of this host's content, as of a recent step.</summary>
     public long ContentBytes => machine.Replicas.ContentBytes;
 
+    /// <summary>Takes no lock.</summary>
+    internal RaisedLimits RaisedLimits => machine.Replicas.RaisedLimits;
+
     /// <summary>For the agent between its steps, and for those who judge: nothing guards it.</summary>
     internal HostMachine Machine => machine;
 

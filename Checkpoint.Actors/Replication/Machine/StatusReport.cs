@@ -70,7 +70,7 @@ internal static class StatusReport
         return new ReplicaAgentProtocol.IncarnationStatus(
             replica.Id,
             state.Name,
-            state.Attributes,
+            state.PresentAttributes,
             state.CreationTime,
             state.RetentionDuration,
             state.Unlinked,
@@ -84,6 +84,7 @@ internal static class StatusReport
             replica.IsSetAside)
         {
             Level = state.Level,
+            LimitsAtCreation = state.Raised is null ? null : LimitSet.Of(state.Attributes),
             HasHadTags = replica.Table?.HasHadTags() == true,
             NeedsExportVersion3 = replica.Table?.ExportVersion3Count > 0,
             Quarantined = replica is { IsSetAside: false, Orderer: { } orderer } ? [.. replica.FullHosts.Where(orderer.Aside.IsKnownAt)] : [],

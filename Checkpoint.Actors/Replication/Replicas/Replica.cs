@@ -69,7 +69,22 @@ internal sealed class Replica(IncarnationState state)
     public CheckpointName Name => State.Name;
 
     /// <summary>As of the log's end; on a host without a log, as last told.</summary>
-    public IncarnationState State { get; set; } = state;
+    public IncarnationState State
+    {
+        get;
+        set
+        {
+            var hasOtherLimits = value.Raised != field.Raised;
+            field = value;
+            if (!hasOtherLimits)
+                return;
+            Table?.Attributes = value.PresentAttributes;
+            RaisedLimits?.Update(value);
+        }
+    } = state;
+
+    /// <summary>Where the sessions of this host find its limits.</summary>
+    public RaisedLimits? RaisedLimits { get; init; }
 
     public ReplicaStage Stage { get; set; }
 
@@ -231,6 +246,7 @@ internal sealed class Replica(IncarnationState state)
         StopJob();
         Shown?.HideAll(Id);
         Table = table;
+        table.Attributes = State.PresentAttributes;
         Mark = table.Sequence;
         _pending = null;
         for (var sequence = Math.Max(Log.First, Mark + 1); sequence <= Log.End; sequence++)
@@ -317,6 +333,9 @@ internal sealed class Replica(IncarnationState state)
                 break;
             case LogBody.Retention retention:
                 State = State with { RetentionDuration = retention.Duration };
+                break;
+            case LogBody.Raised raised:
+                State = State with { Raised = State.Limits.Max(raised.Limits) };
                 break;
             case LogBody.Unlinked:
                 State = State with { Unlinked = true };

@@ -33,6 +33,11 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
 
     public Tombstones Dropped { get; } = new(context);
 
+    public RaisedLimits RaisedLimits { get; } = new();
+
+    /// <summary>Those whose store level is not the one that this host's configuration gives their names.</summary>
+    public HashSet<Replica> OfOtherLevel { get; } = [];
+
     /// <summary>Bytes of data and logs, exact at each heartbeat and an upper bound in between.</summary>
     public long BytesUsed { get; private set; }
 
@@ -103,11 +108,15 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         var replica = new Replica(Shared(state))
         {
             StepWorkMax = context.Options.StepWorkMax, Shown = state.Incarnation == JournalCheckpoint.Id ? null : shown, Namesake = _byName.GetValueOrDefault(state.Name),
+            RaisedLimits = RaisedLimits,
         };
         _all.Add(replica.Id, replica);
         _byName[replica.Name] = replica;
         _idleLacking++;
         FsyncCount += state.Level == SaveLevel.Fsync ? 1 : 0;
+        RaisedLimits.Update(state);
+        if (!replica.IsJournal && state.Level != context.Options.Levels.Of(state.Name))
+            OfOtherLevel.Add(replica);
         return replica;
     }
 
@@ -305,6 +314,8 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         {
             RemoveName(replica);
             FsyncCount -= replica.State.Level == SaveLevel.Fsync ? 1 : 0;
+            RaisedLimits.Remove(replica.Id);
+            OfOtherLevel.Remove(replica);
             Digest.Remove(replica);
             Enlist(replica);
             Delist(replica);

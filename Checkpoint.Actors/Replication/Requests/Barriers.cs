@@ -24,7 +24,8 @@ internal sealed class Barriers(MachineContext context, ViewKeeper keeper, ViewSt
     /// <summary>For a request whose update is committed.</summary>
     public void Acknowledge(Replica replica, Waiter waiter)
     {
-        if (!WaitsForDisk(replica) || waiter.Result.Status != AisStatus.Ok || waiter.Request is ControlRequest { Body: not ControlBody.Create })
+        if (!WaitsForDisk(replica) || waiter.Result.Status != AisStatus.Ok
+            || waiter.Request is ControlRequest { Body: not (ControlBody.Create or ControlBody.Raise) })
         {
             Answer(waiter);
             return;

@@ -9,7 +9,8 @@ namespace Checkpoint.Actors.Replication;
 /// The orderer's host: checks a change against all before it and numbers it, at most once. What it remembers of sessions on other hosts lives
 /// a little longer than any deadline.
 /// </summary>
-internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Quota quota)
+internal sealed class ChangeExecutor(
+    MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, Quota quota, LimitRefusals limitRefusals)
 {
     private readonly FencingNumbers _fencing = new(context, keeper);
     private readonly RetryPriority _priority = new();
@@ -106,8 +107,11 @@ internal sealed class ChangeExecutor(MachineContext context, ViewKeeper keeper, 
         }
 
         var (result, concrete) = op is ContentOp.Transaction transaction ? Judge(replica, change.Session, transaction, verdict) : Judge(replica, op, verdict);
+        if (result.Status == AisStatus.NoSpace)
+            limitRefusals.OnNoSpace(replica, op, result.ErroneousIndex);
         if (concrete is null)
             return (result, 0);
+        limitRefusals.OnUpdate(replica.Id, concrete);
         var orderer = replica.Orderer!;
         var entry = orderer.Order(new LogBody.Content(concrete, change.Session, change.Handle, change.Number));
         quota.Count(entry, orderer);

@@ -1,5 +1,6 @@
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Actors.Replication;
 
@@ -84,6 +85,8 @@ internal sealed class Controls(
                 return set.Duration == replica.State.RetentionDuration
                     ? Attach(control, replica)
                     : Order(control, replica, orderer, new LogBody.Retention(set.Duration));
+            case ControlBody.Raise raise:
+                return Raise(control, replica, orderer, raise.Limits);
             case ControlBody.MarkUnlinked:
                 return replica.State.Unlinked ? Attach(control, replica) : Order(control, replica, orderer, new LogBody.Unlinked());
             case ControlBody.AddReplica add:
@@ -153,6 +156,33 @@ internal sealed class Controls(
         if (set.Note is { WakeAfter: not AisTime.End })
             context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.WakeUp(replica.Name, replica.WakeAt)));
         return true;
+    }
+
+    private bool Raise(ControlRequest control, Replica replica, Orderer orderer, LimitSet wanted)
+    {
+        if (replica.State.Limits.Covers(wanted))
+            return Attach(control, replica);
+        var limits = replica.State.Limits.Max(wanted);
+        if (WhyNotRaise(replica, limits) is not { } refusal)
+            return Order(control, replica, orderer, new LogBody.Raised(limits));
+        control.Answer(refusal);
+        return true;
+    }
+
+    private ContentResult? WhyNotRaise(Replica replica, LimitSet limits)
+    {
+        var present = replica.State.PresentAttributes;
+        if (present.MaxSections == 1 && limits.MaxSections > 1)
+            return new(AisStatus.BadOperation, $"{replica.Name} has only the default section, and cannot get others: use another name");
+        if (present == RedisKeys.Attributes)
+            return new(AisStatus.BadOperation, $"{replica.Name} is a Redis database, which has the service's highest limits already");
+        if (limits.ApplyTo(present).Fault() is { } fault)
+            return new(AisStatus.InvalidParam, fault);
+
+        // Sessions and entities take the limits from their own host, and a commit does not wait for a host that is catching up.
+        return keeper.Current!.Hosts.FirstOrDefault(host => !replica.FullHosts.Contains(host)) is { } behind
+            ? new(AisStatus.TryAgain, $"{behind.Address} is still copying {replica.Name}")
+            : null;
     }
 
     private bool SetActive(ControlRequest control, Replica replica, Orderer orderer, HostId to)

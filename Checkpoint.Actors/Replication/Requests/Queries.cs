@@ -325,7 +325,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         foreach (var id in ids)
             if (work > 0 && !replica.Pending!.Touches(id) && replica.Table!.Find(id.Bytes.Span) is { Exists: true, Outline.IsCorrupted: false } section)
             {
-                shown.Show(replica.Id, id.Bytes.Span, section, replica.State.Attributes.MaxSectionSize);
+                shown.Show(replica.Id, id.Bytes.Span, section, replica.State.PresentAttributes.MaxSectionSize);
                 work -= section.Outline.Size <= ShownLayout.DataMaxBytes ? section.Outline.Size : 0;
             }
     }
@@ -335,7 +335,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
     {
         if (query.Body is not QueryBody.Read read)
             return 0;
-        var largest = (long)Math.Min(replicas.Find(query.Incarnation)?.State.Attributes.MaxSectionSize ?? 0, LinkCodec.UpdateMaxBytes);
+        var largest = (long)Math.Min(replicas.Find(query.Incarnation)?.State.PresentAttributes.MaxSectionSize ?? 0, LinkCodec.UpdateMaxBytes);
         var looked = read.Elements.Take(context.Options.BatchMax).ToArray(); // The others are taken for as large.
         var bytes = looked.Sum(element => element.IsWhole ? largest : (long)Math.Min(element.Range.Length, (ulong)largest));
         return Math.Min(Saturating.Multiply(bytes, read.Elements.Count) / Math.Max(1, looked.Length), LinkCodec.UpdateMaxBytes) * context.Options.ResendPerByte;

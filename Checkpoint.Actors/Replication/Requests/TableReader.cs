@@ -45,7 +45,7 @@ internal static class TableReader
                 return Begin(read, table, pending, replica.StepWorkMax, room);
             case QueryBody.Describe:
                 return (new QueryResult.Described(new CheckpointDescriptor(
-                    replica.State.Attributes with { RetentionDuration = replica.State.RetentionDuration },
+                    replica.State.PresentAttributes with { RetentionDuration = replica.State.RetentionDuration },
                     pending?.Count ?? table.Count,
                     pending?.BytesUsed ?? table.BytesUsed)), null);
             case QueryBody.List list:

@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Content;
 using Checkpoint.Protocol;
 using static Checkpoint.Protocol.SessionProtocol;
 
@@ -23,7 +24,7 @@ public static class HandleChecks
         var needed = command switch
         {
             Change { Op: ContentOp.Transaction { IsEmpty: true, AsksPriority: false } } when rights.HasFlag(OpenFlags.Read) => OpenFlags.Read,
-            Change or SetActiveReplica or Synchronize => OpenFlags.Write,
+            Change or SetActiveReplica or Synchronize or RaiseLimits => OpenFlags.Write,
             Read or Scan or Track or FindOwner => OpenFlags.Read,
             GetStatus or IterationInitialize when rules.ModeChecksB2 => OpenFlags.Read,
             SetRetention when rules.ModeChecksB2 => OpenFlags.Write,
@@ -42,6 +43,7 @@ public static class HandleChecks
             .Select((op, index) => CheckArguments(change with { Op = op }, attributes, rules) is { } bad ? bad with { ErroneousIndex = index } : null)
             .FirstOrDefault(refusal => refusal is not null),
         Change { Op: ContentOp.Write write } => CheckWrite(write, attributes, rules),
+        Change { Op: ContentOp.Set set } => TooLarge(set.Data.Length, attributes) ?? IdTooLong(set.Id, attributes),
         Change { Op: ContentOp.Overwrite overwrite } => TooLarge(overwrite.Data.Length, attributes),
         Change { Op: ContentOp.CreateSection create } => CheckCreate(create, attributes, rules),
         Change { Op: ContentOp.DeleteSection delete } => OtherId(delete.Id, attributes, rules),
@@ -66,10 +68,9 @@ public static class HandleChecks
 
     private static Refusal? CheckCreate(ContentOp.CreateSection create, CreationAttributes attributes, ProfileRules rules)
     {
-        var idMax = Math.Min((ulong)rules.SectionIdMaxBytes, attributes.MaxSectionIdSize);
-        return (ulong)create.Id.Length > idMax
-            ? Refusal.Invalid($"a section id of {create.Id.Length} bytes is above {idMax}")
-            : TooLarge(create.Data.Length, attributes);
+        return create.Id.Length > rules.SectionIdMaxBytes
+            ? Refusal.Invalid($"a section id of {create.Id.Length} bytes is above {rules.SectionIdMaxBytes}")
+            : IdTooLong(create.Id, attributes) ?? TooLarge(create.Data.Length, attributes);
     }
 
     private static Refusal? OtherId(SectionId id, CreationAttributes attributes, ProfileRules rules) =>
@@ -95,7 +96,7 @@ public static class HandleChecks
             return rules.RefusesEmptyElement ? Refusal.Invalid("an element without data") : null;
         return element.Range.IsWithin(attributes.MaxSectionSize)
             ? null
-            : new Refusal(rules.WritePastMax, $"{element.Range} is above max-section-size {attributes.MaxSectionSize}");
+            : AboveSectionSize(rules.WritePastMax, $"{element.Range} is", attributes);
     }
 
     private static Refusal? CheckRead(Read read, CreationAttributes attributes, ProfileRules rules)
@@ -117,6 +118,28 @@ public static class HandleChecks
     }
 
     private static Refusal? TooLarge(int length, CreationAttributes attributes) => (ulong)length > attributes.MaxSectionSize
-        ? Refusal.Invalid($"{length} bytes are above max-section-size {attributes.MaxSectionSize}")
+        ? AboveSectionSize(AisStatus.InvalidParam, $"{length} bytes are", attributes)
         : null;
+
+    private static Refusal AboveSectionSize(AisStatus status, string subject, CreationAttributes attributes)
+    {
+        var reason = $"{subject} above max-section-size {attributes.MaxSectionSize}";
+        if (attributes.MaxSectionSize >= ContentLimits.SectionSizeMaxBytes)
+            return new(status, reason); // No raise would help.
+        return new(status, $"{reason}: {LimitSet.HowToRaise("--max-section-size SIZE")}")
+        {
+            Needed = new(MaxSectionSize: attributes.MaxSectionSize + 1),
+        };
+    }
+
+    private static Refusal? IdTooLong(SectionId id, CreationAttributes attributes)
+    {
+        if ((ulong)id.Length <= attributes.MaxSectionIdSize)
+            return null;
+        var reason = $"a section id of {id.Length} bytes is above max-section-id-size {attributes.MaxSectionIdSize}";
+        return new(AisStatus.InvalidParam, $"{reason}: {LimitSet.HowToRaise("--max-section-id-size SIZE")}")
+        {
+            Needed = new(MaxSectionIdSize: (ulong)id.Length),
+        };
+    }
 }

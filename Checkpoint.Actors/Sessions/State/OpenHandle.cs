@@ -25,6 +25,9 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
 
     public bool WantsMessages { get; set; }
 
+    /// <summary>Before this time the agent hears of no further write that a limit has refused.</summary>
+    public long NextRefusalReport { get; set; } = long.MinValue;
+
     /// <summary>The agent has said so: a further order to track that fails takes nothing away.</summary>
     public bool IsTrackConfirmed { get; private set; }
 

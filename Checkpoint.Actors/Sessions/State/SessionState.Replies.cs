@@ -160,12 +160,24 @@ public sealed partial class SessionState
     private void Complete(PendingRequest pending, CheckpointProtocol.Opened opened, List<SessionEffect> effects)
     {
         var opener = pending.Opener!;
-        _handles.Add(opener.Handle, new OpenHandle(opener.Handle, pending.Name!, opener, opened.Incarnation, opened.Attributes));
+        var handle = new OpenHandle(opener.Handle, pending.Name!, opener, opened.Incarnation, opened.Attributes);
+        _handles.Add(opener.Handle, handle);
         effects.Add(new SessionEffect.Present(pending.Name!, new SessionRegistryProtocol.OpenPresent(opened.Incarnation, opener)));
         pending.Opener = null;
         if (pending.Command is Attach && id.IsRelayed)
             effects.Add(new SessionEffect.Reattached(opened.Incarnation, opener.Flags));
-        Finish(pending, AisStatus.Ok, null, effects, body: new Opened(opener.Handle, opened.Incarnation, opened.Attributes));
+        var attributes = AttributesForAnswer(pending.Command, handle);
+        Finish(pending, AisStatus.Ok, null, effects, body: new Opened(opener.Handle, opened.Incarnation, attributes));
+    }
+
+    /// <summary>
+    /// The library for AIS A.01.01 fails an open whose answer has other limits than its program named. It sends those only with CREATE.
+    /// Without that flag, a checkpoint of that library is answered with its first limits, so that earlier programs keep working.
+    /// </summary>
+    private CreationAttributes AttributesForAnswer(SessionProtocol.Command command, OpenHandle handle)
+    {
+        var named = (command as SessionProtocol.Open)?.Attributes ?? handle.Attributes;
+        return named is { IsLinuxHa: true, IsOpenAis070: false } ? LimitSet.Of(named).ApplyTo(handle.Attributes) : AttributesOf(handle);
     }
 
     private void Complete(PendingRequest pending, ReplicaAgentProtocol.IReply reply, SessionNow now, List<SessionEffect> effects)

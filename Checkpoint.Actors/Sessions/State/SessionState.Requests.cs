@@ -36,10 +36,12 @@ public sealed partial class SessionState
             ? new Refusal(AisStatus.BadHandle, "no such handle")
             : handle is null
                 ? null
-                : HandleChecks.Check(command, request.Budget, handle.Opener.Flags, handle.Attributes, rules);
+                : HandleChecks.Check(command, request.Budget, handle.Opener.Flags, AttributesOf(handle), rules);
         refusal ??= ActiveNamesChecks.Check(command, NameOf(command) ?? handle?.Name) ?? CheckQuotas(command) ?? CheckOwned(command, handle);
         if (refusal is not null)
         {
+            if (refusal.Needed is { } needed)
+                ReportRefusal(handle!, needed, now, effects);
             Refuse(request.Id, refusal, call, effects);
             return;
         }
@@ -83,6 +85,16 @@ public sealed partial class SessionState
             Finish(pending, AisStatus.Ok, null, effects); // Another handle of this client still wants the updates.
         else if (pending.Lane is not { } lane || lane.Enter(pending))
             Ask(pending, now, effects);
+    }
+
+    private CreationAttributes AttributesOf(OpenHandle handle) => RaisedAttributes(handle.Incarnation) ?? handle.Attributes;
+
+    private void ReportRefusal(OpenHandle handle, LimitSet needed, SessionNow now, List<SessionEffect> effects)
+    {
+        if (now.Monotonic < handle.NextRefusalReport)
+            return;
+        handle.NextRefusalReport = now.After(AisTime.NanosecondsPerSecond);
+        effects.Add(Agent(new ReplicaAgentProtocol.ReportRefusal(NextNumber(), handle.Incarnation, needed)));
     }
 
     private void JoinLane(PendingRequest change, IncarnationId incarnation)
@@ -197,6 +209,8 @@ public sealed partial class SessionState
             TrackFrom track => Agent(new ReplicaAgentProtocol.TrackFrom(number, handle!.Incarnation, track.After)),
             Track { On: true } track => Agent(new ReplicaAgentProtocol.Track(number, handle!.Incarnation) { OnlyForWaiters = track.OnlyForWaiters }),
             Track => Agent(new ReplicaAgentProtocol.Untrack(number, handle!.Incarnation)),
+            RaiseLimits raise => Agent(new ReplicaAgentProtocol.Control(
+                number, handle!.Incarnation, new ControlBody.Raise(raise.Limits), pending.Deadline)),
             Open open => Entity(new CheckpointProtocol.Open(
                 pending.Name!, number, pending.Deadline, pending.Opener!, open.Attributes, rules.RetentionInCompare, null)
             {
@@ -231,6 +245,7 @@ public sealed partial class SessionState
             Scan scan => scan.Handle,
             Close close => close.Handle,
             SetRetention set => set.Handle,
+            RaiseLimits raise => raise.Handle,
             SetActiveReplica active => active.Handle,
             GetStatus status => status.Handle,
             Synchronize synchronize => synchronize.Handle,

@@ -57,6 +57,9 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     /// <inheritdoc cref="IClientLink.WantsPrimary"/>
     public bool WantsPrimary { get; init; }
 
+    /// <summary>The present attributes of a checkpoint whose limits were raised; null for any other.</summary>
+    public Func<IncarnationId, CreationAttributes?> RaisedAttributes { get; init; } = _ => null;
+
     public int HandleCount => _handles.Count;
 
     /// <summary>The client is gone; only closes go on.</summary>

@@ -83,6 +83,12 @@ internal sealed partial class ConnectionState
             return;
         }
 
+        if (command is SessionProtocol.RaiseLimits && !_welcome!.Session.KnowsRaisedLimits)
+        {
+            End(call, Refusal(AisStatus.NotSupported, "this needs host protocol 9: upgrade every host, then run 'checkpoint upgrade'"));
+            return;
+        }
+
         var remote = 0UL;
         if (call.Handle != 0)
         {

@@ -10,6 +10,7 @@ internal static class HandleMapping
     {
         SessionProtocol.Close about => about.Handle,
         SessionProtocol.SetRetention about => about.Handle,
+        SessionProtocol.RaiseLimits about => about.Handle,
         SessionProtocol.SetActiveReplica about => about.Handle,
         SessionProtocol.GetStatus about => about.Handle,
         SessionProtocol.Change about => about.Handle,
@@ -26,6 +27,7 @@ internal static class HandleMapping
     {
         SessionProtocol.Close about => about with { Handle = handle },
         SessionProtocol.SetRetention about => about with { Handle = handle },
+        SessionProtocol.RaiseLimits about => about with { Handle = handle },
         SessionProtocol.SetActiveReplica about => about with { Handle = handle },
         SessionProtocol.GetStatus about => about with { Handle = handle },
         SessionProtocol.Change about => about with { Handle = handle },

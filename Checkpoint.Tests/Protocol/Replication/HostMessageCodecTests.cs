@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using Checkpoint.Protocol;
 
@@ -36,12 +37,12 @@ public sealed class HostMessageCodecTests
     {
         Type[] closedSets = [typeof(HostMessage)];
         var sampled = HostMessageSamples.All().Select(sample => sample.Message.GetType()).ToHashSet();
-        foreach (var type in closedSets.SelectMany(set => set.GetNestedTypes().Where(set.IsAssignableFrom)))
+        foreach (var type in closedSets.SelectMany(set => set.GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic).Where(set.IsAssignableFrom)))
             Assert.Contains(type, sampled);
 
         var text = string.Join('\n', HostMessageSamples.All().Select(sample => sample.Message.ToString() + Deep(sample.Message)));
         foreach (var set in new[] { typeof(LogBody), typeof(ContentOp), typeof(QueryBody), typeof(QueryResult), typeof(ControlBody) })
-            foreach (var type in set.GetNestedTypes().Where(set.IsAssignableFrom))
+            foreach (var type in set.GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic).Where(set.IsAssignableFrom))
                 Assert.Contains(type.FullName!, text);
     }
 

@@ -44,6 +44,8 @@ internal static class HostMessageSamples
         ("v8-echo", new Echo(0, 5, new byte[] { 1, 2 })),
         ("v8-echo-answer", new EchoAnswer(7, 5, 300_000, IsNeeded: true, new byte[] { 1, 2 })),
         ("v8-on-probation", new OnProbation(0, "why")),
+        ("v9-limit-reached", new LimitReached(7, One, new(MaxSections: 5))),
+        ("v9-raised-state", new FillStart(7, One, 3, 2, 13, State with { Level = SaveLevel.Fsync, Raised = new(5, 6, 7, 8) }, [A, B], false)),
         ("v6-member-offer", new MemberOffer(7, new([3, 4], [new(1, new("a", "", 2), 3, B, 0, 3), new(5, new("r", "::", 2), 3, null, 9, 3, 4)]), 3)),
         ("v6-member-report", new MemberReport(7, 4, 3, [new(9, new("r", "::", 2))])),
         ("v5-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.Transaction([new(new("a"), 5)], []) { NeedsLink = true })),
@@ -92,6 +94,7 @@ internal static class HostMessageSamples
             ("compare", new LogBody.Compare(B, 21)),
             ("deleted", new LogBody.Deleted()),
             ("v5-remote-active", new LogBody.RemoteActive()),
+            ("v9-raised", new LogBody.Raised(new(5, 6, 7, 8))),
         }.Select(body => ($"append-{body.Name}", (HostMessage)new Append(7, One, 3, 12, [new LogEntry(13, 7, 1_701, body.Body)])));
 
     private static IEnumerable<(string, HostMessage)> Ops() =>
@@ -155,6 +158,7 @@ internal static class HostMessageSamples
             ("create", new ControlBody.Create(State)),
             ("delete", new ControlBody.Delete()),
             ("retention", new ControlBody.SetRetention(60)),
+            ("v9-raise", new ControlBody.Raise(new(5, 6, 7, 8))),
             ("unlinked", new ControlBody.MarkUnlinked()),
             ("set-active", new ControlBody.SetActive(B)),
             ("add-replica", new ControlBody.AddReplica(B)),

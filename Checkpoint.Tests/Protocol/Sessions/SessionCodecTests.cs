@@ -1,3 +1,4 @@
+using System.Reflection;
 using Checkpoint.Protocol;
 using CsCheck;
 
@@ -32,7 +33,7 @@ public sealed class SessionCodecTests
     public void Samples_are_complete()
     {
         var have = SessionSamples.All.SelectMany(sample => Parts(sample.Message)).ToHashSet();
-        var want = typeof(SessionProtocol).GetNestedTypes().Where(type => !type.IsAbstract).Where(type =>
+        var want = typeof(SessionProtocol).GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic).Where(type => !type.IsAbstract).Where(type =>
             type.IsAssignableTo(typeof(SessionProtocol.IMessage))
             || type.IsSubclassOf(typeof(SessionProtocol.Command))
             || type.IsSubclassOf(typeof(SessionProtocol.Result)));

@@ -110,6 +110,8 @@ internal static class SessionSamples
         new GetRedisRefusals(),
         new ListVersion3Checkpoints(),
         new GetNodeDelays(),
+        new RaiseLimits(3, new(5, 6, 7, 8)),
+        new ListRaised("n"),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -146,5 +148,6 @@ internal static class SessionSamples
         new NodeRedis([new("u", 1, 2, 3, 4, 5)], [new("u", 1, "d", new(2, 3, 4), 5, true, 6)]),
         new RedisRefusals([new("u", "c", 1, 2, "r")]),
         new NodeDelays([new(new("a:1", 1), new("b:1", 2), 3)]),
+        new RaisedList([new("n", new(5, 6, 7, 8))]),
     ];
 }

@@ -22,7 +22,7 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
 
     public IncarnationId Incarnation { get; } = new(Guid.NewGuid());
 
-    public CreationAttributes Attributes => attributes;
+    public CreationAttributes Attributes => _table.Attributes;
 
     public ContentUsage Usage
     {
@@ -104,6 +104,12 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
             var now = AisTime.Now(clock);
             Commit(new ContentOp.ExpireSections(_table.DueAt(now, int.MaxValue), now));
         }
+    }
+
+    public void RaiseSectionSize(ulong bytes)
+    {
+        lock (_gate)
+            _table.Attributes = attributes with { MaxSectionSize = bytes };
     }
 
     public void MarkUnlinked()

@@ -1,8 +1,8 @@
 namespace Checkpoint;
 
 /// <summary>
-/// What a checkpoint is created with (SaCkptCheckpointCreationAttributesT). All but the retention stays as it is as long as the checkpoint exists. Whoever
-/// creates or opens it with <see cref="ICheckpointClient.OpenOrCreateAsync"/> has to name the same ones; <c>checkpoint put</c> creates with these defaults too.
+/// What a checkpoint is created with (SaCkptCheckpointCreationAttributesT). The flags are fixed, the retention can be changed, and the
+/// limits can be raised. <see cref="ICheckpointClient.OpenOrCreateAsync"/> compares them; <c>checkpoint put</c> creates with these defaults too.
 /// </summary>
 public sealed record CheckpointAttributes
 {

@@ -74,8 +74,18 @@ public sealed class CreationOptions
             (_size, wanted.CheckpointSize == has.CheckpointSize),
         ];
         foreach (var (option, _) in wishes.Where(wish => !wish.IsMet && UnusedOptions.IsGiven(parsed, wish.Option)))
-            yield return $"{option.Name} has no effect, because the checkpoint exists. " + (option == _retention
-                ? $"To change it: checkpoint retention {name} {EscapedText.Quoted(parsed.GetResult(option)!.Tokens[0].Value)}"
-                : $"Use another name, or first delete it with all its content: checkpoint unlink {name}");
+            yield return $"{option.Name} has no effect, because the checkpoint exists. {AdviceFor(option)}";
+
+        string AdviceFor(Option option)
+        {
+            if (option == _retention)
+                return $"To change it: checkpoint retention {name} {ValueOf(option)}";
+            var isHigher = LimitSet.Of(wanted).Above(LimitSet.Of(has)).Any(limit => limit.Option == option.Name);
+            return isHigher && (option != _maxSections || has.MaxSections > 1)
+                ? $"To raise it: checkpoint raise {name} {option.Name} {ValueOf(option)}"
+                : $"Use another name, or first delete it with all its content: checkpoint unlink {name}";
+        }
+
+        string ValueOf(Option option) => EscapedText.Quoted(parsed.GetResult(option)!.Tokens[0].Value);
     }
 }

@@ -46,6 +46,7 @@ public static class ImportCommand
         var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal)
         {
             SendsBatches = protocol >= ProtocolFor.Transactions,
+            RaisesLimits = protocol >= ProtocolFor.RaisedLimits,
         };
         try
         {
@@ -62,6 +63,11 @@ public static class ImportCommand
             from planned in input.Plan
             where retentionMin == 0 && planned.Checkpoint.Retention < ShortRetention
             select $"{planned.Checkpoint.Name} has retention {DurationText.Of(planned.Checkpoint.Retention)}: it is gone again after that time unless a program has it open; see --retention");
+        notes.AddRange(
+            from planned in input.Plan
+            where !importer.RaisesLimits && planned.Checkpoint.LimitsAtCreation is not null
+            select $"{planned.Checkpoint.Name} was created with its raised limits, because this cluster cannot raise any: "
+                + "a program that names the earlier ones gets EXIST");
         Report(invocation, path, input.Plan, importer, notes);
     }
 

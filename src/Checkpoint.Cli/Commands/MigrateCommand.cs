@@ -52,7 +52,7 @@ public static class MigrateCommand
         {
             using var redis = RedisConnection.Open(address, security, TimeoutOf(invocation.Budget), clock, cancel);
             var source = new RedisSource(redis, address, new(protocol.Value, status.BytesMax), clock);
-            target = await OpenAsync(link, name, overwrites, cancel);
+            target = await OpenAsync(link, name, overwrites, report.Notes, cancel);
             await MigrateAsync(invocation.Terminal, source, link, target, report, cancel);
         }
         catch (RedisSourceException failed) when (target is null)
@@ -103,7 +103,8 @@ public static class MigrateCommand
         report.Notes.AddRange(source.Notes);
     }
 
-    private static async Task<ICheckpoint> OpenAsync(HostLink link, CheckpointName name, bool overwrites, CancellationToken cancel)
+    private static async Task<ICheckpoint> OpenAsync(
+        HostLink link, CheckpointName name, bool overwrites, List<string> notes, CancellationToken cancel)
     {
         var existing = await link.CallAsync(client => client.TryShowAsync(name, cancel), cancel);
         if (existing is { Attributes.Flags: not CreationFlags.WriteAllReplicas })
@@ -111,6 +112,8 @@ public static class MigrateCommand
         if (existing is { NumSections: > 0 } && !overwrites)
             throw CliFailure.Refused(AisStatus.Exist, $"{name} has {existing.NumSections} keys; nothing was copied", "add --overwrite to replace those that Redis has too");
         var attributes = existing?.Attributes ?? RedisKeys.Attributes;
+        if (RedisKeys.WarningFor(name, attributes with { RetentionDuration = existing?.RetentionDuration ?? AisTime.End }) is { } warning)
+            notes.Add(warning);
         return await link.CallAsync(client => client.OpenExactlyAsync(name, attributes, OpenFlags.Read | OpenFlags.Write, cancel), cancel);
     }
 }

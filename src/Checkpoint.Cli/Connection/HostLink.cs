@@ -286,6 +286,12 @@ public sealed class HostLink : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="SessionProtocol.ListRaised" path="/param"/>
+    internal async Task<IReadOnlyList<SessionProtocol.RaisedRow>> ListRaisedAsync(CheckpointName? name, CancellationToken cancel) =>
+        await ProtocolAsync(cancel) >= ProtocolFor.RaisedLimits
+            ? (await AskAsync<SessionProtocol.RaisedList>(new SessionProtocol.ListRaised(name), cancel)).Rows
+            : [];
+
     public async ValueTask DisposeAsync()
     {
         if (_forLongNames is not null)

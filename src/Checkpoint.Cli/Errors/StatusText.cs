@@ -16,7 +16,7 @@ public static class StatusText
         AisStatus.NotExist => "'checkpoint list' shows the checkpoints there are",
         AisStatus.Exist => "'checkpoint show NAME' shows what it was created with",
         AisStatus.NoSections => "the checkpoint is empty: 'checkpoint put NAME SECTION --text ...' creates a section",
-        AisStatus.NoSpace => "the checkpoint is as full as its creation attributes allow: 'checkpoint show NAME' shows them",
+        AisStatus.NoSpace => "the checkpoint is full: 'checkpoint show NAME' shows its limits, and 'checkpoint raise' raises them",
         AisStatus.NoResources or AisStatus.NoMemory => "a limit of the host or of the client is reached: 'checkpoint status' shows memory used and the limit",
         AisStatus.Unavailable => "this host does not serve at present: 'checkpoint status' shows the view; use a host of the majority",
         AisStatus.Version => "this command line and the host are of different releases: use the one that came with the host",

@@ -44,8 +44,11 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file, Checkpo
             var hasSections = await link.CallAsync(client => HasSectionsAsync(client, opened, cancel), cancel);
             if (opened.Attributes.Flags.IsSynchronous() && await link.ProtocolAsync(cancel) >= ProtocolFor.Transactions)
                 await RefuseTagsAsync((SessionCheckpoint)opened, cancel);
-            file.Checkpoint(name, detail.Attributes, detail.RetentionDuration);
+            var raised = await link.ListRaisedAsync(name, cancel);
+            file.Checkpoint(name, detail.Attributes, detail.RetentionDuration, raised is [var row, ..] ? row.AtCreation : null);
             var (corrupted, isOneMoment) = hasSections ? await WriteSectionsAsync(opened, cancel) : (0, true);
+            if (hasSections && await link.ProtocolAsync(cancel) >= ProtocolFor.RaisedLimits)
+                await RefuseRaiseAsync(opened, LimitSet.Of(detail.Attributes), cancel);
             return new ExportedCheckpoint(name, _sizes.Count, _sizes.Values.Sum(), corrupted, _ephemeral.Count, isOneMoment, detail.CreationTimestamp);
         }
         catch (CheckpointException failed)
@@ -104,6 +107,14 @@ public sealed class CheckpointExporter(HostLink link, ExportWriter file, Checkpo
                 ? false
                 : throw new CheckpointException(AisStatus.TryAgain, $"{link.HostName} has not caught up yet");
         }
+    }
+
+    /// <summary>An import would fail at sections that do not fit the limits in the file.</summary>
+    private async Task RefuseRaiseAsync(ICheckpoint opened, LimitSet written, CancellationToken cancel)
+    {
+        var status = await link.CallAsync(_ => opened.DescriptorAsync(cancel), cancel);
+        if (!written.Covers(LimitSet.Of(status.Attributes)))
+            throw new CheckpointException(AisStatus.TryAgain, "its limits were raised meanwhile");
     }
 
     private async Task<(int Corrupted, bool IsOneMoment)> WriteSectionsAsync(ICheckpoint opened, CancellationToken cancel)

@@ -31,6 +31,9 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     /// <summary>The hosts create many sections in one update.</summary>
     public bool SendsBatches { get; init; }
 
+    /// <summary>The hosts can raise limits. Otherwise a checkpoint is created with its present ones.</summary>
+    public bool RaisesLimits { get; init; }
+
     /// <summary>So far.</summary>
     public int Sections { get; private set; }
 
@@ -144,7 +147,8 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
             await link.CallAsync(client => client.UnlinkAsync(checkpoint.Name, cancel), cancel);
         }
 
-        var attributes = checkpoint.Attributes;
+        var first = RaisesLimits ? checkpoint.LimitsAtCreation : null;
+        var attributes = first?.ApplyTo(checkpoint.Attributes) ?? checkpoint.Attributes;
         var made = await link.CallAsync(client => client.OpenExactlyAsync(checkpoint.Name, attributes, OpenFlags.Read | OpenFlags.Write, cancel), cancel);
         target.Opened = made;
         _made[checkpoint.Name] = target;
@@ -154,6 +158,8 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
             throw CliFailure.Refused(AisStatus.Exist, $"a program has just made {checkpoint.Name}", "stop the programs that use it, and import again");
         }
 
+        if (first is not null)
+            await link.CallAsync(_ => ((SessionCheckpoint)made).RaiseExactlyAsync(LimitSet.Of(checkpoint.Attributes), cancel), cancel);
         if (attributes.Flags.IsCollocated() && !attributes.Flags.IsSynchronous())
             await link.CallAsync(_ => made.SetActiveReplicaAsync(cancel), cancel);
         if (target.Retention != attributes.RetentionDuration)

@@ -50,14 +50,19 @@ internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isW
         {
             file.NeedsExportVersion3 |= isWanted(record.Name());
         }
+        else if (kind == StoreDumpRecord.RaisedCheckpoint)
+        {
+            file.HasRaisedLimits |= isWanted(record.Name());
+        }
         else if (kind == StoreDumpRecord.Checkpoint)
         {
             var name = record.Name();
             _isWanted = isWanted(name);
             if (!_isWanted)
                 return;
-            file.Checkpoint(name, record.Attributes(), record.I64());
-            Checkpoints.Add(new(name, 0, 0, 0, 0, IsOneMoment: true, record.I64()));
+            var (attributes, retention, creationTime) = (record.Attributes(), record.I64(), record.I64());
+            file.Checkpoint(name, attributes, retention, record.Remaining > 0 ? record.Limits() : null);
+            Checkpoints.Add(new(name, 0, 0, 0, 0, IsOneMoment: true, creationTime));
         }
         else if (_isWanted && kind == StoreDumpRecord.LargeSection)
         {

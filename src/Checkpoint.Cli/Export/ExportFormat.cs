@@ -11,8 +11,11 @@ internal static class ExportFormat
     /// </summary>
     public const ushort RedisVersion = 2;
 
-    /// <summary>The newest version. It marks a file with a stream or a <see cref="LargeSection"/>.</summary>
-    public const ushort Version = 3;
+    /// <summary>It marks a file with a stream or a <see cref="LargeSection"/>.</summary>
+    public const ushort StreamVersion = 3;
+
+    /// <summary>The newest version. It marks a file with a <see cref="RaisedCheckpoint"/>.</summary>
+    public const ushort Version = 4;
 
     public const byte Checkpoint = 1;
     public const byte Section = 2;
@@ -32,6 +35,9 @@ internal static class ExportFormat
     public const byte LargeSection = 7;
 
     public const byte Piece = 8;
+
+    /// <summary>The fields of a <see cref="Checkpoint"/>, which has the present limits, and then the limits at its creation.</summary>
+    public const byte RaisedCheckpoint = 9;
 
     /// <summary>Kind and length of a record.</summary>
     public const int HeadBytes = sizeof(byte) + sizeof(uint);

@@ -4,9 +4,13 @@ namespace Checkpoint.Cli.Export;
 public abstract record ExportRecord
 {
     /// <summary>A checkpoint begins; its sections follow.</summary>
-    /// <param name="Attributes">It was created with them, and programs that open it name them again.</param>
+    /// <param name="Attributes">Those of its creation, with the present limits.</param>
     /// <param name="Retention">Nanoseconds, as it was when the file was made.</param>
-    public sealed record Checkpoint(CheckpointName Name, CreationAttributes Attributes, long Retention) : ExportRecord;
+    public sealed record Checkpoint(CheckpointName Name, CreationAttributes Attributes, long Retention) : ExportRecord
+    {
+        /// <summary>Null unless they were raised. Earlier programs name them when they open it.</summary>
+        internal LimitSet? LimitsAtCreation { get; init; }
+    }
 
     /// <param name="ExpirationTime">Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> is never.</param>
     public sealed record Section(SectionId Id, long ExpirationTime, ReadOnlyMemory<byte> Data, SectionTag Tag = default) : ExportRecord;

@@ -24,6 +24,9 @@ public sealed class ExportWriter : IDisposable
     /// <inheritdoc cref="HasRedisKeys"/>
     public bool NeedsExportVersion3 { get; set; }
 
+    /// <inheritdoc cref="HasRedisKeys"/>
+    public bool HasRaisedLimits { get; set; }
+
     /// <summary>It is false while the cluster can go back to release 0.6, which must then be able to restore the file.</summary>
     public bool MarksStreams { get; set; } = true;
 
@@ -33,12 +36,17 @@ public sealed class ExportWriter : IDisposable
     /// <summary>Is told what is written.</summary>
     public SectionProgress? Progress { get; init; }
 
-    public void Checkpoint(CheckpointName name, CreationAttributes attributes, long retention)
+    public void Checkpoint(CheckpointName name, CreationAttributes attributes, long retention) =>
+        Checkpoint(name, attributes, retention, limitsAtCreation: null);
+
+    internal void Checkpoint(CheckpointName name, CreationAttributes attributes, long retention, LimitSet? limitsAtCreation)
     {
         _body.Name(name);
         _body.Attributes(attributes);
         _body.I64(retention);
-        Record(ExportFormat.Checkpoint, default);
+        if (limitsAtCreation is not null)
+            _body.Limits(limitsAtCreation);
+        Record(limitsAtCreation is null ? ExportFormat.Checkpoint : ExportFormat.RaisedCheckpoint, default);
         Progress?.BeginCheckpoint();
     }
 
@@ -111,8 +119,10 @@ public sealed class ExportWriter : IDisposable
     {
         _hasHeader = true;
         _buffer.Raw(ExportFormat.Magic);
-        if (NeedsExportVersion3)
+        if (HasRaisedLimits)
             _buffer.U16(ExportFormat.Version);
+        else if (NeedsExportVersion3)
+            _buffer.U16(ExportFormat.StreamVersion);
         else
             _buffer.U16(HasRedisKeys ? ExportFormat.RedisVersion : ExportFormat.FirstVersion);
     }

@@ -13,6 +13,7 @@ internal sealed class SnapshotExporter(HostLink link, ExportWriter file, Checkpo
     /// <summary>Gives a new file the oldest format that can hold the chosen checkpoints.</summary>
     public static async Task ChooseFormatAsync(HostLink link, ExportWriter file, Func<CheckpointName, bool> isChosen, CancellationToken cancel)
     {
+        file.HasRaisedLimits = (await link.ListRaisedAsync(name: null, cancel)).Any(raised => isChosen(raised.Name));
         file.HasRedisKeys = await link.HasRedisKeysAsync(isChosen, cancel);
         file.MarksStreams = await link.ProtocolAsync(cancel) >= ProtocolFor.StreamExports;
         if (!file.HasRedisKeys || !file.MarksStreams)

@@ -21,6 +21,7 @@ public static class Examples
         ["verify"] = ["checkpoint verify", "checkpoint verify calls"],
         ["unlink"] = ["checkpoint unlink calls"],
         ["retention"] = ["checkpoint retention calls 7d"],
+        ["raise"] = ["checkpoint raise calls --max-sections 1000000"],
         ["export"] = ["checkpoint export calls.ckpt 'calls*'"],
         ["import"] = ["checkpoint import calls.ckpt"],
         ["migrate"] = ["checkpoint migrate redis://old.example:6379/0 sessions"],

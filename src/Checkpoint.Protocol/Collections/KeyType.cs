@@ -32,6 +32,19 @@ public static class RedisKeys
     public static long CollectionMaxBytes(int protocol, long memoryMaxBytes) =>
         protocol < ProtocolFor.LargeCollections ? ValueMaxBytes : Math.Max(ValueMaxBytes, memoryMaxBytes / 4 * 3);
 
+    /// <summary>A warning for a checkpoint that a program has created with less than a database has; null for any other.</summary>
+    /// <param name="present">Its present limits and retention.</param>
+    internal static string? WarningFor(CheckpointName name, CreationAttributes present)
+    {
+        var lower = LimitSet.Of(Attributes).Above(LimitSet.Of(present)).Select(limit => $"{limit.Name} {limit.Other}").ToList();
+        if (present.RetentionDuration != AisTime.End)
+            lower.Add($"Retention {AisTime.ToTimeSpan(present.RetentionDuration)}");
+        return lower.Count == 0
+            ? null
+            : $"{name} was not created as a Redis database, and keeps its {string.Join(", ", lower)}. "
+                + "If its keys need more, use 'checkpoint raise' and 'checkpoint retention'";
+    }
+
     public static TreeVersion TreeVersionOf(int protocol) => protocol < ProtocolFor.LargeCollections ? TreeVersion.First : TreeVersion.Second;
 
     /// <summary>The first host protocol that can store a key of this type that begins with these bytes.</summary>

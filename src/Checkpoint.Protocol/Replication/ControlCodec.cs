@@ -11,6 +11,7 @@ internal static class ControlCodec
     private const byte AddReplicaTag = 6;
     private const byte SetNoteTag = 7;
     private const byte CompareTag = 8;
+    private const byte RaiseTag = 9;
 
     public static void Write(WireWriter to, ControlBody body)
     {
@@ -26,6 +27,10 @@ internal static class ControlCodec
             case ControlBody.SetRetention retention:
                 to.U8(SetRetentionTag);
                 to.I64(retention.Duration);
+                break;
+            case ControlBody.Raise raise:
+                to.U8(RaiseTag);
+                to.Limits(raise.Limits);
                 break;
             case ControlBody.MarkUnlinked:
                 to.U8(MarkUnlinkedTag);
@@ -61,6 +66,7 @@ internal static class ControlCodec
             CreateTag => new ControlBody.Create(from.State()),
             DeleteTag => new ControlBody.Delete(),
             SetRetentionTag => new ControlBody.SetRetention(from.I64()),
+            RaiseTag => new ControlBody.Raise(from.Limits()),
             MarkUnlinkedTag => new ControlBody.MarkUnlinked(),
             SetActiveTag => new ControlBody.SetActive(from.Host()),
             AddReplicaTag => new ControlBody.AddReplica(from.Host()),

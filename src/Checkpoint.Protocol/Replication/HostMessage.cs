@@ -66,6 +66,10 @@ public abstract record HostMessage(long View)
     /// <param name="Reason">For the operator.</param>
     public sealed record SlowVerdict(long View, string Reason) : HostMessage(View);
 
+    /// <summary>A limit has refused a write at the sender. It is sent at most once per second for a checkpoint.</summary>
+    /// <param name="Needed">The limit that the write would have needed; the others are 0.</param>
+    internal sealed record LimitReached(long View, IncarnationId Incarnation, LimitSet Needed) : HostMessage(View);
+
     /// <summary>Tests a link, and renews no lease. A host in any view answers with <see cref="EchoAnswer"/>.</summary>
     /// <param name="Padding">Unless it is empty, it makes request and answer travel in chunks.</param>
     public sealed record Echo(long View, long SentAt, ReadOnlyMemory<byte> Padding) : HostMessage(View);
@@ -392,6 +396,9 @@ public abstract record ControlBody
 
     /// <summary>The replicas learn that the name is gone.</summary>
     public sealed record MarkUnlinked : ControlBody;
+
+    /// <summary>Raises each limit to at least this. TRY_AGAIN while a host of the view has no full replica.</summary>
+    internal sealed record Raise(LimitSet Limits) : ControlBody;
 
     /// <summary>
     /// Hands the orderer over to <paramref name="To"/>, drained, and makes it the active replica of a collocated asynchronous checkpoint.

@@ -105,6 +105,10 @@ public static partial class HostMessageCodec
     {
         switch (message)
         {
+            case LimitReached reached:
+                to.Incarnation(reached.Incarnation);
+                to.Limits(reached.Needed);
+                return true;
             case Health health:
                 to.List(health.Delays, static (to, delay) => to.I64(delay));
                 to.Hosts(health.Awaited);
@@ -134,6 +138,7 @@ public static partial class HostMessageCodec
     private static HostMessage? ReadHealth(Kind kind, long view, ref WireReader from) => kind switch
     {
         Kind.Health => new Health(view, from.List(sizeof(long), static (ref from) => from.I64()), from.Hosts(), from.Bool()),
+        Kind.LimitReached => new LimitReached(view, from.Incarnation(), from.Limits()),
         Kind.SlowVerdict => new SlowVerdict(view, from.Text()),
         Kind.Echo => new Echo(view, from.I64(), from.Bytes()),
         Kind.EchoAnswer => new EchoAnswer(view, from.I64(), from.I64(), from.Bool(), from.Bytes()),

@@ -165,6 +165,7 @@ public static partial class HostMessageCodec
         Echo => Kind.Echo,
         EchoAnswer => Kind.EchoAnswer,
         OnProbation => Kind.OnProbation,
+        LimitReached => Kind.LimitReached,
         _ => throw new InvalidOperationException($"no kind for {message.GetType().Name}"),
     };
 
@@ -211,5 +212,6 @@ public static partial class HostMessageCodec
         Echo = 46,
         EchoAnswer = 47,
         OnProbation = 48,
+        LimitReached = 49,
     }
 }

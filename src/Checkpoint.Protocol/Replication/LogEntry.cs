@@ -45,6 +45,9 @@ public abstract record LogBody
 
     public sealed record Unlinked : LogBody;
 
+    /// <summary>Each limit is at least this from now on.</summary>
+    internal sealed record Raised(LimitSet Limits) : LogBody;
+
     /// <summary>Collocated: the host is an AIS replica from now on.</summary>
     public sealed record ReplicaAdded(HostId Host) : LogBody;
 
@@ -96,6 +99,14 @@ public sealed record IncarnationState(
 
     /// <summary>When it was last restored from a store, in nanoseconds since 1970 UTC; 0 if never.</summary>
     public long RestoredAt { get; init; }
+
+    /// <summary>The present limits; null if they were never raised. <see cref="Attributes"/> stay those of the creation.</summary>
+    internal LimitSet? Raised { get; init; }
+
+    internal LimitSet Limits => Raised ?? LimitSet.Of(Attributes);
+
+    /// <summary>The creation attributes with the present limits.</summary>
+    internal CreationAttributes PresentAttributes => Raised?.ApplyTo(Attributes) ?? Attributes;
 
     /// <summary>As an application on <paramref name="creator"/> makes it.</summary>
     public static IncarnationState Of(IncarnationId incarnation, CheckpointName name, CreationAttributes attributes, HostId creator, long creationTime) => new(

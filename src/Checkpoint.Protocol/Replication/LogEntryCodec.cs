@@ -17,6 +17,7 @@ internal static class LogEntryCodec
     private const byte NotedTag = 9;
     private const byte CompareTag = 10;
     private const byte RemoteActiveTag = 11;
+    private const byte RaisedTag = 12;
 
     public static void Write(WireWriter to, LogEntry entry)
     {
@@ -39,6 +40,10 @@ internal static class LogEntryCodec
             case LogBody.Retention retention:
                 to.U8(RetentionTag);
                 to.I64(retention.Duration);
+                break;
+            case LogBody.Raised raised:
+                to.U8(RaisedTag);
+                to.Limits(raised.Limits);
                 break;
             case LogBody.Unlinked:
                 to.U8(UnlinkedTag);
@@ -87,6 +92,7 @@ internal static class LogEntryCodec
             ContentTag => ReadContent(ref from),
             CreatedTag => new LogBody.Created(from.State()),
             RetentionTag => new LogBody.Retention(from.I64()),
+            RaisedTag => new LogBody.Raised(from.Limits()),
             UnlinkedTag => new LogBody.Unlinked(),
             ReplicaAddedTag => new LogBody.ReplicaAdded(from.Host()),
             FullTag => new LogBody.Full(from.Host()),

@@ -5,6 +5,9 @@ internal static class ReplicationWire
 {
     private const int HostMinBytes = 12;
 
+    /// <summary>This bit of a state's level says that raised limits follow.</summary>
+    private const byte RaisedBit = 0x80;
+
     public delegate T ReadItem<T>(ref WireReader from);
 
     public static void List<T>(this WireWriter to, IReadOnlyList<T> items, Action<WireWriter, T> write)
@@ -57,19 +60,27 @@ internal static class ReplicationWire
         if (state.Active is not null)
             to.Host(state.Active);
         to.Hosts(state.Replicas);
-        to.U8((byte)state.Level);
+        to.U8((byte)((byte)state.Level | (state.Raised is null ? 0 : RaisedBit)));
         if (state.Level != SaveLevel.Memory)
             to.I64(state.RestoredAt);
+        if (state.Raised is { } raised)
+            to.Limits(raised);
     }
 
     public static IncarnationState State(this ref WireReader from)
     {
         var state = Unsaved(ref from);
-        return from.Level() is not SaveLevel.Memory and var level ? state with { Level = level, RestoredAt = from.I64() } : state;
+        var marked = from.U8();
+        var level = LevelOf(marked & ~RaisedBit);
+        if (level != SaveLevel.Memory)
+            state = state with { Level = level, RestoredAt = from.I64() };
+        return (marked & RaisedBit) == 0 ? state : state with { Raised = from.Limits() };
     }
 
-    public static SaveLevel Level(this ref WireReader from) =>
-        (SaveLevel)from.U8() is var level && level <= SaveLevel.Fsync ? level : throw new WireFormatException($"{level} is no level");
+    public static SaveLevel Level(this ref WireReader from) => LevelOf(from.U8());
+
+    private static SaveLevel LevelOf(int value) =>
+        (SaveLevel)value is var level && level <= SaveLevel.Fsync ? level : throw new WireFormatException($"{level} is no level");
 
     private static IncarnationState Unsaved(ref WireReader from) => new(
         from.Incarnation(),

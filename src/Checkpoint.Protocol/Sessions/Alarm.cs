@@ -48,6 +48,12 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>A Redis database is close to a limit on its memory or on a key. The host serves.</summary>
     public const string DatabaseFull = "database-nearly-full";
 
+    /// <summary>A limit of a checkpoint has lately refused writes. The host serves.</summary>
+    public const string LimitReached = "limit-reached";
+
+    /// <summary>A checkpoint has another store level than the host's configuration gives its name. The host serves.</summary>
+    public const string LevelDiffers = "level-differs";
+
     /// <summary>Commits have waited for a host for seconds, although no failover is under way. The host serves what needs none.</summary>
     public const string CommitsStuck = "commits-stuck";
 
@@ -69,5 +75,5 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>Whether it is a reason why the host does not serve.</summary>
     public bool StopsService =>
         Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or JournalUnwritable or StoreFailing or GossipBlocked or MemoryFull
-            or CommitsStuck or LinkSlow or HostSlow or Probation or DatabaseFull);
+            or CommitsStuck or LinkSlow or HostSlow or Probation or DatabaseFull or LimitReached or LevelDiffers);
 }

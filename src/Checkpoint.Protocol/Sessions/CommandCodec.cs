@@ -97,6 +97,7 @@ internal static class CommandCodec
             LookupTag => new Lookup(from.U64(), ReadCodec.ReadElements(ref from)),
             19 => new Scan(from.U64(), from.U32()),
             20 => new ReadStale(from.Name(), from.Section()),
+            21 => new RaiseLimits(from.U64(), from.Limits()),
             32 => new GetNodeStatus(),
             33 => new ListCheckpoints(),
             34 => new ShowCheckpoint(from.Name()),
@@ -124,6 +125,7 @@ internal static class CommandCodec
             56 => new GetRedisRefusals(),
             57 => new ListVersion3Checkpoints(),
             58 => new GetNodeDelays(),
+            59 => new ListRaised(from.Bool() ? from.Name() : null),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -156,6 +158,10 @@ internal static class CommandCodec
             case SetRetention retention:
                 WriteHandle(to, 5, retention.Handle);
                 to.I64(retention.Duration);
+                break;
+            case RaiseLimits raise:
+                WriteHandle(to, 21, raise.Handle);
+                to.Limits(raise.Limits);
                 break;
             case SetActiveReplica active:
                 WriteHandle(to, 6, active.Handle);
@@ -229,6 +235,12 @@ internal static class CommandCodec
                 break;
             case ListVersion3Checkpoints:
                 to.U8(57);
+                break;
+            case ListRaised list:
+                to.U8(59);
+                to.Bool(list.Name is not null);
+                if (list.Name is not null)
+                    to.Name(list.Name);
                 break;
             case CloseUnused close:
                 to.U8(55);

@@ -148,6 +148,9 @@ public static class SessionProtocol
 
     public sealed record SetActiveReplica(ulong Handle) : Command;
 
+    /// <summary>Raises each limit to at least this. Only for a host that <see cref="SessionId.KnowsRaisedLimits"/>.</summary>
+    internal sealed record RaiseLimits(ulong Handle, LimitSet Limits) : Command;
+
     /// <summary>Ok with <see cref="Status"/>.</summary>
     public sealed record GetStatus(ulong Handle) : Command;
 
@@ -296,6 +299,15 @@ public static class SessionProtocol
 
     /// <summary>Ok with a <see cref="CheckpointList"/> of those with streams or large sections. A host before release 0.7 ends the session.</summary>
     public sealed record ListVersion3Checkpoints : Command;
+
+    /// <summary>Ok with <see cref="RaisedList"/>. A host before release 0.8 ends the session.</summary>
+    /// <param name="Name">Null lists all names.</param>
+    internal sealed record ListRaised(CheckpointName? Name = null) : Command;
+
+    /// <summary>The linked checkpoints whose limits were raised.</summary>
+    internal sealed record RaisedList(IReadOnlyList<RaisedRow> Rows) : Report;
+
+    internal sealed record RaisedRow(CheckpointName Name, LimitSet AtCreation);
 
     /// <summary>Ok with <see cref="CheckpointDetail"/>, or NOT_EXIST.</summary>
     public sealed record ShowCheckpoint(CheckpointName Name) : Command;

@@ -3,7 +3,10 @@ namespace Checkpoint.Protocol;
 /// <summary>How a host passes content to an export. Each record is a u32 length, one of these kinds, and its fields.</summary>
 public enum StoreDumpRecord : byte
 {
-    /// <summary>Name, attributes, retention and creation time. Its sections follow.</summary>
+    /// <summary>
+    /// Name, attributes with the present limits, retention and creation time; then the limits at creation, if they were raised. Earlier
+    /// releases skip those. Its sections follow.
+    /// </summary>
     Checkpoint = 1,
 
     /// <summary>Id, expiration time and content.</summary>
@@ -32,4 +35,7 @@ public enum StoreDumpRecord : byte
 
     /// <summary>The next bytes of a large section.</summary>
     Piece,
+
+    /// <summary>As <see cref="TaggedCheckpoint"/>, for a checkpoint whose limits were raised.</summary>
+    RaisedCheckpoint,
 }

@@ -77,4 +77,7 @@ public static class ProtocolFor
 
     /// <summary>A host whose live page is open asks the others for their figures.</summary>
     public const int HostSummaries = 8;
+
+    /// <summary>Raised limits, in the log, in format 4 of the store and of the export; and reports of writes that a limit refused.</summary>
+    public const int RaisedLimits = 9;
 }

@@ -102,9 +102,17 @@ internal sealed class Database : IQueueHost
         lock (_gate)
         {
             if (_handle is not { IsCompleted: false } && Current is null)
-                _handle = DatabaseHandle.OpenAsync(_grant, _host, _timeout);
+                _handle = OpenHandleAsync();
             return new(_handle!);
         }
+    }
+
+    private async Task<DatabaseHandle> OpenHandleAsync()
+    {
+        var handle = await DatabaseHandle.OpenAsync(_grant, _host, _timeout);
+        if (_grant.MayWrite)
+            await handle.WarnOfLimitsAsync(_grant.Checkpoint);
+        return handle;
     }
 
     private async Task TrimAsync()

@@ -88,6 +88,17 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
     public async Task<int> CountAsync() =>
         ((SessionProtocol.Status)(await CallAsync(new SessionProtocol.GetStatus(opened.Handle))).Body!).Descriptor.SectionCount;
 
+    /// <summary>Tells the operator if the checkpoint has lower limits or a shorter retention than a database.</summary>
+    public async Task WarnOfLimitsAsync(CheckpointName name)
+    {
+        if (opened.Attributes == RedisKeys.Attributes)
+            return;
+        var answer = await TryCallAsync(new SessionProtocol.GetStatus(opened.Handle));
+        var present = (answer.Body as SessionProtocol.Status)?.Descriptor.Attributes ?? opened.Attributes;
+        if (RedisKeys.WarningFor(name, present) is { } warning)
+            host.Warn($"{warning}.");
+    }
+
     /// <summary>Brings <see cref="IsStale"/> up to date.</summary>
     public async Task CheckAsync()
     {

@@ -291,7 +291,10 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
                 continue;
             var fitsWhole = stored.Size <= Math.Min(MaxBytes / 2, RedisKeys.ValueMaxBytes);
             var wanted = fitsWhole && HasManyRanges(key, earlierLookups) ? long.MaxValue : key.WantedBytes;
-            elements.Add(new(id, 0, Math.Min(wanted, reader.ValueMaxBytes)));
+
+            // A checkpoint's own low limit may have been raised since the open, so it must not cut a value short.
+            var isWhole = wanted > reader.ValueMaxBytes && reader.ValueMaxBytes < RedisKeys.ValueMaxBytes;
+            elements.Add(new(id, 0, isWhole ? ReadElement.Whole : Math.Min(wanted, reader.ValueMaxBytes)));
             if (wanted != long.MaxValue)
                 elements.AddRange(key.WantedRanges.Select(range => new ReadElement(id, range.Key, range.Value)));
         }

@@ -178,6 +178,21 @@ public sealed class SimChecker(SimWorld world)
         return true;
     }
 
+    /// <summary>S19: a host that serves knows every acknowledged raise, in its sessions and in its table.</summary>
+    public void CheckLimits(SimHost host)
+    {
+        foreach (var checkpoint in Checkpoints)
+        {
+            if (checkpoint is not { Raised: { } raised, MayBeLost: false, WasDeletionAsked: false } || !host.Gate.IsServing())
+                continue;
+            var ofSessions = host.Gate.RaisedLimits.Of(checkpoint.Incarnation) ?? SimCheckpoint.Attributes;
+            var replica = host.Machine.Replicas.Peek(checkpoint.Incarnation);
+            var ofTable = replica is { IsSetAside: false, Table: { } table } ? table.Attributes : ofSessions;
+            if (!LimitSet.Of(ofSessions).Min(LimitSet.Of(ofTable)).Covers(raised))
+                Fail("S19", $"{checkpoint} was raised to {raised}, but {host} has {ofSessions} and {ofTable}");
+        }
+    }
+
     /// <summary>S10: what was deleted is not there any more.</summary>
     public void OnLive(SimCheckpoint checkpoint, long invokedAt, ReplicaAgentProtocol.Live live)
     {

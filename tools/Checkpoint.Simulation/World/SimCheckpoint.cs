@@ -40,6 +40,9 @@ public sealed class SimCheckpoint(IncarnationId incarnation, CheckpointName name
     /// <summary>The highest sequence that somebody was answered for: by a write, or by what a read saw.</summary>
     public long AnsweredFloor { get; set; }
 
+    /// <summary>The highest limits of all acknowledged raises; null before the first.</summary>
+    internal LimitSet? Raised { get; set; }
+
     /// <summary>What tells one update from another one.</summary>
     public readonly record struct SimApplied(Type Kind, ulong? Handle, long Time)
     {

@@ -36,6 +36,7 @@ public sealed class SimClient
             return;
         if (_open.Count == 0)
             ReadShown();
+        _world.Checker.CheckLimits(_host);
         if (!_host.IsPaused && _open.Count < 6)
             Act();
         _world.At(_world.Random.Between(2, _world.Profile.CallIntervalMax / Millisecond) * Millisecond, Run);
@@ -175,7 +176,7 @@ public sealed class SimClient
                 Control(checkpoint, new ControlBody.AddReplica(_host.Id), () => { });
                 break;
             case < 96:
-                Control(checkpoint, new ControlBody.SetRetention(random.Below(1000)), () => { });
+                SetRetentionOrRaise(checkpoint, random.Below(1000));
                 break;
             case < 98:
                 Ask(number => new ReplicaAgentProtocol.Query(number, checkpoint.Incarnation, new QueryBody.Synchronize(), Deadline()), _ => { });
@@ -188,6 +189,15 @@ public sealed class SimClient
 
     /// <summary>Nothing is drawn where no schedule asks for it: the old seeds stay what they were.</summary>
     private bool IsToBePoison() => _world.Profile.PoisonPerMille > 0 && _world.Random.Below(1000) < _world.Profile.PoisonPerMille;
+
+    private void SetRetentionOrRaise(SimCheckpoint checkpoint, int drawn)
+    {
+        var limits = drawn % 4 == 1 ? new LimitSet(MaxSections: (uint)drawn) : new(MaxSectionIdSize: (ulong)drawn);
+        if (drawn % 2 == 0)
+            Control(checkpoint, new ControlBody.SetRetention(drawn), () => { });
+        else
+            Control(checkpoint, new ControlBody.Raise(limits), () => checkpoint.Raised = limits.Max(checkpoint.Raised ?? limits));
+    }
 
     private void Delete(SimCheckpoint checkpoint)
     {

@@ -1,0 +1,59 @@
+namespace Checkpoint.Client;
+
+/// <summary>Opens a checkpoint for the application that decides its limits and its retention.</summary>
+public static class CheckpointOwner
+{
+    private const OpenFlags Access = OpenFlags.Read | OpenFlags.Write;
+
+    /// <summary>
+    /// Opens or creates a checkpoint, and raises its limits and its retention to at least the given ones. It lowers nothing, so two
+    /// versions of an application can run side by side. If the cluster cannot raise them now, for example before <c>checkpoint upgrade</c>,
+    /// it warns, returns the checkpoint as it is, and tries again every 5 s while the handle is open.
+    /// </summary>
+    /// <param name="attributes">Null is <c>new CheckpointAttributes()</c>.</param>
+    /// <param name="warn">Is told what has no effect; by default <see cref="CheckpointClientOptions.OnWarning"/>.</param>
+    /// <exception cref="CheckpointException">EXIST if the flags differ, or only one side has MaxSections = 1. INVALID_PARAM.</exception>
+    public static async ValueTask<ICheckpoint> OpenAsOwnerAsync(
+        this ICheckpointClient client,
+        CheckpointName name,
+        CheckpointAttributes? attributes = null,
+        Action<string>? warn = null,
+        CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(client);
+        attributes ??= CheckpointAttributes.Default;
+        warn ??= warning => CheckpointClient.Warn(client, warning);
+        var opened = await OpenAsync(client, name, attributes, cancel).ConfigureAwait(false);
+        try
+        {
+            await new OwnerRaise(client, opened, attributes, warn).StartAsync(cancel).ConfigureAwait(false);
+            return opened;
+        }
+        catch
+        {
+            await opened.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private static async ValueTask<ICheckpoint> OpenAsync(
+        ICheckpointClient client, CheckpointName name, CheckpointAttributes wanted, CancellationToken cancel)
+    {
+        try
+        {
+            // The public call would warn of the retention that is about to be raised.
+            return client is CheckpointClient own
+                ? await own.OpenExactlyAsync(name, wanted.ToCreationAttributes(), Access, cancel).ConfigureAwait(false)
+                : await client.OpenOrCreateAsync(name, wanted, Access, cancel).ConfigureAwait(false);
+        }
+        catch (CheckpointException other) when (other.Status == AisStatus.Exist)
+        {
+            var existing = await client.TryOpenAsync(name, Access, cancel).ConfigureAwait(false)
+                ?? throw new CheckpointException(AisStatus.TryAgain, $"{name} was deleted while it was being opened");
+            if (existing.Attributes.Flags == wanted.Flags && (existing.Attributes.MaxSections == 1) == (wanted.MaxSections == 1))
+                return existing;
+            await existing.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Client;
+
+/// <summary>Raises the retention and the limits of an open checkpoint to those of its owner, and retries until that is done.</summary>
+internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, CheckpointAttributes wanted, Action<string> warn)
+{
+    public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+
+    private readonly LimitSet _limits = wanted.ToLimits().ToLimitSet();
+    private bool _hasRetention;
+    private AisStatus _lastWarned = AisStatus.Ok;
+
+    private LimitSet Present => opened.Attributes.ToLimits().ToLimitSet();
+
+    public static TimeProvider ClockOf(ICheckpointClient client) => (client as CheckpointClient)?.Options.Clock ?? TimeProvider.System;
+
+    public static bool IsTransient(AisStatus status) =>
+        status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable or AisStatus.NoMemory or AisStatus.NoResources;
+
+    /// <summary>Ends after the first attempt.</summary>
+    public async ValueTask StartAsync(CancellationToken cancel)
+    {
+        foreach (var limit in Present.Above(_limits))
+            warn($"Checkpoint '{opened.Name}' keeps {limit.Name} {limit.Value}, not {limit.Other}, because limits are never lowered.");
+        var isOver = await AttemptAsync(cancel).ConfigureAwait(false);
+        if (!isOver)
+            _ = RetryAsync();
+    }
+
+    private async Task RetryAsync()
+    {
+        var isOver = false;
+        while (!isOver)
+        {
+            await Task.Delay(RetryInterval, ClockOf(client)).ConfigureAwait(false);
+            isOver = await AttemptAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>False if a later attempt can do more.</returns>
+    private async ValueTask<bool> AttemptAsync(CancellationToken cancel)
+    {
+        try
+        {
+            if (!_hasRetention)
+                await RaiseRetentionAsync(cancel).ConfigureAwait(false);
+            _hasRetention = true;
+            if (!Present.Covers(_limits))
+                await opened.RaiseLimitsAsync(wanted.ToLimits(), cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (CheckpointException gone) when (gone.Status is AisStatus.BadHandle or AisStatus.NotExist)
+        {
+            return true; // The handle is closed or the checkpoint deleted, so nothing is left to raise.
+        }
+        catch (CheckpointException refused)
+        {
+            var mayPass = IsTransient(refused.Status) || refused.Status == AisStatus.NotSupported;
+            if (refused.Status != _lastWarned)
+                WarnOf(refused, mayPass);
+            _lastWarned = refused.Status;
+            return !mayPass;
+        }
+    }
+
+    private async ValueTask RaiseRetentionAsync(CancellationToken cancel)
+    {
+        var present = await RetentionAsync(cancel).ConfigureAwait(false);
+        var order = AisTime.FromTimeSpan(wanted.Retention).CompareTo(AisTime.FromTimeSpan(present));
+        if (order > 0)
+            await opened.SetRetentionAsync(wanted.Retention, cancel).ConfigureAwait(false);
+        if (order < 0)
+            warn($"Checkpoint '{opened.Name}' keeps Retention {ModelConversions.RetentionText(present)}, not {wanted.Retention}. "
+                + "Shorten it with 'checkpoint retention'.");
+    }
+
+    /// <summary>A collocated checkpoint has no status while it lacks an active replica.</summary>
+    private async ValueTask<TimeSpan> RetentionAsync(CancellationToken cancel) => wanted.Flags.IsCollocated()
+        ? (await client.DescribeAsync(opened.Name, cancel).ConfigureAwait(false)).Retention
+        : (await opened.GetStatusAsync(cancel).ConfigureAwait(false)).Attributes.Retention;
+
+    private void WarnOf(CheckpointException refused, bool mayPass)
+    {
+        var changes = _limits.Above(Present).Select(limit => $"{limit.Name} from {limit.Other} to {limit.Value}").ToList();
+        if (!_hasRetention)
+            changes.Add($"Retention to {ModelConversions.RetentionText(wanted.Retention)}");
+        var next = mayPass ? "It is used as it is until a retry succeeds" : "It is used as it is";
+        warn($"Could not raise {string.Join(", ", changes)} for checkpoint '{opened.Name}': {refused.Reason}. {next}.");
+    }
+}

@@ -1,0 +1,74 @@
+using Checkpoint.Client;
+using Checkpoint.Protocol;
+using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Processes;
+using Microsoft.Extensions.Time.Testing;
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Tests.Growth;
+
+/// <summary>An owner at a scripted host that cannot raise limits yet.</summary>
+public sealed class OwnerBeforeUpgradeTests
+{
+    private static readonly CreationAttributes Existing = new CheckpointAttributes { MaxSections = 2 }.ToCreationAttributes();
+    private static readonly CheckpointAttributes Wanted = new() { MaxSections = 9, Retention = Timeout.InfiniteTimeSpan };
+
+    private readonly FakeTimeProvider _clock = new();
+    private readonly List<string> _warnings = [];
+    private readonly TaskCompletionSource<uint> _raised = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _isUpgraded;
+
+    [Fact(DisplayName = "A host of 0.7 is sent the retention and no raise; the owner warns, and gets its handle")]
+    public async Task Old_host()
+    {
+        await using var host = HostWith(new(Guid.Parse("00000000-0000-8000-dfff-000000000000")));
+        await using var client = await ConnectAsync(host);
+
+        var opened = await client.OpenAsOwnerAsync("x", Wanted, _warnings.Add);
+
+        Assert.Equal(2, opened.Attributes.MaxSections);
+        Assert.Matches("^Could not raise MaxSections from 2 to 9 for checkpoint 'x': .*'checkpoint upgrade'", Assert.Single(_warnings));
+        Assert.Equal(AisTime.End, Assert.Single(host.Received.OfType<SetRetention>()).Duration);
+        Assert.Empty(host.Received.OfType<RaiseLimits>());
+    }
+
+    [Fact(DisplayName = "After the upgrade the owner raises the limits without a restart")]
+    public async Task Retry()
+    {
+        await using var host = HostWith(SessionId.New(isRelayed: false));
+        await using var client = await ConnectAsync(host);
+        await client.OpenAsOwnerAsync("x", Wanted, _warnings.Add);
+        Assert.Single(_warnings);
+
+        _isUpgraded = true;
+        _clock.Advance(OwnerRaise.RetryInterval);
+
+        Assert.Equal(9u, await _raised.Task.WaitAsync(HostUnderTest.Patience));
+    }
+
+    private FakeGateway HostWith(SessionId session) =>
+        new(request => [AnswerTo(request.Command) with { Id = request.Id }])
+        {
+            Greeting = () => (Welcome)FakeGateway.Welcome with { Session = session },
+        };
+
+    private async Task<CheckpointClient> ConnectAsync(FakeGateway host)
+    {
+        var hello = new Hello(SessionProtocol.Version, "owner", AisVersion.B22, Profile.Strict);
+        return CheckpointClient.Of(await GatewayGreeting.ConnectAsync(host.Path, hello, 1 << 20, CancellationToken.None), _clock);
+    }
+
+    private Answer AnswerTo(Command command)
+    {
+        if (command is RaiseLimits raise && _isUpgraded)
+            _raised.SetResult(raise.Limits.MaxSections);
+        return command switch
+        {
+            Open { Attributes: not null } => new(0, AisStatus.Exist, "it has other attributes"),
+            Open => new(0, AisStatus.Ok, Body: new Opened(1, new(Guid.NewGuid()), Existing)),
+            GetStatus => new(0, AisStatus.Ok, Body: new Status(new(Existing, 0, 0))),
+            RaiseLimits when !_isUpgraded => new(0, AisStatus.NotSupported, "the cluster uses protocol 8"),
+            _ => new(0, AisStatus.Ok),
+        };
+    }
+}

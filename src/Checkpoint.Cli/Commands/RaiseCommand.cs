@@ -1,0 +1,77 @@
+using System.CommandLine;
+using Checkpoint.Cli.Output;
+using Checkpoint.Client;
+using Checkpoint.Protocol.Collections;
+
+namespace Checkpoint.Cli.Commands;
+
+/// <summary>Raises the limits of a checkpoint while programs use it.</summary>
+public static class RaiseCommand
+{
+    public static Command Build(CommandTree tree)
+    {
+        var name = Values.Name();
+        var sections = new Option<uint>("--max-sections") { Description = "The most sections", HelpName = "COUNT" };
+        var sectionSize = Values.OptionalSize("--max-section-size", "The largest section");
+        var idSize = Values.OptionalSize("--max-section-id-size", "The longest section id");
+        var size = Values.OptionalSize("--size", "The declared size, which is not enforced, but which an open compares");
+        var command = new Command("raise", "Raise the limits of a checkpoint while it is in use")
+        {
+            name, sections, sectionSize, idSize, size,
+        };
+        tree.SetAction(command, (invocation, parsed, cancel) =>
+        {
+            var wanted = new CheckpointLimits
+            {
+                MaxSections = parsed.GetValue(sections),
+                MaxSectionSize = sectionSize.Of(parsed) ?? 0,
+                MaxSectionIdSize = idSize.Of(parsed) ?? 0,
+                CheckpointSize = size.Of(parsed) ?? 0,
+            };
+            return RunAsync(invocation, parsed.GetRequiredValue(name), wanted, cancel);
+        });
+        return command;
+    }
+
+    private static async Task RunAsync(Invocation invocation, CheckpointName name, CheckpointLimits wanted, CancellationToken cancel)
+    {
+        if (wanted == new CheckpointLimits())
+            throw new CliFailure(ExitCode.Usage, "raise got no limit above 0", "name one, such as --max-sections 1000000");
+        await using var link = await invocation.ConnectAsync(cancel);
+        var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Write, cancel), cancel);
+        await link.CallAsync(_ => opened.RaiseLimitsAsync(wanted, cancel), cancel);
+        var detail = await link.CallAsync(client => client.ShowAsync(name, cancel), cancel);
+        await link.CloseAsync(opened, cancel);
+
+        var present = LimitSet.Of(detail.Attributes);
+        var warnings = present.Above(wanted.ToLimitSet())
+            .Where(limit => limit.Other > 0)
+            .Select(limit => $"{limit.Option} has no effect: the limit is {limit.Value} already, and is never lowered")
+            .ToList();
+        if (wanted.MaxSectionSize > RedisKeys.ValueMaxBytes)
+            warnings.Add($"the service takes no section above {SizeText.Of(RedisKeys.ValueMaxBytes)}, whatever the checkpoint allows");
+        FailureReport.Warn(invocation.Terminal, warnings, invocation.Json);
+        Report(invocation, name, present);
+    }
+
+    private static void Report(Invocation invocation, CheckpointName name, LimitSet limits)
+    {
+        if (!invocation.Json)
+        {
+            invocation.Terminal.Out.WriteLine(
+                $"{name} takes {limits.MaxSections} sections of {limits.MaxSectionSize} bytes, with ids of {limits.MaxSectionIdSize} bytes");
+            return;
+        }
+
+        JsonOutput.Document(invocation.Terminal, json =>
+        {
+            json.WriteStartObject();
+            json.WriteString("safCkpt", name.ToString());
+            json.WriteNumber("MaxSections", limits.MaxSections);
+            json.WriteNumber("MaxSectionSize", limits.MaxSectionSize);
+            json.WriteNumber("MaxSectionIdSize", limits.MaxSectionIdSize);
+            json.WriteNumber("Size", limits.CheckpointSize);
+            json.WriteEndObject();
+        });
+    }
+}
