@@ -95,7 +95,9 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     [NeedsFact("redis-server", "npm", DisplayName = "run.sh times libraries and a standby")]
     [Trait("Category", "Release")]
     public Task Applications() =>
-        RunAsync("run.sh applications --rows bullmq,cache,standby --sections 100 --warm 0 --rounds 1", "standby, this build: seconds to read");
+        RunAsync(
+            "run.sh applications --rows bullmq,cache,save,refresh,snapshots,standby --entries 100 --sections 100 --warm 0 --rounds 1",
+            "standby, this build: seconds to read");
 
     [Fact(DisplayName = "run.sh times commands on a small and a large collection")]
     [Trait("Category", "Release")]

@@ -1,14 +1,17 @@
+using System.ComponentModel;
+using Checkpoint.Caching;
 using Checkpoint.Trials.Peers;
 using Checkpoint.Trials.Redis;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.StackExchangeRedis;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Checkpoint.Trials.Applications;
 
-/// <summary>Runs real libraries and AIS programs by turns against hosts with stores, those of another revision, and Redis.</summary>
+/// <summary>Runs libraries and AIS programs by turns against hosts with stores, those of another revision, and Redis or Valkey.</summary>
 public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
 {
-    public const string Rows = "bullmq,sidekiq,celery,django,cache,lock,limiter,standby";
+    public const string Rows = "bullmq,sidekiq,celery,django,cache,lock,limiter,save,refresh,snapshots,standby";
 
     private const int Clients = 20;
     private const int ActivePrograms = 5;
@@ -19,47 +22,82 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
 
     protected override IReadOnlyList<int> Ports => _ports;
 
+    public static bool NeedsLibraries(TrialOptions options) =>
+        RowsOf(options).Except(["cache", "save", "refresh", "snapshots", "standby"]).Any();
+
     protected override async Task RunScenarioAsync()
     {
-        var rows = Options.Choice("rows", Rows.Split(','), row => row);
+        var rows = RowsOf(Options);
+        var version = await PeerVersionAsync();
+        Report.Say($"the peer is {version}");
         await AddHostsAsync("this build", Site.In("new"));
         if (Options.Has("against"))
             await AddHostsAsync(Options.Text("against"), Site.In("old") with { HostCommand = [Options.Text("other-host")] });
-        var redis = Own(await RedisServers.StartAsync("redis-server", Path.Combine(Site.Directory, "redis"), Cancel, syncs: "everysec"));
-        _targets.Add(new("Redis", redis.Port, Password: "", () => redis.Cpu, Hosts: []));
+        var redis = Own(await RedisServers.StartAsync(Options.Text("server"), $"{Site.Directory}/redis", Cancel, syncs: "everysec"));
+        _targets.Add(new(version.Split(' ')[0], redis.Port, Password: "", () => redis.Cpu, Hosts: []));
 
         foreach (var row in rows)
-            await StepAsync(row, () => row == "standby" ? CompareStandbysAsync() : CompareAsync(row, isFirst: row == rows[0]));
+            await StepAsync(row, () => RunRowAsync(row, isFirst: row == rows[0]));
     }
+
+    private static List<string> RowsOf(TrialOptions options) => options.Choice("rows", Rows.Split(','), row => row);
+
+    private async Task<string> PeerVersionAsync()
+    {
+        var server = Options.Text("server");
+        try
+        {
+            return await ProgramRun.TextOfAsync("", [server, "--version"], Cancel);
+        }
+        catch (Win32Exception failure)
+        {
+            throw new FormatException($"{failure.Message}\nInstall redis-server, or give --server the full path of such a program.", failure);
+        }
+    }
+
+    private Task RunRowAsync(string row, bool isFirst) => row switch
+    {
+        "standby" => CompareStandbysAsync(),
+        "snapshots" => CompareSnapshotStoresAsync(),
+        "save" or "refresh" => CompareCachesAsync(row, isFirst),
+        "cache" => CompareAsync(row, isFirst, [.. _targets.Select(target => new Workload(target.Name, target, StartCache(target)))]),
+        _ => CompareAsync(row, isFirst, [.. _targets.Select(target => new Workload(target.Name, target, StartProgram(row, target)))]),
+    };
 
     private async Task AddHostsAsync(string name, TrialSite site)
     {
         _ports = LoopbackPorts.Free(TrialSite.Hosts);
-        var hosts = CreateRedisHosts(site.With("checkpoint.store.level=background"));
+        var hosts = CreateRedisHosts(site.With("checkpoint.store.level=background", "checkpoint.gateway.endpoint=0"));
         await StartInTurnAsync(hosts);
         _targets.Add(new(name, Ports[0], Password, () => TrialHost.CpuOf(hosts), hosts));
     }
 
     /// <summary>Each round has as many operations as should take <see cref="RoundSeconds"/>, judged by the one before.</summary>
-    private async Task CompareAsync(string row, bool isFirst)
+    /// <param name="loads">The last one is the peer's.</param>
+    private async Task CompareAsync(string row, bool isFirst, List<Workload> loads)
     {
-        var programs = _targets.ConvertAll(target => row == "cache" ? StartCache(target) : StartProgram(row, target));
-        await Task.WhenAll(programs.Select(run => run(Clients)));
-        var counts = _targets.ConvertAll(_ => 10 * Clients);
+        await Task.WhenAll(loads.Select(load => load.Run(Clients)));
+        var counts = loads.ConvertAll(_ => 10 * Clients);
+        var rates = new double[loads.Count];
         var warmRounds = Options.Number("warm") * (isFirst ? 10 : 1); // New hosts are slow while the runtime compiles.
         for (var round = -warmRounds; round < Options.Number("rounds"); round++)
         {
-            foreach (var (index, target) in _targets.Index())
+            foreach (var (index, load) in loads.Index())
             {
                 var count = counts[index];
-                var cpuBefore = target.Cpu();
-                var rate = count / await SecondsOfAsync(() => programs[index](count));
-                counts[index] = Clients * (int)Math.Ceiling(rate * RoundSeconds / Clients);
+                var cpuBefore = load.Target.Cpu();
+                rates[index] = count / await SecondsOfAsync(() => load.Run(count));
+                counts[index] = Clients * (int)Math.Ceiling(rates[index] * RoundSeconds / Clients);
                 if (round < 0)
                     continue;
-                Report.Sample($"{row}, {target.Name}: per second", rate);
-                Report.Sample($"{row}, {target.Name}: CPU µs of all servers", (target.Cpu() - cpuBefore).TotalMicroseconds / count);
+                Report.Sample($"{row}, {load.Name}: per second", rates[index]);
+                Report.Sample($"{row}, {load.Name}: CPU µs of all servers", (load.Target.Cpu() - cpuBefore).TotalMicroseconds / count);
             }
+
+            if (round < 0)
+                continue;
+            foreach (var (load, rate) in loads.Zip(rates).SkipLast(1))
+                Report.Sample($"{row}, {load.Name}: relative to {loads[^1].Name}", rate / rates[^1]);
         }
     }
 
@@ -83,7 +121,7 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
     /// <summary>One operation saves and loads a session, whose expiration slides.</summary>
     private Func<int, Task> StartCache(Target target)
     {
-        var cache = Own(new RedisCache(new RedisCacheOptions { Configuration = $"127.0.0.1:{target.Port},password={target.Password}" }));
+        var cache = RedisCacheOf(target);
         var sliding = new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromMinutes(20) };
         var value = new byte[500];
         return count => ForAsync(0, count, Clients, async (number, cancel) =>
@@ -93,6 +131,66 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
             var loaded = await cache.GetAsync(key, cancel);
             RedisHistory.Check(loaded?.Length == value.Length, "a session is lost");
         });
+    }
+
+    private RedisCache RedisCacheOf(Target target) =>
+        Own(new RedisCache(new RedisCacheOptions { Configuration = $"127.0.0.1:{target.Port},password={target.Password}" }));
+
+    /// <summary>The cache has the default limits, and a checkpoint of its own that ends with the row.</summary>
+    private async Task<IDistributedCache> OwnCacheAsync(string name, CheckpointClientOptions contact)
+    {
+        var services = new ServiceCollection().AddLogging().AddSingleton<ICheckpointClient>(await ConnectAsync(contact));
+        services.AddCheckpointCache(cache =>
+        {
+            cache.Name = name;
+            cache.Retention = TimeSpan.Zero;
+        });
+        return Own(services.BuildServiceProvider()).GetRequiredService<IDistributedCache>();
+    }
+
+    private async Task CompareCachesAsync(string row, bool isFirst)
+    {
+        List<Workload> loads = [];
+        foreach (var target in _targets.Where(target => target.Hosts.Count > 0))
+        {
+            var byTcp = target.Hosts[0].ClientOptions with { Transport = ClientTransport.Tcp };
+            await AddAsync($"{target.Name}, socket", target, await OwnCacheAsync($"{row}-socket", target.Hosts[0].LocalOptions));
+            await AddAsync($"{target.Name}, TCP", target, await OwnCacheAsync($"{row}-tcp", byTcp));
+        }
+
+        var peer = _targets[^1];
+        await AddAsync(peer.Name, peer, RedisCacheOf(peer));
+        await CompareAsync(row, isFirst, loads);
+
+        async Task AddAsync(string name, Target target, IDistributedCache cache)
+        {
+            var sessions = new SessionLoad(cache, Options.Number("entries"), Options.Number("seed"));
+            await ForAsync(0, Options.Number("entries"), Clients, sessions.SaveAsync);
+            Func<CancellationToken, ValueTask> operation = row == "save" ? sessions.SaveAndLoadAsync : sessions.LoadAndRefreshAsync;
+            loads.Add(new(name, target, count => ForAsync(0, count, Clients, (_, cancel) => operation(cancel))));
+        }
+    }
+
+    /// <summary>In each round all actors save at the same moment, as they do when their node stops.</summary>
+    private async Task CompareSnapshotStoresAsync()
+    {
+        var actors = Options.Number("entries");
+        foreach (var target in _targets.Where(target => target.Hosts.Count > 0))
+        {
+            var client = await ConnectAsync(target.Hosts[0].LocalOptions);
+            var application = Own(await SnapshotApplication.StartAsync(client, Cancel));
+            foreach (var round in Enumerable.Range(1, Options.Number("warm") + Options.Number("rounds")))
+            {
+                var saves = Enumerable.Range(0, actors).Select(actor => application.ReplaceAsync(actor, round, Cancel).AsTask());
+                var saving = await SecondsOfAsync(() => Task.WhenAll(saves));
+                var loading = await SecondsOfAsync(
+                    () => ForAsync(0, actors, Clients, (actor, cancel) => application.LoadAsync(actor, round, cancel)));
+                if (round <= Options.Number("warm"))
+                    continue;
+                Report.Sample($"snapshots, {target.Name}: replaced per second", actors / saving);
+                Report.Sample($"snapshots, {target.Name}: loaded per second", actors / loading);
+            }
+        }
     }
 
     private async Task CompareStandbysAsync()
@@ -110,6 +208,9 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
     private Task<double> RunProgramsAsync(TrialHost host, string role, int atOnce) =>
         SecondsOfAsync(() => ForAsync(0, ActivePrograms, atOnce, async (number, cancel) =>
             await ProgramRun.TextOfAsync(host.Socket, [Options.Program("standby"), $"safCkpt=calls{number}", Options.Text("sections"), role], cancel)));
+
+    /// <param name="Run">Performs that many operations.</param>
+    private sealed record Workload(string Name, Target Target, Func<int, Task> Run);
 
     private sealed record Target(string Name, int Port, string Password, Func<TimeSpan> Cpu, IReadOnlyList<TrialHost> Hosts);
 }

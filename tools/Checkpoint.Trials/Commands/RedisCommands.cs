@@ -71,19 +71,22 @@ internal static class RedisCommands
         new(
             "applications",
             """
-            Times real Redis libraries and AIS programs, by turns with Redis (the packages of ./test.sh --long).
+            Times real Redis libraries, our own packages and AIS programs, by turns with Redis (the packages of ./test.sh --long).
             Each library has 20 clients at the primary. The hosts have stores, and Redis has two replicas and appendonly yes.
+            The rows save and refresh compare Checkpoint.Caching, by the socket and by TCP, with RedisCache on Redis.
             """,
             [
                 Text("rows", ApplicationBench.Rows, "Which of them, with commas"),
                 Text("against", null, "Also run the hosts of this revision"),
+                Text("server", "redis-server", "The program of the peer, such as the full path of a valkey-server"),
+                Number("entries", 20_000, "Sessions in the rows save and refresh, and actors in the row snapshots"),
                 Number("sections", 40_000, "Of each of the five AIS programs", min: 2),
                 Number("warm", 2, "Rounds of each library that do not count; the first one has ten times as many", min: 0),
                 Rounds(5),
             ],
             options =>
             [
-                "need redis-server redis-server", BuildHost, "build_c Applications/standby.c", "copy_redis_libraries",
+                BuildHost, "build_c Applications/standby.c", .. If(ApplicationBench.NeedsLibraries(options), "copy_redis_libraries"),
                 .. options.Has("against") ? [$"add_hosts_of {options.Text("against")}"] : Array.Empty<string>(),
             ],
             options => new ApplicationBench(options)),
