@@ -109,7 +109,7 @@ internal sealed class SessionCheckpoint : ICheckpoint
     public ValueTask<ReadOnlyMemory<byte>> ReadAsync(
         SectionId id, long offset = 0, long size = ReadElement.Whole, CancellationToken cancel = default)
     {
-        if (!cancel.IsCancellationRequested && _client.Calls.TryReadShown(_id, id, offset, size) is { } data)
+        if (!cancel.IsCancellationRequested && _client.Calls.TryReadShown(_id, id, offset, size, out _) is { } data)
             return new(data);
         return ReadAsync(new ReadElement(id, offset, size), cancel);
     }
@@ -117,9 +117,17 @@ internal sealed class SessionCheckpoint : ICheckpoint
     public ValueTask<ReadOnlyMemory<byte>?> TryReadAsync(
         SectionId id, long offset = 0, long size = ReadElement.Whole, CancellationToken cancel = default)
     {
-        if (!cancel.IsCancellationRequested && _client.Calls.TryReadShown(_id, id, offset, size) is { } data)
+        if (!cancel.IsCancellationRequested && _client.Calls.TryReadShown(_id, id, offset, size, out _) is { } data)
             return new(data);
         return TryReadAsync(new ReadElement(id, offset, size), cancel);
+    }
+
+    /// <summary>Reads a section's first bytes and its expiration from the shared-memory cache.</summary>
+    /// <returns>Null if the host has to be asked.</returns>
+    internal (byte[] Data, DateTimeOffset? Expiration)? TryReadCached(SectionId id, long size)
+    {
+        var data = _client.Calls.TryReadShown(_id, id, 0, size, out var expiration);
+        return data is null ? null : (data, ModelConversions.DateOf(expiration));
     }
 
     public async ValueTask<SectionContent> ReadSectionAsync(SectionId id, long size = ReadElement.Whole, CancellationToken cancel = default) =>

@@ -26,7 +26,7 @@ public sealed class DirectAnswers(MachineGate machine, DirectHandles handles, in
             return default;
         _reads.Begin();
         var to = _encoder.Begin();
-        SessionCodec.BeginData(to, _read.Id, _read.Elements.Length);
+        SessionCodec.BeginData(to, _read.Id, _read.Elements is [{ HasHead: true }] ? 2 : _read.Elements.Length);
         return machine.TryRead(incarnation, _read.Elements, to, frameMaxBytes - OverheadBytes) ? _encoder.End() : default;
     }
 

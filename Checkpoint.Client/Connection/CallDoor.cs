@@ -45,10 +45,10 @@ internal sealed class CallDoor(ClientConnection connection, ConnectionSetup setu
         CallTelemetry.HasListeners ? CallTelemetry.MeasureAsync(call, Clock, SendAsync, connection.Tell, cancel) : SendAsync(call, cancel);
 
     /// <inheritdoc cref="ClientConnection.TryReadShown"/>
-    public byte[]? TryReadShown(ulong handle, SectionId id, long offset, long size)
+    public byte[]? TryReadShown(ulong handle, SectionId id, long offset, long size, out long expiration)
     {
         var began = CallTelemetry.HasListeners ? Clock.GetTimestamp() : 0;
-        var data = connection.TryReadShown(handle, id, offset, size);
+        var data = connection.TryReadShown(handle, id, offset, size, out expiration);
         if (began != 0 && data is not null)
             CallTelemetry.Tell(nameof(SessionProtocol.Read), AisStatus.Ok, Clock.GetElapsedTime(began));
         return data;

@@ -24,6 +24,7 @@ internal sealed class ClientConnection
     private ITimer? _timer;
     private long _bytesHeard;
     private bool _isTelling;
+    private bool _isFlushQueued;
 
     public ClientConnection(ConnectionSetup setup)
     {
@@ -109,15 +110,32 @@ internal sealed class ClientConnection
     /// <inheritdoc cref="ConnectionState.Deny"/>
     public void Deny(string why) => Step(_ => _state.Deny(why, _effects));
 
-    public void Submit(Call call) => Step(now => _state.Submit(call, now, _effects));
+    /// <summary>
+    /// Sends the call. While other calls are in flight and the thread pool has work waiting, the send goes behind that work, so that the
+    /// calls which it makes share one system call. If the pool is starved, the next answer or tick sends them.
+    /// </summary>
+    public void Submit(Call call)
+    {
+        var hasCompany = false;
+        var link = StepWithoutFlush(now =>
+        {
+            hasCompany = _state.Unanswered > 0;
+            _state.Submit(call, now, _effects);
+        });
+        if (hasCompany && !call.IsBlocking && Thread.CurrentThread.IsThreadPoolThread && ThreadPool.PendingWorkItemCount > 0)
+            QueueFlush();
+        else
+            link?.Flush();
+    }
 
     /// <summary>Reads what the host of this machine shows, without a call.</summary>
     /// <returns>Null: the host has to be asked.</returns>
-    public byte[]? TryReadShown(ulong handle, SectionId id, long offset, long size)
+    public byte[]? TryReadShown(ulong handle, SectionId id, long offset, long size, out long expiration)
     {
+        expiration = 0;
         lock (_gate)
             return _link?.Shown is { } shown && _state.ReadableBeside(handle) is { } incarnation
-                ? shown.TryRead(incarnation, id.Bytes.Span, offset, size, BootClock.Instance)
+                ? shown.TryRead(incarnation, id.Bytes.Span, offset, size, BootClock.Instance, out expiration)
                 : null;
     }
 
@@ -236,9 +254,20 @@ internal sealed class ClientConnection
         _state.Tick(now, _effects);
     });
 
-    private void Step(Action<long> step)
+    private void QueueFlush()
     {
-        ISessionLink? link;
+        var wasQueued = Interlocked.Exchange(ref _isFlushQueued, true);
+        if (!wasQueued)
+            ThreadPool.UnsafeQueueUserWorkItem(static connection => connection.FlushQueued(), this, preferLocal: false);
+    }
+
+    private void FlushQueued() => Step(_ => Volatile.Write(ref _isFlushQueued, false));
+
+    private void Step(Action<long> step) => StepWithoutFlush(step)?.Flush();
+
+    /// <returns>The link, which the caller has to flush.</returns>
+    private ISessionLink? StepWithoutFlush(Action<long> step)
+    {
         lock (_gate)
         {
             try
@@ -254,10 +283,8 @@ internal sealed class ClientConnection
                 Perform();
             }
 
-            link = _link;
+            return _link;
         }
-
-        link?.Flush();
     }
 
     private void Perform()

@@ -30,7 +30,13 @@ public sealed class ShownSectionSpecs
         Assert.Null(Look());
         Assert.Equal("second", Text(await handle.ReadAsync(Section(1))));
 
+        var expiration = new DateTimeOffset(2100, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        await handle.SetExpirationAsync(Section(1), expiration);
+        Assert.Null(Look());
+        await handle.ReadSectionAsync(Section(1), size: 1);
+
         host.Pause();
+        Assert.Equal(expiration, ((SessionCheckpoint)handle).TryReadCached(Section(1), size: 1)?.Expiration);
         Assert.Equal("second", Text(await handle.ReadAsync(Section(1))));
         Assert.Equal("con", Text(await handle.ReadAsync(Section(1), 2, 3)));
         host.Kill();

@@ -79,6 +79,14 @@ public sealed class ClientTarget : Target
         {
             if (!Read.TryDecode(message))
                 return false;
+            if (Read.Elements is [{ HasHead: true } only])
+            {
+                // A read of a whole section has two encodings, so the fields are compared.
+                var isSame = SessionCodec.Read(message) is SessionProtocol.Request { Command: SessionProtocol.ReadSection section }
+                    && (section.Handle, section.Size) == (Read.Handle, only.Size) && section.Section.Bytes.Span.SequenceEqual(only.Id.Span);
+                return isSame ? true : throw new InvalidOperationException("a request was decoded to another one");
+            }
+
             var direct = new SessionProtocol.Request(Read.Id, Read.Budget, new SessionProtocol.Read(
                 Read.Handle, [.. Read.Elements.ToArray().Select(element => new ReadElement(new SectionId(element.Id.ToArray()), element.Offset, element.Size))]));
             return SessionCodec.Encode(direct).AsSpan().SequenceEqual(message.Span)

@@ -39,6 +39,13 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             if (replica.Pending!.TouchesBytes(id) || table.Find(id) is not { Exists: true } section || !TableReader.IsPlain(element, section.Outline, table.Attributes))
                 return false;
             var length = (int)Math.Min(section.Outline.LengthIn(element.Range), bytesMax);
+            if (element.HasHead)
+            {
+                to.U32(SectionHead.SizeBytes);
+                to.Raw(new SectionHead(section.Outline.Sequence, section.Outline.ExpirationTime, section.Outline.LastUpdate).ToArray());
+                bytesMax -= sizeof(uint) + SectionHead.SizeBytes;
+            }
+
             bytesMax -= sizeof(uint) + length;
             if (bytesMax < 0)
                 return false;

@@ -46,6 +46,21 @@ public sealed class DirectAnswersTests
         });
     }
 
+    [Theory(DisplayName = "A read of a section with its position and times gets the agent's answer too")]
+    [InlineData("empty", ReadElement.Whole)]
+    [InlineData("pages", ReadElement.Whole)]
+    [InlineData("large", 28)]
+    public void Same_head(string id, long size)
+    {
+        var request = new SessionProtocol.Request(77, 1, new SessionProtocol.ReadSection(Handle, id, size));
+
+        var frame = _answers.TryRead(SessionCodec.Encode(request));
+
+        var data = _pump.Query(1, _checkpoint, new QueryBody.ReadSection(id, size)).Data();
+        var answer = new SessionProtocol.Answer(77, AisStatus.Ok, Body: new SessionProtocol.Data(data));
+        Assert.Equal(new FrameEncoder().Encode(answer).ToArray(), frame.ToArray());
+    }
+
     [Fact(DisplayName = "Other requests, long vectors, large answers, negative budgets and what the agent would refuse are left to the Session")]
     public void Left_to_the_session()
     {

@@ -15,6 +15,8 @@ public sealed class DirectRequestTests
             (handle, id, data) => (SessionProtocol.Command)new SessionProtocol.Change(handle, new ContentOp.Overwrite(id, data))),
         Gen.Select(Gen.ULong, Id, Gen.Byte.Array[0, 9], Gen.Bool.Select(isKept => isKept ? ContentOp.Set.Kept : AisTime.End)).Select(
             (handle, id, data, expires) => (SessionProtocol.Command)new SessionProtocol.Change(handle, new ContentOp.Set(id, data, expires))),
+        Gen.Select(Gen.ULong, Id, Gen.OneOf(Gen.Long, Gen.Const(ReadElement.Whole))).Select(
+            (handle, id, size) => (SessionProtocol.Command)new SessionProtocol.ReadSection(handle, id, size)),
         Gen.Select(Gen.ULong, Id).Select((handle, id) => (SessionProtocol.Command)new SessionProtocol.Change(handle, new ContentOp.DeleteSection(id))),
         Gen.Select(Gen.ULong, Gen.Select(Id, Gen.Long, Gen.Long, (id, offset, size) => new ReadElement(id, offset, size)).List[0, 5])
             .Select((handle, elements) => (SessionProtocol.Command)new SessionProtocol.Read(handle, elements)));
@@ -41,7 +43,8 @@ public sealed class DirectRequestTests
         try
         {
             return read.TryDecode(message)
-                ? $"{read.Id} {read.Budget} {read.Handle} " + string.Join(' ', read.Elements.ToArray().Select(element => $"{Hex(element.Id)}+{element.Offset}:{element.Size}"))
+                ? $"{read.Id} {read.Budget} {read.Handle} {read.Elements is [{ HasHead: true }]} "
+                    + string.Join(' ', read.Elements.ToArray().Select(element => $"{Hex(element.Id)}+{element.Offset}:{element.Size}"))
                 : "other";
         }
         catch (WireFormatException)
@@ -61,8 +64,7 @@ public sealed class DirectRequestTests
             var head = $"{request.Id} {request.Budget} ";
             return request.Command switch
             {
-                SessionProtocol.ReadSection => "other", // The Session's.
-                SessionProtocol.Read read => $"{head}{read.Handle} "
+                SessionProtocol.Read read => $"{head}{read.Handle} {read is SessionProtocol.ReadSection} "
                     + string.Join(' ', read.Elements.Select(element => $"{Hex(element.Id.Bytes)}+{element.Offset}:{element.Size}")),
                 _ => "other",
             };

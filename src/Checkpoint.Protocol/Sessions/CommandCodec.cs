@@ -13,6 +13,7 @@ internal static class CommandCodec
     private const byte ChangeTag = 8;
     private const byte LookupTag = 18;
     public const byte ReadTag = 9;
+    public const byte ReadSectionTag = 16;
 
     public static void Write(WireWriter to, Command command)
     {
@@ -23,7 +24,7 @@ internal static class CommandCodec
                 ContentOpCodec.Write(to, change.Op);
                 break;
             case ReadSection read:
-                WriteHandle(to, 16, read.Handle);
+                WriteHandle(to, ReadSectionTag, read.Handle);
                 to.Section(read.Section);
                 if (read.Size != ReadElement.Whole)
                     to.I64(read.Size);
@@ -92,7 +93,7 @@ internal static class CommandCodec
             13 => new IterationFinalize(from.U64()),
             14 => new Track(from.U64(), from.Bool()),
             15 => new FindOwner(from.U64(), from.Section()),
-            16 => new ReadSection(from.U64(), from.Section(), from.Remaining > 0 ? from.I64() : ReadElement.Whole),
+            ReadSectionTag => new ReadSection(from.U64(), from.Section(), from.Remaining > 0 ? from.I64() : ReadElement.Whole),
             17 => new TrackFrom(from.U64(), from.Remaining > 0 ? from.I64() : null),
             LookupTag => new Lookup(from.U64(), ReadCodec.ReadElements(ref from)),
             19 => new Scan(from.U64(), from.U32()),

@@ -30,9 +30,20 @@ public sealed class ReadRequest
         if (from.U8() != SessionCodec.RequestTag)
             return false;
         (Id, Budget) = (from.U64(), from.I64());
-        if (from.U8() != CommandCodec.ReadTag)
+        var command = from.U8();
+        if (command is not (CommandCodec.ReadTag or CommandCodec.ReadSectionTag))
             return false;
         Handle = from.U64();
+        if (command == CommandCodec.ReadSectionTag)
+        {
+            var id = from.Raw(from.U16());
+            var size = from.Remaining > 0 ? from.I64() : ReadElement.Whole;
+            from.End();
+            _elements[0] = new(id, 0, size) { HasHead = true };
+            _count = 1;
+            return true;
+        }
+
         var count = from.Count(ReadCodec.ElementSizeMinBytes);
         if (count > ElementsMax)
             return false;
@@ -46,6 +57,9 @@ public sealed class ReadRequest
     /// <summary>One <see cref="ReadElement"/>.</summary>
     public readonly record struct Element(ReadOnlyMemory<byte> Id, long Offset, long Size)
     {
+        /// <summary>The answer has a <see cref="SectionHead"/> as a buffer of its own, before the bytes.</summary>
+        public bool HasHead { get; init; }
+
         public ByteRange Range => ByteRange.Of(Offset, Size);
     }
 }

@@ -43,8 +43,13 @@ public sealed class ShownReader(SafeBuffer memory, ulong untilAt = ShownLayout.B
     /// <returns>The bytes from <paramref name="offset"/> on, <paramref name="size"/> at most; null: the host is to be asked.</returns>
     /// <param name="size">Bytes, or <see cref="ReadElement.Whole"/>.</param>
     /// <param name="clock">Its timestamps are CLOCK_BOOTTIME in nanoseconds.</param>
-    public byte[]? TryRead(IncarnationId incarnation, ReadOnlySpan<byte> id, long offset, long size, TimeProvider clock)
+    public byte[]? TryRead(IncarnationId incarnation, ReadOnlySpan<byte> id, long offset, long size, TimeProvider clock) =>
+        TryRead(incarnation, id, offset, size, clock, out _);
+
+    /// <param name="expiration">The section's expiration time, in nanoseconds since 1970 UTC.</param>
+    public byte[]? TryRead(IncarnationId incarnation, ReadOnlySpan<byte> id, long offset, long size, TimeProvider clock, out long expiration)
     {
+        expiration = 0;
         if (id.Length > ShownLayout.IdMaxBytes || offset < 0 || (size <= 0 && size != ReadElement.Whole))
             return null;
         var incarnationHash = ShownLayout.HashOf(incarnation);
@@ -60,6 +65,7 @@ public sealed class ShownReader(SafeBuffer memory, ulong untilAt = ShownLayout.B
             var length = BinaryPrimitives.ReadUInt32LittleEndian(head[ShownLayout.SizeAt..]);
             if (length > ShownLayout.DataMaxBytes || offset > length || !IsPlain(head, offset, size))
                 return null;
+            expiration = BinaryPrimitives.ReadInt64LittleEndian(head[ShownLayout.ExpirationAt..]);
             var data = new byte[size == ReadElement.Whole ? length - offset : Math.Min(size, length - offset)];
             memory.CopyTo((long)at + ShownLayout.DataAt + offset, data);
             return IsRightful(clock) && IsStillShown(sequence, head, at, ShownLayout.StampOf(incarnationHash)) ? data : null;
