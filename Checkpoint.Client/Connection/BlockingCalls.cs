@@ -36,6 +36,21 @@ internal static class BlockingCalls
     public static Task<T> RunOn<T>(WorkerThreads threads, Func<ValueTask<T>> calls) =>
         threads.RunAsync(() => Run(calls), TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Starts calls that the current thread does not wait for, even inside <see cref="Run"/>.</summary>
+    public static void RunUnblocked(Action start)
+    {
+        var wereOn = _areOn;
+        _areOn = false;
+        try
+        {
+            start();
+        }
+        finally
+        {
+            _areOn = wereOn;
+        }
+    }
+
     /// <returns>The task. Inside <see cref="Run"/> it has completed.</returns>
     public static TTask Wait<TTask>(TTask task)
         where TTask : Task

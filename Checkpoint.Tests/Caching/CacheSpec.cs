@@ -157,6 +157,27 @@ public sealed class CacheSpec(SharedCluster cluster)
         Assert.Equal([2], await reader.Cache.GetAsync("unread-400"));
     }
 
+    [Fact(DisplayName = "Reads that a busy server has put off in a nearly empty cache protect their entries once another server fills it")]
+    [Trait("Category", "Long")]
+    public async Task Filled_elsewhere()
+    {
+        var name = Name("cache");
+        await using var reader = new CacheServer(cluster.A.Client, name, options => options.MaxEntries = 20_000);
+        await using var writer = new CacheServer(cluster.B.Client, name, options => options.MaxEntries = 20_000);
+        await ForAsync(0, 1_200, key => reader.Cache.SetAsync(key, [1], ForEver));
+        await ForAsync(0, 1_200, key => reader.Cache.GetAsync(key));
+        await ForAsync(1_200, 4_000, key => writer.Cache.SetAsync(key, [2], ForEver));
+        await ForAsync(0, 1_200, key => reader.Cache.GetAsync(key));
+
+        await ForAsync(4_000, 20_001, key => writer.Cache.SetAsync(key, [2], ForEver));
+
+        await ForAsync(0, 1_200, async key => Assert.Equal([1], await reader.Cache.GetAsync(key)));
+        Assert.InRange((await CacheServer.SectionsAsync(cluster.C, name)).Count, 18_000, 19_000);
+
+        static Task ForAsync(int from, int to, Func<string, Task> call) =>
+            Parallel.ForAsync(from, to, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (number, _) => await call($"{number}"));
+    }
+
     [Fact(DisplayName = "Many more callers than a cache has entries set and read at once, synchronously and not: none is refused")]
     public async Task Crowd_at_a_full_cache()
     {

@@ -39,8 +39,6 @@ public sealed class EntryHeadTests
         var head = EntryHead.Of(new() { SlidingExpiration = TimeSpan.FromMinutes(20), AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(30) }, Now);
 
         Assert.Equal(Now.AddMinutes(22), head.ExpirationFrom(Now));
-        Assert.False(head.MaySlide(Now.AddMinutes(2)));
-        Assert.True(head.MaySlide(Now.AddMinutes(2.01)));
         Assert.False(head.IsToMove(Now.AddMinutes(25), Now.AddMinutes(5)));
         Assert.True(head.IsToMove(Now.AddMinutes(25), Now.AddMinutes(5.01)));
         Assert.Equal(Now.AddMinutes(30), head.ExpirationFrom(Now.AddMinutes(9)));
@@ -48,12 +46,12 @@ public sealed class EntryHeadTests
         Assert.Equal((false, true), (head.IsOver(Now.AddMinutes(29.99)), head.IsOver(Now.AddMinutes(30))));
     }
 
-    [Fact(DisplayName = "An entry that does not slide, and one whose absolute expiration is the first to come, is read without asking for its section's times")]
+    [Fact(DisplayName = "An entry that does not slide, and one whose absolute expiration is the first to come, is never moved")]
     public void Not_sliding()
     {
         var absolute = EntryHead.Of(new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(30) }, Now);
         var both = EntryHead.Of(new() { SlidingExpiration = TimeSpan.FromHours(1), AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(30) }, Now);
-        Assert.Equal((false, false), (absolute.MaySlide(Now.AddMinutes(29)), both.MaySlide(Now.AddMinutes(29))));
+        Assert.All([absolute, both], head => Assert.False(head.IsToMove(head.ExpirationFrom(Now), Now.AddMinutes(29))));
     }
 
     [Fact(DisplayName = "Without an expiration, or with one that no date reaches, an entry never ends")]

@@ -7,41 +7,29 @@ namespace Checkpoint.Caching;
 /// <summary>
 /// Records this server's reads in the checkpoint, so that any server can evict by last use. To touch an entry, it rewrites the constant end
 /// of the entry's header. That changes no byte, even if the entry was set meanwhile, but updates the section's modification time.
-/// <para>
-/// No read waits for it. Touches go out in batches, and an entry is touched once in a period at most: at its first read, or at the period's end if this
-/// server has touched or set it in the period already.
-/// </para>
+/// No read waits for it. Touches go out in batches, when <see cref="PendingReads"/> says so.
 /// </summary>
-internal sealed class AccessRecorder(SharedCheckpoint shared, TimeSpan period, CacheLog log)
+internal sealed class AccessRecorder(SharedCheckpoint shared, CheckpointCacheOptions options, CacheLog log)
 {
     /// <summary>Touches per write. Hosts apply that many in one step.</summary>
     private const int BatchMax = 128;
 
-    /// <summary>Entries in each of the sets. Reads of further ones are not recorded until there is room again.</summary>
-    private const int EntriesMax = 65_536;
-
     private readonly object _gate = new();
     private readonly Lock _writing = new();
-    private readonly HashSet<SectionId> _recent = [];
-    private readonly HashSet<SectionId> _deferred = [];
-    private readonly HashSet<SectionId> _due = [];
-    private long _periodBegan = Stopwatch.GetTimestamp();
+    private readonly PendingReads _reads = new(PeriodOf(options));
+    private readonly long _began = Stopwatch.GetTimestamp();
     private bool _isRunning;
 
-    private TimeSpan PeriodLeft => period - Stopwatch.GetElapsedTime(_periodBegan);
+    private TimeSpan Now => Stopwatch.GetElapsedTime(_began);
 
-    /// <summary>Well below the time in which servers can replace all entries, at some 10,000 entries or 64 MiB per second.</summary>
-    public static TimeSpan PeriodOf(CheckpointCacheOptions options) =>
-        TimeSpan.FromSeconds(Math.Clamp(Math.Min(options.MaxEntries / 20_000.0, options.MaxBytes / (double)(128 << 20)), 0.01, 60));
-
-    public void WasRead(SectionId id)
+    /// <inheritdoc cref="PendingReads.WasRead"/>
+    public void WasRead(SectionId id, TimeSpan life)
     {
         lock (_gate)
         {
-            EndPeriodIfOver();
-            if (_recent.Contains(id))
-                _deferred.Add(id);
-            else if (_due.Count < EntriesMax && _recent.Count < EntriesMax && _recent.Add(id) && _due.Add(id))
+            var now = Now;
+            _reads.WasRead(id, life, now);
+            if (_reads.NextWork <= now)
                 Monitor.Pulse(_gate);
             if (_isRunning)
                 return;
@@ -55,53 +43,75 @@ internal sealed class AccessRecorder(SharedCheckpoint shared, TimeSpan period, C
     public void WasSet(SectionId id)
     {
         lock (_gate)
-        {
-            EndPeriodIfOver();
-            _deferred.Remove(id);
-            _due.Remove(id);
-            if (_recent.Count < EntriesMax)
-                _recent.Add(id);
-        }
+            _reads.WasSet(id, Now);
+    }
+
+    /// <summary>The entry is about to be removed, so a touch would only fail.</summary>
+    public void Forget(SectionId id)
+    {
+        lock (_gate)
+            _reads.Forget(id);
     }
 
     /// <summary>Before this server evicts: records every read so far. Blocks.</summary>
     public void Flush()
     {
         lock (_gate)
-            EndPeriod();
+            _reads.EndPeriod(Now);
         WriteDue();
     }
 
+    /// <summary>Well below the time in which servers can replace all entries, at some 10,000 entries or 64 MiB per second.</summary>
+    private static TimeSpan PeriodOf(CheckpointCacheOptions options) =>
+        TimeSpan.FromSeconds(Math.Clamp(Math.Min(options.MaxEntries / 20_000.0, options.MaxBytes / (double)(128 << 20)), 0.01, 60));
+
     private void Run()
     {
-        while (WaitForDue())
-            WriteDue();
-    }
-
-    /// <returns>False: no read is left to record.</returns>
-    private bool WaitForDue()
-    {
-        lock (_gate)
+        while (WaitForWork())
         {
-            for (EndPeriodIfOver(); _due.Count == 0 && _deferred.Count > 0; EndPeriodIfOver())
-                Monitor.Wait(_gate, Math.Max(1, (int)PeriodLeft.TotalMilliseconds));
-            return _isRunning = _due.Count > 0;
+            CheckRoomIfDue();
+            WriteDue();
         }
     }
 
-    private void EndPeriodIfOver()
+    /// <returns>False: no read is left to record.</returns>
+    private bool WaitForWork()
     {
-        if (PeriodLeft <= TimeSpan.Zero)
-            EndPeriod();
+        lock (_gate)
+        {
+            while (!_reads.IsEmpty && _reads.NextWork > Now)
+                Monitor.Wait(_gate, Math.Max(1, (int)(_reads.NextWork - Now).TotalMilliseconds));
+            _isRunning = !_reads.IsEmpty;
+            return _isRunning;
+        }
     }
 
-    private void EndPeriod()
+    private void CheckRoomIfDue()
     {
-        _periodBegan = Stopwatch.GetTimestamp();
-        _recent.Clear();
-        _recent.UnionWith(_deferred);
-        _due.UnionWith(_deferred.Take(EntriesMax - _due.Count));
-        _deferred.Clear();
+        var asked = Now;
+        lock (_gate)
+        {
+            if (asked < _reads.NextCheck)
+                return;
+        }
+
+        var hasRoom = IsLessThanHalfFull();
+        lock (_gate)
+            _reads.Checked(hasRoom, asked);
+    }
+
+    private bool IsLessThanHalfFull()
+    {
+        try
+        {
+            var status = BlockingCalls.Run(() => shared.DoAsync(checkpoint => checkpoint.GetStatusAsync(), CancellationToken.None));
+            return status.SectionCount < status.Attributes.MaxSections / 2 && status.UsedBytes < options.MaxBytes / 2;
+        }
+        catch (Exception e) // Nothing awaits this work, and reads must still be recorded.
+        {
+            log.SizeUnknown(e);
+            return false;
+        }
     }
 
     private void WriteDue()
@@ -110,10 +120,7 @@ internal sealed class AccessRecorder(SharedCheckpoint shared, TimeSpan period, C
         {
             SectionId[] due;
             lock (_gate)
-            {
-                due = [.. _due];
-                _due.Clear();
-            }
+                due = _reads.TakeDue(Now);
 
             try
             {

@@ -14,26 +14,30 @@ internal sealed class CacheEntries(SharedCheckpoint shared, CacheRoom room, Acce
     /// <summary>Attempts to move an expiration. One fails when another server has set, moved or touched the entry meanwhile.</summary>
     private const int MovesMax = 8;
 
+    private readonly SetBatcher _sets = new();
+
     /// <returns>The value, the caller's own; null when there is no entry.</returns>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(SectionId id, CancellationToken cancel)
     {
-        var section = await shared.DoAsync(checkpoint => checkpoint.TryReadAsync(id, cancel: cancel), cancel).ConfigureAwait(false);
-        if (section is not { } content || EntryHead.TryRead(content.Span) is not { } head || head.IsOver(clock.GetUtcNow()))
+        var found = await shared.DoAsync(checkpoint => FindAsync(checkpoint, id, ReadElement.Whole, cancel), cancel).ConfigureAwait(false);
+        if (found is not { } entry)
             return null;
-        if (head.MaySlide(clock.GetUtcNow()) && !await IsThereAsync(id, cancel).ConfigureAwait(false))
+        var isThere = !entry.IsToMove || await IsThereAsync(id, cancel).ConfigureAwait(false);
+        if (!isThere)
             return null;
-        uses.WasRead(id);
-        return content[EntryHead.Bytes..];
+        uses.WasRead(id, entry.Life);
+        return entry.Value;
     }
 
     /// <summary>A use of the entry without its value.</summary>
-    /// <returns>False when there is no entry.</returns>
-    public async ValueTask<bool> RefreshAsync(SectionId id, CancellationToken cancel)
+    public async Task RefreshAsync(SectionId id, CancellationToken cancel)
     {
-        var isThere = await SlideAsync(id, cancel).ConfigureAwait(false);
+        var found = await shared.DoAsync(checkpoint => FindAsync(checkpoint, id, EntryHead.Bytes, cancel), cancel).ConfigureAwait(false);
+        if (found is not { } entry)
+            return;
+        var isThere = !entry.IsToMove || await SlideAsync(id, cancel).ConfigureAwait(false);
         if (isThere)
-            uses.WasRead(id);
-        return isThere;
+            uses.WasRead(id, entry.Life);
     }
 
     /// <exception cref="ArgumentException">It is too large, or its expiration is past.</exception>
@@ -49,14 +53,37 @@ internal sealed class CacheEntries(SharedCheckpoint shared, CacheRoom room, Acce
         value.CopyTo(content.AsSpan(EntryHead.Bytes));
         var expiration = SectionExpiration.At(head.ExpirationFrom(now));
         await shared.DoAsync(
-            checkpoint => room.WriteAsync(checkpoint, content.Length, () => checkpoint.SetAsync(id, content, expiration, cancel: cancel), cancel),
+            checkpoint => room.WriteAsync(checkpoint, content.Length, () => _sets.SetAsync(checkpoint, id, content, expiration, cancel), cancel),
             cancel).ConfigureAwait(false);
         uses.WasSet(id);
     }
 
     /// <returns>False when there was no entry.</returns>
-    public ValueTask<bool> RemoveAsync(SectionId id, CancellationToken cancel) =>
-        shared.DoAsync(checkpoint => checkpoint.TryDeleteSectionAsync(id, cancel: cancel), cancel);
+    public ValueTask<bool> RemoveAsync(SectionId id, CancellationToken cancel)
+    {
+        uses.Forget(id);
+        _sets.SendEarlierSet(id);
+        return shared.DoAsync(checkpoint => checkpoint.TryDeleteSectionAsync(id, cancel: cancel), cancel);
+    }
+
+    /// <summary>Reads the first bytes of an entry together with its expiration, which takes one request at most.</summary>
+    private async ValueTask<Entry?> FindAsync(ICheckpoint checkpoint, SectionId id, long size, CancellationToken cancel)
+    {
+        if ((checkpoint as SessionCheckpoint)?.TryReadCached(id, size) is { } cached)
+            return EntryOf(cached.Data, cached.Expiration);
+        var section = await checkpoint.TryReadSectionAsync(id, size, cancel).ConfigureAwait(false);
+        return section is null ? null : EntryOf(section.Data, section.Expiration);
+    }
+
+    /// <returns>Null if the section is no entry, or has expired.</returns>
+    private Entry? EntryOf(ReadOnlyMemory<byte> section, DateTimeOffset? expiration)
+    {
+        var now = clock.GetUtcNow();
+        if (EntryHead.TryRead(section.Span) is not { } head || head.IsOver(now) || expiration <= now)
+            return null;
+        var end = head.ExpirationFrom(now) ?? DateTimeOffset.MaxValue;
+        return new(section[EntryHead.Bytes..], head.IsToMove(expiration, now), end - now);
+    }
 
     /// <summary>Moves the expiration of an entry that slides, if enough of its window has passed. Its value stays where it is: this costs the same for one of any size.</summary>
     /// <returns>False when there is no entry.</returns>
@@ -90,4 +117,8 @@ internal sealed class CacheEntries(SharedCheckpoint shared, CacheRoom room, Acce
             return true;
         }
     }
+
+    /// <param name="IsToMove">This use has to move its expiration.</param>
+    /// <param name="Life">How long it lives at most, unless it is used again.</param>
+    private readonly record struct Entry(ReadOnlyMemory<byte> Value, bool IsToMove, TimeSpan Life);
 }

@@ -24,4 +24,7 @@ internal sealed partial class CacheLog(ILogger logger)
 
     [LoggerMessage(6, LogLevel.Debug, "the data protection keys cannot be watched at present; trying again")]
     public partial void NotFollowed(CheckpointException fault);
+
+    [LoggerMessage(7, LogLevel.Debug, "the size of the cache could not be read; reads are recorded as if it were full")]
+    public partial void SizeUnknown(Exception fault);
 }

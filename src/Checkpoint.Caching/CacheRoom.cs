@@ -12,7 +12,7 @@ internal sealed class CacheRoom(long maxBytes, AccessRecorder uses, CacheLog log
     /// <summary>Dropped at a time, so that a full cache is not walked through for each entry.</summary>
     private const int Share = 16;
 
-    private const int DeletionsAtATime = 16;
+    private const int DeletionsAtATime = 128;
 
     /// <summary>Of one write. Each further round needs others who took the room that was made for it; so many in a row are no accident.</summary>
     private const int RoundsMax = 8;
@@ -83,14 +83,25 @@ internal sealed class CacheRoom(long maxBytes, AccessRecorder uses, CacheLog log
             bytes -= section.Size;
         }
 
-        var deletions = dropped.Chunk((dropped.Count / DeletionsAtATime) + 1).Select(part => BlockingCalls.RunOn(WorkerThreads.Shared, async () =>
-        {
-            foreach (var id in part)
-                await checkpoint.TryDeleteSectionAsync(id, cancel: cancel).ConfigureAwait(false);
-            return true;
-        }));
-        foreach (var deletion in deletions.ToList())
-            await BlockingCalls.Wait(deletion).ConfigureAwait(false);
+        foreach (var batch in dropped.Chunk(DeletionsAtATime))
+            await DeleteAsync(checkpoint, batch, cancel).ConfigureAwait(false);
         return dropped.Count;
+    }
+
+    private static async ValueTask DeleteAsync(ICheckpoint checkpoint, SectionId[] batch, CancellationToken cancel)
+    {
+        var transaction = new CheckpointTransaction();
+        foreach (var id in batch)
+            transaction.Delete(id);
+        try
+        {
+            await checkpoint.CommitAsync(transaction, cancel).ConfigureAwait(false);
+        }
+        catch (CheckpointException e) when (e.Status == AisStatus.NotSupported)
+        {
+            // Host protocol 4 has no transactions.
+            foreach (var id in batch)
+                await checkpoint.TryDeleteSectionAsync(id, cancel: cancel).ConfigureAwait(false);
+        }
     }
 }

@@ -41,7 +41,7 @@ internal sealed class CheckpointCache(CacheEntries entries) : IBufferDistributed
 
     public void Refresh(string key) => Block(() => RefreshAsync(key));
 
-    public Task RefreshAsync(string key, CancellationToken token = default) => entries.RefreshAsync(CacheKey.SectionOf(key), token).AsTask();
+    public Task RefreshAsync(string key, CancellationToken token = default) => entries.RefreshAsync(CacheKey.SectionOf(key), token);
 
     public void Remove(string key) => Block(() => RemoveAsync(key));
 

@@ -69,7 +69,7 @@ public static class CheckpointCacheHosting
             MaxSectionIdSize = CacheKey.SectionMaxBytes,
         };
         var shared = Share(services, options.Name, attributes);
-        var uses = new AccessRecorder(shared, AccessRecorder.PeriodOf(options), log);
+        var uses = new AccessRecorder(shared, options, log);
         return new(new CacheEntries(shared, new CacheRoom(options.MaxBytes, uses, log), uses, options.MaxEntrySize, ClockOf(services), log));
     }
 

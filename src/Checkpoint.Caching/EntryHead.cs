@@ -71,13 +71,9 @@ internal readonly record struct EntryHead(long Set, long Absolute, long Window)
     /// <summary>It is past the time that no reading moves. The service deletes a while after it.</summary>
     public bool IsOver(DateTimeOffset now) => Absolute <= now.UtcTicks;
 
-    /// <summary>Whether only the section's expiration time says if the entry is over, and if a read at this time has to move it.</summary>
-    public bool MaySlide(DateTimeOffset now) => IsToMove(EndFrom(Set), now);
-
     /// <summary>Whether a read at this time has to move the section's expiration time: the entry would end earlier than asked for.</summary>
-    public bool IsToMove(DateTimeOffset? expiration, DateTimeOffset now) => IsToMove(expiration?.UtcTicks ?? Never, now);
-
-    private bool IsToMove(long end, DateTimeOffset now) => Window > 0 && end < Math.Min(Absolute, Sum(now.UtcTicks, Window));
+    public bool IsToMove(DateTimeOffset? expiration, DateTimeOffset now) =>
+        Window > 0 && (expiration?.UtcTicks ?? Never) < Math.Min(Absolute, Sum(now.UtcTicks, Window));
 
     private long EndFrom(long used) => Math.Min(Absolute, Window == 0 ? Never : Sum(used, Sum(Window, Window / MovesPerWindow)));
 

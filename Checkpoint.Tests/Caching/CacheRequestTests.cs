@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using Checkpoint.Caching;
+using Checkpoint.Testing;
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace Checkpoint.Tests.Caching;
+
+/// <summary>Which calls the cache makes to its checkpoint.</summary>
+public sealed class CacheRequestTests : IAsyncLifetime
+{
+    private readonly FakeCheckpointService _service = new();
+    private readonly ConcurrentQueue<string> _calls = new();
+    private Func<string, object?[], object?> _answer = (_, _) => null;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _service.DisposeAsync();
+
+    [Fact(DisplayName = "A sliding entry whose expiration has been moved is read with one request")]
+    public async Task One_request()
+    {
+        await using var server = await StartAsync();
+        await server.Cache.SetAsync("key", [1], new() { SlidingExpiration = TimeSpan.FromMinutes(20) });
+        server.Clock.Ahead = TimeSpan.FromMinutes(10);
+        await server.Cache.RefreshAsync("key");
+        _calls.Clear();
+
+        Assert.Equal([1], await server.Cache.GetAsync("key"));
+
+        Assert.Single(_calls, call => call != nameof(ICheckpoint.WriteAsync));
+    }
+
+    [Theory(DisplayName = "An eviction deletes its entries together, or one by one if the hosts have no transactions")]
+    [InlineData(true, 0)]
+    [InlineData(false, 4)]
+    public async Task Eviction(bool hasTransactions, int singleDeletions)
+    {
+        await using var server = await StartAsync(options => options.MaxEntries = 64);
+        if (!hasTransactions)
+            _answer = (call, _) => call == nameof(ICheckpoint.CommitAsync) ? throw new CheckpointException(AisStatus.NotSupported, "old") : null;
+
+        for (var number = 0; number <= 64; number++)
+            await server.Cache.SetAsync($"{number}", [1]);
+
+        var values = await Task.WhenAll(Enumerable.Range(0, 65).Select(number => server.Cache.GetAsync($"{number}")));
+        Assert.Equal(61, values.Count(value => value is not null));
+        Assert.Equal(singleDeletions, _calls.Count(call => call == nameof(ICheckpoint.TryDeleteSectionAsync)));
+    }
+
+    private async Task<CacheServer> StartAsync(Action<CheckpointCacheOptions>? configure = null)
+    {
+        var client = await _service.ConnectAsync();
+#pragma warning disable CA2012 // The proxy returns the task to its caller, who awaits it once.
+        var watched = Interposed.On(client, (call, arguments) =>
+            call == nameof(ICheckpointClient.OpenOrCreateAsync) ? OpenAsync((CheckpointAttributes)arguments[1]!) : null);
+#pragma warning restore CA2012
+        return new(watched, "cache", configure);
+
+        async ValueTask<ICheckpoint> OpenAsync(CheckpointAttributes attributes) =>
+            Interposed.On(await client.OpenOrCreateAsync("cache", attributes), (call, arguments) =>
+            {
+                _calls.Enqueue(call);
+                return _answer(call, arguments);
+            });
+    }
+}
