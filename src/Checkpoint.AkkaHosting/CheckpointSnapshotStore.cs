@@ -22,6 +22,8 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
 
     private const int LargeBytes = 1 << 20;
 
+    private const int ChangesAtOnce = 64;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private static readonly CheckpointAttributes Attributes = new()
@@ -38,6 +40,12 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
     /// <summary>Large snapshots are sent one at a time, so that a recovery or another call waits behind at most one.</summary>
     private readonly SemaphoreSlim _large = new(1);
 
+    /// <summary>
+    /// Other saves and deletions wait here. When all actors save at once, they would otherwise overflow the client's queue, which
+    /// recoveries and the application's own calls need too.
+    /// </summary>
+    private readonly SemaphoreSlim _small = new(ChangesAtOnce);
+
     private readonly OwnCheckpoint _checkpoint;
 
     public CheckpointSnapshotStore(Config config) =>
@@ -46,7 +54,7 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
     protected override async Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
         SelectedSnapshot? found = null;
-        await RepeatAsync(persistenceId, FindAsync, cancellationToken).ConfigureAwait(false);
+        await RepeatAsync(persistenceId, FindAsync, limit: null, cancellationToken).ConfigureAwait(false);
         return found;
 
         async Task FindAsync(SnapshotIndex index)
@@ -61,7 +69,8 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
     protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
         var bytes = _system.Serialization.Serialize(new Envelope(snapshot));
-        await RepeatAsync(metadata.PersistenceId, WriteAsync, cancellationToken, isLarge: bytes.Length >= LargeBytes).ConfigureAwait(false);
+        var limit = bytes.Length >= LargeBytes ? _large : _small;
+        await RepeatAsync(metadata.PersistenceId, WriteAsync, limit, cancellationToken).ConfigureAwait(false);
 
         async Task WriteAsync(SnapshotIndex index)
         {
@@ -84,7 +93,7 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
 
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
-        return RepeatAsync(persistenceId, RemoveAsync, cancellationToken);
+        return RepeatAsync(persistenceId, RemoveAsync, _small, cancellationToken);
 
         async Task RemoveAsync(SnapshotIndex index)
         {
@@ -103,21 +112,21 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
         entry.SequenceNr >= criteria.MinSequenceNr && entry.SequenceNr <= criteria.MaxSequenceNr
         && entry.Timestamp >= criteria.MinTimestamp.GetValueOrDefault() && entry.Timestamp <= criteria.MaxTimeStamp;
 
-    /// <summary>The operations of one actor run in their order. A large save keeps its turn while it is repeated.</summary>
-    private async Task RepeatAsync(string persistenceId, Func<SnapshotIndex, Task> operation, CancellationToken cancel, bool isLarge = false)
+    /// <summary>The operations of one actor run in their order. Each keeps its turn while it is repeated.</summary>
+    /// <param name="limit">Null for a load, because Akka limits the number of recoveries.</param>
+    private async Task RepeatAsync(string persistenceId, Func<SnapshotIndex, Task> operation, SemaphoreSlim? limit, CancellationToken cancel)
     {
         var index = new SnapshotIndex(_checkpoint, persistenceId);
         using var turn = await _turns.WaitAsync(index.Id, cancel).ConfigureAwait(false);
-        if (isLarge)
-            await _large.WaitAsync(cancel).ConfigureAwait(false);
+        if (limit is not null)
+            await limit.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
             await UntilDoneAsync(persistenceId, () => operation(index), cancel).ConfigureAwait(false);
         }
         finally
         {
-            if (isLarge)
-                _large.Release();
+            limit?.Release();
         }
     }
 
