@@ -2,6 +2,8 @@ using Akka.Actor;
 using Akka.Persistence;
 using Checkpoint.Client;
 using Checkpoint.Testing;
+using Checkpoint.Tests.Caching;
+using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.AkkaApplications;
@@ -25,6 +27,54 @@ public sealed class SnapshotStoreTests
         await cluster.RunAsync(0);
 
         Assert.All(await saves, answer => Assert.IsType<SaveSnapshotSuccess>(answer));
+    }
+
+    [Fact(DisplayName = "When all actors save at once, only a few saves reach the client, and a recovery overtakes the others")]
+    public async Task Burst()
+    {
+        await using var service = new FakeCheckpointService();
+        var client = await service.ConnectAsync();
+        var resumed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var begun = 0;
+#pragma warning disable CA2012 // Each proxy returns the task to its caller, who awaits it once.
+        await using var node = await AkkaNode.StartAsync(Interposed.On(client, (call, arguments) =>
+            call == nameof(client.OpenOrCreateAsync) ? OpenAsync((CheckpointName)arguments[0]!, (CheckpointAttributes)arguments[1]!) : null));
+        var store = Persistence.Instance.Apply(node.System).SnapshotStoreFor(null);
+        var load = new LoadSnapshot("other", SnapshotSelectionCriteria.Latest, long.MaxValue);
+        await store.Ask<LoadSnapshotResult>(load, AkkaNode.Patience);
+
+        var saves = Task.WhenAll(Enumerable.Range(0, 200).Select(id => store.Ask(new SaveSnapshot(new($"{id}", 1, default), "s"), AkkaNode.Patience)));
+        await store.Ask<LoadSnapshotResult>(load, AkkaNode.Patience);
+
+        Assert.InRange(Volatile.Read(ref begun), 0, 64);
+        resumed.SetResult();
+        Assert.All(await saves, answer => Assert.IsType<SaveSnapshotSuccess>(answer));
+        Assert.Equal(200, begun);
+
+        async ValueTask<ICheckpoint> OpenAsync(CheckpointName name, CheckpointAttributes attributes) => Interposed.On(
+            await client.OpenOrCreateAsync(name, attributes),
+            (call, _) => call == nameof(ICheckpoint.TryReadSectionAsync) && name == "akka-snapshots-shop" ? FindNoIndexAsync() : null);
+#pragma warning restore CA2012
+
+        async ValueTask<SectionContent?> FindNoIndexAsync()
+        {
+            Interlocked.Increment(ref begun);
+            await resumed.Task;
+            return null;
+        }
+    }
+
+    [Fact(DisplayName = "The store raises the limits and the retention of an existing checkpoint before any actor uses it")]
+    public async Task Raises_at_the_start()
+    {
+        await using var service = new FakeCheckpointService();
+        var client = await service.ConnectAsync();
+        var checkpoint = await client.OpenOrCreateAsync("akka-snapshots-shop");
+
+        await using var node = await AkkaNode.StartAsync(client);
+
+        await Eventually.TrueAsync("the limits are raised", async () => (await checkpoint.GetStatusAsync()).Attributes.MaxSections == uint.MaxValue);
+        Assert.Equal(Timeout.InfiniteTimeSpan, (await checkpoint.GetStatusAsync()).Attributes.Retention);
     }
 
     [Fact(DisplayName = "Snapshots are chosen and deleted by Akka's criteria, a half-done save is skipped, and the last deletion leaves nothing")]

@@ -25,7 +25,9 @@ builder.Services.AddAkka("bank", akka => akka
 
 // The client runs in that actor system, and reaches the hosts' receptionists with a ClusterClient.
 builder.AddCheckpointClient((services, options) => options with { ActorSystem = services.GetRequiredService<ActorSystem>() });
-builder.Services.AddCheckpoint("accounts", new() { Retention = Timeout.InfiniteTimeSpan });
+
+// Each account is a section, and the default allows only 65,536. Sections that do not exist cost nothing.
+builder.Services.AddCheckpoint("accounts", new() { Retention = Timeout.InfiniteTimeSpan, MaxSections = 10_000_000 });
 
 var app = builder.Build();
 var account = app.MapGroup("/{name:alpha:maxlength(32)}");

@@ -2,12 +2,14 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Hosting;
+using Akka.Persistence;
 
 namespace Checkpoint.Client;
 
 /// <summary>Lets the actors of an application with Akka.Hosting use its client.</summary>
 public static class CheckpointAkkaHosting
 {
+    private const string SnapshotPlugin = "akka.persistence.snapshot-store.checkpoint";
     private const string NoClient = "the application has no Checkpoint client: call AddCheckpointClient on its builder";
 
     /// <summary>
@@ -26,7 +28,9 @@ public static class CheckpointAkkaHosting
 
     /// <summary>Makes a checkpoint the default snapshot store of Akka.Persistence. It includes <see cref="WithCheckpointClient"/>.</summary>
     public static AkkaConfigurationBuilder WithCheckpointSnapshotStore(this AkkaConfigurationBuilder builder) =>
-        builder.WithDefaults().AddHocon("akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.checkpoint", HoconAddMode.Prepend);
+        builder.WithDefaults()
+            .AddHocon($"akka.persistence.snapshot-store.plugin = {SnapshotPlugin}", HoconAddMode.Prepend)
+            .WithActors((system, _) => Persistence.Instance.Apply(system).SnapshotStoreFor(SnapshotPlugin));
 
     /// <summary>The application's client, for an actor that is not made by dependency injection: <c>Context.System.GetCheckpointClient()</c>.</summary>
     /// <param name="system">One that Akka.Hosting has made.</param>

@@ -47,9 +47,13 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
     private readonly SemaphoreSlim _small = new(ChangesAtOnce);
 
     private readonly OwnCheckpoint _checkpoint;
+    private readonly OwnerStart _start;
 
-    public CheckpointSnapshotStore(Config config) =>
+    public CheckpointSnapshotStore(Config config)
+    {
         _checkpoint = new(_system.GetCheckpointClient(), config.GetString("name") is { Length: > 0 } name ? name : $"akka-snapshots-{_system.Name}", Attributes);
+        _start = new(_system.GetCheckpointClient(), _checkpoint.Name, cancel => _checkpoint.GetStatusAsync(cancel).AsTask());
+    }
 
     protected override async Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
@@ -104,7 +108,13 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
         }
     }
 
-    protected override void PostStop() => _ = _checkpoint.DisposeAsync().AsTask();
+    protected override void PreStart() => _ = _start.StartAsync(CancellationToken.None);
+
+    protected override void PostStop()
+    {
+        _start.Dispose();
+        _ = _checkpoint.DisposeAsync().AsTask();
+    }
 
     private static SectionId SectionOf(SnapshotMetadata entry) => new($"{entry.SequenceNr}/{entry.PersistenceId}");
 

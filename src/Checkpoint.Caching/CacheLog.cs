@@ -7,8 +7,8 @@ namespace Checkpoint.Caching;
 /// <summary>What an operator has to know of a cache that goes on.</summary>
 internal sealed partial class CacheLog(ILogger logger)
 {
-    [LoggerMessage(1, LogLevel.Warning, "{Name} exists with other limits, which count: {MaxSections} entries of {MaxSectionSize} bytes")]
-    public partial void HasOtherLimits(CheckpointName name, long maxSections, long maxSectionSize);
+    [LoggerMessage(1, LogLevel.Warning, "{Warning}")]
+    public partial void NotAsConfigured(string warning);
 
     [LoggerMessage(2, LogLevel.Warning, "{Name} was full with {Entries} entries of {Bytes} bytes: the {Dropped} least recently used were evicted")]
     public partial void Dropped(CheckpointName name, int entries, long bytes, int dropped);

@@ -58,7 +58,8 @@ internal sealed class CacheRoom(long maxBytes, AccessRecorder uses, CacheLog log
     /// <summary>Drops entries, if there are too many or they are too large.</summary>
     private async ValueTask MakeAsync(ICheckpoint checkpoint, CancellationToken cancel)
     {
-        var (entriesMax, status) = (checkpoint.Attributes.MaxSections, await checkpoint.GetStatusAsync(cancel).ConfigureAwait(false));
+        var status = await checkpoint.GetStatusAsync(cancel).ConfigureAwait(false);
+        var entriesMax = status.Attributes.MaxSections; // Another server may have raised it since the open.
         var entries = status.SectionCount >= entriesMax ? status.SectionCount - (entriesMax - Math.Max(1, entriesMax / Share)) : 0;
         var bytes = status.UsedBytes >= maxBytes ? status.UsedBytes - (maxBytes - (maxBytes / Share)) : 0;
         if (entries <= 0 && bytes <= 0)

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -28,7 +29,12 @@ public static class CheckpointCacheHosting
         ArgumentNullException.ThrowIfNull(services);
         services.AddOptions<CheckpointCacheOptions>().Configure(configure ?? (_ => { })).ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<CheckpointCacheOptions>, CheckpointCacheValidation>());
-        return services.AddSingleton<IDistributedCache>(provider => Create(provider, provider.GetRequiredService<IOptions<CheckpointCacheOptions>>().Value));
+        services.TryAddSingleton(provider => ShareCache(provider, OptionsOf(provider)));
+        services.AddSingleton<IHostedService>(provider => new OwnerStart(
+            provider.GetService<ICheckpointClient>(),
+            OptionsOf(provider).Name,
+            cancel => provider.GetRequiredService<SharedCheckpoint>().Open().WaitAsync(cancel)));
+        return services.AddSingleton<IDistributedCache>(provider => Create(provider, OptionsOf(provider)));
     }
 
     /// <summary>
@@ -58,9 +64,11 @@ public static class CheckpointCacheHosting
         return builder;
     }
 
-    private static CheckpointCache Create(IServiceProvider services, CheckpointCacheOptions options)
+    private static CheckpointCacheOptions OptionsOf(IServiceProvider services) =>
+        services.GetRequiredService<IOptions<CheckpointCacheOptions>>().Value;
+
+    private static SharedCheckpoint ShareCache(IServiceProvider services, CheckpointCacheOptions options)
     {
-        var log = LogOf(services);
         var attributes = new CheckpointAttributes
         {
             Retention = options.Retention,
@@ -68,7 +76,13 @@ public static class CheckpointCacheHosting
             MaxSectionSize = EntryHead.Bytes + options.MaxEntrySize,
             MaxSectionIdSize = CacheKey.SectionMaxBytes,
         };
-        var shared = Share(services, options.Name, attributes);
+        return Share(services, options.Name, attributes);
+    }
+
+    private static CheckpointCache Create(IServiceProvider services, CheckpointCacheOptions options)
+    {
+        var log = LogOf(services);
+        var shared = services.GetRequiredService<SharedCheckpoint>();
         var uses = new AccessRecorder(shared, options, log);
         return new(new CacheEntries(shared, new CacheRoom(options.MaxBytes, uses, log), uses, options.MaxEntrySize, ClockOf(services), log));
     }

@@ -4,8 +4,9 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Caching;
 
 /// <summary>
-/// A cache and its limits. A full cache evicts the least recently used entries, and logs a warning. Limits are the
-/// checkpoint's own, so all servers should name the same ones: a server that finds a checkpoint with others goes on with those, and logs a warning.
+/// A cache and its limits. A full cache evicts the least recently used entries, and logs a warning.
+/// A starting server raises <see cref="MaxEntries"/>, <see cref="MaxEntrySize"/> and <see cref="Retention"/> of an existing cache. It never
+/// lowers them: it logs a warning instead.
 /// </summary>
 public sealed class CheckpointCacheOptions
 {

@@ -1,3 +1,4 @@
+using Checkpoint.Client;
 using Checkpoint.Client.Connection;
 using Checkpoint.Transport.Threads;
 
@@ -5,7 +6,7 @@ namespace Checkpoint.Caching;
 
 /// <summary>
 /// A checkpoint that all callers of this process share. It is opened, and created where it is new, by the first call, and again when it went with its last host.
-/// It is closed with the client.
+/// Each open raises its limits and its retention to <paramref name="attributes"/>. It is closed with the client.
 /// </summary>
 internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName name, CheckpointAttributes attributes, TimeProvider clock, CacheLog log)
 {
@@ -51,7 +52,7 @@ internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName 
         || (e.Status == AisStatus.BadHandle && !IsClosed);
 
     /// <summary>One open for all who wait for it, so none of them can cancel it.</summary>
-    private Task<ICheckpoint> Open()
+    public Task<ICheckpoint> Open()
     {
         lock (_gate)
             return _opened is null or { IsFaulted: true } or { IsCanceled: true } ? _opened = BlockingCalls.RunOn(WorkerThreads.Shared, OpenAsync) : _opened;
@@ -63,24 +64,5 @@ internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName 
             _opened = _opened == opened ? null : _opened;
     }
 
-    private async ValueTask<ICheckpoint> OpenAsync()
-    {
-        try
-        {
-            return await client.OpenOrCreateAsync(name, attributes).ConfigureAwait(false);
-        }
-        catch (CheckpointException e) when (e.Status == AisStatus.Exist)
-        {
-            // Servers of two releases of an application run beside each other while it is brought out.
-            var there = await client.OpenAsync(name).ConfigureAwait(false);
-            if (there.Attributes.Flags == attributes.Flags && there.Attributes.MaxSections > 1 && there.Attributes.MaxSectionIdSize >= attributes.MaxSectionIdSize)
-            {
-                log.HasOtherLimits(name, there.Attributes.MaxSections, there.Attributes.MaxSectionSize);
-                return there;
-            }
-
-            await there.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
-    }
+    private ValueTask<ICheckpoint> OpenAsync() => client.OpenAsOwnerAsync(name, attributes, log.NotAsConfigured);
 }
