@@ -38,12 +38,15 @@ public sealed class SnapshotStoreTests
         var begun = 0;
 #pragma warning disable CA2012 // Each proxy returns the task to its caller, who awaits it once.
         await using var node = await AkkaNode.StartAsync(Interposed.On(client, (call, arguments) =>
-            call == nameof(client.OpenOrCreateAsync) ? OpenAsync((CheckpointName)arguments[0]!, (CheckpointAttributes)arguments[1]!) : null));
+            call == nameof(client.OpenOrCreateAsync)
+                ? OpenAsync((CheckpointName)arguments[0]!, (CheckpointAttributes)arguments[1]!)
+                : null));
         var store = Persistence.Instance.Apply(node.System).SnapshotStoreFor(null);
         var load = new LoadSnapshot("other", SnapshotSelectionCriteria.Latest, long.MaxValue);
         await store.Ask<LoadSnapshotResult>(load, AkkaNode.Patience);
 
-        var saves = Task.WhenAll(Enumerable.Range(0, 200).Select(id => store.Ask(new SaveSnapshot(new($"{id}", 1, default), "s"), AkkaNode.Patience)));
+        var saves = Task.WhenAll(Enumerable.Range(0, 200)
+            .Select(id => store.Ask(new SaveSnapshot(new($"{id}", 1, default), "s"), AkkaNode.Patience)));
         await store.Ask<LoadSnapshotResult>(load, AkkaNode.Patience);
 
         Assert.InRange(Volatile.Read(ref begun), 0, 64);
@@ -53,7 +56,7 @@ public sealed class SnapshotStoreTests
 
         async ValueTask<ICheckpoint> OpenAsync(CheckpointName name, CheckpointAttributes attributes) => Interposed.On(
             await client.OpenOrCreateAsync(name, attributes),
-            (call, _) => call == nameof(ICheckpoint.TryReadSectionAsync) && name == "akka-snapshots-shop" ? FindNoIndexAsync() : null);
+            (call, _) => call == nameof(ICheckpoint.TryReadSectionAsync) && $"{name}" == "akka-snapshots-shop" ? FindNoIndexAsync() : null);
 #pragma warning restore CA2012
 
         async ValueTask<SectionContent?> FindNoIndexAsync()
@@ -73,7 +76,8 @@ public sealed class SnapshotStoreTests
 
         await using var node = await AkkaNode.StartAsync(client);
 
-        await Eventually.TrueAsync("the limits are raised", async () => (await checkpoint.GetStatusAsync()).Attributes.MaxSections == uint.MaxValue);
+        await Eventually.TrueAsync(
+            "the limits are raised", async () => (await checkpoint.GetStatusAsync()).Attributes.MaxSections == uint.MaxValue);
         Assert.Equal(Timeout.InfiniteTimeSpan, (await checkpoint.GetStatusAsync()).Attributes.Retention);
     }
 

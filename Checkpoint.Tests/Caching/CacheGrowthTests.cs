@@ -8,7 +8,7 @@ namespace Checkpoint.Tests.Caching;
 /// <summary>Two versions of an application have different options for one cache.</summary>
 public sealed class CacheGrowthTests
 {
-    [Theory(DisplayName = "A cache whose MaxEntries rose from 100 to 10,000 keeps 300 of 300 entries, also beside a server with the old value")]
+    [Theory(DisplayName = "A cache whose MaxEntries rose from 100 to 10,000 keeps 300 of 300 entries, also beside an old server")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task More_entries(bool isOldFirst)

@@ -37,7 +37,8 @@ public sealed class CacheRequestTests : IAsyncLifetime
     {
         await using var server = await StartAsync(options => options.MaxEntries = 64);
         if (!hasTransactions)
-            _answer = (call, _) => call == nameof(ICheckpoint.CommitAsync) ? throw new CheckpointException(AisStatus.NotSupported, "old") : null;
+            _answer = (call, _) =>
+                call == nameof(ICheckpoint.CommitAsync) ? throw new CheckpointException(AisStatus.NotSupported, "old") : null;
 
         for (var number = 0; number <= 64; number++)
             await server.Cache.SetAsync($"{number}", [1]);

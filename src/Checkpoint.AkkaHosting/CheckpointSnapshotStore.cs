@@ -124,7 +124,8 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
 
     /// <summary>The operations of one actor run in their order. Each keeps its turn while it is repeated.</summary>
     /// <param name="limit">Null for a load, because Akka limits the number of recoveries.</param>
-    private async Task RepeatAsync(string persistenceId, Func<SnapshotIndex, Task> operation, SemaphoreSlim? limit, CancellationToken cancel)
+    private async Task RepeatAsync(
+        string persistenceId, Func<SnapshotIndex, Task> operation, SemaphoreSlim? limit, CancellationToken cancel)
     {
         var index = new SnapshotIndex(_checkpoint, persistenceId);
         using var turn = await _turns.WaitAsync(index.Id, cancel).ConfigureAwait(false);

@@ -110,8 +110,8 @@ internal sealed class SetBatcher
         var batch = _waiting!;
         _waiting = null;
         _inFlight++;
-        _ = RunInFlightAsync(batch.CommitAsync)
-            .ContinueWith(batch.Done.SetFromTask, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        _ = RunInFlightAsync(batch.CommitAsync).ContinueWith(
+            batch.Done.SetFromTask, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
     private async Task RunInFlightAsync(Func<ValueTask> update)
@@ -125,7 +125,8 @@ internal sealed class SetBatcher
             // The waiting callers decide whether to retry. Otherwise their own timeout would follow this one.
             lock (_gate)
             {
-                _waiting?.Done.SetException(new CheckpointException(AisStatus.TryAgain, $"it waited for a write that ended in {outage.Status}"));
+                _waiting?.Done.SetException(
+                    new CheckpointException(AisStatus.TryAgain, $"it waited for a write that ended in {outage.Status}"));
                 _waiting = null;
             }
 

@@ -47,7 +47,8 @@ public sealed class ShownReader(SafeBuffer memory, ulong untilAt = ShownLayout.B
         TryRead(incarnation, id, offset, size, clock, out _);
 
     /// <param name="expiration">The section's expiration time, in nanoseconds since 1970 UTC.</param>
-    public byte[]? TryRead(IncarnationId incarnation, ReadOnlySpan<byte> id, long offset, long size, TimeProvider clock, out long expiration)
+    public byte[]? TryRead(
+        IncarnationId incarnation, ReadOnlySpan<byte> id, long offset, long size, TimeProvider clock, out long expiration)
     {
         expiration = 0;
         if (id.Length > ShownLayout.IdMaxBytes || offset < 0 || (size <= 0 && size != ReadElement.Whole))

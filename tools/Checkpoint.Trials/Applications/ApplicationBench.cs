@@ -51,7 +51,7 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
         }
         catch (Win32Exception failure)
         {
-            throw new FormatException($"{failure.Message}\nInstall redis-server, or give --server the full path of such a program.", failure);
+            throw new FormatException($"{failure.Message}\nInstall redis-server, or give --server the full path of a server.", failure);
         }
     }
 

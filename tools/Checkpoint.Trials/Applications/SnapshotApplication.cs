@@ -18,7 +18,8 @@ internal sealed class SnapshotApplication(IHost application) : IAsyncDisposable
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton(client);
-        builder.Services.AddAkka("shop", akka => akka.WithCheckpointSnapshotStore().AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend));
+        builder.Services.AddAkka(
+            "shop", akka => akka.WithCheckpointSnapshotStore().AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend));
         var application = builder.Build();
         await application.StartAsync(cancel);
         return new(application);
@@ -33,7 +34,8 @@ internal sealed class SnapshotApplication(IHost application) : IAsyncDisposable
 
     public async ValueTask LoadAsync(int actor, long sequence, CancellationToken cancel)
     {
-        var loaded = await AskAsync<LoadSnapshotResult>(new LoadSnapshot(IdOf(actor), SnapshotSelectionCriteria.Latest, long.MaxValue), cancel);
+        var loaded = await AskAsync<LoadSnapshotResult>(
+            new LoadSnapshot(IdOf(actor), SnapshotSelectionCriteria.Latest, long.MaxValue), cancel);
         if (loaded.Snapshot?.Metadata.SequenceNr != sequence)
             throw new TrialException($"{IdOf(actor)} has lost its snapshot {sequence}");
     }
