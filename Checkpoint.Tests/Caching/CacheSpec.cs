@@ -158,7 +158,7 @@ public sealed class CacheSpec(SharedCluster cluster)
     }
 
     [Fact(DisplayName = "Reads that a busy server has put off in a nearly empty cache protect their entries once another server fills it")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Filled_elsewhere()
     {
         var name = Name("cache");
