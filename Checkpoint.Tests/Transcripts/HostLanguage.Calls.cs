@@ -12,7 +12,7 @@ internal sealed partial class HostLanguage
     /// <summary>For each section. Two of them are too much for one step.</summary>
     private const int ElementsOfVector = 100;
 
-    private static readonly CreationAttributes Attributes = new(CreationFlags.WriteAllReplicas, 1 << 16, 0, 100, 1 << 12, 64);
+    private static readonly CreationAttributes Attributes = new(CreationFlags.WriteAllReplicas, 0, 0, 100, 1 << 12, 64);
 
     private void Call(string[] words, string line, bool waits)
     {
