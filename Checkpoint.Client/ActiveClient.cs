@@ -45,4 +45,8 @@ public static class ActiveClient
             },
             cancel);
     }
+
+    /// <summary>Opens the checkpoint that has a section for each leadership.</summary>
+    internal static ValueTask<ICheckpoint> OpenLeadersAsync(this ICheckpointClient client, CancellationToken cancel) =>
+        client.OpenOrCreateAsync(ActiveNames.Checkpoint, CheckpointAttributes.Of(ActiveNames.Attributes), cancel: cancel);
 }

@@ -25,9 +25,6 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
 
     private CheckpointClient _session = null!;
 
-    /// <summary>Told each time that another program turns out to be the leader.</summary>
-    public Action? StandsBy { get; init; }
-
     private CallDoor Calls => _session.Calls;
 
     public async Task<T> RunAsync(CancellationToken cancel)
@@ -42,21 +39,12 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
         }
     }
 
-    /// <summary>Deletes the leader's claim. It does not wait for that leader to stop, so the caller needs an exclusion of its own.</summary>
-    public async Task EvictLeaderAsync(CancellationToken cancel)
-    {
-        var session = await owner.Leaders.ClientAsync(cancel).ConfigureAwait(false);
-        await using var leaders = await session.OpenAsync(ActiveNames.Checkpoint, cancel: cancel).ConfigureAwait(false);
-        await leaders.TryDeleteSectionAsync(section, cancel: cancel).ConfigureAwait(false);
-    }
-
     /// <returns>The work when it has ended; null when the service could not go on, and everything begins again.</returns>
     private async Task<Task<T>?> TryRunAsync(CancellationToken cancel)
     {
         try
         {
-            await using var opened = await _session.OpenOrCreateAsync(
-                ActiveNames.Checkpoint, CheckpointAttributes.Of(ActiveNames.Attributes), cancel: cancel).ConfigureAwait(false);
+            await using var opened = await _session.OpenLeadersAsync(cancel).ConfigureAwait(false);
             var checkpoint = (SessionCheckpoint)opened;
             try
             {
@@ -84,10 +72,7 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
         {
             var (claim, connectionChanged) = await ClaimAsync(checkpoint, cancel).ConfigureAwait(false);
             if (claim.Ownership == Ownership.Others)
-            {
-                StandsBy?.Invoke();
                 await UntilTouchedAsync(changes, cancel).ConfigureAwait(false);
-            }
             else if (claim.Ownership == Ownership.Own)
             {
                 var lease = new LeaderLease(Calls, new(checkpoint.Id, section), claim, [connectionChanged, owner.Leaders.Closed]);

@@ -73,6 +73,9 @@ public sealed class CheckpointClient : ICheckpointClient
 
     internal LeaderSession Leaders { get; }
 
+    /// <summary>Its service is that of Checkpoint.Testing.</summary>
+    internal bool IsFake { get; private init; }
+
     /// <summary>Told of each name whose active program this one is no more before its work has ended, and why.</summary>
     internal Action<SectionId, string>? TurnLost { get; init; }
 
@@ -236,7 +239,7 @@ public sealed class CheckpointClient : ICheckpointClient
     /// <summary>For a service that is none of hosts: the client has the session that <paramref name="join"/> brings, and ends with it.</summary>
     /// <param name="told">Hears of every change of the connection.</param>
     internal static CheckpointClient Of(CheckpointClientOptions options, Action<ClientConnection> join, EventHandler<ConnectionChangedEventArgs> told) =>
-        new(options, join, told);
+        new(options, join, told) { IsFake = true };
 
     /// <summary>These commands are encoded later, perhaps on another thread, where a null would end the client or the process.</summary>
     private static T NotNull<T>(T? argument, [CallerArgumentExpression(nameof(argument))] string name = "")

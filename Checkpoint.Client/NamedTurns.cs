@@ -9,12 +9,6 @@ internal sealed class NamedTurns
 {
     private readonly Dictionary<SectionId, Turn> _turns = [];
 
-    public bool IsTaken(SectionId section)
-    {
-        lock (_turns)
-            return _turns.ContainsKey(section);
-    }
-
     /// <summary>Dispose of what it returns to let the next one go on.</summary>
     public async Task<IDisposable> WaitAsync(SectionId section, CancellationToken cancel)
     {

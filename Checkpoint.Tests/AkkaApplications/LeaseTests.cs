@@ -1,7 +1,7 @@
 using Akka.Coordination;
 using Checkpoint.Client;
 using Checkpoint.Testing;
-using Checkpoint.Tests.Cluster;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Checkpoint.Tests.AkkaApplications;
 
@@ -26,41 +26,35 @@ public sealed class LeaseTests
         Assert.Equal((true, false, true, false, 0), (await a.Release(), a.CheckLease(), await b.Acquire(), await a.Acquire(), losses));
     }
 
-    [Fact(DisplayName = "An owner that loses its connection is told, and nobody gets its lease until the reservation has expired")]
+    [Fact(DisplayName = "An owner whose client ends is told, and its lease stays reserved")]
     public async Task Lost()
     {
-        await using var service = new FakeCheckpointService();
-        await using var one = await AkkaNode.StartAsync(await service.ConnectAsync(), $"{Option.ConfigPath}.heartbeat-timeout = 1h");
+        await using var service = new FakeCheckpointService(new FakeTimeProvider());
+        await using var one = await AkkaNode.StartAsync(await service.ConnectAsync());
         await using var other = await AkkaNode.StartAsync(await service.ConnectAsync());
-        var (a, b, lost) = (LeaseOf(one, "n", "a"), LeaseOf(other, "n", "b"), new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously));
+        var (a, b) = (LeaseOf(one, "n", "a"), LeaseOf(other, "n", "b"));
+        var lost = new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously);
         Assert.True(await a.Acquire(lost.SetResult));
 
         await one.Client.DisposeAsync();
 
         Assert.IsType<LeaseException>(await lost.Task.WaitAsync(AkkaNode.Patience));
-        await other.Client.RunAsActiveAsync("akka/n", (_, _) => Task.CompletedTask); // The leadership alone is free.
         Assert.Equal((false, false), (a.CheckLease(), await b.Acquire()));
         await Assert.ThrowsAsync<LeaseException>(a.Acquire);
-        var reservations = await other.Client.OpenAsync("akka-leases");
-        Assert.InRange(((await reservations.ReadSectionAsync("akka/n")).Expiration!.Value - TimeProvider.System.GetUtcNow()).TotalMinutes, 50, 61);
-        await reservations.SetExpirationAsync("akka/n", TimeProvider.System.GetUtcNow());
-        await Eventually.TrueAsync("the lease", b.Acquire);
     }
 
-    [Fact(DisplayName = "An owner that stays connected but renews nothing, as a paused process does, loses the lease when its reservation expires")]
-    public async Task Paused()
+    [Fact(DisplayName = "The end of an actor system ends its leases without a callback, and leaves them reserved")]
+    public async Task Terminated()
     {
-        await using var service = new FakeCheckpointService();
-        await using var one = await AkkaNode.StartAsync(await service.ConnectAsync(), $"{Option.ConfigPath} {{ heartbeat-timeout = 3h, heartbeat-interval = 1h }}");
+        await using var service = new FakeCheckpointService(new FakeTimeProvider());
+        await using var one = await AkkaNode.StartAsync(await service.ConnectAsync());
         await using var other = await AkkaNode.StartAsync(await service.ConnectAsync());
-        var (a, b, lost) = (LeaseOf(one, "n", "a"), LeaseOf(other, "n", "b"), new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously));
-        Assert.Equal((true, false), (await a.Acquire(lost.SetResult), await b.Acquire()));
+        var (a, b, losses) = (LeaseOf(one, "n", "a"), LeaseOf(other, "n", "b"), 0);
+        Assert.True(await a.Acquire(_ => losses++));
 
-        await (await other.Client.OpenAsync("akka-leases")).DeleteSectionAsync("akka/n");
+        await one.System.Terminate();
 
-        Assert.True(await b.Acquire());
-        Assert.IsType<LeaseException>(await lost.Task.WaitAsync(AkkaNode.Patience));
-        Assert.Equal((false, false, true), (a.CheckLease(), await a.Acquire(), b.CheckLease()));
+        Assert.Equal((false, false, 0), (a.CheckLease(), await b.Acquire(), losses));
     }
 
     private static Lease LeaseOf(AkkaNode node, string name, string owner) => LeaseProvider.Get(node.System).GetLease(name, Option.ConfigPath, owner);

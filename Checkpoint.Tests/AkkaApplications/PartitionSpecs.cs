@@ -51,7 +51,8 @@ public sealed class PartitionSpecs
         await UntilMembersAsync(second, third);
         var reservations = await second.Client.OpenAsync("akka-leases");
         Assert.NotNull(await reservations.TryReadAsync("akka/shop-akka-sbr"));
-        Assert.Equal(2, (await second.Client.ListAsync()).Single(row => row.Name.Equals(reservations.Name)).SectionCount); // And the singleton's.
+        var sections = reservations.SectionsAsync().ToBlockingEnumerable();
+        Assert.Equal(2, sections.Count(one => LeaseKey.IsReservation(one.Id))); // And the singleton's.
 
         Task<string> NextAsync() => events.Reader.ReadAsync().AsTask().WaitAsync(AkkaNode.Patience);
 

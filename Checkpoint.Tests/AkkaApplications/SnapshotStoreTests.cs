@@ -103,7 +103,7 @@ public sealed class SnapshotStoreTests
         Assert.Matches(@"^10 \d{18}\n12 \d{18}\n$", System.Text.Encoding.ASCII.GetString((await checkpoint.ReadAsync("index/cart/ü")).Span));
 
         await store.Ask<DeleteSnapshotsSuccess>(new DeleteSnapshots("cart/ü", SnapshotSelectionCriteria.Latest), AkkaNode.Patience);
-        Assert.Equal(0, (await node.Client.ListAsync()).Single().SectionCount);
+        Assert.Equal(0, (await node.Client.ListAsync()).Single(row => $"{row.Name}" == "akka-snapshots-shop").SectionCount);
 
         Task<SaveSnapshotSuccess> SaveAsync(long number, string state) =>
             store.Ask<SaveSnapshotSuccess>(new SaveSnapshot(new("cart/ü", number, TimeProvider.System.GetUtcNow().UtcDateTime), state), AkkaNode.Patience);

@@ -24,7 +24,8 @@ public static class CheckpointAkkaHosting
     /// Adds the lease <c>akka.coordination.lease.checkpoint</c>. Name it in the settings of a singleton, of sharding or of the split brain resolver, or give them
     /// a <see cref="CheckpointLeaseOption"/>. It includes <see cref="WithCheckpointClient"/>.
     /// </summary>
-    public static AkkaConfigurationBuilder WithCheckpointLease(this AkkaConfigurationBuilder builder) => builder.WithDefaults();
+    public static AkkaConfigurationBuilder WithCheckpointLease(this AkkaConfigurationBuilder builder) =>
+        builder.WithDefaults().WithActors((system, _) => LeaseKeepers.StartEarly(system));
 
     /// <summary>Makes a checkpoint the default snapshot store of Akka.Persistence. It includes <see cref="WithCheckpointClient"/>.</summary>
     public static AkkaConfigurationBuilder WithCheckpointSnapshotStore(this AkkaConfigurationBuilder builder) =>

@@ -11,7 +11,7 @@ namespace Checkpoint.Client;
 public sealed class CheckpointLeaseOption : LeaseOptionBase
 {
     /// <inheritdoc/>
-    public override string ConfigPath => "akka.coordination.lease.checkpoint";
+    public override string ConfigPath => CheckpointLease.ConfigPath;
 
     /// <inheritdoc/>
     public override Type Class => typeof(CheckpointLease);

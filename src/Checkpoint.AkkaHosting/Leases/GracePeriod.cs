@@ -1,0 +1,42 @@
+using System.Text;
+
+namespace Checkpoint.Client;
+
+/// <summary>
+/// A checkpoint that was just created, imported or restored may lack reservations whose owners still hold their leases. Each such event
+/// begins an epoch, and no lease is granted until a node has known that epoch for a whole timeout. The node records this for the others.
+/// </summary>
+internal sealed class GracePeriod(ICheckpoint leases, string epoch, TimeSpan length, TimeProvider clock)
+{
+    /// <summary>A restore from the stores changes the bits of a sequence number above these.</summary>
+    private const int SequenceBits = 40;
+
+    private readonly SectionId _record = new($"grace-ended/{(long)length.TotalMilliseconds}");
+    private readonly byte[] _epoch = Encoding.UTF8.GetBytes(epoch);
+    private readonly long _began = clock.GetTimestamp();
+    private volatile bool _isRecorded;
+
+    /// <summary>It is zero or less once the period has ended.</summary>
+    public TimeSpan Left => _isRecorded ? TimeSpan.Zero : length - clock.GetElapsedTime(_began);
+
+    public static string EpochOf(SectionPosition written) => $"{written.Incarnation}/{written.Sequence >> SequenceBits}";
+
+    public async Task ReadAsync()
+    {
+        var found = await leases.TryReadSectionAsync(_record).ConfigureAwait(false);
+        _isRecorded = found is not null && found.Data.Span.SequenceEqual(_epoch);
+    }
+
+    /// <summary>Learns of the period's end from the other nodes, or tells them.</summary>
+    public async Task ShareAsync()
+    {
+        if (!_isRecorded)
+            await ReadAsync().ConfigureAwait(false);
+        if (_isRecorded || Left > TimeSpan.Zero)
+            return;
+
+        // With the hour that release 0.7 has set, an application that was stopped for longer would wait again.
+        await leases.SetRetentionAsync(Timeout.InfiniteTimeSpan).ConfigureAwait(false);
+        await leases.SetAsync(_record, _epoch).ConfigureAwait(false);
+    }
+}

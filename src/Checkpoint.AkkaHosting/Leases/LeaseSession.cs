@@ -1,0 +1,153 @@
+using Checkpoint.Client.Connection;
+
+namespace Checkpoint.Client;
+
+/// <summary>
+/// One heartbeat, on which all leases of an actor system depend. It outlasts connections and hosts, but not an epoch of the checkpoint.
+/// <code>
+///   current --the hosts have lost it--> retired: valid, but not renewed
+///      `--no renewal is confirmed in time--> expired, for good &lt;--'
+/// </code>
+/// </summary>
+internal sealed class LeaseSession
+{
+    /// <summary>The rest of the timeout allows for clocks that run at different rates, and for the owner's actors to stop.</summary>
+    private const double ValidShare = 0.9;
+
+    private static readonly CheckpointName Name = new("akka-leases");
+
+    private readonly Lock _gate = new();
+    private readonly ICheckpointClient _client;
+    private readonly ICheckpoint _leases;
+    private readonly ICheckpoint _leaders;
+    private readonly LeaseSetup _setup;
+    private readonly string _epoch;
+    private long? _renewedAt;
+    private long _hostTicks;
+    private volatile bool _isRetired;
+
+    private LeaseSession(ICheckpointClient client, ICheckpoint leases, ICheckpoint leaders, LeaseSetup setup, SectionContent heartbeat)
+    {
+        (_client, _leases, _leaders, _setup) = (client, leases, leaders, setup);
+        _epoch = GracePeriod.EpochOf(heartbeat.Position);
+        _hostTicks = heartbeat.LastUpdate.UtcTicks;
+        Grace = new GracePeriod(leases, _epoch, setup.Grace, setup.Clock);
+        Reservations = new Reservations(this, leases, leaders);
+    }
+
+    public required string Id { get; init; }
+
+    public required SessionList Sessions { get; init; }
+
+    public GracePeriod Grace { get; }
+
+    public Reservations Reservations { get; }
+
+    public TimeSpan HeartbeatTimeout => _setup.Times.HeartbeatTimeout;
+
+    /// <summary>The wall clock of the checkpoint's primary, at the last renewal.</summary>
+    public DateTimeOffset HostTime => new(Volatile.Read(ref _hostTicks), TimeSpan.Zero);
+
+    public TimeSpan Left
+    {
+        get
+        {
+            lock (_gate)
+                return _renewedAt is { } sentAt ? (HeartbeatTimeout * ValidShare) - _setup.Clock.GetElapsedTime(sentAt) : TimeSpan.Zero;
+        }
+    }
+
+    public bool IsValid => Left > TimeSpan.Zero;
+
+    public bool IsCurrent => !_isRetired && IsValid;
+
+    public static async Task<LeaseSession> BeginAsync(LeaseSetup setup)
+    {
+        var client = await setup.Connect().ConfigureAwait(false);
+
+        // An operator may have raised the limits. A new checkpoint gets the defaults, because old packages can open no other.
+        var leases = await client.TryOpenAsync(Name).ConfigureAwait(false) ?? await client.OpenOrCreateAsync(Name).ConfigureAwait(false);
+        ICheckpoint? leaders = null;
+        try
+        {
+            leaders = await client.OpenLeadersAsync(CancellationToken.None).ConfigureAwait(false);
+            var sessions = new SessionList(leases, setup.Clock);
+            var id = SessionList.NewId(setup.Times.HeartbeatTimeout);
+            var sentAt = setup.Clock.GetTimestamp();
+            await sessions.AddAsync(id).ConfigureAwait(false);
+            var heartbeat = await leases.ReadSectionAsync(SessionList.HeartbeatOf(id)).ConfigureAwait(false);
+            var session = new LeaseSession(client, leases, leaders, setup, heartbeat) { Id = id, Sessions = sessions, _renewedAt = sentAt };
+            await session.Grace.ReadAsync().ConfigureAwait(false);
+            return session;
+        }
+        catch
+        {
+            await CloseAsync(leases, leaders).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    public bool IsInEpoch(SectionPosition written) => GracePeriod.EpochOf(written) == _epoch;
+
+    /// <summary>The handle of an unlinked checkpoint keeps working, while nodes that start later get a new checkpoint.</summary>
+    public bool IsUnlinked()
+    {
+        using var limit = new CancellationTokenSource(_setup.Times.HeartbeatInterval / 4, _setup.Clock);
+        try
+        {
+            var named = BlockingCalls.Run(() => _client.TryOpenAsync(Name, limit.Token));
+            _ = CloseAsync(named);
+            return named?.Incarnation != _leases.Incarnation;
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or CheckpointException)
+        {
+            // An open can wait for a joining host or for the journal, and neither may cost a lease.
+            return false;
+        }
+    }
+
+    /// <returns>False if the hosts have lost this session.</returns>
+    public async Task<bool> TryHeartbeatAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var section = SessionList.HeartbeatOf(Id);
+            await _leases.OverwriteAsync(section, ReadOnlyMemory<byte>.Empty, cancel).ConfigureAwait(false);
+            var written = await _leases.ReadSectionAsync(section, cancel).ConfigureAwait(false);
+            Volatile.Write(ref _hostTicks, written.LastUpdate.UtcTicks);
+            return IsInEpoch(written.Position);
+        }
+        catch (CheckpointException gone) when (gone.Status is AisStatus.NotExist or AisStatus.BadHandle)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>A late answer revives nothing, because the owners have been told of their loss.</summary>
+    public void Confirm(long sentAt)
+    {
+        lock (_gate)
+        {
+            if (IsValid)
+                _renewedAt = sentAt;
+        }
+    }
+
+    public Task RetireAsync()
+    {
+        _isRetired = true;
+        return CloseAsync(_leases, _leaders);
+    }
+
+    public void Expire()
+    {
+        lock (_gate)
+            _renewedAt = null;
+    }
+
+    private static async Task CloseAsync(params ICheckpoint?[] checkpoints)
+    {
+        foreach (var checkpoint in checkpoints.OfType<ICheckpoint>())
+            await checkpoint.DisposeAsync().ConfigureAwait(false);
+    }
+}
