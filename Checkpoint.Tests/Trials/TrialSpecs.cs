@@ -147,6 +147,17 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     [Trait("Category", "Release")]
     public Task Restarts() => RunAsync("run.sh restarts --rounds 1", $"3 restarts: {Positive} writes, 0 errors, .* 0 faults");
 
+    [Fact(DisplayName = "run.sh shards stops no leased shard when hosts restart or a node pauses")]
+    [Trait("Category", "Release")]
+    public Task Shards() => RunAsync("run.sh shards --shards 30 --idle 1", "ok: after a node's pause .*: 31 starts, 0 stops");
+
+    [NeedsFact(History, DisplayName = "run.sh leases finds no two owners after a restart of all hosts, and beside the package of 0.7")]
+    [Trait("Category", "Release")]
+    public Task Leases() => RunAsync(
+        "run.sh leases --cases restart,old",
+        "ok: the owner reconnects(?s:.*)ok: .* and then releases",
+        "--set checkpoint.replication.detection=20s");
+
     // The machine may be noisy, so these allow any gap that a client survives. The earlier releases take no lease above 10 s.
     [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of the previous release one by one, from protocol 8, with SQLite")]
     public Task Upgrade() => RunAsync(

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Checkpoint.Trials;
 using Checkpoint.Trials.Commands;
 using Checkpoint.Trials.Faults;
+using Checkpoint.Trials.Leases;
 using Checkpoint.Trials.Millions;
 using Checkpoint.Trials.Procedures;
 
@@ -17,6 +18,7 @@ try
         ["mortal", var socket] => ProgramFaults.RunAsync(socket, stop.Token),
         ["witness", var tool, .. var sockets] => new Witness(tool, sockets).RunAsync(Console.In, Console.Out, stop.Token),
         ["embedded", .. var settings] => EmbeddedHost.RunAsync(settings, stop.Token),
+        ["akka", var package, .. var options] => PackageContext.RunNodeAsync(package, options),
         ["plan", var file, .. var words] => PlanAsync(file, words),
         ["start", var name, .. var options] => RunAsync(TrialCommands.Create(name, new TrialOptions(options) { Cancel = stop.Token })),
         _ => throw new FormatException("Start this program with tools/Checkpoint.Trials/run.sh."),

@@ -16,7 +16,10 @@ public static class TrialCommands
         """;
 
     public static IEnumerable<TrialCommand> All =>
-        [.. FaultCommands.All, .. FailoverCommands.All, .. UpgradeCommands.All, .. RedisCommands.All, .. FigureCommands.All];
+    [
+        .. FaultCommands.All, .. FailoverCommands.All, .. UpgradeCommands.All, .. RedisCommands.All, .. AkkaCommands.All,
+        .. FigureCommands.All,
+    ];
 
     /// <returns>The lines of shell that set the trial up and start it. There are none if the user has asked for help.</returns>
     /// <exception cref="FormatException">The command line is wrong.</exception>

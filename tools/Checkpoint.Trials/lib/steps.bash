@@ -59,6 +59,17 @@ use_release() {
   export LD_LIBRARY_PATH=$other/Checkpoint.Native/build
 }
 
+# COMMIT: the trial finds that release's Checkpoint.AkkaHosting, with its client, in --old-package.
+use_akka_package() {
+  local root=$PWD/.build/revisions/$1-akka
+  provided+=(--old-package "$root/src/Checkpoint.AkkaHosting/bin/Release/net10.0")
+  [ ! -e "$root/.built" ] || return 0
+  mkdir -p "$root"
+  git archive "$1" | tar -x -C "$root"
+  dotnet build "$root/src/Checkpoint.AkkaHosting" -c Release -v quiet -nologo "-clp:ErrorsOnly;NoSummary" -p:RunAnalyzers=false
+  touch "$root/.built"
+}
+
 # Each of the following is a last step, and gets the trial's name and options after its own arguments.
 
 # Unless something has to be cleaned up afterwards, this process becomes the trial, so that signals reach it.
