@@ -29,3 +29,7 @@ public sealed class FifthProgramSpecs(OldFileCluster.OfFifthRelease cluster)
 [Trait("Category", "Long")]
 public sealed class SixthProgramSpecs(OldFileCluster.OfSixthRelease cluster)
     : CollectionProgramSpecs(cluster, Release.Sixth), IClassFixture<OldFileCluster.OfSixthRelease>;
+
+[Trait("Category", "Long")]
+public sealed class SeventhProgramSpecs(OldFileCluster.OfSeventhRelease cluster)
+    : CollectionProgramSpecs(cluster, Release.Seventh), IClassFixture<OldFileCluster.OfSeventhRelease>;

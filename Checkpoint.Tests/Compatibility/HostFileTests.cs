@@ -36,6 +36,8 @@ public sealed class HostFileTests : IDisposable
     [InlineData(Release.Fifth, false, ".run/secret")]
     [InlineData(Release.Sixth, true, ".run/secret")]
     [InlineData(Release.Sixth, false, ".run/secret")]
+    [InlineData(Release.Seventh, true, ".run/secret")]
+    [InlineData(Release.Seventh, false, ".run/secret")]
     public void Node_files(string release, bool hasOwnIncludes, string secret)
     {
         foreach (var node in new[] { 1, 2, 3 })
@@ -90,6 +92,11 @@ public sealed class HostFileTests : IDisposable
     [InlineData(Release.Sixth, "packaged/laptop.conf", "sqlite", false)]
     [InlineData(Release.Sixth, "packaged/compose.conf", "postgresql", true)]
     [InlineData(Release.Sixth, "packaged/kubernetes.conf", "kubernetes", true)]
+    [InlineData(Release.Seventh, "hocon/node-production.conf", "etcd", true)]
+    [InlineData(Release.Seventh, "packaged/node.conf", "sqlite", false)]
+    [InlineData(Release.Seventh, "packaged/laptop.conf", "sqlite", false)]
+    [InlineData(Release.Seventh, "packaged/compose.conf", "postgresql", true)]
+    [InlineData(Release.Seventh, "packaged/kubernetes.conf", "kubernetes", true)]
     public void Packaged_files(string release, string file, string journal, bool hasTls)
     {
         using var authority = new TestAuthority(_directory, "authority");

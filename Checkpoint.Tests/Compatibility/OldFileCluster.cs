@@ -47,4 +47,6 @@ public abstract class OldFileCluster(string release, params string[] settings) :
     public sealed class OfFifthRelease() : OldFileCluster(Release.Fifth, "checkpoint.store.level=background");
 
     public sealed class OfSixthRelease() : OldFileCluster(Release.Sixth, "checkpoint.store.level=background");
+
+    public sealed class OfSeventhRelease() : OldFileCluster(Release.Seventh, "checkpoint.store.level=background");
 }

@@ -32,6 +32,7 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
     [InlineData(Release.Fourth, "sqlite")]
     [InlineData(Release.Fifth, "sqlite")]
     [InlineData(Release.Sixth, "sqlite")]
+    [InlineData(Release.Seventh, "sqlite")]
     public async Task Rows(string release, string kind)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory, PostgreSql(kind), movesHosts: false);

@@ -27,7 +27,7 @@ internal static class OldRedisKeys
         Assert.Equal(":42", $"{await writer.CallAsync("INCR", "counter")}");
         if (release != Release.Fourth)
             await AssertCollectionsGrowAsync(writer);
-        if (release == Release.Sixth)
+        if (release is Release.Sixth or Release.Seventh)
             await AssertStreamsGrowAsync(writer);
     }
 

@@ -16,7 +16,7 @@ namespace Checkpoint.Tests.Compatibility;
 /// killed, and the others were stopped. <c>*-shown.jsonl</c> and <c>*-dumped.jsonl</c> are what <c>show</c> and <c>dump</c> said before.
 /// The fourth release ran at protocol 5 with Redis keys. With SQLite, node2 was killed before it had freed a deleted checkpoint's rows.
 /// The fifth ran at protocol 6, with flat collections, and paged ones that it had changed in place. The sixth ran at protocol 7,
-/// and also had streams, with deleted and trimmed entries.
+/// and also had streams, with deleted and trimmed entries. The seventh ran at protocol 8, with change rows and a tree of version 2.
 /// </summary>
 [Collection(nameof(DeadHosts))]
 public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
@@ -46,9 +46,10 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         await AssertRestoresAsync(Release.Fourth, "sqlite");
     }
 
-    [Theory(DisplayName = "Stores and their SQLite journal of protocol 6 or 7 give every checkpoint, collection, limit and password")]
+    [Theory(DisplayName = "Stores and their SQLite journal of protocol 6 to 8 give every checkpoint, collection, limit and password")]
     [InlineData(Release.Fifth)]
     [InlineData(Release.Sixth)]
+    [InlineData(Release.Seventh)]
     public async Task Collections_with_SQLite(string release)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory);
@@ -199,7 +200,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
             {
                 await OldRedisKeys.AssertKeptAsync(release, kind, redisPort);
                 Assert.All(hosts, host => Assert.Matches("Read [1-9][0-9]* checkpoints with [0-9]+ sections from the store", host.Log));
-                var protocol = release switch { Release.Fourth => 5, Release.Fifth => 6, _ => 7 };
+                var protocol = release switch { Release.Fourth => 5, Release.Fifth => 6, Release.Sixth => 7, _ => 8 };
                 Assert.Contains($"protocol {protocol};", (await hosts[0].RunAsync("status")).Out, StringComparison.Ordinal);
             }
 
