@@ -65,7 +65,7 @@ step() {
 }
 
 # All calls have the same properties, so each project is compiled once. Their own artifacts path leaves a build of the solution undisturbed.
-# Analyzers are for ./test.sh. The variables shorten the compiler's own just-in-time compilation.
+# Analyzers are for ./test.sh --lint. The variables shorten the compiler's own just-in-time compilation.
 sdk() {
   DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 dotnet "$@" -c Release --artifacts-path .build/pack -v quiet -nologo -nodeReuse:false \
     -p:_IsPacking=true -p:RunAnalyzers=false "${properties[@]}"

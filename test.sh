@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Builds everything and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
-#   ./test.sh                 before each commit: the linters, and all tests without a category (up to 12 minutes on 2 cores)
-#   ./test.sh --long          the tests of the category Long (up to 30 minutes more); a test that fails gets one more run
+# Builds and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
+#   ./test.sh                 the short suite: all tests without a category. It needs gcc, make and Python (up to 6 minutes on 2 cores)
+#   ./test.sh --lint [FILE]   the linters and analyzers, on all new files or on those named (tools/lint/run.sh)
+#   ./test.sh --long          the category Long, with database servers and a browser (up to 40 minutes); a failed test gets one more run
 #   ./test.sh --release       the same for the category Release, which CI leaves out and which runs before a release
-#   ./test.sh --quick         as ./test.sh, without the linters that are no part of the build
 #   ./test.sh --filter WORD   only tests whose full name contains WORD; of all suites, unless --quick, --long or --release chooses one
+#   ./test.sh --quick         names the short suite, for --filter
 #   ./test.sh --mutants       does a test notice when a rule is broken? (tools/Checkpoint.Trials/mutants.sh)
-#   ./test.sh --lint [FILE]   only the linters, on all new files or on those named (tools/lint/run.sh)
 # Last line: N passed, N failed, N skipped. Exit code 0 only if something passed and nothing failed. Details are in TestResults/SUITE/.
 set -uo pipefail
 caller=$PWD
@@ -26,17 +26,16 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
-[ -n "$suite$word" ] || suite=short
+[ -n "$suite$word" ] && [ "$suite" != quick ] || suite=short
+short_tests="Category!=Long&Category!=Release"
 # A test of the category Release may be in a class of the category Long.
 is_short="" is_slow=""
 case $suite in
-  short|quick) filter="Category!=Long&Category!=Release${word:+&$word}" is_short=1 ;;
+  short) filter="$short_tests${word:+&$word}" is_short=1 ;;
   long) filter="Category=Long&Category!=Release${word:+&$word}" is_slow=1 ;;
   release) filter="Category=Release${word:+&$word}" is_slow=1 ;;
   *) filter=$word ;;
 esac
-# The last test then fails for each public member that no test has executed.
-[ -z "$is_short" ] || [ -n "$word" ] || export CHECKPOINT_TEST_API_COVERAGE=1
 
 step() { printf '\n== %s (%(%H:%M:%S)T)\n' "$1" -1; }
 
@@ -85,20 +84,20 @@ install_server() {
 }
 
 install_missing() {
+  { command -v gcc >/dev/null && command -v make >/dev/null && [ -e /usr/include/stdio.h ]; } || install_packages "the C library and its tests" gcc make libc6-dev
+  command -v python3 >/dev/null || install_packages "it runs the tests and reports on them" python3
+  [ -z "$is_short" ] || return 0
   if ! compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; then
     # Debian's package would otherwise make a cluster of its own and start it.
     as_root mkdir -p /etc/postgresql-common/createcluster.d
     echo "create_main_cluster = false" | as_root tee /etc/postgresql-common/createcluster.d/no-main.conf >/dev/null
     install_packages "two tests run it privately; no server is left behind" postgresql
   fi
-  { command -v gcc >/dev/null && command -v make >/dev/null && [ -e /usr/include/stdio.h ]; } || install_packages "the C library and its tests" gcc make libc6-dev
   { command -v g++ >/dev/null && command -v pkg-config >/dev/null; } || install_packages "tests of the installed headers" g++ pkg-config
   command -v etcd >/dev/null || install_server etcd-server etcd
   command -v etcdctl >/dev/null || install_packages "a test restores etcd from a snapshot" etcd-client
   command -v shellcheck >/dev/null || install_packages "a linter, and the test of the linters" shellcheck
-  command -v python3 >/dev/null || install_packages "it runs the tests and reports on them" python3
   command -v strace >/dev/null || install_packages "tests of export watch its fsync" strace
-  [ -z "$is_short" ] || return 0
   command -v dpkg-buildflags >/dev/null || install_packages "one test makes the Debian packages" dpkg-dev
   [ -e /usr/bin/chromium-headless-shell ] || [ -e /usr/bin/chromium ] || install_packages "a browser, for one test" chromium-headless-shell
   [ -n "$is_slow" ] || return 0
@@ -143,27 +142,24 @@ end_leftovers() {
 # Short, since it is the head of socket paths; PostgreSQL, which runs as another user, has to get through it.
 temporary=$(mktemp -d "${TMPDIR:-/tmp}/ckpt-XXXXXX") || broken "no temporary directory"
 chmod 711 "$temporary"
-linters=""
-end_linters() { [ -z "$linters" ] || kill -- "-$linters" 2>/dev/null; }
-trap 'end_linters; end_leftovers; rm -rf "$temporary"' EXIT
+trap 'end_leftovers; rm -rf "$temporary"' EXIT
+
+# The short suite needs neither the second test project nor the samples and tools that tests start.
+output=Checkpoint.Tests/bin/Debug/net10.0
+projects=Checkpoint.Tests/Checkpoint.Tests.csproj
+assemblies=(--assembly "$output/Checkpoint.Tests.dll")
+if [ -z "$is_short" ]; then
+  projects=Checkpoint.sln
+  assemblies+=(--assembly Checkpoint.Tests/Web/bin/Debug/net10.0/Checkpoint.WebTests.dll)
+fi
 
 # Under nohup or in the background these signals would be ignored by everything below, also by the hosts whose answer to them is tested.
-tests() { TMPDIR=$temporary env --default-signal=HUP,INT,QUIT python3 tools/testing/suite.py "$results" "$@"; }
-
-if [ "$suite" = short ]; then
-  step "starting the linters"
-  logged install tools/lint/run.sh --install || broken "the linters could not be installed"
-  # Job control gives them a process group, so that they can be ended together.
-  set -m
-  TMPDIR=$temporary tools/lint/run.sh --changed --no-build >"$results/lint.log" 2>&1 </dev/null &
-  linters=$!
-  set +m
-fi
+tests() { TMPDIR=$temporary env --default-signal=HUP,INT,QUIT python3 tools/testing/suite.py "$results" "${assemblies[@]}" "$@"; }
 
 step "building"
 logged native Checkpoint.Native/build.sh & # Beside the restore, which leaves a core idle.
 native=$!
-logged build dotnet build Checkpoint.sln -nologo -v minimal
+logged build dotnet build "$projects" -nologo -v minimal -p:RunAnalyzers=false
 built=$?
 wait "$native" || broken "the build of Checkpoint.Native failed"
 [ "$built" -eq 0 ] || broken "the build failed"
@@ -176,29 +172,42 @@ if [ -n "$is_slow" ]; then
   if [ "$(git -c safe.directory='*' rev-parse --is-shallow-repository)" = false ]; then
     oldest=()
     [ "$suite" != release ] || oldest=(--protocol 4)
-    CHECKPOINT_TRIAL_PROGRAMS=Checkpoint.Tests/bin/Debug/net10.0 logged build tools/Checkpoint.Trials/run.sh upgrade --only-build "${oldest[@]}" ||
+    CHECKPOINT_TRIAL_PROGRAMS=$output logged build tools/Checkpoint.Trials/run.sh upgrade --only-build "${oldest[@]}" ||
       broken "the earlier releases could not be built"
   fi
 fi
 
-step "running the tests that run side by side"
-tests run side-by-side "($filter)&Runs!=Alone" || broken "the tests could not be run"
-
-# The linters compile too, so they must end before the tests with short leases begin.
-findings=0
-if [ -n "$linters" ]; then
-  step "waiting for the linters"
-  if ! wait "$linters"; then
-    # Without their own line of totals, which would look like the result of this script.
-    grep -v '^[0-9]* passed, ' "$results/lint.log"
-    findings=$(grep -c '^FAILED: lint ' "$results/lint.log") || findings=1
+# A whole suite records the methods that it executes. The long suite's last test reads the records of both suites.
+checks_api=""
+if [ -z "$word" ] && [ "$suite" != release ]; then
+  export CHECKPOINT_TEST_API_COVERAGE=$PWD/$results/executed
+  mkdir "$CHECKPOINT_TEST_API_COVERAGE"
+  checks_api=$is_slow
+fi
+if [ -n "$checks_api" ]; then
+  if [ -e TestResults/short/passed ] && [ -z "$(find "$output" -name '*.dll' -newer TestResults/short/passed)" ]; then
+    cp TestResults/short/executed/* "$CHECKPOINT_TEST_API_COVERAGE"
+  else
+    step "running the short suite, which has not passed with this build"
+    tests run short "$short_tests" || broken "the tests could not be run"
   fi
-  linters=""
 fi
 
-step "running the tests that run alone"
-tests run alone "($filter)&Runs=Alone" || broken "the tests could not be run"
+if [ -n "$is_short" ]; then
+  step "running the tests"
+  tests run all "$filter" || broken "the tests could not be run"
+else
+  step "running the tests that run side by side"
+  tests run side-by-side "($filter)&Runs!=Alone&Runs!=Last" || broken "the tests could not be run"
+  step "running the tests that run alone"
+  tests run alone "($filter)&Runs=Alone" || broken "the tests could not be run"
+fi
 [ -z "$is_slow" ] || tests again || broken "the failed tests could not be run again"
 
+if [ -n "$checks_api" ]; then
+  step "checking that the tests have executed every public member"
+  tests run last "Runs=Last" || broken "the tests could not be run"
+fi
+
 step "done in $SECONDS s; details are in $results/"
-tests report --other-failures "$findings"
+tests report && touch "$results/passed"

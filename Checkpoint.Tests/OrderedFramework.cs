@@ -1,4 +1,5 @@
 using System.Reflection;
+using Checkpoint.Tests.Api;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -68,6 +69,7 @@ public sealed class OrderedFramework(IMessageSink diagnostics) : XunitTestFramew
                 });
             }
 
+            await ExecutedMethods.SaveAsync();
             return total;
         }
     }

@@ -3,12 +3,12 @@ namespace Checkpoint.Tests;
 /// <summary>When a test runs. A class or a method chooses with <c>[Trait("Runs", "Alone")]</c>.</summary>
 public enum TestPhase
 {
-    /// <summary>Beside other tests, compilers and linters. This is the default.</summary>
+    /// <summary>Beside other tests. This is the default.</summary>
     SideBySide,
 
     /// <summary>With nothing beside it: for tests that have a short lease, measure the whole process, or need a core.</summary>
     Alone,
 
-    /// <summary>After all other tests of the process.</summary>
+    /// <summary>After all other tests.</summary>
     Last,
 }

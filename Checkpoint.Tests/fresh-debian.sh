@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tries the two commands of README.md where nothing is installed: a debootstrapped Debian 12 with git, apt and this machine's .NET SDK, a clean
 # clone of HEAD in it. Needs root and debootstrap, some 4 GB in FOLDER, and the network.
-#   Checkpoint.Tests/fresh-debian.sh FOLDER              ./run.sh, then ./test.sh --quick
+#   Checkpoint.Tests/fresh-debian.sh FOLDER              ./run.sh, then ./test.sh
 #   Checkpoint.Tests/fresh-debian.sh FOLDER COMMAND...   that instead, in the clone
 # FOLDER/base is made once; each run begins anew on top of it, and what it wrote stays in FOLDER/upper until the next. MIRROR is where
 # Debian is taken from. Exit code: the first that is not 0.
@@ -44,7 +44,7 @@ git clone -q --no-hardlinks . "$folder/upper/srv/checkpoint"
 git -C "$folder/upper/srv/checkpoint" remote remove origin
 
 command=("$@")
-[ $# -gt 0 ] || command=(sh -c './run.sh && ./test.sh --quick')
+[ $# -gt 0 ] || command=(sh -c './run.sh && ./test.sh')
 # The mounts go with their namespace, and whatever the commands leave running with its own.
 exec unshare --mount --pid --fork --kill-child bash -euc '
   folder=$1

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Tracing;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Checkpoint.Tests.Api;
 
@@ -14,16 +15,40 @@ internal sealed class ExecutedMethods : EventListener
     private const EventKeywords JitKeyword = (EventKeywords)0x10;
     private const int MethodLoadVerbose = 143;
 
-    private readonly ConcurrentDictionary<(string Type, int Token), bool> _compiled = new();
+    /// <summary>It names the folder for the records of all test processes. <c>test.sh</c> sets it unless it has a <c>--filter</c>.</summary>
+    private const string FolderVariable = "CHECKPOINT_TEST_API_COVERAGE";
+
+    private static readonly string Folder = Environment.GetEnvironmentVariable(FolderVariable) ?? "";
+    private static ExecutedMethods? _sinceStart;
+
+    private readonly ConcurrentDictionary<string, bool> _compiled = new();
     private readonly TaskCompletionSource _flushed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public bool Contains(MethodBase method) => _compiled.ContainsKey((method.DeclaringType!.FullName!, method.MetadataToken));
+    public static bool IsRecording => _sinceStart is not null;
 
-    /// <summary>Waits for the events of all earlier calls: they arrive in order. Works once in a process.</summary>
-    public Task FlushAsync()
+    /// <summary>Adds this process's record to the folder. The first call waits for the events of all earlier calls, which arrive in order.</summary>
+    public static async Task SaveAsync()
     {
+        if (_sinceStart is null)
+            return;
         Marker();
-        return _flushed.Task;
+        await _sinceStart._flushed.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        await File.WriteAllLinesAsync(Path.Combine(Folder, Path.GetRandomFileName()), _sinceStart._compiled.Keys);
+    }
+
+    /// <returns>Whether any of the saved records has a method.</returns>
+    public static Predicate<MethodBase> Load()
+    {
+        var saved = Directory.GetFiles(Folder).SelectMany(File.ReadLines).ToHashSet();
+        return method => saved.Contains($"{method.DeclaringType!.FullName} {method.MetadataToken}");
+    }
+
+    [ModuleInitializer]
+    internal static void StartRecording()
+    {
+        if (Folder.Length > 0)
+            _sinceStart = new ExecutedMethods();
+        Environment.SetEnvironmentVariable(FolderVariable, null); // The processes that tests start do not record.
     }
 
     protected override void OnEventSourceCreated(EventSource eventSource)
@@ -36,7 +61,7 @@ internal sealed class ExecutedMethods : EventListener
     {
         if (eventData.EventId != MethodLoadVerbose || Field("MethodNamespace") is not string type || !MayBeOurs(type))
             return;
-        _compiled[(type.Split('[')[0], (int)(uint)Field("MethodToken")!)] = true; // Type arguments follow in brackets.
+        _compiled[$"{type.Split('[')[0]} {Field("MethodToken")}"] = true; // Type arguments follow in brackets.
         if (type == typeof(ExecutedMethods).FullName && Field("MethodName") is nameof(Marker))
             _flushed.TrySetResult();
 

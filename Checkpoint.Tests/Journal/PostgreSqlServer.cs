@@ -81,7 +81,7 @@ public sealed class PostgreSqlServer : IAsyncLifetime
         Directory.Exists("/usr/lib/postgresql")
             && Directory.GetDirectories("/usr/lib/postgresql").Select(version => Path.Combine(version, "bin", name)).Where(File.Exists).Max() is { } path
                 ? path
-                : throw new FileNotFoundException($"PostgreSQL's {name} is missing: apt-get install postgresql, or run ./test.sh, which does");
+                : throw new FileNotFoundException($"PostgreSQL's {name} is missing: apt-get install postgresql, or run ./test.sh --long, which does");
 
     private static Process Start(params string[] command) => Process.Start(new ProcessStartInfo(command[0], command[1..])
     {

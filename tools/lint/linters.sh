@@ -115,14 +115,17 @@ lint_csharp() {
   else
     dotnet format whitespace --folder . --verify-no-changes --include "$@" || status=1
   fi
-  [[ -n ${no_build:-} ]] || dotnet build "$workspace" -v quiet -tl:off -clp:NoSummary || status=1
+  [[ -z ${no_build:-} ]] || return "$status"
+  # The tests' build has no analyzers. In its folders this build would find nothing to compile, and so check nothing.
+  DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 dotnet build "$workspace" --artifacts-path "$work/dotnet" -p:PublishReadyToRun=false \
+    -v quiet -tl:off -clp:NoSummary || status=1
   return "$status"
 }
 
 # Tests, trials and samples are compiled by several scripts, so one set of flags serves all C files.
 lint_c() {
   # One process per file: after its first file, clang-tidy 14 no longer recognizes va_start.
-  printf '%s\0' "$@" | xargs -0 -I{} clang-tidy --quiet --config-file="$config/clang-tidy.yaml" {} -- -x c -std=c11 -D_GNU_SOURCE= \
+  printf '%s\0' "$@" | xargs -0 -P "$(nproc)" -I{} clang-tidy --quiet --config-file="$config/clang-tidy.yaml" {} -- -x c -std=c11 -D_GNU_SOURCE= \
     -ICheckpoint.Native/{include,src,kit,bench} -iquote samples/c
 }
 

@@ -4,7 +4,7 @@
 #   tools/lint/run.sh --fix [PATH...]       first lets dotnet format, eslint and stylelint correct what they can
 #   tools/lint/run.sh --install [PATH...]   only installs the linters
 #   --changed    leaves out the files that have passed as they are
-#   --no-build   leaves out the analyzers of C#, which every build runs (new-files.targets)
+#   --no-build   leaves out the analyzers of C#, which need a build (new-files.targets)
 # Last line: N passed, N failed, 0 skipped, where the check of old-files.txt and each language count once. Exit code 1 after a finding, 2 for bad usage.
 set -uo pipefail
 caller=$PWD

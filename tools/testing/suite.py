@@ -55,37 +55,37 @@ class Run:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("results", type=Path)
+    parser.add_argument("--assembly", action="append", default=[], help="a built test project; several run one after the other")
     commands = parser.add_subparsers(dest="command", required=True)
     run_command = commands.add_parser("run", help="runs the tests that match a filter")
     run_command.add_argument("name")
     run_command.add_argument("filter")
     commands.add_parser("again", help="gives each failed test one more run, alone")
-    report_command = commands.add_parser("report", help="prints the failures and the closing line; exits with 1 unless the suite passed")
-    report_command.add_argument("--other-failures", type=int, default=0)
+    commands.add_parser("report", help="prints the failures and the closing line; exits with 1 unless the suite passed")
     arguments = parser.parse_args()
 
     if arguments.command == "report":
-        return report(arguments.results, arguments.other_failures)
+        return report(arguments.results)
     if arguments.command == "again":
-        run_again(arguments.results)
+        run_again(arguments.results, arguments.assembly)
     else:
-        run_tests(arguments.results / arguments.name, arguments.filter, [])
+        run_tests(arguments.results / arguments.name, arguments.assembly, arguments.filter, [])
     return 0
 
 
-def run_again(results: Path) -> None:
+def run_again(results: Path, assemblies: list[str]) -> None:
     methods = sorted({failure.method for run in first_runs(results) for failure in run.failures})
     if not methods:
         return
     print(f"\n== running {len(methods)} failed test(s) once more, alone", flush=True)
     test_filter = "|".join(f"FullyQualifiedName={method}" for method in methods)
-    run_tests(results / SECOND_RUN, test_filter, ["--", "xUnit.MaxParallelThreads=1"])
+    run_tests(results / SECOND_RUN, assemblies, test_filter, ["--", "xUnit.MaxParallelThreads=1"])
 
 
-def run_tests(folder: Path, test_filter: str, settings: list[str]) -> None:
+def run_tests(folder: Path, assemblies: list[str], test_filter: str, settings: list[str]) -> None:
     folder.mkdir(parents=True)
     command = [
-        "dotnet", "test", "Checkpoint.Tests", "--no-build", "-nologo", "--results-directory", str(folder.resolve()),
+        "dotnet", "test", *assemblies, "--nologo", "--results-directory", str(folder.resolve()),
         "--logger", "trx;LogFileName=tests.trx", "--logger", "console;verbosity=normal",
         "--blame-hang-timeout", "10m", "--blame-hang-dump-type", "none", "--filter", test_filter, *settings,
     ]
@@ -116,7 +116,7 @@ def wait_with_progress(process: "subprocess.Popen[bytes]", log: Path) -> int:
             return process.returncode
 
 
-def report(results: Path, other_failures: int) -> int:
+def report(results: Path) -> int:
     runs = first_runs(results)
     first_results = [result for run in runs for result in run.results]
     write_times(results / "times.txt", first_results)
@@ -142,7 +142,7 @@ def report(results: Path, other_failures: int) -> int:
 
     skipped = sum(result.outcome == "NotExecuted" for result in first_results)
     passed = len(first_results) - skipped - len(failures)
-    failed = len(failures) + len(crashes) + other_failures
+    failed = len(failures) + len(crashes)
     print(f"{passed} passed, {failed} failed, {skipped} skipped")
     return 0 if passed > 0 and failed == 0 else 1
 

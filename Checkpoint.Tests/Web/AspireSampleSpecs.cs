@@ -100,9 +100,11 @@ public sealed class AspireSampleSpecs : IDisposable
         var dotnet = Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(entry => Path.Combine(entry, "dotnet")).First(File.Exists);
         File.CreateSymbolicLink(Path.Combine(folder, "dotnet"), dotnet);
         var command = Path.Combine(folder, "checkpoint");
+        var output = new DirectoryInfo(AppContext.BaseDirectory);
+        var commandLine = Repository.PathOf($"Checkpoint.Tests/bin/{output.Parent!.Name}/{output.Name}/checkpoint.dll");
         File.WriteAllText(command, $"""
             #!/bin/sh
-            exec dotnet exec '{AppContext.BaseDirectory}checkpoint.dll' "$@" --host-program '{Path.ChangeExtension(HostUnderTest.Assembly(), null)}'
+            exec dotnet exec '{commandLine}' "$@" --host-program '{Path.ChangeExtension(HostUnderTest.Assembly(), null)}'
             """);
         File.SetUnixFileMode(command, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         return folder;

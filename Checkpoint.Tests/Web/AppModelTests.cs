@@ -1,6 +1,4 @@
 using System.Net;
-using System.Runtime.InteropServices;
-using System.Runtime.Loader;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Checkpoint.Client;
@@ -12,19 +10,6 @@ namespace Checkpoint.Tests.AspireHosting;
 public sealed class AppModelTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("ckpt-aspire-");
-
-    /// <summary>Aspire needs ASP.NET Core, which the test project leaves out for the reason given in its project file.</summary>
-    static AppModelTests()
-    {
-        var runtime = new DirectoryInfo(RuntimeEnvironment.GetRuntimeDirectory());
-        var versions = Path.Combine(runtime.Parent!.Parent!.FullName, "Microsoft.AspNetCore.App");
-        var framework = Directory.GetDirectories(versions, $"{Environment.Version.Major}.*")[0];
-        AssemblyLoadContext.Default.Resolving += (context, name) =>
-        {
-            var file = Path.Combine(framework, $"{name.Name}.dll");
-            return File.Exists(file) ? context.LoadFromAssemblyPath(file) : null;
-        };
-    }
 
     public void Dispose() => _directory.Delete(recursive: true);
 

@@ -42,7 +42,7 @@ public sealed class SessionServerSpecs
     }
 
     internal static string Chromium() => Array.Find(["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"], File.Exists)
-        ?? throw new FileNotFoundException("there is no browser: apt-get install chromium-headless-shell, or run ./test.sh, which does");
+        ?? throw new FileNotFoundException("there is no browser: apt-get install chromium-headless-shell, or run ./test.sh --long, which does");
 
     private sealed class WebServer : IDisposable
     {
