@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
+using Akka.Event;
 using Checkpoint.Client.Compatibility;
 using Checkpoint.Client.Connection;
 using Checkpoint.Protocol;
@@ -17,6 +18,17 @@ internal static class ClientSystem
     /// <summary>Frames of the hosts are smaller; equal to theirs, since a larger one would be refused on the way.</summary>
     private const int FrameMaxBytes = 256 * 1024;
 
+    private const string OwnName = "checkpoint-client";
+
+    private static readonly Config ClusterClientDefaults = ConfigurationFactory.ParseString("""
+        akka.cluster.client {
+          # An attempt to join lasts about two seconds, so a contact that did not answer is asked again within it.
+          establishing-get-contacts-interval = 500ms
+          heartbeat-interval = 2s
+          acceptable-heartbeat-pause = 8s
+        }
+        """).WithFallback(ClusterClientReceptionist.DefaultConfig());
+
     /// <exception cref="ArgumentException">The Hocon is none, or no system starts with it: the innermost cause.</exception>
     public static ActorSystem Create(CheckpointClientOptions options)
     {
@@ -25,13 +37,13 @@ internal static class ClientSystem
             .WithFallback(Own(options with { Tls = options.Tls ?? DotNettyTls.Of(given) }))
             .WithFallback(Serializers())
             .WithFallback(ConfigurationFactory.ParseString(WorkerExecutor.Hocon))
-            .WithFallback(ClusterClientReceptionist.DefaultConfig())
+            .WithFallback(ClusterClientDefaults)
             .WithFallback(DistributedPubSub.DefaultConfig()); // Without it ClusterClient.Send has no serializer.
         if (config.GetString("akka.log-config-on-start") is "on" or "true" or "yes" && config.GetString($"{SocketTransport.Section}.tls.password", "") is { Length: > 0 })
             throw new ArgumentException("checkpoint client options: Hocon sets akka.log-config-on-start, which would write Tls.Password to the log");
         try
         {
-            return ActorSystem.Create("checkpoint-client", config);
+            return ActorSystem.Create(OwnName, config);
         }
         catch (Exception e) // Akka throws what the part that failed threw, in several wrappings.
         {
@@ -56,16 +68,41 @@ internal static class ClientSystem
     /// that is bound by hand whenever an extension such as Sharding starts.
     /// </summary>
     /// <exception cref="ArgumentException">It cannot do what the client needs.</exception>
-    public static void Adopt(ActorSystem system, ClientTransport transport)
+    public static void Adopt(ActorSystem system, CheckpointClientOptions options)
     {
         if (system is not ExtendedActorSystem { Provider: Akka.Remote.IRemoteActorRefProvider })
             throw new ArgumentException($"actor system '{system.Name}' has no remoting: akka.actor.provider must be remote or cluster");
-        if (transport == ClientTransport.Tcp && SocketTransport.Of(system) is null)
+        if (options.Transport == ClientTransport.Tcp && SocketTransport.Of(system) is null)
             throw new ArgumentException($"actor system '{system.Name}' has no {SocketTransport.Section}, by whose secret and certificates TCP endpoints are reached");
+        if (system.Settings.SerializeAllCreators)
+            throw new ArgumentException(
+                $"actor system '{system.Name}' has akka.actor.serialize-creators = on, with which its remoting cannot connect to a host: "
+                + "turn that off, or leave the option ActorSystem unset");
+        if (system.Name == options.ClusterName && ProvesToBeClient(system))
+            throw new ArgumentException($"actor system '{system.Name}' has the name of the hosts' system, so they refuse it: give it another name");
         system.Settings.InjectTopLevelFallback(ClusterClientReceptionist.DefaultConfig());
         system.Settings.InjectTopLevelFallback(DistributedPubSub.DefaultConfig());
         system.Settings.InjectTopLevelFallback(Serializers());
     }
+
+    /// <summary>An application's <c>akka.cluster.client</c> is meant for its own cluster clients, so only our own system's is read.</summary>
+    public static ClusterClientSettings ClusterClientSettingsOf(ActorSystem system)
+    {
+        var config = system.Name == OwnName ? system.Settings.Config : ClusterClientDefaults;
+        return ClusterClientSettings.Create(config.GetConfig("akka.cluster.client"));
+    }
+
+    /// <summary>Small sections still work with small frames, so this is no reason to refuse the system.</summary>
+    public static void WarnOfSmallFrames(ActorSystem system)
+    {
+        var config = system.Settings.Config;
+        var keys = config.GetStringList("akka.remote.enabled-transports").Select(transport => $"{transport}.maximum-frame-size");
+        foreach (var key in keys.Where(key => config.GetByteSize(key, FrameMaxBytes) < FrameMaxBytes))
+            system.Log.Warning("The Checkpoint session uses Akka.Remote, and calls with large sections can fail. Raise {0} to {1}b.", key, FrameMaxBytes);
+    }
+
+    private static bool ProvesToBeClient(ActorSystem system) =>
+        SocketTransport.Of(system)?.Config is { } config && config.GetString("secret-file", "") != "" && config.GetString("role", "client") == "client";
 
     private static Config Serializers() => ConfigurationFactory.ParseString($$"""
         akka.actor {
@@ -111,12 +148,6 @@ internal static class ClientSystem
               secret-file = {{HoconText.Quoted(options.SecretFile)}}
               {{Tls(options.Tls)}}
             }
-          }
-          cluster.client {
-            # An attempt to join lasts about two seconds, so a contact that did not answer is asked again within it.
-            establishing-get-contacts-interval = 500ms
-            heartbeat-interval = 2s
-            acceptable-heartbeat-pause = 8s
           }
         }
         """);

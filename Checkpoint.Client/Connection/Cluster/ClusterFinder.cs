@@ -40,7 +40,7 @@ internal sealed class ClusterFinder : ReceiveActor
         else
             _secretCheck = new MissingSecretCheck(connection, contacts);
 
-        Receive<ConnectionEffect.Join>(Join);
+        Receive<Find>(find => Join(find.Join));
         Receive<Contacts>(known => _contacts.Learn(known.Paths));
         Receive<Refused>(refused => _connection.Refused(refused.Attempt, refused.Farewell));
         Receive<Admission>(OnAdmission);
@@ -118,6 +118,7 @@ internal sealed class ClusterFinder : ReceiveActor
 
     private void Use(Admission admission, string way)
     {
+        ClientSystem.WarnOfSmallFrames(Context.System);
         var link = LinkTo(admission, way);
         if (_connection.Joined(admission.Attempt, admission.Reply.Welcome, link))
             _link = link;
@@ -168,14 +169,17 @@ internal sealed class ClusterFinder : ReceiveActor
         _credentialsCheck?.Start();
     }
 
+    /// <summary>Begins an attempt. Like the messages below it stays in this process, and must pass <c>serialize-messages = on</c> untouched.</summary>
+    internal sealed record Find(ConnectionEffect.Join Join) : INoSerializationVerificationNeeded;
+
     /// <summary>Receptionists that a ClusterClient learned of.</summary>
-    internal sealed record Contacts(IEnumerable<ActorPath> Paths);
+    internal sealed record Contacts(IEnumerable<ActorPath> Paths) : INoSerializationVerificationNeeded;
 
     /// <summary>A host answered attempt number <paramref name="Attempt"/> with a farewell.</summary>
-    internal sealed record Refused(int Attempt, SessionProtocol.Farewell Farewell);
+    internal sealed record Refused(int Attempt, SessionProtocol.Farewell Farewell) : INoSerializationVerificationNeeded;
 
     /// <summary>Attempt number <paramref name="Attempt"/> found a session.</summary>
-    internal sealed record Admission(int Attempt, Admitted Reply, IActorRef Session);
+    internal sealed record Admission(int Attempt, Admitted Reply, IActorRef Session) : INoSerializationVerificationNeeded;
 
-    private sealed record GatewayTried(Admission Admission, SocketLink? Link, string Why);
+    private sealed record GatewayTried(Admission Admission, SocketLink? Link, string Why) : INoSerializationVerificationNeeded;
 }

@@ -58,7 +58,7 @@ internal sealed class ClusterWay
     {
         try
         {
-            (await finder.ConfigureAwait(false)).Tell(join);
+            (await finder.ConfigureAwait(false)).Tell(new ClusterFinder.Find(join));
         }
         catch (ArgumentException fault)
         {
@@ -71,7 +71,7 @@ internal sealed class ClusterWay
     {
         _system = _options.ActorSystem ?? ClientSystem.Create(_options);
         if (_options.ActorSystem is not null)
-            ClientSystem.Adopt(_system, _options.Transport);
+            ClientSystem.Adopt(_system, _options);
         var contacts = _options.ContactPoints.Select(contact => Receptionist(_system, contact)).ToList();
         return _system.ActorOf(ClusterFinder.Props(_connection, _setup, contacts, _options.Transport));
     }

@@ -18,7 +18,8 @@ internal sealed class Joiner : ReceiveActor
     /// <param name="askAll">Hello to every door, not only to that of the receptionist's host.</param>
     public Joiner(int attempt, ImmutableHashSet<ActorPath> contacts, SessionProtocol.Hello hello, bool askAll)
     {
-        var client = Context.ActorOf(ClusterClient.Props(ClusterClientSettings.Create(Context.System).WithInitialContacts(contacts)), "cluster");
+        var settings = ClientSystem.ClusterClientSettingsOf(Context.System).WithInitialContacts(contacts);
+        var client = Context.ActorOf(ClusterClient.Props(settings), "cluster");
         var parent = Context.Parent;
         client.Tell(SubscribeContactPoints.Instance);
         client.Tell(askAll ? new ClusterClient.SendToAll(DoorPath, hello) : new ClusterClient.Send(DoorPath, hello, localAffinity: true));
@@ -26,7 +27,9 @@ internal sealed class Joiner : ReceiveActor
         Receive<Admitted>(admitted => parent.Tell(new ClusterFinder.Admission(
             attempt, admitted, ((ExtendedActorSystem)Context.System).Provider.ResolveActorRef(admitted.SessionPath))));
         Receive<SessionProtocol.Farewell>(refusal => parent.Tell(new ClusterFinder.Refused(attempt, refusal)));
-        Receive<ContactPoints>(known => parent.Tell(new ClusterFinder.Contacts(known.ContactPointsList)));
+
+        // With serialize-messages = on, Akka's JSON serializer loses this list.
+        Receive<ContactPoints>(known => parent.Tell(new ClusterFinder.Contacts(known.ContactPointsList ?? contacts)));
         Receive<ContactPointAdded>(added => parent.Tell(new ClusterFinder.Contacts([added.ContactPoint])));
         Receive<ContactPointRemoved>(_ => { });
     }
