@@ -4,6 +4,7 @@ using Xunit.Sdk;
 
 namespace Checkpoint.Tests;
 
+[Trait("Category", "Long")]
 public sealed class TestTimesTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

@@ -11,6 +11,7 @@ namespace Checkpoint.Tests.AkkaApplications;
 public sealed class SnapshotStoreTests
 {
     [Fact(DisplayName = "Saves that are in flight when their host dies are repeated, so Akka's circuit breaker stays closed")]
+    [Trait("Category", "Long")]
     public async Task Host_dies()
     {
         await using var cluster = HostCluster.Of(1);

@@ -8,6 +8,7 @@ namespace Checkpoint.Tests.Caching;
 
 /// <summary>What happens to an entry between two requests of one call.</summary>
 [Collection(SharedClusterCollection.Name)]
+[Trait("Category", "Long")]
 public sealed class CacheRaceSpec(SharedCluster cluster) : IDisposable
 {
     private static readonly DistributedCacheEntryOptions Hour = new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromHours(1) };

@@ -10,6 +10,7 @@ namespace Checkpoint.Tests.Caching;
 
 /// <summary>Two web servers at different hosts with one cache.</summary>
 [Collection(SharedClusterCollection.Name)]
+[Trait("Category", "Long")]
 public sealed class CacheSpec(SharedCluster cluster)
 {
     private static readonly DistributedCacheEntryOptions ForEver = new();

@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Checkpoint.Tests.Caching;
 
+[Trait("Category", "Long")]
 public sealed class DataProtectionSpecs
 {
     [Fact(DisplayName = "After all hosts restart, running servers store their keys again, and they and new servers accept each other's cookies, whichever comes first")]

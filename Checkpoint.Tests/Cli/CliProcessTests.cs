@@ -4,6 +4,7 @@ using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Cli;
 
+[Trait("Category", "Long")]
 public sealed class CliProcessTests
 {
     /// <summary>The first call may have to build.</summary>

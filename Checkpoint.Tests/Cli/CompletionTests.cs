@@ -14,6 +14,7 @@ public sealed class CompletionTests
     [InlineData("checkpoint --timeout 30s show w", "words")]
     [InlineData("checkpoint --timeout 30s drain node", "node1 node2")]
     [InlineData("checkpoint --timeout 30s show nothing", "")]
+    [Trait("Category", "Long")]
     public async Task Bash(string line, string offered)
     {
         await using var host = FakeGateway.Answering(Samples.Answer);

@@ -31,6 +31,7 @@ public sealed class ConfigCheckTests : IDisposable
     }
 
     [Fact(DisplayName = "A certificate for another name is a fault; with its own name nothing is wrong")]
+    [Trait("Category", "Long")]
     public async Task Certificate_name()
     {
         await CliRun.OfAsync("certs", "init", $"{_directory}/tls", "--host", "127.0.0.1", "--host", "b.example");

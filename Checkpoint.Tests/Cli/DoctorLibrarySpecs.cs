@@ -5,6 +5,7 @@ using Checkpoint.Tests.Native;
 namespace Checkpoint.Tests.Cli;
 
 /// <summary><c>doctor</c> with the machine's real loader, our real libraries, and a stand-in for OpenSAF that has its layout and its dependencies.</summary>
+[Trait("Category", "Long")]
 public sealed class DoctorLibrarySpecs : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt doctor-").FullName;

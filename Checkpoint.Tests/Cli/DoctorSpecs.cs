@@ -7,6 +7,7 @@ using static Checkpoint.Tests.Tidy.Repository;
 namespace Checkpoint.Tests.Cli;
 
 /// <summary><c>doctor</c> before a host is started, with the real checkpointd.</summary>
+[Trait("Category", "Long")]
 public sealed class DoctorSpecs : IAsyncLifetime
 {
     private const string Nowhere = "/nowhere/h.sock";
@@ -35,7 +36,6 @@ public sealed class DoctorSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "doctor finds a port that nothing comes through")]
-    [Trait("Category", "Long")]
     public async Task Blocked()
     {
         // The backlog is full and nobody accepts: the kernel drops what comes, as a firewall does.
@@ -61,7 +61,6 @@ public sealed class DoctorSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "doctor finds limits of descriptors and memory that are below what is configured")]
-    [Trait("Category", "Long")]
     public async Task Limits()
     {
         var findings = await FindAsync("prlimit --data=805306368 --nofile=600:600", "checkpoint.replication.memory-max = 1 GiB");
@@ -92,7 +91,6 @@ public sealed class DoctorSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "doctor finds that this host's journal is not that of the others, and says nothing when it is")]
-    [Trait("Category", "Long")]
     public async Task Journal()
     {
         var other = _cluster.Start(1);
@@ -107,7 +105,6 @@ public sealed class DoctorSpecs : IAsyncLifetime
     }
 
     [Fact(DisplayName = "doctor finds that another host has a certificate of an authority that this one does not trust")]
-    [Trait("Category", "Long")]
     public async Task Strange_authority()
     {
         await CliRun.OfAsync("certs", "init", Tls, "--host", "127.0.0.1");

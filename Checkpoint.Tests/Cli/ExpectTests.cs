@@ -45,6 +45,7 @@ public sealed class ExpectTests
     [InlineData("node1", null, "2", ExitCode.HostsMissing)]
     [InlineData("node1", 0L, "1", ExitCode.Ok)]
     [InlineData("node1", long.MaxValue, "1", ExitCode.HostsMissing)]
+    [Trait("Category", "Long")]
     public async Task Previous_release(string holders, long? lag, string expected, int exitCode)
     {
         await using var host = new FakeGateway(request =>

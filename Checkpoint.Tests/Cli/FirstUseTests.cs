@@ -42,6 +42,7 @@ public sealed class FirstUseTests
     }
 
     [Fact(DisplayName = "put warns of options that differ from what exists, and not of those that a script repeats")]
+    [Trait("Category", "Long")]
     public async Task Put_again()
     {
         await using var cluster = HostCluster.Of(1);
@@ -60,6 +61,7 @@ public sealed class FirstUseTests
     }
 
     [Fact(DisplayName = "--host takes a connection string, and uses the first of its hosts that answers")]
+    [Trait("Category", "Long")]
     public async Task Connection_string()
     {
         await using var cluster = HostCluster.Of(2);

@@ -6,12 +6,12 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Cli;
 
 /// <summary>The command line against three real hosts.</summary>
+[Trait("Category", "Long")]
 public sealed class RealHostsSpecs
 {
     private const string Words = "safCkpt=words";
 
     [Fact(DisplayName = "What is put through one host is listed, shown, dumped and watched through the others, also after one was drained")]
-    [Trait("Category", "Long")]
     public async Task An_operators_day()
     {
         await using var cluster = HostCluster.Of(3);

@@ -14,6 +14,7 @@ using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Cli;
 
+[Trait("Category", "Long")]
 public sealed class ServeSpecs : IDisposable
 {
     private readonly Scratch _home = new();
@@ -26,7 +27,6 @@ public sealed class ServeSpecs : IDisposable
     public void Dispose() => _home.Dispose();
 
     [Fact(DisplayName = "With a home that is too long for a socket's path, serve tells programs to use the connection string")]
-    [Trait("Category", "Long")]
     public async Task Long_home()
     {
         var home = Directory.CreateDirectory(_home.PathOf(new string('h', 100))).FullName;
@@ -161,7 +161,6 @@ public sealed class ServeSpecs : IDisposable
     public async Task Not_silent(string message, params string[] arguments) => Assert.Contains(message, (await CommandAsync(arguments)).Error, StringComparison.Ordinal);
 
     [Fact(DisplayName = "serve --redis prints an address with a password, which stays the same and finds its keys after a restart")]
-    [Trait("Category", "Long")]
     public async Task Redis()
     {
         string? first = null;

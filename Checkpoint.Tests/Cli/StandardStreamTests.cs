@@ -5,6 +5,7 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Cli;
 
 /// <summary>The command line with an input that is closed or does not end, and with outputs that are closed, full, or that nobody reads.</summary>
+[Trait("Category", "Long")]
 public sealed class StandardStreamTests
 {
     /// <summary>Far above --timeout, far below "never" on a machine that does much else.</summary>

@@ -19,6 +19,7 @@ public sealed class AkkaHostingTests
     [Theory(DisplayName = "An actor saves its state while its system stops, wherever AddCheckpointClient stands, and the actor of the next process goes on from there")]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public async Task Saves_as_it_stops(bool isClientFirst)
     {
         await using var host = await TestTimes.StartHostAsync();

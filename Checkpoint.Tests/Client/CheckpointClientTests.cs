@@ -122,6 +122,7 @@ public sealed class CheckpointClientTests : IAsyncLifetime
     [Theory(DisplayName = "Who waits for its turn stops waiting at once, and with a create on its way within the time of a call, whatever the service does")]
     [InlineData(AisStatus.Exist, 0)]
     [InlineData(null, 1)]
+    [Trait("Category", "Long")]
     public async Task Stops_waiting(AisStatus? created, int deletionsMin)
     {
         using var cancel = new CancellationTokenSource();
@@ -235,6 +236,7 @@ public sealed class CheckpointClientTests : IAsyncLifetime
     [Theory(DisplayName = "When its host hangs or its link breaks, the client goes to the other host; the call in flight ends in TIMEOUT, the next is served on the same handle")]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public async Task Moves(bool hangs)
     {
         await using var client = await CheckpointClient.ConnectAsync(Options(_one.Contact, _two.Contact));
@@ -298,6 +300,7 @@ public sealed class CheckpointClientTests : IAsyncLifetime
     }
 
     [Fact(DisplayName = "An earlier session on the same host, which lives on, is not heard any more: neither its changes nor its pieces nor its farewell")]
+    [Trait("Category", "Long")]
     public async Task Hears_the_present_session_only()
     {
         await using var host = await FakeHost.StartAsync("node3");

@@ -48,6 +48,7 @@ public sealed class ClientHostingTests
     }
 
     [Fact(DisplayName = "A keyed client that was refused for seconds joins when a host comes; log and health say how it stands")]
+    [Trait("Category", "Long")]
     public async Task Late_host()
     {
         var port = FreePort().ToString(CultureInfo.InvariantCulture);

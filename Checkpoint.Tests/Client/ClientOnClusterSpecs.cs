@@ -8,6 +8,7 @@ using Xunit;
 namespace Checkpoint.Tests.Client;
 
 /// <summary>The .NET client against real hosts in this process, over real remoting, over their local sockets and over TCP.</summary>
+[Trait("Category", "Long")]
 public sealed class ClientOnClusterSpecs : IDisposable
 {
     private static readonly TimeSpan Patience = TestCluster.Patience;

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Checkpoint.Tests.Client;
 
+[Trait("Category", "Long")]
 public sealed class LeaderJobSpecs
 {
     [Fact(DisplayName = "A leader job continues from its checkpoint after it throws, after an outage longer than any timeout, and in another application")]

@@ -8,6 +8,7 @@ using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Client;
 
+[Trait("Category", "Long")]
 public sealed class MembershipSpecs
 {
     [Fact(DisplayName = "The fake service has one member, and a stream ends by cancellation or with its client")]

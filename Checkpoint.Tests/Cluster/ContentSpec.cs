@@ -6,6 +6,7 @@ using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
 
 namespace Checkpoint.Tests.Cluster;
 
+[Trait("Category", "Long")]
 public sealed class ContentSpec
 {
     private static readonly SectionId Section = new("section");
@@ -96,7 +97,6 @@ public sealed class ContentSpec
     }
 
     [Fact(DisplayName = "From the cut on the minority acknowledges nothing; the majority goes on, and after the heal its replicas are identical")]
-    [Trait("Category", "Long")]
     [Trait("Runs", "Alone")]
     public async Task Partition()
     {

@@ -4,6 +4,7 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>A drain never destroys the last replica of a checkpoint.</summary>
+[Trait("Category", "Long")]
 public sealed class DrainSpec
 {
     [Fact(DisplayName = "A host that has the only replica of a collocated checkpoint is not drained until another host has one")]

@@ -5,6 +5,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Tests.Cluster;
 
+[Trait("Category", "Long")]
 public sealed class DrainedHostSpec
 {
     [Fact(DisplayName = "A drained host is not missing, even if gossip calls it reachable again before it has left")]

@@ -5,6 +5,7 @@ using static Checkpoint.Tests.Cluster.Samples;
 
 namespace Checkpoint.Tests.Cluster;
 
+[Trait("Category", "Long")]
 public sealed class FaultSpec
 {
     [Fact(DisplayName = "One replica without memory: applications at every host get NO_MEMORY for what grows, nothing changes anywhere, and it ends with the fault")]

@@ -6,6 +6,7 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>What applications see of hosts that come, are cut off and die. Each spec has a cluster of its own.</summary>
+[Trait("Category", "Long")]
 public sealed class HostLossSpec(ITestOutputHelper output)
 {
     [Fact(DisplayName = "From the cut on the minority's applications get no update acknowledged; the replicas of who is left, and of who comes after the heal, are identical")]

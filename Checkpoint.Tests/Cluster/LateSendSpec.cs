@@ -9,6 +9,7 @@ namespace Checkpoint.Tests.Cluster;
 public sealed class LateSendSpec
 {
     [Fact(DisplayName = "Akka's own actors that send until their last moment have stopped before remoting does")]
+    [Trait("Category", "Long")]
     public async Task System_actors()
     {
         await using var cluster = await TestCluster.StartAsync(2);

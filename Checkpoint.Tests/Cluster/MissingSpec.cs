@@ -3,6 +3,7 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Cluster;
 
 /// <summary>Which hosts a cluster misses: each host knows it, one that has just started too.</summary>
+[Trait("Category", "Long")]
 public sealed class MissingSpec
 {
     [Fact(DisplayName = "A host that has just started misses whom the others miss, and nobody misses one that was drained, before it went or after")]

@@ -5,6 +5,7 @@ using Checkpoint.Host.Lifecycle;
 
 namespace Checkpoint.Tests.Cluster;
 
+[Trait("Category", "Long")]
 public sealed class NodeGuardianSpec
 {
     [Fact(DisplayName = "A host whose agent fails ends: nothing is restarted behind its back")]

@@ -41,6 +41,7 @@ public sealed class ShardingSpec
     }
 
     [Fact(DisplayName = "An unused entity is passivated and keeps its openers; its retention ends although its home and primary has died meanwhile")]
+    [Trait("Category", "Long")]
     public async Task Passivated()
     {
         await using var cluster = await TestCluster.StartAsync(3, "checkpoint.entity { passivate-after = 50ms, resident-max = 0 }");

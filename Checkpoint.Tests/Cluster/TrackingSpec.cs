@@ -5,6 +5,7 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Cluster;
 
 [Collection(SharedClusterCollection.Name)]
+[Trait("Category", "Long")]
 public sealed class TrackingSpec(SharedCluster cluster)
 {
     private static readonly SectionId Last = new("last");

@@ -19,6 +19,7 @@ public sealed class ViewSpec
 
     [Fact(DisplayName = "A host that is cut off is left out, learns of it, and ends; the others serve without it")]
     [Trait("Runs", "Alone")]
+    [Trait("Category", "Long")]
     public async Task Cut_off()
     {
         await using var cluster = await TestCluster.StartAsync(3, machine: TestCluster.ShortTimes());

@@ -97,6 +97,7 @@ public sealed class HostFileTests : IDisposable
     [InlineData(Release.Seventh, "packaged/laptop.conf", "sqlite", false)]
     [InlineData(Release.Seventh, "packaged/compose.conf", "postgresql", true)]
     [InlineData(Release.Seventh, "packaged/kubernetes.conf", "kubernetes", true)]
+    [Trait("Category", "Long")]
     public void Packaged_files(string release, string file, string journal, bool hasTls)
     {
         using var authority = new TestAuthority(_directory, "authority");

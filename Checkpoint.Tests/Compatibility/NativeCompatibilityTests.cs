@@ -35,6 +35,7 @@ public sealed class NativeCompatibilityTests
 
     [Theory(DisplayName = "Each C header still exists and declares its macros, types, members, functions and enumerator values")]
     [MemberData(nameof(Releases))]
+    [Trait("Category", "Long")]
     public async Task Headers(string release)
     {
         var folder = Directory.CreateTempSubdirectory("headers-");

@@ -11,6 +11,7 @@ namespace Checkpoint.Tests.Compatibility;
 /// of each checkpoint.
 /// </summary>
 [Collection(ExportHost.Name)]
+[Trait("Category", "Long")]
 public sealed class OldExportTests(ExportHost host)
 {
     internal static readonly string[] Attributes =

@@ -14,6 +14,7 @@ namespace Checkpoint.Tests.Compatibility;
 /// deleted. The <c>*-shown.jsonl</c> fixtures are what that release's <c>show --json</c> said at the time of the dump.
 /// </summary>
 [Collection(nameof(DeadHosts))]
+[Trait("Category", "Long")]
 public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;

@@ -19,6 +19,7 @@ namespace Checkpoint.Tests.Compatibility;
 /// and also had streams, with deleted and trimmed entries. The seventh ran at protocol 8, with change rows and a tree of version 2.
 /// </summary>
 [Collection(nameof(DeadHosts))]
+[Trait("Category", "Long")]
 public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     : IClassFixture<PostgreSqlServer>, IClassFixture<TestEtcd>, IDisposable
 {
@@ -38,7 +39,6 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     }
 
     [Fact(DisplayName = "Stores of format 1 and 2 and their SQLite journal of protocol 5 give every checkpoint, Redis key and user")]
-    [Trait("Category", "Long")]
     public async Task Fourth_with_SQLite()
     {
         using var journal = await OldJournal.LoadAsync(Release.Fourth, _directory);
@@ -58,7 +58,6 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     }
 
     [Fact(DisplayName = "An export file of format 1 gives every Redis key with its type, expiration and fencing number")]
-    [Trait("Category", "Long")]
     public async Task Fourth_export()
     {
         var export = Path.Combine(_directory, "content.export");
@@ -86,7 +85,6 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     public Task With_etcd() => AssertRestoresFromEtcdAsync(Release.Third);
 
     [Fact(DisplayName = "A store and its values of protocol 5 in etcd give every checkpoint, Redis key and user")]
-    [Trait("Category", "Long")]
     public Task Fourth_with_etcd() => AssertRestoresFromEtcdAsync(Release.Fourth, "checkpoint.journal.etcd.prefix=/fourth/");
 
     [Fact(DisplayName = "A store and its ConfigMap give every saved checkpoint, attribute, section and byte")]

@@ -7,6 +7,7 @@ namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>A starting host ends beside a host of the first release, and beside nothing else.</summary>
 [Collection(nameof(DeadHosts))]
+[Trait("Category", "Long")]
 public sealed class OlderHostSpecs : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;

@@ -6,6 +6,7 @@ using Checkpoint.Tests.Cluster;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>Replays what scripts and monitoring did with earlier releases, against a cluster that is configured by the first release's files.</summary>
+[Trait("Category", "Long")]
 public sealed class ProgramSpecs(OldFileCluster.OfFirstRelease cluster) : IClassFixture<OldFileCluster.OfFirstRelease>
 {
     private FileHost First => cluster.Hosts[0];

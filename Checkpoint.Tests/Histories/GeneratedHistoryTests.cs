@@ -31,6 +31,7 @@ public sealed class GeneratedHistoryTests(ITestOutputHelper output)
     }
 
     [Fact(DisplayName = "100,000 calls of 16 clients that are right are found right, in few tries")]
+    [Trait("Category", "Long")]
     public void Long_history()
     {
         string[][] groups = [.. Enumerable.Range(0, 12).Select(group => Enumerable.Range(0, 1 + (group % 3)).Select(section => $"s{group}.{section}").ToArray())];

@@ -15,6 +15,7 @@ using Xunit;
 namespace Checkpoint.Tests.Hosting;
 
 /// <summary>A host inside an application, which is this test's process.</summary>
+[Trait("Category", "Long")]
 public sealed class CheckpointHostTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -5,6 +5,7 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Hosting;
 
 /// <summary>Hosts inside two applications that name each other as seeds.</summary>
+[Trait("Category", "Long")]
 public sealed class EmbeddedClusterTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-two-").FullName;

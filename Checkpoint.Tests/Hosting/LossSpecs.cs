@@ -19,6 +19,7 @@ using Npgsql;
 namespace Checkpoint.Tests.Hosting;
 
 /// <summary>What operators are told before, during and after the loss of the last replica.</summary>
+[Trait("Category", "Long")]
 public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IDisposable
 {
     private const string Destroys = "this stop destroys content";
@@ -34,7 +35,6 @@ public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSq
     [Theory(DisplayName = "A start that lost checkpoints says how many and when in the log, status, doctor and metrics; a later start reports only what is new")]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Category", "Long")]
     public async Task Reported_once(bool hasPostgreSql)
     {
         await UseJournalAsync(hasPostgreSql);

@@ -11,6 +11,7 @@ using Checkpoint.Transport.Tls;
 namespace Checkpoint.Tests.Inputs;
 
 /// <summary>Real hosts that are reached by other addresses than their own.</summary>
+[Trait("Category", "Long")]
 public sealed class AddressSpecs : IDisposable
 {
     private const string Name = "safCkpt=reached";
@@ -81,7 +82,6 @@ public sealed class AddressSpecs : IDisposable
     }
 
     [Fact(DisplayName = "A wrong secret is named as the cause, to an application and to a host, also through a forwarded port")]
-    [Trait("Category", "Long")]
     public async Task Wrong_secret()
     {
         await using var cluster = HostCluster.Of(3);
@@ -100,7 +100,6 @@ public sealed class AddressSpecs : IDisposable
     }
 
     [Fact(DisplayName = "A host with Debian's line for its name in /etc/hosts can be reached from outside")]
-    [Trait("Category", "Long")]
     public async Task Debian_line()
     {
         await using var cluster = HostCluster.Of(1);

@@ -161,6 +161,7 @@ public sealed class HostFileTests : IDisposable
     [InlineData("journal.file")]
     [InlineData("log.file")]
     [InlineData("secret-file")]
+    [Trait("Category", "Long")]
     public async Task Unwritable(string key) =>
         Assert.Contains($"checkpoint.{key} cannot be used: /proc/sys", (await CheckAsync($"checkpoint.{key} = \"/proc/sys/x\"")).Out, StringComparison.Ordinal);
 

@@ -146,6 +146,7 @@ public abstract class JournalSpecs(Config config) : TestKit(config)
     }
 }
 
+[Trait("Category", "Long")]
 public sealed class SqliteJournalSpecs : SqlJournalSpecs
 {
     private readonly string _file;

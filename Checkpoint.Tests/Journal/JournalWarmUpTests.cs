@@ -9,6 +9,7 @@ using Microsoft.Data.Sqlite;
 namespace Checkpoint.Tests.Journal;
 
 /// <summary>The journal's first use meets a file that somebody else holds for a while, as a busy machine's other hosts do.</summary>
+[Trait("Category", "Long")]
 public sealed class JournalWarmUpTests : TestKit
 {
     private const string Plugin = "akka.persistence.journal.views";

@@ -6,6 +6,7 @@ namespace Checkpoint.Tests.Journal;
 /// What the journal relies on in Microsoft.Data.Sqlite. The pool of 10.0.5 now and then lent one connection to two owners
 /// (dotnet/efcore#39008; mended in 10.0.15): a host's close of a checkpoint then ended in "cannot start a transaction within a transaction".
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class SqlitePoolTests : IDisposable
 {
     /// <summary>10.0.5 failed in one of some 200 waves.</summary>

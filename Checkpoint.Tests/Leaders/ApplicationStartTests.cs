@@ -55,6 +55,7 @@ public sealed class ApplicationStartTests : IDisposable
     }
 
     [Fact(DisplayName = "While an embedded host waits, later services start, the liveness check passes, and calls outlast their timeout")]
+    [Trait("Category", "Long")]
     public async Task Embedded_host_waits()
     {
         await using var other = HostCluster.Of(1);

@@ -61,6 +61,7 @@ public sealed class JobLifeSpecs : IAsyncLifetime, IDisposable
     }
 
     [Fact(DisplayName = "A job that outlasts the application's stop keeps its claim until it has ended")]
+    [Trait("Category", "Long")]
     public async Task Slow()
     {
         await _log.HasAsync("consuming");

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Checkpoint.Tests.Native;
 
 /// <summary>Our libraries under the conformance kit, on real hosts that may be given faults.</summary>
+[Trait("Category", "Long")]
 public sealed class ConformanceSpecs(ITestOutputHelper output)
 {
     /// <summary>The kit alone is to pass within 4 minutes; the machine may be busy with other tests, as its deadlines are here.</summary>
@@ -28,7 +29,6 @@ public sealed class ConformanceSpecs(ITestOutputHelper output)
     [InlineData("libckpt.so.0", "opensaf")]
     [InlineData("libSaClm.so.0", "opensaf")]
     [InlineData("libSaClm.so.3", "openais")]
-    [Trait("Category", "Long")]
     public async Task Whole(string library, string profile)
     {
         await using var cluster = HostCluster.Of(1);
@@ -40,7 +40,6 @@ public sealed class ConformanceSpecs(ITestOutputHelper output)
     [Theory(DisplayName = "With the local host killed and restarted under a program: its calls wait, its handles and its data stay (PRC-15, PRC-16)")]
     [InlineData("libSaCkpt.so.1", "opensaf")]
     [InlineData("libSaCkpt.so.3", "openais")]
-    [Trait("Category", "Long")]
     public async Task Restart(string library, string profile)
     {
         await using var cluster = HostCluster.Of(3);
@@ -56,7 +55,6 @@ public sealed class ConformanceSpecs(ITestOutputHelper output)
     }
 
     [Fact(DisplayName = "The cases of three nodes that disturb none pass")]
-    [Trait("Category", "Long")]
     public async Task Nodes()
     {
         await using var cluster = HostCluster.Of(3);

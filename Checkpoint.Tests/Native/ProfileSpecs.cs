@@ -4,6 +4,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Native;
 
 /// <summary>What the comparison with the real OpenSAF and openais has shown, and the program that compares.</summary>
+[Trait("Category", "Long")]
 public sealed class ProfileSpecs
 {
     private static readonly string[] Profiles = ["strict", "opensaf", "openais"];

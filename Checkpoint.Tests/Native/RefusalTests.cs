@@ -40,6 +40,7 @@ public sealed class RefusalTests
     }
 
     [Fact(DisplayName = "MEM-05, 06, 07: when the node leaves, a B.1 client is told TRY_AGAIN or TIMEOUT, and stays in BLOCKING until Finalize")]
+    [Trait("Category", "Long")]
     public async Task A_B1_client_of_a_node_that_leaves()
     {
         await using var host = new FakeGateway(Leaving());
@@ -201,6 +202,7 @@ public sealed class RefusalTests
     }
 
     [Fact(DisplayName = "Without permission on the socket Initialize and calls answer LIBRARY, not TRY_AGAIN for ever, and CHECKPOINT_DEBUG says why")]
+    [Trait("Category", "Long")]
     public async Task A_user_without_permission()
     {
         await using var host = new FakeGateway(request => request.Command is SetActiveReplica ? null : [Answered(request)]);

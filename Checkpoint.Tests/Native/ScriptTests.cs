@@ -3,6 +3,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Native;
 
 /// <summary>The scripts that look at the C library from outside, with a compiler and the loader, and need no host.</summary>
+[Trait("Category", "Long")]
 public sealed class ScriptTests
 {
     /// <summary>Each takes seconds; the machine may be busy with other tests.</summary>
@@ -18,7 +19,6 @@ public sealed class ScriptTests
 
     [NeedsFact("g++", "pkg-config",
         DisplayName = "What install.sh installs has its links and names, and programs compile, link and run with each pkg-config name")]
-    [Trait("Category", "Long")]
     public async Task Install()
     {
         Assert.True(File.Exists(NativeBuild.OpenSaf)); // Else the script would build, beside other tests.
@@ -43,7 +43,6 @@ public sealed class ScriptTests
     }
 
     [Fact(DisplayName = "The conformance kit passes no library that does nothing, and reports a crash, a dead service, a lost write, a stale read and a split brain")]
-    [Trait("Category", "Long")]
     public async Task Self_test()
     {
         Assert.True(File.Exists(NativeBuild.PathOf("conformance")));

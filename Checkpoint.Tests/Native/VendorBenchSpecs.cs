@@ -5,6 +5,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Native;
 
 /// <summary>The commands of the C benchmark that compare vendors.</summary>
+[Trait("Category", "Long")]
 public sealed class VendorBenchSpecs
 {
     [Fact(DisplayName = "The C benchmark, built for the openais ABI, measures each call and then a failover")]

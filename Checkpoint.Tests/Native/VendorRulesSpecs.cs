@@ -82,10 +82,12 @@ public sealed class VendorRulesSpecs
         """;
 
     [Fact(DisplayName = "openais 0.70 has a default section and ids of any size, and shares checkpoints with later versions")]
+    [Trait("Category", "Long")]
     public Task OpenAis_070() =>
         RunAsync(OpenAis, NativeBuild.PathOf("openais-0.70/libSaCkpt.so.1"), $"-Wl,-rpath,{NativeBuild.PathOf("openais-0.70")}");
 
     [Fact(DisplayName = "libckpt refuses a handle of another kind")]
+    [Trait("Category", "Long")]
     public Task LinuxHa_handles() => RunAsync(LinuxHa, "-lckpt");
 
     [Fact(DisplayName = "OpenSAF's libraries answer NOT_EXIST for an unknown node, and refuse a handle of another kind or service")]

@@ -12,6 +12,7 @@ namespace Checkpoint.Tests.Operations;
 public sealed class AdviceSpecs
 {
     [Fact(DisplayName = "force exits with 6, not as refused, when it was applied and the host still waits")]
+    [Trait("Category", "Long")]
     public async Task Force_applied()
     {
         await using var host = FakeGateway.Answering(command =>

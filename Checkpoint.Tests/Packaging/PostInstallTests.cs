@@ -4,6 +4,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Packaging;
 
 /// <summary>The package's postinst, with stand-ins for the programs that change the machine.</summary>
+[Trait("Category", "Long")]
 public sealed class PostInstallTests : IDisposable
 {
     private const string Waiting = "not ready: the restore waits for the store of b";

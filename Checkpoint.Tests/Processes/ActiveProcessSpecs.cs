@@ -5,10 +5,10 @@ using Checkpoint.Tests.Cluster;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary><c>checkpoint run --active</c> as an administrator starts it on each machine.</summary>
+[Trait("Category", "Long")]
 public sealed class ActiveProcessSpecs
 {
     [Fact(DisplayName = "A standby takes over from a host that is killed, and from a run that is killed; fencing numbers rise, and the program's exit code is passed on")]
-    [Trait("Category", "Long")]
     public async Task Takes_over()
     {
         await using var cluster = HostCluster.Of(3);

@@ -8,6 +8,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>What <c>checkpoint run --active</c> gives its program, and that nothing of the program outlives the leadership.</summary>
+[Trait("Category", "Long")]
 public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClassFixture<ActiveProgramSpecs.OneHost>
 {
     /// <summary>Prints what a process inherits. Fields 5 to 7 of stat are its process group, session and terminal.</summary>
@@ -38,7 +39,6 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     [InlineData("group", Signal.Kill, 137)]
     [InlineData("program", Signal.Usr1, 5)]
     [InlineData("parent", Signal.Kill, 137)]
-    [Trait("Category", "Long")]
     public async Task Handover(string target, Signal signal, int exitCode)
     {
         await using var leader = StartWorker(host.Socket);
@@ -54,7 +54,6 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     [Theory(DisplayName = "A run that is stopped loses its program and the leadership, and stands by when it continues")]
     [InlineData("run")]
     [InlineData("parent")]
-    [Trait("Category", "Long")]
     public async Task Stopped(string target)
     {
         await using var leader = StartWorker(host.Socket);
@@ -94,7 +93,6 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     [Theory(DisplayName = "A program that is missing or not executable gives the shell's exit code")]
     [InlineData("/nowhere/program", 127)]
     [InlineData("/etc/passwd", 126)]
-    [Trait("Category", "Long")]
     public async Task Cannot_run(string program, int exitCode)
     {
         await using var run = Start("--", program);
@@ -105,7 +103,6 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     }
 
     [Fact(DisplayName = "--try exits with 75 while another is leader, and runs the program otherwise")]
-    [Trait("Category", "Long")]
     public async Task Try()
     {
         await using var leader = StartWorker(host.Socket);
@@ -121,7 +118,6 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     }
 
     [Fact(DisplayName = "The program inherits signals, descriptors, process group, arguments and environment as if the caller had started it")]
-    [Trait("Category", "Long")]
     public async Task Inherits()
     {
         await using var run = CliProcess.StartIn(
@@ -131,7 +127,6 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
         Assert.Equal(both[0], both[1]);
     }
 
-    [Trait("Category", "Long")]
     [Fact(DisplayName = "The launcher ./checkpoint adds nothing to what the program inherits, and keeps the limit of open files")]
     public async Task Inherits_through_the_launcher()
     {
@@ -160,7 +155,6 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     [Theory(DisplayName = "When Pacemaker's stop returns, nothing of the program is left")]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Category", "Long")]
     public async Task Pacemaker_stops(bool hasCrashed)
     {
         using var agents = new PacemakerStandIns { Program = $"{Worker} {LockFile} x", Socket = host.Socket };
@@ -177,7 +171,6 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     }
 
     [Fact(DisplayName = "After the loss of its host the successor waits for the old program: on the same machine until it is gone, on another for a lease")]
-    [Trait("Category", "Long")]
     public async Task Host_is_lost()
     {
         await using var cluster = HostCluster.Of(3);

@@ -11,6 +11,7 @@ namespace Checkpoint.Tests.Processes;
 /// The faults of a running host, each switched on over its local socket (or by SIGHUP), seen from outside, and switched off again: then
 /// the same hosts serve on. The checkpoints are ordered at node1, the faults are node2's unless said otherwise.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class FaultProcessSpecs(FaultyHosts hosts) : IClassFixture<FaultyHosts>, IAsyncLifetime
 {
     private Application _atFirst = null!;

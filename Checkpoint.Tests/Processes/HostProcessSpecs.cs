@@ -5,6 +5,7 @@ using Checkpoint.Host.Lifecycle;
 
 namespace Checkpoint.Tests.Processes;
 
+[Trait("Category", "Long")]
 public sealed partial class HostProcessSpecs
 {
     [Fact(DisplayName = "A bad configuration is refused with every fault in one message, exit code 2 and no stack trace")]
@@ -23,7 +24,6 @@ public sealed partial class HostProcessSpecs
     }
 
     [Fact(DisplayName = "A secret file that holds none is a fault in the configuration, which names the file")]
-    [Trait("Category", "Long")]
     public async Task Bad_secret()
     {
         await using var cluster = HostCluster.Of(1);
@@ -37,7 +37,6 @@ public sealed partial class HostProcessSpecs
     }
 
     [Fact(DisplayName = "The runtime's diagnostic port answers, though the host has replaced itself at its start, and nothing of it is left after the end")]
-    [Trait("Category", "Long")]
     public async Task Diagnostic_port()
     {
         await using var cluster = HostCluster.Of(1);
@@ -54,7 +53,6 @@ public sealed partial class HostProcessSpecs
     }
 
     [Fact(DisplayName = "A port in use ends the start with one line and exit code 4")]
-    [Trait("Category", "Long")]
     public async Task Port_in_use()
     {
         await using var cluster = HostCluster.Of(1);
@@ -67,7 +65,6 @@ public sealed partial class HostProcessSpecs
     }
 
     [Fact(DisplayName = "A data directory that a live host uses is refused")]
-    [Trait("Category", "Long")]
     public async Task Directory_in_use()
     {
         await using var cluster = HostCluster.Of(2);
@@ -106,7 +103,6 @@ public sealed partial class HostProcessSpecs
     [Theory(DisplayName = "The runtime has taken the host's settings for its garbage collector, and an operator's size of generation 0")]
     [InlineData(null, 16 << 20)]
     [InlineData("2000000", 32 << 20)]
-    [Trait("Category", "Long")]
     public async Task Collector(string? given, int youngBytes)
     {
         await using var cluster = HostCluster.Of(1);
@@ -124,7 +120,6 @@ public sealed partial class HostProcessSpecs
     }
 
     [Fact(DisplayName = "After the SIGKILL of one host the others go on, and it comes back at its address")]
-    [Trait("Category", "Long")]
     public async Task Kill_and_return()
     {
         await using var cluster = HostCluster.Of(3);
@@ -143,7 +138,6 @@ public sealed partial class HostProcessSpecs
     }
 
     [Fact(DisplayName = "A host that is paused is left out by the others; when it goes on it finds that out and exits with code 3")]
-    [Trait("Category", "Long")]
     public async Task Pause_and_left_out()
     {
         await using var cluster = HostCluster.Of(3);

@@ -7,6 +7,7 @@ using static Checkpoint.Tests.Cluster.Samples;
 namespace Checkpoint.Tests.Processes;
 
 /// <summary>What a host shows to the programs of its machine, while it works, stands still and is dead.</summary>
+[Trait("Category", "Long")]
 public sealed class ShownSectionSpecs
 {
     private static readonly SessionProtocol.Hello Hello = new(SessionProtocol.Version, "looks", AisVersion.B22, Profile.Strict);

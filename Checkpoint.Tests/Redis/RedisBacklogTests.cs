@@ -141,6 +141,7 @@ public sealed class RedisBacklogTests : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A read that passes the limit on bytes with a key that it has not looked up gets OOM")]
+    [Trait("Category", "Long")]
     public async Task Limit_at_a_new_key()
     {
         using var cluster = new FakeRedisCluster(1, "checkpoint.sessions.in-flight-max=16MiB");

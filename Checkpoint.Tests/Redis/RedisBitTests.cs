@@ -15,6 +15,7 @@ public sealed class RedisBitTests : IDisposable
     [InlineData("BITFIELD k INCRBY u4 3 17 OVERFLOW SAT INCRBY u4 3 99 OVERFLOW FAIL INCRBY u4 3 1", "*[:1, :15, $(nil)]")]
     [InlineData("BITFIELD k OVERFLOW SAT SET i8 0 -9223372036854775808; BITFIELD_RO k GET i8 0", "*[:0]; *[:-128]")]
     [InlineData("BITFIELD k SET u8 #2305843009213693952 1", "-ERR bit offset is not an integer or out of range")]
+    [Trait("Category", "Long")]
     public async Task Replies(string commands, string replies)
     {
         using var client = await _cluster.ConnectAsync();

@@ -119,6 +119,7 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     [InlineData("ZADD", "ZRANK key 12345", ":12345")]
     [InlineData("RPUSH", "LPUSH key new", ":40001")]
     [InlineData("RPUSH", "LINDEX key 20000", "$10000")]
+    [Trait("Category", "Long")]
     public async Task Few_pages(string fill, string command, string reply)
     {
         await FillAsync(fill, Large);
@@ -214,6 +215,7 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     [Theory(DisplayName = "A command that would need too much is refused, and changes nothing")]
     [InlineData("SRANDMEMBER key -2000000000")]
     [InlineData("SETRANGE text 100000000 x")]
+    [Trait("Category", "Long")]
     public async Task Too_much(string command)
     {
         await _client.SayAsync("SADD key m");

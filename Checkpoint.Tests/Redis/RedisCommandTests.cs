@@ -103,6 +103,7 @@ public sealed class RedisCommandTests : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A client may write a large pipeline before it reads, and is dropped when too much is unread")]
+    [Trait("Category", "Long")]
     public async Task Unread_replies()
     {
         var value = new string('x', 1 << 20);

@@ -53,6 +53,7 @@ public sealed class RedisExpiryTests : IAsyncLifetime
 
     [Theory(DisplayName = "An extension that is under way fails once a user who may only read has seen the expiry")]
     [MemberData(nameof(Reads))]
+    [Trait("Category", "Long")]
     public async Task Late_extension(string commands, string alive, string expired)
     {
         await _cluster.SetUserAsync("reader", RedisCluster.Password, "read:zero");

@@ -30,6 +30,7 @@ public sealed partial class RedisFairnessTests : IAsyncLifetime
     [InlineData("GET big")]
     [InlineData("GETEX big EX 9999")]
     [InlineData("EVAL return(redis.call('get','big')) 0")]
+    [Trait("Category", "Long")]
     public async Task Unread_replies(string command)
     {
         var healthy = await ConnectAsync("default");
@@ -60,6 +61,7 @@ public sealed partial class RedisFairnessTests : IAsyncLifetime
     }
 
     [Fact(DisplayName = "Clients whose requests and replies together exceed the buffers wait for each other, and none is dropped")]
+    [Trait("Category", "Long")]
     public async Task Waiting()
     {
         var clients = await ConnectAsync("default", 20);

@@ -5,6 +5,7 @@ using Checkpoint.Trials.Redis;
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>Commands on very many keys, with the default limits.</summary>
+[Trait("Category", "Long")]
 public sealed class RedisLargeCommandTests : IAsyncLifetime
 {
     /// <summary>It deletes the members of a set as keys, in the way that tagged caches do.</summary>

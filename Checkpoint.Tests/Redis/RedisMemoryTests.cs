@@ -40,6 +40,7 @@ public sealed class RedisMemoryTests : IDisposable
     }
 
     [Fact(DisplayName = "A collection grows only to its database's limit, and can then still be read and shortened, and messages still go out")]
+    [Trait("Category", "Long")]
     public async Task Limited_collection()
     {
         await _cluster.LimitAsync("zero", "1MiB");
@@ -58,6 +59,7 @@ public sealed class RedisMemoryTests : IDisposable
     [InlineData(10, 40_000)]
     [InlineData(1000, 4000)]
     [InlineData(40_000, 200)]
+    [Trait("Category", "Long")]
     public async Task Cache(int size, int count)
     {
         await _cluster.LimitAsync("zero", "1MiB", "--cache");
@@ -148,6 +150,7 @@ public sealed class RedisMemoryTests : IDisposable
     [Theory(DisplayName = "A collection that has filled its database frees memory for other keys when 70% of it are removed")]
     [InlineData("ZADD", "ZREM")]
     [InlineData("HSET", "HDEL")]
+    [Trait("Category", "Long")]
     public async Task Freed(string add, string remove)
     {
         await _cluster.LimitAsync("zero", "1MiB");

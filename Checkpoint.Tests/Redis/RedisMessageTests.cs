@@ -138,6 +138,7 @@ public sealed class RedisMessageTests : IAsyncLifetime
     }
 
     [Fact(DisplayName = "When unread messages fill the host's buffers, the subscriber of the oldest is closed, and the log says why")]
+    [Trait("Category", "Long")]
     public async Task Oldest_unread_message()
     {
         using var cluster = new FakeRedisCluster(1, "checkpoint.sessions.in-flight-max=32MiB", "checkpoint.redis.request-max=16MiB");
@@ -156,6 +157,7 @@ public sealed class RedisMessageTests : IAsyncLifetime
     }
 
     [Fact(DisplayName = "Small messages count with their own size toward the limit of a subscriber that has paused")]
+    [Trait("Category", "Long")]
     public async Task Paused_subscriber()
     {
         using var reading = await _cluster.ConnectAsync(1);
@@ -195,6 +197,7 @@ public sealed class RedisMessageTests : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A subscriber that does not read is closed, and one that reads gets every message")]
+    [Trait("Category", "Long")]
     public async Task Does_not_read()
     {
         using var reading = await _cluster.ConnectAsync(1);

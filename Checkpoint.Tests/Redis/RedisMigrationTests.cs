@@ -7,6 +7,7 @@ namespace Checkpoint.Tests.Redis;
 
 /// <summary>What <c>checkpoint migrate</c> makes of a source that changes or fails.</summary>
 [Collection(ExportHost.Name)]
+[Trait("Category", "Long")]
 public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
 {
     private readonly FakeRedisSource _redis = new()

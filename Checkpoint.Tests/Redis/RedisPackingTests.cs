@@ -1,6 +1,7 @@
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>The libraries cmsgpack and struct. <see cref="RedisScriptTests"/> has their limits of memory and instructions.</summary>
+[Trait("Category", "Long")]
 public sealed class RedisPackingTests : IDisposable
 {
     private readonly FakeRedisCluster _cluster = new();

@@ -36,6 +36,7 @@ public sealed class RedisScriptTests : IDisposable
     [InlineData("local s = ('x'):rep(1e6) pcall(struct.pack, 'sssss', s, s, s, s, s)", Memory)]
     [InlineData("local s, t = ('x'):rep(1e6), {} for i = 1, 9 do t[i] = struct.unpack('c999999', s) end", Memory)]
     [InlineData("pcall(struct.size, (' '):rep(11e5))", Instructions)]
+    [Trait("Category", "Long")]
     public async Task Limits(string script, string limit)
     {
         using var client = await _cluster.ConnectAsync();
@@ -73,6 +74,7 @@ public sealed class RedisScriptTests : IDisposable
     }
 
     [Fact(DisplayName = "Compiled scripts are bounded, and take none of the memory of the next script")]
+    [Trait("Category", "Long")]
     public async Task Compiled_scripts()
     {
         using var client = await _cluster.ConnectAsync();
@@ -105,6 +107,7 @@ public sealed class RedisScriptTests : IDisposable
     [InlineData("return #text:match('^(.*),(.*)$')", 65_534)]
     [InlineData("return #('{' .. text .. '}'):match('%b{}')", 65_538)]
     [InlineData("return text:find('\"id\":%s*\"(.-)\"') or 0", 0)]
+    [Trait("Category", "Long")]
     public async Task Long_texts(string script, int result)
     {
         using var cluster = new FakeRedisCluster(
@@ -135,6 +138,7 @@ public sealed class RedisScriptTests : IDisposable
     [InlineData("return {map = {a = 1}}", "*[$a, :1]", "%[$a, :1]")]
     [InlineData("return {set = {a = true}}", "*[$a]", "~[$a]")]
     [InlineData("return {verbatim_string = {format = 'md', string = 'a'}}", "$a", "=md :a")]
+    [Trait("Category", "Long")]
     public async Task Conversions(string script, string inResp2, string inResp3)
     {
         using var client = await _cluster.ConnectAsync();
@@ -153,6 +157,7 @@ public sealed class RedisScriptTests : IDisposable
     [InlineData("return tostring('4294967296' * '4294967296')", "$1.844674407371e+19")]
     [InlineData("return math.max(-0, -1) .. math.ceil(-0.5)", "$-0-0")]
     [InlineData("local remainder = 1 % 0 return remainder ~= remainder", ":1")]
+    [Trait("Category", "Long")]
     public async Task Version(string script, string reply)
     {
         using var client = await _cluster.ConnectAsync();
@@ -206,6 +211,7 @@ public sealed class RedisScriptTests : IDisposable
     [InlineData("setmetatable({}, {__gc = function() while true do end end}) return #('x'):rep(15e5)")]
     [InlineData("local function deep() return string.gsub('a', 'a', deep) end deep()")]
     [InlineData("return string.rep('', 1e18)")]
+    [Trait("Category", "Long")]
     public async Task Leftovers(string script)
     {
         using var client = await _cluster.ConnectAsync();

@@ -17,6 +17,7 @@ public sealed class RedisUnpackTests
     [InlineData("16MiB", 10_000_000)]
     [InlineData("1MiB", 10_000_000)]
     [InlineData("256MiB", 1_000_000)]
+    [Trait("Category", "Long")]
     public async Task Searched(string memory, int instructions)
     {
         using var cluster = ClusterWith(memory, instructions);
@@ -44,6 +45,7 @@ public sealed class RedisUnpackTests
     [Theory(DisplayName = "Within its limits a script unpacks far more values than Redis allows, also after another one's search")]
     [InlineData("return select('#', unpack(list))")]
     [InlineData("return select('#', pcall(unpack, list)) - 1")]
+    [Trait("Category", "Long")]
     public async Task Many(string script)
     {
         using var cluster = ClusterWith();

@@ -129,6 +129,7 @@ public sealed class RedisUserTests : IDisposable
     [InlineData("ne\n")]
     [InlineData("limit:")]
     [InlineData(" cache")]
+    [Trait("Category", "Long")]
     public async Task Cut_short(string cutBefore)
     {
         await _cluster.LimitAsync("zero", "1MiB", "--cache");

@@ -5,6 +5,7 @@ using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Relays;
 
+[Trait("Category", "Long")]
 public sealed class MemberRelaySpecs : IAsyncLifetime
 {
     private const string Member = "checkpoint.relay.member=on";

@@ -9,6 +9,7 @@ using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Relays;
 
+[Trait("Category", "Long")]
 public sealed class RelaySpecs : IAsyncLifetime
 {
     private readonly HostCluster _cluster = HostCluster.Of(2);

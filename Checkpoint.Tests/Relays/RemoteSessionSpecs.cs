@@ -6,6 +6,7 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Relays;
 
 /// <summary>.NET clients that reach the hosts directly over TCP.</summary>
+[Trait("Category", "Long")]
 public sealed class RemoteSessionSpecs : IAsyncLifetime
 {
     private readonly HostCluster _cluster = HostCluster.Of(2);

@@ -8,6 +8,7 @@ using Xunit;
 namespace Checkpoint.Tests.Samples;
 
 /// <summary>The demonstration's two ways of counting are written independently; here they have to agree on files made to part them.</summary>
+[Trait("Category", "Long")]
 public sealed class RecountTests
 {
     [Fact(DisplayName = "The recount by coreutils agrees with WordCounter on NUL bytes, all white space, long words, no words and no final newline")]

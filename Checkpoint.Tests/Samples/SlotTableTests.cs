@@ -26,6 +26,7 @@ public sealed class SlotTableTests
     }
 
     [Fact(DisplayName = "Sections written as told load into an equal table, wherever one worker stopped and the next went on")]
+    [Trait("Category", "Long")]
     public void Loads_what_was_written() =>
         Gen.Dictionary(Gen.Int[0, 400], Gen.Long[1, 5])[0, 60].Array[1, 10].Seeded().Sample(pieces =>
         {

@@ -42,6 +42,7 @@ public sealed class WordCounterTests
     [Theory(DisplayName = "Pieces cover the file without a gap, end in no word, and counted one by one give the words of the whole")]
     [InlineData(PieceKind.Line)]
     [InlineData(PieceKind.Lines64K)]
+    [Trait("Category", "Long")]
     public void Pieces_do_not_matter(PieceKind kind)
     {
         foreach (var bytes in Files())

@@ -35,6 +35,7 @@ public sealed class ChangeRowTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Category", "Long")]
     public void Follows_the_table(int seed)
     {
         _random = new(seed);

@@ -60,6 +60,7 @@ public sealed class StoreFileTests : IDisposable
     [Theory(DisplayName = "A deletion gives the room back in steps, also after a restart; at protocol 4 it keeps format 1")]
     [InlineData(4, 1)]
     [InlineData(5, 2)]
+    [Trait("Category", "Long")]
     public void Shrinks(int protocol, int format)
     {
         using (var opened = Open())

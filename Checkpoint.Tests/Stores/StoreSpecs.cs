@@ -6,6 +6,7 @@ using HostExit = Checkpoint.Host.Lifecycle.ExitCode;
 namespace Checkpoint.Tests.Stores;
 
 /// <summary>Real hosts with stores.</summary>
+[Trait("Category", "Long")]
 public sealed class StoreSpecs
 {
     [Fact(DisplayName = "The store of format 1 is restored and exported whole; D4: a host refuses it beside an empty journal")]
@@ -35,7 +36,6 @@ public sealed class StoreSpecs
     }
 
     [SmallDiskFact(DisplayName = "On a full disk a host serves from memory, says so, lets nothing saved grow, and catches up when an unlink has made room")]
-    [Trait("Category", "Long")]
     public async Task Full_disk()
     {
         await using var cluster = HostCluster.Of(1);

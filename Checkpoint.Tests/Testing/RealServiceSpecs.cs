@@ -5,6 +5,7 @@ namespace Checkpoint.Tests.Testing;
 
 /// <summary>Three hosts keep the same contract.</summary>
 [Collection(SharedClusterCollection.Name)]
+[Trait("Category", "Long")]
 public sealed class RealServiceSpecs(SharedCluster cluster) : ServiceContract
 {
     protected override Task<(ICheckpointClient A, ICheckpointClient B)> ConnectAsync() =>

@@ -12,6 +12,7 @@ namespace Checkpoint.Tests.Testing;
 /// <summary>Sequences of calls that nobody thought of: the fake answers each as three hosts do.</summary>
 /// <remarks><c>CHECKPOINT_SEQUENCES=10000</c> makes that many, <c>CHECKPOINT_SEQUENCES_SEED</c> begins elsewhere.</remarks>
 [Collection(SharedClusterCollection.Name)]
+[Trait("Category", "Long")]
 public sealed class ServiceSequences(SharedCluster cluster, ITestOutputHelper output)
 {
     private const int CallsMax = 25;

@@ -1,6 +1,7 @@
 namespace Checkpoint.Tests.Tidy;
 
 /// <summary>The folders of a project are small, and can be read in an order in which none needs a later one.</summary>
+[Trait("Category", "Long")]
 public sealed class FolderRules
 {
     private const int FilesMax = 22;
@@ -28,7 +29,6 @@ public sealed class FolderRules
 
     [Theory(DisplayName = "The folders of a project form no circle but the accepted ones")]
     [MemberData(nameof(Projects))]
-    [Trait("Category", "Long")]
     public void No_circles(string project)
     {
         var graph = new FolderGraph(Repository.Files

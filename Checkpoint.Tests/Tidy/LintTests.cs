@@ -3,6 +3,7 @@ using Checkpoint.Tests.Native;
 namespace Checkpoint.Tests.Tidy;
 
 /// <summary>Which files the linters look at. <c>tools/lint/self-test.sh</c> without arguments tries every language.</summary>
+[Trait("Category", "Long")]
 public sealed class LintTests
 {
     [Fact(DisplayName = "A fault fails the linter in a new file and passes in an old one, and a listed old file that is gone is an error")]

@@ -1,6 +1,7 @@
 namespace Checkpoint.Tests.Tidy;
 
 /// <summary>The manual refers only to what exists.</summary>
+[Trait("Category", "Long")]
 public sealed class ManualRules
 {
     private const string ForeignNames = "Checkpoint.Tests/Tidy/foreign-names.txt";

@@ -4,6 +4,7 @@ using Checkpoint.Tests.Native;
 namespace Checkpoint.Tests.Tidy;
 
 /// <summary>How test.sh runs, repeats and counts tests. A script stands in for <c>dotnet test</c>.</summary>
+[Trait("Category", "Long")]
 public sealed class SuiteScriptTests : IDisposable
 {
     private readonly Scratch _folder = new();

@@ -69,6 +69,7 @@ public sealed class SocketTransportTests : IDisposable
     }
 
     [Fact(DisplayName = "Certificates are read again for new connections; bad ones are told and change nothing")]
+    [Trait("Category", "Long")]
     public async Task Reload()
     {
         using var authority = new TestAuthority(_directory, "authority");
@@ -94,6 +95,7 @@ public sealed class SocketTransportTests : IDisposable
     [Theory(DisplayName = "Whoever is connected to and breaks off, is silent or talks garbage in the handshake costs that association, and nothing else")]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Bad_servers(bool tls)
     {
         using var authority = new TestAuthority(_directory, "authority");
@@ -169,6 +171,7 @@ public sealed class SocketTransportTests : IDisposable
     }
 
     [Fact(DisplayName = "Plain connections that say nothing never reach Akka and make room for others; there are never more of others' connections than allowed")]
+    [Trait("Category", "Long")]
     public async Task Silent_and_too_many()
     {
         await using var a = RemoteSystem.OfOwn("handshakes-max = 5, connections-max = 1");

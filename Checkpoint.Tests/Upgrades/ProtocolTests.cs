@@ -55,6 +55,7 @@ public sealed class ProtocolTests
         Assert.Equal(JournalStatus.Diverged, new ViewHistory().Compare([Row], Row with { Protocol = 5 }, 2, A, JournalStatus.Current));
 
     [Fact(DisplayName = "U1 to U3: schedules with mixed releases and upgrades from each earlier protocol under faults")]
+    [Trait("Category", "Long")]
     public void Schedules()
     {
         List<int> raisedFrom = [];

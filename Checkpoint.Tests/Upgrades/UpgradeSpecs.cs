@@ -11,6 +11,7 @@ using HostExit = Checkpoint.Host.Lifecycle.ExitCode;
 namespace Checkpoint.Tests.Upgrades;
 
 /// <summary>Real hosts of this release on a journal and a store of protocol 4.</summary>
+[Trait("Category", "Long")]
 public sealed class UpgradeSpecs
 {
     private const int Newest = HostProtocol.Version;

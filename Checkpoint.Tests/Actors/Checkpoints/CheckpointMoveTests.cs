@@ -84,6 +84,7 @@ public sealed class CheckpointMoveTests : TestKit
     }
 
     [Fact(DisplayName = "So many entities start at a time; one that has done its first command, or has ended, makes room")]
+    [Trait("Category", "Long")]
     public async Task Many_starts()
     {
         View(_a, 1, A);

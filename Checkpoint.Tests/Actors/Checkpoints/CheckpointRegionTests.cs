@@ -82,6 +82,7 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
     }
 
     [Fact(DisplayName = "What a host orders is woken: replicas that the journal does not know are deleted without a client")]
+    [Trait("Category", "Long")]
     public async Task Woken()
     {
         var (_, _, agent) = await StartAsync(TimeSpan.FromHours(1));

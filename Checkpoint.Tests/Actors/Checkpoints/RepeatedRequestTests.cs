@@ -14,6 +14,7 @@ public sealed class RepeatedRequestTests : EntityActorTests
     private static readonly Opener OnB = Opener(B, session: 2);
 
     [Fact(DisplayName = "An unlink whose row was the last that its entity wrote: the copy is told OK, and takes no later checkpoint away")]
+    [Trait("Category", "Long")]
     public async Task Unlink_after_death()
     {
         StartEntity();

@@ -70,6 +70,7 @@ public sealed class ExtremeContentTests
     [Theory(DisplayName = "Whatever can be decoded is refused or can be applied, and what is pending is what the table becomes")]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Category", "Long")]
     public void Checked_is_applicable(int seed)
     {
         var random = new Random(seed);

@@ -11,6 +11,7 @@ public sealed class MissedChangesTests
     [Theory(DisplayName = "Who makes up for what he missed has what the table has, from whatever update on that it can tell of; of each section he is told once")]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Category", "Long")]
     public void Makes_up(int seed)
     {
         var random = new Random(seed);

@@ -11,6 +11,7 @@ namespace Checkpoint.Tests.Actors.Content;
 /// section is compared, of the stable state and of the head; at the end also a fill, and snapshots that were taken on the way.
 /// Freed memory is poisoned, and all of it must be free at the end.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class SectionTableModelTests
 {
     private const int MaxSections = 4;

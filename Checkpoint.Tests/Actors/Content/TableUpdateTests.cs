@@ -15,6 +15,7 @@ public sealed class TableUpdateTests
     [InlineData(1, 1)]
     [InlineData(2, 5_000)]
     [InlineData(3, 100_000)]
+    [Trait("Category", "Long")]
     public void Same(int seed, long slice)
     {
         var random = new Random(seed);

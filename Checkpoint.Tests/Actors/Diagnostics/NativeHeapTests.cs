@@ -6,6 +6,7 @@ namespace Checkpoint.Tests.Actors.Diagnostics;
 
 /// <summary>Beside no other tests: what is resident is the whole process's.</summary>
 [Trait("Runs", "Alone")]
+[Trait("Category", "Long")]
 public sealed class NativeHeapTests
 {
     private const int BlockBytes = 1024;

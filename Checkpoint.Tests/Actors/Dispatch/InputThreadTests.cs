@@ -93,6 +93,7 @@ public sealed class InputThreadTests() : TestKit(ConfigurationFactory.ParseStrin
     }
 
     [Fact(DisplayName = "Eight threads bring inputs: each is taken once, in its thread's order, one at a time and without a later one, whoever runs the actor")]
+    [Trait("Category", "Long")]
     public async Task Hammer()
     {
         var bursts = int.Parse(Environment.GetEnvironmentVariable("CHECKPOINT_INPUTS") ?? "400000") / (Threads * Burst);

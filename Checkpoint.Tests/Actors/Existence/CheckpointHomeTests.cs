@@ -26,6 +26,7 @@ public sealed class CheckpointHomeTests
 
     [Theory(DisplayName = "A host that comes takes names from all and moves no other, and all of them go back to where they were when it goes")]
     [MemberData(nameof(Addresses))]
+    [Trait("Category", "Long")]
     public void Moves(string address)
     {
         var after = Hosts(address, 4);

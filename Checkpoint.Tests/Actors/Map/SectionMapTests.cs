@@ -13,6 +13,7 @@ public sealed class SectionMapTests
     private static readonly IncarnationId Second = Number(2);
 
     [Fact(DisplayName = "Hosts that are ahead and behind hold the same bytes after gossip; what was dropped stays dropped while others still gossip it")]
+    [Trait("Category", "Long")]
     public async Task Gossip_converges_and_never_brings_back()
     {
         await using var cluster = await StartAsync(3, new BucketPool(1));

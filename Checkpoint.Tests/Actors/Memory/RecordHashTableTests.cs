@@ -14,6 +14,7 @@ public sealed class RecordHashTableTests
     [Theory(DisplayName = "A table that grows and shrinks has every section, and its next expiration, through all splits and merges")]
     [InlineData(256)]
     [InlineData(8_192)]
+    [Trait("Category", "Long")]
     public void Grows_and_shrinks(int partBytes)
     {
         var (random, driver) = (new Random(partBytes), new TableDriver(Many, new() { PartBytes = partBytes, IsPoisoned = true }));
@@ -64,6 +65,7 @@ public sealed class RecordHashTableTests
     }
 
     [Fact(DisplayName = "Readers on other threads see a snapshot as it was taken or not at all, while the table overwrites, compacts and frees")]
+    [Trait("Category", "Long")]
     public async Task No_reused_bytes()
     {
         var driver = new TableDriver(Many, new() { IsPoisoned = true });
@@ -104,6 +106,7 @@ public sealed class RecordHashTableTests
     [InlineData(16)]
     [InlineData(200)]
     [InlineData(1_500)]
+    [Trait("Category", "Long")]
     public void Footprint(int bytes)
     {
         const int count = 20_000;

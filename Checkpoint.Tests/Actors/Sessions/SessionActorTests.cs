@@ -61,6 +61,7 @@ public sealed class SessionActorTests : TestKit
     }
 
     [Fact(DisplayName = "A client that falls silent loses its opens: one close each, asked again until the entity has it, then the session stops")]
+    [Trait("Category", "Long")]
     public async Task Silence()
     {
         var session = await AdmitAsync();

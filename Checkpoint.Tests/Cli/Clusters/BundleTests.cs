@@ -69,6 +69,7 @@ public sealed class BundleTests : IDisposable
     [InlineData("remove a", "fewer than 3 members")]
     [InlineData("renew --authority-step 3", "is 1, not 3")]
     [InlineData("renew --authority-step 0", "is 1, not 0")]
+    [Trait("Category", "Long")]
     public async Task Wrong_change(string line, string message)
     {
         await _folder.InitAsync();

@@ -82,6 +82,7 @@ public sealed class InstallTests : IAsyncLifetime, IDisposable
     [Theory(DisplayName = "An installation that is interrupted before any of its steps, and repeated, ends like a whole one")]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Interruptions(bool isReplacement)
     {
         if (isReplacement)

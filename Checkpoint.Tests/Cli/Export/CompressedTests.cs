@@ -3,6 +3,7 @@ using Checkpoint.Cli;
 namespace Checkpoint.Tests.Cli.Export;
 
 [Collection(ExportHost.Name)]
+[Trait("Category", "Long")]
 public sealed class CompressedTests(ExportHost host) : IAsyncLifetime
 {
     private readonly TemporaryFile _file = new();

@@ -7,6 +7,7 @@ namespace Checkpoint.Tests.Cli.Export;
 
 /// <summary>What FILE may be for <c>export</c> and <c>import</c>: a standard stream, a pipe, a link, a device.</summary>
 [Collection(ExportHost.Name)]
+[Trait("Category", "Long")]
 public sealed class DestinationTests(ExportHost host) : IAsyncLifetime
 {
     private readonly TemporaryFile _file = new();

@@ -67,6 +67,7 @@ public sealed class IncompleteTests : IDisposable
     [Theory(DisplayName = "A signal leaves the old file and no partial one, also when the host hangs")]
     [InlineData(Signal.Term)]
     [InlineData(Signal.Hup)]
+    [Trait("Category", "Long")]
     public async Task Signalled(Signal signal)
     {
         var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -6,6 +6,7 @@ namespace Checkpoint.Tests.Cli.Export;
 
 /// <summary>The previous backup survives <c>export --replace</c> unless a complete successor is on the disk.</summary>
 [Collection(ExportHost.Name)]
+[Trait("Category", "Long")]
 public sealed class ReplaceTests(ExportHost host) : IAsyncLifetime
 {
     private readonly TemporaryFile _file = new();

@@ -8,6 +8,7 @@ namespace Checkpoint.Tests.Cli.Export;
 
 /// <summary>Values go through the command line exactly, as a C program sees them.</summary>
 [Collection(ExportHost.Name)]
+[Trait("Category", "Long")]
 public sealed class RoundTripTests(ExportHost host) : IAsyncLifetime
 {
     private const long Hour = 3600 * AisTime.NanosecondsPerSecond;

@@ -4,6 +4,7 @@ using static Checkpoint.Protocol.SessionProtocol;
 namespace Checkpoint.Tests.Cli.Export;
 
 [Collection(ExportHost.Name)]
+[Trait("Category", "Long")]
 public sealed class SnapshotTests(ExportHost host) : IAsyncLifetime, IDisposable
 {
     private static readonly CheckpointAttributes Large = new() { MaxSections = 5_000, MaxSectionSize = 1 << 20 };

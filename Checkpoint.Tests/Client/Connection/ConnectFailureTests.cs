@@ -8,6 +8,7 @@ using Xunit;
 namespace Checkpoint.Tests.Client;
 
 /// <summary>Why a client could not connect is said as it was.</summary>
+[Trait("Category", "Long")]
 public sealed class ConnectFailureTests
 {
     [Fact(DisplayName = "No contact point answers: the reason names one and what its machine said")]

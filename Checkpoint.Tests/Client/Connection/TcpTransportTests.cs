@@ -11,6 +11,7 @@ using Xunit;
 namespace Checkpoint.Tests.Client;
 
 /// <summary>The .NET client at the TCP endpoint of a real gateway. It finds the host by another one, which says where the endpoint is.</summary>
+[Trait("Category", "Long")]
 public sealed class TcpTransportTests : GatewayFixture
 {
     private static readonly CheckpointName Name = new("safCkpt=a");

@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>The forwarders for .NET programs of fba2b72, against a host in this process.</summary>
+[Trait("Category", "Long")]
 public sealed class ForwarderTests(ForwarderTests.OneHost one) : IClassFixture<ForwarderTests.OneHost>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);

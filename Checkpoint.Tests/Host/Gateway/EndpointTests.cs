@@ -10,6 +10,7 @@ using Checkpoint.Transport.Links;
 namespace Checkpoint.Tests.Host.Gateway;
 
 /// <summary>What the gateway's TCP endpoint bears, from who is a client and who is none.</summary>
+[Trait("Category", "Long")]
 public sealed class EndpointTests : GatewayFixture
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

@@ -6,6 +6,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Tests.Host.Gateway;
 
 /// <summary>What comes from who is no client of ours, and who does not behave.</summary>
+[Trait("Category", "Long")]
 public sealed class GatewayAttackTests() : GatewayFixture(
     clientsMax: 512, handshakeTimeout: TimeSpan.FromSeconds(3), limits: SessionOptions.Defaults with { InFlightBytesMax = 1_000_000 })
 {

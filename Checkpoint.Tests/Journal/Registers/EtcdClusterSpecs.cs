@@ -8,6 +8,7 @@ using CliExit = Checkpoint.Cli.ExitCode;
 namespace Checkpoint.Tests.Journal;
 
 /// <summary>Real hosts on a real etcd.</summary>
+[Trait("Category", "Long")]
 public sealed class EtcdClusterSpecs : IAsyncLifetime
 {
     private readonly TestEtcd _etcd = new();

@@ -105,6 +105,7 @@ public sealed class EtcdJournalSpecs(TestEtcd etcd) : RegisterJournalSpecs([.. e
     }
 }
 
+[Trait("Category", "Long")]
 public sealed class KubernetesJournalSpecs : RegisterJournalSpecs
 {
     private readonly FakeApiServer _server;

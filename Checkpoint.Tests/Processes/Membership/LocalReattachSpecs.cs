@@ -10,6 +10,7 @@ namespace Checkpoint.Tests.Processes;
 /// What the C library does when the host of its machine is killed and comes back at the same socket: hello again, and each handle attached by
 /// its incarnation. Here by the frames alone.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class LocalReattachSpecs
 {
     private const OpenFlags Both = OpenFlags.Read | OpenFlags.Write;
@@ -49,7 +50,6 @@ public sealed class LocalReattachSpecs
     }
 
     [Fact(DisplayName = "A re-attached handle that tracks is told what others change")]
-    [Trait("Category", "Long")]
     public async Task Tracking_goes_on()
     {
         await using var cluster = HostCluster.Of(3);
@@ -91,7 +91,6 @@ public sealed class LocalReattachSpecs
     }
 
     [Fact(DisplayName = "The only host of a cluster takes all data with it: an Attach after its return is NOT_EXIST, and the name is free")]
-    [Trait("Category", "Long")]
     public async Task Only_host()
     {
         await using var cluster = HostCluster.Of(1);

@@ -36,6 +36,7 @@ public sealed class CollectionSpaceTests : IDisposable
     [InlineData(16_400)]
     [InlineData(33_000)]
     [InlineData(66_000)]
+    [Trait("Category", "Long")]
     public void Long_jobs(int bytes)
     {
         const int Jobs = 300;

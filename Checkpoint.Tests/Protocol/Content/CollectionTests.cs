@@ -20,6 +20,7 @@ public sealed class CollectionTests
     [Theory(DisplayName = "A hash has what a dictionary has")]
     [InlineData(TreeVersion.First)]
     [InlineData(TreeVersion.Second)]
+    [Trait("Category", "Long")]
     public void Hash(TreeVersion newest)
     {
         _newest = newest;
@@ -78,6 +79,7 @@ public sealed class CollectionTests
     [Theory(DisplayName = "A sorted set has the order and the ranks of a sorted dictionary")]
     [InlineData(TreeVersion.First)]
     [InlineData(TreeVersion.Second)]
+    [Trait("Category", "Long")]
     public void Sorted_set(TreeVersion newest)
     {
         _newest = newest;

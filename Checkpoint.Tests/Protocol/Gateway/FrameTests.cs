@@ -48,6 +48,7 @@ public sealed class FrameTests
     }
 
     [Fact(DisplayName = "Whatever a shortcut takes and leaves, and however the bytes arrive, every message is had once and in order")]
+    [Trait("Category", "Long")]
     public void Shortcut()
     {
         var whole = new MemoryStream();
@@ -113,6 +114,7 @@ public sealed class FrameTests
     }
 
     [Fact(DisplayName = "Random bytes are frames or format errors, nothing else")]
+    [Trait("Category", "Long")]
     public void Fuzz()
     {
         Gen.Byte.Array[0, 300].Seeded().Sample(bytes =>

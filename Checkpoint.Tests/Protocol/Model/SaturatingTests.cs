@@ -35,6 +35,7 @@ public sealed class SaturatingTests
     }
 
     [Fact(DisplayName = "A range of bytes knows where it ends for every offset and length, and what it is within")]
+    [Trait("Category", "Long")]
     public void Ranges()
     {
         foreach (var offset in Values)

@@ -109,6 +109,7 @@ public sealed class SessionCodecTests
     }
 
     [Fact(DisplayName = "Random bytes and damaged messages are format errors and nothing else")]
+    [Trait("Category", "Long")]
     public void Fuzz()
     {
         Gen.Byte.Array[0, 200].Seeded().Sample(ReadOrRefuse, iter: 20_000);

@@ -6,6 +6,7 @@ namespace Checkpoint.Tests.Protocol.Wire;
 public sealed class ParcelTests
 {
     [Fact(DisplayName = "64 MiB come back whole from pieces that each stay below a frame, also mixed with another message")]
+    [Trait("Category", "Long")]
     public void Large_message()
     {
         var large = Pattern(64 * 1024 * 1024, 7);

@@ -259,6 +259,7 @@ public sealed class ReplicaAgentTests
     }
 
     [Fact(DisplayName = "That the journal of views is away is logged with the reason and stands in the status; who is there goes on")]
+    [Trait("Category", "Long")]
     public async Task Journal_away()
     {
         await using var a = await AgentHost.StartAsync(_rows);

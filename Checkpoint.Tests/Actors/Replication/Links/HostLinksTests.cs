@@ -13,6 +13,7 @@ using Checkpoint.Tests.Transport;
 namespace Checkpoint.Tests.Actors.Replication;
 
 /// <summary>Links between actor systems of this process, over real sockets.</summary>
+[Trait("Category", "Long")]
 public sealed class HostLinksTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-links-").FullName;

@@ -4,6 +4,7 @@ using CsCheck;
 
 namespace Checkpoint.Tests.Actors.Replication;
 
+[Trait("Category", "Long")]
 public sealed class LinkTests
 {
     private const long Timeout = 1_000;

@@ -69,6 +69,7 @@ public sealed class BacklogTests
     [Theory(DisplayName = "Every host applies updates as fast as pipelining writers send them")]
     [InlineData(0)]
     [InlineData(1)]
+    [Trait("Category", "Long")]
     public void Keeps_pace(int from)
     {
         const int InFlight = 200;

@@ -112,6 +112,7 @@ public sealed class TransactionTests
     }
 
     [Fact(DisplayName = "A scan lists each lasting section once, on changing hosts, while the table grows and shrinks")]
+    [Trait("Category", "Long")]
     public void Scan()
     {
         var lasting = Enumerable.Range(0, 1000).Select(number => $"a{number}").ToList();
