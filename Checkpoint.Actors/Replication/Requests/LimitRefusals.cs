@@ -4,13 +4,13 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>
-/// Raises an alarm for checkpoints whose limits refuse writes. It looks at one refusal per checkpoint and second, and tells the other
+/// Raises an alarm for checkpoints whose limits refuse writes. It looks at one refusal of a checkpoint at a time, and tells the other
 /// hosts of it. A cache answers NO_SPACE by evicting and writing again, so a refusal does not count if its section is created within
-/// a second.
+/// 10 s. An eviction lists all entries, which takes seconds in a large cache.
 /// </summary>
 internal sealed class LimitRefusals(MachineContext context, ViewKeeper keeper, Replicas replicas)
 {
-    private const long RetryTime = AisTime.NanosecondsPerSecond;
+    private const long RetryTime = 10 * AisTime.NanosecondsPerSecond;
     private const long AlarmTime = 60 * AisTime.NanosecondsPerSecond;
     private const int AlarmsMax = 8;
 
