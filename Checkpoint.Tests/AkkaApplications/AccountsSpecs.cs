@@ -38,7 +38,7 @@ public sealed class AccountsSpecs
         await deposits;
         await DepositUntilAsync(customers, () => customers.All(customer => customer.Process == younger.Id));
 
-        await using var accounts = await client.OpenOrCreateAsync("accounts", new() { Retention = Timeout.InfiniteTimeSpan });
+        await using var accounts = await client.OpenAsync("accounts");
         foreach (var customer in customers)
         {
             var saved = await accounts.ReadSectionAsync(new SectionId(customer.Name));
