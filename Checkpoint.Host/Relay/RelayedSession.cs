@@ -24,6 +24,7 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, Hello
     private long _unansweredSince;
     private long _stalledAt;
     private long _clientEndedAt;
+    private volatile bool _isDismissed;
 
     public int Process => client.Peer.Pid;
 
@@ -31,8 +32,8 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, Hello
 
     public ulong Key => Id.FenceKey;
 
-    /// <summary>The client has ended this session itself, rather than lost it.</summary>
-    public bool IsEndedByClient => Volatile.Read(ref _clientEndedAt) != 0;
+    /// <summary>The client has ended this session itself. After the host's farewell it closes its socket only to connect again.</summary>
+    public bool IsEndedByClient => Volatile.Read(ref _clientEndedAt) != 0 && !_isDismissed;
 
     /// <summary>No other session will continue this one. The .NET library also closes its socket when it wants to move.</summary>
     public bool IsFinal => IsEndedByClient && !hello.KnowsOtherHosts;
@@ -66,6 +67,7 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, Hello
                 if (frames.SequenceEqual(HostConnection.HeartbeatFrame)) // Among other frames it does no harm.
                     continue;
                 Volatile.Write(ref _unansweredSince, 0);
+                _isDismissed |= HasFarewell(frames);
                 TrySend(frames);
             }
         }
@@ -106,6 +108,19 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, Hello
     }
 
     public void CloseClient() => client.Connection.Dispose();
+
+    private static bool HasFarewell(ReadOnlySpan<byte> frames)
+    {
+        while (!frames.IsEmpty)
+        {
+            var (type, length) = GatewayFrame.ReadHeader(frames);
+            if (type == FrameType.Message && SessionCodec.IsFarewell(frames.Slice(GatewayFrame.HeaderBytes, length)))
+                return true;
+            frames = frames[(GatewayFrame.HeaderBytes + length)..];
+        }
+
+        return false;
+    }
 
     /// <returns>Empty if a heartbeat is due; null if the client has ended or sent garbage.</returns>
     private ReadOnlyMemory<byte>? ReadClient(FrameBuffer buffer)

@@ -171,6 +171,8 @@ public static class SessionCodec
     /// <summary>Whether these bytes begin with a request for the members. It decodes nothing else.</summary>
     public static bool AsksForMembers(ReadOnlySpan<byte> head) => head.Length > 17 && head[0] == RequestTag && head[17] == CommandCodec.GetMembersTag;
 
+    internal static bool IsFarewell(ReadOnlySpan<byte> head) => head is [FarewellTag, ..];
+
     /// <summary>
     /// At least as many bytes as the message takes, and not many more: so that a large one is known to be large before it is
     /// written, and is written into one buffer without growing it.
