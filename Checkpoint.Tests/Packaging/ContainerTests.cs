@@ -38,11 +38,11 @@ public sealed partial class ContainerTests : IDisposable
     [InlineData("  unhealthyPodEvictionPolicy: IfHealthyBudget")]
     public void Updates_respect_the_budget(string line) => Assert.Contains(line, Repository.Read("packaging/container/kubernetes.yaml").Split('\n'));
 
-    [Theory(DisplayName = "A deletion of the manifest keeps the journal, as it keeps the volumes")]
-    [InlineData("kubernetes.yaml", false)]
-    [InlineData("kubernetes-journal.yaml", true)]
-    public void Journal(string manifest, bool hasJournal) =>
-        Assert.Equal(hasJournal, Repository.Read($"packaging/container/{manifest}").Contains("\n  name: checkpoint-views\n", StringComparison.Ordinal));
+    [Theory(DisplayName = "A manifest has the journal, so that no tool prunes it, and a finalizer, so that it outlasts a deletion")]
+    [InlineData("kubernetes.yaml")]
+    [InlineData("kubernetes-journal.yaml")]
+    public void Journal(string manifest) =>
+        Assert.Matches(@"\n  name: checkpoint-views\n(  .*\n)*  finalizers: ", Repository.Read($"packaging/container/{manifest}"));
 
     /// <summary>What stands in a manifest as a file.</summary>
     [GeneratedRegex(@"^  cluster\.conf: \|\n((?:    .*\n)+)", RegexOptions.Multiline)]

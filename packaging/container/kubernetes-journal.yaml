@@ -1,4 +1,4 @@
-# The journal has its own file, because it must outlast a deletion of kubernetes.yaml, as the volumes do.
+# Only the journal of kubernetes.yaml.
 # packaging/helm/render.sh writes this file from the Helm chart (packaging/helm/checkpoint/README.md), so contributors change the chart instead.
 ---
 # The hosts write their views here. Do not delete it, and give it no data: `kubectl apply` then leaves theirs alone.
@@ -11,3 +11,5 @@ metadata:
   annotations:
     # The volumes outlast `helm uninstall`, and a host refuses its store without this journal.
     helm.sh/resource-policy: keep
+  # A deletion only marks the journal until you remove this, so give `kubectl delete` the option --wait=false.
+  finalizers: [checkpoint/journal]

@@ -1,4 +1,4 @@
-# Three hosts in Kubernetes. They need the image, kubernetes-journal.yaml, and the secret tls in the namespace checkpoint.
+# Three hosts in Kubernetes. They need the image, and the secret tls in the namespace checkpoint.
 # packaging/helm/render.sh writes this file from the Helm chart (packaging/helm/checkpoint/README.md), so contributors change the chart instead.
 ---
 apiVersion: policy/v1
@@ -51,6 +51,19 @@ data:
         "akka.ssl.tcp://checkpoint@checkpoint-2.hosts.checkpoint.svc.cluster.local:4711"
       ]
     }
+---
+# The hosts write their views here. Do not delete it, and give it no data: `kubectl apply` then leaves theirs alone.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: checkpoint-views
+  namespace: "checkpoint"
+  labels: {app.kubernetes.io/name: checkpoint, app.kubernetes.io/instance: "checkpoint"}
+  annotations:
+    # The volumes outlast `helm uninstall`, and a host refuses its store without this journal.
+    helm.sh/resource-policy: keep
+  # A deletion only marks the journal until you remove this, so give `kubectl delete` the option --wait=false.
+  finalizers: [checkpoint/journal]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -51,7 +51,7 @@ helm lint --quiet --strict "$chart"
 helm lint --quiet --strict "$chart" --set redis.usersSecret=users,redis.proxy.replicas=2,tls.issuerRef.name=issuer,metrics.podMonitor=true
 
 # A manifest cannot look up which tag an installation runs, so it keeps the one that `podman build --tag checkpointd` gives.
-update kubernetes.yaml "Three hosts in Kubernetes. They need the image, kubernetes-journal.yaml, and the secret tls in the namespace checkpoint." \
-  --set separateJournal=true,image.tag=latest
-update kubernetes-journal.yaml "The journal has its own file, because it must outlast a deletion of kubernetes.yaml, as the volumes do." \
-  --show-only templates/journal.yaml
+update kubernetes.yaml "Three hosts in Kubernetes. They need the image, and the secret tls in the namespace checkpoint." \
+  --set protectJournal=true,image.tag=latest
+update kubernetes-journal.yaml "Only the journal of kubernetes.yaml." \
+  --set protectJournal=true --show-only templates/journal.yaml

@@ -18,8 +18,11 @@ ipv6: false
 # The id of the pods' user and group. With auto, the platform must assign both, as OpenShift does. It cannot change after the installation.
 user: 471
 
-# With true, the chart leaves out the ConfigMap checkpoint-views, so that `kubectl delete` of a rendered manifest keeps the journal.
+# With true, the chart leaves out the ConfigMap checkpoint-views, and you create it yourself.
 separateJournal: false
+
+# With true, that ConfigMap has a finalizer, so that `kubectl delete` of a rendered manifest keeps the journal.
+protectJournal: false
 
 image:
   # The default is the name that podman gives the image. Write the name in your registry here.
@@ -63,7 +66,7 @@ redis:
   proxy:
     # With 0, there is neither the proxy nor that Service. Use at least 2.
     replicas: 0
-    image: haproxy:3.2
+    image: docker.io/library/haproxy:3.2
 
 metrics:
   # Creates a PodMonitor for the Prometheus Operator.

@@ -8,7 +8,7 @@ commands_of "Rescue the content" >"$run/rescue"
 no_pods="[ -z \"\$(kubectl get pods --selector app=checkpoint --output name)\" ]"
 
 delete_manifest() {
-  check "the manifest is deleted" "kubectl delete --filename packaging/container/kubernetes.yaml"
+  check "the manifest is deleted" "kubectl delete --wait=false --filename packaging/container/kubernetes.yaml"
   soon "no pod is left" "$no_pods"
 }
 
@@ -19,7 +19,8 @@ soon "three hosts are ready" "$all_ready"
 content "after the deletion"
 
 delete_manifest
-check "it is applied after a loss of the journal" "kubectl delete configmap checkpoint-views; source '$run/apply'"
+kubectl patch configmap checkpoint-views --type merge --patch '{"metadata":{"finalizers":null}}' >/dev/null
+check "it is applied after a loss of the journal" "source '$run/apply'"
 soon "a host exits with 2" "kubectl get pods --output 'jsonpath={..terminated.exitCode}' | grep -w 2"
 check "the page's rescue" "cd '$run/page'; timeout 300 bash -e '$run/rescue'"
 content "rescued"

@@ -9,4 +9,8 @@ metadata:
   annotations:
     # The volumes outlast `helm uninstall`, and a host refuses its store without this journal.
     helm.sh/resource-policy: keep
+  {{- if .Values.protectJournal }}
+  # A deletion only marks the journal until you remove this, so give `kubectl delete` the option --wait=false.
+  finalizers: [checkpoint/journal]
+  {{- end }}
 {{- end }}

@@ -59,7 +59,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: haproxy
-          image: {{ .Values.redis.proxy.image | default "haproxy:3.2" | quote }}
+          image: {{ .Values.redis.proxy.image | default "docker.io/library/haproxy:3.2" | quote }}
           command: [haproxy, -W, -db, -f, /etc/checkpoint/haproxy.cfg]
           ports:
             - { name: redis, containerPort: 6379 }
