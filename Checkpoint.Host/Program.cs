@@ -30,6 +30,7 @@ var config = new Option<FileInfo>("--config") { Description = "The host's HOCON 
 var set = new Option<string[]>("--set") { Description = "key=value: override a setting of the file; repeatable", DefaultValueFactory = _ => [] };
 var check = new Option<bool>("--check") { Description = "Only check the configuration; exit code 0 or 2" };
 var doctor = new Option<bool>("--doctor") { Description = "Only diagnose this machine, for 'checkpoint doctor'" };
+var shared = new Option<bool>("--shared-settings") { Description = "Only print the settings that must be equal on all hosts" };
 var supervised = new Option<bool>("--stop-at-eof") { Description = "Stop when standard input ends, so that the host does not outlive the program that started it" };
 var command = new RootCommand("checkpointd: one host or relay of the Checkpoint service. Exit codes: 0 stopped cleanly, 2 bad configuration, 3 evicted or too slow, 4 could not start, 5 failed, 6 stopped without saving everything.")
 {
@@ -37,6 +38,7 @@ var command = new RootCommand("checkpointd: one host or relay of the Checkpoint 
     set,
     check,
     doctor,
+    shared,
     supervised,
 };
 command.SetAction(async (parsed, _) =>
@@ -54,6 +56,14 @@ command.SetAction(async (parsed, _) =>
                 throw new ConfigurationFaultsException(faults);
             foreach (var warning in read?.Warnings ?? relay!.Warnings)
                 StandardLines.Output.Write($"warning: {warning}", urgent: true);
+            StandardLines.Output.Flush(StandardLines.Patience);
+            return ExitCode.Left;
+        }
+
+        if (parsed.GetValue(shared))
+        {
+            foreach (var limit in HostConfiguration.Load(parts, process: null).Node.ComparedLimits())
+                StandardLines.Output.Write($"{limit.Key} = {limit.Value}", urgent: true);
             StandardLines.Output.Flush(StandardLines.Patience);
             return ExitCode.Left;
         }

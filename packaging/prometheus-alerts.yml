@@ -83,6 +83,14 @@ groups:
       - alert: CheckpointCertificateExpires
         expr: (checkpoint_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
         annotations: { summary: "The certificate of {{ $labels.instance }}, or its authority, expires within 14 days; the host picks up renewed files by itself" }
+      - alert: CheckpointClocksDiffer
+        expr: checkpoint_clocks_differ == 1
+        for: 1m
+        annotations: { summary: "{{ $labels.instance }} finds the hosts' clocks more than a second apart, so a failover could end locks early" }
+      - alert: CheckpointUsersDiffer
+        expr: checkpoint_users_differ == 1
+        for: 5m
+        annotations: { summary: "{{ $labels.instance }} finds different Redis users on the hosts, so clients may be refused after a failover" }
       - alert: CheckpointLost
         expr: max by (job, cluster) (checkpoint_last_loss_checkpoints > 0 and time() - checkpoint_last_loss_timestamp_seconds < 3600)
         annotations: { summary: "{{ $value }} checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }

@@ -21,6 +21,9 @@ public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : 
 
     public bool IsDone => _part == table.Parts.Count;
 
+    /// <summary>A chunk so far has had a <see cref="StoreDumpRecord.LargeSection"/>.</summary>
+    public bool HasLargeSection { get; private set; }
+
     public ReadOnlyMemory<byte> Next()
     {
         var bytes = table.Parts is [var only] ? Math.Min(only.LiveBytes, ChunkBytes) : ChunkBytes + ContentLimits.PageSizeBytes;
@@ -69,6 +72,7 @@ public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : 
         }
 
         var isLarge = section.Size > ContentLimits.SectionSizeMaxBytes;
+        HasLargeSection |= isLarge;
         if (_page == 0 && isLarge)
         {
             to.U32(sizeof(byte) + sizeof(long));

@@ -26,7 +26,10 @@ internal sealed class SeedProbe(
     {
         var probe = await SocketTransport.Of(system)!.ProbeAsync(seed.Host!, seed.Port!.Value, SeedHellos.AnswerPatience, stop);
         var address = AddressOf(seed);
-        if (probe.Outcome != ProbeOutcome.Admitted && await older(seed, probe, stop) is { } refusal)
+
+        // The seed logs that question as a wrong secret, so a host in a view spares it a seed that is merely silent.
+        var mayBeOlder = probe.Outcome != ProbeOutcome.Admitted && (probe.Outcome != ProbeOutcome.Silent || ownAnswer().View == 0);
+        if (mayBeOlder && await older(seed, probe, stop) is { } refusal)
             return new(address, SeedStatus.Older, refusal);
         return probe.Outcome switch
         {

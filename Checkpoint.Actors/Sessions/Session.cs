@@ -48,6 +48,9 @@ public sealed class Session : ReceiveActor
     private bool _isAdmitted;
     private View? _viewTold;
 
+    /// <summary>Only a client that can read export format 3 asks which checkpoints need it.</summary>
+    private bool _knowsExportVersion3;
+
     public Session(SessionSetup setup)
     {
         _setup = setup;
@@ -407,13 +410,14 @@ public sealed class Session : ReceiveActor
                 break;
             case SessionEffect.Administer { Command: SessionProtocol.ReadSnapshot read } order:
                 _snapshots ??= Context.ActorOf(SnapshotReader.Props(_setup.Node));
-                _snapshots.Tell(new SnapshotReader.Order(order.Number, read, order.Deadline));
+                _snapshots.Tell(new SnapshotReader.Order(order.Number, read, order.Deadline, _knowsExportVersion3));
                 break;
             case SessionEffect.Administer { Command: SessionProtocol.ReadStale read } order:
                 _staleReads ??= Context.ActorOf(Stale.StaleReader.Props(_setup.Node, _room.Answers));
                 _staleReads.Tell(new Stale.StaleReader.Order(order.Number, read, order.Deadline));
                 break;
             case SessionEffect.Administer order:
+                _knowsExportVersion3 |= order.Command is SessionProtocol.ListVersion3Checkpoints;
                 Context.ActorOf(Administration.Props(_setup, order, Self));
                 break;
             case SessionEffect.Disconnect lost:

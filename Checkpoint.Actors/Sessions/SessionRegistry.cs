@@ -56,6 +56,7 @@ public sealed class SessionRegistry : ReceiveActor
         Receive<ReplicaAgentProtocol.ViewServing>(view => _viewNumber = view.ViewNumber);
         Receive<ReplicaAgentProtocol.AgentStatus>(status => _viewNumber = status.Serving ? Math.Max(_viewNumber, status.ViewNumber) : _viewNumber);
         Receive<ReplicaAgentProtocol.LeftOut>(left => (_closedBecause, _leavesForGood) = (left.Reason, true));
+        Receive<ReplicaAgentProtocol.FoundSlow>(_ => _leavesForGood = true); // It may be away for minutes, so standbys take over.
         Receive<ClusterEvent.MemberUp>(up => Introduce(up.Member));
         Receive<ClusterEvent.MemberLeft>(leaves => _leaving.Add(leaves.Member.UniqueAddress));
         Receive<ClusterEvent.ReachableMember>(back => Find(back.Member));
@@ -91,6 +92,7 @@ public sealed class SessionRegistry : ReceiveActor
     {
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.ViewServing));
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.LeftOut));
+        Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.FoundSlow));
         if (Context.System.Settings.ProviderClass.Contains("Cluster", StringComparison.Ordinal))
             Cluster.Get(Context.System).Subscribe(
                 Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberUp), typeof(ClusterEvent.MemberRemoved),
@@ -373,7 +375,7 @@ public sealed class SessionRegistry : ReceiveActor
     {
         public static readonly LeaveNow Instance = new();
 
-        /// <summary>An operator drained the node, so it is no member any more (ais-ckpt 2.11); a host that only restarts comes back.</summary>
+        /// <summary>An operator drained the node or it was found slow, so it is no member any more (ais-ckpt 2.11); a host that only restarts comes back.</summary>
         public bool IsForGood { get; init; }
     }
 

@@ -51,7 +51,7 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         .Select(part => part.Whole == 0 ? StoreFormat.KeyOf(number, part.Number) : StoreFormat.KeyOfWhole(number, part.Number))
         .Concat(_changeRows.Select((_, index) => StoreFormat.KeyOfChanges(number, _firstChangeRow + index)));
 
-    /// <summary>As of its last commit.</summary>
+    /// <summary>The parts that the next commits should write whole.</summary>
     public PartRewrites Rewrites()
     {
         var owed = _changeBytes > _contentBytes / 2 ? RewriteFactor * _lastChangeBytes : 0;
@@ -95,6 +95,22 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
             _loadedDigests = null;
             parts.ForEach(part => SetBytes(_parts[part.Number], part.LiveBytes));
         });
+    }
+
+    /// <exception cref="InvalidOperationException">An invariant is broken.</exception>
+    public void Verify()
+    {
+        var oldest = _changed.Select(part => part.OldestChangeRow).ToList();
+        Require(oldest.SequenceEqual(oldest.Order()), "The changed parts are in the order of their oldest change rows.");
+        Require(oldest.TrueForAll(row => row >= _firstChangeRow && row <= NextChangeRow), "No part needs a deleted change row.");
+        Require(_contentBytes == _parts.Sum(part => (long)part.Bytes), "The bytes of the content are those of its parts.");
+        Require(_changeBytes == _changeRows.Sum(row => (long)row.Bytes), "The bytes of the changes are those of their rows.");
+
+        static void Require(bool holds, string invariant)
+        {
+            if (!holds)
+                throw new InvalidOperationException($"An invariant is broken: {invariant}");
+        }
     }
 
     public void Resize(int parts)

@@ -12,6 +12,9 @@ public sealed class ContentStore(IStoreRows rows)
     /// <summary>About 2 MiB. A larger checkpoint is deleted in steps, so that other commits need not wait for all of it.</summary>
     private const int PartsPerStep = 32;
 
+    /// <summary>This is more than a failed commit frees by deleting the store's reserve and its log.</summary>
+    private const long CatchUpMarginBytes = 16 * 1024 * 1024;
+
     private readonly Dictionary<IncarnationId, CheckpointRows> _entries = [];
 
     /// <summary>The first key of each part and change row that deleted checkpoints have left. Those of one checkpoint rise.</summary>
@@ -98,6 +101,8 @@ public sealed class ContentStore(IStoreRows rows)
     /// <exception cref="IOException">The commit failed, and nothing has changed.</exception>
     public Dictionary<IncarnationId, PartRewrites> Commit(WriteBatch batch)
     {
+        if (batch.IsTest)
+            RequireRoomToCatchUp();
         _isOfProtocol8 |= batch.Protocol >= ProtocolFor.ChangeRows;
         _hasRaisedLimits |= batch.Checkpoints.Any(change => change.State.Raised is not null);
         try
@@ -134,6 +139,25 @@ public sealed class ContentStore(IStoreRows rows)
         rows.Commit(Commits, () => rows.Delete(step[0], StoreFormat.KeyOf(number + 1) - 1));
         _garbage.RemoveRange(_garbage.Count - step.Count, step.Count);
         return true;
+    }
+
+    /// <inheritdoc cref="CheckpointRows.Verify"/>
+    internal void Verify()
+    {
+        foreach (var entry in _entries.Values)
+            entry.Verify();
+    }
+
+    /// <summary>
+    /// A header fits on a full disk, because it takes the place of the last one. A host that catches up may write all its content again,
+    /// in one transaction.
+    /// </summary>
+    private void RequireRoomToCatchUp()
+    {
+        var needed = rows.Bytes + CatchUpMarginBytes;
+        var free = rows.FreeBytes;
+        if (free < needed)
+            throw new IOException($"its disk has {free >> 20} MiB free, and catching up may take {needed >> 20} MiB");
     }
 
     private void Rewrite(WriteBatch batch)

@@ -6,6 +6,9 @@ public interface IStoreRows
     /// <value>Bytes on disk.</value>
     long Bytes { get; }
 
+    /// <value>Bytes by which the rows could still grow.</value>
+    long FreeBytes => long.MaxValue;
+
     /// <summary>Reads all rows in key order. A value is valid only during its callback.</summary>
     /// <exception cref="StoreDamagedException">They cannot be read to the end.</exception>
     void Read(Action<long, ReadOnlySpan<byte>> take);

@@ -15,6 +15,9 @@ public sealed record WriteBatch(
 
     /// <summary>It has every checkpoint in full, and replaces a store that was damaged while its host ran.</summary>
     public bool IsRewrite { get; init; }
+
+    /// <summary>It tests the disk of a host on probation, and fails unless there is room to catch up.</summary>
+    public bool IsTest { get; init; }
 }
 
 /// <summary>Brings one stored checkpoint up to <paramref name="Sequence"/>.</summary>

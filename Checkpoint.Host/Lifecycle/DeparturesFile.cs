@@ -62,6 +62,13 @@ public sealed class DeparturesFile : IDisposable
     {
         if (!File.Exists(_path))
             return;
+        if (new FileInfo(_path).Length == 0)
+        {
+            // A full disk has taken the file, but not its lines.
+            Current = Departures.None.AfterLeave("its disk could not be written");
+            return;
+        }
+
         if (File.ReadAllLines(_path) is not [var count, var reason])
             throw new FormatException("it does not have two lines");
         Current = new(int.Parse(count, NumberStyles.None, CultureInfo.InvariantCulture), reason);

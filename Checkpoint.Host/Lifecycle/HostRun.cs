@@ -72,6 +72,9 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         _redis = _options.Redis is { } redis ? new(system, redis) : null;
         _ = WatchAsync(seeds);
         var prepared = PrepareAsync(seeds, journal, address, waiting.Token);
+        var health = configuration.Node.Machine.Health with { Departures = departures.Current };
+        if (health.Wait > 0)
+            await BeginProbationAsync(Task.WhenAny(prepared, seeds.Refused), limit);
         await Task.WhenAny(prepared, seeds.Refused);
         ThrowIfRefused(seeds);
         var losses = await prepared;
@@ -81,7 +84,6 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var shown = ShowSections();
         var endpoint = await GatewayEndpoint.OpenAsync(system, _options.Gateway);
         var options = configuration.Node with { Shown = shown?.Sections, Endpoint = endpoint.Address, Store = store };
-        var health = options.Machine.Health with { Departures = departures.Current };
         options = options with { Machine = options.Machine with { Predecessors = _store.Predecessors, Health = health } };
         if (configuration.Seeds.TrueForAll(self.Address.Equals))
             options = options with { Machine = options.Machine with { FoundPatience = 0 } }; // It expects no other host to form the cluster.
@@ -107,6 +109,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
             OpenGateway(node, shown, endpoint);
         await RestoredAsync(node, limit, waiting.Token);
         state.Redis = _redis?.Open(node, configuration);
+        _ = CredentialWatch.RunAsync(node, state.Redis, clock);
         await FilledAsync(node, limit, waiting.Token);
         ThrowIfRefused(seeds);
         seeds.Guard(node.Services.Agent);
@@ -143,13 +146,21 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         return store;
     }
 
+    /// <summary>The fault for which a host has left may also keep it from the journal, so its probation begins before it has reached that.</summary>
+    private async Task BeginProbationAsync(Task prepared, CancellationTokenSource limit)
+    {
+        limit.CancelAfter(Timeout.InfiniteTimeSpan);
+        state.EarlyProbation = $"this host is on probation: {departures.Current.Reason}. It has not yet reached the journal and the other hosts";
+        while (await Task.WhenAny(prepared, Task.Delay(JournalTry, clock)) != prepared)
+            system.Log.Warning("{0}. Check its network, also for the loss of large packets (MTU), which stops TLS handshakes.", state.EarlyProbation);
+    }
+
     /// <summary>The sockets for clients stay closed meanwhile, so that clients go to other hosts.</summary>
     /// <param name="joined">It fails if the start has to end.</param>
     private async Task ProbationAsync(CheckpointNode node, Task joined, CancellationTokenSource limit)
     {
-        if (!node.ProbationEnded.IsCompleted)
+        if (state.EarlyProbation is not null)
         {
-            limit.CancelAfter(Timeout.InfiniteTimeSpan);
             await Task.WhenAny(node.ProbationEnded, joined).Unwrap();
             limit.CancelAfter(state.AwaitsStores ? Timeout.InfiniteTimeSpan : _options.StartupTimeout);
         }

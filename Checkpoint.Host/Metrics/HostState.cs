@@ -45,10 +45,14 @@ public sealed class HostState(TimeProvider clock) : IServiceState
     /// <summary>The start reads its store or waits for others, which has no time limit.</summary>
     public bool AwaitsStores { get; set; }
 
-    public bool WaitsForOthers => AwaitsStores || _node is { Serving.IsCompleted: true } or { ProbationEnded.IsCompleted: false };
+    /// <summary>What a host that starts on probation says until its agent runs; null for any other.</summary>
+    public string? EarlyProbation { get; set; }
+
+    public bool WaitsForOthers => AwaitsStores || (_node is null && EarlyProbation is not null)
+        || _node is { Serving.IsCompleted: true } or { ProbationEnded.IsCompleted: false };
 
     /// <summary>An actor system begins its start.</summary>
-    public void Begins() => (_node, _isOpen, _leaving) = (null, false, null);
+    public void Begins() => (_node, _isOpen, _leaving, EarlyProbation) = (null, false, null, null);
 
     /// <summary>The start has tried the journal in vain, and tries again.</summary>
     public void AwaitsJournal() => _awaitsJournal = true;
@@ -105,7 +109,7 @@ public sealed class HostState(TimeProvider clock) : IServiceState
         if (_leaving is { } leaving)
             return $"it leaves: {leaving}";
         if (_node is not { } node)
-            return _awaitsJournal ? "it starts: it waits for the journal" : "it starts: it has not joined yet";
+            return EarlyProbation ?? (_awaitsJournal ? "it starts: it waits for the journal" : "it starts: it has not joined yet");
         if (Figures() is not { } agent)
             return "its replication does not respond";
         if (!node.ProbationEnded.IsCompleted)

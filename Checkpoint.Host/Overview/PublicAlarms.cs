@@ -13,21 +13,17 @@ public static class PublicAlarms
     public static AlarmSummary Of(Alarm alarm, string self)
     {
         // The page shows the alarms of all hosts in one list.
-        var text = TextOf(alarm).Replace(ThisHost, self, StringComparison.Ordinal);
-
-        // An alarm of these kinds begins with the host that it is about.
-        var subject = alarm.Kind is Alarm.HostSlow or Alarm.Probation ? text.Split(' ')[0] : null;
-        return new(alarm.Kind, subject, Shortened(text));
+        var text = (alarm.PublicText ?? TextOf(alarm)).Replace(ThisHost, self, StringComparison.Ordinal);
+        return new(alarm.Kind, alarm.Subject, Shortened(text));
     }
 
     internal static string Shortened(string text) => text.Length > TextMaxChars ? $"{text[..TextMaxChars]}…" : text;
 
     private static string TextOf(Alarm alarm) => alarm.Kind switch
     {
-        // The second sentence says why the host stays, which can be a list of checkpoints.
-        Alarm.HostSlow => alarm.What.Split(". ")[0],
         Alarm.Probation or Alarm.LinkSlow or Alarm.CommitsStuck or Alarm.GossipBlocked or Alarm.MemoryFull or Alarm.FailoverBlocked
-            or Alarm.StoreMissing or Alarm.AddressChanged or Alarm.SecondCluster => alarm.What,
+            or Alarm.StoreMissing or Alarm.AddressChanged or Alarm.SecondCluster
+            or Alarm.CertificateExpiring or Alarm.CertificateExpired or Alarm.ClocksDiffer or Alarm.UsersDiffer => alarm.What,
         Alarm.StoreFailing => $"at {ThisHost}, {alarm.What}",
         Alarm.DatabaseFull => $"a Redis database is nearly full; {Details}",
         Alarm.LimitReached => $"a limit of a checkpoint refuses writes; {Details}",

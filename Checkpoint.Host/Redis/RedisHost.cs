@@ -90,6 +90,8 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
         return isCurrent ? usage : _usages.GetValueOrDefault(name);
     }
 
+    public long? PrimaryClockOffset(CheckpointName name) => node.Services.Machine!.PrimaryClockOffset(name);
+
     public long FootprintOf(int keyLength, long size) => SectionTable.FootprintOf(keyLength, size);
 
     public void RecordLatency(string user, TimeSpan latency, int commands) =>
@@ -103,6 +105,8 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
     public void Post(Action action) => _loop.Post(action);
 
     public IDisposable? Watch(Socket socket, Action<bool> changed) => sockets.Add(socket.SafeHandle, changed);
+
+    public void Inform(string message) => _log.Info("{0}", message);
 
     public void Warn(string message)
     {

@@ -30,6 +30,8 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
 
     public long Bytes => _file.Bytes;
 
+    public long FreeBytes => new DriveInfo(directory).AvailableFreeSpace;
+
     /// <summary>D5: makes the journal as durable as the content that is about to be committed. If it throws, the commit fails.</summary>
     public Action BeforeCommit { get; set; } = () => { };
 

@@ -285,6 +285,7 @@ public sealed class ChangeRowTests
         }
 
         var rewrites = _store.Commit(batch).Values.SingleOrDefault();
+        _store.Verify();
         _committed = _table.Sequence;
         records.MarkWhole(rewrites?.Due ?? []);
         return rewrites;

@@ -15,6 +15,8 @@ namespace Checkpoint.Tests.Transcripts;
 ///   disk c full            disk c freed                                                            explain a: its alarms in words
 ///   joining hosts get 10000        milliseconds of silence                                         client at a awaits c
 ///   stutter c for 3000     it stops for 150 of every 250 ms                                        arrived c: its start is over
+///   disk c has 1 MiB       free, although commits succeed                                          clock c off by -60000
+///   credentials c expire in 3000 users 1       with a warning 2 s before                           primary clock of x at c
 /// </code>
 /// </content>
 internal sealed partial class HostLanguage
@@ -57,6 +59,19 @@ internal sealed partial class HostLanguage
                 break;
             case ["disk", var name, "full" or "freed"]:
                 _hosts.DiskOf(name).SetFull(words[2] == "full");
+                break;
+            case ["disk", var name, "has", var free, "MiB"]:
+                _hosts.DiskOf(name).SetFreeBytes(Number(free) << 20);
+                break;
+            case ["clock", var name, "off", "by", var time]:
+                _hosts.WallOffsets[name] = Number(time) * Millisecond;
+                break;
+            case ["primary", "clock", "of", var checkpoint, "at", var name]:
+                Say($"{line}: {_hosts.Running(name).Machine.PrimaryClockOffset(new(checkpoint)) / Millisecond} ms ahead");
+                break;
+            case ["credentials", var name, "expire", "in", var time, "users", var digest]:
+                var expires = _hosts.Wall + (Number(time) * Millisecond);
+                _hosts.Step(_hosts.Running(name), new MachineInput.Credentials(expires - (2_000 * Millisecond), expires, (ulong)Number(digest)));
                 break;
             case ["explain", var name]:
                 _said.AddRange(_hosts.Running(name).Machine.Status().Alarms.Select(alarm => $"{name}: {alarm.What}").DefaultIfEmpty($"{name}: no alarm"));

@@ -30,6 +30,7 @@ internal sealed class TranscriptDisk(string node)
         try
         {
             var rewrites = _store!.Commit(batch);
+            _store.Verify();
             Commits++;
             return new(null, 0, 0) { Rewrites = rewrites };
         }
@@ -40,6 +41,8 @@ internal sealed class TranscriptDisk(string node)
     }
 
     public void SetFull(bool isFull) => _rows.IsFull = isFull;
+
+    public void SetFreeBytes(long bytes) => _rows.FreeBytes = bytes;
 
     /// <summary>Removes all rows under the running host.</summary>
     public void Wipe() => (_rows.Rows, _rows.IsDamaged) = ([], true);

@@ -57,6 +57,9 @@ internal sealed class TranscriptHosts
     /// <summary>What a message takes beyond its millisecond.</summary>
     public Dictionary<(string From, string To), long> Delays { get; } = [];
 
+    /// <summary>By how much each host's wall clock is ahead.</summary>
+    public Dictionary<string, long> WallOffsets { get; } = [];
+
     /// <summary>What each host's next run finds in its data directory.</summary>
     public Dictionary<string, Departures> Departures { get; } = [];
 
@@ -191,7 +194,8 @@ internal sealed class TranscriptHosts
     private void Take(TranscriptHost host, MachineInput input)
     {
         _outputs.Clear();
-        host.Machine.Step(input, host.ClockAt(Time), Wall, _outputs);
+        host.Machine.Step(input, host.ClockAt(Time), Wall + WallOffsets.GetValueOrDefault(host.Name), _outputs);
+        host.Machine.Verify();
         foreach (var output in _outputs.ToArray())
             CarryOut(host, output);
     }

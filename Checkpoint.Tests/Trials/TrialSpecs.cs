@@ -34,6 +34,11 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
     [Trait("Category", "Release")]
     public Task Steady() => RunAsync("run.sh steady --cases forget-akka", "ok: forget-akka: 0 hosts have left");
 
+    [NeedsFact(Root, "etcd", "nft", DisplayName = "run.sh resets finds no write that waits for its deadline")]
+    [Trait("Category", "Release")]
+    [Trait("Runs", "Alone")] // It judges the latency of writes.
+    public Task Resets() => RunAsync("run.sh resets --resets 10", "ok: resets: 0 hosts have left");
+
     [Fact(DisplayName = "run.sh times the failover after a kill")]
     [Trait("Category", "Release")]
     public Task Kill() => RunAsync("run.sh kill --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults");

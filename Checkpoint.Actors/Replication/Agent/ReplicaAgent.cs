@@ -59,6 +59,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     private bool _isStirred;
     private long _stirredAt;
     private long _sampledAt;
+    private long _tickDueAt = long.MaxValue;
     private long _served;
     private long _badFrames;
     private (bool IsExhausted, bool IsCritical) _shortage;
@@ -164,7 +165,7 @@ public sealed partial class ReplicaAgent : UntypedActor
             case ViewJournalProtocol.Appended appended:
                 Step(new MachineInput.ViewAppended(appended.Number, appended.Won, Newest(appended.Kept)) { Kept = Views(appended.Kept) });
                 break;
-            case MachineInput.Yield or MachineInput.ShardStarted or MachineInput.JournalHealth or MachineInput.Drained:
+            case MachineInput.Yield or MachineInput.ShardStarted or MachineInput.JournalHealth or MachineInput.Drained or MachineInput.Credentials:
                 Step((MachineInput)message);
                 break;
             case ViewJournalProtocol.Away away:
@@ -225,6 +226,8 @@ public sealed partial class ReplicaAgent : UntypedActor
         _served = _machine.Served;
         while (_stalled.TryTake(now, out var frame))
             Handle(frame);
+        if (now - _tickDueAt > LinkBacklogs.Interval)
+            _links.OnStoodStill(now - _tickDueAt, now);
         SampleBacklogs(now);
         Step(MachineInput.Tick.Instance);
         _links.Tick(now);
@@ -260,6 +263,7 @@ public sealed partial class ReplicaAgent : UntypedActor
             _stirredAt = now;
         _isStirred = false;
         _isResting = next > now + (_options.Tick.Ticks * 100) && now - _stirredAt >= RestAfter && _stalled.IsEmpty;
+        _tickDueAt = _isResting ? next : now + (_options.Tick.Ticks * 100);
         _ticks!.BeatIn(_isResting ? TimeSpan.FromTicks((next - now) / 100) : _options.Tick);
     }
 

@@ -71,6 +71,12 @@ public abstract record MachineInput
     /// <summary>What is wrong with the servers that decide the views; null if nothing is. The machine only reports it.</summary>
     public sealed record JournalHealth(Alarm? Alarm) : MachineInput;
 
+    /// <summary>This host's certificates and Redis users, as in <see cref="HostMessage.Credentials"/>.</summary>
+    public sealed record Credentials(long RenewAt, long ExpiresAt, ulong Users) : MachineInput
+    {
+        public static readonly Credentials None = new(AisTime.End, AisTime.End, 0);
+    }
+
     /// <summary>A ReadViews or AppendView failed because the journal is away; nothing is known of its outcome. The machine tries again by itself.</summary>
     public sealed record JournalAway : MachineInput
     {

@@ -19,6 +19,9 @@ internal sealed class LinkDelays(MachineContext context, ViewKeeper keeper)
     /// <summary>The links of the view whose delay is known, as of the last <see cref="Measure"/>.</summary>
     public IReadOnlyList<LinkDelay> Links { get; private set; } = [];
 
+    /// <summary>This host's delays in the order of the view, as of the last <see cref="Measure"/>.</summary>
+    public IReadOnlyList<long> Own { get; private set; } = [];
+
     public long Slowest => SlowestOf(_ => true);
 
     public static string TextOf(long delay) => $"{delay / AisTime.NanosecondsPerMillisecond} ms";
@@ -26,6 +29,11 @@ internal sealed class LinkDelays(MachineContext context, ViewKeeper keeper)
     public long SlowestWith(HostId host) => SlowestOf(link => link.Has(host));
 
     public long SlowestWithout(HostId host) => SlowestOf(link => !link.Has(host));
+
+    public bool WasEverQuick(HostId host) => _trips[host].Quickest <= context.Options.Health.DelayMax;
+
+    /// <inheritdoc cref="RoundTrips.AnsweredUpTo"/>
+    public long AnsweredUpTo(HostId host) => _trips[host].AnsweredUpTo;
 
     /// <summary>Whether this host's delay to that one is now twice that of every link between the others, as far as they report it.</summary>
     public bool HasWorseLinkTo(HostId host) =>
@@ -56,8 +64,7 @@ internal sealed class LinkDelays(MachineContext context, ViewKeeper keeper)
             _reports[from] = (health, context.Now);
     }
 
-    /// <returns>This host's delays, in the order of the view.</returns>
-    public IReadOnlyList<long> Measure()
+    public void Measure()
     {
         var hosts = keeper.Current!.Hosts;
         var own = new long[hosts.Length];
@@ -71,7 +78,7 @@ internal sealed class LinkDelays(MachineContext context, ViewKeeper keeper)
                 if (rows[one] is not null || rows[other] is not null)
                     links.Add(new(hosts[one], hosts[other], Math.Max(rows[one]?[other] ?? 0, rows[other]?[one] ?? 0)));
         Links = links;
-        return own;
+        Own = own;
     }
 
     private long DelayTo(HostId host)

@@ -8,8 +8,8 @@ internal sealed class ProbationPeers(MachineContext context, ViewKeeper keeper, 
 {
     private readonly SortedDictionary<string, (string State, long At)> _states = new(StringComparer.Ordinal);
 
-    public IEnumerable<Alarm> Alarms =>
-        _states.Select(pair => new Alarm(Alarm.Probation, $"{pair.Key} is on probation: {pair.Value.State}", Probation.Advice, []));
+    public IEnumerable<Alarm> Alarms => _states.Select(pair =>
+        new Alarm(Alarm.Probation, $"{pair.Key} is on probation: {pair.Value.State}", Probation.Advice, []) { Subject = pair.Key });
 
     public bool Has(string address) => _states.ContainsKey(address);
 

@@ -7,6 +7,12 @@ internal sealed class RoundTrips(long window)
     private readonly Queue<long> _unanswered = new();
     private readonly Queue<(long SentAt, long Time)> _answered = new();
 
+    /// <summary>The shortest round trip, also of those before the window.</summary>
+    public long Quickest { get; private set; } = long.MaxValue;
+
+    /// <summary>When the newest request that has an answer was sent.</summary>
+    public long AnsweredUpTo { get; private set; } = long.MinValue;
+
     public void OnSent(long sentAt)
     {
         _unanswered.Enqueue(sentAt);
@@ -19,6 +25,8 @@ internal sealed class RoundTrips(long window)
     /// <summary>It also ends the round trips of earlier requests, whose answers were lost.</summary>
     public void OnAnswer(long sentAt, long now)
     {
+        Quickest = Math.Min(Quickest, now - sentAt);
+        AnsweredUpTo = Math.Max(AnsweredUpTo, sentAt);
         while (_unanswered.Count > 0 && _unanswered.Peek() <= sentAt)
         {
             var began = _unanswered.Dequeue();

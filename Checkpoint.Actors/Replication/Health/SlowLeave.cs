@@ -45,10 +45,12 @@ internal sealed class SlowLeave(MachineContext context, ViewKeeper keeper, Func<
     private Alarm? WhyStay(string reason)
     {
         var why = context.Options.Health.LeavesWhenSlow ? lastReplicas() : "checkpoint.replication.leave-when-slow is off";
-        return why is null ? null : new(
-            Alarm.HostSlow,
-            $"this host slows the cluster: {reason}. It stays, because {why}",
-            $"check its network, its load and its disk. {SlowLinks.FarAwayAdvice}",
-            []);
+        var what = $"this host slows the cluster: {reason}";
+        var advice = $"check its network, its load and its disk. {SlowLinks.FarAwayAdvice}";
+
+        // Why it stays can be a list of checkpoints, which the live page must not show.
+        return why is null
+            ? null
+            : new(Alarm.HostSlow, $"{what}. It stays, because {why}", advice, []) { Subject = context.Self.Address, PublicText = what };
     }
 }

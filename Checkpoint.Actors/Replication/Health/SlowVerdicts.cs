@@ -6,7 +6,15 @@ namespace Checkpoint.Actors.Replication;
 /// <summary>
 /// Decides whether one host slows all others, and tells it so. Nobody qualifies while all hosts are slow, or while two are.
 /// <code>
-///   qualifies --the better choice of a link's two ends--> suspect --in 16 of 30 periods--> verdict, repeated in each period
+///   step       condition                                                         exception
+///   judging    three hosts, and all but the suspect are ready and report         not for 10 periods after an outage or this host's own pause
+///   qualifies  its store cannot be written, or one of its links is above         a state transfer explains up to 500 ms on a link that
+///              delay-max and 8 times as slow as every link between the others    was quick before
+///   suspect    the end of the link without which the others are quicker          the younger end, if both are below a quarter of delay-max
+///   verdict    suspected now, and in 16 of the last 30 periods                   a period counts 4 times if writes stop
+///   only one   every other host's verdict has lapsed, which takes 10 periods
+///   in turn    no host of another address has left for a verdict within an hour  unless writes stop
+///   leaving    verdicts of all others, at most 3 periods old (SlowLeave)         not with a last replica
 /// </code>
 /// </summary>
 /// <param name="readinessOf">How this host judges a host of its view.</param>
@@ -28,6 +36,9 @@ internal sealed class SlowVerdicts(
     /// <summary>After an outage of the whole network, a busy link can take 8 s longer to recover than an idle one.</summary>
     private const int PeriodsAfterOutage = 10;
 
+    /// <summary>A host that still answers so long after its last verdict has either decided to leave, or cannot do so any more.</summary>
+    private const int PeriodsUntilLapse = 10;
+
     /// <summary>A state transfer or a burst of large writes can cause this much delay on a healthy link.</summary>
     private const long BusyDelayMax = 500 * AisTime.NanosecondsPerMillisecond;
 
@@ -36,7 +47,10 @@ internal sealed class SlowVerdicts(
 
     /// <summary>The suspect of each recent period of this view.</summary>
     private readonly Queue<Suspicion?> _history = new();
-    private (Suspicion Suspicion, long At)? _lastVerdict;
+
+    /// <summary>The last verdict that this host has sent to each host of the view.</summary>
+    private readonly Dictionary<HostId, (Suspicion Suspicion, long At)> _verdicts = [];
+    private (string Address, long At)? _lastLeave;
     private long _judgesFrom = long.MinValue;
 
     /// <summary>The verdict that a host got just before it left, until a host joins.</summary>
@@ -47,10 +61,28 @@ internal sealed class SlowVerdicts(
     public void OnAdopted(View view)
     {
         _history.Clear();
-        if (_lastVerdict is var (last, at) && context.Now - at <= PeriodsKept * context.Options.Health.Period && view.Dead.Contains(last.Host))
-            Departed = last;
+        foreach (var (host, verdict) in _verdicts.Where(pair => !view.Contains(pair.Key)).ToList())
+        {
+            _verdicts.Remove(host);
+            if (context.Now - verdict.At > PeriodsKept * context.Options.Health.Period)
+                continue;
+            _lastLeave = (host.Address, context.Now);
+            if (view.Dead.Contains(host))
+                Departed = verdict.Suspicion;
+        }
+
         if (view.Hosts.Any(host => !view.Previous.Contains(host)))
             Departed = null;
+    }
+
+    /// <summary>This host has heard nobody for a while, or has stood still. The others may have too.</summary>
+    public void OnOutage() => _judgesFrom = context.Now + (PeriodsAfterOutage * context.Options.Health.Period);
+
+    /// <exception cref="InvalidOperationException">An invariant is broken.</exception>
+    public void Verify()
+    {
+        if (_verdicts.Keys.Count(StillCounts) > 1)
+            throw new InvalidOperationException("Two hosts have a verdict that still counts.");
     }
 
     public void OnDrained(HostId host)
@@ -65,16 +97,16 @@ internal sealed class SlowVerdicts(
         if (View.Hosts.Length < HostsMin)
             return;
         if (!View.Hosts.Any(host => host != context.Self && heartbeats.IsHeard(host)))
-            _judgesFrom = context.Now + (PeriodsAfterOutage * context.Options.Health.Period);
+            OnOutage();
         var suspicion = context.Now >= _judgesFrom ? FindSuspect() : null;
         _history.Enqueue(suspicion);
         if (_history.Count > PeriodsKept)
             _history.Dequeue();
         if (suspicion is null || suspicion.Host == context.Self || !maySend)
             return;
-        if (!HasLasted(suspicion.Host) || !MayFollowLastVerdict(suspicion))
+        if (!HasLasted(suspicion.Host) || IsAnotherAsked(suspicion.Host) || WouldLeaveInTurn(suspicion))
             return;
-        _lastVerdict = (suspicion, context.Now);
+        _verdicts[suspicion.Host] = (suspicion, context.Now);
         context.Send(suspicion.Host, new HostMessage.SlowVerdict(keeper.Number, suspicion.Reason));
     }
 
@@ -85,7 +117,7 @@ internal sealed class SlowVerdicts(
             return new(failing, StopsWrites: true, "its store could not be written");
 
         var candidates = View.Hosts.Where(Qualifies).ToList();
-        if (candidates.Count > 1 && delays.Slowest > BusyDelayMax)
+        if (candidates.Count > 0 && delays.Slowest > BusyDelayMax)
             TestLargeMessages();
 
         // The younger host comes later in the view, and is chosen if both are equal.
@@ -109,7 +141,7 @@ internal sealed class SlowVerdicts(
             return false;
         if (delay / Ratio < delays.SlowestWithout(host))
             return false;
-        if (delay <= BusyDelayMax && readinessOf(host) == HostReadiness.CatchingUp)
+        if (delay <= BusyDelayMax && readinessOf(host) == HostReadiness.CatchingUp && delays.WasEverQuick(host))
             return false;
         return AreOthersWell(host);
     }
@@ -122,7 +154,7 @@ internal sealed class SlowVerdicts(
         return hasReported && readinessOf(host) == HostReadiness.Ready;
     }
 
-    /// <summary>If a host cannot receive large messages, only the link that carries some looks slow, and its other end could be chosen.</summary>
+    /// <summary>Only links that carry large messages show that those are slow, so a healthy primary could be chosen.</summary>
     private void TestLargeMessages()
     {
         foreach (var host in View.Hosts.Where(host => host != context.Self && !context.Backlogs.IsBusy(host)))
@@ -132,15 +164,13 @@ internal sealed class SlowVerdicts(
     private bool HasLasted(HostId suspect) =>
         _history.Where(past => past?.Host == suspect).Sum(past => past!.StopsWrites ? StopWeight : 1) >= PeriodsNeeded;
 
-    /// <summary>Each host needs the verdicts of all others, so this also keeps two hosts from leaving together.</summary>
-    private bool MayFollowLastVerdict(Suspicion next)
-    {
-        if (_lastVerdict is not var (last, at) || last.Host.Address == next.Host.Address)
-            return true;
-        if (next.StopsWrites && !View.Contains(last.Host))
-            return true;
-        return context.Now - at >= OtherAddressAfter;
-    }
+    /// <summary>A host needs the verdicts of all others, and one that leaves sends none. So two never leave together.</summary>
+    private bool IsAnotherAsked(HostId suspect) => _verdicts.Keys.Any(host => host != suspect && StillCounts(host));
+
+    private bool StillCounts(HostId host) => delays.AnsweredUpTo(host) < _verdicts[host].At + (PeriodsUntilLapse * context.Options.Health.Period);
+
+    private bool WouldLeaveInTurn(Suspicion next) =>
+        _lastLeave is var (address, at) && address != next.Host.Address && !next.StopsWrites && context.Now - at < OtherAddressAfter;
 
     /// <param name="Reason">For the operator.</param>
     internal sealed record Suspicion(HostId Host, bool StopsWrites, string Reason);

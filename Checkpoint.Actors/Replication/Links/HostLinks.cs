@@ -179,6 +179,13 @@ public sealed class HostLinks(
         return backlogs;
     }
 
+    /// <inheritdoc cref="OutgoingLink.OnStoodStill"/>
+    public void OnStoodStill(long duration, long now)
+    {
+        foreach (var link in _links.Values)
+            link.Outgoing.OnStoodStill(duration, now);
+    }
+
     public void Tick(long now)
     {
         List<HostId>? silent = null;
@@ -308,9 +315,12 @@ public sealed class HostLinks(
             // Only ReplaceIfStuck replaces the connection for chunks, because it also repeats what was lost with it.
             if (sender is not null && (kind == LinkKind.Bulk || now - sender.MadeAt < Pause))
                 return null;
-            if (sender is not null)
+
+            // A firewall that has reset this connection has also reset Akka's, which takes a second to return and to ask for the port.
+            var isRetry = sender is { WasOpen: true };
+            if (sender is not null && !isRetry)
                 link.Port = 0; // Another run may be there: whoever is asked for the port says so.
-            link[kind] = sender = new LinkSender(sockets, new LinkHello(kind, Cluster, self, to)) { MadeAt = now };
+            link[kind] = sender = new LinkSender(sockets, new LinkHello(kind, Cluster, self, to)) { MadeAt = now, IsRetry = isRetry };
             if (link.Port != 0)
                 sender.Dial(link.Port);
         }

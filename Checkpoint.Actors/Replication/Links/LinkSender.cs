@@ -34,6 +34,11 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
     /// <summary>In nanoseconds of the monotonic clock.</summary>
     public long MadeAt { get; init; }
 
+    /// <summary>It tries the port of a connection that has ended. That fails whenever the other host has stopped, so it is not logged.</summary>
+    public bool IsRetry { get; init; }
+
+    public bool WasOpen => Volatile.Read(ref _socket) is not null;
+
     /// <summary>It takes no more: another one is to be made.</summary>
     public bool IsOver => _isOver;
 
@@ -144,7 +149,7 @@ internal sealed class LinkSender(LinkSockets sockets, LinkHello hello) : IOutlet
         }
         catch (Exception e) when (LinkSocket.Ends(e) || e is WireFormatException)
         {
-            if (!_isOver)
+            if (!_isOver && !IsRetry)
                 sockets.Say($"there is no link to {hello.To.Address}: {e.Message}");
         }
         finally

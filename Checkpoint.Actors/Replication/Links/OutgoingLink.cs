@@ -8,7 +8,7 @@ namespace Checkpoint.Actors.Replication.Links;
 /// turn, while the window of unacknowledged bytes is open.
 /// Within a lane order is kept: while parcels of a lane wait or travel, its small messages are parcels too, since the other connection might be
 /// faster. Lane <see cref="Guid.Empty"/> has no order: its small messages never wait.
-/// A message is kept until its last chunk is acknowledged, because the machine never repeats a forwarded write.
+/// A message is kept until its last chunk is acknowledged, because before protocol 9 the machine never repeats a forwarded write.
 /// </summary>
 public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = OutgoingLink.WindowMaxBytes, long queueMaxBytes = OutgoingLink.QueueMaxBytes)
 {
@@ -113,6 +113,22 @@ public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = O
         if (now - _progressAt >= GiveUpAfter)
             GiveUp(now);
         Pump(pieces);
+    }
+
+    /// <summary>This host has stood still, so acknowledgements may wait unread. That time is no fault of the connection.</summary>
+    public void OnStoodStill(long duration, long now)
+    {
+        _progressAt = Math.Min(now, _progressAt + duration);
+        _restartedAt = Math.Min(now, _restartedAt + duration);
+    }
+
+    /// <exception cref="InvalidOperationException">An invariant is broken.</exception>
+    internal void Verify()
+    {
+        if (QueuedBytes != _turn.Sum(lane => lane.Messages.Sum(message => message.Bytes.Length) - lane.Cut))
+            throw new InvalidOperationException("The queued bytes differ from what the lanes hold.");
+        if (_travellingBytes != _travelling.Sum(chunk => chunk.Bytes))
+            throw new InvalidOperationException("The unacknowledged bytes differ from those of the chunks.");
     }
 
     private void Requeue()

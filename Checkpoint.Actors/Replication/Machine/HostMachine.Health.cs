@@ -13,12 +13,16 @@ public sealed partial class HostMachine
     private readonly Probation _probation;
     private readonly ProbationPeers _probationPeers;
     private readonly LimitRefusals _limitRefusals;
+    private readonly CredentialAlarms _credentials;
     private readonly AlarmLog _alarmLog;
     private long? _periodAt;
 
     internal bool IsOnProbation => _probation.IsOn;
 
     internal bool HasBacklogs => !_context.Backlogs.IsEmpty;
+
+    /// <summary>Unless this is true, each <see cref="PrimaryClockOffset"/> is 0.</summary>
+    internal bool HasClockCorrections { get; private set; }
 
     private bool IsJournalBlocked => _journal.IsAway || _journal.HasFailedAppend || _journalAlarm is { BlocksViews: true };
 
@@ -27,10 +31,27 @@ public sealed partial class HostMachine
         .. new[] { _probation.Alarm, _stuck.Alarm, _leave.Alarm, _slowLinks.Alarm, HostDeparted(), LevelDiffers() }.OfType<Alarm>(),
         .. _probationPeers.Alarms,
         .. _limitRefusals.Alarms,
+        .. _credentials.Alarms(),
     ];
 
     /// <inheritdoc cref="Views.ViewKeeper.IsStarting"/>
     internal bool IsStarting(HostId host) => _keeper.IsStarting(host);
+
+    /// <inheritdoc cref="SlowVerdicts.Verify"/>
+    internal void Verify() => _verdicts.Verify();
+
+    /// <summary>The nanoseconds by which the wall clock of a checkpoint's primary is ahead of this host's. Call it between two steps.</summary>
+    internal long PrimaryClockOffset(CheckpointName name) =>
+        _replicas.Named(name).LastOrDefault(replica => !replica.State.Unlinked) is { } named ? CorrectionOf(named.OrdererHost) : 0;
+
+    private long CorrectionOf(HostId host) => _heartbeats.Known(host)?.Skew.Correction ?? 0;
+
+    private void OnStoodStill(long duration)
+    {
+        _heartbeats.StoodStill(duration);
+        if (duration > _context.Options.Detection / 2)
+            _verdicts.OnOutage();
+    }
 
     private void TickHealth()
     {
@@ -52,14 +73,15 @@ public sealed partial class HostMachine
 
     private void JudgeHealth(View view)
     {
-        var delays = _delays.Measure();
+        _delays.Measure();
         _slowLinks.OnPeriod();
+        _credentials.OnPeriod(view);
         if (_recovery.IsStarted)
             _stuck.OnPeriod();
         if (view.Protocol < ProtocolFor.SlowHosts)
             return;
 
-        var health = new HostMessage.Health(view.Number, delays, _stuck.Own, IsStoreBehind);
+        var health = new HostMessage.Health(view.Number, _delays.Own, _stuck.Own, IsStoreBehind);
         foreach (var host in view.Hosts)
             if (host != _context.Self && !_heartbeats.IsDead(host))
                 _context.Send(host, health);
@@ -77,13 +99,14 @@ public sealed partial class HostMachine
         _probationPeers.ForgetOld();
     }
 
-    private Alarm? HostDeparted() => _verdicts.Departed is { } left && !_probationPeers.Has(left.Host.Address)
-        ? new(
-            Alarm.HostSlow,
-            $"{left.Host.Address} has left, because {left.Reason}",
-            "check its network, its load and its disk, and that its supervisor starts it again; if it is gone for good, drain it",
-            [])
-        : null;
+    private Alarm? HostDeparted()
+    {
+        const string Advice = "check its network, its load and its disk, and that its supervisor starts it again; if it is gone for good, drain it";
+        if (_verdicts.Departed is not { } left || _probationPeers.Has(left.Host.Address))
+            return null;
+        var what = $"{left.Host.Address} has left, because {left.Reason}";
+        return new(Alarm.HostSlow, what, Advice, []) { Subject = left.Host.Address, PublicText = what };
+    }
 
     /// <summary>The verdicts have just shown that the other hosts are ready and stay, so they are not asked again over a bad link.</summary>
     private string? LastReplicasHere() =>

@@ -103,6 +103,9 @@ public sealed partial class HostMachine
             case HostMessage.Health health:
                 _delays.OnReport(from, health);
                 break;
+            case HostMessage.Credentials credentials:
+                _credentials.OnReport(from, credentials);
+                break;
             case HostMessage.LimitReached reached:
                 _limitRefusals.OnReport(reached);
                 break;
@@ -134,6 +137,7 @@ public sealed partial class HostMachine
         var skew = _heartbeats.Of(from).Skew;
         skew.Add(ack.SentAt, ack.Wall, _context.Now, _context.Wall);
         _skews.Look(from, skew);
+        HasClockCorrections = _keeper.Current!.Hosts.Any(host => CorrectionOf(host) != 0);
     }
 
     private void OnStartedMessage(HostId from, HostMessage message)

@@ -33,7 +33,8 @@ public sealed partial class HostMachine
     private static bool IsTimeOrBeat(MachineInput input) =>
         input is MachineInput.Tick or MachineInput.FromHost
         {
-            Message: HostMessage.Beat or HostMessage.BeatAck or HostMessage.Health or HostMessage.Echo or HostMessage.OnProbation,
+            Message: HostMessage.Beat or HostMessage.BeatAck or HostMessage.Health or HostMessage.Echo or HostMessage.OnProbation
+                or HostMessage.Credentials,
         };
 
     private bool HasNothingUnderWay() =>

@@ -82,6 +82,9 @@ public sealed partial class HostMachine
             string.Create(CultureInfo.InvariantCulture, $"the store is {figures.Lag / (double)AisTime.NanosecondsPerSecond:0.0} s behind: {_saver!.Failure ?? "the disk is too slow, or hangs"}"),
             "make room on its disk, or repair it. Until then do not stop all hosts: the newest content is only in memory",
             [])
+        {
+            Subject = _context.Self.Address,
+        }
         : null;
 
     /// <summary>

@@ -107,6 +107,7 @@ public sealed partial class HostMachine
         _leave = new SlowLeave(_context, _keeper, LastReplicasHere);
         _probation = new Probation(_context, _keeper, _heartbeats, () => _saver?.TestWrite() ?? true);
         _probationPeers = new ProbationPeers(_context, _keeper, _heartbeats, _recovery, _delays);
+        _credentials = new CredentialAlarms(_context);
         _alarmLog = new AlarmLog(_context);
         _hasShard = !options.AwaitsShard;
         Connect();
@@ -128,7 +129,7 @@ public sealed partial class HostMachine
         .. new[]
         {
             _keeper.Yielding, _repair.Alarm, _journalAlarm, FailoverBlocked(), AddressChanged(), StoreMissing(), StoreFailing(),
-            _gossip.Alarm, _quota.FullAlarm(),
+            _gossip.Alarm, _quota.FullAlarm(), SkewWatch.AlarmOf(_keeper.Current?.Hosts ?? [], _heartbeats),
         }.OfType<Alarm>(),
         .. HealthAlarms,
     ];
@@ -160,7 +161,7 @@ public sealed partial class HostMachine
     {
         _context.Begin(now, wall, outputs, isCalm: EndRest(input));
         if (_steppedAt != long.MinValue && now - _steppedAt > 2 * _context.Options.Heartbeat)
-            _heartbeats.StoodStill(now - _steppedAt);
+            OnStoodStill(now - _steppedAt);
         _steppedAt = now;
         switch (input)
         {
@@ -343,6 +344,9 @@ public sealed partial class HostMachine
                 break;
             case MachineInput.JournalHealth health:
                 _journalAlarm = health.Alarm;
+                break;
+            case MachineInput.Credentials credentials:
+                _credentials.OnOwn(credentials);
                 break;
             case MachineInput.JournalAway:
                 _journal.OnAway();

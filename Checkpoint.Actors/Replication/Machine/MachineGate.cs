@@ -142,6 +142,24 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
         }
     }
 
+    /// <inheritdoc cref="HostMachine.PrimaryClockOffset"/>
+    /// <returns>Null while the agent is in a long step.</returns>
+    public long? PrimaryClockOffset(CheckpointName name)
+    {
+        if (!machine.HasClockCorrections)
+            return 0;
+        if (!_gate.TryEnter(ServingPatienceMilliseconds))
+            return null;
+        try
+        {
+            return _isWhole ? machine.PrimaryClockOffset(name) : null;
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
     /// <param name="usage">Null if this host has no content of that name.</param>
     /// <returns>False while the agent is in a long step.</returns>
     public bool TryGetUsage(CheckpointName name, out ContentUsage? usage)

@@ -146,7 +146,7 @@ internal sealed class Saver(
         if (_inFlight is null)
         {
             _mustCommit = true;
-            Submit([], loaded.Metadata!);
+            Submit([], loaded.Metadata!, isTest: true);
         }
 
         return Failure is null && Lag <= context.Options.Health.AgeMax;
@@ -307,7 +307,7 @@ internal sealed class Saver(
             && (replica.Saving is not { } saving || saving.Submitted < Math.Max(replica.StartEnd, saving.DeferredUpTo));
     }
 
-    private void Submit(List<Capture> captures, StoreMetadata metadata)
+    private void Submit(List<Capture> captures, StoreMetadata metadata, bool isTest = false)
     {
         if (metadata.WrittenInView < _view)
             metadata = metadata with { WrittenInView = _view };
@@ -318,6 +318,7 @@ internal sealed class Saver(
         {
             Protocol = view.Protocol,
             IsRewrite = _needsRewrite,
+            IsTest = isTest,
         };
         _mustCommit = false;
         _hasStoredDeletion = false;

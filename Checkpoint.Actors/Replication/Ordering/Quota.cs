@@ -40,7 +40,10 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
                 Alarm.MemoryFull,
                 "this host's process is short of memory, so all hosts refuse writes that need more",
                 $"{Delete}, or give the host more memory",
-                []);
+                [])
+            {
+                Subject = context.Self.Address,
+            };
         var most = context.Options.BytesMax - Reserve;
         if (replicas.BytesUsed < most / 100 * FullPercent)
             return null;

@@ -18,7 +18,7 @@ internal sealed class ChangeExecutor(
     /// <summary>Changes that came before this host knew that it orders.</summary>
     private const int AheadMax = 4_096;
 
-    private readonly Dictionary<(SessionId Session, IncarnationId Incarnation), SessionNumbers> _numbers = [];
+    private readonly Dictionary<(SessionId Session, IncarnationId Incarnation), SessionChanges> _numbers = [];
     private readonly List<(HostId From, HostMessage.Change Change)> _ahead = [];
     private readonly HashSet<Replica> _waited = [];
     private long _pruneAt;
@@ -223,13 +223,28 @@ internal sealed class ChangeExecutor(
             return;
         }
 
+        // An earlier change of the session was lost. Its host will send both again, in their order.
+        if (change.Window?.Previous > (numbers?.Last ?? 0))
+            return;
+
+        if (numbers is null)
+        {
+            numbers = new();
+            _numbers.Add(key, numbers);
+        }
+
         var command = new ReplicaAgentProtocol.Change(
             change.Number, change.Incarnation, change.Session, change.Handle, change.Op, Admit(from, change, numbers))
         {
             Past = change.Past,
             NeedsNoActive = change.NeedsNoActive,
         };
-        Enter(replica, new ChangeRequest(context, null, command, caller: null, tenure: change.Tenure) { Peer = from, Id = change.Id });
+        Enter(replica, new ChangeRequest(context, null, command, caller: null, tenure: change.Tenure)
+        {
+            Peer = from,
+            Id = change.Id,
+            AnswerKeeper = change.Window is null ? null : numbers,
+        });
     }
 
     /// <summary>This host may have become the one that changes were sent to.</summary>
@@ -295,13 +310,28 @@ internal sealed class ChangeExecutor(
             change.Moved();
     }
 
-    /// <summary>What became of changes of earlier views. One that this host has not executed it never will: it refuses what older views send.</summary>
+    /// <summary>What became of unanswered changes. One of an earlier view that this host has not executed it never will: it refuses what older views send.</summary>
     public void OnInquire(HostId from, HostMessage.Inquire inquire)
     {
         Dictionary<IncarnationId, HashSet<(SessionId Writer, ulong Number)>> ordered = [];
         var refusals = UnansweredRefusals(from, inquire);
-        var fates = inquire.Changes.Where(key => !refusals.Contains(key.Id)).Select(key => new ChangeFate(key.Id, FateOf(key, ordered)));
+        var answered = RepeatAnswers(from, inquire);
+        var fates = inquire.Changes
+            .Where(key => !refusals.Contains(key.Id) && !answered.Contains(key.Id))
+            .Select(key => new ChangeFate(key.Id, FateOf(key, ordered)));
         context.Send(from, new HostMessage.Fates(keeper.Number, [.. fates]));
+    }
+
+    /// <returns>The ids of the changes that had an answer.</returns>
+    private HashSet<ulong> RepeatAnswers(HostId to, HostMessage.Inquire inquire)
+    {
+        var asked = inquire.Changes.Select(key => key.Id).ToHashSet();
+        var answers = inquire.Changes.Select(key => (key.Session, key.Incarnation)).Distinct()
+            .SelectMany(session => _numbers.GetValueOrDefault(session)?.Answers ?? [])
+            .Where(answer => asked.Contains(answer.Id))
+            .ToList();
+        answers.ForEach(answer => context.Send(to, answer));
+        return [.. answers.Select(answer => answer.Id)];
     }
 
     /// <summary>A refusal is in no log, but it is sent when the updates before it are committed. Until then its host goes on asking.</summary>
@@ -374,13 +404,15 @@ internal sealed class ChangeExecutor(
 
     /// <summary>A session's numbers go up only, and a number that is then refused is remembered too.</summary>
     /// <returns>The deadline by this host's clock.</returns>
-    private long Admit(HostId from, HostMessage.Change change, SessionNumbers numbers)
+    private long Admit(HostId from, HostMessage.Change change, SessionChanges numbers)
     {
         var latest = context.Now + context.Options.ChangeTimeMax;
         var deadline = heartbeats.Of(from).ClockOffset is { } offset && change.Deadline != AisTime.End
             ? Math.Min(Saturating.Add(change.Deadline, offset), latest)
             : latest;
-        _numbers[(change.Session, change.Incarnation)] = new SessionNumbers(change.Number, Math.Max(numbers.Deadline, deadline));
+        numbers.Last = change.Number;
+        numbers.Deadline = Math.Max(numbers.Deadline, deadline);
+        numbers.ForgetAnswersBefore(change.Window?.Oldest ?? 0);
         return deadline;
     }
 
@@ -389,7 +421,7 @@ internal sealed class ChangeExecutor(
     {
         var key = (change.Command.Session, change.Incarnation);
         if (_numbers.TryGetValue(key, out var numbers) && numbers.Last >= change.Command.Number)
-            _numbers[key] = numbers with { Last = change.Command.Number - 1 };
+            numbers.Last = change.Command.Number - 1;
     }
 
     /// <param name="ordered">Filled when an incarnation is first asked for: a log is walked once, however many changes are asked for.</param>
@@ -408,7 +440,4 @@ internal sealed class ChangeExecutor(
             if (replica.Log[sequence].Body is LogBody.Content content)
                 yield return (content.Writer, content.Number);
     }
-
-    /// <param name="Deadline">The latest of all; nothing of the session can be executed after it.</param>
-    private readonly record struct SessionNumbers(ulong Last, long Deadline);
 }

@@ -42,6 +42,15 @@ internal sealed class ChangeRequest(
     /// <summary>Its sequence, if this host has ordered it.</summary>
     public long OrderedAs { get; set; }
 
+    /// <summary>While it is sent in a protocol that repeats changes: its place among the unanswered ones of its session.</summary>
+    public LinkedListNode<ChangeRequest>? InWindow { get; set; }
+
+    /// <summary>The primary is asked about it if it has no answer by this time.</summary>
+    public long InquireAt { get; set; }
+
+    /// <summary>At the primary: where its answer stays, in case it gets lost.</summary>
+    public SessionChanges? AnswerKeeper { get; init; }
+
     public override bool MayTakeEffect => Stage is RequestStage.Taken or RequestStage.Sent or RequestStage.Asked;
 
     public override void Go() => changes!.Go(this);
@@ -50,6 +59,7 @@ internal sealed class ChangeRequest(
         Context.View, Incarnation, Outgoing!.SentUnder.Tenure, Id, command.Session, command.Number, command.Handle, Deadline, command.Past, command.Op)
     {
         NeedsNoActive = command.NeedsNoActive,
+        Window = InWindow is { } node ? new(node.Previous?.Value.Command.Number ?? 0, node.List!.First!.Value.Command.Number) : null,
     };
 
     public override void OnAdopted(View view) => changes!.OnAdopted(this, view);
@@ -69,9 +79,14 @@ internal sealed class ChangeRequest(
 
     protected override void Tell(ContentResult result, bool wasMoved)
     {
-        if (IsRemote)
-            Context.Send(Peer!, new HostMessage.ChangeAnswer(Context.View, Id, wasMoved, result));
-        else
+        if (!IsRemote)
+        {
             Context.Reply(Caller!, new ReplicaAgentProtocol.ChangeAnswer(command.Number, result) { Sequence = Seen?.Sequence ?? OrderedAs });
+            return;
+        }
+
+        var answer = new HostMessage.ChangeAnswer(Context.View, Id, wasMoved, result);
+        AnswerKeeper?.Keep(command.Number, answer);
+        Context.Send(Peer!, answer);
     }
 }

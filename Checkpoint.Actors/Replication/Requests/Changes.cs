@@ -13,6 +13,7 @@ namespace Checkpoint.Actors.Replication;
 ///    '-- moved, or not executed ---------------'  '--unknown--> TIMEOUT
 /// </code>
 /// Asked is the host that it was sent to. Where that is gone this host's own log says what became of it, when it has all that START rolls forward.
+/// From protocol 9 on, the primary is also asked about a change that stays in Sent. It repeats a lost answer, or is sent the change again.
 /// </summary>
 internal sealed class Changes(
     MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, ViewStart recovery, Requests requests, ChangeExecutor executor)
@@ -93,10 +94,27 @@ internal sealed class Changes(
         if (!heartbeats.IsHeard(replica.OrdererHost))
             return false;
         replica.Outgoing.SentUnder = (keeper.Number, replica.Tenure);
+        replica.Outgoing.AreRepeated = keeper.Current!.Protocol >= ProtocolFor.RepeatedChanges;
+        change.InquireAt = AnswerTime(change);
         (change.IsWatched, change.Seen) = (replica.IsFull, null);
-        requests.Send(change, replica.OrdererHost, patience: AisTime.End); // Never again.
+        requests.Send(change, replica.OrdererHost, patience: AisTime.End); // It may be large, so the primary is asked before it is repeated.
         return true;
     }
+
+    private long AnswerTime(ChangeRequest change) =>
+        context.Now + context.Options.Resend + (change.Command.Op.DataBytes * context.Options.ResendPerByte);
+
+    /// <summary>The primary has dropped all that followed the missing change. It executes a number once, so a late first copy does no harm.</summary>
+    private void RepeatFrom(ChangeRequest missing)
+    {
+        for (var node = missing.InWindow; node is not null; node = node.Next)
+        {
+            node.Value.InquireAt = AnswerTime(node.Value);
+            context.Send(node.Value.Peer!, node.Value.Message());
+        }
+    }
+
+    private bool IsOverdue(ChangeRequest change) => change.InWindow is not null && context.IsResendDue(change.Peer!, change.InquireAt);
 
     public void OnAnswer(HostMessage.ChangeAnswer answer)
     {
@@ -134,12 +152,14 @@ internal sealed class Changes(
         HashSet<Replica> touched = [];
         foreach (var (id, fate) in fates.Changes)
         {
+            if (fate == Fate.NotExecuted && requests.Sent(id) is ChangeRequest missing && IsOverdue(missing))
+                RepeatFrom(missing);
             if (requests.Sent(id) is not ChangeRequest { Stage: RequestStage.Asked, Outgoing.Replica: { } replica } change)
                 continue;
             touched.Add(replica);
             if (fate == Fate.Ordered)
-                requests.Put(change, RequestStage.Taken);
-            else if (fate == Fate.NotExecuted)
+                continue; // Its answer may get lost, so it is asked about until that is here.
+            if (fate == Fate.NotExecuted)
                 Return(replica, change);
             else if (change.Seen is not null)
                 _lost.Add(change); // That host forgets what is stable.
@@ -286,7 +306,8 @@ internal sealed class Changes(
     private void Inquire()
     {
         _inquireAt = context.Now + context.Options.Resend;
-        foreach (var host in requests.Open.Where(request => request.Stage == RequestStage.Asked).Cast<ChangeRequest>().Except(_lost).GroupBy(change => change.Peer!))
+        var unanswered = requests.Open.OfType<ChangeRequest>().Where(change => change.Stage == RequestStage.Asked || IsOverdue(change));
+        foreach (var host in unanswered.Except(_lost).OrderBy(change => change.Order).GroupBy(change => change.Peer!))
             context.Send(host.Key, new HostMessage.Inquire(keeper.Number, [.. host.Select(change => new ChangeKey(
                 change.Id, change.Incarnation, change.Command.Session, change.Command.Number))]));
     }

@@ -10,7 +10,7 @@ internal enum RequestStage
     /// <summary>It waits until it may go on: it is in no log, and no other host has it.</summary>
     Held,
 
-    /// <summary>Somebody is at it: this host's log, mark or job, or for a change the log of the host that it was sent to.</summary>
+    /// <summary>Somebody is at it: this host's log, mark or job.</summary>
     Taken,
 
     /// <summary>On its way to another host, which answers.</summary>

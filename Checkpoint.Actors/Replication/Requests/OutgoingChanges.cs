@@ -10,6 +10,9 @@ internal sealed class OutgoingChanges(Replica? replica)
 
     private readonly Dictionary<(SessionId Session, ulong Number), ChangeRequest> _sent = [];
 
+    /// <summary>The changes of each session that may have to be sent again, in their order.</summary>
+    private readonly Dictionary<SessionId, LinkedList<ChangeRequest>> _windows = [];
+
     /// <summary>The last change of each session that an orderer has dealt with while others were on their way.</summary>
     private readonly Dictionary<SessionId, ulong> _dealtWith = [];
 
@@ -32,10 +35,13 @@ internal sealed class OutgoingChanges(Replica? replica)
     /// <summary>The view and tenure whose orderer takes nothing more: what is held waits for the next.</summary>
     public (long View, long Tenure)? ClosedUnder { get; set; }
 
+    /// <summary>The view in which they were sent has <see cref="ProtocolFor.RepeatedChanges"/>.</summary>
+    public bool AreRepeated { get; set; }
+
     public ChangeRequest[] Sent() => [.. _sent.Values];
 
-    /// <summary>Another host orders, in the same view, than the one that has yet to answer.</summary>
-    public bool IsOvertaken(long view, long tenure) => IsAnySent && SentUnder.View == view && SentUnder.Tenure < tenure;
+    /// <summary>Another host orders, in the same view, than the one that has yet to answer and cannot be asked again.</summary>
+    public bool IsOvertaken(long view, long tenure) => IsAnySent && !AreRepeated && SentUnder.View == view && SentUnder.Tenure < tenure;
 
     /// <summary>It has been so for that long.</summary>
     public bool IsOvertaken(long view, long tenure, long now, long patience)
@@ -57,6 +63,8 @@ internal sealed class OutgoingChanges(Replica? replica)
             if (_sent.Count == 0 && change.Stage == RequestStage.Sent)
                 _dealtWith.Clear();
             _sent[KeyOf(change)] = change;
+            if (AreRepeated && change.Stage == RequestStage.Sent)
+                EnterWindow(change);
         }
     }
 
@@ -66,6 +74,7 @@ internal sealed class OutgoingChanges(Replica? replica)
             Held.Remove(change);
         else if (change.Stage is RequestStage.Sent or RequestStage.Asked)
             _sent.Remove(KeyOf(change));
+        LeaveWindow(change);
     }
 
     /// <summary>An update has come into this host's log. It may be what became of a change that was sent.</summary>
@@ -95,4 +104,21 @@ internal sealed class OutgoingChanges(Replica? replica)
     public bool IsPassedOver(ChangeRequest change) => _dealtWith.GetValueOrDefault(change.Command.Session) > change.Command.Number;
 
     private static (SessionId Session, ulong Number) KeyOf(ChangeRequest change) => (change.Command.Session, change.Command.Number);
+
+    private void EnterWindow(ChangeRequest change)
+    {
+        var window = _windows.GetValueOrDefault(change.Command.Session) ?? new();
+        _windows[change.Command.Session] = window;
+        change.InWindow = window.AddLast(change);
+    }
+
+    private void LeaveWindow(ChangeRequest change)
+    {
+        if (change.InWindow is not { List: { } window } node)
+            return;
+        window.Remove(node);
+        change.InWindow = null;
+        if (window.Count == 0)
+            _windows.Remove(change.Command.Session);
+    }
 }

@@ -1,3 +1,5 @@
+using Checkpoint.Protocol;
+
 namespace Checkpoint.Actors.Views;
 
 /// <summary>
@@ -9,10 +11,16 @@ internal sealed class ClockSkew
     /// <summary>Answers: below a second of heartbeats, so that a clock that is set is soon known to be.</summary>
     internal const int SamplesMax = 8;
 
+    /// <summary>Clocks that NTP keeps differ by less.</summary>
+    private const long CorrectionMin = 20 * AisTime.NanosecondsPerMillisecond;
+
     private readonly Queue<Sample> _samples = new(SamplesMax + 1);
 
     /// <summary>Null before the first answer.</summary>
     public Sample? Best { get; private set; }
+
+    /// <summary>The offset if it is worth correcting, and else 0.</summary>
+    public long Correction => Best is { } best && Math.Abs(best.Offset) - best.Error > CorrectionMin ? best.Offset : 0;
 
     /// <summary>Nanoseconds from a heartbeat to its answer, the median of the last ones; null before the first.</summary>
     public long? RoundTrip => _samples.Count == 0 ? null : 2 * _samples.Select(sample => sample.Error).Order().ElementAt(_samples.Count / 2);

@@ -18,6 +18,23 @@ internal sealed class SkewWatch(MachineContext context)
     /// <summary>Nanoseconds.</summary>
     internal const long QuietFor = 600 * AisTime.NanosecondsPerSecond;
 
+    /// <returns>Null unless the clock of one of these hosts certainly differs from this host's.</returns>
+    public static Alarm? AlarmOf(IEnumerable<HostId> hosts, Heartbeats heartbeats)
+    {
+        List<string> wrong =
+        [
+            .. from host in hosts
+               let best = heartbeats.SkewOf(host)
+               where best is not null && Math.Abs(best.Offset) - best.Error > WarnAbove
+               select $"the clock of {host.Address} is {Text(best)} this host's",
+        ];
+        return wrong.Count == 0 ? null : new(
+            Alarm.ClocksDiffer,
+            $"{string.Join(", and ", wrong)}, so sections and locks expire early or late when their primary changes",
+            "run chrony or another NTP client on every machine; 'checkpoint status' shows all clocks",
+            []);
+    }
+
     public void Look(HostId host, ClockSkew skew)
     {
         if (skew.Best is not { } best)

@@ -242,6 +242,18 @@ public sealed class SessionActorTests : TestKit
         Assert.Single((await RollCallAsync(1)).Opens);
     }
 
+    [Fact(DisplayName = "A host that leaves as a slow one ends the handles of its local programs, as in a drain")]
+    public async Task Slow_leave()
+    {
+        _registry.Tell(new SessionRegistry.StartLocal(Hello, new DirectLink(_client)), TestActor);
+        await _client.ExpectMsgAsync<SessionProtocol.Welcome>();
+
+        Sys.EventStream.Publish(new Agent.FoundSlow("it was slow"));
+        _registry.Tell(SessionRegistry.LeaveNow.Instance, TestActor);
+
+        Assert.Equal(AisStatus.Unavailable, (await _client.ExpectMsgAsync<SessionProtocol.Farewell>()).Status);
+    }
+
     [Fact(DisplayName = "The serializer carries every message, and refuses bytes that are none")]
     public void Serializer()
     {

@@ -37,6 +37,9 @@ internal sealed class FakeMachine : ILocalSystem
     /// <summary>The machines whose etcd answers.</summary>
     public HashSet<string> Running { get; } = ["127.0.0.1", "a.example", "b.example", "c.example"];
 
+    /// <summary>The names of the members that the others are connected to.</summary>
+    public HashSet<string> Connected { get; } = ["a", "b"];
+
     public List<JsonObject> Members { get; } = [];
 
     /// <summary>The commands and requests that have changed something.</summary>
@@ -82,6 +85,7 @@ internal sealed class FakeMachine : ILocalSystem
     public Task<(int ExitCode, string Output)> RunAsync(params string[] command) => Task.FromResult(command switch
     {
         _ when command.Contains(FailingArgument) => (1, "it failed"),
+        [_, "--config", var file, "--shared-settings"] => (0, SharedSettingsOf(file.StartsWith("/etc/", StringComparison.Ordinal) ? Root + file : file)),
         [.., "--property=LoadState", var unit] => (0, Units.ContainsKey(unit) ? "loaded" : "not-found"),
         [.., "--property=ActiveState", var unit] => (0, Units[unit]),
         [.., "--property=UnitFileState", _] => (0, UnitFileState),
@@ -104,11 +108,17 @@ internal sealed class FakeMachine : ILocalSystem
         return Task.FromResult(Running.Contains(uri.Host) && isTrusted ? Answer(uri.Segments[^1], request) : new(null, "refused"));
     }
 
+    public Task<string?> ReadEtcdMetricsAsync(string url, EtcdCredentials credentials) => Task.FromResult<string?>(string.Join('\n', Members.Select(
+        member => $"etcd_network_active_peers{{Local=\"1\",Remote=\"{member["ID"]}\"}} {(Connected.Contains($"{member["name"]}") ? 1 : 0)}")));
+
     public Task PauseAsync()
     {
         _clock.Advance(TimeSpan.FromSeconds(1));
         return Task.CompletedTask;
     }
+
+    private static string SharedSettingsOf(string file) =>
+        string.Join('\n', File.ReadLines(file).Where(line => line.Contains("memory-max", StringComparison.Ordinal)));
 
     private EtcdAnswer Answer(string call, JsonObject request)
     {
@@ -120,11 +130,15 @@ internal sealed class FakeMachine : ILocalSystem
                 return new(new JsonObject { ["leader"] = HasLeader ? "1" : null });
             case "list":
                 return new(new JsonObject { ["members"] = new JsonArray([.. Members.Select(member => member.DeepClone())]) });
+            case "promote":
+                Members.Single(member => $"{member["ID"]}" == $"{request["ID"]}").Remove("isLearner");
+                break;
             case "remove":
                 Members.RemoveAll(member => $"{member["ID"]}" == $"{request["ID"]}");
                 break;
             default:
                 AddMember(new Uri($"{request["peerURLs"]![0]}").Host.Split('.')[0], hasRun: false, isNamed: false);
+                Members[^1]["isLearner"] = request["isLearner"]?.DeepClone();
                 break;
         }
 

@@ -109,9 +109,9 @@ public sealed class InstallTests : IAsyncLifetime, IDisposable
         await _folder.RunAsync("replace old c.example");
         _machine.Members.RemoveRange(1, 2);
         _machine.AddMember("old");
-        _machine.Running.Add("old.example");
+        _machine.Connected.Add("old");
         await RefusesAsync("its etcd still runs");
-        _machine.Running.Remove("old.example");
+        _machine.Connected.Remove("old");
         _machine.HasLeader = false;
         await RefusesAsync("no quorum");
         _machine.HasLeader = true;
@@ -210,6 +210,88 @@ public sealed class InstallTests : IAsyncLifetime, IDisposable
         Assert.Contains(message, failure.Message);
     }
 
+    [Fact(DisplayName = "A successor of the same name removes no member that runs, and gets its vote only after its start")]
+    public async Task Successor_before_dns()
+    {
+        await _folder.RunAsync("replace c");
+        _machine = NewMachine(hasRun: true);
+        _machine.Names["c.example"] = "127.0.1.1";
+        _machine.Connected.Add("c");
+        await RefusesAsync("its etcd still runs");
+        _machine.Connected.Remove("c");
+
+        await InstallAsync();
+
+        Assert.Equal("promote member", _machine.Changes[^1]);
+        Assert.Contains("Restart=on-failure", _machine.Read("/etc/systemd/system/etcd.service.d/checkpoint.conf"));
+    }
+
+    [Fact(DisplayName = "A setting that all hosts must share is installed only on a stopped host")]
+    public async Task Shared_setting()
+    {
+        await InstallAsync();
+        await File.AppendAllTextAsync(_folder.PathOf("node.conf"), "checkpoint.replication.memory-max = 1GiB\n");
+        await _folder.RunAsync("renew");
+        await RefusesAsync("memory-max = 1GiB this host could not rejoin");
+        _machine.Units["checkpointd"] = "inactive";
+
+        await InstallAsync();
+
+        Assert.Contains("start checkpointd", _machine.Changes);
+    }
+
+    [Fact(DisplayName = "While a host is missing, another is restarted only at the operator's wish")]
+    public async Task Missing_host()
+    {
+        await InstallAsync();
+        await File.AppendAllTextAsync(_folder.PathOf("node.conf"), "checkpoint.replication.delay-max = 200ms\n");
+        await _folder.RunAsync("renew");
+        _machine.FailingArgument = "3";
+        await RefusesAsync("cannot spare it");
+
+        await InstallAsync(allowsMissing: true);
+
+        Assert.Equal(["stop checkpointd", "start checkpointd"], _machine.Changes);
+    }
+
+    [Theory(DisplayName = "A directory from an older backup takes back no newer file, whatever its revision")]
+    [InlineData("redis-users")]
+    [InlineData("node.conf")]
+    public async Task Older_backup(string name)
+    {
+        var backup = new[] { name, "cluster.json" }.ToDictionary(_folder.PathOf, file => File.ReadAllText(_folder.PathOf(file)));
+        await File.AppendAllTextAsync(_folder.PathOf(name), "# newer\n");
+        await _folder.RunAsync("renew");
+        await InstallAsync();
+        foreach (var (path, text) in backup)
+            await File.WriteAllTextAsync(path, text);
+        await _folder.RunAsync("renew");
+        await RefusesAsync($"{name} is newer than the bundle's directory");
+        await File.WriteAllTextAsync(_folder.PathOf(name), _machine.Read($"/etc/checkpoint/{name}"));
+        await _folder.RunAsync("renew");
+
+        await InstallAsync();
+
+        Assert.EndsWith("# newer\n", _machine.Read($"/etc/checkpoint/{name}"));
+    }
+
+    [Fact(DisplayName = "A copy of the directory that has followed links founds the cluster again, also after replacements")]
+    public async Task Founded_again()
+    {
+        await _folder.RunAsync("replace b");
+        await _folder.RunAsync("replace c");
+        File.Delete(_folder.PathOf("tls"));
+        Directory.CreateDirectory(_folder.PathOf("tls"));
+        _machine.Running.ExceptWith(["a.example", "b.example"]);
+        await RefusesAsync("no quorum");
+        await _folder.RunAsync("renew --found");
+
+        await InstallAsync();
+
+        Assert.Contains("STATE=new\n", _machine.Read("/etc/default/etcd"));
+        Assert.Contains(" ipv4@c.example:6379 ", await File.ReadAllTextAsync(_folder.PathOf("haproxy.cfg")));
+    }
+
     private FakeMachine NewMachine(bool hasRun)
     {
         var machine = new FakeMachine(Path.Combine(_folder.Parent, Path.GetRandomFileName()));
@@ -226,11 +308,12 @@ public sealed class InstallTests : IAsyncLifetime, IDisposable
         Assert.Empty(_machine.Changes);
     }
 
-    private Task InstallAsync(Bundle? bundle = null, bool isDryRun = false, int interruptedAt = -1)
+    private Task InstallAsync(Bundle? bundle = null, bool isDryRun = false, int interruptedAt = -1, bool allowsMissing = false)
     {
         _said.Clear();
         _machine.Changes.Clear();
-        return new Installer(_machine, "checkpoint", TimeSpan.FromMinutes(1), Say, _warnings.Add).RunAsync(bundle ?? _folder.BundleOf("c"), isDryRun);
+        return new Installer(_machine, "checkpoint", TimeSpan.FromMinutes(1), Say, _warnings.Add)
+            .RunAsync(bundle ?? _folder.BundleOf("c"), isDryRun, allowsMissing);
 
         void Say(string line) => _said.Add(_said.Count == interruptedAt ? throw new OperationCanceledException() : line);
     }

@@ -40,11 +40,17 @@ public sealed class DeparturesFileTests : IDisposable
         Assert.Equal(probation, ProbationAfter(run => run.OnJoined(), _ => _clock.Advance(TimeSpan.FromMinutes(minutes)), run => run.OnEvicted()));
     }
 
+    [Fact(DisplayName = "A file that a full disk has left empty causes a probation")]
+    public void Full_disk()
+    {
+        File.WriteAllText(FilePath, "");
+        Assert.Equal(1, ProbationAfter());
+    }
+
     [Fact(DisplayName = "An operator's stop clears the count")]
     public void Stop() => Assert.Equal(0, ProbationAfter(run => run.OnFoundSlow("it was slow"), run => run.OnStopped()));
 
     [Theory(DisplayName = "A damaged file costs no probation, and is replaced")]
-    [InlineData("")]
     [InlineData("many\nreason\n")]
     [InlineData("99999999999\nreason\n")]
     public void Damaged(string text)

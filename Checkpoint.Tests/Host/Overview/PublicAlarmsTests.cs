@@ -13,7 +13,7 @@ public sealed class PublicAlarmsTests
     [InlineData("a-later-kind", "payroll", null)]
     public void Names(string kind, string what, string? subject)
     {
-        var shown = PublicAlarms.Of(new(kind, what, "", []), "a:1");
+        var shown = PublicAlarms.Of(new(kind, what, "", []) { Subject = subject }, "a:1");
 
         Assert.Equal(subject, shown.Subject);
         Assert.DoesNotContain("payroll", shown.Text, StringComparison.Ordinal);

@@ -32,6 +32,8 @@ public sealed class EtcdClusterSpecs : IAsyncLifetime
         await cluster.SaveAsync(1, "after");
         await cluster.ShowsAsync(1, "alarm a member of etcd is missing: 127.0.0.1:");
         Assert.Contains("a member of etcd is missing", await DoctorAsync(cluster, 1), StringComparison.Ordinal);
+        var guard = await CliRun.OfAsync("status", "--expect", "2", "--ignore", "missing", "--socket", cluster.SocketPath(1));
+        Assert.Contains("stopping a machine could do harm (journal-degraded)", guard.Error, StringComparison.Ordinal);
 
         _etcd.Members.Kill((leader + 1) % 3);
         await cluster.ShowsAsync(1, "alarm etcd has no quorum");

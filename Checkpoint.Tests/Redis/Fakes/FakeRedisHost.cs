@@ -107,6 +107,12 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     public ContentUsage? UsageOf(CheckpointName name) => content.Find(name)?.Usage;
 
+    public long? PrimaryClockOffset(CheckpointName name) => 0;
+
+    public System.Collections.Concurrent.ConcurrentQueue<string> Notices { get; } = new();
+
+    public void Inform(string message) => Notices.Enqueue(message);
+
     public long FootprintOf(int keyLength, long size) => SectionTable.FootprintOf(keyLength, size);
 
     public void RecordLatency(string user, TimeSpan latency, int commands)

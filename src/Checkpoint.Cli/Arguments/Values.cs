@@ -57,6 +57,9 @@ public static class Values
         return argument;
     }
 
+    public static Option<CheckpointName?> NameOption(string option, string description) =>
+        new(option) { Description = description, HelpName = "NAME", CustomParser = result => Parse<CheckpointName>(result, TryName) };
+
     private static T? Parse<T>(ArgumentResult result, Parser<T> parser)
     {
         if (parser(result.Tokens[^1].Value, out var value, out var fault))

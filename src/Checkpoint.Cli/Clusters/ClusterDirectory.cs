@@ -79,11 +79,17 @@ internal sealed class ClusterDirectory : IDisposable
 
         var issuing = AuthorityName(plan.IssuingAuthority());
         using var authority = CertificateAuthority.In(PathOf(issuing), _clock);
-        foreach (var machine in plan.Machines)
-            BundleOf(plan, machine, authority, shared).Write(BundleOf(machine.Name));
+        var bundles = plan.Machines.Select(machine => BundleOf(plan, machine, authority, shared)).ToList();
+        plan = plan with { Issued = [.. (plan.Issued ?? ChecksumsOf(PresentBundles())).Union(ChecksumsOf(bundles))] };
+        foreach (var bundle in bundles)
+            Bundle.Of(plan, bundle.Machine, bundle.Files).Write(BundleOf(bundle.Machine.Name));
         foreach (var name in plan.Retired)
             File.Delete(BundleOf(name));
 
+
+        // A copy that has followed the link has a folder here, in which the operator may have issued certificates since.
+        if (new DirectoryInfo(PathOf(AuthorityLink)) is { Exists: true, LinkTarget: null } copied)
+            copied.MoveTo(PathOf($"{AuthorityLink}-before-revision-{plan.Revision}"));
         File.Delete(PathOf(AuthorityLink));
         Directory.CreateSymbolicLink(PathOf(AuthorityLink), issuing);
         Write(ClusterFiles.Authority, trusted, Public);
@@ -110,6 +116,11 @@ internal sealed class ClusterDirectory : IDisposable
             files[ClusterFiles.Etcd] = ClusterFiles.EtcdOf(plan, machine);
         return Bundle.Of(plan, machine, files);
     }
+
+    private static IEnumerable<string> ChecksumsOf(IEnumerable<Bundle> bundles) =>
+        bundles.SelectMany(bundle => ClusterFiles.Tracked.Select(bundle.Manifest.Checksums.GetValueOrDefault)).OfType<string>();
+
+    private IEnumerable<Bundle> PresentBundles() => Directory.GetFiles(_path, "*.bundle").Select(Bundle.Read);
 
     private string Read(string name) => File.ReadAllText(PathOf(name));
 

@@ -17,6 +17,9 @@ internal static class ClusterFiles
     public const int EtcdClientPort = 2379;
     public const int EtcdPeerPort = 2380;
 
+    /// <summary>The files that hold the operator's decisions, which an older directory would take back.</summary>
+    public static IReadOnlyList<string> Tracked { get; } = [Users, Settings, Generated];
+
     public static string SettingsOf(IEnumerable<string> settings) => Lines(
     [
         "# Your own settings follow this include. Keep the copy in the directory of 'checkpoint cluster init' current: new machines get it.",
@@ -95,7 +98,7 @@ internal static class ClusterFiles
     public static string ProxyOf(ClusterPlan plan)
     {
         var lines = Template("haproxy.cfg").ToLookup(line => line.TrimStart().StartsWith("server ", StringComparison.Ordinal));
-        var servers = plan.Machines.Select(machine => $"    server {machine.Node} {machine.Name}:{plan.RedisPort} verifyhost {machine.Name}");
+        var servers = plan.Machines.Select(machine => $"    server {machine.Node} ipv4@{machine.Name}:{plan.RedisPort} verifyhost {machine.Name}");
         return Lines([.. lines[false], .. servers]);
     }
 

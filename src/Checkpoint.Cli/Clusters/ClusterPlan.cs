@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Serialization;
 
 namespace Checkpoint.Cli.Clusters;
 
@@ -23,6 +24,10 @@ internal sealed record ClusterPlan(
 
     /// <summary>A host accepts no more endpoints of etcd.</summary>
     private const int MachinesMax = 9;
+
+    /// <summary>The checksums of all <see cref="ClusterFiles.Tracked"/> files that the directory has written. Release 0.7 kept none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Issued { get; init; }
 
     public static ClusterPlan Of(Guid id, IReadOnlyList<string> names, int redisPort, bool hasProxy)
     {
@@ -70,6 +75,8 @@ internal sealed record ClusterPlan(
     public ClusterPlan Replace(ClusterMachine lost, string? successor) => successor is null || IsSame(successor, lost.Name)
         ? this with { Machines = [.. Machines.Select(machine => machine == lost ? lost with { IsFounder = false } : machine)] }
         : Without(lost).Add(successor, lost.HasEtcd);
+
+    public ClusterPlan FoundAgain() => this with { Machines = [.. Machines.Select(machine => machine with { IsFounder = true })] };
 
     public ClusterPlan Remove(ClusterMachine machine)
     {

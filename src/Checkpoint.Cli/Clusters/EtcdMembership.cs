@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 
 namespace Checkpoint.Cli.Clusters;
@@ -34,18 +35,17 @@ internal sealed class EtcdMembership(ILocalSystem local, Bundle bundle)
         var (contact, status) = answers.OrderByDescending(one => HasLeader(one.Second)).ThenBy(one => one.Second.Body is null).First();
         var members = status.Body is null ? null : await ListAsync(contact);
 
-        // A cluster of one has no quorum between the addition of its second member and that member's start.
+        // Release 0.7 added voters, so its interrupted installation can have left a cluster of one without a quorum.
         if (members is null || !(HasLeader(status) || IsJoined(members)))
         {
             var reasons = answers.Select(one => $"{one.First}: {(one.Second.Body is null ? one.Second.Failure : "no leader")}");
             throw InstallPlan.Refusal(
                 $"etcd has no quorum, or cannot be reached ({string.Join("; ", reasons)})",
-                "check the other machines and the network. If most machines are lost for good, see RECOVERY.md");
+                "check the other machines and the network. If most or all machines are lost for good, see RECOVERY.md");
         }
 
-        foreach (var retired in bundle.Cluster.Retired.Where(name => members.Exists(member => member.PeerUrl == ClusterMachine.PeerUrlOf(name))))
-            if (await StatusAsync(retired, bundle.Credentials) is { Body: not null })
-                throw InstallPlan.Refusal($"{retired} is to be replaced, and its etcd still runs", "if it is the right machine, shut it down first");
+        foreach (var obsolete in members.Where(IsObsolete))
+            await RequireStoppedAsync(obsolete, contact);
         var removals = members.Where(IsObsolete).Select(member => $"remove etcd's member {member.PeerUrl}, and ");
         return (contact, $"{string.Concat(removals)}add this machine to etcd");
     }
@@ -65,7 +65,7 @@ internal sealed class EtcdMembership(ILocalSystem local, Bundle bundle)
             {
                 var answer = members.Find(IsObsolete) is { } obsolete
                     ? await AskAsync(contact, "remove", new() { ["ID"] = obsolete.Id })
-                    : await AskAsync(contact, "add", new() { ["peerURLs"] = new JsonArray(JsonValue.Create(_ownUrl)) });
+                    : await AskAsync(contact, "add", new() { ["peerURLs"] = new JsonArray(JsonValue.Create(_ownUrl)), ["isLearner"] = true });
                 failure = answer.Body is null ? answer.Failure : failure;
             }
 
@@ -76,6 +76,36 @@ internal sealed class EtcdMembership(ILocalSystem local, Bundle bundle)
             ExitCode.Refused,
             $"etcd's members cannot be changed: {failure}",
             "all other members must run. Start them, or remove one that is lost for good with 'etcdctl member remove'. Then repeat this command");
+    }
+
+    /// <summary>A new member has no vote until it has caught up, so one that cannot be reached costs no quorum.</summary>
+    /// <returns>Whether this machine's member was found to have its vote.</returns>
+    public async Task<bool> TryPromoteAsync()
+    {
+        foreach (var other in Others.Prepend(bundle.Machine.Name))
+        {
+            var members = await ListAsync(other);
+            if (members?.Find(member => member.PeerUrl == _ownUrl) is not { } own)
+                continue;
+            if (own.IsLearner)
+                await AskAsync(other, "promote", new() { ["ID"] = own.Id });
+            return !own.IsLearner;
+        }
+
+        return false;
+    }
+
+    /// <summary>Another member is asked, because on a successor of the same name that name may lead to the successor itself.</summary>
+    private async Task RequireStoppedAsync(Member member, string contact)
+    {
+        var metrics = await local.ReadEtcdMetricsAsync($"{ClusterMachine.ClientUrlOf(contact)}/metrics", bundle.Credentials)
+            ?? throw InstallPlan.Refusal($"{contact} does not say whether the member {member.PeerUrl} still runs", "check its etcd and the network");
+        var active = $"Remote=\"{ulong.Parse(member.Id, CultureInfo.InvariantCulture):x}\"}} 1";
+        var peers = metrics.Split('\n').Where(line => line.StartsWith("etcd_network_active_peers{", StringComparison.Ordinal));
+        if (peers.Any(line => line.EndsWith(active, StringComparison.Ordinal)))
+            throw InstallPlan.Refusal(
+                $"{new Uri(member.PeerUrl).Host} is to be replaced, and its etcd still runs",
+                "if it is the right machine, shut it down first. If this one takes its name, also change DNS for the other machines");
     }
 
     private static bool HasLeader(EtcdAnswer status) => status.Body?["leader"]?.ToString() is not (null or "0");
@@ -89,7 +119,10 @@ internal sealed class EtcdMembership(ILocalSystem local, Bundle bundle)
     {
         var answer = await AskAsync(machine, "list", []);
         return answer.Body?["members"]?.AsArray()
-            .Select(one => new Member($"{one!["ID"]}", one["name"]?.ToString(), $"{one["peerURLs"]?[0]}", HasRun: one["clientURLs"] is not null))
+            .Select(one => new Member($"{one!["ID"]}", one["name"]?.ToString(), $"{one["peerURLs"]?[0]}", HasRun: one["clientURLs"] is not null)
+            {
+                IsLearner = one["isLearner"]?.GetValue<bool>() == true,
+            })
             .ToList();
     }
 
@@ -97,5 +130,8 @@ internal sealed class EtcdMembership(ILocalSystem local, Bundle bundle)
         local.AskEtcdAsync($"{ClusterMachine.ClientUrlOf(machine)}/v3/cluster/member/{call}", request, bundle.Credentials);
 
     /// <param name="Name">Null for one that was added and has not started.</param>
-    private sealed record Member(string Id, string? Name, string PeerUrl, bool HasRun);
+    private sealed record Member(string Id, string? Name, string PeerUrl, bool HasRun)
+    {
+        public bool IsLearner { get; init; }
+    }
 }

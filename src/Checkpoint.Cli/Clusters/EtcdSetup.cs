@@ -6,6 +6,15 @@ internal sealed class EtcdSetup(InstallPlan plan)
     public const string Unit = "etcd";
 
     private const string SettingsPath = "/etc/default/etcd";
+    private const string RestartPath = "/etc/systemd/system/etcd.service.d/checkpoint.conf";
+    private const string Restart = """
+        # Debian's unit is not restarted after exit code 1, which etcd gives while its disk is full or a name does not resolve.
+        [Service]
+        Restart=on-failure
+        RestartSec=5s
+
+        """;
+
     private const string OwnLog = "/var/lib/etcd/checkpoint/member/wal";
     private const string PackagedLog = "/var/lib/etcd/default/member/wal";
     private const string PackagedUrl = "http://127.0.0.1:2379/v3";
@@ -22,6 +31,9 @@ internal sealed class EtcdSetup(InstallPlan plan)
         var settings = ClusterFiles.WithoutComments(plan.Read(SettingsPath) ?? "").ToList();
         if (!settings.Contains(ClusterFiles.EtcdTokenOf(plan.Bundle.Cluster)))
             await RequireUnusedAsync(hasSettings: settings.Count > 0);
+        if (!plan.Exists(RestartPath))
+            plan.AddFile(RestartPath, Restart);
+        plan.AddCommand("systemctl", "daemon-reload");
         if (!plan.Exists(OwnLog))
             await AddMemberAsync();
         else if (plan.Changes(ClusterFiles.Authority))
@@ -47,6 +59,8 @@ internal sealed class EtcdSetup(InstallPlan plan)
 
         if (machine.HasEtcd)
             await plan.WaitForUnitAsync(Unit, () => _membership.HasLeaderAsync(machine.Name), timeout);
+        if (machine is { HasEtcd: true, IsFounder: false })
+            await plan.WaitForUnitAsync(Unit, _membership.TryPromoteAsync, timeout);
         return [];
     }
 

@@ -1,8 +1,11 @@
+using Checkpoint.Protocol;
+
 namespace Checkpoint.Cli.Clusters;
 
 /// <summary>Plans the files of a machine's host, and its start.</summary>
 /// <param name="tool">The path of this program.</param>
-internal sealed class HostSetup(InstallPlan plan, string tool)
+/// <param name="allowsMissing">The host is restarted even if only one other host holds everything.</param>
+internal sealed class HostSetup(InstallPlan plan, string tool, bool allowsMissing)
 {
     public const string Unit = "checkpointd";
 
@@ -10,6 +13,7 @@ internal sealed class HostSetup(InstallPlan plan, string tool)
 
     private bool _isNew;
     private bool _needsRestart;
+    private bool _replacesSettings;
 
     /// <summary>The operator has disabled the unit, as after a drain or for Pacemaker, so the host is not started.</summary>
     public bool IsDisabled { get; private set; }
@@ -46,6 +50,8 @@ internal sealed class HostSetup(InstallPlan plan, string tool)
             return;
         }
 
+        if (state == "active" && _replacesSettings)
+            await RequireSameSharedSettingsAsync();
         if (state == "active")
             await RequireWholeClusterAsync();
         if (_needsRestart && !_isNew)
@@ -95,18 +101,40 @@ internal sealed class HostSetup(InstallPlan plan, string tool)
 
         if (present != text)
             plan.AddFile(path, text, isSecret: name == plan.Bundle.KeyName || name == ClusterFiles.Users);
+        _replacesSettings |= name == ClusterFiles.Settings && present != text;
         if (name is ClusterFiles.Generated or ClusterFiles.Settings)
             _needsRestart |= plan.Changes(name) || present != text;
     }
 
+    private async Task RequireSameSharedSettingsAsync()
+    {
+        const string Option = "--shared-settings";
+        var installed = await plan.Local.RunAsync(InstallPlan.HostProgram, "--config", $"{ClusterFiles.Folder}/{ClusterFiles.Settings}", Option);
+        if (installed.ExitCode != 0)
+        {
+            plan.Warnings.Add("the installed settings cannot be read, so the new ones were not compared with those that all hosts must share");
+            return;
+        }
+
+        var wanted = await plan.AskHostOfBundleAsync(Option);
+        if (wanted.Output.Split('\n').Except(installed.Output.Split('\n')).ToList() is [_, ..] changed)
+            throw InstallPlan.Refusal(
+                $"with {string.Join(" and ", changed)} this host could not rejoin the running ones",
+                $"take the change back; or make an export, run 'systemctl stop {Unit}' on all machines, and then install all bundles at once");
+    }
+
+    /// <summary>A bundle is the remedy for the ignored alarms, and a restart of the host leaves etcd running.</summary>
     private async Task RequireWholeClusterAsync()
     {
-        var expected = $"{ClusterPlan.MachinesMin}";
-        var status = await plan.Local.RunAsync(tool, "status", "--expect", expected, "--socket", "/run/checkpoint/checkpoint.sock");
+        string[] ignored = [Alarm.UsersDiffer, Alarm.JournalDegraded];
+        string[] expected = allowsMissing ? ["--expect", "2", "--ignore", "missing"] : ["--expect", $"{ClusterPlan.MachinesMin}"];
+        var status = await plan.Local.RunAsync(
+            [tool, "status", .. expected, .. ignored.Select(kind => $"--ignore={kind}"), "--socket", "/run/checkpoint/checkpoint.sock"]);
         if (status.ExitCode != 0)
             throw new CliFailure(
                 ExitCode.HostsMissing,
                 "the new settings need a restart of this host, and the cluster cannot spare it now; nothing was changed",
-                $"repeat this command when 'checkpoint status --expect {expected}' succeeds");
+                $"'checkpoint status {string.Join(' ', expected)}' says why"
+                + (allowsMissing ? "" : ". If a missing host needs these settings to return, add --allow-missing: one host may then serve alone"));
     }
 }

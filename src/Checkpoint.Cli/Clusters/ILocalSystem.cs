@@ -32,6 +32,9 @@ internal interface ILocalSystem
     /// <summary>Calls etcd's JSON gateway. A request that has failed may have been applied.</summary>
     Task<EtcdAnswer> AskEtcdAsync(string url, JsonObject request, EtcdCredentials? credentials);
 
+    /// <returns>The text of a member's metrics; null if it does not answer.</returns>
+    Task<string?> ReadEtcdMetricsAsync(string url, EtcdCredentials credentials);
+
     /// <summary>Separates two tries of something that sends no event.</summary>
     Task PauseAsync();
 }

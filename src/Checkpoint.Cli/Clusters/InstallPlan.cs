@@ -7,6 +7,7 @@ namespace Checkpoint.Cli.Clusters;
 internal sealed class InstallPlan
 {
     public const string Group = "checkpoint";
+    public const string HostProgram = "/usr/lib/checkpoint/checkpointd";
     public const string ManifestPath = $"{ClusterFiles.Folder}/{Bundle.ManifestName}";
 
     public InstallPlan(ILocalSystem local, Bundle bundle)
@@ -42,6 +43,30 @@ internal sealed class InstallPlan
 
     public Task<string> StateOfAsync(string unit) => UnitPropertyAsync(unit, "ActiveState");
 
+    /// <summary>Runs the installed host on a copy of the bundle's files, so that a wrong setting never replaces a working one.</summary>
+    public async Task<(int ExitCode, string Output)> AskHostOfBundleAsync(string option)
+    {
+        var copy = Directory.CreateTempSubdirectory();
+        try
+        {
+            foreach (var name in Bundle.HostFiles)
+            {
+                var text = Bundle.Files[name];
+                var moved = name == ClusterFiles.Generated ? text.Replace(ClusterFiles.Folder, copy.FullName, StringComparison.Ordinal) : text;
+                var path = Path.Combine(copy.FullName, name);
+                await File.WriteAllTextAsync(path, moved);
+                File.SetUnixFileMode(path, UnixFileMode.UserRead);
+            }
+
+            var answer = await Local.RunAsync(HostProgram, "--config", Path.Combine(copy.FullName, ClusterFiles.Settings), option);
+            return (answer.ExitCode, answer.Output.Replace($"{copy.FullName}/", "", StringComparison.Ordinal));
+        }
+        finally
+        {
+            copy.Delete(recursive: true);
+        }
+    }
+
     public void RequireFreePorts(IEnumerable<int> ports)
     {
         if (ports.Where(Local.IsPortInUse).ToList() is [_, ..] taken)
@@ -54,6 +79,7 @@ internal sealed class InstallPlan
 
     public async Task WriteAsync(string path, string text, bool isSecret)
     {
+        Directory.CreateDirectory(Path.GetDirectoryName(Local.Root + path)!);
         using var file = new AtomicFile(Local.Root + path, AtomicFile.OwnerOnly);
         file.Stream.Write(Encoding.UTF8.GetBytes(text));
         if (isSecret)

@@ -8,10 +8,10 @@ namespace Checkpoint.Cli.Clusters;
 /// <param name="timeout">For the start of etcd, and for that of the host.</param>
 internal sealed class Installer(ILocalSystem local, string tool, TimeSpan timeout, Action<string> say, Action<string> warn)
 {
-    public async Task RunAsync(Bundle bundle, bool isDryRun)
+    public async Task RunAsync(Bundle bundle, bool isDryRun, bool allowsMissing = false)
     {
         var plan = new InstallPlan(local, bundle);
-        var host = new HostSetup(plan, tool);
+        var host = new HostSetup(plan, tool, allowsMissing);
         var etcd = new EtcdSetup(plan);
         await new MachineChecks(plan).RunAsync();
 

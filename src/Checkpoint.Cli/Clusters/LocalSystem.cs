@@ -58,8 +58,7 @@ internal sealed class LocalSystem(TimeProvider clock, CancellationToken cancel) 
     {
         try
         {
-            using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, SslOptions = TlsOf(credentials) };
-            using var client = new HttpClient(handler) { Timeout = NetworkTimeout, MaxResponseContentBufferSize = AnswerMaxBytes };
+            using var client = ClientOf(credentials);
             using var content = new StringContent(request.ToJsonString());
             using var response = await client.PostAsync(new Uri(url), content, cancel);
             var body = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancel)) as JsonObject;
@@ -75,7 +74,27 @@ internal sealed class LocalSystem(TimeProvider clock, CancellationToken cancel) 
         }
     }
 
+    public async Task<string?> ReadEtcdMetricsAsync(string url, EtcdCredentials credentials)
+    {
+        try
+        {
+            using var client = ClientOf(credentials);
+            return await client.GetStringAsync(new Uri(url), cancel);
+        }
+        catch (Exception fault) when (fault is HttpRequestException || IsTimeout(fault))
+        {
+            return null;
+        }
+    }
+
     public Task PauseAsync() => Task.Delay(Pause, clock, cancel);
+
+    private static HttpClient ClientOf(EtcdCredentials? credentials) =>
+        new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, SslOptions = TlsOf(credentials) })
+        {
+            Timeout = NetworkTimeout,
+            MaxResponseContentBufferSize = AnswerMaxBytes,
+        };
 
     private static SslClientAuthenticationOptions TlsOf(EtcdCredentials? credentials)
     {

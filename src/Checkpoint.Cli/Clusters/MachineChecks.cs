@@ -6,7 +6,6 @@ namespace Checkpoint.Cli.Clusters;
 /// <summary>Checks that a bundle is meant for this machine, and that the machine has what it needs.</summary>
 internal sealed class MachineChecks(InstallPlan plan)
 {
-    private const string HostProgram = "/usr/lib/checkpoint/checkpointd";
     private const string NameAdvice = "correct DNS or /etc/hosts";
 
     private ClusterMachine Machine => plan.Bundle.Machine;
@@ -33,7 +32,20 @@ internal sealed class MachineChecks(InstallPlan plan)
         if (previous.Cluster.Revision > plan.Bundle.Cluster.Revision)
             throw InstallPlan.Refusal(
                 $"the bundle has revision {plan.Bundle.Cluster.Revision}, and {previous.Cluster.Revision} is installed",
-                "copy the newest bundle. Each 'checkpoint cluster renew' raises the revision");
+                "copy the newest bundle. If the cluster's directory is from a backup, see RECOVERY.md");
+        foreach (var name in ClusterFiles.Tracked)
+            CheckKnown(name, previous.Checksums.GetValueOrDefault(name));
+    }
+
+    /// <summary>A directory from an older backup reaches any revision after a few renewals, but has never written the newer files.</summary>
+    private void CheckKnown(string name, string? installed)
+    {
+        if (installed is null || plan.Bundle.Cluster.Issued?.Contains(installed) != false || plan.ReadInstalled(name) is null)
+            return;
+        var repair = name == ClusterFiles.Generated ? "repeat the later changes of machines in that directory" : "copy it to that directory";
+        throw InstallPlan.Refusal(
+            $"{ClusterFiles.Folder}/{name} is newer than the bundle's directory, which may be from an older backup",
+            $"{repair}, and run 'checkpoint cluster renew' there. To give up this machine's file instead, move it away");
     }
 
     private void CheckOwnName()
@@ -46,7 +58,8 @@ internal sealed class MachineChecks(InstallPlan plan)
                 $"the bundle is for {Machine.Name}, and this machine does not have its address {addresses[0]}",
                 $"use this machine's own bundle, or {NameAdvice}");
         if (plan.Previous is null && addresses.All(address => address.AddressFamily == AddressFamily.InterNetworkV6))
-            plan.Warnings.Add($"{Machine.Name} has no IPv4 address: set the endpoints of HTTP and Redis to \"[::]:PORT\" in {ClusterFiles.Settings}");
+            plan.Warnings.Add($"{Machine.Name} has no IPv4 address: set the endpoints of HTTP and Redis to \"[::]:PORT\" in {ClusterFiles.Settings}, "
+                + "and write ipv6@ for ipv4@ in HAProxy's file");
     }
 
     private void CheckOtherNames()
@@ -85,30 +98,12 @@ internal sealed class MachineChecks(InstallPlan plan)
             throw InstallPlan.Refusal($"the unit {unit} is {state}", $"install the package {package}, or unmask its unit");
     }
 
-    /// <summary>The installed host checks a copy, so that a wrong setting never replaces a working one.</summary>
     private async Task CheckConfigurationAsync()
     {
-        var copy = Directory.CreateTempSubdirectory();
-        try
-        {
-            foreach (var name in plan.Bundle.HostFiles)
-            {
-                var text = plan.Bundle.Files[name];
-                var moved = name == ClusterFiles.Generated ? text.Replace(ClusterFiles.Folder, copy.FullName, StringComparison.Ordinal) : text;
-                var path = Path.Combine(copy.FullName, name);
-                await File.WriteAllTextAsync(path, moved);
-                File.SetUnixFileMode(path, UnixFileMode.UserRead);
-            }
-
-            var check = await plan.Local.RunAsync(HostProgram, "--config", Path.Combine(copy.FullName, ClusterFiles.Settings), "--check");
-            var faults = check.Output.Replace($"{copy.FullName}/", "", StringComparison.Ordinal).ReplaceLineEndings(" ");
-            if (check.ExitCode != 0)
-                throw InstallPlan.Refusal(
-                    $"the host refuses the bundle's files: {faults}", "correct them in the cluster's directory, and run 'checkpoint cluster renew' there");
-        }
-        finally
-        {
-            copy.Delete(recursive: true);
-        }
+        var check = await plan.AskHostOfBundleAsync("--check");
+        if (check.ExitCode != 0)
+            throw InstallPlan.Refusal(
+                $"the host refuses the bundle's files: {check.Output.ReplaceLineEndings(" ")}",
+                "correct them in the cluster's directory, and run 'checkpoint cluster renew' there");
     }
 }

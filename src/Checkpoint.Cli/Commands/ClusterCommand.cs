@@ -43,7 +43,11 @@ public static class ClusterCommand
     {
         var path = new Argument<string>("BUNDLE") { Description = "This machine's bundle" };
         var dryRun = new Option<bool>("--dry-run") { Description = "Make the checks and print the steps, but change nothing" };
-        var command = new Command("install", "Set this machine up from its bundle, and start it; waits up to 5 minutes, or --timeout") { path, dryRun };
+        var missing = new Option<bool>("--allow-missing") { Description = "Restart the host although one is missing, if another holds everything" };
+        var command = new Command("install", "Set this machine up from its bundle, and start it; waits up to 5 minutes, or --timeout")
+        {
+            path, dryRun, missing,
+        };
         SetAction(tree, command, (invocation, parsed, cancel) =>
         {
             var terminal = invocation.Terminal;
@@ -53,7 +57,7 @@ public static class ClusterCommand
             var timeout = invocation.HasOwnTimeout ? TimeSpan.FromTicks(invocation.Budget.Left / TimeSpan.NanosecondsPerTick) : StartTimeout;
             var installer = new Installer(
                 new LocalSystem(terminal.Clock, cancel), Environment.ProcessPath!, timeout, Say, warning => FailureReport.Warn(terminal, [warning], json: false));
-            return installer.RunAsync(bundle, parsed.GetValue(dryRun));
+            return installer.RunAsync(bundle, parsed.GetValue(dryRun), parsed.GetValue(missing));
 
             void Say(string line)
             {
@@ -115,10 +119,13 @@ public static class ClusterCommand
             Description = "Replace the certificate authority: 1 adds a new one, 2 lets it issue the certificates, and 3 removes the old one",
             HelpName = "N",
         };
-        var command = new Command("renew", "Write all bundles again, with new certificates and the directory's settings and users") { step };
+        var found = new Option<bool>("--found") { Description = "The bundles found the cluster again, after the loss of all machines" };
+        var command = new Command("renew", "Write all bundles again, with new certificates and the directory's settings and users") { step, found };
         return WithDirectory(tree, command, (parsed, directory, report) =>
         {
             var plan = directory.ReadPlan();
+            if (parsed.GetValue(found))
+                plan = plan.FoundAgain();
             if (parsed.GetValue(step) is { } number)
                 plan = plan.TakeAuthorityStep(number);
             if (parsed.GetValue(step) == 1)

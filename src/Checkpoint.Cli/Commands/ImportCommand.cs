@@ -20,16 +20,44 @@ public static class ImportCommand
         var replace = new Option<bool>("--replace") { Description = "Delete checkpoints of the same names first; never one that a program has open" };
         var backup = new Option<string?>("--backup") { Description = "Where --replace saves what it deletes [default: FILE.replaced]", HelpName = "FILE" };
         var retention = Values.Duration("--retention", "Raise shorter retentions to this, so that programs have time to start", 0);
-        var command = new Command("import", "Restore the checkpoints of an export file, all or none") { file, replace, backup, retention };
+        var names = new Argument<string[]>("NAME") { Description = "Only these checkpoints; * matches anything", Arity = ArgumentArity.ZeroOrMore };
+        var rename = Values.NameOption("--as", "Restore one checkpoint under this name");
+        var list = new Option<bool>("--list") { Description = "Only check the file and list its checkpoints; needs no host" };
+        var command = new Command("import", "Restore the checkpoints of an export file, all or none")
+        {
+            file, names, replace, backup, retention, rename, list,
+        };
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
             var path = parsed.GetRequiredValue(file);
-            using var input = Open(invocation.Terminal, path);
+            if (parsed.GetValue(list) && new Option[] { replace, backup, retention, rename }.Any(option => parsed.GetResult(option) is { Implicit: false }))
+                throw new CliFailure(ExitCode.Usage, "--list imports nothing, so it takes only names");
+            using var whole = Open(invocation.Terminal, path);
+            var input = whole with { Plan = Choose(invocation, whole.Plan, new(parsed.GetValue(names) ?? []), parsed.GetValue(rename)) };
+            if (parsed.GetValue(list))
+            {
+                ExportListing.Write(invocation.Terminal, invocation.Json, input.Plan);
+                return;
+            }
+
             tree.EndsInItsOwnTime = tree.IsInterruptedByHangup = true; // From here on: what was made in part is deleted first.
             var kept = parsed.GetValue(backup) ?? (input.IsStream ? null : $"{path}.replaced");
             await RunAsync(invocation, path, input, parsed.GetValue(replace), kept, retention.Of(parsed), cancel);
         });
         return command;
+    }
+
+    private static List<PlannedCheckpoint> Choose(Invocation invocation, IReadOnlyList<PlannedCheckpoint> all, NamePatterns names, CheckpointName? rename)
+    {
+        var unmatched = names.RequireIn(all.Select(planned => planned.Checkpoint.Name));
+        if (unmatched.Count > 0)
+            FailureReport.Warn(invocation.Terminal, [$"no checkpoint of the file matches {string.Join(" or ", unmatched)}"], invocation.Json);
+        var chosen = all.Where(planned => names.Match(planned.Checkpoint.Name)).ToList();
+        if (rename is null)
+            return chosen;
+        return chosen is [var only]
+            ? [only with { Checkpoint = only.Checkpoint with { Name = rename } }]
+            : throw new CliFailure(ExitCode.Usage, $"--as takes one checkpoint, and not {chosen.Count}", "name it after the file; --list shows the names");
     }
 
     private static async Task RunAsync(Invocation invocation, string path, ImportInput input, bool replaces, string? kept, long retentionMin, CancellationToken cancel)
@@ -40,14 +68,11 @@ public static class ImportCommand
         if (input.Plan.FirstOrDefault(planned => planned.Protocol > protocol) is { } tagged)
             throw CliFailure.Refused(
                 AisStatus.NotSupported,
-                $"{tagged.Checkpoint.Name} has Redis keys, whose types, sizes or fencing numbers this cluster cannot store; nothing was imported",
-                "upgrade every host, then run 'checkpoint upgrade'");
+                $"{tagged.Checkpoint.Name} has Redis keys, such as {tagged.NewestKey}, whose types, sizes or fencing numbers this cluster "
+                + "cannot store; nothing was imported",
+                "upgrade every host, then run 'checkpoint upgrade'; or name only the other checkpoints");
         var notes = replaced.Count > 0 ? await KeepAsync(link, replaced, kept, invocation.Terminal, cancel) : [];
-        var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal)
-        {
-            SendsBatches = protocol >= ProtocolFor.Transactions,
-            RaisesLimits = protocol >= ProtocolFor.RaisedLimits,
-        };
+        var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal) { Protocol = protocol };
         try
         {
             await importer.RunAsync(input.File, input.Plan, cancel);

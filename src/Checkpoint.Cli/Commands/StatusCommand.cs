@@ -8,6 +8,8 @@ namespace Checkpoint.Cli.Commands;
 
 public static class StatusCommand
 {
+    private const string Missing = "missing";
+
     /// <summary>After a view change, hosts that lack nothing need a commit and a heartbeat to say so.</summary>
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan SettlePause = TimeSpan.FromMilliseconds(100);
@@ -16,24 +18,30 @@ public static class StatusCommand
     {
         var command = new Command("status", "Show the hosts, journal, clock skew, links, primaries and clients");
         var takeovers = new Option<bool>("--takeovers") { Description = "Show the latest failovers instead, with the time of each step" };
-        var expect = Values.Count("--expect", "For scripts: exit with 7 unless at least this many hosts hold everything, none is missing, and the journal works", 0, "only whether this host serves");
+        var expect = Values.Count("--expect", "For scripts: exit with 7 unless at least this many hosts hold everything, and one may be stopped without harm", 0, "only whether this host serves");
+        var ignore = new Option<string[]>("--ignore") { Description = "With --expect: do not fail for this reason; repeatable", HelpName = "REASON" };
+        ignore.AcceptOnlyFromAmong([Missing, .. Alarm.Dangers]);
         command.Options.Add(takeovers);
         command.Options.Add(expect);
-        tree.SetAction(
-            command, (invocation, parsed, cancel) => parsed.GetValue(takeovers) ? TakeoversAsync(invocation, cancel) : RunAsync(invocation, expect.Of(parsed), cancel));
+        command.Options.Add(ignore);
+        tree.SetAction(command, (invocation, parsed, cancel) => parsed.GetValue(takeovers)
+            ? TakeoversAsync(invocation, cancel)
+            : RunAsync(invocation, expect.Of(parsed), parsed.GetValue(ignore) ?? [], cancel));
         return command;
     }
 
     /// <param name="expected">Hosts; 0: the caller wants to see, not to know.</param>
-    private static async Task RunAsync(Invocation invocation, int expected, CancellationToken cancel)
+    private static async Task RunAsync(Invocation invocation, int expected, string[] ignored, CancellationToken cancel)
     {
+        if (expected == 0 && ignored.Length > 0)
+            throw new CliFailure(ExitCode.Usage, "--ignore needs --expect");
         var started = Stopwatch.GetTimestamp();
-        while (!await TryShowAsync(invocation, expected, mayWait: Stopwatch.GetElapsedTime(started) < SettleTime, cancel))
+        while (!await TryShowAsync(invocation, expected, ignored, mayWait: Stopwatch.GetElapsedTime(started) < SettleTime, cancel))
             await Task.Delay(SettlePause, TimeProvider.System, cancel);
     }
 
     /// <returns>False if it showed nothing because enough hosts are about to be ready.</returns>
-    private static async Task<bool> TryShowAsync(Invocation invocation, int expected, bool mayWait, CancellationToken cancel)
+    private static async Task<bool> TryShowAsync(Invocation invocation, int expected, string[] ignored, bool mayWait, CancellationToken cancel)
     {
         await using var link = await invocation.ConnectAsync(cancel);
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
@@ -82,7 +90,7 @@ public static class StatusCommand
                 : NotServing(status);
         if (alarms.FirstOrDefault(alarm => alarm.Kind == Alarm.CommitsStuck) is { } stuck)
             throw new CliFailure(ExitCode.HostsMissing, stuck.What, stuck.Advice);
-        if (expected > 0 && HostCount.Of(status, missing) is var hosts && (hosts.There < expected || hosts.Missing > 0))
+        if (expected > 0 && HostCount.Of(status, missing) is var hosts && (hosts.There < expected || (hosts.Missing > 0 && !ignored.Contains(Missing))))
             throw HostsMissing(hosts, expected, missing ?? [], alarms.FirstOrDefault(alarm => alarm.Kind is Alarm.Probation or Alarm.HostSlow));
         if (view.Hosts.Ready < expected)
             throw new CliFailure(
@@ -92,6 +100,8 @@ public static class StatusCommand
         if (expected > 0 && (status.JournalAway || alarms.Any(alarm => alarm.BlocksViews)))
             throw new CliFailure(
                 ExitCode.HostsMissing, $"{Alarm.NoViewText}, so no failover could finish", "stop no host until it works again");
+        if (expected > 0 && alarms.FirstOrDefault(alarm => Alarm.Dangers.Except(ignored).Contains(alarm.Kind)) is { } danger)
+            throw new CliFailure(ExitCode.HostsMissing, $"stopping a machine could do harm ({danger.Kind}): {danger.What}", danger.Advice);
         return true;
     }
 

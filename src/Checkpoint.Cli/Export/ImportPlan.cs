@@ -7,7 +7,26 @@ namespace Checkpoint.Cli.Export;
 public sealed record PlannedCheckpoint(ExportRecord.Checkpoint Checkpoint, HashSet<SectionId> Changed)
 {
     /// <summary>The oldest host protocol that can store the types and fencing numbers of its sections.</summary>
-    public int Protocol { get; set; } = HostProtocol.Implied;
+    public int Protocol { get; private set; } = HostProtocol.Implied;
+
+    /// <summary>A key that needs <see cref="Protocol"/>.</summary>
+    public SectionId NewestKey { get; private set; }
+
+    /// <summary>Its place among the checkpoints of the file.</summary>
+    public int Index { get; init; }
+
+    /// <summary>This and <see cref="Bytes"/> count a section twice that comes twice.</summary>
+    public long Sections { get; set; }
+
+    public long Bytes { get; set; }
+
+    public void Require(int protocol, SectionId key)
+    {
+        if (protocol <= Protocol)
+            return;
+        Protocol = protocol;
+        NewestKey = key;
+    }
 }
 
 /// <summary>What an export file has, known after it was read once to its end: so nothing is changed for the sake of a damaged one.</summary>
@@ -19,18 +38,18 @@ public static class ImportPlan
     {
         using var reader = new ExportReader(file, copy);
         List<PlannedCheckpoint> plan = [];
+        ExportRecord? last = null;
         foreach (var record in WithWholeSections(reader.Records()))
         {
             if (record is ExportRecord.Checkpoint checkpoint)
-                plan.Add(new PlannedCheckpoint(checkpoint, []));
+                plan.Add(new PlannedCheckpoint(checkpoint, []) { Index = plan.Count });
             else if (plan.Count == 0)
                 throw new WireFormatException("is damaged: sections without a checkpoint");
             else if (record is ExportRecord.Changed changed)
                 plan[^1].Changed.UnionWith(changed.Ids);
-            else if (record is ExportRecord.Section { Tag.IsNone: false } section)
-                plan[^1].Protocol = Math.Max(plan[^1].Protocol, ProtocolOf(section.Tag, section.Data.Span));
-            else if (record is ExportRecord.LargeSection)
-                plan[^1].Protocol = ProtocolFor.LargeCollections;
+            else if (record is ExportRecord.Section section)
+                Add(plan[^1], section, last as ExportRecord.LargeSection);
+            last = record;
         }
 
         return plan;
@@ -60,10 +79,14 @@ public static class ImportPlan
             throw damaged;
     }
 
-    private static int ProtocolOf(SectionTag tag, ReadOnlySpan<byte> data)
+    private static void Add(PlannedCheckpoint to, ExportRecord.Section section, ExportRecord.LargeSection? large)
     {
-        if (!Enum.IsDefined(RedisKeys.TypeOf(tag.Type)))
-            throw new WireFormatException($"has a Redis key of the unknown type {tag.Type}, so it is damaged or of a later release");
-        return RedisKeys.ProtocolOf(tag.Type, data);
+        to.Sections++;
+        to.Bytes += large?.Size ?? section.Data.Length;
+        if (section.Tag.IsNone)
+            return;
+        if (!Enum.IsDefined(RedisKeys.TypeOf(section.Tag.Type)))
+            throw new WireFormatException($"has a Redis key of the unknown type {section.Tag.Type}, so it is damaged or of a later release");
+        to.Require(large is null ? RedisKeys.ProtocolOf(section.Tag.Type) : ProtocolFor.LargeCollections, section.Id);
     }
 }

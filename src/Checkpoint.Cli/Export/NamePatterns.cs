@@ -4,7 +4,7 @@ using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Export;
 
-/// <summary>The NAME arguments of <c>export</c>. None means every checkpoint.</summary>
+/// <summary>The NAME arguments of <c>export</c> and <c>import</c>. None means every checkpoint.</summary>
 internal sealed class NamePatterns(string[] patterns)
 {
     public bool Match(CheckpointName name) => patterns.Length == 0 || patterns.Any(pattern => Matches(pattern, name));

@@ -52,7 +52,7 @@ public static class RunningHost
             $"{host.NodeName} at {host.Host.Address} is missing since {DurationText.OfTime(host.Since)}", $"start it again; if it is gone for good: checkpoint drain {host.NodeName}")));
         var losses = missing is null ? null : await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel);
         var alarms = losses is null ? null : await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
-        findings.AddRange((alarms?.Rows ?? []).Select(alarm => new Finding(alarm.What, alarm.Advice)));
+        findings.AddRange((alarms?.Rows ?? []).Where(alarm => alarm.Kind != Alarm.ClocksDiffer).Select(alarm => new Finding(alarm.What, alarm.Advice)));
         if (losses?.Last is { } loss && AisTime.Now(clock) - loss.FoundAt < LossIsNewsFor)
             findings.Add(new($"lost {LossView.TextOf(loss)}", "restore them with 'checkpoint import FILE' if you have an export; stop hosts one at a time. This finding ends after 24 hours"));
         return findings;

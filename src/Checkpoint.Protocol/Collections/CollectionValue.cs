@@ -101,6 +101,9 @@ public abstract class CollectionValue
     /// <summary>The whole section in pages, of any size.</summary>
     public PagedImage ToImage() => new(Type, Tree.Rebuilt());
 
+    /// <summary>The whole section in pages that hosts before <see cref="ProtocolFor.LargeCollections"/> can read.</summary>
+    internal PagedImage ToFirstVersion() => new(Type, new(Tree.Range(0, Tree.Count), TreeVersion.First));
+
     /// <inheritdoc cref="PagedTree.Flush()"/>
     public List<(long Offset, ReadOnlyMemory<byte> Data)> ToPatch() => Tree.Flush();
 

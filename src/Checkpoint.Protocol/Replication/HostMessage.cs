@@ -70,6 +70,12 @@ public abstract record HostMessage(long View)
     /// <param name="Needed">The limit that the write would have needed; the others are 0.</param>
     internal sealed record LimitReached(long View, IncarnationId Incarnation, LimitSet Needed) : HostMessage(View);
 
+    /// <summary>It is sent with each <see cref="Health"/> by a host that has a certificate or Redis users.</summary>
+    /// <param name="RenewAt">The operator is warned from this wall-clock time on.</param>
+    /// <param name="ExpiresAt">The end of the sender's certificates; <see cref="AisTime.End"/> if it has none.</param>
+    /// <param name="Users">A digest of its Redis users; 0 if it serves no Redis clients.</param>
+    internal sealed record Credentials(long View, long RenewAt, long ExpiresAt, ulong Users) : HostMessage(View);
+
     /// <summary>Tests a link, and renews no lease. A host in any view answers with <see cref="EchoAnswer"/>.</summary>
     /// <param name="Padding">Unless it is empty, it makes request and answer travel in chunks.</param>
     public sealed record Echo(long View, long SentAt, ReadOnlyMemory<byte> Padding) : HostMessage(View);
@@ -219,7 +225,7 @@ public abstract record HostMessage(long View)
 
     // ---- requests ----
 
-    /// <summary>A change, from the session's host to the orderer's. Answered by <see cref="ChangeAnswer"/>, or never: then the caller gets TIMEOUT.</summary>
+    /// <summary>A change, from the session's host to the orderer's. Answered by <see cref="ChangeAnswer"/>.</summary>
     /// <param name="Id">Chosen by the sender; matches the answer.</param>
     /// <param name="Deadline">
     /// In the sender's clock, which the receiver knows from heartbeats: a copy that was long on its way must not be done, or it could be
@@ -232,12 +238,15 @@ public abstract record HostMessage(long View)
     {
         /// <summary>It is ordered even if the checkpoint has no active replica. Only with <see cref="ProtocolFor.VendorRules"/>.</summary>
         public bool NeedsNoActive { get; init; }
+
+        /// <summary>It is null before <see cref="ProtocolFor.RepeatedChanges"/>.</summary>
+        internal ChangeWindow? Window { get; init; }
     }
 
     /// <param name="WasMoved">Not executed, and never will be under this id: another host orders now.</param>
     public sealed record ChangeAnswer(long View, ulong Id, bool WasMoved, ContentResult Result) : HostMessage(View);
 
-    /// <summary>After a change of view: what became of changes that were sent to the receiver in the view before? Answered by <see cref="Fates"/>.</summary>
+    /// <summary>What became of changes that were sent to the receiver, and have no answer? Answered by <see cref="Fates"/>.</summary>
     public sealed record Inquire(long View, IReadOnlyList<ChangeKey> Changes) : HostMessage(View);
 
     public sealed record Fates(long View, IReadOnlyList<ChangeFate> Changes) : HostMessage(View);
@@ -312,6 +321,11 @@ public readonly record struct IdleItem(IncarnationId Incarnation, long LogEnd, u
 
 public readonly record struct FullHost(HostId Host, long LogEnd);
 
+/// <summary>The numbers of a session's changes to one checkpoint that have no answer when another is sent.</summary>
+/// <param name="Previous">The primary must have this one first; 0 if there is none.</param>
+/// <param name="Oldest">The primary may forget its answers to those before this one.</param>
+internal readonly record struct ChangeWindow(ulong Previous, ulong Oldest);
+
 public readonly record struct ChangeKey(ulong Id, IncarnationId Incarnation, SessionId Session, ulong Number);
 
 public enum Fate : byte
@@ -319,7 +333,7 @@ public enum Fate : byte
     /// <summary>Executed or not: nobody knows any more.</summary>
     Unknown = 1,
 
-    /// <summary>Not executed, and shut out for ever.</summary>
+    /// <summary>Not executed. One of an earlier view never will be; one of this view may still arrive, and is executed once.</summary>
     NotExecuted = 2,
 
     /// <summary>In the log; its answer follows when it is stable.</summary>

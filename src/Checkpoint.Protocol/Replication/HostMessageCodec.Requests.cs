@@ -7,6 +7,7 @@ public static partial class HostMessageCodec
 {
     /// <summary>Shares its byte with <see cref="PastExpiration"/>.</summary>
     private const byte NeedsNoActiveBit = 4;
+    private const byte WindowBit = 8;
 
     private static bool WriteRequest(WireWriter to, HostMessage message)
     {
@@ -20,7 +21,13 @@ public static partial class HostMessageCodec
                 to.U64(change.Number);
                 to.U64(change.Handle);
                 to.I64(change.Deadline);
-                to.U8((byte)((byte)change.Past | (change.NeedsNoActive ? NeedsNoActiveBit : 0)));
+                to.U8((byte)((byte)change.Past | (change.NeedsNoActive ? NeedsNoActiveBit : 0) | (change.Window is null ? 0 : WindowBit)));
+                if (change.Window is { } window)
+                {
+                    to.U64(window.Previous);
+                    to.U64(window.Oldest);
+                }
+
                 ContentOpCodec.Write(to, change.Op);
                 return true;
             case ChangeAnswer answer:
@@ -89,11 +96,13 @@ public static partial class HostMessageCodec
         const byte Past = (byte)(PastExpiration.IsForEverAtCreate | PastExpiration.IsRefusedAtSet);
         var (incarnation, tenure, id, session) = (from.Incarnation(), from.I64(), from.U64(), from.Session());
         var (number, handle, deadline, rules) = (from.U64(), from.U64(), from.I64(), from.U8());
-        if ((rules & ~(Past | NeedsNoActiveBit)) != 0)
+        if ((rules & ~(Past | NeedsNoActiveBit | WindowBit)) != 0)
             throw new WireFormatException($"{rules} has a bit that is no rule of a change");
+        ChangeWindow? window = (rules & WindowBit) == 0 ? null : new(from.U64(), from.U64());
         return new Change(view, incarnation, tenure, id, session, number, handle, deadline, (PastExpiration)(rules & Past), ContentOpCodec.Read(ref from))
         {
             NeedsNoActive = (rules & NeedsNoActiveBit) != 0,
+            Window = window,
         };
     }
 

@@ -109,6 +109,11 @@ public static partial class HostMessageCodec
                 to.Incarnation(reached.Incarnation);
                 to.Limits(reached.Needed);
                 return true;
+            case Credentials credentials:
+                to.I64(credentials.RenewAt);
+                to.I64(credentials.ExpiresAt);
+                to.U64(credentials.Users);
+                return true;
             case Health health:
                 to.List(health.Delays, static (to, delay) => to.I64(delay));
                 to.Hosts(health.Awaited);
@@ -139,6 +144,7 @@ public static partial class HostMessageCodec
     {
         Kind.Health => new Health(view, from.List(sizeof(long), static (ref from) => from.I64()), from.Hosts(), from.Bool()),
         Kind.LimitReached => new LimitReached(view, from.Incarnation(), from.Limits()),
+        Kind.Credentials => new Credentials(view, from.I64(), from.I64(), from.U64()),
         Kind.SlowVerdict => new SlowVerdict(view, from.Text()),
         Kind.Echo => new Echo(view, from.I64(), from.Bytes()),
         Kind.EchoAnswer => new EchoAnswer(view, from.I64(), from.I64(), from.Bool(), from.Bytes()),

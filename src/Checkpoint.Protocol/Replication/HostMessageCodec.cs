@@ -166,6 +166,7 @@ public static partial class HostMessageCodec
         EchoAnswer => Kind.EchoAnswer,
         OnProbation => Kind.OnProbation,
         LimitReached => Kind.LimitReached,
+        Credentials => Kind.Credentials,
         _ => throw new InvalidOperationException($"no kind for {message.GetType().Name}"),
     };
 
@@ -213,5 +214,6 @@ public static partial class HostMessageCodec
         EchoAnswer = 47,
         OnProbation = 48,
         LimitReached = 49,
+        Credentials = 50,
     }
 }

@@ -69,11 +69,33 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>A host waits outside the view until its links and its store are healthy.</summary>
     public const string Probation = "probation";
 
+    /// <summary>A certificate of a host expires soon. The host serves.</summary>
+    internal const string CertificateExpiring = "certificate-expiring";
+
+    /// <summary>A certificate of a host has expired. The host serves on the connections that it has.</summary>
+    internal const string CertificateExpired = "certificate-expired";
+
+    /// <summary>The wall clocks of two hosts are more than a second apart. The host serves.</summary>
+    internal const string ClocksDiffer = "clocks-differ";
+
+    /// <summary>Two hosts have different Redis users. The host serves.</summary>
+    internal const string UsersDiffer = "users-differ";
+
+    /// <summary>The kinds with which the cluster serves, but stopping a machine would do harm.</summary>
+    internal static IReadOnlyList<string> Dangers { get; } = [CertificateExpired, ClocksDiffer, UsersDiffer, JournalDegraded];
+
+    /// <summary>The address of the host that it is about, if that is one host. It is not sent to clients.</summary>
+    internal string? Subject { get; init; }
+
+    /// <summary>What the live page shows to anybody, if the text depends on more than the kind. It is not sent to clients.</summary>
+    internal string? PublicText { get; init; }
+
     /// <summary>Whether it keeps the hosts from recording a view, so that they could not go on without one of them.</summary>
     public bool BlocksViews => Kind is JournalBehind or JournalDiverged or JournalWithoutQuorum or JournalUnwritable or FailoverBlocked;
 
     /// <summary>Whether it is a reason why the host does not serve.</summary>
     public bool StopsService =>
         Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or JournalUnwritable or StoreFailing or GossipBlocked or MemoryFull
-            or CommitsStuck or LinkSlow or HostSlow or Probation or DatabaseFull or LimitReached or LevelDiffers);
+            or CommitsStuck or LinkSlow or HostSlow or Probation or DatabaseFull or LimitReached or LevelDiffers
+            or CertificateExpiring or CertificateExpired or ClocksDiffer or UsersDiffer);
 }

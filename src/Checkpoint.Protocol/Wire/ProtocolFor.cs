@@ -80,4 +80,10 @@ public static class ProtocolFor
 
     /// <summary>Raised limits, in the log, in format 4 of the store and of the export; and reports of writes that a limit refused.</summary>
     public const int RaisedLimits = 9;
+
+    /// <summary>A forwarded write names its predecessor, and is repeated if it or its answer was lost.</summary>
+    internal const int RepeatedChanges = 9;
+
+    /// <summary>Hosts tell each other when their certificates expire, and which Redis users they have.</summary>
+    internal const int CredentialReports = 9;
 }

@@ -15,6 +15,7 @@ internal sealed class Database : IQueueHost
     private readonly QueueDriver _driver;
     private volatile Task<DatabaseHandle>? _handle;
     private Task _check = Task.CompletedTask;
+    private long _clockOffset;
 
     /// <param name="scripts">Limits the threads that run scripts.</param>
     public Database(
@@ -44,9 +45,16 @@ internal sealed class Database : IQueueHost
 
     private DatabaseHandle? Current => _handle is { IsCompletedSuccessfully: true, Result: { IsStale: false } handle } ? handle : null;
 
+    /// <summary>The primary's wall clock. Keys expire by it, so a relative time must count from it at every host.</summary>
+    public long ReadWallClock()
+    {
+        _clockOffset = _host.PrimaryClockOffset(_grant.Checkpoint) ?? _clockOffset;
+        return AisTime.Now(_host.Clock) + _clockOffset;
+    }
+
     /// <summary>Runs a read once, if this host can answer it without waiting for anything. Most reads end here.</summary>
     /// <returns>Null if it has to go through <see cref="RunAsync"/>.</returns>
-    public Reply? TryRead(Work work) => Current is { } handle ? work.TryRead(handle, AisTime.Now(_host.Clock)) : null;
+    public Reply? TryRead(Work work) => Current is { } handle ? work.TryRead(handle, ReadWallClock()) : null;
 
     /// <inheritdoc cref="QueueDriver.RunAsync"/>
     public Task<Reply> RunAsync(Work work) => _driver.RunAsync(work);

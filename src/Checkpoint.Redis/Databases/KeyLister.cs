@@ -56,7 +56,7 @@ internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
 
     private async Task<List<SectionId>> ChooseAsync(ListingRequest request, ScanPage page)
     {
-        var now = AisTime.Now(work.Source.Clock);
+        var now = database.ReadWallClock();
         var chosen = page.Sections
             .Where(section => request.Chooses(section.Id, RedisKeys.TypeOf(section.Facts.Tag.Type)))
             .ToLookup(section => section.Facts.ExpirationTime > now, section => section.Id);

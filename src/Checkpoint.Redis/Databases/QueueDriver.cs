@@ -8,7 +8,7 @@ namespace Checkpoint.Redis;
 /// are closed without a reply, because nobody knows any longer which of those were applied.
 /// </remarks>
 internal sealed class QueueDriver(
-    IQueueHost database, QueueJobs jobs, RedisGrant grant, IRedisHost host, TimeSpan timeout, RedisCounters counters)
+    Database database, QueueJobs jobs, RedisGrant grant, IRedisHost host, TimeSpan timeout, RedisCounters counters)
 {
     /// <summary>Nanoseconds. A timer cannot hold every timeout of a blocking command.</summary>
     private const long AlarmMax = 3600 * AisTime.NanosecondsPerSecond;
@@ -115,7 +115,7 @@ internal sealed class QueueDriver(
 
     private void Step(QueueInput input)
     {
-        var now = QueueTime.Of(host.Clock);
+        var now = new QueueTime(host.Clock.GetTimestamp(), database.ReadWallClock());
         _queue.Step(input, now, _effects);
         foreach (var effect in _effects)
             CarryOut(effect);

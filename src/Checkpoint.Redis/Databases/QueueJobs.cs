@@ -78,14 +78,21 @@ internal sealed class QueueJobs(
         var threads = batch.Works.Exists(static work => work.HasScript) ? scripts : null;
         if (threads is not null)
             await threads.WaitAsync();
-        batch.Run(AisTime.Now(host.Clock), isOnLoop: false);
-        threads?.Release();
+        try
+        {
+            batch.Run(database.ReadWallClock(), isOnLoop: false);
+        }
+        finally
+        {
+            threads?.Release();
+        }
+
         return new QueueInput.Ran(batch);
     }
 
     private async Task<QueueInput.Response> LookUpAsync(Batch batch)
     {
-        var askedAt = AisTime.Now(host.Clock);
+        var askedAt = database.ReadWallClock();
         var fetched = await ((DatabaseHandle)batch.Reader!).LookupAsync(batch.Lookup!);
         return new QueueInput.LookedUp(batch, fetched, askedAt);
     }

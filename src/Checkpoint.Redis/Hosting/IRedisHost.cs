@@ -46,6 +46,10 @@ public interface IRedisHost
     /// <returns>Null if this host has no such checkpoint.</returns>
     ContentUsage? UsageOf(CheckpointName name);
 
+    /// <summary>The nanoseconds by which the wall clock of that checkpoint's primary is ahead of <see cref="Clock"/>.</summary>
+    /// <returns>Null if the host is too busy to say.</returns>
+    long? PrimaryClockOffset(CheckpointName name);
+
     /// <summary>What one key adds to <see cref="ContentUsage.Bytes"/>.</summary>
     long FootprintOf(int keyLength, long size);
 
@@ -63,6 +67,9 @@ public interface IRedisHost
     /// <param name="changed">Called on the event loop when the socket has got input or room for output. It is told whether the input has ended.</param>
     /// <returns>To be disposed of before the socket is. Null if the kernel takes no more.</returns>
     IDisposable? Watch(Socket socket, Action<bool> changed);
+
+    /// <summary>Logs what a user has done. Unlike a warning, it is logged each time.</summary>
+    void Inform(string message);
 
     void Warn(string message);
 

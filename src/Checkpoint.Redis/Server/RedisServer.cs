@@ -67,6 +67,9 @@ public sealed class RedisServer : IDisposable
     /// <summary>Null without TLS.</summary>
     public TlsSource? Tls { get; }
 
+    /// <inheritdoc cref="Accounts.Digest"/>
+    public ulong UsersDigest => Accounts.Digest;
+
     /// <summary>Clients load their scripts again when it changes.</summary>
     internal string RunId { get; } = RandomNumberGenerator.GetHexString(40, lowercase: true);
 

@@ -1,3 +1,7 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Checkpoint.Redis;
 
 /// <summary>
@@ -20,6 +24,9 @@ internal sealed class Accounts(string path, IRedisHost host, InterpreterPool int
     private string? _problem;
 
     public IReadOnlyCollection<Account> All => _accounts.Values;
+
+    /// <summary>It is equal for two files with the same users, passwords and rights, and is never 0.</summary>
+    public ulong Digest { get; private set; } = 1;
 
     public Account? Find(string name) => _accounts.GetValueOrDefault(name);
 
@@ -61,6 +68,8 @@ internal sealed class Accounts(string path, IRedisHost host, InterpreterPool int
         IEnumerable<DatabaseLimit> kept = isSettled ? [] : _limits.Values;
         _limits = file.Limits.UnionBy(kept, limit => limit.Name).ToDictionary(limit => limit.Name);
         _applied = (usable, isSettled);
+        var lines = string.Join('\n', file.Users.Select(user => user.Line).Order(StringComparer.Ordinal));
+        Digest = BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(lines))) | 1;
         if (isSettled)
             WarnOf(file);
     }

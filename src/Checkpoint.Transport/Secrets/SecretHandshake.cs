@@ -142,7 +142,8 @@ internal static class SecretHandshake
         }
         catch (EndOfStreamException e)
         {
-            throw new AuthenticationException("the other side broke off before both had proved the secret", e);
+            throw new AuthenticationException(
+                "the other side broke off the handshake: it refuses this side's credentials, or the network loses large packets (MTU).", e);
         }
 
         return bytes;

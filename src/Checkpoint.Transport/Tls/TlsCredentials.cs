@@ -24,11 +24,16 @@ public sealed class TlsCredentials
         // Offline: certificates between ours and the authority come from the file, never from the network.
         _context = SslStreamCertificateContext.Create(certificate, _chain, offline: true);
         using var judge = Judge(out _);
-        Expires = new DateTimeOffset(judge.ChainElements.Select(element => element.Certificate.NotAfter).Append(certificate.NotAfter).Min());
+        var chain = judge.ChainElements.Select(element => element.Certificate).Append(certificate).ToList();
+        Expires = new DateTimeOffset(chain.Min(one => one.NotAfter));
+        RenewAt = chain.Min(one => new DateTimeOffset(one.NotAfter).AddDays(-Math.Min(30, (one.NotAfter - one.NotBefore).TotalDays / 3)));
     }
 
     /// <summary>When the own certificate, or one that vouches for it, is no longer valid.</summary>
     public DateTimeOffset Expires { get; }
+
+    /// <summary>30 days before one of these certificates expires, or a third of its life if that is less.</summary>
+    internal DateTimeOffset RenewAt { get; }
 
     /// <exception cref="TlsException">A file cannot be read, or holds something else; the message names it.</exception>
     public static TlsCredentials Load(TlsOptions options) => new(new TlsFiles(options));

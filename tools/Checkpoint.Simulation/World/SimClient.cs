@@ -248,9 +248,16 @@ public sealed class SimClient
         _world.Step(_host, new MachineInput.Local(asked, this));
     }
 
-    /// <summary>Vectors in slices go one after the other: when everybody writes everywhere at once, the last one needs its time.</summary>
-    private long Deadline() => _host.ClockAt(_world.Time)
-        + (Math.Max(_world.Random.Between(300, 2500), _world.Profile.Slices && !_world.IsFaulty ? 2500 : 0) * Millisecond);
+    /// <summary>
+    /// Vectors in slices go one after the other: when everybody writes everywhere at once, the last one needs its time. Every third call
+    /// outlasts its schedule, which then fails if only a deadline would repair a lost message.
+    /// </summary>
+    private long Deadline()
+    {
+        var drawn = Math.Max(_world.Random.Between(300, 2500), _world.Profile.Slices && !_world.IsFaulty ? 2500 : 0);
+        var isPatient = drawn % 3 == 0 && _world.Profile is { FirstProtocol: >= ProtocolFor.RepeatedChanges, Disks: false };
+        return _host.ClockAt(_world.Time) + (isPatient ? 60 * Second : drawn * Millisecond);
+    }
 
     private ulong NewId() => _world.Random.Next() | 1;
 }

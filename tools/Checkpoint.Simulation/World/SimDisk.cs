@@ -16,6 +16,8 @@ public sealed class SimDisk : IStoreRows
 
     public long Bytes => 0;
 
+    public long FreeBytes { get; set; } = long.MaxValue;
+
     public void Read(Action<long, ReadOnlySpan<byte>> take)
     {
         foreach (var (key, value) in Rows)

@@ -64,6 +64,15 @@ internal static class FailoverCommands
             _ => [NeedFirewall, NeedEtcd, NeedDelay, NeedRedisBenchmark, BuildHost, "use_machines_with_tls 3"],
             options => new SteadyTrial(options)),
         new(
+            "resets",
+            """
+            Drops the packets of the hosts' links for a moment and resets them, again and again (root, iproute2, nftables, etcd).
+            No write from C, .NET or Redis may take more than 3 s, fail, or be applied twice or out of order.
+            """,
+            [Number("resets", 100, "How often")],
+            _ => [NeedFirewall, NeedEtcd, BuildHost, BuildWriter, "use_machines_with_tls 3"],
+            options => new ResetTrial(options)),
+        new(
             "stale",
             """
             Checks stale reads under writes, and while two of three hosts hang.

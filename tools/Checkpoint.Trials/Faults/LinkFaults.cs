@@ -17,6 +17,7 @@ public sealed class LinkFaults(IReadOnlyList<TrialHost> hosts, Random random, st
         new("cut one way", FaultPart.Network, hosts.Count - 1, _ => Cut(isOneWay: true)),
         new("slow", FaultPart.Network, 1, whole => Slow(random.Pick(whole))),
         new("reset", FaultPart.Network, 1, whole => Reset(random.Pick(whole))),
+        new("drop and reset", FaultPart.Network, 1, whole => DropAndReset(random.Pick(whole))),
         new("damaged", FaultPart.Network, 1, whole => Damage(random.Pick(whole))),
         Sickness("lossy", host => BadLinks.LoseAsync(host, random.Next(5, 21))),
         Sickness("small packets", BadLinks.DropLargePacketsAsync),
@@ -66,6 +67,11 @@ public sealed class LinkFaults(IReadOnlyList<TrialHost> hosts, Random random, st
             }
         }).Silencing(host);
     }
+
+    private Fault DropAndReset(TrialHost host) => new Fault(
+        $"the links of {host.Name} lose their packets, and are reset",
+        _ => BadLinks.DropAndResetAsync(NumberOf(host), $"not dst {PartitionNetwork.OwnAddress}"),
+        _ => Task.CompletedTask).Silencing(host);
 
     /// <summary>It has struck when the first packet is damaged.</summary>
     private Fault Damage(TrialHost host)

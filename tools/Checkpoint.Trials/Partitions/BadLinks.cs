@@ -15,11 +15,20 @@ public static partial class BadLinks
 
     public static Task<Repair> DropLargePacketsAsync(int machine) => DropAsync(machine, "ip length > 1400");
 
+    /// <summary>As a firewall does that restarts, it drops the packets of some connections for 0.1 s, and then resets them.</summary>
+    /// <param name="filter">In the syntax of ss.</param>
+    public static async Task DropAndResetAsync(int machine, string filter)
+    {
+        // The resets pass, or the other ends would learn of them only when they next retransmit.
+        var matches = MatchesOf(await ConnectionsAsync(machine, filter));
+        var repair = await DropAsync(machine, [.. matches.Select(match => $"{match} tcp flags & rst == 0")]);
+        await Task.Delay(TimeSpan.FromSeconds(0.1), TimeProvider.System);
+        await PartitionNetwork.InsideAsync(machine, ["ss", "--kill", "--tcp", "state", "established", filter], CancellationToken.None);
+        await repair();
+    }
+
     /// <summary>As a firewall does that has lost their state. New connections pass.</summary>
-    public static Task<Repair> ForgetAsync(int machine, IEnumerable<Connection> connections) => DropAsync(machine,
-    [
-        .. connections.SelectMany(one => new[] { $"tcp sport {one.Own} tcp dport {one.Other}", $"tcp sport {one.Other} tcp dport {one.Own}" }),
-    ]);
+    public static Task<Repair> ForgetAsync(int machine, IEnumerable<Connection> connections) => DropAsync(machine, [.. MatchesOf(connections)]);
 
     /// <param name="filter">In the syntax of ss.</param>
     /// <param name="onlyIdle">Only those on which nothing was sent for a second. Of a link, that is the one for large messages.</param>
@@ -89,6 +98,9 @@ public static partial class BadLinks
             ProgramRun.TextOfAsync("", ["nft", rule], CancellationToken.None),
             ProgramRun.TextOfAsync("", ["ip", "-all", "netns", "exec", "nft", rule], CancellationToken.None));
     }
+
+    private static IEnumerable<string> MatchesOf(IEnumerable<Connection> connections) =>
+        connections.SelectMany(one => new[] { $"tcp sport {one.Own} tcp dport {one.Other}", $"tcp sport {one.Other} tcp dport {one.Own}" });
 
     private static bool IsInstalled(string program) =>
         Environment.GetEnvironmentVariable("PATH")!.Split(':').Any(folder => File.Exists(Path.Combine(folder, program)));

@@ -16,7 +16,7 @@ public sealed class SickTrial(TrialOptions options) : SupervisedTrial(options)
     [
         new("forgotten", () => ForgetLinkAsync(A, C)),
         new("forgotten-to-primary", () => ForgetLinkAsync(B, A)) { ClientAt = B - 1 },
-        new("mtu", () => RecoverAsync(() => BadLinks.DropLargePacketsAsync(C), limit: 15, leaver: C, largeBytes: 100_000)),
+        new("mtu", DropLargePacketsAsync),
         new("mtu-b", () => RecoverAsync(() => BadLinks.DropLargePacketsAsync(B), limit: 15, leaver: B, largeBytes: 100_000)),
         new("delay-100", () => RecoverAsync(() => DelayAsync(C, 100), limit: 35, leaver: C)),
         new("delay-400", () => RecoverAsync(() => DelayAsync(C, 400), limit: 35, leaver: C)),
@@ -27,6 +27,9 @@ public sealed class SickTrial(TrialOptions options) : SupervisedTrial(options)
         new("loss-5", LoseSomeAsync),
         new("disk-broken", () => RecoverAsync(() => HarmDiskAsync("broken"), limit: 15, leaver: C)) { HasFaultyDisk = true },
         new("disk-hangs", HangDiskAsync) { HasFaultyDisk = true },
+        new("disk-full", () => RecoverAsync(FillDiskAsync, limit: 15, leaver: C, largeBytes: 8_000_000)) { HasSmallDisk = true },
+        new("called-back", CallBackAsync),
+        new("much-content", LeaveWithMuchContentAsync),
         new("cut-link", () => CountDeparturesAsync(CutAsync(Partition.Between([B], [C])), seconds: 90, most: 1)),
         new("loss-20", () => CountDeparturesAsync(BadLinks.LoseAsync(C, 20), seconds: 300, most: 2)),
         new("cut-at-rejoin", CutAtRejoinAsync),
@@ -62,6 +65,55 @@ public sealed class SickTrial(TrialOptions options) : SupervisedTrial(options)
         string[] expected = leaver is { } machine ? [Hosts[machine - 1].Address] : [];
         var isExpected = Departed.Count == expected.Length && Departed.Zip(expected).All(pair => pair.First.StartsWith(pair.Second, StringComparison.Ordinal));
         Check(isExpected && Views[^1].Length == Hosts.Count - expected.Length, $"gone: [{string.Join(", ", Departed)}]");
+    }
+
+    private async Task DropLargePacketsAsync()
+    {
+        await RecoverAsync(() => BadLinks.DropLargePacketsAsync(C), limit: 15, leaver: C, largeBytes: 100_000);
+        await Wait.ForAsync("the probation", () => Task.FromResult(Hosts[C - 1].LineWith("is on probation") is not null), Patience, Cancel);
+        Check(Hosts[C - 1].LineWith("proof of the secret") is null, "the host is on probation, and its log does not blame the secret");
+    }
+
+    /// <summary>The restart of another host ends the probation, and the slow host must then leave again.</summary>
+    private async Task CallBackAsync()
+    {
+        await InjectAsync(DelayAsync(C, 400));
+        await ExpectAlarmAsync(C, Alarm.Probation);
+        await LeaveAsync(Hosts[B - 1]);
+        var seconds = await SecondsOfAsync(() => Wait.ForAsync("the second leave", () => Task.FromResult(Departed.Count == 3), 2 * Patience, Cancel));
+        var leaves = Departed.Count(run => run.StartsWith(Hosts[C - 1].Address, StringComparison.Ordinal));
+        Check(leaves == 2, $"gone {seconds:0} s after the restart: [{string.Join(", ", Departed)}]");
+    }
+
+    private async Task LeaveWithMuchContentAsync()
+    {
+        using var client = await ConnectAsync(0);
+        string[] push = ["RPUSH", "backlog", .. Enumerable.Repeat(new string('x', 1_000), 1_000)];
+        for (var megabytes = 0; megabytes < 500; megabytes++)
+            if (await client.CallAsync(push) is { Kind: not ':' } refusal)
+                throw new TrialException($"RPUSH after {megabytes} MB: {refusal}");
+        var file = Path.Combine(Site.Directory, "much.export");
+        Report.Say(await ProgramRun.TextOfAsync(Hosts[B - 1].Socket, [Tool, "export", file], Cancel));
+        File.Delete(file);
+        await PauseAsync(10);
+        ExpectNobodyLeft();
+
+        await RecoverAsync(() => DelayAsync(C, 100), limit: 35, leaver: C);
+        await RepairAsync();
+        await AllReturnAsync();
+        using var returned = await ConnectAsync(C - 1);
+        Check(await returned.CallAsync("LLEN", "backlog") is { Text: "500000" }, "the host has returned with the whole list");
+        Check(await client.CallAsync("DEL", "backlog") is { Text: "1" }, "the list is deleted");
+        await PauseAsync(30);
+        Check(Departed.Count == 1, $"gone in all: [{string.Join(", ", Departed)}]");
+    }
+
+    private async Task<BadLinks.Repair> FillDiskAsync()
+    {
+        var store = Hosts[C - 1].StoreDirectory;
+        var file = Path.Combine(store, "..", "filler");
+        await ProgramRun.TextOfAsync("", ["fallocate", "--length", $"{new DriveInfo(store).AvailableFreeSpace - 65_536}", file], Cancel);
+        return () => Task.Run(() => File.Delete(file));
     }
 
     private async Task LoseSomeAsync()

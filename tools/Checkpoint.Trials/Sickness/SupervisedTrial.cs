@@ -139,6 +139,12 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
         CreateRedisHosts(Options.Certificates.On(site, PartitionNetwork.OwnAddress) with { Journal = Etcd.Settings, HasProbation = true });
         if (chosen.HasFaultyDisk)
             Hosts[^1].Command = ["env", $"LD_PRELOAD={Path.GetFullPath(Options.Program("disk.so"))}", .. site.HostCommand];
+        if (chosen.HasSmallDisk)
+        {
+            var data = Directory.CreateDirectory(Path.GetDirectoryName(Hosts[^1].StoreDirectory)!);
+            await ProgramRun.TextOfAsync("", ["mount", "-t", "tmpfs", "-o", "size=96m,mode=750", "tmpfs", data.FullName], Cancel);
+        }
+
         await StartInTurnAsync(Hosts);
         Keeper = Own(new HostKeeper(Hosts, Report.Fault));
         Keeper.ExpectFailedStarts();
@@ -181,5 +187,8 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
 
         /// <summary>Of the youngest host.</summary>
         public bool HasFaultyDisk { get; init; }
+
+        /// <summary>The data directory of the youngest host is a file system of its own.</summary>
+        public bool HasSmallDisk { get; init; }
     }
 }

@@ -164,6 +164,20 @@ public sealed class LinkTests
         }, iter: 25);
     }
 
+    [Fact(DisplayName = "The sender's own pause neither ends a connection nor counts as its delay")]
+    public void Own_pause()
+    {
+        const long Second = AisTime.NanosecondsPerSecond;
+        var sender = new OutgoingLink(Second);
+        sender.Send(LaneA, new(Bytes(3_000_000, 1)), 0, []);
+
+        sender.OnStoodStill(2 * Second, now: 2 * Second);
+
+        sender.Verify();
+        Assert.Equal((false, 0), (sender.IsOverdue(2 * Second), sender.Backlog(2 * Second).Stall));
+        Assert.True(sender.IsOverdue(3 * Second));
+    }
+
     [Fact(DisplayName = "What a stuck connection has swallowed arrives on the next one, whole and in order")]
     public void Restart()
     {
@@ -192,6 +206,7 @@ public sealed class LinkTests
         {
             restarts.Add(second);
             sender.Restart(second * Second, []);
+            sender.Verify();
         }
 
         List<LinkPiece> pieces = [];
@@ -258,6 +273,7 @@ public sealed class LinkTests
         {
             if (Sender.IsOverdue(now))
                 Sender.Restart(now, Pieces);
+            Sender.Verify();
         }
 
         public void DeliverAll(long now)

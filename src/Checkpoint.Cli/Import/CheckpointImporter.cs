@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Client;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Cli.Export;
 
@@ -28,11 +29,14 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     private List<ContentOp> _batch = [];
     private long _batchBytes;
 
+    /// <summary>The host protocol of the cluster.</summary>
+    public required int Protocol { get; init; }
+
     /// <summary>The hosts create many sections in one update.</summary>
-    public bool SendsBatches { get; init; }
+    public bool SendsBatches => Protocol >= ProtocolFor.Transactions;
 
     /// <summary>The hosts can raise limits. Otherwise a checkpoint is created with its present ones.</summary>
-    public bool RaisesLimits { get; init; }
+    public bool RaisesLimits => Protocol >= ProtocolFor.RaisedLimits;
 
     /// <summary>So far.</summary>
     public int Sections { get; private set; }
@@ -70,17 +74,24 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
         Target? target = null;
         ExportRecord? last = null;
         LargeKey? large = null;
+        var chosen = plan.ToDictionary(planned => planned.Index);
         var count = 0;
         foreach (var record in reader.Records())
         {
             switch (record)
             {
-                case ExportRecord.Checkpoint checkpoint:
+                case ExportRecord.Checkpoint:
                     await EndAsync(target, cancel);
-                    progress.BeginCheckpoint();
-                    stale = plan[count].Changed;
+                    target = null;
+                    var next = chosen.GetValueOrDefault(count);
                     count++;
-                    target = await BeginAsync(checkpoint, cancel);
+                    if (next is null)
+                        break;
+                    progress.BeginCheckpoint();
+                    stale = next.Changed;
+                    target = await BeginAsync(next.Checkpoint, cancel);
+                    break;
+                case var _ when target is null:
                     break;
                 case ExportRecord.Changed:
                     stale = [];
@@ -96,15 +107,15 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
                 case ExportRecord.Section section when last is ExportRecord.LargeSection announced:
                     large = new(section.Id, section.Tag, section.ExpirationTime, announced.Size);
                     Sections++;
-                    await AddAsync(target!, large, section.Data, cancel);
+                    await AddAsync(target, large, section.Data, cancel);
                     progress.AddSection(section.Data.Length);
                     break;
                 case ExportRecord.Piece piece when large is not null:
-                    await AddAsync(target!, large, piece.Data, cancel);
+                    await AddAsync(target, large, piece.Data, cancel);
                     progress.AddBytes(piece.Data.Length);
                     break;
                 case ExportRecord.Section section:
-                    await AddAsync(target!, section, cancel);
+                    await AddAsync(target, ForProtocol(section, Protocol), cancel);
                     progress.AddSection(section.Data.Length);
                     break;
             }
@@ -214,6 +225,17 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
                 batch.RemoveAt(index);
         if (refused is not null)
             throw new CheckpointException(refused.Status, $"{checkpoint.Name}: {refused.Reason}");
+    }
+
+    /// <summary>A collection whose pages are too new for the cluster is written anew.</summary>
+    internal static ExportRecord.Section ForProtocol(ExportRecord.Section section, int protocol)
+    {
+        if (section.Tag.IsNone || RedisKeys.ProtocolOf(section.Tag.Type, section.Data.Span) <= protocol)
+            return section;
+        var image = CollectionValue.Open(section.Tag.Type, section.Data).ToFirstVersion();
+        return image.Size <= RedisKeys.ValueMaxBytes
+            ? section with { Data = image.Pieces(int.MaxValue).Single() }
+            : throw CliFailure.Refused(AisStatus.NotSupported, $"the key {section.Id} would exceed 64 MiB in this cluster", "shorten it, and export again");
     }
 
     private static ContentOp Op(ExportRecord.Section section) => section.Id.IsDefault
