@@ -8,6 +8,7 @@ using Checkpoint.Host.Lifecycle;
 using Checkpoint.Host.Limits;
 using Checkpoint.Host.Logging;
 using Checkpoint.Host.Metrics;
+using Checkpoint.Host.Mirror;
 using Checkpoint.Host.Relay;
 using Checkpoint.Host.Store;
 using Checkpoint.Protocol;
@@ -32,7 +33,7 @@ var check = new Option<bool>("--check") { Description = "Only check the configur
 var doctor = new Option<bool>("--doctor") { Description = "Only diagnose this machine, for 'checkpoint doctor'" };
 var shared = new Option<bool>("--shared-settings") { Description = "Only print the settings that must be equal on all hosts" };
 var supervised = new Option<bool>("--stop-at-eof") { Description = "Stop when standard input ends, so that the host does not outlive the program that started it" };
-var command = new RootCommand("checkpointd: one host or relay of the Checkpoint service. Exit codes: 0 stopped cleanly, 2 bad configuration, 3 evicted or too slow, 4 could not start, 5 failed, 6 stopped without saving everything.")
+var command = new RootCommand("checkpointd: one host, relay or mirror of the Checkpoint service. Exit codes: 0 stopped cleanly, 2 bad configuration, 3 evicted or too slow, 4 could not start, 5 failed, 6 stopped without saving everything.")
 {
     config,
     set,
@@ -47,7 +48,9 @@ command.SetAction(async (parsed, _) =>
     {
         var (file, settings) = (parsed.GetRequiredValue(config).FullName, parsed.GetRequiredValue(set));
         var parts = HostFile.Read(file, settings);
-        var relay = parts.IsRelay ? RelayOptions.Read(parts, parsed.GetValue(check) ? null : ProcessLimits.Measure()) : null;
+        var limits = parsed.GetValue(check) ? null : ProcessLimits.Measure();
+        var mirror = parts.IsMirror ? MirrorOptions.Read(parts, limits) : null;
+        var relay = parts.IsRelay ? RelayOptions.Read(parts, limits) : mirror?.Common;
         if (parsed.GetValue(check))
         {
             // What the process may have is not asked: the host's own will have more, or less, than an operator's.
@@ -72,7 +75,7 @@ command.SetAction(async (parsed, _) =>
         {
             var findings = relay is null
                 ? await new Diagnosis(process => HostConfiguration.Load(parts, process), TimeProvider.System).RunAsync()
-                : RelayFindings.Of(relay);
+                : RelayFindings.Of(relay, isMirror: mirror is not null);
             foreach (var finding in findings)
                 StandardLines.Output.Write($"  {finding.What.ReplaceLineEndings(" ")}\t{finding.Next}", urgent: true);
             StandardLines.Output.Flush(StandardLines.Patience);
@@ -81,10 +84,12 @@ command.SetAction(async (parsed, _) =>
 
         if (parsed.GetValue(supervised))
             HostSignals.LeaveAtEndOfInput(orders);
+        if (mirror is not null)
+            return await MirrorLife.RunAsync(mirror, orders);
         if (relay is not null)
             return await RelayLife.RunAsync(relay, orders);
         HostConfiguration Load() => HostConfiguration.Load(file, settings);
-        var configuration = HostConfiguration.Load(parts, ProcessLimits.Measure());
+        var configuration = HostConfiguration.Load(parts, limits);
         StandardLines.Use(configuration.Options.Log.Format);
         var owner = new HostOwner(
             orders,
@@ -92,7 +97,10 @@ command.SetAction(async (parsed, _) =>
             options => LineLog.Open(options, StandardLines.Output, TimeProvider.System),
             line => StandardLines.Output.Write(LineFormat.Ready(line, configuration.Options.NodeName, TimeProvider.System.GetUtcNow(), StandardLines.Output.Format), urgent: true),
             (why, _) => ProcessEnd.Abort(why),
-            Environment.GetEnvironmentVariable);
+            Environment.GetEnvironmentVariable)
+        {
+            SendsToMirror = true,
+        };
         using var export = MetricExport.Start(configuration.Options.Otlp, configuration.Options.NodeName, why => StandardLines.Complain($"checkpointd: {why}", LogLevel.WarningLevel));
         return (await new HostLife(configuration, owner, BootClock.Instance).RunAsync()).ExitCode;
     }

@@ -64,7 +64,7 @@ put_page() { # file [installed-name]
     -e 's#\]\((\.\./|docs/)+#](#g' \
     -e 's#\]\(packaging/helm/checkpoint/README\.md#](KUBERNETES.md#g' \
     -e 's#\]\(hocon/(checkpoint\.reference\.conf)#](\1#g' \
-    -e 's#\]\((hocon|packaging)/(node-production\.conf|relay\.conf)#](examples/\2#g' \
+    -e 's#\]\((hocon|packaging)/(node-production\.conf|relay\.conf|mirror\.conf)#](examples/\2#g' \
     -e 's@\[([^]]+)\]\((CONTRIBUTING\.md|(Checkpoint\.[A-Za-z]+|packaging|samples|src)/[^)#]+)[^)]*\)@\1 (\2 in the sources)@g' \
     "$tree/$page"
 }
@@ -125,13 +125,14 @@ mkdir -p "$output"
 put_program "$programs/host" usr/lib/checkpoint checkpointd
 put_notices checkpointd "$programs/host/checkpointd.deps.json"
 put packaging/checkpointd.service usr/lib/systemd/system/checkpointd.service
+put packaging/checkpoint-mirror.service usr/lib/systemd/system/checkpoint-mirror.service
 put packaging/node.conf usr/share/checkpointd/node.conf
 mkdir -p "$tree/etc/checkpoint"
 put packaging/container/start.sh usr/lib/checkpoint/start-container 755
 put packaging/haproxy.cfg usr/share/doc/checkpointd/examples/haproxy.cfg
 put packaging/pacemaker/host usr/lib/ocf/resource.d/checkpoint/host 755
 put hocon/checkpoint.reference.conf usr/share/doc/checkpointd/checkpoint.reference.conf
-for file in hocon/node-production.conf packaging/relay.conf packaging/container/laptop.conf packaging/etcd.env packaging/prometheus-alerts.yml packaging/grafana-dashboard.json; do
+for file in hocon/node-production.conf packaging/{relay,mirror}.conf packaging/container/laptop.conf packaging/etcd.env packaging/prometheus-alerts.yml packaging/grafana-dashboard.json; do
   put "$file" "usr/share/doc/checkpointd/examples/${file##*/}"
 done
 for file in CHANGELOG.md SECURITY.md docs/*.md; do

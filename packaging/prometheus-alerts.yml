@@ -91,6 +91,13 @@ groups:
         expr: checkpoint_users_differ == 1
         for: 5m
         annotations: { summary: "{{ $labels.instance }} finds different Redis users on the hosts, so clients may be refused after a failover" }
+      - alert: CheckpointMirrorBehind
+        expr: max by (job, cluster, mirror) (checkpoint_mirror_behind) == 1
+        for: 1m
+        annotations: { summary: "The mirror {{ $labels.mirror }} lags, so the loss of its site would cost more; 'checkpoint status' says why" }
+      - alert: CheckpointMirrorPromoted
+        expr: max by (job, cluster, mirror) (checkpoint_mirror_promoted) == 1
+        annotations: { summary: "The mirror {{ $labels.mirror }} is promoted, so programs must use only one of the two sites" }
       - alert: CheckpointLost
         expr: max by (job, cluster) (checkpoint_last_loss_checkpoints > 0 and time() - checkpoint_last_loss_timestamp_seconds < 3600)
         annotations: { summary: "{{ $value }} checkpoints were lost with their last replica; 'checkpoint status' says when, and names some" }

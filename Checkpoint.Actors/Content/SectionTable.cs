@@ -333,7 +333,7 @@ public sealed class SectionTable
             (_ephemeral ??= new()).Move(new(id.ToArray()), before?.Owner, after?.Owner);
     }
 
-    private static bool NeedsExportVersion3(SectionOutline? section) =>
+    internal static bool NeedsExportVersion3(SectionOutline? section) =>
         section is { } known && (known.Size > ContentLimits.SectionSizeMaxBytes || RedisKeys.TypeOf(known.Tag.Type) == KeyType.Stream);
 
     private static bool IsWatched(SectionOutline? section) => section is { Size: >= WatchedMinBytes } known && RedisKeys.IsPaged(known.Tag.Type);

@@ -4,7 +4,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Content;
 
 /// <summary>Writes a snapshot as <see cref="StoreDumpRecord"/>s, a chunk at a time. It owns the snapshot. Not thread-safe.</summary>
-public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : IDisposable
+public sealed class SnapshotDump(IncarnationState state, IReadOnlyList<PartSnapshot> parts) : IDisposable
 {
     /// <summary>A chunk ends with the page that reaches this size.</summary>
     private const int ChunkBytes = 128 * 1024;
@@ -16,23 +16,28 @@ public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : 
     private int _offset;
     private int _page;
 
+    public SnapshotDump(IncarnationState state, TableSnapshot table)
+        : this(state, table.Parts)
+    {
+    }
+
     /// <summary>The number of chunks made so far.</summary>
     public int Chunks { get; private set; }
 
-    public bool IsDone => _part == table.Parts.Count;
+    public bool IsDone => _part == parts.Count;
 
     /// <summary>A chunk so far has had a <see cref="StoreDumpRecord.LargeSection"/>.</summary>
     public bool HasLargeSection { get; private set; }
 
     public ReadOnlyMemory<byte> Next()
     {
-        var bytes = table.Parts is [var only] ? Math.Min(only.LiveBytes, ChunkBytes) : ChunkBytes + ContentLimits.PageSizeBytes;
+        var bytes = parts is [var only] ? Math.Min(only.LiveBytes, ChunkBytes) : ChunkBytes + ContentLimits.PageSizeBytes;
         var to = new WireWriter(bytes + 256);
         if (Chunks++ == 0)
             WriteCheckpoint(to);
         for (; !IsDone; _part++, _offset = 0)
         {
-            for (var walk = table.Parts[_part].From(_offset); walk.MoveNext(); _page = 0)
+            for (var walk = parts[_part].From(_offset); walk.MoveNext(); _page = 0)
             {
                 _offset = walk.Offset;
                 if (walk.Current.Page == PageRecord.Header && !TryWriteSection(walk.Current, to))
@@ -43,7 +48,11 @@ public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : 
         return to.Written;
     }
 
-    public void Dispose() => table.Dispose();
+    public void Dispose()
+    {
+        foreach (var part in parts)
+            part.Dispose();
+    }
 
     private void WriteCheckpoint(WireWriter to)
     {
@@ -112,5 +121,5 @@ public sealed class SnapshotDump(IncarnationState state, TableSnapshot table) : 
     }
 
     /// <summary>Empty for a page that was never written.</summary>
-    private ReadOnlySpan<byte> Find(scoped RecordKey key) => table.Parts[RecordHashTable.NumberOf(key.Hash, table.Parts.Count)].ValueOf(key);
+    private ReadOnlySpan<byte> Find(scoped RecordKey key) => parts[RecordHashTable.NumberOf(key.Hash, parts.Count)].ValueOf(key);
 }

@@ -18,6 +18,7 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
     private const int ExhaustedPercent = 85;
     private const int NearlyOverPercent = 90;
     private const int ResidentWatchedPercent = 25;
+    private const int ResidentSenderPercent = 68;
     private const int ResidentFullPercent = 79;
     private const int ResidentShortPercent = 83;
     private const int ResidentCriticalPercent = 85;
@@ -49,6 +50,9 @@ public sealed class MemoryWatch(Func<(long HeapBytes, long MaxBytes)> look, Acti
 
     /// <summary>Returns garbage to the kernel. Called while <see cref="IsCritical"/>.</summary>
     public Action GiveBack { get; init; } = () => { };
+
+    /// <summary>A mirror's sender frees its snapshots, well before they could cost a write.</summary>
+    internal bool IsTooShortToSend => _resident >= ResidentSenderPercent || IsExhausted;
 
     /// <summary>Exports give up the blocks that they pin.</summary>
     public bool IsShort => _resident >= ResidentShortPercent;

@@ -47,6 +47,9 @@ internal readonly ref struct PageRecord(Span<byte> bytes)
 
     public ReadOnlySpan<byte> Whole => _bytes[..Size];
 
+    /// <summary>The bytes that equal records have in common: all but the generation and the padding.</summary>
+    public ReadOnlySpan<byte> KeyAndValue => _bytes[sizeof(uint)..(ValueOffset + ValueLength)];
+
     private int StoredPage => MemoryMarshal.Read<short>(_bytes[10..]);
 
     private int IdLength => MemoryMarshal.Read<ushort>(_bytes[8..]);

@@ -114,6 +114,9 @@ public sealed class PartSnapshot : IDisposable
             _block?.Release();
     }
 
+    /// <summary>For the snapshot's owner only. The result has an owner of its own.</summary>
+    internal PartSnapshot Share() => new(Number, Stamp, Count, LiveBytes, _block?.Hold(), _start, _end, _generation);
+
     /// <summary>For the snapshot's owner only.</summary>
     /// <param name="offset">A <see cref="RecordWalk.Offset"/> of an earlier walk, or 0 for the beginning.</param>
     internal RecordWalk From(int offset)

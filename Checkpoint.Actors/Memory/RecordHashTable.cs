@@ -170,7 +170,7 @@ internal sealed class RecordHashTable(ContentMemory memory)
     private static void Release(List<TablePart> parts) => parts.ForEach(static part => part.Release());
 
     /// <summary>The hash bit that distinguishes a part from the one that it was split from.</summary>
-    private static uint BitOf(int number) => 1u << BitOperations.Log2((uint)number);
+    internal static uint BitOf(int number) => 1u << BitOperations.Log2((uint)number);
 
     private void Rebalance(TablePart part, int bytesBefore)
     {

@@ -101,6 +101,23 @@ public static class ReplicaAgentProtocol
     /// <summary>The result of a <see cref="TakeSnapshot"/>. Its receiver disposes of the table.</summary>
     public sealed record SnapshotTaken(IncarnationState State, TableSnapshot Table) : QueryResult;
 
+    /// <summary>
+    /// Which mirrored checkpoints have new updates in their logs, or are gone, since the last such question? Only the host's one sender may
+    /// ask. Answered by <see cref="MirroredList"/>, or by <see cref="Done"/> with a refusal.
+    /// </summary>
+    internal sealed record ListMirrored(ulong Number, bool WantsAll) : ICommand
+    {
+        int ICommand.Protocol => ProtocolFor.Mirrors;
+    }
+
+    /// <param name="Gone">Null if all checkpoints are listed.</param>
+    internal sealed record MirroredList(ulong Number, IReadOnlyDictionary<IncarnationId, long> LogEnds, IReadOnlyList<IncarnationId>? Gone) : IReply
+    {
+        public AisStatus Status => AisStatus.Ok;
+
+        public string? Reason => null;
+    }
+
     public sealed record Done(ulong Number, AisStatus Status, string? Reason = null) : IReply
     {
         public static Done Ok(ulong number) => new(number, AisStatus.Ok);
@@ -217,6 +234,8 @@ public static class ReplicaAgentProtocol
         /// <summary>The stores that a restore waits for.</summary>
         public IReadOnlyList<RequiredStore> MissingStores { get; init; } = [];
 
+        internal IReadOnlyList<MirrorReport> Mirrors { get; init; } = [];
+
         /// <summary>Incarnations, listed or not.</summary>
         public int Count { get; init; }
 
@@ -296,6 +315,8 @@ public static class ReplicaAgentProtocol
 
         /// <summary>How often this host has found that the journal lost its view.</summary>
         public long JournalLosses { get; init; }
+
+        internal IReadOnlyList<MirrorReport> Mirrors { get; init; } = [];
 
         public AisStatus Status => AisStatus.Ok;
 

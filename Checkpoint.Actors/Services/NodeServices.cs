@@ -55,6 +55,8 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
 
     public RedisClients Redis { get; } = new();
 
+    internal MirrorJoins MirrorJoins { get; } = new();
+
     internal RefusedUnlinks RefusedUnlinks { get; } = new();
 
     internal EndedPrograms EndedPrograms { get; } = new();

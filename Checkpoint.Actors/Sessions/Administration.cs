@@ -37,6 +37,7 @@ public sealed class Administration : ReceiveActor
         Receive<CheckpointProtocol.IReply>(OnEntity);
         Receive<NodeProtocol.Draining>(OnDraining);
         Receive<Probed>(OnProbed);
+        Receive<Done>(done => Finish(done.Status, done.Reason, done.Body));
         Receive<PeerMessage.DrainRefused>(refused => Finish(AisStatus.BadOperation, refused.Reason));
         Receive<PeerMessage.MissingReport>(CheckDrainHere);
         Receive<ClusterEvent.MemberRemoved>(
@@ -52,7 +53,7 @@ public sealed class Administration : ReceiveActor
     {
         var listsAll = _order.Command is SessionProtocol.GetActivity or SessionProtocol.ListCheckpoints or SessionProtocol.Drain or SessionProtocol.InjectFault
             or SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListVersion3Checkpoints
-            or SessionProtocol.ListRaised { Name: null };
+            or SessionProtocol.ListRaised { Name: null } or MirrorProtocol.GetMirrors or MirrorProtocol.PreparePromotion;
         var name = (_order.Command as SessionProtocol.ShowCheckpoint)?.Name ?? (_order.Command as SessionProtocol.GetNodeStore)?.Name
             ?? (_order.Command as SessionProtocol.ListRaised)?.Name;
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, listsAll, name), Self);
@@ -133,6 +134,14 @@ public sealed class Administration : ReceiveActor
                 var raised = _status!.Incarnations.Where(held => held is { Unlinked: false, LimitsAtCreation: not null })
                     .Select(held => new SessionProtocol.RaisedRow(held.Name, held.LimitsAtCreation!));
                 Finish(AisStatus.Ok, body: new SessionProtocol.RaisedList([.. raised]));
+                break;
+            case MirrorProtocol.MirrorCommand command:
+                new MirrorCommands(_setup, _status!, _order.Deadline, UnusedCloser()).RunAsync(command).PipeTo(
+                    Self,
+                    success: body => new Done(_order.Number, AisStatus.Ok, null, body),
+                    failure: cause => cause.GetBaseException() is CheckpointException refused
+                        ? new Done(_order.Number, refused.Status, refused.Reason, null)
+                        : new Done(_order.Number, AisStatus.Timeout, cause.Message, null));
                 break;
             case SessionProtocol.GetTakeovers:
                 Finish(AisStatus.Ok, body: new SessionProtocol.Takeovers(_setup.Node.Machine?.Takeovers.Read() ?? []));
@@ -221,9 +230,16 @@ public sealed class Administration : ReceiveActor
             return;
         }
 
-        foreach (var member in Cluster.Get(Context.System).State.Members.Where(member => member.HasRole(MemberHost.Role)))
-            Context.ActorSelection(MemberHost.RegistryPath(member.Address)).Tell(new PeerMessage.CloseUnused(_setup.Node.Self, name));
+        UnusedCloser()(name);
         Finish(AisStatus.Ok);
+    }
+
+    /// <summary>Any thread may call the result.</summary>
+    private Action<CheckpointName> UnusedCloser()
+    {
+        var hosts = Cluster.Get(Context.System).State.Members.Where(member => member.HasRole(MemberHost.Role));
+        var registries = hosts.Select(member => Context.ActorSelection(MemberHost.RegistryPath(member.Address))).ToList();
+        return name => registries.ForEach(registry => registry.Tell(new PeerMessage.CloseUnused(_setup.Node.Self, name)));
     }
 
     private void Drain(string nodeName, bool isForced)
@@ -264,12 +280,31 @@ public sealed class Administration : ReceiveActor
     {
         if (_nodes!.Missing.FirstOrDefault(row => row.NodeName == nodeName) is not { } missing)
         {
-            Finish(AisStatus.NotExist, $"no node is called {nodeName}");
+            ForgetMirror(nodeName);
             return;
         }
 
         _setup.Registry.Tell(new SessionRegistry.Forget(missing.Host));
         Finish(AisStatus.Ok);
+    }
+
+    private void ForgetMirror(string name)
+    {
+        if (_status!.Mirrors.FirstOrDefault(report => report.Name == name) is not { } mirror)
+        {
+            Finish(AisStatus.NotExist, $"no node is called {name}");
+            return;
+        }
+
+        if (!mirror.IsOverdue)
+        {
+            Finish(AisStatus.TryAgain, $"the mirror {name} still reports, so it would be listed again: stop it first");
+            return;
+        }
+
+        var reports = _status.Incarnations.Last(held => !held.Unlinked && held.Name.Equals(MirrorReport.Checkpoint));
+        var delete = new ContentOp.DeleteSection(new SectionId(name));
+        _setup.Node.Agent.Tell(new ReplicaAgentProtocol.Change(_order.Number, reports.Incarnation, new(Guid.NewGuid()), 0, delete, _order.Deadline), Self);
     }
 
     /// <summary>Of this host itself the client can hear no more than that: the leave ends its session.</summary>

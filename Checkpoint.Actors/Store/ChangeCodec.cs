@@ -75,12 +75,15 @@ internal static class ChangeCodec
         var valueLength = from.U16();
         var part = partOf(key.Hash);
         var value = part is null ? default : part.Edit(key, valueLength, isKept: true);
+        part?.Note(key.Hash, default); // Its length may be all that changes.
         for (var length = from.U16(); length > 0; length = from.U16())
         {
             var start = from.U16();
             var bytes = from.Raw(length);
-            if (part is not null)
-                bytes.Span.CopyTo(value[start..]);
+            if (part is null)
+                continue;
+            bytes.Span.CopyTo(value[start..]);
+            part.Note(key.Hash, RecordChange.Of(start, length));
         }
 
         return part;

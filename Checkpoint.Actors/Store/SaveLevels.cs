@@ -31,6 +31,8 @@ public sealed record SaveLevels(SaveLevel Default, IReadOnlyList<(SaveLevel Leve
     {
         if (ActiveNames.Checkpoint.Equals(name))
             return SaveLevel.Memory;
+        if (MirrorReport.Checkpoint.Equals(name) && AnySaved)
+            return SaveLevel.Background;
         var text = Patterns.Count == 0 ? "" : Encoding.UTF8.GetString(name.Bytes.Span);
         foreach (var (level, pattern) in Patterns)
             if (Matches(pattern, text) || (text.StartsWith(Prefix, StringComparison.Ordinal) && Matches(pattern, text.AsSpan(Prefix.Length))))

@@ -58,8 +58,9 @@ public sealed record HostFile(Config Overrides, Config Content, IReadOnlyList<st
 {
     public Config Merged => Overrides.WithFallback(Content);
 
-    public bool IsRelay => Faults.Count == 0 && Merged.GetValue($"{OptionsReader.Block}.relay.hosts") is { } hosts
-        && (!ConfigKeys.IsList(hosts) || hosts.GetArray().Count > 0);
+    public bool IsRelay => NamesHosts("relay");
+
+    internal bool IsMirror => NamesHosts("mirror");
 
     public static HostFile Read(string file, IEnumerable<string> settings)
     {
@@ -67,4 +68,7 @@ public sealed record HostFile(Config Overrides, Config Content, IReadOnlyList<st
         var files = new HoconFiles(faults);
         return new(Settings.Parse(settings, faults, files), files.Load(file), faults);
     }
+
+    private bool NamesHosts(string block) => Faults.Count == 0 && Merged.GetValue($"{OptionsReader.Block}.{block}.hosts") is { } hosts
+        && (!ConfigKeys.IsList(hosts) || hosts.GetArray().Count > 0);
 }

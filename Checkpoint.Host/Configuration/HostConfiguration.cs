@@ -17,6 +17,7 @@ using Checkpoint.Host.Journal;
 using Checkpoint.Host.Limits;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
+using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Host.Configuration;
 
@@ -69,6 +70,8 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         AkkaRules.CheckConfigLog(own, options.Journal.ConnectionString, faults);
         TlsRules.WarnIfUnused(own, warnings);
         RedisRules.WarnIfUnused(own, warnings);
+        if (own.HasPath("checkpoint.mirror.lag-max"))
+            warnings.Add("checkpoint.mirror.lag-max has no effect on a host: set it on the mirror");
         RedisRules.WarnIfUnencrypted(options.Redis, warnings);
         NetworkRules.Check(own, options, faults);
         if (faults.Count == 0 && NetworkRules.Listening(own, options, faults, warnings) is { } listening)
@@ -123,7 +126,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         if (levels.AnySaved && journal.IsSqlite)
             text += $"\n{JournalPlugins[0]}.{SqliteJournal.SyncKey} = {(levels.AnyFsync ? "on" : "off")}\n{JournalPlugins[1]}.{SqliteJournal.SyncKey} = on";
 
-        return ConfigurationFactory.ParseString($"{NetworkRules.Seeds} = []\n{text}\n{Transport(options)}")
+        return ConfigurationFactory.ParseString($"{NetworkRules.Seeds} = []\n{text}\n{Transport("host", options.SecretFile, options.Tls)}")
             .WithFallback(configuration)
             .WithFallback(CheckpointReference.Actors())
             .WithFallback(SqlPersistence.DefaultConfiguration)
@@ -151,12 +154,12 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     private static string Registers(string plugin, string registers) =>
         $"{plugin} {{\n  class = \"Checkpoint.Host.Journal.RegisterJournal, {typeof(HostConfiguration).Assembly.GetName().Name}\"\n  registers = {registers}\n}}";
 
-    private static string Transport(HostOptions options)
+    internal static string Transport(string role, string secretFile, TlsOptions? certificates)
     {
-        var tls = options.Tls is not { } own
+        var tls = certificates is not { } own
             ? ""
             : $"tls {{\n  enabled = on\n  certificate = {HoconText.Quoted(own.Certificate)}\n  key = {HoconText.Quoted(own.Key)}\n  password = {HoconText.Quoted(own.Password)}\n"
                 + $"  authority = {HoconText.Quoted(own.Authority)}\n  check-host-name = {(own.ChecksHostName ? "on" : "off")}\n}}\n";
-        return $"{SocketTransport.Section} {{\nrole = host\nsecret-file = {HoconText.Quoted(options.SecretFile)}\n{tls}}}";
+        return $"{SocketTransport.Section} {{\nrole = {role}\nsecret-file = {HoconText.Quoted(secretFile)}\n{tls}}}";
     }
 }

@@ -58,6 +58,9 @@ public sealed record HostOptions
 
     public required GatewayOptions Gateway { get; init; }
 
+    /// <summary>Where it listens while it sends to a mirror; 0 is a free port.</summary>
+    internal int MirrorPort { get; private init; }
+
     public required HttpOptions Http { get; init; }
 
     /// <value>Null: it is off.</value>
@@ -96,6 +99,7 @@ public sealed record HostOptions
             Log = LogOptions.Read(reader, beside),
             SocketPath = socketPath,
             Gateway = GatewayOptions.Read(reader, socketPath),
+            MirrorPort = ReadMirrorPort(reader),
             Http = HttpOptions.Read(reader),
             Redis = RedisRules.Read(
                 reader, HttpOptions.EndpointOf(reader, "redis.endpoint", 6379), key => PathRules.File(reader, key, reader.Text(key), here)),
@@ -112,6 +116,11 @@ public sealed record HostOptions
             reader.Fault("relay.member", "must be off without checkpoint.relay.hosts: a host is always a member");
         if (reader.Text("relay.server-name").Length > 0)
             reader.Fault("relay.server-name", "must be empty without checkpoint.relay.hosts");
+        if (reader.Texts("mirror.hosts", int.MaxValue).Count > 0)
+            reader.Fault("mirror.hosts", "must be empty in a host: only checkpointd can start as a mirror");
+        if (reader.Text("mirror.server-name").Length > 0)
+            reader.Fault("mirror.server-name", "must be empty without checkpoint.mirror.hosts");
+        ReadLagMax(reader);
         return options;
     }
 
@@ -122,6 +131,15 @@ public sealed record HostOptions
             reader.Fault("node-name", $"= {nodeName}, must be 1 to 64 characters of A-Z a-z 0-9 . _ -");
         if (Encoding.UTF8.GetByteCount(socketPath) is var bytes and > SocketPathBytesMax)
             reader.Fault("gateway.socket", $"= {socketPath}, {bytes} bytes, must be at most {SocketPathBytesMax} bytes as a whole path");
+    }
+
+    internal static TimeSpan ReadLagMax(OptionsReader reader) => reader.Duration("mirror.lag-max", TimeSpan.FromSeconds(5), TimeSpan.FromDays(1));
+
+    /// <summary>The files of packaged clusters lack this key, so that an earlier release can still read them.</summary>
+    private static int ReadMirrorPort(OptionsReader reader)
+    {
+        var port = reader.Number("mirror.port", 0, ushort.MaxValue);
+        return port == 0 && reader.Text("gateway.endpoint") == "4712" ? 4714 : port;
     }
 
     private void CheckRelations(OptionsReader reader)

@@ -46,6 +46,7 @@ public static class ClusterPage
                     && link.Row.Control == (SessionProtocol.LinkEnds.In | SessionProtocol.LinkEnds.Out)),
             }),
             node.Counters.Relays,
+            Mirrors = agent.Mirrors.Select(report => new { report.Name, State = report.StateName, Lag = Milliseconds(report.Lag), report.Summary }),
             Delays = agent.Delays.Select(link => new { One = link.One.Address, Other = link.Other.Address, Delay = Milliseconds(link.Delay) }),
             CallBounds = Durations.Bounds.ToArray().Select(Milliseconds),
             Summaries = summaries.Where(row => row.Summary is not null).Select(row => PublicPartOf(row.Host, row.Summary!)),

@@ -93,7 +93,7 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
         var reload = new HostReload(system, owner.Load, log, FaultControlOf(configuration.Node.Faults, directory, system));
         owner.Orders.Lead(shutdown, _manager is { } manager ? () => manager.Reload(reload.Run) : reload.Run);
 
-        using var run = new HostRun(system, configuration, _state, departures, clock);
+        using var run = new HostRun(system, configuration, _state, departures, clock) { SendsToMirror = owner.SendsToMirror };
         try
         {
             var line = await run.StartAsync(late);

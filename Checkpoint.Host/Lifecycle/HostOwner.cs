@@ -17,4 +17,8 @@ public sealed record HostOwner(
     Func<HostOptions, IHostLog> OpenLog,
     Action<string> Ready,
     Action<string, ActorSystem> Hangs,
-    Func<string, string?> Variable);
+    Func<string, string?> Variable)
+{
+    /// <summary>An application's memory and threads are not the host's to spend on a mirror.</summary>
+    internal bool SendsToMirror { get; init; }
+}

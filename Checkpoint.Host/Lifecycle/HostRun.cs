@@ -11,6 +11,7 @@ using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Journal;
 using Checkpoint.Host.Losses;
+using Checkpoint.Host.Mirror;
 using Checkpoint.Host.Overview;
 using Checkpoint.Host.Redis;
 using Checkpoint.Protocol;
@@ -43,6 +44,9 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     private CheckpointNode? _joined;
     private GatewayServer? _gateway;
     private RedisEndpoint? _redis;
+
+    /// <inheritdoc cref="HostOwner.SendsToMirror"/>
+    internal bool SendsToMirror { get; init; }
 
     /// <summary>A part, or a view, has ended it after it had joined: its shutdown is on its way with a reason of its own.</summary>
     public bool HasEnd => _joined?.Exit.IsCompleted == true;
@@ -90,6 +94,8 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         OverviewActors.Start(system, state);
         var node = await StartNodeAsync(options);
         state.Joined(node);
+        if (SendsToMirror)
+            node.Services.MirrorJoins.AcceptAsync = new MirrorSender(node, configuration).AcceptAsync;
         losses.Follow(node);
         var joined = JoinedAsync(node, joining, seeds, late);
         await ProbationAsync(node, joined, limit);

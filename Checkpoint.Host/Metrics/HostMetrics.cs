@@ -95,6 +95,7 @@ public static class HostMetrics
             agent => agent.Alarms.Any(alarm => alarm.Kind == Alarm.ClocksDiffer) ? 1 : 0),
         OfAgent("checkpoint_users_differ", Gauge, "", "1 while two hosts have different Redis users.",
             agent => agent.Alarms.Any(alarm => alarm.Kind == Alarm.UsersDiffer) ? 1 : 0),
+        .. OfMirrors(reading => reading.Agent?.Mirrors ?? []),
         OfStore("checkpoint_store_failing", "", "1 while this host's store cannot be written, or is more than 10 s behind.", store => store.IsFailing ? 1 : 0),
         OfStore("checkpoint_store_lag_seconds", "s", "Age of the oldest change that this host's store lacks.", store => store.Lag / Nanoseconds),
         OfStore("checkpoint_store_bytes", "By", "Size of this host's store.", store => store.Bytes),
@@ -111,6 +112,21 @@ public static class HostMetrics
         new("process_cpu_seconds_total", Counter, "s", "Processor time of the process.", _ => [new Sample(Environment.CpuUsage.TotalTime.TotalSeconds, "")]),
         new("process_start_time_seconds", Gauge, "s", "When the process started, in seconds since 1970 UTC.", _ => [new Sample(StartTime.Value, "")]),
     ];
+
+    /// <summary>A mirror has these too, so that one alert serves both sites.</summary>
+    internal static Metric[] OfMirrors(Func<HostReading, IEnumerable<MirrorReport>> reports)
+    {
+        return
+        [
+            Of("checkpoint_mirror_lag_seconds", "s", "Age of the oldest write that a mirror's store may lack.", report => report.LagSeconds),
+            Of("checkpoint_mirror_behind", "", "1 while a mirror's lag is above its lag-max, or it has the copy of another cluster.",
+                report => report.Alarm?.Kind == Alarm.MirrorBehind ? 1 : 0),
+            Of("checkpoint_mirror_promoted", "", "1 once the promotion of a mirror has begun.", report => report.IsPromoted ? 1 : 0),
+        ];
+
+        Metric Of(string name, string unit, string help, Func<MirrorReport, double> value) => new(name, Gauge, unit, help, reading =>
+            reports(reading).Select(report => new Sample(value(report), "", new KeyValuePair<string, object?>("mirror", report.Name))));
+    }
 
     private static Metric OfAgents(string name, MetricKind kind, string unit, string help, Func<ReplicaAgentProtocol.AgentFigures, IEnumerable<Sample>> of) =>
         new(name, kind, unit, help, reading => reading.Agent is { } agent ? of(agent) : []);

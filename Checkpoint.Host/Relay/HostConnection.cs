@@ -10,14 +10,16 @@ namespace Checkpoint.Host.Relay;
 
 /// <param name="Address">As <c>host:port</c>.</param>
 /// <param name="Known">The IP address to use; null if the name has to be looked up.</param>
-internal sealed record HostRoute(string Address, IPAddress? Known = null);
+internal sealed record HostRoute(string Address, IPAddress? Known = null)
+{
+    /// <summary>For the connection and all its handshakes.</summary>
+    public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(2);
+}
 
 /// <summary>A relay's session at a host. R1: a read fails when the host is silent for its detection time.</summary>
 internal sealed class HostConnection : IDisposable
 {
     public static readonly byte[] HeartbeatFrame = FrameOf(Heartbeat.OfRelay);
-
-    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(2);
 
     private readonly ThreadSocket _socket;
     private readonly Lock _writing = new();
@@ -74,7 +76,7 @@ internal sealed class HostConnection : IDisposable
     public static HostConnection Open(Security security, HostRoute route, Hello hello)
     {
         var (host, port) = HostNames.ParseEndpoint(route.Address) ?? throw new WireFormatException($"{route.Address} is not host:port");
-        var socket = ThreadSocket.Connect(security, host, port, ConnectLimit, TimeProvider.System, route.Known);
+        var socket = ThreadSocket.Connect(security, host, port, route.Limit, TimeProvider.System, route.Known);
         try
         {
             return new(socket, hello);

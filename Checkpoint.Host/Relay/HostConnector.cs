@@ -41,7 +41,7 @@ internal sealed class HostConnector(Security security, string relayName, Action<
             var connection = OpenWith(accepted);
             if (_refused != newest)
                 warn($"the host at {route.Address} refuses the renewed certificate, so the one before it stays in use. "
-                    + "Issue it from the hosts' authority, and do not restart this relay until then");
+                    + "Issue it from the hosts' authority, and do not restart this process until then");
             _refused = newest;
             return connection;
         }

@@ -2,12 +2,13 @@ using Checkpoint.Host.Doctor;
 
 namespace Checkpoint.Host.Relay;
 
-/// <summary>What <c>checkpoint doctor</c> finds in a relay's file.</summary>
+/// <summary>What <c>checkpoint doctor</c> finds in the file of a relay or a mirror.</summary>
 internal static class RelayFindings
 {
-    public static IReadOnlyList<Finding> Of(RelayOptions options)
+    public static IReadOnlyList<Finding> Of(RelayOptions options, bool isMirror)
     {
-        List<Finding> findings = [.. options.Warnings.Select(warning => new Finding(warning, "docs/RELAYS.md lists the keys of a relay"))];
+        var (role, page) = isMirror ? ("mirror", "MIRROR") : ("relay", "RELAYS");
+        List<Finding> findings = [.. options.Warnings.Select(warning => new Finding(warning, $"docs/{page}.md lists the keys of a {role}"))];
         var connector = options.Connector(why => findings.Add(new(why, "renew the certificate's files")));
         foreach (var address in options.Hosts)
         {
@@ -20,7 +21,7 @@ internal static class RelayFindings
             {
                 findings.Add(new(
                     $"the host at {address} cannot be used: {HostConnection.CauseOf(e)}",
-                    "run 'checkpoint status' on that host; if it serves, check the address, the firewall and this relay's credentials"));
+                    $"run 'checkpoint status' on that host; if it serves, check the address, the firewall and this {role}'s credentials"));
             }
         }
 

@@ -18,7 +18,7 @@ internal static class RelayLife
         StandardLines.Use(options.Log.Format);
         using var directory = await DataDirectory.TakeAsync(options.DataDirectory, clock);
         using var lines = Open($"log.file {options.Log.File}", () => LineLog.Open(options.Name, options.Log, StandardLines.Output, clock));
-        var log = new Adapter(lines);
+        var log = new Adapter(lines, typeof(RelayLife), "relay");
         foreach (var warning in options.Warnings)
             Warn(warning);
         var connector = options.Connector(Warn);
@@ -32,12 +32,7 @@ internal static class RelayLife
         using var readiness = new Readiness(directory, () => relay.WhyNotReady() is null, log, clock);
 
         var ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var stop = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        orders.Lead(why => stop.TrySetResult(why), () =>
-        {
-            lines.Reopen();
-            log.Info("SIGHUP: the log was reopened. Each new connection reads the certificates; other changes need a restart");
-        });
+        var stop = OrderToStopAsync(orders, lines, log);
         relay.Hosts.Changed = () =>
         {
             if (!ready.Task.IsCompleted && relay.WhyNotReady() is null)
@@ -48,14 +43,14 @@ internal static class RelayLife
 
         // The socket is there and programs wait at it, so hosts that are away need not hold up the machine's boot.
         manager?.Ready();
-        if (await Task.WhenAny(ready.Task, stop.Task) == ready.Task)
+        if (await Task.WhenAny(ready.Task, stop) == ready.Task)
         {
             var line = $"ready relay={options.Name} pid={Environment.ProcessId} socket={options.Gateway.SocketPath}";
             readiness.Announce(line);
             StandardLines.Output.Write(LineFormat.Ready(line, options.Name, clock.GetUtcNow(), StandardLines.Output.Format), urgent: true);
         }
 
-        var reason = await stop.Task;
+        var reason = await stop;
         log.Info("stopping: {0}", reason);
         manager?.Stopping(reason);
         return ExitCode.Left;
@@ -63,7 +58,18 @@ internal static class RelayLife
         void Warn(string text) => log.Warning("{0}", text);
     }
 
-    private static T Open<T>(string setting, Func<T> open)
+    public static Task<string> OrderToStopAsync(HostOrders orders, LineLog lines, ILoggingAdapter log)
+    {
+        var order = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        orders.Lead(why => order.TrySetResult(why), () =>
+        {
+            lines.Reopen();
+            log.Info("SIGHUP: the log was reopened. Each new connection reads the certificates; other changes need a restart");
+        });
+        return order.Task;
+    }
+
+    public static T Open<T>(string setting, Func<T> open)
     {
         try
         {
@@ -75,8 +81,8 @@ internal static class RelayLife
         }
     }
 
-    /// <summary>For the parts that a relay shares with a host.</summary>
-    private sealed class Adapter(LineLog lines) : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
+    /// <summary>For the parts that a relay or a mirror shares with a host.</summary>
+    internal sealed class Adapter(LineLog lines, Type source, string role) : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
     {
         public override bool IsDebugEnabled => false;
 
@@ -87,6 +93,6 @@ internal static class RelayLife
         public override bool IsErrorEnabled => true;
 
         protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => lines.Write(new LogLine(
-            lines.Clock.GetUtcNow().UtcDateTime, logLevel, lines.NodeName, typeof(RelayLife).Namespace!, "relay", LogLine.Cut($"{message}")));
+            lines.Clock.GetUtcNow().UtcDateTime, logLevel, lines.NodeName, source.Namespace!, role, LogLine.Cut($"{message}")));
     }
 }

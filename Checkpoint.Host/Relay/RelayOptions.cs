@@ -12,7 +12,7 @@ using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Host.Relay;
 
-/// <summary>The keys of a host file that a relay reads.</summary>
+/// <summary>The keys of a host file that a relay reads. A mirror finds the hosts and logs in by the same ones.</summary>
 internal sealed record RelayOptions
 {
     private const int HostsMax = 64;
@@ -23,7 +23,7 @@ internal sealed record RelayOptions
     /// <summary>Each as <c>host:port</c>.</summary>
     public required IReadOnlyList<string> Hosts { get; init; }
 
-    public required bool IsMember { get; init; }
+    public bool IsMember { get; init; }
 
     public required string DataDirectory { get; init; }
 
@@ -41,7 +41,13 @@ internal sealed record RelayOptions
 
     /// <param name="process">Null: the limits of this process are not checked.</param>
     /// <exception cref="ConfigurationFaultsException">Names every fault.</exception>
-    public static RelayOptions Read(HostFile file, ProcessLimits? process)
+    public static RelayOptions Read(HostFile file, ProcessLimits? process) =>
+        Read(file, process, "relay", (reader, options) => options with { IsMember = reader.Switch("relay.member") });
+
+    /// <inheritdoc cref="Read(HostFile, ProcessLimits?)"/>
+    /// <param name="role">The block that names the hosts.</param>
+    /// <param name="complete">Reads the keys that only this role has.</param>
+    public static T Read<T>(HostFile file, ProcessLimits? process, string role, Func<OptionsReader, RelayOptions, T> complete)
     {
         List<string> faults = [], warnings = [];
         var (own, here) = (file.Merged, Directory.GetCurrentDirectory());
@@ -54,17 +60,17 @@ internal sealed record RelayOptions
         var options = new RelayOptions
         {
             Name = reader.Text("node-name") is { Length: > 0 } name ? name : Environment.MachineName,
-            Hosts = [.. reader.Texts("relay.hosts", HostsMax).Select(host => EndpointOf(reader, host)).Distinct()],
-            IsMember = reader.Switch("relay.member"),
+            Hosts = [.. reader.Texts($"{role}.hosts", HostsMax).Select(host => EndpointOf(reader, role, host)).Distinct()],
             DataDirectory = directory,
             Gateway = gateway with { ClientsMax = clients },
             Secret = ReadSecret(reader, PathRules.File(reader, "secret-file", reader.Text("secret-file"), here)),
-            Tls = TlsRules.Read(reader, here) is { } tls ? tls with { ServerName = reader.Text("relay.server-name") } : null,
+            Tls = TlsRules.Read(reader, here) is { } tls ? tls with { ServerName = reader.Text($"{role}.server-name") } : null,
             Http = HttpOptions.Read(reader),
             Log = LogOptions.Read(reader, beside),
             Warnings = warnings,
         };
         HostOptions.CheckNames(reader, options.Name, gateway.SocketPath);
+        var whole = complete(reader, options);
         if (faults.Count > 0)
             throw new ConfigurationFaultsException(faults);
 
@@ -73,8 +79,8 @@ internal sealed record RelayOptions
             warnings.Add($"checkpoint.gateway.clients-max is lowered to {clients} by this process's limits on descriptors and threads");
         var used = reader.KeysRead.Except(["gateway.endpoint", "gateway.shown-max"]);
         var unused = ConfigKeys.Below(own, OptionsReader.Block).Except(used).Select(key => $"{OptionsReader.Block}.{key}");
-        warnings.AddRange(unused.Concat(own.HasPath("akka") ? ["the block akka"] : []).Select(key => $"{key} has no effect on this relay"));
-        return options;
+        warnings.AddRange(unused.Concat(own.HasPath("akka") ? ["the block akka"] : []).Select(key => $"{key} has no effect on this {role}"));
+        return whole;
     }
 
     /// <summary>What a new run of this relay says about itself.</summary>
@@ -85,11 +91,11 @@ internal sealed record RelayOptions
     public HostConnector Connector(Action<string> warn) =>
         new(new Security(Tls is null ? null : new TlsSource(Tls, warn), Secret, Role.Client), Name, warn);
 
-    private static string EndpointOf(OptionsReader reader, string text)
+    private static string EndpointOf(OptionsReader reader, string role, string text)
     {
         var endpoint = HostNames.ParseEndpoint(text) is null ? $"{text}:{StandardPort}" : text;
         if (HostNames.ParseEndpoint(endpoint) is null)
-            reader.Fault("relay.hosts", $"has {Passwords.Hidden(text)}, which is neither a host nor host:port");
+            reader.Fault($"{role}.hosts", $"has {Passwords.Hidden(text)}, which is neither a host nor host:port");
         return endpoint;
     }
 

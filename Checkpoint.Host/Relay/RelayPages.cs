@@ -15,10 +15,7 @@ internal sealed class RelayPages(RelayServer relay)
         Of("checkpoint_relay_refusals_total", MetricKind.Counter, "Connections that got no session.", () => relay.ClientsRefused),
         Of("checkpoint_relay_certificate_refused", MetricKind.Gauge, "1 while the hosts refuse the renewed certificate.",
             () => relay.Connector.IsRenewalRefused ? 1 : 0),
-        HostMetrics.All.Single(metric => metric.Name == "checkpoint_certificate_expiry_timestamp_seconds") with
-        {
-            Of = _ => [new Sample(relay.Connector.InUse?.Expires.ToUnixTimeSeconds() ?? 0, "")],
-        },
+        ExpiryOf(relay.Connector),
     ];
 
     public HttpAnswer Answer(HttpRequest request) => request.Path switch
@@ -29,6 +26,12 @@ internal sealed class RelayPages(RelayServer relay)
         _ => new(404, "a relay has /metrics, /healthz and /readyz; the live page is on the hosts\n"),
     };
 
-    private static Metric Of(string name, MetricKind kind, string help, Func<double> value) =>
+    public static Metric Of(string name, MetricKind kind, string help, Func<double> value) =>
         new(name, kind, "", help, _ => [new Sample(value(), "")]);
+
+    public static Metric ExpiryOf(HostConnector connector) =>
+        HostMetrics.All.Single(metric => metric.Name == "checkpoint_certificate_expiry_timestamp_seconds") with
+        {
+            Of = _ => [new Sample(connector.InUse?.Expires.ToUnixTimeSeconds() ?? 0, "")],
+        };
 }

@@ -83,7 +83,7 @@ internal sealed class RelayServer : IServiceState, IDisposable
         _programs.Dispose();
     }
 
-    private static bool TryStart(ThreadStart work)
+    internal static bool TryStart(ThreadStart work)
     {
         try
         {

@@ -28,7 +28,8 @@ public static class StoreDump
                 warn($"the store in {directory} is an older copy, and lacks the last writes: {why}");
             using var buffered = new BufferedStream(output, 256 * 1024);
             var linked = (opened.Contents?.Checkpoints ?? [])
-                .Where(checkpoint => checkpoint.State.Incarnation != JournalCheckpoint.Id && !checkpoint.State.Unlinked);
+                .Where(checkpoint => checkpoint.State.Incarnation != JournalCheckpoint.Id && !checkpoint.State.Unlinked)
+                .Where(checkpoint => !checkpoint.State.Name.Equals(MirrorReport.Checkpoint));
 
             // A crash may leave two linked checkpoints of one name. The later one replaced the other.
             var newest = linked.GroupBy(checkpoint => checkpoint.State.Name)

@@ -110,7 +110,7 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
     }
 
     /// <summary>.NET refuses to open a directory.</summary>
-    private static void Sync(string path)
+    internal static void Sync(string path)
     {
         using var handle = new SafeFileHandle(open(Encoding.UTF8.GetBytes($"{path}\0"), 0), ownsHandle: true);
         if (handle.IsInvalid)

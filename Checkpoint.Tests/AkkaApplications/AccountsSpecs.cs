@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Checkpoint.Client;
+using Checkpoint.Tests.Mirrors;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Tidy;
 
@@ -44,6 +45,23 @@ public sealed class AccountsSpecs
             var saved = await accounts.ReadSectionAsync(new SectionId(customer.Name));
             Assert.Equal(customer.Acknowledged, JsonSerializer.Deserialize<Balance>(saved.Data.Span));
         }
+    }
+
+    [Fact(DisplayName = "Accounts continue at the second site after the loss of the first")]
+    public async Task Accounts_continue_at_the_second_site()
+    {
+        await using var sites = new TwoSites();
+        await sites.StartAsync();
+        var ports = HostCluster.FreePorts(2);
+        using var lost = new Bank([sites.FirstHost], ports[0], [ports[0]]);
+        await Task.WhenAll(Names.Select(name => new Customer(name, lost).DepositAsync(count: 3)));
+
+        lost.Kill();
+        await sites.LoseFirstSiteAsync();
+        using var successor = new Bank([sites.SecondHost], ports[1], [ports[1]]);
+
+        foreach (var name in Names)
+            Assert.Equal(new(4, 4 * Amount), (await successor.PutAsync($"/{name}/4?amount={Amount}")).Balance);
     }
 
     private static string ConnectionStringOf(IEnumerable<HostUnderTest> hosts) => string.Join(',', hosts.Select(host => host.Address));

@@ -34,6 +34,7 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
         Assert.Contains("checkpoint [command]", await project.CallToolAsync("--help"), StringComparison.Ordinal);
         Assert.Contains("node2", await project.CallToolAsync("status", "--socket", cluster.SocketPath(0)), StringComparison.Ordinal);
         Assert.Matches("kill -9 (?s:.*)\ncounts match: [1-9]", await project.CallToolAsync("demo"));
+        Assert.Matches("the second site has the first [1-9]", await project.CallToolAsync("demo", "--mirror"));
 
         Assert.Equal("Alice\n", await project.StartAsync("embedded"));
     }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Mirrors;
 using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Redis;
@@ -61,6 +62,23 @@ public sealed class RedisLibraryQueueSpecs : IAsyncLifetime
         await ExpectNoRefusalsAsync(WorkerHost);
     }
 
+    [NeedsFact("npm", DisplayName = "A BullMQ queue continues at the second site after the loss of the first")]
+    public async Task Second_site()
+    {
+        await using var sites = new TwoSites();
+        await sites.StartAsync();
+        var waiting = Enumerable.Range(1000, JobsPerRound).ToList();
+        var lost = StartAt(sites.First.Ports[0], "node", "bullmq_jobs.mjs", "produce");
+        await lost.SendAsync(waiting);
+        await lost.ExpectEachOnceAsync("enqueued", waiting);
+
+        await sites.LoseFirstSiteAsync();
+        var worker = StartAt(sites.Second.Ports[0], "node", "bullmq_jobs.mjs", "work");
+
+        await worker.ExpectEachOnceAsync("done", waiting);
+        await new JobQueue(StartAt(sites.Second.Ports[0], "node", "bullmq_jobs.mjs", "produce"), worker).RunRoundAsync();
+    }
+
     /// <summary>Libraries swallow many errors, so their jobs alone do not show that every command works.</summary>
     private async Task ExpectNoRefusalsAsync(int host)
     {
@@ -71,12 +89,14 @@ public sealed class RedisLibraryQueueSpecs : IAsyncLifetime
     private JobQueue StartQueue(params string[] command) =>
         new(Start(ProducerHost, [.. command, "produce"]), Start(WorkerHost, [.. command, "work"]));
 
-    private QueueProgram Start(int host, params string[] command)
+    private QueueProgram Start(int host, params string[] command) => StartAt(_cluster.Ports[host], command);
+
+    private QueueProgram StartAt(int port, params string[] command)
     {
         var process = Process.Start(new ProcessStartInfo(command[0], command[1..])
         {
             WorkingDirectory = Folder,
-            Environment = { ["REDIS_URL"] = $"redis://:{RedisCluster.Password}@127.0.0.1:{_cluster.Ports[host]}/0" },
+            Environment = { ["REDIS_URL"] = $"redis://:{RedisCluster.Password}@127.0.0.1:{port}/0" },
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,

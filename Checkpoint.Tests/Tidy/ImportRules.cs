@@ -36,12 +36,12 @@ public sealed partial class ImportRules
         "Map/BucketSerializer", "Map/DurableStore", "Map/MapExtension", "Map/SectionMap.cs",
         "Replication/Agent/", "Replication/Links/",
         "Sessions/Administration", "Sessions/Door", "Sessions/IClientLink", "Sessions/LeaveCheck", "Sessions/MemberDirectory", "Sessions/MemberHost", "Sessions/RemoteClientLink", "Sessions/Session.cs",
-        "Sessions/SessionRegistry", "Sessions/SessionSerializer", "Sessions/SessionSetup",
+        "Mirror/Link/", "Mirror/Map/MirrorSerializer", "Sessions/MirrorCommands", "Sessions/SessionRegistry", "Sessions/SessionSerializer", "Sessions/SessionSetup",
         "Membership/ClusterProtocol", "Membership/HostIds", "Membership/HostSerializer", "Membership/ViewDowning",
         "Membership/ViewJournal", "Membership/ViewRows",
     ];
 
-    private static readonly string[] Features = ["Checkpoints", "Content", "Existence", "Map", "Membership", "Memory", "Messages", "Replication", "Sections", "Sessions"];
+    private static readonly string[] Features = ["Checkpoints", "Content", "Existence", "Map", "Membership", "Memory", "Messages", "Mirror", "Replication", "Sections", "Sessions"];
 
     [Fact(DisplayName = "Projects reference only what their place in the house allows")]
     public void Project_references()

@@ -22,6 +22,7 @@ internal sealed partial class HostLanguage
             ["open", var name, "at", var host] => (host, Control(name, new ControlBody.AddReplica(_hosts.Running(host).Id))),
             ["raise", var name, "to", var count, "at", var host] => (host, Control(name, new ControlBody.Raise(new((uint)Number(count))))),
             ["delete", var name, "at", var host] => (host, Control(name, new ControlBody.Delete())),
+            ["mirrored", "at", var host] => (host, new ListMirrored(++_number, WantsAll: false)),
             ["move", var name, "to", var host] => (host, Control(name, new ControlBody.SetActive(_hosts.Running(host).Id))),
             ["write", var section, var text, "at", var host] => (host, Change(section, host, id => new ContentOp.Set(id, Encoding.ASCII.GetBytes(text), AisTime.End))),
             ["set", var section, var text, "at", var host] => (host, Setting(section, text, host)),

@@ -45,6 +45,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   disk a hangs                 no commit of its store ends       disk a works             disk a wiped: under its running host
 ///   disk a commits               how many its store has made       disk a changes: how many change rows it has
 ///   memory a short               nothing may grow there
+///   mirrored at a                what a sender is told: the checkpoints that have changed since it last asked
 ///   protocol 4                   before the hosts start            start d old              it reports the previous release
 ///   upgrade at a                 protocols: that of each host      readiness at a           how it judges the hosts of its view
 ///   report starts                before the hosts start: each says when it holds everything, which ends its start
@@ -321,6 +322,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
     private static string OutcomeOf(IReply reply) => reply switch
     {
         QueryAnswer { Result: QueryResult.Read read } => string.Join(" ", read.Data.Select(data => Encoding.ASCII.GetString(data.Span))),
+        MirroredList list => list.Gone is null ? $"all {list.LogEnds.Count}" : $"{list.LogEnds.Count} changed, {list.Gone.Count} gone",
         QueryAnswer { Result: QueryResult.Listed listed } => string.Join(" ", listed.Ids.Select(id => id.ToString()).Order(StringComparer.Ordinal).DefaultIfEmpty("nothing")),
         QueryAnswer { Result: QueryResult.OwnerFound { Owner.View: 0 } claim } => $"fencing number {claim.Owner.Fencing}",
         QueryAnswer { Result: QueryResult.OwnerFound found } => $"{(char)found.Owner.Session.Value.ToByteArray()[0]}'s for {found.Lease / Millisecond} ms",

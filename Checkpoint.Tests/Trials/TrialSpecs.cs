@@ -39,6 +39,14 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
     [Trait("Runs", "Alone")] // It judges the latency of writes.
     public Task Resets() => RunAsync("run.sh resets --resets 10", "ok: resets: 0 hosts have left");
 
+    [NeedsFact(Root, "ip", "etcd", "wirefilter", DisplayName = "run.sh mirror measures a mirror and promotes it")]
+    [Trait("Category", "Release")]
+    public Task Mirror() => RunAsync("run.sh mirror --cases figures --sections 2000 --seconds 2 --cut 2", "promotion, s: ");
+
+    [NeedsFact(Root, "ip", "etcd", "wirefilter", DisplayName = "run.sh disasters finds every checkpoint whole at the second site")]
+    [Trait("Category", "Release")]
+    public Task Disasters() => RunAsync("run.sh disasters --kills 2 --checkpoints 20 --queue 4", "ok: kill 2, .* all 22 checkpoints are whole");
+
     [Fact(DisplayName = "run.sh times the failover after a kill")]
     [Trait("Category", "Release")]
     public Task Kill() => RunAsync("run.sh kill --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults");

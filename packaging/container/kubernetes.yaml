@@ -104,6 +104,7 @@ spec:
     - { name: remoting, port: 4711 }
     - { name: endpoint, port: 4712 }
     - { name: http, port: 4713 }
+    - { name: mirror, port: 4714 }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -167,6 +168,7 @@ spec:
             - { name: remoting, containerPort: 4711 }
             - { name: endpoint, containerPort: 4712 }
             - { name: http, containerPort: 4713 }
+            - { name: mirror, containerPort: 4714 }
           # Never /readyz here: a host that waits for the others may be the last that has the content.
           livenessProbe:
             httpGet: { path: /healthz, port: http }

@@ -34,6 +34,9 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     /// <summary>Where its keys stand; <c>akka.remote.enabled-transports</c> names it.</summary>
     public const string Section = SocketTransportOptions.Section;
 
+    /// <summary>The public host name of a system that only opens connections. No other system tries to connect to it.</summary>
+    internal const string UnreachableName = "unreachable.invalid";
+
     /// <summary>Beside those of accepted connections: for the listeners, and for connections to other systems.</summary>
     private const int OutboundThreadsMax = 1024;
 
@@ -213,6 +216,8 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
     {
         if (_local is not { } local || remote.Host is not { } host || remote.Port is not { } port)
             throw new InvalidAssociationException($"{remote} is not an address that can be connected to");
+        if (host == UnreachableName)
+            throw new InvalidAssociationException($"{remote} takes no connections");
         (host, port) = RouteTo(host, port) ?? (host, port);
         using var limit = new CancellationTokenSource(_options.Connections.HandshakeTimeout, _clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);

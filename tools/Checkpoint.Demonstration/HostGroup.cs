@@ -17,7 +17,7 @@ public sealed class HostGroup(DemonstrationOptions options, Action<string> say)
     /// Limits for a machine that may be starved. They do not slow the failover: the kernel says at once that a killed host of the same
     /// machine is dead.
     /// </summary>
-    private static readonly string[] RelaxedTimeouts =
+    public static readonly IReadOnlyList<string> RelaxedTimeouts =
     [
         "checkpoint.replication.detection=10s", "checkpoint.replication.lease=3s", "checkpoint.startup-timeout=5m", "checkpoint.views.journal-timeout=30s",
         "checkpoint.journal.busy-timeout=30s", "checkpoint.gateway.handshake-timeout=1m", "checkpoint.sessions.silence-max=20s",

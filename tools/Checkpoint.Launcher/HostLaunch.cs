@@ -37,7 +37,10 @@ public sealed record HostLaunch
     /// <summary>Starts a relay to <see cref="Members"/> instead of a host. <see cref="Index"/> is then its number among the relays.</summary>
     public bool IsRelay { get; init; }
 
-    public string Name => $"{(IsRelay ? "relay" : "node")}{Index + 1}";
+    /// <summary>As <see cref="IsRelay"/>, for a mirror.</summary>
+    public bool IsMirror { get; init; }
+
+    public string Name => $"{Role}{Index + 1}";
 
     /// <value>host:port</value>
     public string Address => AddressOf(Members[Index]);
@@ -62,7 +65,14 @@ public sealed record HostLaunch
         .. Settings,
     ];
 
-    private string[] Network => IsRelay ? [$"checkpoint.relay.hosts=[{string.Join(',', Members.Select(member => $"\"{AddressOf(member)}\""))}]"] :
+    private string Role => this switch
+    {
+        { IsRelay: true } => "relay",
+        { IsMirror: true } => "mirror",
+        _ => "node",
+    };
+
+    private string[] Network => IsRelay || IsMirror ? [$"checkpoint.{Role}.hosts=[{string.Join(',', Members.Select(member => $"\"{AddressOf(member)}\""))}]"] :
     [
         string.Create(CultureInfo.InvariantCulture, $"akka.remote.checkpoint-tcp.port={Members[Index].Port}"),
         $"akka.cluster.seed-nodes=[{string.Join(',', Members.Select(member => $"\"{Scheme}://checkpoint@{AddressOf(member)}\""))}]",

@@ -32,7 +32,7 @@ SOURCE
   env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet build "$tree/Player" -c Release -v quiet -nologo -p:RunAnalyzers=false "-clp:ErrorsOnly;NoSummary"
 }
 
-# The same for the seeded tests of Redis collections and of change rows, which need more data than a transcript has.
+# The same for the seeded tests of Redis collections, change rows and the mirror, which need more data than a transcript has.
 build_seeded_tests() {
   mkdir "$tree/Seeded"
   cat >"$tree/Seeded/Seeded.csproj" <<'SOURCE'
@@ -43,6 +43,7 @@ build_seeded_tests() {
   <ItemGroup>
     <Compile Include="../Checkpoint.Tests/Protocol/Content/CollectionTests.cs" />
     <Compile Include="../Checkpoint.Tests/Stores/ChangeRowTests.cs" />
+    <Compile Include="../Checkpoint.Tests/Mirrors/MirrorBucketTests.cs;../Checkpoint.Tests/Mirrors/MirrorMachineTests.cs" />
     <ProjectReference Include="../tools/Checkpoint.Simulation/Checkpoint.Simulation.csproj" />
     <PackageReference Include="Microsoft.NET.Test.Sdk" />
     <PackageReference Include="xunit" />
@@ -54,8 +55,8 @@ SOURCE
   env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet build "$tree/Seeded" -c Release -v quiet -nologo -p:RunAnalyzers=false "-clp:ErrorsOnly;NoSummary"
 }
 
-run_seeded_tests() { # NAME
-  env CHECKPOINT_MUTANT="$1" DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet test "$tree/Seeded" -c Release --no-build --filter 'Category!=Release' \
+run_seeded_tests() { # NAME, a filter
+  env CHECKPOINT_MUTANT="$1" DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 dotnet test "$tree/Seeded" -c Release --no-build --filter "Category!=Release${2:+&$2}" \
     >"$results/$1.seeded" 2>&1 || echo "seeded tests: $results/$1.seeded"
 }
 
@@ -67,7 +68,8 @@ simulated() { # NAME
   local kind schedules=$schedules status=0
   kind=$(kind_of "$1")
   case $kind in
-    seeded) run_seeded_tests "$1"; return ;;
+    seeded) run_seeded_tests "$1" 'FullyQualifiedName!~Mirror'; return ;;
+    mirror) run_seeded_tests "$1" 'FullyQualifiedName~Mirror&Category!=Long' | grep . || run_seeded_tests "$1" 'FullyQualifiedName~Mirror'; return ;;
     disks | journals | remotes) schedules=$((schedules * 8)) ;;
   esac
   CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net10.0/Checkpoint.Simulation" --schedules "$schedules" --seed 1 --kind "$kind" \
@@ -105,7 +107,7 @@ done
 [ -z "$only" ] || tr , '\n' <<<"$only" >"$results.names"
 mapfile -t names <"$results.names"
 kinds=$(for name in "${names[@]}"; do kind_of "$name"; done)
-if grep -qx seeded <<<"$kinds"; then
+if grep -qxE 'seeded|mirror' <<<"$kinds"; then
   build_seeded_tests
   [ -z "$(run_seeded_tests none)" ] || { echo "mutants.sh: without any fault the seeded tests fail; see $results/none.seeded"; exit 1; }
 fi

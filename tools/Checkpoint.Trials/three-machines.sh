@@ -3,25 +3,27 @@
 # is compared with what the page shows. A comment "<!-- trial: COMMAND -->" in a page causes a failure, or repeats a section. Meanwhile a witness
 # writes through each host, for the second page at the level fsync; at each heading it checks its history, and that "status" agreed with what it saw.
 # A machine is a Debian 12 with systemd, SSH and the installed packages, which boots in namespaces on a bridge.
-# usage: tools/Checkpoint.Trials/three-machines.sh [--folder FOLDER] [--packages FOLDER] [--until WORDS] [--replace N] [--keep]
+# usage: tools/Checkpoint.Trials/three-machines.sh [--folder FOLDER] [--packages FOLDER] [--until WORDS] [--replace N] [--mirror] [--keep]
 #   (some 10 minutes; root; debootstrap and systemd-container installed)
 #   --folder FOLDER     where the Debian is made, once, and kept for the next time (.run/debian)
 #   --packages FOLDER   what packaging/deb.sh has made there, instead of making them
 #   --until WORDS       stops at the first page's heading that begins so; from "Connect" on there are hosts on all three
 #   --replace N         then ckpt-c is replaced N times more, each time after refusals, a dry run, and an installation that is killed
+#   --mirror            runs docs/MIRROR.md instead, on two sites of three machines
 #   --keep              then runs commands that are typed: ckpt-a checkpoint status
 # The page's text is the test: "..." stands for anything, alone for any lines; a number stands for any number. What only shows something is asked again
 # for 60 s until it shows that. Exit code 0 when everything was as on the page.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
-folder=.run/debian packages="" until="" keep="" replace=0 texts="folder packages until"
-read_options replace keep "$@"
+folder=.run/debian packages="" until="" keep="" mirror="" replace=0 texts="folder packages until"
+read_options replace "keep mirror" "$@"
 need_root "a namespace"
 prepare checkpoint Checkpoint.Trials
 . tools/Checkpoint.Trials/lib/debian.bash
 network=ckpt-$$
 socket=/run/checkpoint/checkpoint.sock
 declare -A address=([admin]=10.77.0.2 [ckpt-a]=10.77.0.11 [ckpt-b]=10.77.0.12 [ckpt-c]=10.77.0.13 [ckpt-d]=10.77.0.14)
+address+=([far-a]=10.77.0.21 [far-b]=10.77.0.22 [far-c]=10.77.0.23)
 
 finish() {
   local name
@@ -128,7 +130,7 @@ run_step() { # machine, command; $run/shown is what the page shows
     inside "$1" "cd; PATH=/usr/local/bin:\$PATH; $2" >"$run/printed" 2>&1 || code=$?
     [[ $code != 0 || $2 != "checkpoint cluster install"*.bundle ]] || show_to_witness "$1"
     if [ -s "$run/shown" ] && [[ $code = 0 || $2 != *--expect* ]]; then is_shown && break; else [ "$code" = 0 ] && break; fi
-    if ! [[ $2 =~ ^(runuser -u checkpoint -- )?(checkpoint (status|get|doctor)|journalctl|tail)(\ |$) ]] || ((SECONDS - since > 60)); then
+    if ! [[ $2 =~ ^(runuser -u checkpoint -- )?(checkpoint (status|mirror status|get|doctor)|journalctl|tail)(\ |$) ]] || ((SECONDS - since > 60)); then
       faults=$((faults + 1))
       printf 'not as on the page (exit code %s), missing: %s\n' "$code" "${missing:-}"
       sed 's/^/  /' "$run/printed"
@@ -195,6 +197,28 @@ use_fsync() {
   tell_witness start
 }
 
+restart_in_turn() {
+  local name
+  for name in ckpt-c ckpt-b ckpt-a; do
+    run_step "$name" "systemctl restart checkpointd"
+    run_step "$name" "checkpoint status --expect 3"
+  done
+}
+
+restart_first_site() {
+  local name
+  for name in ckpt-a ckpt-b ckpt-c; do boot_target=basic.target restart_machine "$name"; done
+  run_step ckpt-a "checkpoint status --expect 3"
+}
+
+run_two_sites() {
+  local name
+  run_section "Set up" ""
+  for name in far-a far-b far-c; do power_on "$name"; done
+  run_section "Set up" 's/ckpt-/far-/g; s#/cluster#/far#'
+  run_page docs/MIRROR.md
+}
+
 run_page() { # file
   local line command="" machine="" block="" one words
   finish_step() {
@@ -235,9 +259,9 @@ ip netns add "$network-bridge"
 ip -n "$network-bridge" link add bridge up type bridge
 for name in admin ckpt-a ckpt-b ckpt-c; do power_on "$name"; done
 inside admin 'systemctl stop checkpointd etcd'
-run_page docs/THREE-MACHINES.md
+if [ -n "$mirror" ]; then run_two_sites; else run_page docs/THREE-MACHINES.md; fi
 # The standby began with the number after the last that was written; that one need not have been said.
-if [ -z "$until" ]; then
+if [ -z "$until$mirror" ]; then
   said=$(inside ckpt-a "sed '/lost leadership/,\$d' /var/log/count | grep '^ckpt-a ' | tail -n 1") said=${said#* }
   next=$(inside ckpt-b "grep -m 1 '^ckpt-b ' /var/log/count") next=${next#* } # Before it stands that it waits for its turn.
   echo "ckpt-a counted to $said, ckpt-b went on with $next"

@@ -6,7 +6,7 @@ namespace Checkpoint.Actors.Replication;
 /// <summary>Raises an alarm for the links that were too slow in half of the recent periods, so also for one that loses packets.</summary>
 internal sealed class SlowLinks(MachineContext context, LinkDelays delays)
 {
-    public const string FarAwayAdvice = "If a host is far away on purpose, raise checkpoint.replication.delay-max on all hosts";
+    public const string FarAwayAdvice = "If a host is far away on purpose, run a mirror there instead, or raise checkpoint.replication.delay-max on all hosts";
 
     private const int PeriodsKept = 30;
 

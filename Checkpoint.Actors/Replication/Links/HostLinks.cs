@@ -320,6 +320,10 @@ public sealed class HostLinks(
             var isRetry = sender is { WasOpen: true };
             if (sender is not null && !isRetry)
                 link.Port = 0; // Another run may be there: whoever is asked for the port says so.
+
+            // Nothing reads from the connection for chunks, so its reset would show only after the timeout.
+            if (isRetry)
+                link[LinkKind.Bulk]?.Abort();
             link[kind] = sender = new LinkSender(sockets, new LinkHello(kind, Cluster, self, to)) { MadeAt = now, IsRetry = isRetry };
             if (link.Port != 0)
                 sender.Dial(link.Port);

@@ -29,6 +29,7 @@ public sealed partial class HostMachine
                     Hosts = Hosts,
                     HasArrivedPeer = _keeper.Current?.Hosts.Any(host => _heartbeats.Known(host)?.HasEverArrived == true) == true,
                     JournalLosses = _repair.Losses,
+                    Mirrors = MirrorReports(),
                 });
                 break;
             case Untrack untrack:
@@ -97,6 +98,9 @@ public sealed partial class HostMachine
                 break;
             case RaiseProtocol raise:
                 _upgrade.Begin(raise, caller);
+                break;
+            case ListMirrored list:
+                _context.Reply(caller, ListMirrored(list));
                 break;
             case GetLive live:
                 Live(live, caller);

@@ -32,6 +32,7 @@ public sealed partial class HostMachine
         .. _probationPeers.Alarms,
         .. _limitRefusals.Alarms,
         .. _credentials.Alarms(),
+        .. MirrorReports().Select(report => report.Alarm).OfType<Alarm>(),
     ];
 
     /// <inheritdoc cref="Views.ViewKeeper.IsStarting"/>

@@ -144,6 +144,7 @@ public sealed partial class HostMachine
             Delays = _delays.Links,
             Hosts = Hosts,
             MissingStores = MissingStores,
+            Mirrors = MirrorReports(),
         };
     }
 
@@ -420,6 +421,7 @@ public sealed partial class HostMachine
         foreach (var replica in _replicas.Active)
             replica.StopOrdering(); // Nobody orders between a view and its START.
         _replicas.Busy.Clear();
+        _replicas.Changed = null;
         _updates.OnAdopted();
         _quota.OnAdopted();
         _executor.OnAdopted();

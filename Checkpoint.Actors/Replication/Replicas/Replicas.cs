@@ -35,6 +35,9 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
 
     public RaisedLimits RaisedLimits { get; } = new();
 
+    /// <summary>For a mirror's sender: those whose logs have grown, or that are gone. Null while nobody asks, and after a view change.</summary>
+    public HashSet<IncarnationId>? Changed { get; set; }
+
     /// <summary>Those whose store level is not the one that this host's configuration gives their names.</summary>
     public HashSet<Replica> OfOtherLevel { get; } = [];
 
@@ -138,6 +141,7 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
     public void Append(Replica replica, LogEntry entry)
     {
         replica.Append(entry);
+        Changed?.Add(replica.Id);
         if (replica.Mark < replica.StableTo)
             context.Jobs.KeepPace(WorkOf(replica, entry));
         if (entry.Body is LogBody.Noted noted)
@@ -322,6 +326,9 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         }
 
         Busy.Remove(replica);
+        Changed?.Add(replica.Id);
+        if (Changed?.Count > 2 * Total)
+            Changed = null; // The sender may have ended, and a list of all is now the shorter one.
         if (isForGood)
             Dropped.Add(replica.Id);
         foreach (var tracker in replica.Trackers.Keys)

@@ -42,9 +42,9 @@ internal sealed record ClientProof(string SecretFile, string Certificate, string
     public CheckpointClientOptions AddTo(CheckpointClientOptions options) => options with { SecretFile = SecretFile, Tls = Tls };
 
     /// <summary>As keys of the <c>checkpoint</c> block. An empty value is the default.</summary>
-    public (string Key, string Value)[] RelaySettings() => Tls is not { } tls ? [("secret-file", SecretFile), ("relay.server-name", ServerName)] :
+    public (string Key, string Value)[] SettingsOf(string role) => Tls is not { } tls ? [("secret-file", SecretFile), ($"{role}.server-name", ServerName)] :
     [
-        ("secret-file", SecretFile), ("relay.server-name", tls.ServerName), ("tls.enabled", "on"), ("tls.certificate", tls.Certificate), ("tls.key", tls.Key),
+        ("secret-file", SecretFile), ($"{role}.server-name", tls.ServerName), ("tls.enabled", "on"), ("tls.certificate", tls.Certificate), ("tls.key", tls.Key),
         ("tls.password", tls.Password), ("tls.authority", tls.Authority), ("tls.check-host-name", tls.ChecksHostName ? "" : "off"),
     ];
 

@@ -65,6 +65,7 @@ function showHealth() {
   const [state, word, why] = clusterHealth();
   put($("health"), word);
   put($("troubles"), why);
+  put($("mirrors"), (saidBy(source)?.mirrors ?? []).map(mirror => `Mirror ${mirror.name}: ${mirror.summary}.`).join(" "));
   document.title = `${word}: Checkpoint cluster at ${$("host").textContent}`;
   if ($("head").dataset.state === state) return;
   $("head").dataset.state = state;

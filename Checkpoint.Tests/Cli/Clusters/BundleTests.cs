@@ -147,7 +147,7 @@ public sealed class BundleTests : IDisposable
         var type = ClusterJson.Default.BundleManifest;
 
         Assert.Equal(string.Concat(Stored.Split()), string.Concat(ClusterJson.Write(ClusterJson.Read(Stored, type, "file"), type).Split()));
-        Assert.Contains("has format 2", Assert.Throws<CliFailure>(() => ClusterJson.Read("{\"format\":2}", type, "file")).Message);
+        Assert.Contains("has format 3", Assert.Throws<CliFailure>(() => ClusterJson.Read("{\"format\":3}", type, "file")).Message);
     }
 
     private static string Example(string path) => File.ReadAllText(Repository.PathOf(path));

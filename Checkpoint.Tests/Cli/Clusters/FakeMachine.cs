@@ -30,7 +30,7 @@ internal sealed class FakeMachine : ILocalSystem
 
     public Dictionary<string, string> Names { get; } = new() { ["a.example"] = "192.0.2.1", ["b.example"] = "192.0.2.2", ["c.example"] = "192.0.2.3" };
 
-    public Dictionary<string, string> Units { get; } = new() { ["checkpointd"] = "active", ["etcd"] = "active" };
+    public Dictionary<string, string> Units { get; } = new() { ["checkpointd"] = "active", ["etcd"] = "active", ["checkpoint-mirror"] = "inactive" };
 
     public HashSet<int> Ports { get; } = [];
 
@@ -89,6 +89,7 @@ internal sealed class FakeMachine : ILocalSystem
         [.., "--property=LoadState", var unit] => (0, Units.ContainsKey(unit) ? "loaded" : "not-found"),
         [.., "--property=ActiveState", var unit] => (0, Units[unit]),
         [.., "--property=UnitFileState", _] => (0, UnitFileState),
+        [_, "mirror", "status", "--json"] => (6, """{ "state": "copying" }"""),
         ["systemctl", var verb, .., var unit] => (0, Control(verb, unit)),
         _ => (0, ""),
     });
@@ -155,7 +156,8 @@ internal sealed class FakeMachine : ILocalSystem
         if (verb != "start" || Units[unit] == "active")
             return "";
         Units[unit] = unit == "etcd" ? "active" : HostStateAfterStart;
-        Put(unit == "etcd" ? "/var/lib/etcd/checkpoint/member/wal/0" : "/var/lib/checkpoint/store/content.db", "cluster");
+        if (unit != "checkpoint-mirror")
+            Put(unit == "etcd" ? "/var/lib/etcd/checkpoint/member/wal/0" : "/var/lib/checkpoint/store/content.db", "cluster");
         return "";
     }
 }

@@ -308,6 +308,23 @@ public sealed class InstallTests : IAsyncLifetime, IDisposable
         Assert.Empty(_machine.Changes);
     }
 
+    [Fact(DisplayName = "A mirror's bundle leaves the machine's host alone, has no users, and has a format that release 0.7 refuses")]
+    public async Task Mirror()
+    {
+        _machine.Names["c.example"] = "192.0.2.9";
+        var before = _machine.Files();
+        Assert.Contains("ports 4711 and 4714", await _folder.RunAsync("add far.example --mirror"));
+
+        await InstallAsync(_folder.BundleOf("far"));
+
+        Assert.Equal(before, _machine.Files().Where(file => !file.StartsWith("/etc/checkpoint-mirror/", StringComparison.Ordinal)));
+        Assert.Equal("active", _machine.Units["checkpoint-mirror"]);
+        Assert.Contains("\"format\": 2", _machine.Read("/etc/checkpoint-mirror/bundle.json"));
+        Assert.DoesNotContain("redis-users", _folder.BundleOf("far").Files.Keys);
+        Assert.Contains("checkpoint drain far", await _folder.RunAsync("remove far"));
+        Assert.Null(_folder.BundleOf("a").Cluster.Mirrors);
+    }
+
     private Task InstallAsync(Bundle? bundle = null, bool isDryRun = false, int interruptedAt = -1, bool allowsMissing = false)
     {
         _said.Clear();

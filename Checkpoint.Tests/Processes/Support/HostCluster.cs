@@ -72,6 +72,11 @@ public sealed class HostCluster : IAsyncDisposable
 
     public string RelaySocket => (LaunchOf(0) with { IsRelay = true }).Socket;
 
+    public string MirrorSocket => (LaunchOf(0) with { IsMirror = true }).Socket;
+
+    public HostUnderTest StartMirror(params string[] settings) =>
+        Start(LaunchOf(0) with { IsMirror = true, ConfigFile = "/dev/null", Settings = settings }, "");
+
     /// <summary>With a file of the spec's own, which includes the committed one.</summary>
     public HostUnderTest StartFrom(int index, string file) => Start(LaunchOf(index) with { ConfigFile = file }, "");
 

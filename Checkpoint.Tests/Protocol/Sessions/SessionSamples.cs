@@ -112,6 +112,10 @@ internal static class SessionSamples
         new GetNodeDelays(),
         new RaiseLimits(3, new(5, 6, 7, 8)),
         new ListRaised("n"),
+        new MirrorProtocol.JoinMirror("far", Guid.AllBitsSet, Guid.Empty, 9, 5, "a", [6, 7]),
+        new MirrorProtocol.GetMirrors(),
+        new MirrorProtocol.PreparePromotion(),
+        new MirrorProtocol.RecordPromotion(true),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -149,5 +153,8 @@ internal static class SessionSamples
         new RedisRefusals([new("u", "c", 1, 2, "r")]),
         new NodeDelays([new(new("a:1", 1), new("b:1", 2), 3)]),
         new RaisedList([new("n", new(5, 6, 7, 8))]),
+        new MirrorProtocol.JoinAccepted("a"),
+        new MirrorProtocol.NodeMirrors(Guid.AllBitsSet, 5, 6, [new("far", MirrorState.Copying, "d", "a", true, 7, 8)]),
+        new MirrorProtocol.MirrorStatus(new("far", MirrorState.Promoted, "d", "a", true, 7, 8), Guid.AllBitsSet, 1, 2, 3, 4, ["f"]),
     ];
 }

@@ -17,16 +17,18 @@ internal sealed class BundleReport(TextWriter to, ClusterDirectory directory)
         to.WriteLine($"Keep {directory.PathOf("")} secret, and back it up: you need it to replace a machine, and its keys admit to the cluster.");
     }
 
-    public void Joins(ClusterMachine machine)
+    public void Joins(ClusterPlan plan, ClusterMachine machine)
     {
         List($"Copy this bundle to the new machine, and {Install}:", [machine]);
-        to.WriteLine($"It has the settings and Redis users of {directory.PathOf("")}, and none that you have changed only on the machines.");
+        to.WriteLine(plan.IsMirror(machine)
+            ? $"It must reach the ports {ClusterFiles.RemotingPort} and {MirrorSetup.SenderPort} of every host."
+            : $"It has the settings and Redis users of {directory.PathOf("")}, and none that you have changed only on the machines.");
     }
 
     /// <summary>What a change of the machines means for the rest of the cluster.</summary>
     public void Consequences(ClusterPlan before, ClusterPlan after)
     {
-        foreach (var gone in before.Machines.ExceptBy(NamesOf(after.Machines), machine => machine.Name))
+        foreach (var gone in before.WithMirrors().ExceptBy(NamesOf(after.WithMirrors()), machine => machine.Name))
             to.WriteLine($"If the hosts still list {gone.Node}, run 'checkpoint drain {gone.Node}' on one of them.");
         if (after.EtcdMachines().Count < before.EtcdMachines().Count)
             to.WriteLine("Remove its member of etcd with 'etcdctl member remove'.");
@@ -38,7 +40,7 @@ internal sealed class BundleReport(TextWriter to, ClusterDirectory directory)
 
     public void Renewed(ClusterPlan plan, DateTimeOffset validUntil)
     {
-        List($"Copy each bundle to its machine, and {Install}, one machine at a time:", plan.Machines);
+        List($"Copy each bundle to its machine, and {Install}, one machine at a time:", plan.WithMirrors());
         to.WriteLine(string.Create(CultureInfo.InvariantCulture, $"The certificates are valid until {validUntil:yyyy-MM-dd}."));
         if (plan.AuthoritySteps % 3 == 1)
             to.WriteLine($"Before step 2, give {directory.PathOf(ClusterFiles.Authority)} to all remote clients, relays and proxies.");

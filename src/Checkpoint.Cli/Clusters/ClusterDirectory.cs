@@ -79,11 +79,11 @@ internal sealed class ClusterDirectory : IDisposable
 
         var issuing = AuthorityName(plan.IssuingAuthority());
         using var authority = CertificateAuthority.In(PathOf(issuing), _clock);
-        var bundles = plan.Machines.Select(machine => BundleOf(plan, machine, authority, shared)).ToList();
+        var bundles = plan.WithMirrors().Select(machine => BundleOf(plan, machine, authority, shared)).ToList();
         plan = plan with { Issued = [.. (plan.Issued ?? ChecksumsOf(PresentBundles())).Union(ChecksumsOf(bundles))] };
         foreach (var bundle in bundles)
             Bundle.Of(plan, bundle.Machine, bundle.Files).Write(BundleOf(bundle.Machine.Name));
-        foreach (var name in plan.Retired)
+        foreach (var name in plan.Retired.Except(bundles.Select(bundle => bundle.Machine.Name)))
             File.Delete(BundleOf(name));
 
 
@@ -114,6 +114,13 @@ internal sealed class ClusterDirectory : IDisposable
         };
         if (machine.HasEtcd)
             files[ClusterFiles.Etcd] = ClusterFiles.EtcdOf(plan, machine);
+        if (plan.IsMirror(machine))
+        {
+            files.Remove(ClusterFiles.Users);
+            files[ClusterFiles.Settings] = $"# Your own settings follow this include.\ninclude \"{ClusterFiles.Generated}\"\n";
+            files[ClusterFiles.Generated] = MirrorSetup.ConfigurationOf(plan, machine);
+        }
+
         return Bundle.Of(plan, machine, files);
     }
 

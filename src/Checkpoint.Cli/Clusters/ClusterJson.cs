@@ -14,10 +14,14 @@ internal sealed partial class ClusterJson : JsonSerializerContext
 {
     private const int Format = 1;
 
+    /// <summary>Release 0.7 would drop a plan's mirrors, and would set a mirror's machine up as a host.</summary>
+    private const int FormatWithMirrors = 2;
+
     public static string Write<T>(T value, JsonTypeInfo<T> type)
     {
         var json = JsonSerializer.SerializeToNode(value, type)!.AsObject();
-        json.Insert(0, "format", Format);
+        var needsMirrors = value is ClusterPlan { Mirrors: not null } || (value is BundleManifest bundle && bundle.Cluster.IsMirror(bundle.Machine));
+        json.Insert(0, "format", needsMirrors ? FormatWithMirrors : Format);
         return $"{json}\n";
     }
 
@@ -28,9 +32,9 @@ internal sealed partial class ClusterJson : JsonSerializerContext
         {
             var json = JsonNode.Parse(text) as JsonObject;
             var format = json?["format"]?.ToString() ?? throw new JsonException("it names no format");
-            return format == $"{Format}"
+            return format == $"{Format}" || format == $"{FormatWithMirrors}"
                 ? json.Deserialize(type)!
-                : throw new CliFailure(ExitCode.LocalFile, $"{source} has format {format}, and this release reads {Format}", "use a later release");
+                : throw new CliFailure(ExitCode.LocalFile, $"{source} has format {format}, and this release reads up to {FormatWithMirrors}", "use a later release");
         }
         catch (JsonException fault)
         {

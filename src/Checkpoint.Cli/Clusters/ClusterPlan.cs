@@ -29,6 +29,10 @@ internal sealed record ClusterPlan(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Issued { get; init; }
 
+    /// <summary>The machines at other sites that run a mirror of this cluster; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ClusterMachine>? Mirrors { get; init; }
+
     public static ClusterPlan Of(Guid id, IReadOnlyList<string> names, int redisPort, bool hasProxy)
     {
         if (names.Count < MachinesMin)
@@ -42,6 +46,10 @@ internal sealed record ClusterPlan(
         return plan;
     }
 
+    public IReadOnlyList<ClusterMachine> WithMirrors() => [.. Machines, .. Mirrors ?? []];
+
+    public bool IsMirror(ClusterMachine machine) => Mirrors?.Contains(machine) == true;
+
     public IReadOnlyList<ClusterMachine> EtcdMachines() => [.. Machines.Where(machine => machine.HasEtcd)];
 
     /// <summary>Authorities are numbered from 1. A new one issues from the second step on.</summary>
@@ -51,35 +59,33 @@ internal sealed record ClusterPlan(
     public IEnumerable<int> TrustedAuthorities() => Enumerable.Range(1 + (AuthoritySteps / 3), AuthoritySteps % 3 == 0 ? 1 : 2);
 
     public ClusterMachine Find(string name) =>
-        Machines.FirstOrDefault(machine => IsSame(machine.Name, name) || IsSame(machine.Node, name))
+        WithMirrors().FirstOrDefault(machine => IsSame(machine.Name, name) || IsSame(machine.Node, name))
         ?? throw new CliFailure(ExitCode.Usage, $"the cluster has no machine {name}, only {string.Join(", ", Machines.Select(one => one.Name))}");
 
     /// <summary>The new machine becomes the last of the list.</summary>
     public ClusterPlan Add(string name, bool hasEtcd, bool isFounder = false)
     {
-        name = name.ToLowerInvariant();
-        if (!HostNames.IsHostName(name) || !HostNames.IsNodeName(name) || name is "authority" or "localhost")
-            throw new CliFailure(ExitCode.Usage, $"'{name}' cannot name a machine: use a DNS name of up to 64 characters, or an IPv4 address");
-        if (Machines.Any(machine => machine.Name == name || machine.Node == name))
-            throw new CliFailure(ExitCode.Usage, $"the cluster would have {name} twice");
+        var added = NewMachine(name) with { HasEtcd = hasEtcd, IsFounder = isFounder };
         if (Machines.Count == MachinesMax)
             throw new CliFailure(ExitCode.Usage, $"these commands set up at most {MachinesMax} machines", "further machines can run a relay");
-
-        var label = name.Split('.')[0];
-        var isLabelTaken = Machines.Any(machine => machine.Node == label) || Retired.Any(old => old != name && old.Split('.')[0] == label);
-        var node = isLabelTaken || IPAddress.TryParse(name, out _) ? name : label;
-        return this with { Machines = [.. Machines, new(name, node, hasEtcd, isFounder)], Retired = [.. Retired.Except([name])] };
+        return this with { Machines = [.. Machines, added], Retired = [.. Retired.Except([added.Name])] };
     }
+
+    public ClusterPlan AddMirror(string name) => (Mirrors?.Count ?? 0) < Machines.Count
+        ? this with { Mirrors = [.. Mirrors ?? [], NewMachine(name)] }
+        : throw new CliFailure(ExitCode.Usage, "each host sends to one mirror, so there would be no sender for this one");
 
     /// <param name="successor">Null if it has the name of the lost machine.</param>
     public ClusterPlan Replace(ClusterMachine lost, string? successor) => successor is null || IsSame(successor, lost.Name)
         ? this with { Machines = [.. Machines.Select(machine => machine == lost ? lost with { IsFounder = false } : machine)] }
-        : Without(lost).Add(successor, lost.HasEtcd);
+        : Succeed(lost, successor);
 
     public ClusterPlan FoundAgain() => this with { Machines = [.. Machines.Select(machine => machine with { IsFounder = true })] };
 
     public ClusterPlan Remove(ClusterMachine machine)
     {
+        if (IsMirror(machine))
+            return this with { Mirrors = Mirrors!.Count == 1 ? null : [.. Mirrors.Except([machine])], Retired = [.. Retired.Union([machine.Name])] };
         var smaller = Without(machine);
         return smaller.EtcdMachines().Count >= MachinesMin
             ? smaller
@@ -99,6 +105,23 @@ internal sealed record ClusterPlan(
     }
 
     private static bool IsSame(string one, string other) => string.Equals(one, other, StringComparison.OrdinalIgnoreCase);
+
+    private ClusterMachine NewMachine(string name)
+    {
+        name = name.ToLowerInvariant();
+        if (!HostNames.IsHostName(name) || !HostNames.IsNodeName(name) || name is "authority" or "localhost")
+            throw new CliFailure(ExitCode.Usage, $"'{name}' cannot name a machine: use a DNS name of up to 64 characters, or an IPv4 address");
+        if (WithMirrors().Any(machine => machine.Name == name || machine.Node == name))
+            throw new CliFailure(ExitCode.Usage, $"the cluster would have {name} twice");
+
+        var label = name.Split('.')[0];
+        var isLabelTaken = WithMirrors().Any(machine => machine.Node == label) || Retired.Any(old => old != name && old.Split('.')[0] == label);
+        var node = isLabelTaken || IPAddress.TryParse(name, out _) ? name : label;
+        return new(name, node, HasEtcd: false, IsFounder: false);
+    }
+
+    private ClusterPlan Succeed(ClusterMachine lost, string successor) =>
+        IsMirror(lost) ? Remove(lost).AddMirror(successor) : Without(lost).Add(successor, lost.HasEtcd);
 
     private ClusterPlan Without(ClusterMachine machine) => this with { Machines = [.. Machines.Except([machine])], Retired = [.. Retired, machine.Name] };
 }

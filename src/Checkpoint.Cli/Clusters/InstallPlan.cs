@@ -8,7 +8,6 @@ internal sealed class InstallPlan
 {
     public const string Group = "checkpoint";
     public const string HostProgram = "/usr/lib/checkpoint/checkpointd";
-    public const string ManifestPath = $"{ClusterFiles.Folder}/{Bundle.ManifestName}";
 
     public InstallPlan(ILocalSystem local, Bundle bundle)
     {
@@ -20,6 +19,13 @@ internal sealed class InstallPlan
     public ILocalSystem Local { get; }
 
     public Bundle Bundle { get; }
+
+    public bool IsMirror => Bundle.Cluster.IsMirror(Bundle.Machine);
+
+    /// <summary>A mirror has its own, so that a host of another cluster can run beside it.</summary>
+    public string Folder => IsMirror ? MirrorSetup.Folder : ClusterFiles.Folder;
+
+    public string ManifestPath => $"{Folder}/{Bundle.ManifestName}";
 
     /// <summary>Of the machine's last bundle, if it has had one.</summary>
     public BundleManifest? Previous { get; }
@@ -37,7 +43,7 @@ internal sealed class InstallPlan
 
     public string? Read(string path) => Exists(path) ? File.ReadAllText(Local.Root + path) : null;
 
-    public string? ReadInstalled(string name) => Read($"{ClusterFiles.Folder}/{name}");
+    public string? ReadInstalled(string name) => Read($"{Folder}/{name}");
 
     public Task<string> UnitPropertyAsync(string unit, string property) => RunAsync("systemctl", "show", "--value", $"--property={property}", unit);
 
@@ -52,7 +58,7 @@ internal sealed class InstallPlan
             foreach (var name in Bundle.HostFiles)
             {
                 var text = Bundle.Files[name];
-                var moved = name == ClusterFiles.Generated ? text.Replace(ClusterFiles.Folder, copy.FullName, StringComparison.Ordinal) : text;
+                var moved = name == ClusterFiles.Generated ? text.Replace(Folder, copy.FullName, StringComparison.Ordinal) : text;
                 var path = Path.Combine(copy.FullName, name);
                 await File.WriteAllTextAsync(path, moved);
                 File.SetUnixFileMode(path, UnixFileMode.UserRead);

@@ -13,14 +13,23 @@ internal sealed class Installer(ILocalSystem local, string tool, TimeSpan timeou
         var plan = new InstallPlan(local, bundle);
         var host = new HostSetup(plan, tool, allowsMissing);
         var etcd = new EtcdSetup(plan);
+        var mirror = new MirrorSetup(plan, tool);
         await new MachineChecks(plan).RunAsync();
 
         // The manifest marks what the next steps leave as this cluster's.
         if (plan.Previous is null)
             AddManifest(plan, bundle.Manifest);
-        await host.AddFilesAsync();
-        await etcd.AddAsync();
-        await host.AddStartAsync();
+        if (plan.IsMirror)
+        {
+            await mirror.AddAsync();
+        }
+        else
+        {
+            await host.AddFilesAsync();
+            await etcd.AddAsync();
+            await host.AddStartAsync();
+        }
+
         AddManifest(plan, bundle.Manifest with { IsInstalled = true });
 
         plan.Warnings.ForEach(warn);
@@ -31,11 +40,14 @@ internal sealed class Installer(ILocalSystem local, string tool, TimeSpan timeou
                 await step.RunAsync();
         }
 
-        say(isDryRun ? "All checks passed. This was a dry run, so nothing was changed." : await WaitAsync(plan, host, etcd));
+        if (isDryRun)
+            say("All checks passed. This was a dry run, so nothing was changed.");
+        else
+            say(await (plan.IsMirror ? mirror.WaitAsync(timeout) : WaitAsync(plan, host, etcd)));
     }
 
     private static void AddManifest(InstallPlan plan, BundleManifest manifest) =>
-        plan.AddFile(InstallPlan.ManifestPath, ClusterJson.Write(manifest, ClusterJson.Default.BundleManifest));
+        plan.AddFile(plan.ManifestPath, ClusterJson.Write(manifest, ClusterJson.Default.BundleManifest));
 
     /// <returns>The outcome, for the operator.</returns>
     private async Task<string> WaitAsync(InstallPlan plan, HostSetup host, EtcdSetup etcd)

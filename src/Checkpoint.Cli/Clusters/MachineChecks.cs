@@ -13,7 +13,8 @@ internal sealed class MachineChecks(InstallPlan plan)
     public async Task RunAsync()
     {
         CheckPrevious();
-        CheckOwnName();
+        if (!plan.IsMirror)
+            CheckOwnName(); // Nobody connects to a mirror.
         CheckOtherNames();
         await CheckPackagesAsync();
         await CheckConfigurationAsync();
@@ -26,7 +27,8 @@ internal sealed class MachineChecks(InstallPlan plan)
         if (previous.Cluster.Id != plan.Bundle.Cluster.Id)
             throw InstallPlan.Refusal(
                 $"this machine belongs to another cluster, as {previous.Machine.Name}",
-                "use a bundle from that cluster's directory. RECOVERY.md, \"Reuse a machine\", says how to take a machine out of its cluster");
+                plan.IsMirror ? "MIRROR.md, \"Remove a mirror\", says how to end the mirror that it has"
+                    : "use a bundle from that cluster's directory. RECOVERY.md, \"Reuse a machine\", says how to take a machine out of its cluster");
         if (previous.Machine.Name != Machine.Name)
             throw InstallPlan.Refusal($"the bundle is for {Machine.Name}, and this is {previous.Machine.Name}", "use this machine's own bundle");
         if (previous.Cluster.Revision > plan.Bundle.Cluster.Revision)
@@ -44,7 +46,7 @@ internal sealed class MachineChecks(InstallPlan plan)
             return;
         var repair = name == ClusterFiles.Generated ? "repeat the later changes of machines in that directory" : "copy it to that directory";
         throw InstallPlan.Refusal(
-            $"{ClusterFiles.Folder}/{name} is newer than the bundle's directory, which may be from an older backup",
+            $"{plan.Folder}/{name} is newer than the bundle's directory, which may be from an older backup",
             $"{repair}, and run 'checkpoint cluster renew' there. To give up this machine's file instead, move it away");
     }
 
@@ -86,7 +88,7 @@ internal sealed class MachineChecks(InstallPlan plan)
     {
         if (!plan.Exists("/run/systemd/system"))
             throw InstallPlan.Refusal("systemd does not run here", "install the bundle's files as THREE-MACHINES.md, \"With your own tools\", says");
-        await RequireUnitAsync(HostSetup.Unit, "checkpointd");
+        await RequireUnitAsync(plan.IsMirror ? MirrorSetup.Unit : HostSetup.Unit, "checkpointd");
         if (Machine.HasEtcd)
             await RequireUnitAsync(EtcdSetup.Unit, "etcd-server");
     }

@@ -79,7 +79,7 @@ public static class ClusterCommand
             var lost = before.Find(parsed.GetRequiredValue(name));
             var after = before.Replace(lost, parsed.GetValue(successor));
             directory.Save(after);
-            report.Joins(after.Find(parsed.GetValue(successor) ?? lost.Name));
+            report.Joins(after, after.Find(parsed.GetValue(successor) ?? lost.Name));
             report.Consequences(before, after);
         });
     }
@@ -88,13 +88,17 @@ public static class ClusterCommand
     {
         var name = new Argument<string>("MACHINE") { Description = "The new machine" };
         var etcd = new Option<bool>("--etcd") { Description = "It also gets a member of etcd; five members survive the loss of two" };
-        var command = new Command("add", "Write the bundle for a further machine") { name, etcd };
+        var mirror = new Option<bool>("--mirror") { Description = "It runs a mirror at another site, and no host of this cluster" };
+        var command = new Command("add", "Write the bundle for a further machine") { name, etcd, mirror };
         return WithDirectory(tree, command, (parsed, directory, report) =>
         {
             var before = directory.ReadPlan();
-            var after = before.Add(parsed.GetRequiredValue(name), parsed.GetValue(etcd));
+            if (parsed.GetValue(mirror) && parsed.GetValue(etcd))
+                throw new CliFailure(ExitCode.Usage, "--mirror and --etcd exclude each other, because no commit may wait for another site");
+            var added = parsed.GetRequiredValue(name);
+            var after = parsed.GetValue(mirror) ? before.AddMirror(added) : before.Add(added, parsed.GetValue(etcd));
             directory.Save(after);
-            report.Joins(after.Machines[^1]);
+            report.Joins(after, after.Find(added));
             report.Consequences(before, after);
         });
     }

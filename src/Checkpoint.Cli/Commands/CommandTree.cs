@@ -19,7 +19,7 @@ public sealed class CommandTree
 
     private static readonly (string Title, Func<CommandTree, Command>[] Builds)[] Groups =
     [
-        ("Run hosts", [ServeCommand.Build, RelayCommand.Build, DemoCommand.Build]),
+        ("Run hosts", [ServeCommand.Build, RelayCommand.Build, MirrorCommand.Build, DemoCommand.Build]),
         ("Inspect the cluster", [StatusCommand.Build, TopCommand.Build, ListCommand.Build, ShowCommand.Build, VerifyCommand.Build]),
         ("Read and change content",
             [GetCommand.Build, DumpCommand.Build, PutCommand.Build, DeleteCommand.Build, UnlinkCommand.Build, RetentionCommand.Build,
@@ -143,6 +143,10 @@ public sealed class CommandTree
         catch (CheckpointException refused)
         {
             return Fail(Worded(CliFailure.Refused(refused.Status, refused.Reason)), json);
+        }
+        catch (InvalidDataException wrong)
+        {
+            return Fail(new CliFailure(ExitCode.LocalFile, wrong.Message, "is it of this release?"), json);
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {

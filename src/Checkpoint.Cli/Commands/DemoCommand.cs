@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using Checkpoint.Cli.Hosts;
+using Checkpoint.Cli.Mirrors;
 using Checkpoint.Cli.Output;
 using Checkpoint.Demonstration;
 using WordCount;
@@ -19,14 +20,26 @@ public static class DemoCommand
     {
         var file = new Argument<string?>("FILE") { Description = "The text to count [default: the Apache License]", Arity = ArgumentArity.ZeroOrOne };
         var kills = Values.Count("--kills", $"How often the worker and its host are killed, at most {KillsMax}", 1);
+        var mirror = new Option<bool>("--mirror") { Description = "Show the loss of a site instead: kill its hosts under writes, and promote its mirror" };
         var program = HostProgram.Option();
-        var command = new Command("demo", "Show a failover: count words on three hosts, kill the worker and its host, and check the result") { file, kills, program };
+        var command = new Command("demo", "Show a failover: count words on three hosts, kill the worker and its host, and check the result")
+        {
+            file, kills, mirror, program,
+        };
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
             if (kills.Of(parsed) > KillsMax)
                 throw new CliFailure(ExitCode.Usage, $"--kills {kills.Of(parsed)}: at most {KillsMax}");
             (tree.EndsInItsOwnTime, tree.IsInterruptedByHangup) = (true, true);
             var host = parsed.GetValue(program) ?? HostProgram.Find(invocation.Terminal, prefersOwn: true);
+            if (parsed.GetValue(mirror))
+            {
+                if (parsed.GetValue(file) is not null)
+                    throw new CliFailure(ExitCode.Usage, "--mirror counts no words, so it takes no FILE");
+                await new MirrorDemo(invocation, host).RunAsync(cancel);
+                return;
+            }
+
             var text = await ReadAsync(parsed.GetValue(file), cancel);
             var directory = Directory.CreateTempSubdirectory("checkpoint-").FullName;
             var copy = Path.Combine(directory, "text");

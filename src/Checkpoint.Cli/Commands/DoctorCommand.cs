@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Checkpoint.Cli.Clusters;
 using Checkpoint.Cli.Hosts;
 using Checkpoint.Cli.Libraries;
 using Checkpoint.Cli.Output;
@@ -35,6 +36,8 @@ public static class DoctorCommand
         var isAway = ofHost is null && findings.Count == 0;
         if (isAway)
             findings.Add(file is null ? NoHost : new("no host answers here, and nothing is found that would keep it from working", invocation.Start.Advice()));
+        if (File.Exists(MirrorSetup.SettingsPath))
+            findings.AddRange((await LookAtInstalledMirrorAsync(invocation, cancel)).ExceptBy(findings.ConvertAll(known => known.Next), found => found.Next));
         findings.AddRange(ofLibraries);
         if (invocation.Json)
             JsonOutput.Document(invocation.Terminal, json => WriteJson(json, findings, libraries));
@@ -42,6 +45,10 @@ public static class DoctorCommand
             WriteText(invocation.Terminal.Out, findings, libraries, client);
         return isAway && ofLibraries.Count == 0 ? ExitCode.Unreachable : findings.Count == 0 ? ExitCode.Ok : ExitCode.Refused;
     }
+
+    private static async Task<IReadOnlyList<Finding>> LookAtInstalledMirrorAsync(Invocation invocation, CancellationToken cancel) =>
+        await RunningHost.LookAsync(invocation.At(MirrorSetup.Socket), cancel)
+        ?? [new("this machine's mirror does not run", $"'systemctl status {MirrorSetup.Unit}' says why. If it is gone for good, delete {MirrorSetup.Folder}")];
 
     private static void WriteText(TextWriter to, List<Finding> findings, IReadOnlyList<LoadedLibrary> libraries, string? client)
     {

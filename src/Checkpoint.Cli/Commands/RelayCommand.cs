@@ -34,13 +34,10 @@ public static class RelayCommand
             if (socket.Length == 0)
                 throw new CliFailure(ExitCode.Usage, "--listen needs the path of a socket");
             RemoveLinkOfServe(Path.GetFullPath(socket), terminal.Variable("HOME"));
-            var settings = SettingsOf(parsed.GetRequiredValue(hosts), Path.GetFullPath(socket), invocation)
+            var settings = SettingsOf("relay", parsed.GetRequiredValue(hosts), Path.GetFullPath(socket), $"{Path.GetFullPath(socket)}.relay", invocation)
                 .Concat(parsed.GetValue(member) ? ["checkpoint.relay.member=on"] : [])
                 .Concat(parsed.GetValue(set) ?? []);
-            var start = DotNetProgram.Command(parsed.GetValue(program) ?? HostProgram.Find(terminal, prefersOwn: true));
-            terminal.Flush();
-            Execute([.. start, "--config", "/dev/null", .. settings.SelectMany(setting => new[] { "--set", setting })]);
-            throw new CliFailure(ExitCode.LocalFile, $"{start[^1]} cannot be started: {Marshal.GetLastPInvokeErrorMessage()}");
+            throw Execute(terminal, parsed.GetValue(program), settings);
         });
         return command;
     }
@@ -61,22 +58,29 @@ public static class RelayCommand
         File.Delete(socket);
     }
 
-    private static IEnumerable<string> SettingsOf(string hosts, string socket, Invocation invocation)
+    /// <param name="role">The block that names the hosts: relay or mirror.</param>
+    internal static IEnumerable<string> SettingsOf(string role, string hosts, string socket, string data, Invocation invocation)
     {
         var places = hosts.AsSpan().ContainsAny(';', '=') ? EndpointPlace.AllOf(hosts, "HOSTS", invocation.Host.Credentials) : null;
         var addresses = places?.Select(place => place.Name) ?? hosts.Split(',', StringSplitOptions.TrimEntries);
         (string Key, string Value)[] values =
         [
-            ("gateway.socket", socket), ("data-directory", $"{socket}.relay"), ("log.format", invocation.Json ? "json" : ""),
-            .. (places?[0].Proof ?? invocation.Host.Proof).RelaySettings(),
+            ("gateway.socket", socket), ("data-directory", data), ("log.format", invocation.Json ? "json" : ""),
+            .. (places?[0].Proof ?? invocation.Host.Proof).SettingsOf(role),
         ];
         return values.Where(value => value.Value.Length > 0)
             .Select(value => $"checkpoint.{value.Key}={HoconText.Quoted(value.Value)}")
-            .Append($"checkpoint.relay.hosts=[{string.Join(',', addresses.Select(HoconText.Quoted))}]");
+            .Append($"checkpoint.{role}.hosts=[{string.Join(',', addresses.Select(HoconText.Quoted))}]");
     }
 
     /// <summary>Returns only if it fails.</summary>
-    private static void Execute(string[] command) => _ = execv(command[0], [.. command, null]);
+    internal static CliFailure Execute(Terminal terminal, string? program, IEnumerable<string> settings)
+    {
+        var start = DotNetProgram.Command(program ?? HostProgram.Find(terminal, prefersOwn: true));
+        terminal.Flush();
+        _ = execv(start[0], [.. start, "--config", "/dev/null", .. settings.SelectMany(setting => new[] { "--set", setting }), null]);
+        return new(ExitCode.LocalFile, $"{start[^1]} cannot be started: {Marshal.GetLastPInvokeErrorMessage()}");
+    }
 
     [DllImport("libc", SetLastError = true, BestFitMapping = false, ThrowOnUnmappableChar = true)]
     private static extern int execv([MarshalAs(UnmanagedType.LPUTF8Str)] string path, string?[] arguments);

@@ -44,6 +44,12 @@ public static class StatusCommand
     private static async Task<bool> TryShowAsync(Invocation invocation, int expected, string[] ignored, bool mayWait, CancellationToken cancel)
     {
         await using var link = await invocation.ConnectAsync(cancel);
+        if (link.IsMirror)
+        {
+            await MirrorCommand.ShowAsync(invocation, link, cancel);
+            return expected == 0 ? true : throw new CliFailure(ExitCode.HostsMissing, $"{link.HostName} is a mirror, which counts no hosts", "ask a host");
+        }
+
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
 
         // A host that does not serve refuses the list; its status is then the more wanted.
@@ -65,6 +71,9 @@ public static class StatusCommand
         var delays = newest >= ProtocolFor.LinkDelays
             ? await link.AskNewerAsync<SessionProtocol.NodeDelays>(new SessionProtocol.GetNodeDelays(), cancel)
             : null;
+        var mirrors = reports?.Protocol >= ProtocolFor.Mirrors
+            ? await link.AskNewerAsync<MirrorProtocol.NodeMirrors>(new MirrorProtocol.GetMirrors(), cancel)
+            : null;
         if (reports is null && store is not null && expected > 0 && status.Serving)
             reports = await new LegacyReadiness(invocation, status, hasStores: store.Figures is not null).JudgeAsync(cancel);
         var alarms = told?.Rows ?? [];
@@ -75,6 +84,7 @@ public static class StatusCommand
             Delays = delays?.Rows ?? [],
             Store = store,
             Relays = new RelaysView(relays),
+            Mirrors = mirrors,
             Redis = new RedisView(redis) { Refusals = refusals?.Rows ?? [] },
             Hosts = new HostsView(status, reports, missing?.Count ?? 0),
         };

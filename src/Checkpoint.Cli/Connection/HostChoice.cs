@@ -16,6 +16,9 @@ public sealed class HostChoice
     /// <summary>For hosts that are reached over TCP.</summary>
     internal Credentials Credentials { get; }
 
+    /// <summary>That of <c>--socket</c>; null if the line names none.</summary>
+    internal string? Socket => _socket;
+
     internal ClientProof Proof => Endpoints() is [var first, ..] ? first.Proof : Credentials.With(null);
 
     /// <summary>The first that answers is used.</summary>

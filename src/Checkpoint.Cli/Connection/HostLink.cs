@@ -42,6 +42,8 @@ public sealed class HostLink : IAsyncDisposable
     /// <summary>The <c>node-name</c> of the host that serves this link.</summary>
     public string HostName { get; }
 
+    public bool IsMirror => _welcome.Host == MirrorProtocol.NoHost;
+
     /// <summary>Whether it is at a socket of this machine.</summary>
     public bool IsLocal => _place is SocketCandidate;
 

@@ -27,6 +27,9 @@ public sealed record Invocation(Terminal Terminal, HostChoice Host, bool Json, T
     /// <exception cref="CliFailure">No host of this machine answers, or one elsewhere is named.</exception>
     public Task<HostLink> ConnectHereAsync(CancellationToken cancel) => ConnectAsync(Host.Sockets(), cancel);
 
+    /// <summary>The same call, to whoever has this socket.</summary>
+    internal Invocation At(string socket) => this with { Host = new(socket, host: null, Host.Credentials, Terminal.Variable) };
+
     private bool WaitsAfter(CliFailure failure) => WaitsForWelcome && (failure.Status == AisStatus.TryAgain || (failure.IsHostAway && HasOwnTimeout));
 
     private async Task<HostLink> ConnectAsync(IReadOnlyList<HostPlace> places, CancellationToken cancel)

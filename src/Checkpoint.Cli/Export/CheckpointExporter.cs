@@ -3,21 +3,13 @@ using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Export;
 
-/// <summary>What of a checkpoint is in the file.</summary>
-/// <param name="Bytes">Of all sections.</param>
-/// <param name="Corrupted">Sections whose content is lost: they are left out.</param>
-/// <param name="Ephemeral">Sections that belong to a program that runs: they are left out, since a copy would outlive it.</param>
-/// <param name="IsOneMoment">All sections as they were at one moment.</param>
-/// <param name="Created">Nanoseconds since 1970 UTC.</param>
-public sealed record ExportedCheckpoint(CheckpointName Name, int Sections, long Bytes, int Corrupted, int Ephemeral, bool IsOneMoment, long Created);
-
 /// <summary>
 /// Writes one checkpoint into an export file while programs work on it. All sections are read in batches; then those that were changed meanwhile are read
 /// once more, together, until no others have changed by that moment. An asynchronous checkpoint's changes are told by another host than its reads are
 /// answered by, so it stays at the batches.
 /// </summary>
 /// <param name="link">As <see cref="HostLink.ForAsync"/> gives it for the name.</param>
-public sealed class CheckpointExporter(HostLink link, ExportWriter file, CheckpointName name)
+internal sealed class CheckpointExporter(HostLink link, ExportWriter file, CheckpointName name)
 {
     /// <summary>Each fails when a section is created that was not there in the round before, in the moment between two questions.</summary>
     private const int RoundsMax = 200;

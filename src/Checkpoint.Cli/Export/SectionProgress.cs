@@ -3,7 +3,7 @@ using Checkpoint.Cli.Output;
 namespace Checkpoint.Cli.Export;
 
 /// <summary>How far an export or import is: one line on standard error that rewrites itself, on a terminal only, and is gone at the end.</summary>
-public sealed class SectionProgress(Terminal terminal, int checkpoints) : IDisposable
+public sealed class SectionProgress(Terminal terminal, int checkpoints) : IExportProgress, IDisposable
 {
     private const string ClearLine = "\r\e[K";
 

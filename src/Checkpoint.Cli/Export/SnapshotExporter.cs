@@ -26,7 +26,7 @@ internal sealed class SnapshotExporter(HostLink link, ExportWriter file, Checkpo
     public async Task<ExportedCheckpoint?> RunAsync(CancellationToken cancel)
     {
         if (await link.ProtocolAsync(cancel) is null || await TryBeginAsync(cancel) is not { } chunk)
-            return await new CheckpointExporter(await link.ForAsync(row.Name, cancel), file, row.Name).RunAsync(cancel);
+            return link.IsMirror ? null : await new CheckpointExporter(await link.ForAsync(row.Name, cancel), file, row.Name).RunAsync(cancel);
         var copy = new DumpCopy(file, _ => true);
         try
         {

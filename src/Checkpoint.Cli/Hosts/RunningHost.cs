@@ -29,7 +29,13 @@ public static class RunningHost
         }
 
         await using (link)
-            return await LookAsync(link, invocation.Terminal.Clock, cancel);
+            return await (link.IsMirror ? LookAtMirrorAsync(link, cancel) : LookAsync(link, invocation.Terminal.Clock, cancel));
+    }
+
+    private static async Task<IReadOnlyList<Finding>> LookAtMirrorAsync(HostLink link, CancellationToken cancel)
+    {
+        var report = (await link.AskAsync<MirrorProtocol.MirrorStatus>(new MirrorProtocol.GetMirrors(), cancel)).Report;
+        return report is { State: MirrorState.Following, Alarm: null } ? [] : [new(report.Text, report.Advice)];
     }
 
     private static async Task<IReadOnlyList<Finding>> LookAsync(HostLink link, TimeProvider clock, CancellationToken cancel)

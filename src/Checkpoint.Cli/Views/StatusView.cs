@@ -34,6 +34,9 @@ public sealed class StatusView(
 
     public RelaysView Relays { get; init; } = new(null);
 
+    /// <summary>Null before host protocol 9.</summary>
+    internal MirrorProtocol.NodeMirrors? Mirrors { get; init; }
+
     public RedisView Redis { get; init; } = new(null);
 
     private string WhatGoesOn => !status.Serving ? "" : $": {(status.Journal is "etcd" or "kubernetes" ? OnlyViewsWait : WhatWaits)}";
@@ -70,6 +73,7 @@ public sealed class StatusView(
         WriteNodes(to, style);
         Links.WriteText(to, style);
         Relays.WriteText(to, style);
+        MirrorView.WriteText(to, Mirrors);
         Redis.WriteText(to, style);
         if (status.Sessions.Count == 0)
             return;
@@ -121,6 +125,7 @@ public sealed class StatusView(
         LossView.WriteJson(json, LastLoss);
         Links.WriteJson(json);
         Relays.WriteJson(json);
+        MirrorView.WriteJson(json, Mirrors);
         Redis.WriteJson(json);
         json.WriteStartArray("sessions");
         foreach (var session in status.Sessions)

@@ -100,6 +100,10 @@ internal static class AdministrationCodec
                     to.Limits(row.AtCreation);
                 });
                 break;
+            case MirrorProtocol.MirrorResult mirror:
+                to.U8(53);
+                MirrorCodec.Write(to, mirror);
+                break;
             case NodeDelays delays:
                 to.U8(51);
                 HostReportCodec.Write(to, delays);
@@ -131,6 +135,7 @@ internal static class AdministrationCodec
         Takeovers takeovers => takeovers.Rows.Sum(row => 96L + (4L * row.Without.Address.Length)),
         Activity activity => (8L * activity.Bounds.Count) + activity.Calls.Sum(row => 16L + (4L * row.Call.Length) + (8L * row.Counts.Count)) + (24L * activity.Updates.Count),
         Members members => MemberCodec.SizeOf(members),
+        MirrorProtocol.MirrorResult mirror => MirrorCodec.SizeOf(mirror),
         RaisedList raised => raised.Rows.Sum(row => 4L + row.Name.Bytes.Length + LimitSetWire.SizeBytes),
         NodeDelays delays => delays.Rows.Sum(row => 32L + (4L * (row.One.Address.Length + row.Other.Address.Length))),
         NodeHosts hosts => HostReportCodec.SizeOf(hosts),

@@ -81,6 +81,12 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>Two hosts have different Redis users. The host serves.</summary>
     internal const string UsersDiffer = "users-differ";
 
+    /// <summary>A mirror's lag is above its <c>lag-max</c>, or it has the copy of another cluster. The host serves.</summary>
+    internal const string MirrorBehind = "mirror-behind";
+
+    /// <summary>Another cluster goes on with a mirror's content. The host serves, so that a mistaken promotion does not stop it.</summary>
+    internal const string MirrorPromoted = "mirror-promoted";
+
     /// <summary>The kinds with which the cluster serves, but stopping a machine would do harm.</summary>
     internal static IReadOnlyList<string> Dangers { get; } = [CertificateExpired, ClocksDiffer, UsersDiffer, JournalDegraded];
 
@@ -97,5 +103,5 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     public bool StopsService =>
         Kind is not (JournalBehind or JournalDegraded or JournalWithoutQuorum or JournalUnwritable or StoreFailing or GossipBlocked or MemoryFull
             or CommitsStuck or LinkSlow or HostSlow or Probation or DatabaseFull or LimitReached or LevelDiffers
-            or CertificateExpiring or CertificateExpired or ClocksDiffer or UsersDiffer);
+            or CertificateExpiring or CertificateExpired or ClocksDiffer or UsersDiffer or MirrorBehind or MirrorPromoted);
 }

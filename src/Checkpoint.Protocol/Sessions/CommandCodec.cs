@@ -127,6 +127,7 @@ internal static class CommandCodec
             57 => new ListVersion3Checkpoints(),
             58 => new GetNodeDelays(),
             59 => new ListRaised(from.Bool() ? from.Name() : null),
+            60 => MirrorCodec.ReadCommand(ref from),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
     }
@@ -236,6 +237,10 @@ internal static class CommandCodec
                 break;
             case ListVersion3Checkpoints:
                 to.U8(57);
+                break;
+            case MirrorProtocol.MirrorCommand mirror:
+                to.U8(60);
+                MirrorCodec.Write(to, mirror);
                 break;
             case ListRaised list:
                 to.U8(59);

@@ -86,4 +86,7 @@ public static class ProtocolFor
 
     /// <summary>Hosts tell each other when their certificates expire, and which Redis users they have.</summary>
     internal const int CredentialReports = 9;
+
+    /// <summary>A host sends to a mirror.</summary>
+    internal const int Mirrors = 9;
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Checkpoint.Trials.Faults;
 using Checkpoint.Trials.Gossip;
+using Checkpoint.Trials.Mirrors;
 using Checkpoint.Trials.Partitions;
 using Checkpoint.Trials.Sickness;
 using Checkpoint.Trials.Stale;
@@ -72,6 +73,27 @@ internal static class FailoverCommands
             [Number("resets", 100, "How often")],
             _ => [NeedFirewall, NeedEtcd, BuildHost, BuildWriter, "use_machines_with_tls 3"],
             options => new ResetTrial(options)),
+        new(
+            "mirror",
+            """
+            Measures a mirror behind 100 Mbit/s and a round trip of 50 ms (root, iproute2, etcd, vde-switch, vde-wirefilter).
+            A mirror that is cut off, frozen, out of disk or behind 4 Mbit/s may cost full hosts no write, and joins may leak nothing.
+            """,
+            [
+                Cases, Number("sections", 200_000, "Of the case figures"), Number("seconds", 30, "How long each measurement and trouble lasts"),
+                Number("cut", 60, "Seconds for which the case figures cuts the link"), Number("joins", 200, "Of the case joins", min: 4),
+            ],
+            _ => [NeedEtcd, NeedDelay, BuildHostAndTool, "use_machines_with_tls 4"],
+            options => new MirrorTrial(options)),
+        new(
+            "disasters",
+            """
+            Kills a site under writes, and promotes its mirror (needs the same as "mirror").
+            Each checkpoint must be as after one of its writes, with all that the lag has promised.
+            """,
+            [Number("kills", 20, "How often"), Number("checkpoints", 10_000, "Small ones"), Number("queue", 68, "MiB of a Redis list", min: 4)],
+            _ => [NeedEtcd, NeedDelay, BuildHostAndTool, "build_c Mirrors/counter.c", "use_machines_with_tls 4"],
+            options => new DisasterTrial(options)),
         new(
             "stale",
             """

@@ -18,6 +18,20 @@ public static class PartitionNetwork
         }),
     ];
 
+    /// <summary>The same, where each host serves Redis clients with TLS.</summary>
+    public static IReadOnlyList<TrialPlace> RedisPlaces(int count, TrialCertificates certificates, int port) =>
+    [
+        .. Places(count, certificates).Select((place, index) => place with
+        {
+            Settings =
+            [
+                .. place.Settings,
+                $"checkpoint.redis.endpoint={place.Address}:{port}",
+                $"checkpoint.redis.certificate={certificates.FileOf($"node{index + 1}")}",
+            ],
+        }),
+    ];
+
     /// <summary>Members of etcd on these machines, each with the certificate of its machine.</summary>
     public static EtcdMembers Etcd(TrialCertificates certificates, string directory, IEnumerable<int> machines) => new(
         Path.Combine(directory, "etcd"),

@@ -26,7 +26,8 @@ public sealed class TrialHost : IAsyncDisposable
         };
     }
 
-    private TrialHost(TrialHost host, HostLaunch launch) => (_site, _place, Command, _launch) = (host._site, host._place, host.Command, launch);
+    private TrialHost(TrialHost host, HostLaunch launch, TrialPlace? place = null) =>
+        (_site, _place, Command, _launch) = (host._site, place ?? host._place, host.Command, launch);
 
     public string Name => _launch.Name;
 
@@ -94,6 +95,9 @@ public sealed class TrialHost : IAsyncDisposable
         ConfigFile = "/dev/null",
         Settings = [.. _launch.Settings.Where(setting => setting.StartsWith("checkpoint.tls.", StringComparison.Ordinal)), .. settings],
     });
+
+    /// <summary>A mirror of this host's cluster, in another place.</summary>
+    public TrialHost Mirror(TrialPlace place) => new(this, Relay(0, [.. place.Settings])._launch with { IsRelay = false, IsMirror = true }, place);
 
     public void Start()
     {

@@ -21,18 +21,7 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
 
     protected override IReadOnlyList<int> Ports { get; } = [.. Enumerable.Repeat(6379, 5)];
 
-    protected override IReadOnlyList<TrialPlace> Places =>
-    [
-        .. PartitionNetwork.Places(_machines, Options.Certificates).Select((place, index) => place with
-        {
-            Settings =
-            [
-                .. place.Settings,
-                $"checkpoint.redis.endpoint={place.Address}:{Ports[index]}",
-                $"checkpoint.redis.certificate={Options.Certificates.FileOf($"node{index + 1}")}",
-            ],
-        }),
-    ];
+    protected override IReadOnlyList<TrialPlace> Places => PartitionNetwork.RedisPlaces(_machines, Options.Certificates, Ports[0]);
 
     protected abstract IReadOnlyList<Scenario> Cases { get; }
 

@@ -15,3 +15,4 @@ spec:
     - { name: remoting, port: 4711 }
     - { name: endpoint, port: 4712 }
     - { name: http, port: 4713 }
+    - { name: mirror, port: 4714 }

@@ -103,6 +103,7 @@ spec:
             - { name: remoting, containerPort: 4711 }
             - { name: endpoint, containerPort: 4712 }
             - { name: http, containerPort: 4713 }
+            - { name: mirror, containerPort: 4714 }
             {{- if .Values.redis.usersSecret }}
             - { name: redis, containerPort: 6379 }
             {{- end }}

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Checkpoint.Protocol.Collections;
 
-namespace Checkpoint.Cli.Export;
+namespace Checkpoint.Protocol;
 
 /// <summary>Writes an export. One without its <see cref="Finish"/> is refused by every reader.</summary>
-public sealed class ExportWriter : IDisposable
+internal sealed class ExportWriter : IDisposable
 {
     private const int BufferBytes = 256 * 1024;
 
@@ -34,7 +34,7 @@ public sealed class ExportWriter : IDisposable
     public string? Warning { get; private set; }
 
     /// <summary>Is told what is written.</summary>
-    public SectionProgress? Progress { get; init; }
+    public IExportProgress? Progress { get; init; }
 
     public void Checkpoint(CheckpointName name, CreationAttributes attributes, long retention) =>
         Checkpoint(name, attributes, retention, limitsAtCreation: null);
@@ -66,7 +66,7 @@ public sealed class ExportWriter : IDisposable
         Progress?.AddSection(data.Length);
     }
 
-    /// <inheritdoc cref="ExportRecord.LargeSection"/>
+    /// <summary>Announces the size of a section above 64 MiB, whose bytes follow in pieces.</summary>
     public void LargeSection(long size)
     {
         _body.I64(size);

@@ -1,4 +1,4 @@
-namespace Checkpoint.Cli.Export;
+namespace Checkpoint.Protocol;
 
 /// <summary>What writer and reader of export files agree on.</summary>
 internal static class ExportFormat
@@ -31,7 +31,7 @@ internal static class ExportFormat
     /// </summary>
     public const byte NewerSection = 6;
 
-    /// <inheritdoc cref="ExportRecord.LargeSection"/>
+    /// <summary>Announces the size of a section above 64 MiB, whose bytes follow in pieces.</summary>
     public const byte LargeSection = 7;
 
     public const byte Piece = 8;

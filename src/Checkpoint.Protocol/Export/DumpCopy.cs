@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
-using Checkpoint.Protocol;
 
-namespace Checkpoint.Cli.Export;
+namespace Checkpoint.Protocol;
 
 /// <summary>Copies <see cref="StoreDumpRecord"/>s into an export file, however their bytes are cut into chunks.</summary>
 /// <param name="isWanted">Is asked for each checkpoint.</param>
@@ -14,7 +13,7 @@ internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isW
 
     public bool IsBetweenRecords => _partial.Length == 0;
 
-    /// <exception cref="CliFailure">These are no records.</exception>
+    /// <exception cref="InvalidDataException">These are no records.</exception>
     public void Add(ReadOnlyMemory<byte> chunk)
     {
         while (!chunk.IsEmpty)
@@ -36,7 +35,7 @@ internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isW
             return sizeof(uint);
         return length is > 0 and <= ExportFormat.RecordMaxBytes
             ? sizeof(uint) + length
-            : throw new CliFailure(ExitCode.LocalFile, "checkpointd sent no valid dump", "is it of this release?");
+            : throw new InvalidDataException("checkpointd sent no valid dump");
     }
 
     private void Take(WireReader record)

@@ -1,0 +1,63 @@
+using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Memory;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Mirror;
+
+/// <param name="HasHadTags">It has, or once had, Redis keys.</param>
+internal readonly record struct SectionTotals(int Count, long Bytes, bool HasHadTags, bool NeedsExportVersion3);
+
+/// <summary>A checkpoint as of a mirror's saved round. It owns its snapshots.</summary>
+internal sealed record SavedCheckpoint(IncarnationState State, IReadOnlyList<PartSnapshot> Parts) : IDisposable
+{
+    public SavedCheckpoint Share() => this with { Parts = [.. Parts.Select(part => part.Share())] };
+
+    public SnapshotDump Dump() => new(State, Share().Parts);
+
+    /// <summary>It reads all records, because a mirror keeps no account of sections.</summary>
+    public SectionTotals Count()
+    {
+        var count = 0;
+        var bytes = 0L;
+        var needsVersion3 = false;
+        foreach (var part in Parts)
+        {
+            foreach (var record in part.From(0))
+            {
+                if (record.Page != PageRecord.Header)
+                    continue;
+                var section = SectionHeader.Read(record.Value);
+                count++;
+                bytes += section.Size;
+                needsVersion3 |= SectionTable.NeedsExportVersion3(section);
+            }
+        }
+
+        return new(count, bytes, HasHadTags: !ValueOf(new RecordKey([]).Of(PageRecord.Fencing)).IsEmpty, needsVersion3);
+    }
+
+    /// <returns>Null if there is no such section.</returns>
+    public SectionOutline? Outline(SectionId id) => ValueOf(new(id.Bytes.Span)) is { IsEmpty: false } header ? SectionHeader.Read(header) : null;
+
+    public byte[] Read(SectionId id, int size)
+    {
+        var key = new RecordKey(id.Bytes.Span);
+        var bytes = new byte[size];
+        ValueOf(key)[^SectionHeader.BytesBehind(size)..].CopyTo(bytes);
+        for (var page = 0; page < SectionPages.CountOf(size); page++)
+        {
+            var start = page * ContentLimits.PageSizeBytes;
+            SectionPages.Copy(ValueOf(key.Of(page)), 0, bytes.AsSpan(start, Math.Min(ContentLimits.PageSizeBytes, size - start)));
+        }
+
+        return bytes;
+    }
+
+    public void Dispose()
+    {
+        foreach (var part in Parts)
+            part.Dispose();
+    }
+
+    private ReadOnlySpan<byte> ValueOf(scoped RecordKey key) => Parts[RecordHashTable.NumberOf(key.Hash, Parts.Count)].ValueOf(key);
+}

@@ -1,0 +1,97 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Protocol;
+using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
+using static Checkpoint.Protocol.MirrorProtocol;
+
+namespace Checkpoint.Actors.Sessions;
+
+/// <summary>A host's answer to one command of <see cref="MirrorProtocol"/>.</summary>
+/// <param name="closeUnused">Asks all hosts to close a checkpoint that they keep open for Redis clients who have gone.</param>
+internal sealed class MirrorCommands(SessionSetup setup, AgentStatus status, long deadline, Action<CheckpointName> closeUnused)
+{
+    private const int AtOnce = 16;
+    private const int NamesMax = 10;
+
+    /// <summary>The hosts do not confirm a close, so only time tells an unused handle from a program's.</summary>
+    private static readonly TimeSpan CloseTime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ClosePause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(30);
+
+    private long _number;
+
+    private NodeServices Node => setup.Node;
+
+    private IEnumerable<IncarnationStatus> OfUsers =>
+        status.Incarnations.Where(held => !held.Unlinked && !held.Name.Equals(ActiveNames.Checkpoint) && !held.Name.Equals(MirrorReport.Checkpoint));
+
+    /// <exception cref="CheckpointException">It is refused.</exception>
+    public async Task<MirrorResult?> RunAsync(MirrorCommand command)
+    {
+        switch (command)
+        {
+            case JoinMirror join:
+                return await Node.MirrorJoins.AcceptAsync(join).ConfigureAwait(false);
+            case GetMirrors:
+                var cluster = Node.Machine?.LastStartedView?.Cluster ?? Guid.Empty;
+                return new NodeMirrors(cluster, AisTime.Now(Node.Clock), OfUsers.Count(held => held.Level == SaveLevel.Memory), status.Mirrors);
+            case PreparePromotion:
+                await PreparePromotionAsync().ConfigureAwait(false);
+                return null;
+            default:
+                throw new CheckpointException(AisStatus.NotSupported, $"{Node.NodeName} is a host, and no mirror");
+        }
+    }
+
+    /// <summary>A checkpoint may have gone meanwhile, or may lack an active replica; neither has a write left to wait for.</summary>
+    private static void Require(AisStatus answer, string? reason)
+    {
+        if (answer is not (AisStatus.Ok or AisStatus.NotExist))
+            throw new CheckpointException(answer, reason);
+    }
+
+    private async Task PreparePromotionAsync()
+    {
+        if (!status.Serving)
+            throw new CheckpointException(AisStatus.TryAgain, $"{Node.NodeName} does not serve");
+        var mirrored = OfUsers.Where(held => held.Level != SaveLevel.Memory).ToList();
+        var open = await OpenOnesAsync(mirrored).ConfigureAwait(false);
+        var began = Node.Clock.GetTimestamp();
+        while (open.Count > 0 && Node.Clock.GetElapsedTime(began) < CloseTime)
+        {
+            // The last close of a checkpoint with a retention could delete it.
+            foreach (var held in open.Where(held => held.RetentionDuration == AisTime.End))
+                closeUnused(held.Name);
+            await Task.Delay(ClosePause, Node.Clock).ConfigureAwait(false);
+            open = await OpenOnesAsync(open).ConfigureAwait(false);
+        }
+
+        if (open.Count > 0)
+        {
+            var names = string.Join(", ", open.Select(held => $"{held.Name}").Order(StringComparer.Ordinal).Take(NamesMax));
+            throw new CheckpointException(AisStatus.Busy, $"programs have {open.Count} of the mirrored checkpoints open, such as {names}");
+        }
+
+        foreach (var held in mirrored.Where(held => !held.Attributes.Flags.IsSynchronous() && !held.IsSetAside))
+        {
+            var answer = await Node.Agent.Ask<IReply>(new Query(0, held.Incarnation, new QueryBody.Synchronize(), deadline), AskLimit).ConfigureAwait(false);
+            Require(answer.Status, answer.Reason);
+        }
+    }
+
+    private async Task<List<IncarnationStatus>> OpenOnesAsync(List<IncarnationStatus> candidates)
+    {
+        ConcurrentBag<IncarnationStatus> open = [];
+        var asker = new SessionId(Guid.NewGuid());
+        await Parallel.ForEachAsync(candidates, new ParallelOptions { MaxDegreeOfParallelism = AtOnce }, async (held, cancel) =>
+        {
+            var describe = new CheckpointProtocol.Describe(held.Name, (ulong)Interlocked.Increment(ref _number), deadline) { Asker = asker };
+            var reply = await Node.Checkpoints.Ask<CheckpointProtocol.IReply>(describe, AskLimit, cancel).ConfigureAwait(false);
+            Require(reply.Status, (reply as CheckpointProtocol.Refused)?.Reason);
+            if (reply is CheckpointProtocol.Described { Openers.Count: > 0 })
+                open.Add(held);
+        }).ConfigureAwait(false);
+        return [.. open];
+    }
+}

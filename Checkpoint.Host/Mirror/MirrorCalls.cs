@@ -1,0 +1,118 @@
+using Checkpoint.Actors.Content;
+using Checkpoint.Actors.Mirror;
+using Checkpoint.Protocol;
+using static Checkpoint.Protocol.MirrorProtocol;
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Host.Mirror;
+
+/// <summary>Answers one client of a mirror's socket from the last saved round.</summary>
+internal sealed class MirrorCalls(string name, MirrorMachine machine, MirrorFollower follower, HostFinder hosts) : IDisposable
+{
+    private SnapshotDump? _dump;
+
+    /// <summary>It pins a checkpoint's blocks for an export.</summary>
+    public bool HoldsSnapshot => _dump is not null;
+
+    /// <summary>An empty list would pass for a backup of an empty cluster.</summary>
+    private SavedContent Saved => machine.Cluster == Guid.Empty
+        ? throw new CheckpointException(AisStatus.BadOperation, $"the mirror {name} has not saved a round yet")
+        : machine.Saved;
+
+    public Answer AnswerTo(Request request)
+    {
+        try
+        {
+            return new(request.Id, AisStatus.Ok, Body: ResultOf(request));
+        }
+        catch (CheckpointException refused)
+        {
+            return new(request.Id, refused.Status, refused.Reason, refused.ErroneousIndex);
+        }
+        catch (Exception e) when (HostSession.Ends(e) || e is UnauthorizedAccessException)
+        {
+            return new(request.Id, AisStatus.FailedOperation, e.Message);
+        }
+    }
+
+    public void Dispose()
+    {
+        _dump?.Dispose();
+        _dump = null;
+    }
+
+    private Result? ResultOf(Request request) => request.Command switch
+    {
+        GetMirrors => follower.Status,
+        GetNodeStatus => new NodeStatus(name, NoHost, 0, Serving: true, "", JournalAway: false, [], [], Saved.Count, Saved.Bytes, 0),
+        GetNodeHosts => new NodeHosts(HostProtocol.Version, []),
+        GetNodeLoss => new NodeLoss(null),
+        ListCheckpoints => List(_ => true),
+        ListTaggedCheckpoints => List(totals => totals.HasHadTags),
+        ListVersion3Checkpoints => List(totals => totals.NeedsExportVersion3),
+        ListRaised { Name: null } => new RaisedList(
+            [.. Saved.States.Where(state => state.Raised is not null).Select(state => new RaisedRow(state.Name, LimitSet.Of(state.Attributes)))]),
+        ReadSnapshot read => NextChunk(read),
+        ReadStale read => Read(read),
+        PreparePromotion => AskCluster(request),
+        RecordPromotion record => Promote(record.IsDone ? Promotion.Done : Promotion.Begun),
+        _ => throw new CheckpointException(AisStatus.NotSupported, $"{name} is a mirror, which answers only status, list, export and stale reads"),
+    };
+
+    private CheckpointList List(Func<SectionTotals, bool> isListed)
+    {
+        List<CheckpointRow> rows = [];
+        foreach (var state in Saved.States.OrderBy(state => $"{state.Name}", StringComparer.Ordinal))
+        {
+            using var checkpoint = Saved.Open(state.Incarnation);
+            if (checkpoint?.Count() is { } totals && isListed(totals))
+                rows.Add(new(state.Name, state.Incarnation, Unlinked: false, state.Attributes.Flags, totals.Count, totals.Bytes, "-", SetAside: false));
+        }
+
+        return new(rows);
+    }
+
+    private SnapshotChunk NextChunk(ReadSnapshot read)
+    {
+        if (read.Chunk == 0)
+        {
+            Dispose();
+            using var checkpoint = Saved.Open(read.Incarnation) ?? throw new CheckpointException(AisStatus.NotExist, "the checkpoint is gone");
+            _dump = checkpoint.Dump();
+        }
+
+        if (_dump?.Chunks != read.Chunk)
+            throw new CheckpointException(AisStatus.InvalidParam, $"chunk {read.Chunk} is not the next one of this session's snapshot");
+        var bytes = _dump.Next();
+        if (_dump.IsDone)
+            Dispose();
+        return new(bytes, IsLast: !HoldsSnapshot);
+    }
+
+    private StaleSection Read(ReadStale read)
+    {
+        using var checkpoint = Saved.Open(read.Name) ?? throw new CheckpointException(AisStatus.NotExist, $"this mirror has no checkpoint {read.Name}");
+        if (checkpoint.Outline(read.Section) is not { } section)
+            throw new CheckpointException(AisStatus.NotExist, $"section {read.Section} does not exist", erroneousIndex: 0);
+        if (section.IsCorrupted)
+            throw new CheckpointException(AisStatus.NotExist, ContentCheck.CorruptedReason(read.Section), erroneousIndex: 0);
+        if (section.Size > ContentLimits.SectionSizeMaxBytes)
+            throw new CheckpointException(AisStatus.NoResources, ContentCheck.LargeReason(read.Section, section.Size));
+        var head = new SectionHead(section.Sequence, section.ExpirationTime, section.LastUpdate);
+        return new(checkpoint.State.Incarnation, head, checkpoint.Read(read.Section, (int)section.Size));
+    }
+
+    private Result? AskCluster(Request request)
+    {
+        using var session = hosts.OpenAny();
+        return session.Call(new GetMirrors()) is NodeMirrors answer && answer.Cluster == machine.Cluster
+            ? session.Call(request.Command, request.Budget)
+            : throw new IOException($"{session.Address} is of another cluster");
+    }
+
+    private MirrorStatus Promote(Promotion stage)
+    {
+        follower.Promote(stage);
+        return follower.Status;
+    }
+}

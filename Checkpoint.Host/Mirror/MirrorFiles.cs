@@ -1,0 +1,113 @@
+using System.Globalization;
+using Checkpoint.Actors.Mirror;
+using Checkpoint.Host.Store;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Host.Mirror;
+
+/// <summary>The files in a mirror's directory, beside its store (docs/WIRE.md, "The mirror").</summary>
+/// <param name="clock">Its timestamps are nanoseconds.</param>
+internal sealed class MirrorFiles(string directory, TimeProvider clock, Action<string> warn) : IMirrorFiles
+{
+    private const long RoundFormat = 1;
+
+    private static readonly TimeSpan KeepTime = TimeSpan.FromDays(7);
+
+    /// <summary>An empty file marks each stage, because a full disk must not prevent a promotion.</summary>
+    public Promotion Promotion { get; private set; } = ((Promotion[])[Promotion.Done, Promotion.Begun])
+        .FirstOrDefault(stage => File.Exists(MarkerOf(directory, stage)));
+
+    /// <summary>In nanoseconds since 1970 UTC; 0 if no promotion has begun.</summary>
+    public long PromotedAt =>
+        Promotion == Promotion.None ? 0 : AisTime.FromTimeSpan(File.GetLastWriteTimeUtc(MarkerOf(directory, Promotion.Begun)) - DateTime.UnixEpoch);
+
+    public List<string> KeptFiles => [.. Directory.GetFiles(directory, "kept-*.export").Order(StringComparer.Ordinal)];
+
+    private string RoundFile => Path.Combine(directory, "round");
+
+    /// <summary>The monotonic clock plus this is the wall clock, which alone outlives a restart.</summary>
+    private long WallOffset => AisTime.Now(clock) - clock.GetTimestamp();
+
+    public SavedRound? ReadRound()
+    {
+        var words = File.Exists(RoundFile) ? File.ReadAllText(RoundFile).Split(' ') : [];
+        var numbers = Array.ConvertAll(words, word => long.TryParse(word, CultureInfo.InvariantCulture, out var number) ? number : -1);
+        return numbers is [RoundFormat, > 0 and var time, > 0 and var askedAt, .. var restores]
+            ? new(time, Math.Min(askedAt - WallOffset, clock.GetTimestamp()), restores.ToHashSet())
+            : null;
+    }
+
+    /// <summary>For a store that lacks its last commits, of which the record would promise too much.</summary>
+    public void ForgetRound() => File.Delete(RoundFile);
+
+    /// <summary>If a power cut undoes the rename, the earlier record only promises less.</summary>
+    public void Record(SavedRound round) => Replace(RoundFile, file =>
+    {
+        using var text = new StreamWriter(file, leaveOpen: true);
+        text.WriteLine(string.Join(' ', (long[])[RoundFormat, round.Time, round.AskedAt + WallOffset, .. round.Restores]));
+    });
+
+    public void Record(Promotion promotion)
+    {
+        File.Open(MarkerOf(directory, promotion), FileMode.OpenOrCreate).Dispose();
+        Promotion = promotion;
+        StoreRows.Sync(directory);
+    }
+
+    public void Keep(IReadOnlyList<SavedCheckpoint> checkpoints)
+    {
+        var path = Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"kept-{clock.GetUtcNow():yyyyMMdd-HHmmss-fff}.export"));
+        Replace(path, file => Export(checkpoints, file));
+        StoreRows.Sync(directory);
+        warn($"the cluster has lost, deleted or restored {checkpoints.Count} checkpoints since the last round, such as {checkpoints[0].State.Name}. "
+            + $"Their earlier content stays in {path} for {KeepTime.TotalDays:0} days");
+    }
+
+    public void DeleteOldExports()
+    {
+        foreach (var path in KeptFiles.Where(path => clock.GetUtcNow() - File.GetLastWriteTimeUtc(path) > KeepTime))
+            File.Delete(path);
+    }
+
+    private static string MarkerOf(string directory, Promotion stage) => Path.Combine(directory, stage == Promotion.Done ? "promoted" : "promoting");
+
+    private static void Export(IReadOnlyList<SavedCheckpoint> checkpoints, Stream file)
+    {
+        var totals = checkpoints.Select(checkpoint => checkpoint.Count()).ToList();
+        using var writer = new ExportWriter(file)
+        {
+            HasRedisKeys = totals.Exists(total => total.HasHadTags),
+            NeedsExportVersion3 = totals.Exists(total => total.NeedsExportVersion3),
+            HasRaisedLimits = checkpoints.Any(checkpoint => checkpoint.State.Raised is not null),
+        };
+        var copy = new DumpCopy(writer, _ => true);
+        foreach (var checkpoint in checkpoints)
+        {
+            using var dump = checkpoint.Dump();
+            while (!dump.IsDone)
+                copy.Add(dump.Next());
+        }
+
+        writer.Finish();
+    }
+
+    private void Replace(string path, Action<Stream> write)
+    {
+        var draft = Path.Combine(directory, "draft");
+        try
+        {
+            using (var file = File.Create(draft))
+            {
+                write(file);
+                file.Flush();
+                FileSync.Sync(file.SafeFileHandle, path);
+            }
+
+            File.Move(draft, path, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(draft);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using System.Text.Json.Nodes;
+using Checkpoint.Actors.Mirror;
+using Checkpoint.Cli;
+using Checkpoint.Client;
+using Checkpoint.Protocol;
+using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Redis;
+using static Checkpoint.Tests.Mirrors.TwoSites;
+
+namespace Checkpoint.Tests.Mirrors;
+
+[Trait("Category", "Long")]
+public sealed class MirrorSpecs : IAsyncLifetime
+{
+    private readonly TwoSites _sites = new();
+
+    private RedisCluster First => _sites.First;
+
+    private RedisCluster Second => _sites.Second;
+
+    public Task InitializeAsync() => _sites.StartAsync();
+
+    public Task DisposeAsync() => _sites.DisposeAsync().AsTask();
+
+    [Fact(DisplayName = "A planned promotion and the way back lose nothing, and fencing numbers rise")]
+    public async Task There_and_back()
+    {
+        await LeadAsync(Second); // So the target's numbers begin below those of the first site.
+        List<long> leaders = [await LeadAsync(First)];
+        List<long> locks = [await CountAsync(First, expected: 1)];
+        await using (var program = await ConnectAsync(First.Hosts.SocketPath(0)))
+        {
+            var orders = await program.OpenOrCreateAsync("orders");
+            Assert.Contains("programs have 1 of the mirrored checkpoints open", (await PromoteAsync(First, Second)).Error);
+            Assert.Contains("mirrored cluster itself", (await PromoteAsync(First, First)).Error);
+            await orders.SetAsync("last", "write"u8.ToArray());
+        }
+
+        Assert.Contains("nothing is lost", (await PromoteAsync(First, Second)).Out);
+        Assert.Equal("write", await Second.RunAsync("get", "orders", "last"));
+        leaders.Add(await LeadAsync(Second));
+        locks.Add(await CountAsync(Second, expected: 2));
+        Assert.Contains("promoted already", (await PromoteAsync(First, Second, "--replace")).Error);
+        await UntilAsync("the alarm", async () => (await First.RunAsync("status")).Contains("alarm mirror mirror1: promoted"));
+
+        _sites.Mirror.Kill();
+        Second.Hosts.StartMirror();
+        await CaughtUpAsync(Second);
+        Assert.Contains("add --replace", (await PromoteAsync(Second, First)).Error);
+        Assert.Contains("nothing is lost", (await PromoteAsync(Second, First, "--replace")).Out);
+        leaders.Add(await LeadAsync(First));
+        locks.Add(await CountAsync(First, expected: 3));
+        await First.RunAsync("drain", "mirror1");
+
+        Assert.DoesNotContain("mirror mirror1:", await First.RunAsync("status"));
+        Assert.All([leaders, locks], numbers => Assert.Equal(numbers.Distinct().Order(), numbers));
+    }
+
+    [Fact(DisplayName = "A mirror starts and answers without its cluster, and an interrupted promotion replaces what it had made")]
+    public async Task Disaster()
+    {
+        await First.RunAsync("put", "orders", "one", "saved");
+        await CaughtUpAsync(First);
+        _sites.FirstHost.Kill();
+        _sites.Mirror.Kill();
+        First.Hosts.StartMirror();
+        var drill = Path.Combine(First.Hosts.Directory, "drill.export");
+
+        Assert.Equal("saved", (await AtMirrorAsync(First, "get", "orders", "one", "--stale")).Out);
+        Assert.Contains("1 checkpoints with 1 sections", (await AtMirrorAsync(First, "export", drill)).Out);
+        Assert.Contains("is a mirror", (await AtMirrorAsync(First, "unlink", "orders")).Error);
+        Assert.Contains("not connected", (await AtMirrorAsync(First, "doctor")).Out);
+        Assert.Contains("add --force", (await PromoteAsync(First, Second)).Error);
+        Assert.Contains("add --yes", (await PromoteAsync(First, Second, "--force")).Error);
+
+        await using var mirror = await ConnectAsync(First.Hosts.MirrorSocket);
+        await mirror.Calls.CallAsync<MirrorProtocol.MirrorStatus>(new MirrorProtocol.RecordPromotion(IsDone: false), default);
+        await Second.RunAsync("put", "orders", "one", "half");
+        Assert.Contains("any writes after", (await PromoteAsync(First, Second, "--force", "--yes")).Out);
+        Assert.Equal("saved", await Second.RunAsync("get", "orders", "one"));
+    }
+
+    [Fact(DisplayName = "M3: after a cluster has lost its store, and then its journal too, the mirror still has the content")]
+    public async Task Lost_content()
+    {
+        await First.RunAsync("put", "orders", "one", "before");
+        await CaughtUpAsync(First);
+        _sites.FirstHost.Kill();
+        Directory.Delete(Path.Combine(First.Hosts.DataDirectory(0), "store"), recursive: true);
+        var starting = First.StartAsync(0, Store);
+        await UntilAsync("force", async () => (await CliRun.OfAsync("force", "node1", "--yes", "--socket", First.Hosts.SocketPath(0))).ExitCode == 0);
+        var empty = await starting;
+        await First.RunAsync("put", "later", "one", "after");
+        await CaughtUpAsync(First);
+
+        var kept = JsonNode.Parse((await AtMirrorAsync(First, "status", "--json")).Out)!["keptFiles"]!.AsArray();
+        await Second.RunAsync("import", (string)Assert.Single(kept)!);
+        Assert.Equal("before", await Second.RunAsync("get", "orders", "one"));
+
+        empty.Kill();
+        await First.StartAsync(0, Store, "checkpoint.store.directory=new", $"checkpoint.journal.file={First.Hosts.Directory}/new.db");
+        await UntilAsync("the alarm", async () => (await First.RunAsync("status")).Contains("alarm mirror mirror1: it keeps the copy of another"));
+        Assert.Equal(ExitCode.NotServing, (await AtMirrorAsync(First, "status")).ExitCode);
+        Assert.Equal("after", (await AtMirrorAsync(First, "get", "later", "one", "--stale")).Out);
+    }
+
+    [Fact(DisplayName = "A host refuses a second mirror, an older one, a small one and a malformed one, and goes on sending")]
+    public async Task Refusals()
+    {
+        var join = new MirrorProtocol.JoinMirror("other", Guid.NewGuid(), Guid.Empty, HostProtocol.Version, 1, "127.0.0.1", new ulong[PartKey.Buckets]);
+        await CountAsync(Second, expected: 1);
+
+        Assert.Contains("sends to the mirror mirror1", await RefusalAsync(First, join));
+        Assert.Contains("upgrade the mirror", await RefusalAsync(First, join with { Protocol = 8 }));
+        Assert.Contains("a host name", await RefusalAsync(First, join with { ReachedAs = "\"${x}" }));
+        Assert.Contains("memory-max", await RefusalAsync(Second, join));
+        await CaughtUpAsync(First);
+    }
+
+    private static async Task<CheckpointClient> ConnectAsync(string socket) =>
+        await CheckpointClient.ConnectAsync(new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = socket });
+
+    private static async Task<string> RefusalAsync(RedisCluster cluster, MirrorProtocol.JoinMirror join)
+    {
+        await using var client = await ConnectAsync(cluster.Hosts.SocketPath(0));
+        return (await client.Calls.TryCallAsync(join, default)).Reason!;
+    }
+
+    private static async Task<long> LeadAsync(RedisCluster cluster)
+    {
+        await using var client = await ConnectAsync(cluster.Hosts.SocketPath(0));
+        var fencing = new TaskCompletionSource<long>();
+        await client.RunAsActiveAsync("job", (number, _) => Task.FromResult(fencing.TrySetResult(number)), default);
+        return await fencing.Task;
+    }
+
+    /// <returns>The fencing number of a new lock.</returns>
+    private static async Task<long> CountAsync(RedisCluster cluster, int expected)
+    {
+        using var client = await cluster.ConnectAsync();
+        await client.SayAsync("DEL lock; SET lock me NX");
+        Assert.Equal(expected, (await client.CallAsync("INCR", "count")).Number);
+        return (await client.CallAsync("CHECKPOINT.FENCE", "lock")).Number;
+    }
+}

@@ -1,0 +1,56 @@
+using Checkpoint.Cli.Connection;
+using Checkpoint.Cli.Files;
+
+namespace Checkpoint.Cli.Export;
+
+/// <summary>Saves the checkpoints that an import or a promotion is about to replace.</summary>
+internal static class ReplacedBackup
+{
+    /// <summary>Whether their successors can be made is known when they are gone.</summary>
+    /// <returns>Notes for the user.</returns>
+    public static async Task<List<string>> KeepAsync(
+        HostLink link, IReadOnlySet<CheckpointName> replaced, string? kept, Terminal terminal, CancellationToken cancel)
+    {
+        if (kept is null or "" or "-")
+            throw new CliFailure(ExitCode.Usage, "--replace saves what it deletes, and has no file name for that; nothing was changed", "add --backup FILE");
+        if (Path.Exists(kept))
+            throw new CliFailure(ExitCode.LocalFile,
+                $"{kept} exists, with what an earlier --replace has deleted; nothing was changed", "move it away first, or name another with --backup");
+        List<string> notes = [$"what was there before is in {kept}"];
+        try
+        {
+            using var progress = new SectionProgress(terminal, replaced.Count);
+            using var file = new AtomicFile(kept, AtomicFile.OwnerOnly, cancel);
+            using var writer = new ExportWriter(file.Stream) { Progress = progress };
+            await SnapshotExporter.ChooseFormatAsync(link, writer, replaced.Contains, cancel);
+            foreach (var row in (await link.ListCurrentAsync(cancel)).Where(row => replaced.Contains(row.Name)))
+                await KeepAsync(new SnapshotExporter(link, writer, row), notes, cancel);
+            writer.Finish();
+            if (writer.Warning is { } warning)
+                notes.Add(warning);
+            file.Commit(replaces: false);
+            return notes;
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            throw new CliFailure(ExitCode.LocalFile, $"{kept} cannot be written: {fault.Message}; nothing was changed");
+        }
+    }
+
+    /// <summary>Content that is lost already is no reason to refuse a restore.</summary>
+    private static async Task KeepAsync(SnapshotExporter exporter, List<string> notes, CancellationToken cancel)
+    {
+        try
+        {
+            await exporter.RunAsync(cancel);
+        }
+        catch (UnreadableException unreadable) when (unreadable.IsLost)
+        {
+            notes.Add($"{unreadable.Message}; it was not saved");
+        }
+        catch (UnreadableException unreadable)
+        {
+            throw CliFailure.Refused(unreadable.Status, $"{unreadable.Message}; nothing was changed", "to give that content up, delete it with 'checkpoint unlink'");
+        }
+    }
+}

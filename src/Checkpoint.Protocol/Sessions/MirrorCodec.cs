@@ -1,0 +1,130 @@
+using static Checkpoint.Protocol.MirrorProtocol;
+
+namespace Checkpoint.Protocol;
+
+/// <summary>The bytes of <see cref="MirrorProtocol"/>, which follow one tag of a command or of a result.</summary>
+internal static class MirrorCodec
+{
+    private const int DetailMaxChars = 400;
+
+    public static void Write(WireWriter to, MirrorCommand command)
+    {
+        switch (command)
+        {
+            case JoinMirror join:
+                to.U8(1);
+                to.Text(join.Name);
+                to.Guid(join.Store);
+                to.Guid(join.Cluster);
+                to.I32(join.Protocol);
+                to.I64(join.MemoryMax);
+                to.Text(join.ReachedAs);
+                to.List(join.Digests, static (to, digest) => to.U64(digest));
+                break;
+            case GetMirrors:
+                to.U8(2);
+                break;
+            case PreparePromotion:
+                to.U8(3);
+                break;
+            default:
+                to.U8(4);
+                to.Bool(((RecordPromotion)command).IsDone);
+                break;
+        }
+    }
+
+    public static MirrorCommand ReadCommand(ref WireReader from) => from.U8() switch
+    {
+        1 => new JoinMirror(
+            Line(ref from), from.Guid(), from.Guid(), from.I32(), from.I64(), Line(ref from), from.List(sizeof(ulong), static (ref from) => from.U64())),
+        2 => new GetMirrors(),
+        3 => new PreparePromotion(),
+        4 => new RecordPromotion(from.Bool()),
+        var kind => throw new WireFormatException($"mirror command {kind} is unknown"),
+    };
+
+    public static void Write(WireWriter to, MirrorResult result)
+    {
+        switch (result)
+        {
+            case JoinAccepted accepted:
+                to.U8(1);
+                to.Text(accepted.Address);
+                break;
+            case NodeMirrors mirrors:
+                to.U8(2);
+                to.Guid(mirrors.Cluster);
+                to.I64(mirrors.Now);
+                to.I32(mirrors.NotMirrored);
+                to.List(mirrors.Rows, WriteReport);
+                break;
+            default:
+                var status = (MirrorStatus)result;
+                to.U8(3);
+                WriteReport(to, status.Report);
+                to.Guid(status.Cluster);
+                to.I64(status.RoundTime);
+                to.I32(status.Checkpoints);
+                to.I64(status.Bytes);
+                to.I64(status.PromotedAt);
+                to.List(status.KeptFiles, static (to, file) => to.Text(file));
+                break;
+        }
+    }
+
+    public static MirrorResult ReadResult(ref WireReader from) => from.U8() switch
+    {
+        1 => new JoinAccepted(from.Text()),
+        2 => new NodeMirrors(from.Guid(), from.I64(), from.I32(), from.List(sizeof(long), ReadReport)),
+        3 => new MirrorStatus(
+            ReadReport(ref from), from.Guid(), from.I64(), from.I32(), from.I64(), from.I64(), from.List(sizeof(int), static (ref from) => from.Text())),
+        var kind => throw new WireFormatException($"mirror result {kind} is unknown"),
+    };
+
+    public static long SizeOf(MirrorResult result)
+    {
+        var to = new WireWriter();
+        Write(to, result);
+        return to.Length;
+    }
+
+    public static byte[] ToSection(MirrorReport report)
+    {
+        var to = new WireWriter(MirrorReport.SectionBytes);
+        WriteReport(to, report);
+        to.Space(MirrorReport.SectionBytes - to.Length).Clear();
+        return to.ToArray();
+    }
+
+    /// <returns>Null if it is no report; any program can write there.</returns>
+    public static MirrorReport? FromSection(ReadOnlyMemory<byte> section)
+    {
+        try
+        {
+            var from = new WireReader(section);
+            return ReadReport(ref from);
+        }
+        catch (WireFormatException)
+        {
+            return null;
+        }
+    }
+
+    private static void WriteReport(WireWriter to, MirrorReport report)
+    {
+        to.Text(report.Name);
+        to.U8((byte)report.State);
+        to.Text(report.Detail[..Math.Min(report.Detail.Length, DetailMaxChars)]);
+        to.Text(report.Sender);
+        to.Bool(report.HasRound);
+        to.I64(report.Lag);
+        to.I64(report.LagMax);
+    }
+
+    private static MirrorReport ReadReport(ref WireReader from) =>
+        new(Line(ref from), (MirrorState)from.U8(), Line(ref from), Line(ref from), from.Bool(), from.I64(), from.I64());
+
+    /// <summary>These texts reach logs and terminals.</summary>
+    private static string Line(ref WireReader from) => string.Concat(from.Text().Select(letter => char.IsControl(letter) ? ' ' : letter));
+}

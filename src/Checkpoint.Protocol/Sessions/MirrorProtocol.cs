@@ -1,0 +1,51 @@
+using static Checkpoint.Protocol.SessionProtocol;
+
+namespace Checkpoint.Protocol;
+
+/// <summary>The commands between a mirror, the hosts and the command line. A host before release 0.8 ends the session at any of them.</summary>
+internal static class MirrorProtocol
+{
+    /// <summary>What a mirror's welcome has in place of a host.</summary>
+    public static readonly HostId NoHost = new("mirror", 0);
+
+    public abstract record MirrorCommand : Command;
+
+    public abstract record MirrorResult : Report;
+
+    /// <summary>Asks a host to be the sender. Ok with <see cref="JoinAccepted"/>; EXIST if the mirror has the copy of another cluster.</summary>
+    /// <param name="Store">The id of the mirror's store, which tells a returning mirror from a second one.</param>
+    /// <param name="Cluster">Empty before the first saved round.</param>
+    /// <param name="Protocol">The newest host protocol that the mirror speaks.</param>
+    /// <param name="ReachedAs">The name by which the mirror reaches the host. Akka delivers only to an actor system's own name.</param>
+    /// <param name="Digests">Of each bucket that the mirror has.</param>
+    public sealed record JoinMirror(
+        string Name, Guid Store, Guid Cluster, int Protocol, long MemoryMax, string ReachedAs, IReadOnlyList<ulong> Digests) : MirrorCommand;
+
+    /// <param name="Address">Of the sender's actor system for this join.</param>
+    public sealed record JoinAccepted(string Address) : MirrorResult;
+
+    /// <summary>Ok with <see cref="NodeMirrors"/> from a host, and with <see cref="MirrorStatus"/> from a mirror.</summary>
+    public sealed record GetMirrors : MirrorCommand;
+
+    /// <param name="Now">The host's wall clock, in nanoseconds since 1970 UTC.</param>
+    /// <param name="NotMirrored">The number of checkpoints with the level memory.</param>
+    public sealed record NodeMirrors(Guid Cluster, long Now, int NotMirrored, IReadOnlyList<MirrorReport> Rows) : MirrorResult;
+
+    /// <param name="Cluster">Empty before the first saved round.</param>
+    /// <param name="RoundTime">When the saved round began, by its sender's wall clock; 0 if that is not known.</param>
+    /// <param name="Bytes">The memory that the saved round takes.</param>
+    /// <param name="PromotedAt">When the promotion began, by the mirror's wall clock; 0 if none has.</param>
+    /// <param name="KeptFiles">The exports of checkpoints that the cluster has lost or restored.</param>
+    public sealed record MirrorStatus(
+        MirrorReport Report, Guid Cluster, long RoundTime, int Checkpoints, long Bytes, long PromotedAt, IReadOnlyList<string> KeptFiles)
+        : MirrorResult;
+
+    /// <summary>
+    /// Ok once every acknowledged write of a mirrored checkpoint is committed; BUSY if a program has one open. A mirror passes it on to a
+    /// host.
+    /// </summary>
+    public sealed record PreparePromotion : MirrorCommand;
+
+    /// <summary>Makes a mirror record on disk that its promotion has begun, or has ended.</summary>
+    public sealed record RecordPromotion(bool IsDone) : MirrorCommand;
+}
