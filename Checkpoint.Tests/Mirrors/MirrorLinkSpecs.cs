@@ -79,7 +79,7 @@ public sealed class MirrorLinkSpecs : TestKit
         Assert.DoesNotContain("has sent nothing", Assert.Throws<IOException>(() => _near.Receive<StepAck>(Patience)).Message);
     }
 
-        [Fact(DisplayName = "Nothing keeps the actor systems of an ended join alive")]
+    [Fact(DisplayName = "Nothing keeps the actor systems of an ended join alive")]
     [Trait("Category", "Long")]
     public void Frees_its_actor_system()
     {
@@ -106,7 +106,7 @@ public sealed class MirrorLinkSpecs : TestKit
     private string TransportOf(string role, string name) =>
         $$"""{{SocketTransport.Section}} { hostname = "127.0.0.1", public-hostname = "{{name}}", role = {{role}}, secret-file = "{{_folder}}/secret" }""";
 
-        [System.Runtime.CompilerServices.MethodImpl(System.Runtime.CompilerServices.MethodImplOptions.NoInlining)]
+    [System.Runtime.CompilerServices.MethodImpl(System.Runtime.CompilerServices.MethodImplOptions.NoInlining)]
     private WeakReference[] JoinAndEnd()
     {
         var (near, far) = Join();

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor.Setup;
 
 namespace Checkpoint.Actors.Mirror;
 
 /// <summary>Passes messages from the actors of a join to the thread that works on it.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The collection has no handle, and actors may add to it after the join has ended.")]
 internal sealed class LinkInbox : Setup
 {
     /// <summary>No step has more, so a peer that sends more misbehaves.</summary>

@@ -132,7 +132,7 @@ internal sealed class MirrorLink : IDisposable
         _ => false,
     };
 
-        /// <summary>Akka.Remote never disposes its thread-local cache, so each pool thread would keep the ended actor system alive.</summary>
+    /// <summary>Akka.Remote never disposes its thread-local cache, so each pool thread would keep the ended actor system alive.</summary>
     private void FreeResolveCaches()
     {
         var type = typeof(RemoteActorRefProvider).Assembly.GetType("Akka.Remote.Serialization.ActorRefResolveThreadLocalCache", throwOnError: true)!;

@@ -8,6 +8,6 @@ internal interface IMirrorSource
 {
     IReply List(bool wantsAll);
 
-        /// <summary>Asks them all at once. It throws nothing once it has asked, because a lost answer would leak its snapshot.</summary>
+    /// <summary>Asks them all at once. It throws nothing once it has asked, because a lost answer would leak its snapshot.</summary>
     QueryAnswer[] Query(IncarnationId[] ids, QueryBody body);
 }
