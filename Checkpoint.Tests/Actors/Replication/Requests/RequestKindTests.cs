@@ -19,24 +19,24 @@ public sealed class RequestKindTests
         Assert.Equal(AisStatus.Ok, _pump.Change(1, _checkpoint, new ContentOp.CreateSection(Section, AisTime.End, new byte[] { 1 })).Status);
     }
 
-    [Fact(DisplayName = "A change is sent once: lost on its way it ends in TIMEOUT at its deadline, and nothing is applied")]
+    [Fact(DisplayName = "A change that is lost on its way is sent again, and applied once")]
     public void Change()
     {
         LoseFirst<HostMessage.Change>();
 
-        Assert.Equal(AisStatus.Timeout, _pump.Change(1, _checkpoint, new ContentOp.DeleteSection(Section)).Status);
+        Assert.Equal(AisStatus.Ok, _pump.Change(1, _checkpoint, new ContentOp.DeleteSection(Section)).Status);
 
-        Assert.Equal((1, 1), (_sent, _pump.Status(0, _checkpoint).Sections));
+        Assert.Equal((2, 0), (_sent, _pump.Status(0, _checkpoint).Sections));
     }
 
-    [Fact(DisplayName = "A change whose answer is lost ends in TIMEOUT, though it is applied")]
+    [Fact(DisplayName = "A lost answer to a change is sent again, and the change is applied once")]
     public void Answer()
     {
         LoseFirst<HostMessage.ChangeAnswer>();
 
-        Assert.Equal(AisStatus.Timeout, _pump.Change(1, _checkpoint, new ContentOp.DeleteSection(Section)).Status);
+        Assert.Equal(AisStatus.Ok, _pump.Change(1, _checkpoint, new ContentOp.DeleteSection(Section)).Status);
 
-        Assert.Equal((1, 0), (_sent, _pump.Status(0, _checkpoint).Sections));
+        Assert.Equal((2, 0), (_sent, _pump.Status(0, _checkpoint).Sections));
     }
 
     [Fact(DisplayName = "A read is asked again, whether the question was lost or the answer")]
