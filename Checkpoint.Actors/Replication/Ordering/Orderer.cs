@@ -188,6 +188,8 @@ internal sealed class Orderer
                 peer.Rounds.Dequeue();
         }
 
+        if (ack.Mark > peer.MarkAcked && peer.Acked == peer.Sent)
+            peer.Backoff = 0;
         peer.MarkAcked = Math.Max(peer.MarkAcked, Math.Min(ack.Mark, _replica.Mark));
         peer.IsSetAside = ack.IsSetAside || peer.IsSetAside == true;
         if (ack.HasGap && ack.LogEnd == peer.Acked && !peer.HasRewound(_context.Now, _context.Options.Resend / 8))
@@ -226,12 +228,14 @@ internal sealed class Orderer
         {
             if (peer.Acked < peer.Sent && _context.IsResendDue(peer.Host, peer.ResendAt))
             {
-                peer.Backoff = Math.Min(_context.Options.ResendMax, Math.Max(_context.Options.Resend, peer.Backoff * 2));
+                BackOff(peer);
                 peer.Rewind(_context.Now);
             }
 
             SendEntries(peer);
             var isMarkLost = peer.Acked == _replica.Log.End && peer.MarkAcked < _replica.Mark && _context.Now >= peer.ResendAt;
+            if (isMarkLost && peer.MarkSent == _replica.Mark)
+                BackOff(peer);
             if ((isMarkDue && peer.MarkSent < _replica.Mark) || isMarkLost)
                 Send(peer, []);
         }
@@ -348,6 +352,10 @@ internal sealed class Orderer
                 return peer;
         return null;
     }
+
+    /// <summary>A host that is merely behind would otherwise get the repeats of thousands of checkpoints faster than it can answer.</summary>
+    private void BackOff(OrdererPeer peer) =>
+        peer.Backoff = Math.Min(_context.Options.ResendMax, Math.Max(_context.Options.Resend, peer.Backoff * 2));
 
     private void Send(OrdererPeer peer, LogEntry[] entries)
     {
