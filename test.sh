@@ -111,6 +111,8 @@ install_missing() {
     install_packages "job queues for Ruby and Python" ruby ruby-sidekiq python3-celery
   { [ -e /usr/share/php/Illuminate/Queue ] && [ -e /usr/share/php/Illuminate/Events ]; } ||
     install_packages "a job queue for PHP" php-illuminate-queue php-illuminate-events
+  [ -e /usr/share/php/Symfony/Component/Messenger/Bridge/Redis ] ||
+    install_packages "a job queue with consumer groups" php-symfony-messenger php-symfony-redis-messenger
   [ -e /usr/sbin/kamailio ] || install_server kamailio
   [ -e /usr/share/kamailio/db_redis ] || install_packages "Kamailio keeps registrations in the hosts" kamailio-redis-modules
   command -v rtpengine >/dev/null || install_server rtpengine-daemon

@@ -138,11 +138,19 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
     private ContentResult Patch(ContentOp.Patch patch)
     {
         var result = SetExpiration(patch.Id, patch.ExpirationTime);
+        if (result.Status == AisStatus.Ok && patch.TruncatedSize is { } size && !MayTruncate(patch, size))
+            return new(AisStatus.InvalidParam, $"section {patch.Id} cannot be truncated to {size} bytes");
         if (result.Status != AisStatus.Ok || patch.Elements.Count == 0)
             return result;
         var mayBeLarge = attributes == RedisKeys.Attributes && RedisKeys.IsPaged(OutlineOf(patch.Id)!.Value.Tag.Type);
         return Write(new(patch.Elements), mayBeLarge);
     }
+
+    private bool MayTruncate(ContentOp.Patch patch, long size) =>
+        size > ContentLimits.PageSizeBytes
+        && size % ContentLimits.PageSizeBytes == 0
+        && size <= OutlineOf(patch.Id)!.Value.Size
+        && patch.Elements.All(element => element.Range.IsWithin((ulong)size));
 
     private ContentResult Write(ContentOp.Write write, bool mayBeLarge = false)
     {

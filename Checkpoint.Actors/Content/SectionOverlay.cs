@@ -59,6 +59,10 @@ internal sealed class SectionOverlay(SectionOutline? outline)
         {
             foreach (var element in patch.Elements)
                 Add(element, sequence, isLarge);
+
+            // The table still has the bytes behind the new end, which a later write must not bring back.
+            if (patch.TruncatedSize is not null)
+                _lastLarge = sequence;
         }
 
         Last = sequence;

@@ -204,6 +204,9 @@ public sealed class SectionTable
             case ContentOp.Transaction transaction:
                 Prefetch(transaction);
                 return transaction.Changes.Sum(WorkOf);
+            case ContentOp.Patch { TruncatedSize: { } size } truncating:
+                var removed = Math.Max(0, (Outline(truncating.Id)?.Size ?? 0) - size);
+                return WorkOf(truncating with { TruncatedSize = null }) + (TablePart.SlackDivisor * removed);
             case ContentOp.Patch patch:
                 return ContentWork.Of(patch) + WorkOf(new ContentOp.Write(patch.Elements));
             case ContentOp.Write when Attributes.MaxSectionIdSize < ContentWork.IdBytesPerElement:

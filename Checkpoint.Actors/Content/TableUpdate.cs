@@ -83,6 +83,13 @@ internal sealed class TableUpdate
             yield return ContentWork.PerElement + ContentWork.OfId(patch.Id);
         }
 
+        if (patch.TruncatedSize is { } size)
+        {
+            var pagesBefore = SectionPages.CountOf(section.Size);
+            foreach (var moved in _table.Records.RemovePages(patch.Id.Bytes, SectionPages.CountOf(size), pagesBefore, mergesLast: true))
+                yield return RemovalWork + moved;
+        }
+
         _table.Put(patch.Id, section, after, null);
         Tell(patch, patch.Id, after);
     }

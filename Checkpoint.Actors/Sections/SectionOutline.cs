@@ -47,7 +47,8 @@ public readonly record struct SectionOutline(long Size, long ExpirationTime, boo
 
     private SectionOutline Patched(ContentOp.Patch patch, long sequence, long wallTime) => this with
     {
-        Size = patch.Elements.Where(element => !element.Data.IsEmpty).Select(element => element.Range.EndSize).Append(Size).Max(),
+        Size = patch.TruncatedSize
+            ?? patch.Elements.Where(element => !element.Data.IsEmpty).Select(element => element.Range.EndSize).Append(Size).Max(),
         ExpirationTime = patch.ExpirationTime,
         LastUpdate = wallTime,
         Sequence = sequence,

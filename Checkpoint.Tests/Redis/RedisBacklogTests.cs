@@ -63,6 +63,7 @@ public sealed class RedisBacklogTests : IAsyncLifetime
     [Fact(DisplayName = "Full hosts refuse a rebuild but no pop, and the pages are given back later")]
     public async Task Pops_on_full_hosts()
     {
+        Host.Protocol = ProtocolFor.Compaction - 1;
         await PushAsync(5000, bytes: 300);
         Host.Commits.Clear();
         Host.CommitMaxBytes = 50_000;
@@ -79,6 +80,7 @@ public sealed class RedisBacklogTests : IAsyncLifetime
     [Fact(DisplayName = "A host without its own replica looks up a chain of free pages, and a long range")]
     public async Task Chain_is_looked_up()
     {
+        Host.Protocol = ProtocolFor.Compaction - 1;
         await PushAsync(2000, bytes: 4000);
         await _client.SayAsync("LTRIM q 800 -1");
         var size = await _client.SayAsync("MEMORY USAGE q");
@@ -162,17 +164,17 @@ public sealed class RedisBacklogTests : IAsyncLifetime
         Assert.Equal("+OK; +OK; :501", await _client.SayAsync($"SET large {Mebibyte}; SET large {Mebibyte}; DBSIZE"));
     }
 
-    [Fact(DisplayName = "What monitors ask counts as no refusal, unless it needs a HyperLogLog")]
+    [Fact(DisplayName = "What monitors ask counts as no refusal")]
     public async Task Monitors()
     {
-        await _client.SayAsync("SET text 1; XADD log 1 f v; SETRANGE counter 20 x; SETRANGE counter 0 HYLL");
+        await _client.SayAsync("SET text 1; XADD log 1 f v");
 
         Assert.StartsWith("-WRONGTYPE", await _client.SayAsync("PFCOUNT text"));
         Assert.Matches(@"^\*\[\$length, :1, .*; \*\[\]$", await _client.SayAsync("XINFO STREAM log; XINFO GROUPS log"));
         Assert.Matches("(?s)used_memory_peak:[1-9].*total_system_memory:2147483648", await _client.SayAsync("INFO memory"));
         Assert.Empty(_cluster.Refusals);
-        await _client.SayAsync("PFCOUNT counter");
-        Assert.Equal(["default pfcount 1"], _cluster.Refusals);
+        await _client.SayAsync("COMMAND DOCS; CLIENT CAPA redirect; CLIENT NO-EVICT on; LATENCY HISTOGRAM; MODULE LIST; CLIENT TRACKING on");
+        Assert.Equal(["default client|tracking 1"], _cluster.Refusals);
     }
 
     [Fact(DisplayName = "A script can call every command on keys")]

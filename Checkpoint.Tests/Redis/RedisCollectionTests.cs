@@ -109,7 +109,7 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     }
 
     [Fact(DisplayName = "The error of a script names the command that is unknown")]
-    public async Task Unknown_in_script() => Assert.Contains("pfadd", await _client.SayAsync("EVAL redis.call('pfadd') 0"));
+    public async Task Unknown_in_script() => Assert.Contains("geoadd", await _client.SayAsync("EVAL redis.call('geoadd') 0"));
 
     [Theory(DisplayName = "A command on one element of a large collection reads and replicates only a few pages")]
     [InlineData("HSET", "HSET key 7 new", ":0")]

@@ -1,4 +1,5 @@
 using Checkpoint.Protocol;
+using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Trials.Redis;
 
@@ -26,7 +27,7 @@ public sealed class RedisCommandTests : IAsyncLifetime
     [Theory(DisplayName = "A pipeline is answered in order")]
     [InlineData("GET a; SET a 1; GET a; INCR a; PING; MGET a b; DEL a; DBSIZE", "$(nil); +OK; $1; :2; +PONG; *[$2, $(nil)]; :1; :0")]
     [InlineData("SET a 1; SELECT 1; GET a; SELECT 2; SELECT 0; GET a", "+OK; +OK; $(nil); -ERR DB index is out of range; +OK; $1")]
-    [InlineData("PFADD l x\r\n+OK", "-ERR unknown command 'PFADD', with args beginning with: 'l' 'x  +OK' ")]
+    [InlineData("GEOADD l x\r\n+OK", "-ERR unknown command 'GEOADD', with args beginning with: 'l' 'x  +OK' ")]
     [InlineData("SET a 1; MSET b 1  2; SET c 1; EXISTS a b c",
         "+OK; -ERR a key must have 1 to 65535 bytes, and this one has 0; nothing was applied; +OK; :2")]
     [InlineData("MULTI; SET a 1; SELECT 1; EXEC; GET a", "+OK; +QUEUED; -ERR Command not allowed inside a transaction; "
@@ -110,9 +111,13 @@ public sealed class RedisCommandTests : IAsyncLifetime
         var replies = await _client.PipelineAsync([.. Enumerable.Repeat<string[]>(["SET", "big", value, "GET"], 20)]);
         Assert.All(replies.Skip(1), reply => Assert.Equal(value, reply.Text));
 
-        await _client.SendAsync(string.Concat(Enumerable.Repeat("GET big\r\n", 100)));
+        var answered = _cluster.CommandsAnswered;
+        await _client.SendAsync(RespClient.Encode(["MGET", .. Enumerable.Repeat("big", 100)]));
+        await Eventually.TrueAsync("the reply is made", () => Task.FromResult(_cluster.CommandsAnswered > answered));
 
-        Assert.Matches(@"closed.*redis\.unread-max", await _cluster.Hosts[0].NextWarningAsync());
+        var warning = _cluster.Hosts[0].NextWarningAsync();
+        await _cluster.AdvanceUntilAsync(warning);
+        Assert.Matches(@"closed.*redis\.unread-max", await warning);
     }
 
     [Theory(DisplayName = "A malformed or too large request gets an error after the replies before it, and ends the connection")]

@@ -46,14 +46,14 @@ public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsync
         await _cluster.DisposeAsync();
     }
 
-    [NeedsLibrariesFact(DisplayName = "Each library of the manual writes again within 15 s after its host is killed")]
+    [NeedsLibrariesFact(DisplayName = "Each library of the manual writes and hears again within 15 s after its host is killed")]
     public Task Killed() => WritesAgainAsync(host => Task.Run(host.Kill));
 
-    [NeedsLibrariesFact(DisplayName = "Each library of the manual writes again within 15 s after its host hangs")]
+    [NeedsLibrariesFact(DisplayName = "Each library of the manual writes and hears again within 15 s after its host hangs")]
     [Trait("Category", "Release")]
     public Task Hangs() => WritesAgainAsync(host => Task.Run(host.Pause));
 
-    [NeedsLibrariesFact(DisplayName = "Each library of the manual writes again within 15 s after its host is cut off from its peers")]
+    [NeedsLibrariesFact(DisplayName = "Each library of the manual writes and hears again within 15 s after its host is cut off from its peers")]
     [Trait("Category", "Release")]
     public async Task Cut_off()
     {
@@ -97,7 +97,7 @@ public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsync
         {
             var host = (await FirstAsync(name, lines, "host ", _ => true)).Split(' ')[1];
             Assert.True(host == Names[0] || info.Contains($"run_id:{host}"), $"{name} does not use the first host");
-            await FirstAsync(name, lines, "wrote ", _ => true);
+            await FirstAsync(name, lines, "heard ", _ => true);
         }
 
         var before = Now();
@@ -106,7 +106,7 @@ public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsync
 
         var times = await Task.WhenAll(libraries.Select(async library =>
         {
-            await FirstAsync(library.Key, library.Value, "wrote ", began => long.Parse(began) > after);
+            await FirstAsync(library.Key, library.Value, "heard ", began => long.Parse(began) > after);
             return (Name: library.Key, Time: TimeSpan.FromMilliseconds(Now() - before));
         }));
         output.WriteLine(string.Join(", ", times.Select(time => $"{time.Name} {time.Time.TotalSeconds:0.0} s")));

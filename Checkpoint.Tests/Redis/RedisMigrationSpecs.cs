@@ -20,7 +20,7 @@ public sealed class RedisMigrationSpecs
         await theirs.SayAsync($"ZADD large {string.Join(' ', Enumerable.Range(0, 3000))}");
         await theirs.SayAsync(
             "SELECT 3; SET other 1; SELECT 0; SET text \u00ff; HSET hash f v; SADD set \u001b; ZADD sorted 1.5 m; RPUSH list a b; EXPIRE list 5000; "
-            + "XADD jobs * a b; XGROUP CREATE jobs workers 0; XADD events 1-2 a b c d; XADD emptied MAXLEN 0 5 a b; ACL SETUSER copier on >p@ss +@all -@write ~*");
+            + "SET  unnamed; XADD events 1-2 a b c d; XADD emptied MAXLEN 0 5 a b; ACL SETUSER copier on >p@ss +@all -@write ~*");
         await theirs.PipelineAsync([.. Enumerable.Repeat<string[]>(["XADD", "log", "*", "line", new('x', 500)], 2000)]);
         await theirs.SayAsync("CONFIG SET requirepass closed");
 
@@ -31,12 +31,12 @@ public sealed class RedisMigrationSpecs
         Assert.Contains("the login has failed: WRONGPASS", wrong.Error);
         var copied = (await theirs.CallAsync("DBSIZE")).Number - 1;
         Assert.Matches($"^zero: {copied} keys copied, .*; 1 not copied\n$", run.Out);
-        Assert.Matches("not copied: jobs: the stream has consumer groups, which are not supported\n.*keys in database 3", run.Error);
+        Assert.Matches("not copied: .*: a key must have 1 to 65535 bytes\n.*keys in database 3", run.Error);
         Assert.Equal(1, run.ExitCode);
         Assert.Equal(await theirs.SayAsync(Reads), await ours.SayAsync(Reads));
         Assert.InRange((await ours.CallAsync("TTL", "list")).Number, 4000, 5000);
         Assert.Contains($"has {copied} keys; nothing was copied", (await MigrateAsync("copier:p%40ss")).Error);
-        await theirs.SayAsync("DEL jobs; SET text new");
+        await theirs.SayAsync("DEL ; SET text new");
         Assert.Equal(0, (await MigrateAsync("copier:p%40ss", "--overwrite")).ExitCode);
         Assert.Equal("$new", await ours.SayAsync("GET text"));
 
@@ -71,5 +71,47 @@ public sealed class RedisMigrationSpecs
         Assert.Equal(await theirs.SayAsync(Reads), await ours.SayAsync(Reads));
         Assert.InRange((await ours.CallAsync("TTL", "jobs")).Number, 4000, 5000);
         Assert.Equal(3, File.ReadAllBytes(file)["CKPTEXPT".Length]);
+    }
+
+    /// <summary>CHECKPOINT_REDIS_SERVER names another server, such as Valkey.</summary>
+    [NeedsFact("redis-server", DisplayName = "A database with every type comes from Redis and goes back unchanged, and only into a target that is empty")]
+    public async Task There_and_back()
+    {
+        const string Reads = "DBSIZE; GET text; GET empty; STRLEN long; HGET hash 2998; HLEN hash; SCARD set; ZRANGE sorted 0 -1 WITHSCORES; "
+            + "LRANGE list 0 -1; GET few; GET many; XRANGE jobs - +; XINFO GROUPS jobs; XPENDING jobs g; XINFO GROUPS new; XADD gone 5 a b";
+        var numbers = string.Join(' ', Enumerable.Range(0, 3000));
+        await using var cluster = new RedisCluster(1);
+        await cluster.StartAsync(0);
+        var program = Environment.GetEnvironmentVariable("CHECKPOINT_REDIS_SERVER") ?? "redis-server";
+        await using var redis = await RedisServers.StartAsync(program, Path.Combine(cluster.Hosts.Directory, "r"), default);
+        using RespClient theirs = await RespClient.ConnectAsync(redis.Port), ours = await cluster.ConnectAsync();
+        await theirs.PipelineAsync([.. Enumerable.Range(1, 3000).Select(id => new[] { "XADD", "jobs", $"{id}", "job", new('j', 300) })]);
+        await theirs.SayAsync(
+            $"SET text \u00ff EX 5000; SET empty ; SETRANGE long 2000000 x; HSET hash {numbers}; SADD set {numbers}; RPUSH list {numbers}; "
+            + $"ZADD sorted -inf low inf high 0.25 m {numbers}; PFADD few a b; PFADD many {numbers}; XGROUP CREATE jobs g 0; "
+            + "XREADGROUP GROUP g a COUNT 1500 STREAMS jobs >; XCLAIM jobs g b 0 20 IDLE 9000000; XACK jobs g 30; XDEL jobs 40; "
+            + "XTRIM jobs MINID 10; XGROUP CREATE new g $ MKSTREAM; XADD gone MAXLEN 0 5 a b");
+        var expected = await theirs.SayAsync(Reads);
+        string[] back = ["migrate", $"valkey://127.0.0.1:{redis.Port}/1", "zero", "--to-redis"];
+
+        await cluster.RunAsync("migrate", $"valkey://127.0.0.1:{redis.Port}", "zero");
+        await cluster.RunAsync(back);
+
+        await theirs.SayAsync("SELECT 1");
+        Assert.Equal(expected, await ours.SayAsync(Reads));
+        Assert.Equal(expected, await theirs.SayAsync(Reads));
+        Assert.Equal(await theirs.SayAsync("PFCOUNT few many"), await ours.SayAsync("PFCOUNT few many"));
+        Assert.Matches(@"^:\d{4}; \*\[\*\[\$20-0, \$b, :\d+, :2\]\]$", await theirs.SayAsync("TTL text; XPENDING jobs g IDLE 8000000 - + 9"));
+        Assert.Contains("Redis has 13 keys; nothing was copied", (await BackAsync()).Error);
+        await theirs.SayAsync("SET other 1; RPUSH list more");
+        var again = await BackAsync("--overwrite");
+        Assert.Equal((0, "checkpoint: note: Redis also has 1 keys that zero does not have\n"), (again.ExitCode, again.Error));
+        await theirs.SayAsync("CONFIG SET maxmemory 1");
+        var full = await BackAsync("--overwrite");
+        Assert.Equal(1, full.ExitCode);
+        Assert.Contains("OOM", full.Error);
+
+        Task<CliRun> BackAsync(params string[] options) =>
+            CliRun.OfAsync([.. back, .. options, "--socket", cluster.Hosts.SocketPath(0), "--timeout", "60s"]);
     }
 }

@@ -158,15 +158,22 @@ public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
         Assert.DoesNotContain("copy", (await host.OkAsync("list")).Out);
     }
 
-    [Fact(DisplayName = "migrate names a HyperLogLog as not copied, because nobody could count it afterwards")]
-    public async Task HyperLogLog()
+    [Theory(DisplayName = "migrate names the commands of applications that are missing, also in a check that copies nothing")]
+    [InlineData("copy", 1)]
+    [InlineData("--check", 1)]
+    [InlineData("copy --ignore-missing-commands", 0)]
+    public async Task Missing_commands(string arguments, int exitCode)
     {
-        _redis.Keys["visitors"] = ["HYLL".PadRight(18, '\0')];
+        string[] used = ["geoadd", "fcall", "client|tracking", "get", "xgroup", "replconf", "command|docs", "config|rewrite"];
+        var statistics = string.Concat(used.Select(name => $"cmdstat_{name}:calls=2,usec=9\r\n")) + "cmdstat_sort:calls=0,rejected_calls=1";
+        _redis.Script = command => command == "INFO commandstats" ? FakeRedisSource.Bulk(statistics) : null;
 
-        var run = await MigrateAsync();
+        var run = await host.RunAsync(["migrate", _redis.Url.Replace("redis:", "valkey:"), .. arguments.Split(' ')]);
 
-        Assert.Equal(1, run.ExitCode);
-        Assert.Contains("not copied: visitors: it is a HyperLogLog", run.Error);
+        Assert.Equal(exitCode, run.ExitCode);
+        Assert.Matches("CLIENT TRACKING, .*\n.*FCALL, .*\n.*GEOADD, which Redis has run 2 times", run.Error);
+        Assert.Matches("4 keys .*; 3 commands missing", run.Out);
+        Assert.Equal(arguments != "--check", (await host.OkAsync("list")).Out.Contains("copy"));
     }
 
     [Theory(DisplayName = "migrate says what to do with a dump, or with files for TLS that it cannot use")]

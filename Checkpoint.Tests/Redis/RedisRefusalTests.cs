@@ -24,8 +24,8 @@ public sealed class RedisRefusalTests : IAsyncLifetime
     [Theory(DisplayName = "A refusal is counted for its user and command, and logged with its reason")]
     [InlineData("GEOADD k secret", "geoadd", "unknown command")]
     [InlineData("CLIENT TRACKING on", "client|tracking", "unknown command")]
-    [InlineData("MULTI; PFADD k; EXEC", "pfadd", "unknown command")]
-    [InlineData("EVAL redis.pcall('pfadd','secret') 0", "pfadd", "unknown command")]
+    [InlineData("MULTI; GEOADD k; EXEC", "geoadd", "unknown command")]
+    [InlineData("EVAL redis.pcall('geoadd','secret') 0", "geoadd", "unknown command")]
     [InlineData("MULTI; COPY a b DB 1; EXEC", "copy", "cannot leave")]
     [InlineData("MULTI; DBSIZE; EXEC", "dbsize", "inside a transaction")]
     [InlineData("SET  secret", "set", "a key must have")]
@@ -86,12 +86,12 @@ public sealed class RedisRefusalTests : IAsyncLifetime
     [Fact(DisplayName = "A script that runs again after a conflict counts its refusal once")]
     public async Task Run_again()
     {
-        var release = await _cluster.HoldCommitAsync(_client, "EVAL redis.pcall([[pfadd]])redis.call([[incr]],[[n]]) 0");
+        var release = await _cluster.HoldCommitAsync(_client, "EVAL redis.pcall([[geoadd]])redis.call([[incr]],[[n]]) 0");
         _cluster.Content["zero"].Put(new("n"), "10"u8.ToArray());
         release.SetResult();
         await _client.ReadAsync();
 
-        Assert.Equal(["default pfadd 1"], _cluster.Refusals);
+        Assert.Equal(["default geoadd 1"], _cluster.Refusals);
     }
 
     [Fact(DisplayName = "Invented names make no more than a bounded number of counts, and each is logged once in a minute")]

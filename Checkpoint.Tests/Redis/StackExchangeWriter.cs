@@ -10,6 +10,11 @@ internal static class StackExchangeWriter
     {
         using var connection = await ConnectionMultiplexer.ConnectAsync(configuration);
         var database = connection.GetDatabase();
+
+        // It sends no commands, so only its own pings can show it that the host hangs.
+        using var subscriber = await ConnectionMultiplexer.ConnectAsync(configuration);
+        var channel = RedisChannel.Literal("stackexchange");
+        await subscriber.GetSubscriber().SubscribeAsync(channel, (_, began) => Console.WriteLine($"heard {began}"));
         while (true)
         {
             var began = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
@@ -17,6 +22,7 @@ internal static class StackExchangeWriter
             {
                 await database.StringIncrementAsync("stackexchange");
                 Console.WriteLine($"wrote {began}");
+                await database.PublishAsync(channel, began);
                 if (await database.IdentifyEndpointAsync("stackexchange", CommandFlags.DemandMaster) is DnsEndPoint endpoint)
                     Console.WriteLine($"host {endpoint.Host}");
             }

@@ -17,9 +17,9 @@ public sealed class RedisSimulationTests
         Assert.InRange(clients.Sum(redis => redis.Woken.Count), 100, int.MaxValue);
         Assert.InRange(clients.Sum(redis => redis.Expired), 20, int.MaxValue);
         Assert.InRange(clients.Sum(redis => redis.Resumed), 20, int.MaxValue);
-        Assert.Equal("blmove blpop xread", Frequent(clients.SelectMany(redis => redis.Woken)));
+        Assert.Equal("blmove blpop xread xreadgroup", Frequent(clients.SelectMany(redis => redis.Woken)));
         Assert.Equal(
-            "blmove blpop exec get incr lrange persist pexpire pexpiretime rpush set xadd xrange xread",
+            "blmove blpop exec get incr lrange persist pexpire pexpiretime rpush set xack xadd xrange xread xreadgroup",
             Frequent(clients.SelectMany(redis => redis.Succeeded)));
     }
 

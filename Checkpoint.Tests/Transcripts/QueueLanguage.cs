@@ -83,6 +83,7 @@ internal sealed class QueueLanguage : ITranscriptLanguage
         {
             ContentOp.Set { Tag.Type: (byte)KeyType.Text } text => $"{text.Id}={TextOf(text.Data)}",
             ContentOp.Set set => $"{set.Id} of length {CollectionValue.Open(set.Tag.Type, set.Data).Count}",
+            ContentOp.Patch patch => $"a patch of {patch.Id}{(patch.TruncatedSize is { } size ? $" to {size >> 10} KiB" : "")}",
             _ => "a deletion",
         });
         var conditions = transaction.Conditions.Count == 0 ? "" : $" if unchanged {string.Join(' ', transaction.Conditions.Select(one => one.Id))}";
@@ -174,7 +175,7 @@ internal sealed class QueueLanguage : ITranscriptLanguage
     private static Func<Keyspace, Reply> BodyOf(string[] words)
     {
         var arguments = Array.ConvertAll(words, BytesOf);
-        return keys => KeyCommand.All[arguments[0].Keyword()].Run(new(keys, arguments, User));
+        return keys => KeyCommand.All[ClientCommand.NameOf(arguments)].Run(new(keys, arguments, User));
     }
 
     private void Send(string connection, string pipeline)
@@ -191,7 +192,7 @@ internal sealed class QueueLanguage : ITranscriptLanguage
 
     private void Add(string connection, string[] words)
     {
-        var blocking = KeyCommand.Find(BytesOf(words[0]))!.BlockingOf?.Invoke(Array.ConvertAll(words, BytesOf));
+        var blocking = KeyCommand.Find(BytesOf(words[0]))?.BlockingOf?.Invoke(Array.ConvertAll(words, BytesOf));
         var work = new Work(BodyOf(words), SourceOf(connection), _host.Now, finished: null) { Blocking = blocking, HasScript = connection == "s" };
         if (blocking is not null)
             _blocked[connection] = work;

@@ -105,6 +105,14 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     [Trait("Category", "Release")]
     public Task Backlog() => RunAsync("run.sh backlog --types list,zset,stream --jobs 5000", "ok: stream: each job came once and in order");
 
+    [Fact(DisplayName = "run.sh shrinks queues of each type")]
+    [Trait("Category", "Release")]
+    public Task Shrinking() => RunAsync("run.sh shrinking --megabytes 20", "stream by pops: from");
+
+    [NeedsFact("php", "npm", "/usr/share/php/Symfony/Component/Messenger/Bridge/Redis",
+        DisplayName = "Symfony Messenger does every job while the primary and a worker are killed")]
+    public Task Messenger() => RunAsync("run.sh messenger --kills 1", "ok: 0 of .* accepted jobs were not done");
+
     [NeedsFact("redis-server", "npm", DisplayName = "run.sh times libraries and a standby")]
     [Trait("Category", "Release")]
     public Task Applications() =>

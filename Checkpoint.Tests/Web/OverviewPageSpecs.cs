@@ -24,7 +24,7 @@ public sealed class OverviewPageSpecs
         using var producer = await cluster.ConnectAsync();
         using var worker = await cluster.ConnectAsync(1);
         await producer.CallAsync(["RPUSH", "jobs", .. Enumerable.Range(0, 1234).Select(number => $"job-{number}")]);
-        await producer.SayAsync($"EXPIRE jobs 9000; HSET {Markup} {Markup} \u00ff; SET greeting hello; PFADD visitors a");
+        await producer.SayAsync($"EXPIRE jobs 9000; HSET {Markup} {Markup} \u00ff; SET greeting hello; GEOADD visitors a");
         await worker.SendAsync(RespClient.Encode("BLPOP", "empty", "0"));
         killed.Kill();
         await other.LineAsync("line about the failover", line => line.Contains("after the last message from", StringComparison.Ordinal));
@@ -48,7 +48,7 @@ public sealed class OverviewPageSpecs
             await producer.SayAsync("INCR done");
         await rate;
 
-        await ShowsAsync(page, "#refusals", "pfadd of default: 1 time, last at node1.");
+        await ShowsAsync(page, "#refusals", "geoadd of default: 1 time, last at node1.");
         using var http = new HttpClient();
         Assert.DoesNotContain("ERR", await http.GetStringAsync($"{page.Url}cluster?all=true"), StringComparison.Ordinal);
         await page.FillAsync("#secret", File.ReadAllText(TestSecret.File).Trim());

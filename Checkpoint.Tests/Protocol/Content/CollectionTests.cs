@@ -16,10 +16,12 @@ public sealed class CollectionTests
     private byte _stored;
     private TreeVersion _newest = TreeVersion.First;
     private byte[] _section = [];
+    private CompactionCursor? _cursor;
 
     [Theory(DisplayName = "A hash has what a dictionary has")]
     [InlineData(TreeVersion.First)]
     [InlineData(TreeVersion.Second)]
+    [InlineData(TreeVersion.Third)]
     [Trait("Category", "Long")]
     public void Hash(TreeVersion newest)
     {
@@ -79,6 +81,7 @@ public sealed class CollectionTests
     [Theory(DisplayName = "A sorted set has the order and the ranks of a sorted dictionary")]
     [InlineData(TreeVersion.First)]
     [InlineData(TreeVersion.Second)]
+    [InlineData(TreeVersion.Third)]
     [Trait("Category", "Long")]
     public void Sorted_set(TreeVersion newest)
     {
@@ -110,6 +113,7 @@ public sealed class CollectionTests
     [Theory(DisplayName = "A list has what a plain list has")]
     [InlineData(TreeVersion.First)]
     [InlineData(TreeVersion.Second)]
+    [InlineData(TreeVersion.Third)]
     public void List(TreeVersion newest)
     {
         _newest = newest;
@@ -131,6 +135,77 @@ public sealed class CollectionTests
                 }
             },
             list => Assert.Equal(Enumerable.Reverse(plain), list.Range(0, list.Count, isReversed: true).Select(TextOf)));
+    }
+
+    [Fact(DisplayName = "A list that loses long ranges keeps the rest, and gives its pages back")]
+    [Trait("Category", "Long")]
+    public void List_ranges()
+    {
+        List<string> plain = [];
+        RunRanges<ElementList>(
+            KeyType.List,
+            list =>
+            {
+                plain.Add(Value(Name()));
+                list.Insert(list.Count, BytesOf(plain[^1]));
+            },
+            (list, first, count) =>
+            {
+                plain.RemoveRange(first, count);
+                list.RemoveRange(first, count);
+            },
+            list => Assert.True(plain.SequenceEqual(list.Range(0, list.Count).Select(TextOf))));
+    }
+
+    [Fact(DisplayName = "A sorted set that loses long ranges shows none of their members, and can take them again")]
+    [Trait("Category", "Long")]
+    public void Sorted_ranges()
+    {
+        Dictionary<string, double> plain = [];
+        RunRanges<ScoredMembers>(
+            KeyType.SortedSet,
+            sorted =>
+            {
+                var member = $"{_random.Next(4)}{Name()}";
+                Assert.Equal(plain.TryGetValue(member, out var old) ? old : null, sorted.ScoreOf(BytesOf(member)));
+                if (_random.Next(4) == 0)
+                    Assert.Equal(plain.Remove(member), sorted.Remove(BytesOf(member)));
+                plain[member] = _random.Next(20);
+                sorted.Put(BytesOf(member), plain[member]);
+            },
+            (sorted, first, count) =>
+            {
+                foreach (var removed in plain.OrderBy(pair => pair.Value).ThenBy(pair => pair.Key, StringComparer.Ordinal).ToList().Slice(first, count))
+                    plain.Remove(removed.Key);
+                sorted.RemoveRange(first, count);
+            },
+            sorted => Assert.Equal(plain, sorted.Scan(0, int.MaxValue).Members.ToDictionary(one => TextOf(one.Member), one => one.Score)));
+    }
+
+    [Fact(DisplayName = "A stream keeps its pending entries through trims and compaction")]
+    [Trait("Category", "Long")]
+    public void Stream_ranges()
+    {
+        List<StreamId> pending = [];
+        RunRanges<StreamEntries>(
+            KeyType.Stream,
+            stream =>
+            {
+                var group = stream.Groups.Find([1]) ?? stream.Groups.Create([1], default);
+                byte[] consumer = [(byte)_random.Next(3)];
+                stream.Add(stream.LastId.Next, [[1], BytesOf(Value(Name()))]);
+                pending.Add(stream.LastId);
+                group.Put(new Consumer(consumer, 0, 0));
+                group.Put(new PendingEntry(pending[_random.Next(pending.Count)], consumer, 0, 2));
+                group.Put(new PendingEntry(stream.LastId, consumer, 0, 1));
+            },
+            (stream, first, count) =>
+            {
+                stream.RemoveFirst(count);
+                pending.Slice(first, count).ForEach(id => Assert.True(stream.Groups.Find([1])!.Acknowledge(id)));
+                pending.RemoveRange(first, count);
+            },
+            stream => Assert.Equal(pending, stream.Groups.All.SelectMany(group => group.PendingFrom(default)).Select(entry => entry.Id)));
     }
 
     [Fact(DisplayName = "A paged list that loses all but one element in one command is a valid tree of one node")]
@@ -202,6 +277,7 @@ public sealed class CollectionTests
             if (round % RoundsPerCheck == 0 || collection.Count < 200)
                 collection.Verify();
             Store(collection);
+            CompactOneStep();
             longest = Math.Max(longest, _section.Length);
             if (round % 25 != 0)
                 continue;
@@ -212,6 +288,44 @@ public sealed class CollectionTests
         check((T)CollectionValue.Open(_stored, _section, _newest));
         Assert.InRange(longest, 50 * PagedTree.PageBytes, int.MaxValue);
         Assert.InRange(_section.Length, 0, longest / 4);
+    }
+
+    /// <returns>Whether there is more to do.</returns>
+    private bool CompactOneStep()
+    {
+        var collection = CollectionValue.Open(_stored, _section, _newest);
+        var goesOn = collection.CanPatch && (collection.NeedsCompaction || _cursor is not null);
+        _cursor = goesOn ? collection.Compact(_cursor ?? default) : null;
+        if (collection.Version > 0)
+            Store(collection);
+        return _cursor is not null;
+    }
+
+    /// <summary>Adds a burst of elements or removes a long range in each round, with one step of compaction between them.</summary>
+    private void RunRanges<T>(KeyType type, Action<T> add, Action<T, int, int> remove, Action<T> check)
+        where T : CollectionValue
+    {
+        _newest = TreeVersion.Third;
+        _stored = (byte)type;
+        for (var round = 0; round <= 40; round++)
+        {
+            var collection = (T)CollectionValue.Open(_stored, _section, _newest);
+            collection.Verify();
+            check(collection);
+            for (var added = round % 8 == 7 ? 5000 : _random.Next(300); added > 0; added--)
+                add(collection);
+            var count = round == 40 ? collection.Count * 9 / 10 : _random.Next(collection.Count / 2);
+            remove(collection, _random.Next(collection.Count - count), count);
+            Store(collection);
+            CompactOneStep();
+        }
+
+        var steps = Enumerable.Range(0, 100).TakeWhile(_ => CompactOneStep()).Count();
+        var compacted = (T)CollectionValue.Open(_stored, _section, _newest);
+        compacted.Verify();
+        check(compacted);
+        Assert.InRange(steps, 0, 99);
+        Assert.InRange(_section.Length, 1, (2 * compacted.ToImage().Size) + (32 * PagedTree.PageBytes));
     }
 
     private void Store(CollectionValue collection)
@@ -230,6 +344,8 @@ public sealed class CollectionTests
             data.CopyTo(_section.AsMemory((int)offset));
         }
 
+        if (_newest == TreeVersion.Third)
+            Array.Resize(ref _section, (int)Math.Min(_section.Length, collection.Size));
         Assert.Equal(collection.Size, _section.Length);
     }
 }

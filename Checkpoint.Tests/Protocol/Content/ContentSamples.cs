@@ -33,6 +33,7 @@ internal static class ContentSamples
             Messages = [new("c"u8.ToArray(), "m"u8.ToArray())],
         }),
         ("v8-slow-transaction", new ContentOp.Transaction([new(new("a"), 3)], []) { AsksPriority = true, RetryTime = 9 }),
+        ("v9-truncating-patch", new ContentOp.Patch(new("a"), 5, [new(new("a"), 4096, new byte[] { 7 })]) { TruncatedSize = 32_768 }),
         ("if-unchanged", new ContentOp.IfUnchanged(12, new ContentOp.DeleteSection(A))),
         ("delete-ephemeral", new ContentOp.DeleteEphemeral(Owner.Session, [A, Binary])),
     ];

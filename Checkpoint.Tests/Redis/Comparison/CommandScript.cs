@@ -20,7 +20,7 @@ internal static class CommandScript
     /// <returns>Null for any other command.</returns>
     public static List<string[]>? CommandsOf(string[] command)
     {
-        if (command is not ["EVAL", var script, ..] || !script.StartsWith(Start, StringComparison.Ordinal))
+        if (command is not ["EVAL" or "EVAL_RO", var script, ..] || !script.StartsWith(Start, StringComparison.Ordinal))
             return null;
         List<string[]> commands = [];
         for (var at = 3; at < command.Length; at += 1 + commands[^1].Length)

@@ -4,6 +4,18 @@ namespace Checkpoint.Tests.Redis;
 /// <remarks>They leave out the differences that REDIS-COMMANDS.md lists. A new command needs a shape here.</remarks>
 internal sealed class RandomCommands
 {
+    /// <summary>Idle times are either 0 or hours, so that the clock decides nothing.</summary>
+    private static readonly string[] GroupShapes =
+    [
+        "XGROUP CREATE xk team start|creating", "XGROUP CREATE xk team 0 MKSTREAM", "XGROUP SETID xk team start",
+        "XGROUP SETID xk team start|creating", "XGROUP DESTROY xk team", "XGROUP CREATECONSUMER xk team worker",
+        "XGROUP DELCONSUMER xk team worker", "XREADGROUP GROUP team worker STREAMS xk next", "XREADGROUP GROUP team worker some STREAMS xk >",
+        "XREADGROUP GROUP team worker reading STREAMS xk xk next next", "XREADGROUP reading reading STREAMS xk next", "XACK xk team id|id",
+        "XPENDING xk team", "XPENDING xk team from to i|worker", "XPENDING xk team IDLE age from to i|worker",
+        "XCLAIM xk team worker age recent recent id|claiming", "XAUTOCLAIM xk team worker age from|gathering", "XSETID xk newest|counting",
+        "XINFO CONSUMERS xk team", "XINFO GROUPS xk", "XINFO STREAM xk FULL|some", "XDEL xk recent recent", "XADD xk rising f v",
+    ];
+
     /// <summary>A lower-case word stands for one of <see cref="Words"/>. What follows a bar is repeated zero to three times.</summary>
     private static readonly string[] Shapes =
     [
@@ -45,13 +57,17 @@ internal sealed class RandomCommands
 
         "XADD xk newid f v|f n", "XADD xk newid pairs", "XADD xk trim newid f v", "XADD xk trim trim newid f v", "XTRIM xk trim|trim",
         "XTRIM log about", "XDEL xk id|id", "XLEN xk", "XRANGE xk from to|some", "XREVRANGE xk to from|some", "XREAD STREAMS xk after",
-        "XINFO STREAM xk", "XINFO GROUPS xk", "PFCOUNT k|k",
+        "XINFO STREAM xk", "XINFO GROUPS xk",
         "XREAD reading STREAMS xk xk after after", "XREAD reading reading STREAMS xk after",
+
+        .. GroupShapes,
+        "PFADD counter|f", "PFADD counter members", "PFADD counter visitors", "PFCOUNT counter|counter", "PFMERGE counter|counter",
     ];
 
     private static readonly string[] OutsideTransactions =
     [
         "DBSIZE", "FLUSHDB|y", "FLUSHALL y", "SELECT 0", "SELECT 0", "SELECT 1", "EXEC", "DISCARD", "UNWATCH", "NOSUCH|f", "EVALSHA f 0",
+        "EVAL_RO return i|k", "EVALSHA_RO f 0",
         "EVAL return i|k", "SCAN cursor|p", "HSCAN hk cursor|p", "SSCAN sk cursor|p", "ZSCAN zk cursor|p", "MEMORY USAGE k",
         "MEMORY USAGE k SAMPLES i", "CLIENT SETNAME name", "CLIENT GETNAME", "CLIENT SETINFO LIB-NAME name1", "CLIENT ID", "CLIENT INFO",
         "CLIENT LIST", "CLIENT KILL ID 999999999", "CLIENT NOSUCH", "CONFIG", "CONFIG GET timeout", "CONFIG SET notify-keyspace-events Ex",
@@ -109,6 +125,18 @@ internal sealed class RandomCommands
         ["from"] = ["-", "-", "id", "beyond", "(-", "(18446744073709551615-18446744073709551615"],
         ["to"] = ["+", "+", "+", "id", "beyond", "(0-0"],
         ["after"] = ["0", "id", "id", "id", "$", ">"],
+        ["team"] = ["g1", "g1", "g1", "g1", "g12", "\u00ff"],
+        ["worker"] = ["w1", "w1", "w12", "", "\u00ff\0"],
+        ["start"] = ["0", "0", "$", "id"],
+        ["next"] = [">", ">", "0", "after"],
+        ["creating"] = ["MKSTREAM", "ENTRIESREAD total", "x"],
+        ["total"] = ["0", "3", "500", "9000", "-1", "-2", "x"],
+        ["age"] = ["0", "0", "0", "-1", "10000000", "x"],
+        ["claiming"] = ["FORCE", "force", "JUSTID", "IDLE 20000000", "IDLE -5", "TIME 5", "TIME x", "RETRYCOUNT total", "LASTID id"],
+        ["gathering"] = ["JUSTID", "COUNT 1", "some"],
+        ["newest"] = ["rising", "rising", "id"],
+        ["counting"] = ["ENTRIESADDED total", "MAXDELETEDID id", "x"],
+        ["counter"] = ["hll1", "hll1", "hll2", "hll2", "hll3", "hll4", "hll5", "hll-text", "hll-list"],
         ["reading"] = ["some", "some", "some", "BLOCK pause", "BLOCK pause", "NOACK", "GROUP x x"],
         ["trim"] = ["MAXLEN i", "MAXLEN 200", "maxlen = 90", "MINID id", "MINID = id", "NOMKSTREAM", "NOMKSTREAM", "LIMIT i"],
 
@@ -207,6 +235,9 @@ internal sealed class RandomCommands
         5 => [["MULTI"], OnKeys(), Draw(["MULTI", "WATCH k", "UNWATCH", "NOSUCH"]), OnKeys(), [Pick(["EXEC", "DISCARD"])]],
         6 => [Draw(["WATCH k|k"]), Draw(AfterWatch), ["MULTI"], OnKeys(), ["EXEC"]],
         7 when _random.Next(4) == 0 => Additions(),
+        8 => [.. Enumerable.Range(0, 12).Select(_ => Draw(GroupShapes))],
+        9 when _random.Next(8) == 0 => [["DEL", Pick(["hll1", "hll2"])], ["SET", "hll-text", "HYLL"], ["LPUSH", "hll-list", "1"]],
+        10 when _random.Next(4) == 0 => [ReadOnlyScript()],
         _ => [OnKeys()],
     };
 
@@ -248,6 +279,13 @@ internal sealed class RandomCommands
         return Admits(script) ? script : Script(function);
     }
 
+    /// <summary>In Redis, PFCOUNT can be a write.</summary>
+    private string[] ReadOnlyScript()
+    {
+        var script = Script("pcall");
+        return script.Contains("PFCOUNT") ? ReadOnlyScript() : ["EVAL_RO", .. script[1..]];
+    }
+
     private string[][] Several() => [.. Enumerable.Range(0, 1 + _random.Next(_random.Next(2) == 0 ? 2 : 12)).Select(_ => OnKeys())];
 
     /// <summary>Now and then it has one argument too few or too many.</summary>
@@ -281,6 +319,7 @@ internal sealed class RandomCommands
         "pairs" => _data.Members().SelectMany(member => new[] { member, $"{_random.Next(100)}" }),
         "scored" => _data.Members().SelectMany(member => new[] { $"{100 + _random.Next(7)}", member }),
         "unscored" => _data.Members().SelectMany(member => new[] { "0", member }),
+        "visitors" => Enumerable.Range(_random.Next(1_000_000), Pick([3, 400, 1650, 5000])).Select(number => $"visitor {number}"),
         "rising" => [RisingId()],
         "recent" => [RecentId()],
         "beyond" => [$"({RecentId()}"],

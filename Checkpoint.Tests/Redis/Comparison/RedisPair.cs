@@ -45,6 +45,8 @@ internal sealed partial class RedisPair(RespClient ours, RespClient theirs, Repl
             var keys = (await CompareAsync(["SELECT", database], ["KEYS", "*"]))[1].Items!.Select(key => key.Text).ToList();
             var types = await CompareAsync([.. keys.Select(key => new[] { "TYPE", key })]);
             await CompareAsync([.. keys.Select(key => new[] { "PEXPIRETIME", key }), .. keys.Zip(types, (key, type) => ReadOf(key, type.Text))]);
+            var streams = keys.Where((_, index) => types[index].Text == "stream");
+            await CompareAsync([.. streams.Select(key => new[] { "XINFO", "STREAM", key, "FULL", "COUNT", "0" })]);
         }
     }
 

@@ -13,8 +13,9 @@ internal sealed partial class ReplyRules(bool isOld)
     {
         ["ZRANK" or "ZREVRANK", _, _, _, ..] or ["CLIENT", "SETINFO", ..] => false,
         ["LPOS", ..] => !command.Zip(command.Skip(1)).Contains(("RANK", "-9223372036854775808")),
-        ["WAIT" or "XREAD", ..] when command.Contains($"{long.MaxValue}") => false,
-        ["XREAD", ..] => command.SkipWhile(word => word != "STREAMS").Count() % 2 == 1,
+        ["WAIT" or "XREAD" or "XREADGROUP", ..] when command.Contains($"{long.MaxValue}") => false,
+        ["XGROUP", "CREATECONSUMER", ..] or ["XINFO", "CONSUMERS", ..] or ["XSETID", ..] => false,
+        ["XREAD" or "XREADGROUP", ..] => command.SkipWhile(word => word != "STREAMS").Count() % 2 == 1,
         [['B', 'L' or 'R' or 'Z', ..], ..] => !command.Contains("1e16"),
         _ when CommandScript.CommandsOf(command) is { } inner => !inner.Exists(one => one[0] is ['B', 'L' or 'R' or 'Z', ..]),
         ["EVAL", var script, ..] => !script.Contains("'echo'", StringComparison.Ordinal),
@@ -33,7 +34,8 @@ internal sealed partial class ReplyRules(bool isOld)
         {
             ["SMEMBERS" or "SUNION" or "SINTER" or "SDIFF" or "SPOP" or "HKEYS" or "HVALS" or "KEYS", ..] or ["PUBSUB", "CHANNELS", ..] =>
                 Sorted(ours, width: 1).SequenceEqual(Sorted(theirs, width: 1)),
-            ["XINFO", "STREAM", _] => !Sorted(ours, width: 2).Except(Sorted(theirs, width: 2)).Any(),
+            ["XINFO" or "XPENDING", ..] => AreSameInfo(ours, theirs, hasIdleTimes: command is ["XPENDING", _, _, _, ..]),
+            ["GET", ['h', 'l', 'l', _]] => RegistersOf(ours) == RegistersOf(theirs),
             ["HGETALL", ..] => Sorted(ours, width: 2).SequenceEqual(Sorted(theirs, width: 2)),
             ["TTL" or "PTTL" or "EXPIRETIME" or "PEXPIRETIME", ..] => AreSameTime(ours.Number, theirs.Number, command[0][0] == 'P' ? 1000 : 1),
 
@@ -54,6 +56,29 @@ internal sealed partial class ReplyRules(bool isOld)
 
     /// <summary>For ZSCAN, in which Redis prints the scores of a large set in another format than elsewhere.</summary>
     public static bool AreSameNumber(string ours, string theirs) => ours == theirs || (NumberOf(ours) is { } number && number == NumberOf(theirs));
+
+    /// <summary>The cached count of a HyperLogLog differs, and so may the cuts in a run of equal registers.</summary>
+    private static string RegistersOf(RespValue counter) => counter.Text[4] == 0
+        ? counter.Text.Remove(8, 8)
+        : SparseCode().Replace(counter.Text[16..], code => code.Value[0] < 0x80 ? code.Value : new((char)(code.Value[0] & ~3), 1 + (code.Value[0] & 3)));
+
+    [GeneratedRegex("[@-\u007f]?.", RegexOptions.Singleline)]
+    private static partial Regex SparseCode();
+
+    /// <summary>Times differ a little. Redis 7.0 creates a consumer only when it gets an entry, and miscounts the lag after a trim.</summary>
+    private bool AreSameInfo(RespValue ours, RespValue theirs, bool hasIdleTimes)
+    {
+        if (ours.Kind != theirs.Kind || ours.Items is not { } left || theirs.Items is not { } right)
+            return $"{ours}" == $"{theirs}" || (ours.Kind == ':' && ours.Number > 1e12 && AreSameTime(ours.Number, theirs.Number, 1000));
+        return left.Count == right.Count && left.Index().All(item => right[Math.Max(0, item.Index - 1)].Text switch
+        {
+            "radix-tree-keys" or "radix-tree-nodes" => true,
+            "consumers" or "entries-read" or "lag" when isOld => true,
+            var name when name is "idle" or "inactive" || (hasIdleTimes && item is { Index: 2, Item.Kind: ':' }) =>
+                AreSameTime(item.Item.Number + 1, right[item.Index].Number + 1, 1000),
+            _ => AreSameInfo(item.Item, right[item.Index], hasIdleTimes),
+        });
+    }
 
     /// <summary>Redis may print a sign before 0, and a digit more than a number needs. Before 7.2 it always prints 17 digits.</summary>
     private bool AreSameScore(string ours, string theirs)

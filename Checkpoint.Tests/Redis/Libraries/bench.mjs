@@ -1,4 +1,4 @@
-// BullMQ, redlock or rate-limiter-flexible with 20 clients. It reads a number, does so many operations, and prints "done".
+// BullMQ, a consumer group, redlock or rate-limiter-flexible with 20 clients. It reads a number, does so many operations, and prints "done".
 import { EventEmitter, once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { Queue, Worker } from 'bullmq';
@@ -32,6 +32,28 @@ function bullmq() {
   };
 }
 
+async function group() {
+  const producer = connect();
+  await producer.xgroup('CREATE', 'jobs', 'workers', '$', 'MKSTREAM');
+  const add = clients((number) => () => producer.xadd('jobs', 'MAXLEN', '~', 200_000, '*', 'report', number));
+  const progress = new EventEmitter();
+  let left = 0;
+  async function work(name) {
+    const worker = connect();
+    for (;;) {
+      const [[, [[id]]]] = await worker.xreadgroup('GROUP', 'workers', name, 'COUNT', 1, 'BLOCK', 0, 'STREAMS', 'jobs', '>');
+      await worker.xack('jobs', 'workers', id);
+      left--;
+      if (left === 0) progress.emit('finished');
+    }
+  }
+  for (let number = 0; number < CLIENTS; number++) work(`worker${number}`);
+  return (count) => {
+    left = count;
+    return Promise.all([add(count), once(progress, 'finished')]);
+  };
+}
+
 const lock = () => clients((number) => {
   const redlock = new Redlock([connect()], { retryCount: 0 });
   return async () => (await redlock.lock(`lock:${number}`, 60_000)).unlock();
@@ -42,7 +64,7 @@ const limiter = () => clients(() => {
   return () => shared.consume('api');
 });
 
-const run = { bullmq, lock, limiter }[process.argv[2]]();
+const run = await { bullmq, group, lock, limiter }[process.argv[2]]();
 for await (const line of createInterface({ input: process.stdin })) {
   await run(Number(line));
   console.log('done');

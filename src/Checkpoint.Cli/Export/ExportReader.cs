@@ -76,7 +76,7 @@ public sealed class ExportReader(Stream file, Stream? copy = null) : IDisposable
             case ExportFormat.RaisedCheckpoint:
                 record = new ExportRecord.Checkpoint(reader.Name(), reader.Attributes(), reader.I64()) { LimitsAtCreation = reader.Limits() };
                 break;
-            case ExportFormat.Section or ExportFormat.TaggedSection or ExportFormat.NewerSection:
+            case ExportFormat.Section or ExportFormat.TaggedSection or ExportFormat.NewerSection or ExportFormat.Protocol9Section:
                 var tag = kind == ExportFormat.Section ? default : SectionTag.Read(ref reader);
                 record = new ExportRecord.Section(reader.Section(), reader.I64(), reader.Raw(reader.Remaining), tag);
                 break;

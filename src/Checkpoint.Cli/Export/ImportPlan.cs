@@ -87,6 +87,17 @@ public static class ImportPlan
             return;
         if (!Enum.IsDefined(RedisKeys.TypeOf(section.Tag.Type)))
             throw new WireFormatException($"has a Redis key of the unknown type {section.Tag.Type}, so it is damaged or of a later release");
-        to.Require(large is null ? RedisKeys.ProtocolOf(section.Tag.Type) : ProtocolFor.LargeCollections, section.Id);
+        to.Require(ProtocolOf(section, isLarge: large is not null), section.Id);
+    }
+
+    /// <summary>An import writes a key anew for an older cluster, unless the key is large or would lose its consumer groups.</summary>
+    private static int ProtocolOf(ExportRecord.Section section, bool isLarge)
+    {
+        var type = section.Tag.Type;
+        var asStored = RedisKeys.ProtocolOf(type, section.Data.Span);
+        if (isLarge)
+            return Math.Max(asStored, ProtocolFor.LargeCollections);
+        var hasGroups = asStored >= ProtocolFor.ConsumerGroups && CollectionValue.Open(type, section.Data) is StreamEntries { Groups.Count: > 0 };
+        return hasGroups ? asStored : RedisKeys.ProtocolOf(type);
     }
 }

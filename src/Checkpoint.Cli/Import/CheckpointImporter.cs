@@ -232,9 +232,9 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     {
         if (section.Tag.IsNone || RedisKeys.ProtocolOf(section.Tag.Type, section.Data.Span) <= protocol)
             return section;
-        var image = CollectionValue.Open(section.Tag.Type, section.Data).ToFirstVersion();
+        var image = CollectionValue.Open(section.Tag.Type, section.Data).ToImage(RedisKeys.TreeVersionOf(protocol));
         return image.Size <= RedisKeys.ValueMaxBytes
-            ? section with { Data = image.Pieces(int.MaxValue).Single() }
+            ? section with { Data = image.Pieces(int.MaxValue).Single(), Tag = section.Tag with { Type = image.StoredType } }
             : throw CliFailure.Refused(AisStatus.NotSupported, $"the key {section.Id} would exceed 64 MiB in this cluster", "shorten it, and export again");
     }
 

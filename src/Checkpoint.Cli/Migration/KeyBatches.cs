@@ -10,13 +10,15 @@ internal static class KeyBatches
 
     public static long BytesOf(SourceKey key) => key.Name.Length + (key.Large?.Size ?? key.Change!.Data.Length);
 
-    public static IEnumerable<List<SourceKey>> Of(IEnumerable<SourceKey> keys)
+    public static IEnumerable<List<SourceKey>> Of(IEnumerable<SourceKey> keys) => Of(keys, BytesOf);
+
+    public static IEnumerable<List<T>> Of<T>(IEnumerable<T> keys, Func<T, long> bytesOf)
     {
-        List<SourceKey> batch = [];
+        List<T> batch = [];
         long bytes = 0;
         foreach (var key in keys)
         {
-            if (batch.Count == CountMax || (batch.Count > 0 && bytes + BytesOf(key) > BytesMax))
+            if (batch.Count == CountMax || (batch.Count > 0 && bytes + bytesOf(key) > BytesMax))
             {
                 yield return batch;
                 batch = [];
@@ -24,7 +26,7 @@ internal static class KeyBatches
             }
 
             batch.Add(key);
-            bytes += BytesOf(key);
+            bytes += bytesOf(key);
         }
 
         if (batch.Count > 0)

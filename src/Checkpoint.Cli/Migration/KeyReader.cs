@@ -36,6 +36,7 @@ internal sealed class KeyReader(RedisConnection redis, TargetLimits limits, Time
                 ReadInChunks(large);
             else
                 Ask(group, key => key.Type!.WholeCommand(key.Name), (key, reply) => key.Add(reply));
+            group.FindAll(key => key.Stream is { HasGroups: true }).ForEach(ReadConsumerGroups);
             if (_fieldsMayExpire)
                 FindExpiringFields(group);
             ReadExpirations(group);
@@ -55,8 +56,27 @@ internal sealed class KeyReader(RedisConnection redis, TargetLimits limits, Time
     private void TakeStream(Key key, RedisReply info)
     {
         key.Stream = new(info, limits.TreeVersion);
-        if (key.Stream.HasGroups)
-            key.Problem = "the stream has consumer groups, which are not supported";
+        if (key.Stream.HasGroups && limits.Protocol < ProtocolFor.ConsumerGroups)
+            key.Problem = "the stream has consumer groups: upgrade every host, then run 'checkpoint upgrade'";
+    }
+
+    private void ReadConsumerGroups(Key key)
+    {
+        List<ConsumerGroup> groups = [];
+        Ask([key], _ => ["XINFO", "GROUPS", key.Name], (_, rows) => groups.AddRange(rows.Items.Select(key.Stream!.AddGroup)));
+        foreach (var group in groups)
+        {
+            Ask([key], _ => ["XINFO", "CONSUMERS", key.Name, group.Name], (_, rows) => SourceStream.AddConsumers(group, rows, Now()));
+            for (StreamId? next = default(StreamId); next is not null && key.IsReadable;)
+                Ask(
+                    [key],
+                    _ => ["XPENDING", key.Name, group.Name, $"{next}", "+", FieldsPerCommand],
+                    (_, rows) => next = SourceStream.AddPending(group, rows, Now()));
+            if (group.Consumers.Select(consumer => consumer.Name).Append(group.Name).Any(name => name.Length > ConsumerGroups.NameMaxBytes))
+                key.Problem = $"the name of a group or a consumer may have {ConsumerGroups.NameMaxBytes} bytes";
+        }
+
+        long Now() => clock.GetUtcNow().ToUnixTimeMilliseconds();
     }
 
     /// <summary>A key that is larger than <see cref="ReplyBytes"/> is alone in its group.</summary>
@@ -228,10 +248,10 @@ internal sealed class KeyReader(RedisConnection redis, TargetLimits limits, Time
             Stream = null;
             if (Problem is not null)
                 return new(name, null, Problem);
-            if (Type!.Type != KeyType.Text)
-                return KeyOf(stream?.Collect() ?? Type.Collect(strings, limits.TreeVersion));
-            var text = SourceType.Joined(strings);
-            return RedisKeys.IsHyperLogLog(text) ? new(name, null, "it is a HyperLogLog, which is not supported") : KeyOf((byte)KeyType.Text, text);
+            if (Type!.Type == KeyType.Text)
+                return KeyOf((byte)KeyType.Text, SourceType.Joined(strings));
+            var collection = stream?.Collect() ?? Type.Collect(strings, limits.TreeVersion);
+            return KeyOf(collection) with { Elements = collection };
         }
 
         private SourceKey KeyOf(CollectionValue collection)

@@ -1,11 +1,22 @@
+using System.Text;
 using System.Text.Json;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Migration;
 
 /// <summary>What a migration has done and found.</summary>
-internal sealed class MigrationReport(CheckpointName name)
+internal sealed class MigrationReport(CheckpointName? name)
 {
+    public bool IsToRedis { get; init; }
+
+    /// <summary>Nothing is copied, and the report says what would be.</summary>
+    public bool IsCheck { get; init; }
+
+    public bool IgnoresMissingCommands { get; init; }
+
+    /// <inheritdoc cref="RedisSource.FindMissingCommands"/>
+    public List<(string Name, long Calls)>? MissingCommands { get; set; } = [];
+
     public HashSet<SectionId> Copied { get; } = [];
 
     public long Bytes { get; set; }
@@ -16,7 +27,7 @@ internal sealed class MigrationReport(CheckpointName name)
     /// <summary>How each key differs between Redis and the checkpoint after the copy.</summary>
     public OrderedDictionary<string, string> Differences { get; } = [];
 
-    /// <summary>How many keys of the checkpoint neither are in Redis nor were copied.</summary>
+    /// <summary>How many keys of the target neither are in the source nor were copied.</summary>
     public long OtherKeys { get; set; }
 
     /// <inheritdoc cref="RedisSource.CountEvictedKeys"/>
@@ -27,8 +38,11 @@ internal sealed class MigrationReport(CheckpointName name)
 
     public List<string> Notes { get; } = [];
 
-    /// <summary>Every key of Redis is in the checkpoint. A key that was evicted before the copy reached it is on neither side.</summary>
+    /// <summary>Every key of the source is in the target. A key that was evicted before the copy reached it is on neither side.</summary>
     public bool IsComplete => NotCopied.Count == 0 && Differences.Count == 0 && EvictedKeys is not > 0;
+
+    /// <summary>A check that cannot see the commands has not shown that the application fits.</summary>
+    public bool HasAllCommands => IgnoresMissingCommands || MissingCommands is [] || (MissingCommands is null && !IsCheck);
 
     private IEnumerable<string> AllNotes
     {
@@ -38,33 +52,43 @@ internal sealed class MigrationReport(CheckpointName name)
                 yield return note;
             if (OtherDatabases is null)
                 yield return "Redis refuses INFO, so it is unknown whether it is a stale replica, has other databases, or has evicted keys during the copy";
-            foreach (var number in OtherDatabases ?? [])
+            if (MissingCommands is null)
+                yield return "Redis refuses INFO commandstats, so it is unknown whether its clients use a command that Checkpoint lacks";
+            foreach (var number in IsToRedis ? [] : OtherDatabases ?? [])
                 yield return $"Redis also has keys in database {number}, which needs a run and a checkpoint of its own";
             if (OtherKeys > 0)
-                yield return $"{name} also has {OtherKeys} keys that Redis does not have";
+                yield return IsToRedis
+                    ? $"Redis also has {OtherKeys} keys that {name} does not have"
+                    : $"{name} also has {OtherKeys} keys that Redis does not have";
         }
     }
 
     public void WriteText(Terminal terminal)
     {
         foreach (var (key, reason) in NotCopied)
-            terminal.Error.WriteLine($"checkpoint: not copied: {EscapedText.Quoted(key)}: {reason}");
+            terminal.Error.WriteLine($"checkpoint: {(IsCheck ? "cannot be" : "not")} copied: {EscapedText.Quoted(key)}: {reason}");
         foreach (var (key, reason) in Differences)
             terminal.Error.WriteLine($"checkpoint: differs: {EscapedText.Quoted(key)}: {reason}");
         if (Differences.Count > 0)
-            terminal.Error.WriteLine("  next: stop the writers of both sides. If Redis has the values that you want, run this again with --overwrite");
+            terminal.Error.WriteLine(
+                $"  next: stop the writers of both sides. If {(IsToRedis ? $"{name}" : "Redis")} has the values that you want, run this again with --overwrite");
         if (EvictedKeys > 0)
             terminal.Error.WriteLine($"checkpoint: Redis has evicted {EvictedKeys} keys during the copy, so keys may be missing on both sides");
+        WriteMissingCommands(terminal);
         foreach (var note in AllNotes)
             terminal.Error.WriteLine($"checkpoint: note: {note}");
         var differences = Differences.Count == 0 ? "" : $"; {Differences.Count} differ";
-        terminal.Out.WriteLine($"{name}: {Copied.Count} keys copied, {SizeText.Of(Bytes)}; {NotCopied.Count} not copied{differences}");
+        var missing = MissingCommands is { Count: > 0 } ? $"; {MissingCommands.Count} commands missing" : "";
+        terminal.Out.WriteLine(IsCheck
+            ? $"{Copied.Count} keys can be copied, {SizeText.Of(Bytes)}; {NotCopied.Count} cannot{missing}"
+            : $"{name}: {Copied.Count} keys copied{(IsToRedis ? " to Redis" : "")}, {SizeText.Of(Bytes)}; "
+                + $"{NotCopied.Count} not copied{differences}{missing}");
     }
 
     public void WriteJson(Utf8JsonWriter json)
     {
         json.WriteStartObject();
-        json.WriteString("safCkpt", name.ToString());
+        json.WriteString("safCkpt", name?.ToString());
         json.WriteNumber("keys", Copied.Count);
         json.WriteNumber("bytes", Bytes);
         WriteKeys(json, "notCopied", NotCopied);
@@ -75,6 +99,7 @@ internal sealed class MigrationReport(CheckpointName name)
             json.WriteNull("evicted");
         WriteTexts(json, "otherDatabases", OtherDatabases ?? []);
         WriteTexts(json, "notes", AllNotes);
+        WriteTexts(json, "missingCommands", (MissingCommands ?? []).Select(command => command.Name));
         json.WriteEndObject();
     }
 
@@ -98,5 +123,18 @@ internal sealed class MigrationReport(CheckpointName name)
         foreach (var text in texts)
             json.WriteStringValue(text);
         json.WriteEndArray();
+    }
+
+    private void WriteMissingCommands(Terminal terminal)
+    {
+        foreach (var (command, calls) in MissingCommands ?? [])
+        {
+            var words = ByteText.Of(Encoding.UTF8.GetBytes(command.Replace('|', ' ').ToUpperInvariant()));
+            terminal.Error.WriteLine($"checkpoint: missing command: {words}, which Redis has run {calls} times");
+        }
+
+        if (!HasAllCommands && MissingCommands is not null)
+            terminal.Error.WriteLine("  next: keep the applications that need these on Redis. The counts are of all its databases since its "
+                + "start, so add --ignore-missing-commands if this database's clients need none of them");
     }
 }

@@ -21,12 +21,13 @@ internal sealed record RedisAddress(string Host, int Port, bool UsesTls, int Dat
                 "serve the dump with 'redis-server --bind 127.0.0.1 --port 6390 --save \"\" --dir DIRECTORY --dbfilename dump.rdb', "
                 + "and name redis://127.0.0.1:6390 when it has loaded");
         var wrong = new CliFailure(ExitCode.Usage, "URL is not the address of a Redis database", "write redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS");
-        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url is not { Scheme: "redis" or "rediss", Host: not "", Port: not 0, Query: "", Fragment: "" })
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url)
+            || url is not { Scheme: "redis" or "rediss" or "valkey" or "valkeys", Host: not "", Port: not 0, Query: "", Fragment: "" })
             throw wrong;
         var path = url.AbsolutePath.TrimStart('/');
         if (!int.TryParse(path == "" ? "0" : path, NumberStyles.None, CultureInfo.InvariantCulture, out var database))
             throw wrong;
-        return new(url.IdnHost, url.Port > 0 ? url.Port : StandardPort, url.Scheme == "rediss", database, LoginOf(url, terminal));
+        return new(url.IdnHost, url.Port > 0 ? url.Port : StandardPort, url.Scheme is "rediss" or "valkeys", database, LoginOf(url, terminal));
     }
 
     private static string[] LoginOf(Uri url, Terminal terminal)

@@ -48,6 +48,12 @@ internal sealed class RedisReply
 
     public static RedisSourceException Malformed() => new("it does not speak the Redis protocol", "check the port, and whether it needs rediss://");
 
+    /// <summary>For a reply that has names and values in turn.</summary>
+    /// <returns>Null if the field is absent or nil.</returns>
+    public RedisReply? Find(string name) => Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name && !pair[^1].IsNil)?[^1];
+
+    public RedisReply Field(string name) => Find(name) ?? throw Malformed();
+
     private static RedisReply Read(Stream from, int depth)
     {
         var line = ReadLine(from);

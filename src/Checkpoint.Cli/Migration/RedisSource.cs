@@ -1,3 +1,5 @@
+using Checkpoint.Protocol.Collections;
+
 namespace Checkpoint.Cli.Migration;
 
 /// <summary>One database of a running Redis. It changes nothing there. Its members throw <see cref="RedisSourceException"/>.</summary>
@@ -64,6 +66,27 @@ internal sealed class RedisSource
     /// <summary>Since this was opened, in all databases. Null if Redis does not tell.</summary>
     public long? CountEvictedKeys() => _infoAtStart is null ? null : NumberOf(ReadInfo(), "evicted_keys") - NumberOf(_infoAtStart, "evicted_keys");
 
+    public long CountKeys() => _redis.Call("DBSIZE").Number;
+
+    /// <summary>The commands of applications that we lack, with their calls in all databases since Redis has started.</summary>
+    /// <returns>Null if Redis does not tell.</returns>
+    public List<(string Name, long Calls)>? FindMissingCommands()
+    {
+        const string Prefix = "cmdstat_";
+        return ReadInfo("commandstats")?
+            .Where(line => line.Key.StartsWith(Prefix, StringComparison.Ordinal))
+            .Select(line => (Name: line.Key[Prefix.Length..].ToLowerInvariant(), Calls: CallsOf(line.Value)))
+            .Where(command => command.Calls > 0 && IsMissing(command.Name))
+            .OrderBy(command => command.Name, StringComparer.Ordinal)
+            .ToList();
+    }
+
+    private static bool IsMissing(string command) =>
+        !RedisCommandNames.IsSupported(command) && !RedisCommandNames.IsProbe(command) && !RedisCommandNames.IsAdministration(command);
+
+    private static long CallsOf(string statistics) =>
+        statistics.Split('=', ',') is ["calls", var text, ..] && long.TryParse(text, out var calls) ? calls : throw RedisReply.Malformed();
+
     private static long? NumberOf(Dictionary<string, string>? info, string name) =>
         long.TryParse(info?.GetValueOrDefault(name), out var number) ? number : null;
 
@@ -114,9 +137,9 @@ internal sealed class RedisSource
     }
 
     /// <returns>Null if Redis refuses.</returns>
-    private Dictionary<string, string>? ReadInfo()
+    private Dictionary<string, string>? ReadInfo(params string[] sections)
     {
-        var info = _redis.Call("INFO");
+        var info = _redis.Call(["INFO", .. sections]);
         if (info.Error is not null)
             return null;
         var lines = info.Text.Split("\r\n").Select(line => line.Split(':', 2)).Where(line => line.Length == 2);

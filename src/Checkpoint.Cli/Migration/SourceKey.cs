@@ -8,6 +8,9 @@ internal sealed record SourceKey(byte[] Name, ContentOp.Set? Change, string? Pro
     /// <summary>The value of a collection above 64 MiB, whose change then has no data.</summary>
     public PagedImage? Large { get; init; }
 
+    /// <summary>Null for a string.</summary>
+    public CollectionValue? Elements { get; init; }
+
     /// <summary>The name as reports show it.</summary>
     public string Text => ByteText.Of(Name);
 }

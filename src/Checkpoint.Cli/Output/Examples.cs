@@ -27,7 +27,12 @@ public static class Examples
         ["raise"] = ["checkpoint raise calls --max-sections 1000000"],
         ["export"] = ["checkpoint export calls.ckpt 'calls*'"],
         ["import"] = ["checkpoint import calls.ckpt"],
-        ["migrate"] = ["checkpoint migrate redis://old.example:6379/0 sessions"],
+        ["migrate"] =
+        [
+            "checkpoint migrate redis://old.example:6379/0 --check",
+            "checkpoint migrate redis://old.example:6379/0 sessions",
+            "checkpoint migrate valkey://new.example:6379/0 sessions --to-redis",
+        ],
         ["watch"] = ["checkpoint watch calls"],
         ["drain"] = ["checkpoint drain ckpt-c"],
         ["force"] = ["checkpoint force ckpt-a ckpt-b --yes"],

@@ -27,7 +27,8 @@ public sealed record CollectionPreview(int Length, bool HasMore, int First, IRea
         var columns = ColumnsOf(type);
         var section = new StoredEntries(read, size);
         var flat = RedisKeys.IsPaged(stored) ? null : section.Between(0, size).Take(FlatEntriesMax).ToList();
-        var count = flat?.Count ?? section.Root().Count;
+        var extra = flat?.Count(entry => type == KeyType.Stream && IsOfGroup(section, entry)) ?? section.ExtraCount();
+        var count = (flat?.Count ?? section.Root().Count) - extra;
         var length = type switch
         {
             KeyType.SortedSet => count / 2,
@@ -37,12 +38,15 @@ public sealed record CollectionPreview(int Length, bool HasMore, int First, IRea
         var start = first < length ? (int)first : Math.Max(0, length - 1) / RowsMax * RowsMax;
 
         // The second half of a sorted set is in the order of the scores.
-        var rank = type == KeyType.SortedSet ? length + start : start;
+        var rank = extra + (type == KeyType.SortedSet ? length + start : start);
         var entries = flat?.Skip(rank) ?? section.Below(section.Root(), rank);
         var hashBytes = flat is null ? CollectionValue.HashBytes : 0;
         var rows = entries.Take(Math.Min(RowsMax, length - start)).Select(entry => RowOf(section, type, entry, hashBytes));
         return new(length, flat is [.., var last] && last.Value.End < size, start, columns, [.. rows]);
     }
+
+    private static bool IsOfGroup(StoredEntries section, Entry entry) =>
+        entry.Key.Length > StreamId.SizeBytes && section.Read(entry.Key.Offset, 1).Span[0] == 0;
 
     private static string[] ColumnsOf(KeyType type) => type switch
     {

@@ -21,6 +21,9 @@ public abstract class CollectionValue
     /// <summary>A rebuild delays the other commands on the key, so a collection with more bytes of entries only reuses its free pages.</summary>
     private const int RebuiltMaxBytes = 8 << 20;
 
+    /// <summary>Where compaction is possible, a collection is rebuilt only if its used pages have no more bytes than this.</summary>
+    private const int UncompactedMaxBytes = 256 << 10;
+
     private protected CollectionValue(KeyType type, PagedTree tree)
     {
         Type = type;
@@ -32,7 +35,7 @@ public abstract class CollectionValue
     public virtual int Count => Tree.Count;
 
     /// <summary>Only a stream exists without elements.</summary>
-    public bool Exists => Tree.Count > 0;
+    public bool Exists => Tree.Count > Tree.ExtraCount;
 
     public bool HasTooManyEntries => Tree.Count > EntriesMax;
 
@@ -49,6 +52,11 @@ public abstract class CollectionValue
     public bool HasShrunk => Tree.HasShrunk;
 
     public bool IsRebuilt { get; private set; }
+
+    /// <summary>The pages that a rebuild reads at most, in bytes.</summary>
+    internal long UsedBytes => Tree.UsedBytes;
+
+    internal virtual bool NeedsCompaction => Tree.HasManyFreePages;
 
     private protected PagedTree Tree { get; set; }
 
@@ -99,10 +107,19 @@ public abstract class CollectionValue
     }
 
     /// <summary>The whole section in pages, of any size.</summary>
-    public PagedImage ToImage() => new(Type, Tree.Rebuilt());
+    public PagedImage ToImage() => new(Type, Rebuilt(Tree.Newest));
 
-    /// <summary>The whole section in pages that hosts before <see cref="ProtocolFor.LargeCollections"/> can read.</summary>
-    internal PagedImage ToFirstVersion() => new(Type, new(Tree.Range(0, Tree.Count), TreeVersion.First));
+    /// <summary>The same elements, for hosts that know no later version than this.</summary>
+    internal virtual PagedImage ToImage(TreeVersion newest) => new(Type, Rebuilt(newest));
+
+    /// <inheritdoc cref="PagedTree.Compact"/>
+    internal virtual CompactionCursor? Compact(CompactionCursor cursor)
+    {
+        var next = Tree.Compact(cursor);
+        if (next is not null)
+            Version++;
+        return next;
+    }
 
     /// <inheritdoc cref="PagedTree.Flush()"/>
     public List<(long Offset, ReadOnlyMemory<byte> Data)> ToPatch() => Tree.Flush();
@@ -111,16 +128,21 @@ public abstract class CollectionValue
     /// <param name="readMaxBytes">A collection that still has more waits until it has shrunk further.</param>
     public void RebuildIfSparse(long readMaxBytes)
     {
+        if (Tree.Newest >= TreeVersion.Third && Tree.UsedBytes > UncompactedMaxBytes)
+            return;
+
         // The first version loses free pages, which only a rebuild brings back.
         var isSmall = Tree.UsedBytes <= readMaxBytes && (Tree.Bytes <= RebuiltMaxBytes || Tree.Newest == TreeVersion.First);
         if (!Tree.IsStored || !isSmall || !Tree.IsSparse)
             return;
-        Tree = Tree.Rebuilt();
+        Tree = Rebuilt(Tree.Newest);
         IsRebuilt = true;
     }
 
     /// <inheritdoc cref="PagedTree.Verify(bool)"/>
     public virtual void Verify() => Tree.Verify(isOrdered: Type != KeyType.List);
+
+    private protected virtual PagedTree Rebuilt(TreeVersion newest) => new(Tree.Range(0, Tree.Count), newest);
 
     /// <summary>A key that begins with a hash of the name, so that a number can be the cursor of a scan.</summary>
     private protected static byte[] HashedKeyOf(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> name)

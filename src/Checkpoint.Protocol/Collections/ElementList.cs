@@ -26,10 +26,9 @@ public sealed class ElementList : CollectionValue
 
     public void RemoveRange(int first, int count)
     {
-        for (var index = first + count - 1; index >= first; index--)
-        {
-            Tree.RemoveAt(index);
-            Version++;
-        }
+        if (count <= 0)
+            return;
+        Tree.RemoveRange(first, count);
+        Version++;
     }
 }

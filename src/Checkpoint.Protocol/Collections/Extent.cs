@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Checkpoint.Protocol.Collections;
 
-/// <summary>The formats of a <see cref="PagedTree"/>. A tree keeps the first one until it needs the second.</summary>
+/// <summary>The formats of a <see cref="PagedTree"/>. A tree keeps its version until it needs a later one.</summary>
 public enum TreeVersion : byte
 {
     /// <summary>An extent has a power of two of pages, and free extents that do not fit in the header are lost.</summary>
@@ -10,6 +10,9 @@ public enum TreeVersion : byte
 
     /// <summary>It has three more sizes between two powers of two, and chains of free extents.</summary>
     Second = 2,
+
+    /// <summary>It has a bitmap of free pages, so it can give pages back. It may have entries that are no elements.</summary>
+    Third = 3,
 }
 
 /// <summary>Adjacent pages that hold one node. There are few sizes, so that a free extent is soon needed again.</summary>

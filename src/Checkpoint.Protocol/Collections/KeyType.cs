@@ -45,11 +45,21 @@ public static class RedisKeys
                 + "If its keys need more, use 'checkpoint raise' and 'checkpoint retention'";
     }
 
-    public static TreeVersion TreeVersionOf(int protocol) => protocol < ProtocolFor.LargeCollections ? TreeVersion.First : TreeVersion.Second;
+    public static TreeVersion TreeVersionOf(int protocol) => protocol switch
+    {
+        < ProtocolFor.LargeCollections => TreeVersion.First,
+        < ProtocolFor.Compaction => TreeVersion.Second,
+        _ => TreeVersion.Third,
+    };
 
-    /// <summary>The first host protocol that can store a key of this type that begins with these bytes.</summary>
-    public static int ProtocolOf(byte stored, ReadOnlySpan<byte> data) =>
-        IsPaged(stored) && data is [(byte)TreeVersion.Second, ..] ? ProtocolFor.LargeCollections : ProtocolOf(stored);
+    /// <summary>The first host protocol that can store a key of this type with these bytes. Of a paged one, the beginning is enough.</summary>
+    public static int ProtocolOf(byte stored, ReadOnlySpan<byte> data) => data switch
+    {
+        [(byte)TreeVersion.Second, ..] when IsPaged(stored) => ProtocolFor.LargeCollections,
+        [(byte)TreeVersion.Third, ..] when IsPaged(stored) => ProtocolFor.Compaction,
+        _ when stored == (byte)KeyType.Stream && StreamEntries.EndsWithCounters(data) => ProtocolFor.ConsumerGroups,
+        _ => ProtocolOf(stored),
+    };
 
     public static KeyType TypeOf(byte stored) => (KeyType)(stored & ~Paged);
 

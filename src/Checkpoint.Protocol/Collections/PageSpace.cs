@@ -6,7 +6,7 @@ namespace Checkpoint.Protocol.Collections;
 /// Which pages of a section are in use. Page 0 is the header, which lists some free extents. For each size it also links to a chain of
 /// free extents, each of which lists further ones. Not thread-safe.
 /// </summary>
-internal sealed class PageSpace
+internal sealed class PageSpace : IPageSpace
 {
     /// <summary>So many fit in the header.</summary>
     private const int FreeMax = 512;
@@ -21,7 +21,6 @@ internal sealed class PageSpace
     private List<Extent> _chains = [];
     private int _chainedPages;
 
-    /// <summary>The oldest one that can describe it.</summary>
     public TreeVersion Version { get; private set; } = TreeVersion.First;
 
     public int Pages { get; private set; } = 1;

@@ -7,11 +7,11 @@ public delegate ReadOnlyMemory<byte> RangeReader(long offset, int length);
 
 /// <summary>
 /// A B+ tree in the pages of one section (docs/WIRE.md, "Redis keys"). Each link counts the entries below it, so an entry is found by its
-/// rank as well as by its key. It reads only the nodes that a call needs, and reports only the bytes that have changed. Nodes are not
-/// merged: an empty one is freed, and a sparse tree is <see cref="Rebuilt"/>. Pure, and not thread-safe.
+/// rank as well as by its key. It reads only the nodes that a call needs, and reports only the bytes that have changed. Pure, and not
+/// thread-safe.
 /// </summary>
 /// <remarks>Its members throw <see cref="WireFormatException"/> if the pages are damaged.</remarks>
-public sealed class PagedTree
+public sealed partial class PagedTree
 {
     public const int PageBytes = 4096;
 
@@ -26,8 +26,9 @@ public sealed class PagedTree
 
     private readonly RangeReader? _read;
     private readonly ReadOnlyMemory<byte> _header;
-    private readonly PageSpace _space = new();
-    private readonly long _storedBytes;
+    private readonly int _storedPages = 1;
+    private long _storedBytes;
+    private IPageSpace _space = new PageSpace();
     private TreeLink _root;
 
     /// <summary>For programs built against release 0.6.</summary>
@@ -60,11 +61,14 @@ public sealed class PagedTree
         var from = new WireReader(_header);
         var version = VersionOf(from.U8());
         Newest = version > newest ? version : newest;
-        _storedBytes = from.I64();
-        Bytes = _storedBytes;
+        var total = from.I64();
         _root = TreeLink.Read(ref from);
-        _space = PageSpace.Read(ref from, version, read);
-        if (Count < 0)
+        _space = version == TreeVersion.Third ? PageBitmap.Read(ref from, read) : PageSpace.Read(ref from, version, read);
+        _storedPages = _space.Pages;
+        _storedBytes = HasThirdVersion ? UsedBytes : total;
+        Bytes = _storedBytes;
+        ExtraCount = HasThirdVersion ? int.CreateSaturating(total) : 0;
+        if (ExtraCount < 0 || Count < ExtraCount)
             throw new WireFormatException("its header has a negative count");
     }
 
@@ -81,7 +85,7 @@ public sealed class PagedTree
 
     public int Count => _root.Count;
 
-    /// <summary>Of all entries, as a flat value would have them.</summary>
+    /// <summary>The size of all entries in a flat value. The third version removes leaves unread, so it knows only an upper bound.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>It was opened from pages, so its changes can be written over them.</summary>
@@ -96,9 +100,16 @@ public sealed class PagedTree
     /// <summary>Its entries take fewer bytes than when it was opened.</summary>
     public bool HasShrunk => Bytes < _storedBytes;
 
-    public bool IsSparse => Exceeds(SparseFactor, Bytes)
-        || (Exceeds(ShrunkFactor, Bytes) && !Exceeds(ShrunkFactor, _storedBytes))
-        || _space.LostPages > _space.Pages / 4;
+    public bool IsSparse => HasThirdVersion
+        ? _root.Node is { Level: 0, Bytes: <= PageBytes / 2 }
+        : Exceeds(SparseFactor, Bytes)
+            || (Exceeds(ShrunkFactor, Bytes) && !Exceeds(ShrunkFactor, _storedBytes))
+            || _space.LostPages > _space.Pages / 4;
+
+    /// <summary>The entries that belong to no element, which only the third version can have. The collection keeps this count.</summary>
+    internal int ExtraCount { get; set; }
+
+    private bool HasThirdVersion => _space.Version == TreeVersion.Third;
 
     /// <summary>The <see cref="UsedBytes"/> of a stored tree.</summary>
     public static long UsedBytesOf(ReadOnlySpan<byte> summary) =>
@@ -164,18 +175,19 @@ public sealed class PagedTree
     public List<(long Offset, ReadOnlyMemory<byte> Data)> Flush()
     {
         List<(long Offset, ReadOnlyMemory<byte> Data)> writes = [];
-        var pagesBefore = _space.Pages;
+        if (MayShrink)
+            MergeSparseNodes();
         Flush(_root, writes);
         _space.Spill(Newest, writes);
         var header = new WireWriter();
         header.U8((byte)_space.Version);
-        header.I64(Bytes);
+        header.I64(HasThirdVersion ? ExtraCount : Bytes);
         _root.Write(header);
         _space.Write(header);
         AddDifference(writes, 0, _header, header.Written);
 
         // The section must end with a whole extent, since a node is read with its extent.
-        if (_space.Pages > pagesBefore && writes.TrueForAll(write => write.Offset + write.Data.Length < Size))
+        if (_space.Pages > _storedPages && writes.TrueForAll(write => write.Offset + write.Data.Length < Size))
             writes.Add((Size - 1, new byte[1]));
         return writes;
     }
@@ -186,14 +198,15 @@ public sealed class PagedTree
         List<Extent> extents = [];
         Verify(_root, parent: null, extents, isOrdered);
         var entries = Range(0, Count).ToList();
-        Require(entries.Sum(entry => (long)entry.Size) == Bytes, "the header has a wrong number of bytes");
+        var bytes = entries.Sum(entry => (long)entry.Size);
+        Require(HasThirdVersion ? bytes <= Bytes : bytes == Bytes, "the header has a wrong number of bytes");
         for (var index = 1; isOrdered && index < entries.Count; index++)
             Require(entries[index - 1].Key.Span.SequenceCompareTo(entries[index].Key.Span) < 0, "the keys are out of order");
         _space.Verify(extents);
     }
 
     /// <param name="first">The first byte of the header.</param>
-    internal static TreeVersion VersionOf(byte first) => (TreeVersion)first is TreeVersion.First or TreeVersion.Second
+    internal static TreeVersion VersionOf(byte first) => (TreeVersion)first is >= TreeVersion.First and <= TreeVersion.Third
         ? (TreeVersion)first
         : throw new WireFormatException(first == 0 ? "its import or migration has not finished" : "its header is of an unknown version");
 
@@ -203,7 +216,8 @@ public sealed class PagedTree
             throw new WireFormatException(otherwise);
     }
 
-    private static void AddDifference(List<(long, ReadOnlyMemory<byte>)> writes, long offset, ReadOnlyMemory<byte> old, ReadOnlyMemory<byte> bytes)
+    internal static void AddDifference(
+        List<(long, ReadOnlyMemory<byte>)> writes, long offset, ReadOnlyMemory<byte> old, ReadOnlyMemory<byte> bytes)
     {
         var start = bytes.Span.CommonPrefixLength(old.Span);
         var end = bytes.Length;
@@ -257,6 +271,12 @@ public sealed class PagedTree
         node.Links.ForEach(child => Flush(child, writes));
         var bytes = node.Encode();
         var pages = Extent.PagesFor(bytes.Length, Newest);
+        if (HasThirdVersion && link.Place is { } place && place.Pages > pages)
+        {
+            _space.Free(new(place.Page + pages, place.Pages - pages));
+            link.Place = place with { Pages = pages };
+        }
+
         var stays = node.MayMove ? link.Place?.Pages == pages : link.Place?.Pages >= pages;
         if (!stays)
         {
@@ -274,6 +294,7 @@ public sealed class PagedTree
         var node = TreeNode.Decode(_read!(link.Place!.Value.Offset, link.Place.Value.Length));
         if (node.Count != link.Count || node.Count <= 0 || (parent is not null && node.Level != parent.Level - 1))
             throw new WireFormatException("a page does not fit the link to it");
+        _readBytes += link.Place.Value.Length;
         link.Node = node;
         return node;
     }

@@ -33,6 +33,14 @@ internal sealed class StoredEntries(RangeReader read, long size)
         return LinkAt(sizeof(byte) + sizeof(long));
     }
 
+    /// <inheritdoc cref="PagedTree.ExtraCount"/>
+    public int ExtraCount()
+    {
+        var header = new WireReader(Read(0, sizeof(byte) + sizeof(long)));
+        var version = PagedTree.VersionOf(header.U8());
+        return version == TreeVersion.Third ? (int)Math.Clamp(header.I64(), 0, Root().Count) : 0;
+    }
+
     /// <summary>The entries below a link, from this rank on.</summary>
     public IEnumerable<Entry> Below(Link link, int rank, int parentLevel = byte.MaxValue)
     {

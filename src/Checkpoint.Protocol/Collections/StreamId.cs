@@ -35,6 +35,8 @@ public readonly record struct StreamId(UInt128 Value)
 
     public override string ToString() => $"{Time}-{unchecked((ulong)Value)}";
 
+    internal static StreamId Read(ref WireReader from) => Decode(from.Raw(SizeBytes).Span);
+
     internal static StreamId Decode(ReadOnlySpan<byte> bytes) =>
         bytes.Length == SizeBytes ? new(BinaryPrimitives.ReadUInt128BigEndian(bytes)) : throw new WireFormatException("an id has a wrong length");
 

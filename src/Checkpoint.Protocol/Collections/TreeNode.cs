@@ -56,6 +56,9 @@ internal sealed class TreeNode(int level)
     /// <summary>A longer entry shares no leaf, because it would be read and moved for each change of its neighbors.</summary>
     private const int SharedEntryMaxBytes = 8 * PagedTree.PageBytes;
 
+    /// <summary>The <see cref="Bytes"/> with which the node was read; 0 if it is new or was split.</summary>
+    private int _storedBytes;
+
     public int Level => level;
 
     public List<TreeEntry> Entries { get; init; } = [];
@@ -63,7 +66,7 @@ internal sealed class TreeNode(int level)
     public List<TreeLink> Links { get; init; } = [];
 
     /// <summary>The bytes of its extent as they were read; empty for a new node.</summary>
-    public ReadOnlyMemory<byte> Stored { get; private init; }
+    public ReadOnlyMemory<byte> Stored { get; private set; }
 
     public bool IsChanged { get; set; } = true;
 
@@ -71,6 +74,11 @@ internal sealed class TreeNode(int level)
     public bool MayMove { get; set; }
 
     public int Count => level == 0 ? Entries.Count : CountBefore(Links.Count);
+
+    public long Bytes => OverheadBytes + SizeOfFirst(Width);
+
+    /// <summary>The node has fallen below a half, a quarter and so on of a page. Only then are its neighbors worth reading.</summary>
+    public bool HasBecomeSparse => long.Log2(Bytes) < int.Log2(Math.Min(_storedBytes, PagedTree.PageBytes / 2));
 
     /// <summary>No split leaves such a node. Whether a smaller leaf is overfull depends on the end from which it was filled.</summary>
     public bool IsOversized => IsOverfull(TreeVersion.First) && (level > 0 || SizeOfFirst(Width) > 2 * SharedEntryMaxBytes);
@@ -94,6 +102,7 @@ internal sealed class TreeNode(int level)
                 node.Links.Add(TreeLink.Read(ref from));
         }
 
+        node._storedBytes = bytes.Length - from.Remaining;
         return node;
     }
 
@@ -105,6 +114,23 @@ internal sealed class TreeNode(int level)
         Entries.ForEach(entry => entry.Write(to));
         Links.ForEach(link => link.Write(to));
         return to.Written;
+    }
+
+    /// <summary>The node has got another extent, so all its bytes have to be written.</summary>
+    public void OnMoved()
+    {
+        Stored = default;
+        IsChanged = true;
+    }
+
+    /// <summary>Takes over the content of the next node of its level.</summary>
+    /// <param name="separator">The separator of the link to that node.</param>
+    public void Append(TreeNode next, ReadOnlyMemory<byte> separator)
+    {
+        IsChanged = true;
+        Entries.AddRange(next.Entries);
+        if (next.Links is [var first, .. var others])
+            Links.AddRange([new(separator) { Count = first.Count, Place = first.Place, Node = first.Node }, .. others]);
     }
 
     public int CountBefore(int link)
@@ -165,6 +191,7 @@ internal sealed class TreeNode(int level)
     {
         IsChanged = true;
         MayMove = true;
+        _storedBytes = 0;
         if (level > 0)
         {
             var inner = new TreeNode(level) { Links = Links[at..] };

@@ -76,6 +76,12 @@ public abstract record ContentOp
     /// <param name="Elements">All have this id.</param>
     public sealed record Patch(SectionId Id, long ExpirationTime, IReadOnlyList<WriteElement> Elements) : ContentOp
     {
+        /// <summary>A truncated section has a multiple of this size, and at least twice it, so that hosts only remove whole pages.</summary>
+        internal const int TruncationUnitBytes = 16 * 1024;
+
+        /// <summary>The smaller size that the section gets, if any. It needs <see cref="ProtocolFor.Compaction"/>.</summary>
+        internal long? TruncatedSize { get; init; }
+
         /// <inheritdoc/>
         public override long DataBytes { get; } = Elements.Sum(element => (long)element.Data.Length);
     }

@@ -21,6 +21,7 @@ public static class ContentOpCodec
     private const byte Patch = 13;
     private const byte PublishingTransaction = 14;
     private const byte SlowTransaction = 15;
+    private const byte TruncatingPatch = 16;
 
     /// <summary>An id's length, an offset, a data length.</summary>
     private const int WriteElementSizeMinBytes = 2 + 8 + 4;
@@ -84,7 +85,7 @@ public static class ContentOpCodec
                     writer.List(transaction.Messages, WriteMessage);
                 break;
             case ContentOp.Patch patch:
-                writer.U8(Patch);
+                writer.U8(patch.TruncatedSize is null ? Patch : TruncatingPatch);
                 writer.Section(patch.Id);
                 writer.I64(patch.ExpirationTime);
                 writer.List(patch.Elements, static (writer, element) =>
@@ -92,6 +93,8 @@ public static class ContentOpCodec
                     writer.I64(element.Offset);
                     writer.Data(element.Data);
                 });
+                if (patch.TruncatedSize is { } size)
+                    writer.I64(size);
                 break;
             case ContentOp.DeleteSection delete:
                 writer.U8(DeleteSection);
@@ -166,6 +169,7 @@ public static class ContentOpCodec
         Corrupt => new ContentOp.Corrupt(reader.Section()),
         Set => ReadSet(ref reader),
         Patch => ReadPatch(ref reader),
+        TruncatingPatch => ReadPatch(ref reader) with { TruncatedSize = reader.I64() },
         var other => throw new WireFormatException($"content change of kind {other}"),
     };
 

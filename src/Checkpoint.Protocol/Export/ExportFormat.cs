@@ -39,6 +39,9 @@ internal static class ExportFormat
     /// <summary>The fields of a <see cref="Checkpoint"/>, which has the present limits, and then the limits at its creation.</summary>
     public const byte RaisedCheckpoint = 9;
 
+    /// <summary>As <see cref="NewerSection"/>, for pages of version 3, and for a stream with counters or consumer groups.</summary>
+    public const byte Protocol9Section = 10;
+
     /// <summary>Kind and length of a record.</summary>
     public const int HeadBytes = sizeof(byte) + sizeof(uint);
 

@@ -58,7 +58,10 @@ internal sealed class ExportWriter : IDisposable
         _body.I64(expirationTime);
         var kind = tag.IsNone ? ExportFormat.Section : ExportFormat.TaggedSection;
         var isStream = RedisKeys.TypeOf(tag.Type) == KeyType.Stream;
-        if ((isStream && MarksStreams) || RedisKeys.ProtocolOf(tag.Type, data) >= ProtocolFor.LargeCollections)
+        var protocol = RedisKeys.ProtocolOf(tag.Type, data);
+        if (protocol >= ProtocolFor.Compaction)
+            kind = ExportFormat.Protocol9Section;
+        else if ((isStream && MarksStreams) || protocol >= ProtocolFor.LargeCollections)
             kind = ExportFormat.NewerSection;
         else if (isStream)
             Warning = "the export has Redis streams: do not import it with release 0.5, which would make unreadable strings of them";

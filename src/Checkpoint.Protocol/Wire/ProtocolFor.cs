@@ -89,4 +89,10 @@ public static class ProtocolFor
 
     /// <summary>A host sends to a mirror.</summary>
     internal const int Mirrors = 9;
+
+    /// <summary>Version 3 of a collection's pages, and patches that truncate a section.</summary>
+    internal const int Compaction = 9;
+
+    /// <summary>Consumer groups, and the counters of a stream.</summary>
+    internal const int ConsumerGroups = 9;
 }

@@ -14,7 +14,6 @@ internal static class GenericCommands
         new("renamenx", 3, Effect.Writes, call => Rename(call, replaces: false) ? 1 : 0),
         new("copy", -3, Effect.Writes, Copy),
         new("memory|usage", -3, Effect.Reads, MemoryUsage),
-        new("pfcount", -2, Effect.Reads, CountHyperLogLog),
         new("publish", 3, Effect.Publishes, Publish),
         new("ping", -1, Effect.Reads, call => Ping(call.Arguments)),
         new("echo", 2, Effect.Reads, call => new Reply.Bulk(call[1])),
@@ -108,19 +107,9 @@ internal static class GenericCommands
     public static Reply Time(Call call) =>
         new Reply.List([$"{call.Keys.Now / AisTime.NanosecondsPerSecond}", $"{call.Keys.Now % AisTime.NanosecondsPerSecond / 1000}"]);
 
-    /// <summary>Monitors try PFCOUNT on every string. That must not count as a refusal unless the string is a HyperLogLog.</summary>
-    private static Reply CountHyperLogLog(Call call)
-    {
-        if (call.Arguments.Skip(1).Select(call.Keys.ReadText).FirstOrDefault(key => key.Exists) is not { } first)
-            return 0;
-        throw RedisKeys.IsHyperLogLog(first.Data.Span)
-            ? ReplyException.Refusal("HyperLogLog is not supported")
-            : new ReplyException("WRONGTYPE Key is not a valid HyperLogLog string value.");
-    }
-
     private static void CopyValue(Call call, Key source, Key target)
     {
-        var (type, data) = source.Value(call.Keys.HasProtocol6);
+        var (type, data) = call.Keys.ValueOf(call[1]);
         call.Keys.Charge(data.Length);
         target.Delete();
         target.Set(data, type);

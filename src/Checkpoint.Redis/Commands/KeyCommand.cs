@@ -20,6 +20,9 @@ internal readonly record struct Call(Keyspace Keys, byte[][] Arguments, Caller C
 
     public bool IsInScript { get; init; }
 
+    /// <summary>The command is, or was called by, EVAL_RO or EVALSHA_RO.</summary>
+    public bool IsReadOnly { get; init; }
+
     public byte[] this[int index] => Arguments[index];
 }
 
@@ -44,7 +47,7 @@ internal sealed record KeyCommand(string Name, int Arity, Effect Effect, Func<Ca
     {
         StringCommands.All, GenericCommands.All, ExpiryCommands.All, ScanCommands.All, HashCommands.All, SetCommands.All,
         SortedSetCommands.All, SortedRangeCommands.All, CombiningCommands.All, ListCommands.All, ScriptCommands.All, BitCommands.All,
-        PopCommands.All, StreamCommands.All,
+        PopCommands.All, StreamCommands.All, StreamInfoCommands.All, GroupCommands.All, PendingCommands.All, HyperLogLogCommands.All,
     }.SelectMany(group => group).ToFrozenDictionary(command => command.Name);
 
     /// <summary>For a command that can block outside transactions and scripts: what it waits for with these arguments, if anything.</summary>

@@ -6,6 +6,8 @@ internal static class ScriptCommands
     [
         new("eval", -3, Effect.Script, Evaluate),
         new("evalsha", -3, Effect.Script, call => Run(call, call.Caller.Scripts.Find)),
+        new("eval_ro", -3, Effect.Script, call => Evaluate(call with { IsReadOnly = true })),
+        new("evalsha_ro", -3, Effect.Script, call => Run(call with { IsReadOnly = true }, call.Caller.Scripts.Find)),
         new("script|load", 3, Effect.Script, call => call.Caller.Scripts.Load(call[2], ScriptCache.Usage.Named).Hash),
         new("script|exists", -3, Effect.Script, Exists),
         new("script|flush", -2, Effect.Script, Flush),
@@ -57,6 +59,8 @@ internal static class ScriptCommands
         if (command.Effect == Effect.Script)
             return new Reply.Error("ERR This Redis command is not allowed from script");
 
+        if (call.IsReadOnly && command.Effect != Effect.Reads)
+            return new Reply.Error("ERR Write commands are not allowed from read-only scripts.");
         var keysBefore = call.Keys.Count;
         var reply = command.Run(call);
         run.Scripts!.Keys += call.Keys.Count - keysBefore;

@@ -3,6 +3,9 @@ namespace Checkpoint.Redis;
 /// <summary>The commands of sorted sets that take a range of ranks, scores or names.</summary>
 internal static class SortedRangeCommands
 {
+    /// <summary>So many removals take a command off the event loop. More must not count against its limit, since they are not read.</summary>
+    private const int ChargedRemovalsMax = LoopLimits.BytesMax / RequestParser.ArgumentOverhead;
+
     /// <summary>Finds a range in a set.</summary>
     private delegate (int First, int Count) Finder(ScoredMembers set);
 
@@ -49,10 +52,12 @@ internal static class SortedRangeCommands
 
     private static Reply Remove(Call call, By by)
     {
-        var members = Select(call, call.Arguments[1..], new(by, false)).ToList();
+        var find = FinderOf(by, call[2], call[3]);
         var set = SortedSetCommands.SetOf(call, call[1]);
-        members.ForEach(member => set.Remove(member.Member));
-        return members.Count;
+        var (first, count) = find(set);
+        call.Keys.Charge((long)Math.Min(count, ChargedRemovalsMax) * RequestParser.ArgumentOverhead);
+        set.RemoveRange(first, count);
+        return count;
     }
 
     /// <param name="arguments">The key and the two ends.</param>

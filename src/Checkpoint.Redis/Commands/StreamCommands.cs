@@ -8,55 +8,60 @@ internal static class StreamCommands
         new("xtrim", -4, Effect.Writes, Trim),
         new("xdel", -3, Effect.Writes, Delete),
         new("xlen", 2, Effect.Reads, call => StreamOf(call).Count),
-        new("xinfo|stream", -3, Effect.Reads, Describe),
-        new("xinfo|groups", 3, Effect.Reads, Groups),
+        new("xsetid", -3, Effect.Writes, SetId),
         new("xrange", -4, Effect.Reads, call => Range(call, call[2], call[3], isReversed: false)),
         new("xrevrange", -4, Effect.Reads, call => Range(call, call[3], call[2], isReversed: true)),
-        new("xread", -4, Effect.Reads, call => StreamRead.Parse(call.Arguments, call.IsInScript).Run(call))
-        {
-            BlockingOf = arguments => StreamRead.Parse(arguments, isInScript: false).Blocking,
-        },
+        Reads("xread", -4, Effect.Reads),
+        Reads("xreadgroup", -7, Effect.Writes),
     ];
 
     /// <inheritdoc cref="StreamId.TryParse" path="/param"/>
     public static StreamId IdOf(ReadOnlySpan<byte> text, ulong sequence = 0) =>
         StreamId.TryParse(text, sequence) ?? throw new ReplyException("ERR Invalid stream ID specified as stream command argument");
 
-    public static Reply.List RepliesOf(Call call, IEnumerable<StreamEntry> entries) => new(
-    [
-        .. from entry in entries
-           let fields = call.Keys.Counted(entry.Fields).Select(field => new Reply.Bulk(field))
-           select new Reply.List([$"{entry.Id}", new Reply.List([.. fields])]),
-    ]);
+    public static Reply.List RepliesOf(Call call, IEnumerable<StreamEntry> entries) => new([.. entries.Select(entry => ReplyOf(call, entry))]);
 
-    private static StreamEntries StreamOf(Call call) => call.Keys.Open<StreamEntries>(call[1], KeyType.Stream);
+    public static Reply.List ReplyOf(Call call, StreamEntry entry) =>
+        new([$"{entry.Id}", new Reply.List([.. call.Keys.Counted(entry.Fields).Select(field => new Reply.Bulk(field))])]);
 
-    private static StreamEntries DescribedStream(Call call)
+    public static StreamEntries StreamOf(Call call) => call.Keys.Open<StreamEntries>(call[1], KeyType.Stream);
+
+    private static KeyCommand Reads(string name, int arity, Effect effect) =>
+        new(name, arity, effect, call => StreamRead.Parse(call.Arguments, call.IsInScript).Run(call))
+        {
+            BlockingOf = arguments => StreamRead.Parse(arguments, isInScript: false).Blocking,
+        };
+
+    private static Reply SetId(Call call)
     {
-        var stream = call.Keys.Open<StreamEntries>(call[2], KeyType.Stream);
-        return stream.Exists ? stream : throw new ReplyException("ERR no such key");
-    }
+        const string TooSmall = "ERR The ID specified in XSETID is smaller than";
+        call.Keys.RequireProtocol(ProtocolFor.ConsumerGroups, "XSETID needs");
+        var id = IdOf(call[2]);
+        long? added = null;
+        StreamId deleted = default;
+        foreach (var pair in call.Arguments.Skip(3).Chunk(2))
+        {
+            var option = pair.Length == 2 ? pair[0].Keyword() : "";
+            if (option == "entriesadded")
+                added = pair[1].Integer();
+            else
+                deleted = option == "maxdeletedid" ? IdOf(pair[1]) : throw ReplyException.Syntax;
+            if (added < 0)
+                throw new ReplyException("ERR entries_added must be positive");
+            if (id.Value < deleted.Value)
+                throw new ReplyException($"{TooSmall} the provided max_deleted_entry_id");
+        }
 
-    /// <summary>It leaves out the fields that describe the memory of Redis, or serve consumer groups.</summary>
-    private static Reply.Map Describe(Call call)
-    {
-        var stream = DescribedStream(call);
-        if (call.Count > 3)
-            throw ReplyException.Refusal("XINFO STREAM takes no options");
-        return new(
-        [
-            "length", stream.Count, "last-generated-id", $"{stream.LastId}", "groups", 0,
-            "first-entry", EntryAt(0), "last-entry", EntryAt(stream.Count - 1),
-        ]);
-
-        Reply EntryAt(int rank) => stream.Count == 0 ? Reply.Nil : RepliesOf(call, stream.Range(rank, 1)).Items[0];
-    }
-
-    /// <summary>No command creates a consumer group.</summary>
-    private static Reply.List Groups(Call call)
-    {
-        DescribedStream(call);
-        return new([]);
+        var stream = StreamOf(call);
+        var before = stream.Exists ? stream.Counters : throw new ReplyException("ERR no such key");
+        if (id.Value < before.MaxDeletedId.Value)
+            throw new ReplyException($"{TooSmall} current max_deleted_entry_id");
+        if (stream.CountUpTo(id) < stream.Count)
+            throw new ReplyException($"{TooSmall} the target stream top item");
+        if (added < stream.Count)
+            throw new ReplyException("ERR The entries_added specified in XSETID is smaller than the target stream length");
+        stream.SetCounters(new(id, added ?? before.Added, deleted == default ? before.MaxDeletedId : deleted));
+        return Reply.Ok;
     }
 
     private static Reply Add(Call call)
@@ -136,7 +141,7 @@ internal static class StreamCommands
     }
 
     /// <returns>The first or last id that belongs to the range.</returns>
-    private static StreamId BoundOf(byte[] text, bool isEnd)
+    public static StreamId BoundOf(byte[] text, bool isEnd)
     {
         if (text is [(byte)'-' or (byte)'+'])
             return text[0] == '-' ? default : StreamId.Max;

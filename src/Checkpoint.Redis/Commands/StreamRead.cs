@@ -1,16 +1,22 @@
 namespace Checkpoint.Redis;
 
-/// <summary>One XREAD.</summary>
+/// <summary>One XREAD or XREADGROUP.</summary>
 /// <param name="Count">The most entries of each stream.</param>
 /// <param name="Timeout">As in <see cref="Redis.Blocking"/>; null if it does not block.</param>
 internal sealed record StreamRead(byte[][] Keys, byte[][] Ids, long Count, long? Timeout)
 {
-    public Blocking? Blocking => Timeout is { } timeout ? new(KeyType.Stream, Keys, timeout) : null;
+    public Blocking? Blocking => Timeout is { } timeout ? new(KeyType.Stream, Keys, timeout) { Group = Reader?.Group.Text() } : null;
+
+    /// <summary>Null for XREAD.</summary>
+    private GroupRead? Reader { get; init; }
 
     public static StreamRead Parse(byte[][] arguments, bool isInScript)
     {
         var count = 0L;
         long? timeout = null;
+        var isOfGroup = arguments[0].Keyword() == "xreadgroup";
+        var isAcknowledged = true;
+        byte[][]? names = null;
         for (var index = 1; index < arguments.Length; index += 2)
         {
             var rest = arguments.AsSpan(index + 1);
@@ -25,10 +31,24 @@ internal sealed record StreamRead(byte[][] Keys, byte[][] Ids, long Count, long?
                     timeout = Timeouts.OfMilliseconds(rest[0]);
                     break;
                 case "streams" when rest.Length % 2 != 0:
-                    throw new ReplyException("ERR Unbalanced 'xread' list of streams: for each stream key an ID or '$' must be specified.");
+                    throw new ReplyException($"ERR Unbalanced '{arguments[0].Keyword()}' list of streams: "
+                        + $"for each stream key an ID or '{(isOfGroup ? '>' : '$')}' must be specified.");
+                case "streams" when rest.Length > 0 && isOfGroup && names is null:
+                    throw new ReplyException("ERR Missing GROUP option for XREADGROUP");
                 case "streams" when rest.Length > 0:
                     var half = rest.Length / 2;
-                    return new([.. rest[..half]], [.. rest[half..]], count > 0 ? count : long.MaxValue, timeout);
+                    return new([.. rest[..half]], [.. rest[half..]], count > 0 ? count : long.MaxValue, timeout)
+                    {
+                        Reader = names is null ? null : new(names[0], names[1], isAcknowledged),
+                    };
+                case "group" when rest.Length > 1 && isOfGroup:
+                    names = [rest[0], rest[1]];
+                    index++;
+                    break;
+                case "noack" when isOfGroup:
+                    isAcknowledged = false;
+                    index--;
+                    break;
                 case "group" when rest.Length > 1:
                 case "noack":
                     var option = arguments[index].Text().ToUpperInvariant();
@@ -43,6 +63,8 @@ internal sealed record StreamRead(byte[][] Keys, byte[][] Ids, long Count, long?
 
     public Reply Run(Call call)
     {
+        if (Reader is not null)
+            return Reader.Run(call, this);
         var run = call.Keys.Current;
         run.StreamPositions = new StreamId[Keys.Length];
         List<Reply> found = [];

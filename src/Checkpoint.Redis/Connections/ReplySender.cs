@@ -11,6 +11,9 @@ internal sealed class ReplySender
 {
     public const int ChunkBytes = 16 * 1024;
 
+    /// <summary>It keeps the bytes of a reply together. The event loop sends meanwhile, and needs only the other lock for that.</summary>
+    private readonly Lock _writing = new();
+
     private readonly Lock _gate = new();
     private readonly Stream _stream;
     private readonly BufferShare _buffers;
@@ -49,34 +52,37 @@ internal sealed class ReplySender
     /// <summary>It stands still while the client takes nothing.</summary>
     public long ChunksSent { get; private set; }
 
-    /// <exception cref="DropException">Too much waits.</exception>
+    /// <summary>The connection executes no further command until the client has read, and a message closes it.</summary>
+    public bool IsFull => Volatile.Read(ref _queuedBytes) > _unreadMaxBytes;
+
+    public string WhyFull => $"its unread replies exceed checkpoint.redis.unread-max = {_unreadMaxBytes} bytes";
+
+    /// <summary>The caller has reserved room for the reply, which may be more than a client may leave unread.</summary>
     public void Write(Reply reply)
     {
-        lock (_gate)
+        lock (_writing)
             _encoder.Write(reply);
     }
 
     /// <summary>Writes a push that ends with the channel and the payload of a message.</summary>
     /// <param name="encoded">Those two items.</param>
     /// <param name="hold">If it is given, they are not copied. It is called when they are queued, and its result when they are sent.</param>
-    /// <inheritdoc cref="Write(Reply)" path="/exception"/>
+    /// <exception cref="DropException">Too much waits.</exception>
     public void Write(Reply[] start, ReadOnlyMemory<byte> encoded, Func<Action>? hold)
     {
-        lock (_gate)
+        lock (_writing)
         {
             _encoder.WritePushStart(start, further: 2);
             if (hold is null)
-            {
                 Append(encoded.Span);
-                return;
-            }
-
-            EnqueueChunk();
-            Enqueue(new(encoded, Chunk: null, hold()));
+            else
+                AppendShared(encoded, hold);
         }
+
+        if (IsFull)
+            throw new DropException(WhyFull);
     }
 
-    /// <inheritdoc cref="Write(Reply)"/>
     public void Flush()
     {
         lock (_gate)
@@ -87,10 +93,20 @@ internal sealed class ReplySender
         }
     }
 
+    private void AppendShared(ReadOnlyMemory<byte> message, Func<Action> hold)
+    {
+        lock (_gate)
+        {
+            EnqueueChunk();
+            Enqueue(new(message, Chunk: null, hold()));
+        }
+    }
+
     private void Append(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
         {
+            using var held = _gate.EnterScope();
             _chunk ??= ArrayPool<byte>.Shared.Rent(ChunkBytes);
             var count = Math.Min(bytes.Length, ChunkBytes - _length);
             bytes[..count].CopyTo(_chunk.AsSpan(_length));
@@ -126,9 +142,6 @@ internal sealed class ReplySender
             _isSending = true;
             Sent = SendAllAsync();
         }
-
-        if (_queuedBytes > _unreadMaxBytes)
-            throw new DropException($"its unread replies exceed checkpoint.redis.unread-max = {_unreadMaxBytes} bytes");
     }
 
     private async Task SendAllAsync()

@@ -65,6 +65,9 @@ internal sealed class Key(SectionId id)
 
     public bool HasChangedElements => Elements is { Version: > 0 };
 
+    /// <summary>The key is a stored stream, and the run has only delivered, acknowledged or removed its entries.</summary>
+    public bool IsOnlyConsumed => !_isNew && !_isReplaced && Elements is StreamEntries { HasAdditions: false };
+
     public static Key Of(SectionId id, FoundSection found) => found.Facts.Sequence == SectionCondition.Absent
         ? new(id) { Stored = found.Facts, _isNew = true }
         : new(id)
@@ -195,7 +198,10 @@ internal sealed class Key(SectionId id)
                 throw new LimitException($"a key may take {collectionMaxBytes >> 20} MiB, and 'checkpoint status' says how to raise that");
             if (Elements.HasTooManyEntries)
                 throw new LimitException($"a collection may have {CollectionValue.EntriesMax} entries");
-            return new ContentOp.Patch(id, ExpirationTime, writes.ConvertAll(write => new WriteElement(id, write.Offset, write.Data)));
+            return new ContentOp.Patch(id, ExpirationTime, writes.ConvertAll(write => new WriteElement(id, write.Offset, write.Data)))
+            {
+                TruncatedSize = Elements.Size < Stored.Value.Size ? Elements.Size : null,
+            };
         }
 
         var (type, data) = Value(mayPage);

@@ -1,10 +1,10 @@
 namespace Checkpoint.Redis;
 
 /// <summary>A command cannot go on without a page of a collection, so the run ends early and is repeated after a lookup.</summary>
-internal sealed class MissingPageException : Exception;
+internal sealed class MissingPageException : RetryException;
 
 /// <summary>The run is too much for the event loop, so it is discarded and repeated on the thread pool.</summary>
-internal sealed class NeedsPoolException : Exception;
+internal sealed class NeedsPoolException : RetryException;
 
 /// <summary>
 /// What commands work on during one run. It records their reads and buffers their writes, and never waits. If a key cannot be read at
@@ -36,29 +36,16 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>About what a key takes in a run and in its transaction.</summary>
     private const int KeyOverheadBytes = 256;
 
-    /// <summary>Each waits for a millisecond at most.</summary>
-    private const int PeekAttemptsMax = 100;
-
     private const int StepsPerClockRead = 16;
-
-    /// <summary>Stands for the state that the lookup has seen.</summary>
-    private const long FetchedState = -1;
 
     private const string UpgradeAdvice = "upgrade every host, then run 'checkpoint upgrade'";
 
     private readonly Dictionary<SectionId, Key> _keys = empty ?? [];
     private List<Key>? _opened;
     private List<ChannelMessage>? _messages;
-    private long? _state;
+    private List<SectionId>? _sparse;
     private long? _timedSince;
     private int _steps;
-    private bool _hasSeenSeveralStates;
-
-    /// <summary>A key was read as this host has committed it, although it may have changed.</summary>
-    private bool _hasGuessed;
-
-    /// <summary>A read was answered wrongly, so the run's results are void.</summary>
-    private bool _hasMissed;
 
     /// <summary>The same for all commands of the run.</summary>
     public long Now => now;
@@ -75,14 +62,20 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>If it is given, the keys of the lookup are read from it.</summary>
     public ISectionSnapshot? Snapshot { get; init; }
 
-    /// <summary>It has read this host's own replica. A host that has quarantined that asks another host, and has no snapshot.</summary>
-    public bool HasReadReplica { get; private set; }
+    /// <inheritdoc cref="KeySource.HasReadReplica"/>
+    public bool HasReadReplica => Source.HasReadReplica;
 
     /// <summary>The limit of <see cref="Bytes"/>.</summary>
     public long MaxBytes => reader.MaxBytes;
 
     /// <summary>The collections that <see cref="ToTransaction"/> has written anew to give pages back.</summary>
     public IEnumerable<SectionId> RebuiltIds => _keys.Values.Where(key => key.Elements is { IsRebuilt: true }).Select(key => key.Id);
+
+    /// <summary>The collections that need compaction after the commit of <see cref="ToTransaction"/>.</summary>
+    public IReadOnlyList<SectionId> SparseIds => (IReadOnlyList<SectionId>?)_sparse ?? [];
+
+    /// <summary>Every changed key <see cref="Key.IsOnlyConsumed"/>, as of <see cref="ToTransaction"/>.</summary>
+    public bool OnlyConsumes { get; private set; } = true;
 
     /// <summary>The run ends with a <see cref="NeedsPoolException"/> unless it <see cref="FitsLoop"/> and is quick.</summary>
     public bool IsOnLoop { get; init; }
@@ -95,7 +88,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>Of the <see cref="Work"/> that is running.</summary>
     public WorkRun Current { get; set; } = null!;
 
-    /// <summary>It takes seconds, so it should not have to be repeated.</summary>
+    /// <summary>The run has so many keys that a repeat would take seconds.</summary>
     public bool IsLarge => Count > ContentOp.Transaction.CountMax;
 
     public bool HasChanges
@@ -118,7 +111,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// A commit validates the reads. Without one, they must all be of one state. A guess is likely to make the commit fail, which is still
     /// cheaper than a second large run.
     /// </summary>
-    public bool NeedsLookup => _hasMissed || (_hasGuessed && !IsLarge) || ((_hasSeenSeveralStates || _hasGuessed) && !NeedsCommit);
+    public bool NeedsLookup =>
+        Source.HasMissed || (Source.HasGuessed && !IsLarge) || ((Source.HasSeenSeveralStates || Source.HasGuessed) && !NeedsCommit);
 
     /// <summary>
     /// The most that <see cref="ToTransaction"/> adds to the hosts' memory: its values, and the growth by its patches. A removal is free,
@@ -130,6 +124,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     public long FootprintAfter { get; private set; }
 
     private static ReplyException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+    private KeySource Source => field ??= new(reader, fetched, Snapshot);
 
     private int KeysMax => reader.Protocol < ProtocolFor.LongTransactions
         ? ContentOp.Transaction.LargeCountMax
@@ -146,13 +142,30 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>For the key's existence, type and expiration. A run of very many keys would spend its limit on bytes that it does not need.</summary>
     public Key Find(byte[] name) => Load(name, IsLarge ? 0 : PeekBytes);
 
-    /// <summary>For the key's whole value too, of whatever type.</summary>
-    public Key Read(byte[] name)
+    /// <summary>The whole value of a key, of whatever type. A sparse collection is written anew, so that its free pages do not count.</summary>
+    public (byte StoredType, ReadOnlyMemory<byte> Data) ValueOf(byte[] name)
     {
         var key = Load(name, PagedTree.PageBytes);
+        var collection = TryOpenPaged(name);
+        if (collection is not null && (collection.NeedsCompaction || key.Size > RedisKeys.ValueMaxBytes))
+        {
+            Key.CheckSize(collection.UsedBytes);
+            return collection.Encode(mayPage: true);
+        }
+
         Complete(key);
-        return key;
+        return key.Value(HasProtocol6);
     }
+
+    /// <returns>Null unless the key is a collection in pages.</returns>
+    public CollectionValue? TryOpenPaged(byte[] name)
+    {
+        var key = Load(name, PagedTree.PageBytes);
+        return RedisKeys.IsPaged(key.StoredType) ? Open<CollectionValue>(name, key.Type) : null;
+    }
+
+    /// <summary>As <see cref="Find"/>, for a key whose <see cref="ValueOf"/> will be needed.</summary>
+    public Key Read(byte[] name) => Load(name, PagedTree.PageBytes);
 
     /// <returns>Null if the key has another type.</returns>
     public Key? TryReadText(byte[] name)
@@ -232,6 +245,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         if (Bytes > reader.MaxBytes)
             throw new LimitException(
                 $"a command, script or transaction may read and write {MaxBytes} bytes (checkpoint.sessions.in-flight-max): {LimitException.SmallerSteps}");
+        Source.IsLongRun = !FitsLoop;
         if (!FitsLoop)
             RequirePool();
         CountStep();
@@ -313,11 +327,15 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
                 conditions.Add(new(id, stored.Sequence));
             if (key.HasChangedElements && !limits.NotRebuilt.Contains(id))
                 key.Elements!.RebuildIfSparse((MaxBytes - Bytes) / 4);
-            var change = key.IsChanged ? key.ToChange(HasProtocol6, limits.MaxBytes) : null;
+            var maxBytes = limits.MaxBytes + (key.IsOnlyConsumed ? limits.ConsumerReserveBytes : 0);
+            var change = key.IsChanged ? key.ToChange(HasProtocol6, maxBytes) : null;
+            OnlyConsumes &= change is null || key.IsOnlyConsumed;
+            if (change is ContentOp.Patch && key.Elements!.NeedsCompaction)
+                (_sparse ??= []).Add(id);
             if (change is not null)
                 changes.Add(change);
             if (change is ContentOp.Patch && !key.Elements!.HasShrunk)
-                FootprintWritten += key.Size - key.Stored!.Value.Size;
+                FootprintWritten += Math.Max(0, key.Size - key.Stored!.Value.Size);
             if (!key.Exists)
                 continue;
             var footprint = reader.FootprintOf(id.Length, change is ContentOp.Set set ? set.Data.Length : key.Size);
@@ -359,15 +377,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         {
             // No lookup fetches a key that was refused, so no refusal may come between reading a key and adding it.
             Admit(id);
-            var state = FetchedState;
-            var found = IsInSnapshot(id) ? Snapshot!.Read(id, 0, bytes) : fetched?.At(id, 0);
-            found ??= reader.TryLookup(id, bytes, out state);
-            HasReadReplica |= found is not null && state != FetchedState;
-            _hasGuessed |= found is null;
-            found ??= TryPeek(id, 0, bytes);
-            _hasMissed |= found is null;
-            _hasSeenSeveralStates |= (_state ??= state) != state;
-            key = Key.Of(id, found ?? new(SectionFacts.Absent, default));
+            key = Key.Of(id, Source.ReadBeginning(id, bytes));
             _keys[id] = key;
             HasOverdueKey |= key.ExpirationTime <= now;
 
@@ -409,14 +419,14 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         var size = (int)key.Stored!.Value.Size;
         if (size > MaxBytes - Bytes)
             Charge(size); // That refuses the command before a snapshot copies the value.
-        if (TryPeek(key, 0, size) is { } data)
+        var whole = Source.TryRead(key, 0, size);
+        if (whole is { } data)
         {
             Charge(size);
             key.Complete(data);
             return;
         }
 
-        _hasMissed = true;
         Current.UnfetchedBytes += size + Reply.HeadBytes;
         key.Delete();
     }
@@ -442,34 +452,6 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         if (offset > 0)
             key.WantedRanges[offset] = length;
         Charge(length);
-        if (fetched?.At(key.Id, offset) is { } range && range.Data.Length == length)
-            return range.Data;
-        if (TryPeek(key, offset, length) is { } data)
-            return data;
-        _hasMissed = true;
-        throw new MissingPageException();
+        return Source.TryRead(key, offset, length) ?? throw new MissingPageException();
     }
-
-    /// <returns>Null unless this host has the section in the state that the run has read before.</returns>
-    private ReadOnlyMemory<byte>? TryPeek(Key key, long offset, int length)
-    {
-        if (TryPeek(key.Id, offset, length) is { } found && found.Facts.Sequence == key.Stored!.Value.Sequence)
-            return found.Data;
-        return null;
-    }
-
-    /// <summary>Among thousands of reads, one is sure to find the host busy for a moment.</summary>
-    private FoundSection? TryPeek(SectionId id, long offset, int length)
-    {
-        if (IsInSnapshot(id))
-            return Snapshot!.Read(id, offset, length);
-        var attempts = !FitsLoop && !_hasMissed ? PeekAttemptsMax : 1;
-        FoundSection? found = null;
-        for (; attempts > 0 && found is null; attempts--)
-            found = reader.TryPeek(id, offset, length);
-        HasReadReplica |= found is not null;
-        return found;
-    }
-
-    private bool IsInSnapshot(SectionId id) => Snapshot is not null && fetched!.At(id, 0) is not null;
 }

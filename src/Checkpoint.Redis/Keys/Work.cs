@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Checkpoint.Redis;
 
 /// <summary>The last command of a run has to wait for something, while other connections go on. The run is discarded.</summary>
-internal abstract class WaitException : Exception;
+internal abstract class WaitException : RetryException;
 
 /// <summary>It needs room for its reply.</summary>
 internal sealed class NoRoomException(long bytes) : WaitException

@@ -89,6 +89,8 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
 
     private Waiters Waiters => field ??= new(_waiting, effect => _effects.Add(effect));
 
+    private Compactions Compactions => field ??= new(_waiting);
+
     private bool MayRead => _reads.Count > 0 && _readsAtHost.Count < ReadsAtHostMax;
 
     private bool MayBegin => _preparing is null && _awaited is null && _waiting.Ready > 0 && _inFlight.Count < InFlightMax;
@@ -198,7 +200,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         foreach (var change in changes)
         {
             if (change.Kind is SectionChangeKind.Deleted or SectionChangeKind.Expired)
-                Waiters.OnDeleted(change.Id);
+                Waiters.OnDeleted(change.Id, _now.Monotonic);
             else
                 Waiters.OnChanged(change.Id, _now.Monotonic);
         }
@@ -260,6 +262,8 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         if (!MayBegin)
             return;
         _preparing = _waiting.Peek(_batchMax);
+        if (Compactions.Step is { } step)
+            _preparing.EndBefore(IsCompaction(_preparing) ? work => work != step : work => work == step);
 
         // The primary has reserved only the keys of the commit that has lost, so further commands could make the retry lose again.
         if (_preparing.Works[0].HasAskedPriority)
@@ -286,7 +290,12 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             _notRebuilt = [];
         batch.Limits = new(host.CollectionMaxBytes, _notRebuilt);
         batch.Reader ??= host.Reader;
-        if (batch.Reader is null)
+        if (batch.Reader is null && IsCompaction(batch))
+        {
+            // An open would create a checkpoint again that the operator has unlinked.
+            Fail(batch, new("ERR the database is closed"));
+        }
+        else if (batch.Reader is null)
         {
             _effects.Add(new QueueEffect.Open(batch));
         }
@@ -322,6 +331,8 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
 
     private bool IsLate(Work work) => _now.Monotonic - work.BeganAt > _timeout;
 
+    private bool IsCompaction(Batch batch) => batch.Works[0] == Compactions.Step;
+
     private void FailLate(Batch batch, Reply.Error error)
     {
         batch.EndBefore(work => !IsLate(work));
@@ -346,6 +357,8 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             Commit(batch);
         else if (_inFlight is [.., var last])
             PutBehind(batch, last);
+        else if (Compactions.Step is not null)
+            PutBehindCompaction(batch);
         else
             _effects.Add(new QueueEffect.MakeRoom(batch));
     }
@@ -386,7 +399,17 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     private bool HasRoomFor(Batch batch)
     {
         var written = batch.Keys.FootprintWritten;
-        return written == 0 || written + _inFlight.Sum(static earlier => earlier.Keys.FootprintWritten) <= host.Room;
+        if (written == 0 || IsCompaction(batch))
+            return true;
+        var reserve = batch.Keys.OnlyConsumes ? batch.Limits.ConsumerReserveBytes : 0;
+        return written + _inFlight.Sum(static earlier => earlier.Keys.FootprintWritten) - reserve <= host.Room;
+    }
+
+    /// <summary>Redis would have freed that memory already, so no write is refused and no key is evicted for it.</summary>
+    private void PutBehindCompaction(Batch batch)
+    {
+        PutBack(batch);
+        Compactions.Hurry();
     }
 
     /// <summary>Nothing overtakes it meanwhile, so a command on several hot keys cannot starve.</summary>
@@ -446,7 +469,8 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     {
         if (failure.IsUnknown)
         {
-            _effects.Add(new QueueEffect.Count(RedisCount.UnknownOutcomes, batch.Works.Count));
+            if (!IsCompaction(batch))
+                _effects.Add(new QueueEffect.Count(RedisCount.UnknownOutcomes, batch.Works.Count));
             Fail(batch, failure.Reply, isUnknown: true);
         }
         else if (failure.Status == AisStatus.TryAgain)
@@ -509,6 +533,13 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     private void Fail(Batch batch, Reply.Error error, bool isUnknown = false)
     {
         Remove(batch);
+        if (IsCompaction(batch))
+        {
+            batch.Works[0].Fail(error);
+            Compactions.OnStepEnded(mayRepeat: isUnknown, _now.Monotonic);
+            return;
+        }
+
         List<Work> failed = [];
         foreach (var work in batch.Works)
         {
@@ -529,6 +560,13 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         if (batch.IsQueued)
             _batchMax = Math.Min(Batch.CountMax, 2 * _batchMax);
         Remove(batch);
+        if (IsCompaction(batch))
+        {
+            Compactions.OnStepEnded(mayRepeat: false, _now.Monotonic);
+            return;
+        }
+
+        Compactions.OnCommitted(batch, _now.Monotonic);
         Answer(batch.Works);
     }
 

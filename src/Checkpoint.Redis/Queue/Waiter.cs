@@ -24,8 +24,13 @@ internal sealed class Waiter(Work work, long number)
 
     public KeyType Type => work.Blocking!.Type;
 
-    /// <summary>What it finds, no other waiter can have.</summary>
-    public bool Takes => Type != KeyType.Stream;
+    public bool IsInGroup => work.Blocking!.Group is not null;
+
+    /// <summary>The waiters of a key that have the same kind wait for the same elements.</summary>
+    public (KeyType Type, string? Group) Kind => (Type, work.Blocking!.Group);
+
+    /// <summary>What it finds, no other waiter of its kind can have.</summary>
+    public bool Takes => Type != KeyType.Stream || IsInGroup;
 
     public long Deadline { get; } = Saturating.Add(work.BeganAt, work.Blocking!.Timeout);
 

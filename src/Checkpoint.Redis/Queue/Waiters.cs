@@ -13,7 +13,7 @@ namespace Checkpoint.Redis;
 /// </summary>
 /// <remarks>
 /// No wake-up is lost, because of one invariant: if a key may have an element, its first waiter is not asleep. So a change wakes only that
-/// one, which wakes the next when it leaves. A stream has its entries for everyone, so all its waiters wake.
+/// one, which wakes the next when it leaves. A stream wakes each XREAD, and the first waiter of each consumer group.
 /// </remarks>
 /// <param name="queue">Gets the commands that are to look.</param>
 internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
@@ -22,8 +22,8 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
     private readonly SortedSet<Waiter> _alarms = new(Waiter.ByAlarm);
     private readonly HostTurns _turns = new();
 
-    /// <summary>For each key and type, the oldest waiter first.</summary>
-    private readonly Dictionary<SectionId, Dictionary<KeyType, LinkedList<Waiter>>> _byKey = [];
+    /// <summary>For each key and kind, the oldest waiter first.</summary>
+    private readonly Dictionary<SectionId, Dictionary<(KeyType Type, string? Group), LinkedList<Waiter>>> _byKey = [];
 
     private long _lastNumber;
 
@@ -40,8 +40,8 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
         foreach (var key in work.Blocking!.Keys.Where(Keyspace.IsName).Select(name => new SectionId(name)).Distinct())
         {
             _byKey.TryAdd(key, []);
-            _byKey[key].TryAdd(waiter.Type, new());
-            waiter.Places.Add((key, _byKey[key][waiter.Type].AddLast(waiter)));
+            _byKey[key].TryAdd(waiter.Kind, new());
+            waiter.Places.Add((key, _byKey[key][waiter.Kind].AddLast(waiter)));
         }
 
         LookInTurn(waiter, work.BeganAt);
@@ -50,13 +50,13 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
     /// <summary>A key has been written.</summary>
     public void OnChanged(SectionId key, long now)
     {
-        if (!_byKey.TryGetValue(key, out var byType))
+        if (!_byKey.TryGetValue(key, out var byKind))
         {
             _turns.OnChanged(key, ownLosses: 0, now);
             return;
         }
 
-        foreach (var waiters in byType.Values)
+        foreach (var waiters in byKind.Values)
         {
             var first = waiters.First!.Value;
             first.ChangedKey = key;
@@ -65,12 +65,21 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
         }
     }
 
-    public void OnDeleted(SectionId key) => _turns.OnEmptied(key);
+    /// <summary>The groups of a stream end with it, so their waiters get an error.</summary>
+    public void OnDeleted(SectionId key, long now)
+    {
+        _turns.OnEmptied(key);
+        if (!_byKey.TryGetValue(key, out var byKind))
+            return;
+        foreach (var (kind, waiters) in byKind)
+            if (kind.Group is not null)
+                Wake(waiters, now);
+    }
 
     /// <summary>Any key may have been written.</summary>
     public void OnGap(long now)
     {
-        foreach (var waiters in _byKey.Values.SelectMany(byType => byType.Values))
+        foreach (var waiters in _byKey.Values.SelectMany(byKind => byKind.Values))
             Wake(waiters, now);
     }
 
@@ -136,9 +145,9 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
         foreach (var waiter in _all.Values)
             Verify(waiter);
 
-        var lists = _byKey.Values.SelectMany(byType => byType.Values).ToList();
-        Require(_byKey.Values.All(byType => byType.Count > 0), "a key without waiters is forgotten");
-        Require(lists.TrueForAll(list => list.Count > 0), "a type without waiters is forgotten");
+        var lists = _byKey.Values.SelectMany(byKind => byKind.Values).ToList();
+        Require(_byKey.Values.All(byKind => byKind.Count > 0), "a key without waiters is forgotten");
+        Require(lists.TrueForAll(list => list.Count > 0), "a kind without waiters is forgotten");
         Require(lists.Sum(list => list.Count) == _all.Values.Sum(waiter => waiter.Places.Count), "each place belongs to a waiter");
     }
 
@@ -151,7 +160,7 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
         Require(!isAsleep || !waiter.MustLookAgain, "no waiter sleeps after a change that it has not seen");
         foreach (var (key, node) in waiter.Places)
         {
-            var listed = _byKey.GetValueOrDefault(key)?.GetValueOrDefault(waiter.Type);
+            var listed = _byKey.GetValueOrDefault(key)?.GetValueOrDefault(waiter.Kind);
             Require(listed is not null && node.List == listed, "a waiter is listed under each of its keys");
             Require(node.Previous is null || node.Previous.Value.Number < waiter.Number, "the oldest waiter of a key is its first");
         }
@@ -161,7 +170,8 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
 
     private void CountLoss(Waiter waiter)
     {
-        if (!waiter.Takes || waiter.ChangedKey is not { } key)
+        // Each acknowledgement changes a stream too, so a look in vain is no sign of a lost race.
+        if (waiter.Type == KeyType.Stream || waiter.ChangedKey is not { } key)
             return;
         waiter.ChangedKey = null;
         waiter.Losses++;
@@ -229,7 +239,7 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
             var wasFirst = node.Previous is null;
             waiters.Remove(node);
             if (waiters.Count == 0)
-                Forget(key, waiter.Type);
+                Forget(key, waiter.Kind);
             else if (wasFirst && mayLeaveElements)
                 Wake(waiters, now);
         }
@@ -237,9 +247,9 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
         emit(new QueueEffect.Finish([waiter.Work]));
     }
 
-    private void Forget(SectionId key, KeyType type)
+    private void Forget(SectionId key, (KeyType, string?) kind)
     {
-        _byKey[key].Remove(type);
+        _byKey[key].Remove(kind);
         if (_byKey[key].Count == 0)
             _byKey.Remove(key);
     }

@@ -137,3 +137,6 @@ internal sealed class LimitException(string what, string prefix = LimitException
 
     public static LimitException Damaged(WireFormatException damage) => new($"the value of a key is damaged: {damage.Message}", "ERR");
 }
+
+/// <summary>A run is discarded, and repeated once it can go on. Nothing has failed.</summary>
+internal abstract class RetryException : Exception;

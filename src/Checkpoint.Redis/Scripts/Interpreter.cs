@@ -91,7 +91,8 @@ internal sealed class Interpreter : IDisposable
         _execute = null;
         _admitLargeUnpack = null;
         _onMissing = null;
-        _failure?.Throw();
+        if (_failure is { } failure)
+            ResetAndThrow(failure);
 
         // The sandbox turns all other errors into replies.
         var reply = status == LuaStatus.OK ? _values.Pop(_usage) : throw _memory.Exceeded;
@@ -103,6 +104,16 @@ internal sealed class Interpreter : IDisposable
     {
         _lua.Dispose();
         GC.KeepAlive(_memory);
+    }
+
+    /// <summary>The sandbox has stopped the script with a hook that fails each instruction. It sets its usual one with the next script.</summary>
+    private void ResetAndThrow(ExceptionDispatchInfo failure)
+    {
+        _failure = null;
+        _lua.SetHook(null, LuaHookMask.Disabled, 0);
+        _lua.SetTop(1);
+        Tidy();
+        failure.Throw();
     }
 
     private void Tidy()

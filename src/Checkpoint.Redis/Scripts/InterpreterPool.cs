@@ -14,10 +14,13 @@ internal sealed class InterpreterPool(RedisOptions options, TimeProvider clock) 
         try
         {
             var result = use(interpreter);
-            _idle.Push(interpreter);
-            if (_isDisposed)
-                Dispose();
+            Keep(interpreter);
             return result;
+        }
+        catch (RetryException)
+        {
+            Keep(interpreter); // It was stopped in a call of a command, as by an ordinary error.
+            throw;
         }
         catch
         {
@@ -32,5 +35,12 @@ internal sealed class InterpreterPool(RedisOptions options, TimeProvider clock) 
         _isDisposed = true;
         while (_idle.TryPop(out var interpreter))
             interpreter.Dispose();
+    }
+
+    private void Keep(Interpreter interpreter)
+    {
+        _idle.Push(interpreter);
+        if (_isDisposed)
+            Dispose();
     }
 }

@@ -150,12 +150,13 @@ local function report()
   unreported, reported_at = 0, time()
 end
 
-debug.sethook(function()
+local function count_instructions()
   unreported = unreported + HOOK_INTERVAL
   if unreported >= REPORT_INTERVAL or time() ~= reported_at then report() end
-end, '', HOOK_INTERVAL)
+end
 
 return function(script, hash, keys, arguments, seed)
+  if not debug.gethook() then debug.sethook(count_instructions, '', HOOK_INTERVAL) end
   if type(script) == 'string' then return { err = 'ERR Error compiling script (new function): ' .. script } end
   local own = { KEYS = keys, ARGV = arguments }
   own._G = own

@@ -86,18 +86,14 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         return Unknown($"ERR unknown command '{arguments[0].Quoted()}', with args beginning with: {quoted}");
     }
 
-    private static ReplyException UnknownSubcommand(string command, byte[] subcommand)
-    {
-        var error = $"ERR unknown subcommand '{subcommand.Quoted()}'. Try {command.ToUpperInvariant()} HELP.";
-
-        // Libraries try this one at every connect, and Redis does not know it either.
-        return subcommand.Keyword() == "maint_notifications" ? new(error) : Unknown(error);
-    }
+    private static ReplyException UnknownSubcommand(string command, byte[] subcommand) =>
+        Unknown($"ERR unknown subcommand '{subcommand.Quoted()}'. Try {command.ToUpperInvariant()} HELP.");
 
     private static ReplyException Unknown(string error) => new(new Reply.Error(error, ErrorKind.UnknownCommand));
 
     private static bool HasSubcommands(string name) =>
-        name is "client" or "command" or "config" or "latency" or "memory" or "pubsub" or "script" or "sentinel" or "slowlog" or "xinfo";
+        name is "acl" or "client" or "command" or "config" or "function" or "latency" or "memory" or "module" or "object" or "pubsub"
+            or "script" or "sentinel" or "slowlog" or "xgroup" or "xinfo";
 
     private static ClientCommand Of(string name, int arity, Func<Client, byte[][], Reply> body) =>
         new(name, arity, (client, arguments) => Task.FromResult(body(client, arguments)));

@@ -51,7 +51,8 @@ internal sealed class ClientStatistics(Client client)
 
     private void OnRefused(string command, Reply.Error error)
     {
-        if (client.Account is not { } account)
+        var isProbe = error.Kind == ErrorKind.UnknownCommand && RedisCommandNames.IsProbe(command);
+        if (isProbe || client.Account is not { } account)
             return;
         var line = account.Activity.Refusals.Add(account.Name, command, error, Server.Host.Clock);
         if (line is not null)

@@ -70,6 +70,8 @@ internal sealed class Connection : IDisposable
 
     private bool IsTurnOver => _server.Host.Clock.GetElapsedTime(_turnBeganAt) > LoopLimits.TurnTime;
 
+    private bool NeedsRoom => Buffers.IsOverBudget || _client.Sender.IsFull;
+
     /// <param name="stop">Ends the reading. Commands that have begun are still answered.</param>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -122,6 +124,8 @@ internal sealed class Connection : IDisposable
             Drop("it has not logged in within checkpoint.redis.timeout");
         else if (stalledFor > timeout)
             Drop("it has left a request unfinished or a reply unread for checkpoint.redis.timeout");
+        else if (stalledFor >= StallTime && _client.Sender.IsFull)
+            Drop(_client.Sender.WhyFull);
         else if (stalledFor >= StallTime && Buffers.Bytes > BufferBudget.FreeBytes && _server.Buffers.HasWaiters)
             Drop($"it has left a request unfinished or a reply unread for {StallTime.TotalSeconds} s, "
                 + $"while others wait for the buffers ({_server.Buffers})");
@@ -184,7 +188,7 @@ internal sealed class Connection : IDisposable
             for (var buffer = small; !_client.IsClosing;)
             {
                 Buffers.SetRequests(_parser.Bytes + _client.Multi.Bytes);
-                if (Buffers.IsOverBudget)
+                if (NeedsRoom)
                     await WaitForRoomAsync(stop);
                 _isReading = true;
                 _awaitsRest = _parser.Bytes > 0 || Buffers.RequestBytes > BufferBudget.FreeBytes;
@@ -229,6 +233,8 @@ internal sealed class Connection : IDisposable
     {
         await _client.Pipeline.DrainAsync();
         _client.Sender.Flush();
+        if (_client.Sender.IsFull)
+            await _client.Sender.Sent.WaitAsync(stop);
         await Buffers.WaitAsync(stop);
         stop.ThrowIfCancellationRequested();
     }
@@ -279,7 +285,7 @@ internal sealed class Connection : IDisposable
                 throw new DropException("it neither logs in nor reads its replies");
             if (input.IsEmpty)
                 break;
-            if (Buffers.IsOverBudget)
+            if (NeedsRoom)
                 await WaitForRoomAsync(stop);
             if (count % CommandsPerClockRead == 0 && IsTurnOver)
                 await NextTurnAsync();

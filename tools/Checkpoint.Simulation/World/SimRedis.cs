@@ -192,6 +192,8 @@ public sealed class SimRedis(SimWorld world)
             return;
         Written += command.IsWrite ? 1 : 0;
         Succeeded.Add(command.Name);
+        if (command.Name == "xreadgroup" && command.LastRun!.Text.Split(' ') is [_, var id, _, ..])
+            Workload.LastDelivered = id.TrimStart('[');
         if (done.HasWaited)
             Woken.Add(command.Name);
     }

@@ -65,6 +65,7 @@ internal sealed class SimRedisCommand(SimWorld world, SimHost host, string[] lin
     private static (KeyCommand Command, byte[][] Arguments) Parse(string line)
     {
         var words = line.Split(' ');
-        return (KeyCommand.All[words[0]], Array.ConvertAll(words, Encoding.ASCII.GetBytes));
+        var name = words[0] == "xgroup" ? $"xgroup|{words[1]}" : words[0];
+        return (KeyCommand.All[name], Array.ConvertAll(words, Encoding.ASCII.GetBytes));
     }
 }

@@ -177,8 +177,10 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
     {
         if (TryLookup(new(key), ValueMaxBytes, out _) is not { Facts.Sequence: not SectionCondition.Absent } found)
             return false;
-        return CollectionValue.Open(found.Facts.Tag.Type, found.Data) is not StreamEntries stream
-            || stream.LastId.Value > waiter.FirstLook!.StreamPositions[0].Value;
+        if (CollectionValue.Open(found.Facts.Tag.Type, found.Data) is not StreamEntries stream)
+            return true;
+        var position = waiter.Blocking!.Group is null ? waiter.FirstLook!.StreamPositions[0] : stream.Groups.All.Single().Position.LastId;
+        return stream.LastId.Value > position.Value;
     }
 
     private void CheckEndOfWait(SimRedisCommand command, Work work, long arrivedAt)

@@ -17,6 +17,10 @@ internal sealed class SimRedisModel(ImmutableDictionary<string, SimRedisValue> b
 {
     public const string Nil = "nil";
 
+    // The only consumer group has two keys here: its last delivered id, and its pending entries as "ID CONSUMER".
+    private const string Position = "position";
+    private const string Pending = "pending";
+
     private string? _expiredKey;
 
     public ImmutableDictionary<string, SimRedisValue> Keys { get; private set; } = before;
@@ -66,6 +70,12 @@ internal sealed class SimRedisModel(ImmutableDictionary<string, SimRedisValue> b
         ["xadd", var key, "maxlen", var length, "*", "f", var value] => AddEntry(key, value, (int)Number(length)),
         ["xrange", var key, "-", "+"] => EntriesOf(ItemsOf(key)),
         ["xread", "block", _, "streams", var key, var id] => ReadEntries(key, id),
+        ["xgroup", "create", _, _, "0", "mkstream"] => Find(Position) is null ? Set(Position, "0-0", lastMillisecond: null) : "BUSYGROUP",
+        ["xreadgroup", ..] when Find(Position) is null => "NOGROUP",
+        ["xreadgroup", "group", _, var consumer, "count", "1", .., var key, ">"] => Deliver(key, consumer),
+        ["xreadgroup", "group", _, var consumer, "streams", var key, "0"] => DeliverAgain(key, consumer),
+        ["xack", _, _, var id] => Acknowledge(id),
+        ["xautoclaim", var key, _, var consumer, "0", "0", "justid"] => Claim(key, consumer),
         _ => throw new NotSupportedException($"The model does not know '{string.Join(' ', words)}'."),
     };
 
@@ -131,6 +141,38 @@ internal sealed class SimRedisModel(ImmutableDictionary<string, SimRedisValue> b
     {
         var entries = Array.FindAll(ItemsOf(key), entry => IdOf(entry).CompareTo(IdOf(after)) > 0);
         return entries.Length == 0 ? Nil : $"[[{key} {EntriesOf(entries)}]]";
+    }
+
+    private string Deliver(string key, string consumer)
+    {
+        if (Array.Find(ItemsOf(key), entry => IdOf(entry).CompareTo(IdOf(ItemsOf(Position)[0])) > 0) is not { } next)
+            return Nil;
+        var id = next.Split(' ')[0];
+        StoreItems(Position, [id]);
+        StoreItems(Pending, [.. ItemsOf(Pending), $"{id} {consumer}"]);
+        return $"[[{key} {EntriesOf([next])}]]";
+    }
+
+    private string DeliverAgain(string key, string consumer)
+    {
+        var own = Array.FindAll(ItemsOf(key), entry => ItemsOf(Pending).Contains($"{entry.Split(' ')[0]} {consumer}"));
+        return $"[[{key} {EntriesOf(own)}]]";
+    }
+
+    private string Acknowledge(string id)
+    {
+        var others = Array.FindAll(ItemsOf(Pending), entry => IdOf(entry) != IdOf(id));
+        if (others.Length == ItemsOf(Pending).Length)
+            return "0";
+        StoreItems(Pending, others);
+        return "1";
+    }
+
+    private string Claim(string key, string consumer)
+    {
+        var byExistence = ItemsOf(Pending).Select(entry => entry.Split(' ')[0]).ToLookup(id => ItemsOf(key).Select(IdOf).Contains(IdOf(id)));
+        StoreItems(Pending, [.. byExistence[true].Select(id => $"{id} {consumer}")]);
+        return ListOf(["0-0", ListOf(byExistence[true]), ListOf(byExistence[false])]);
     }
 
     private string[] ItemsOf(string key) => Find(key)?.Items ?? [];

@@ -25,6 +25,7 @@ internal sealed class SimRedisRun(SimRedisCommand command, long now, Reply reply
         Reply.Number number => $"{number.Value}",
         Reply.Bulk bulk => Encoding.ASCII.GetString(bulk.Bytes.Span),
         Reply.List list => SimRedisModel.ListOf(list.Items.Select(TextOf)),
+        Reply.Error error => error.Text.Split(' ')[0],
         Reply.Null => SimRedisModel.Nil,
         _ => $"{reply}",
     };

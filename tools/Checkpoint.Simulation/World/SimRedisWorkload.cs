@@ -6,6 +6,7 @@ namespace Checkpoint.Simulation;
 internal sealed class SimRedisWorkload(SimWorld world)
 {
     private const string Stream = "x";
+    private const string Jobs = "y";
 
     private static readonly string[] Counters = ["n0", "n1"];
     private static readonly string[] Registers = ["k0", "k1", "k2", "k3", "k4", "k5"];
@@ -18,7 +19,12 @@ internal sealed class SimRedisWorkload(SimWorld world)
     /// <summary>The model knows no refusals, so clients use only the types that the cluster's first protocol has.</summary>
     public bool HasLists => world.Profile.FirstProtocol >= ProtocolFor.Collections;
 
+    /// <summary>The id that a consumer has got last.</summary>
+    public string LastDelivered { get; set; } = "0-0";
+
     private bool HasStreams => world.Profile.FirstProtocol >= ProtocolFor.Streams;
+
+    private bool HasGroups => world.Profile.FirstProtocol >= ProtocolFor.ConsumerGroups;
 
     private static string[] Keys { get; } = [.. Strings, .. Lists, Stream];
 
@@ -28,6 +34,8 @@ internal sealed class SimRedisWorkload(SimWorld world)
     /// <param name="mayPush">Long pipelines would fill the lists, so that nobody had to wait.</param>
     public string[] NextLines(bool mayPush)
     {
+        if (HasGroups && mayPush && Random.Chance(0.2))
+            return NextOfGroup();
         if (Random.Chance(0.85))
             return [NextCommand(mayPush)];
 
@@ -42,10 +50,23 @@ internal sealed class SimRedisWorkload(SimWorld world)
         var first = Random.Below(2);
         return Random.Below(100) switch
         {
+            < 20 when HasGroups => $"xreadgroup group g c{first} count 1 block {(isEndless ? 0 : 100)} streams {Jobs} >",
             < 40 => $"blpop {Lists[first]} {seconds}",
             < 55 => $"blpop {Lists[first]} {Lists[1 - first]} {seconds}",
             >= 75 when HasStreams => $"xread block {(isEndless ? 0 : 100)} streams {Stream} {world.Wall / SimProfile.Millisecond}-0",
             _ => $"blmove {Lists[first]} {Lists[1 - first]} left right {seconds}",
+        };
+    }
+
+    /// <summary>The claim drops the pending entries that were trimmed, which keeps the key within the size of a simulated section.</summary>
+    private string[] NextOfGroup()
+    {
+        _lastValue++;
+        return Random.Below(100) switch
+        {
+            < 50 => [$"xgroup create {Jobs} g 0 mkstream", $"xadd {Jobs} maxlen 4 * f {_lastValue}", $"xautoclaim {Jobs} g c0 0 0 justid"],
+            < 80 => [$"xack {Jobs} g {LastDelivered}"],
+            _ => [$"xreadgroup group g c{Random.Below(2)} streams {Jobs} 0"],
         };
     }
 

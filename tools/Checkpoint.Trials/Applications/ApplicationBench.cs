@@ -11,7 +11,7 @@ namespace Checkpoint.Trials.Applications;
 /// <summary>Runs libraries and AIS programs by turns against hosts with stores, those of another revision, and Redis or Valkey.</summary>
 public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
 {
-    public const string Rows = "bullmq,sidekiq,celery,django,cache,lock,limiter,save,refresh,snapshots,standby";
+    public const string Rows = "bullmq,sidekiq,celery,group,django,cache,lock,limiter,save,refresh,snapshots,standby";
 
     private const int Clients = 20;
     private const int ActivePrograms = 5;
@@ -61,8 +61,11 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
         "snapshots" => CompareSnapshotStoresAsync(),
         "save" or "refresh" => CompareCachesAsync(row, isFirst),
         "cache" => CompareAsync(row, isFirst, [.. _targets.Select(target => new Workload(target.Name, target, StartCache(target)))]),
-        _ => CompareAsync(row, isFirst, [.. _targets.Select(target => new Workload(target.Name, target, StartProgram(row, target)))]),
+        _ => CompareAsync(row, isFirst, [.. TargetsOf(row).Select(target => new Workload(target.Name, target, StartProgram(row, target)))]),
     };
+
+    /// <summary>The other revision may lack consumer groups.</summary>
+    private List<Target> TargetsOf(string row) => row == "group" ? [_targets[0], _targets[^1]] : _targets;
 
     private async Task AddHostsAsync(string name, TrialSite site)
     {

@@ -52,7 +52,7 @@ internal static class FaultCommands
             kill all, stop all, power cut, store wiped, store truncated, store flipped, store full.
             """,
             [
-                Number("minutes", 10, "How long it runs", min: 0),
+                Number("minutes", 10, "How long it runs, unless --each or --store is given", min: 0),
                 Number("each", 0, "If above 0: run until there were so many faults of each kind", min: 0),
                 Text("kinds", null, "Only these, as the last line names them: \"kill,two at once\""),
                 Number("nodes", 3, "The number of hosts: 2, 3 or 5, and with --store 1 to 5", max: 5),

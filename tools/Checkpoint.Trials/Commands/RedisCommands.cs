@@ -51,6 +51,29 @@ internal static class RedisCommands
             options => [BuildHostAndTool, .. If(options.Has("tls"), HostCertificate)],
             options => new BacklogTrial(options)),
         new(
+            "shrinking",
+            """
+            Shrinks long job queues to a tenth, by one trim and by pops, on three hosts with stores.
+            Each must then take at most 1.5 times the memory of a new key, and have the right jobs. It also times other writes.
+            """,
+            [
+                Text("types", "list,zset,stream", "Which of them, with commas"),
+                Text("ways", "trim,pops", "Which of them, with commas"),
+                Number("megabytes", 500, "The size of each queue", min: 10),
+                Switch("tls", "Redis clients use TLS (openssl)"),
+            ],
+            options => [BuildHost, .. If(options.Has("tls"), HostCertificate)],
+            options => new ShrinkingTrial(options)),
+        new(
+            "messenger",
+            """
+            Kills hosts and workers under Symfony Messenger, which uses a consumer group (the packages of ./test.sh --long).
+            Every accepted job must be done, and none may be delivered again after its acknowledgement was answered.
+            """,
+            [Number("kills", 20, "How often a host and a worker are killed", min: 0)],
+            _ => [BuildHost, "copy_redis_libraries"],
+            options => new MessengerTrial(options)),
+        new(
             "neighbors",
             """
             Lets one Redis user misbehave beside another on three small hosts (root).

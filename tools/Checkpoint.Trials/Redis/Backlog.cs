@@ -82,6 +82,18 @@ internal sealed class Backlog(string type, string key, int jobBytes)
         _popped += count;
     }
 
+    /// <summary>Removes the oldest jobs with one command.</summary>
+    public async Task TrimAsync(RespClient client, long length)
+    {
+        _popped = _pushed - length;
+        Served(await client.CallAsync(type switch
+        {
+            "list" => ["LTRIM", key, "0", $"{length - 1}"],
+            "zset" => ["ZREMRANGEBYSCORE", key, "0", $"{_popped}"],
+            _ => ["XTRIM", key, "MAXLEN", $"{length}"],
+        }));
+    }
+
     public async Task<long> StoredLengthAsync(RespClient client) =>
         Served(await client.CallAsync(type switch { "list" => "LLEN", "zset" => "ZCARD", _ => "XLEN" }, key)).Number;
 

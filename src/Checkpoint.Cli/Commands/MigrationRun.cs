@@ -1,0 +1,147 @@
+using System.Net.Security;
+using Checkpoint.Cli.Connection;
+using Checkpoint.Cli.Export;
+using Checkpoint.Cli.Migration;
+using Checkpoint.Client;
+using Checkpoint.Protocol.Collections;
+
+namespace Checkpoint.Cli.Commands;
+
+/// <summary>Connects the two sides of one <c>checkpoint migrate</c>, checks the target, copies and compares.</summary>
+internal sealed class MigrationRun(Invocation invocation, RedisAddress address, SslClientAuthenticationOptions? security, MigrationReport report)
+{
+    /// <summary>A socket's timeout has to fit into 31 bits of milliseconds.</summary>
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(1);
+
+    private static readonly TargetLimits NoLimits = new(HostProtocol.Version, long.MaxValue);
+
+    public MigrationReport Report => report;
+
+    private TimeProvider Clock => invocation.Terminal.Clock;
+
+    public void Check(CancellationToken cancel)
+    {
+        try
+        {
+            using var redis = Connect(cancel);
+            var source = new RedisSource(redis, address, NoLimits, Clock);
+            report.MissingCommands = source.FindMissingCommands();
+            using var progress = BeginProgress();
+            foreach (var key in source.ReadAll())
+                Count(key, progress);
+            report.OtherDatabases = source.OtherDatabases;
+            report.Notes.AddRange(source.Notes);
+        }
+        catch (RedisSourceException failed)
+        {
+            throw new CliFailure(ExitCode.Unreachable, $"Redis cannot be read: {failed.Message}", failed.Next);
+        }
+    }
+
+    public async Task CopyAsync(CheckpointName name, bool overwrites, CancellationToken cancel)
+    {
+        await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
+        var protocol = await link.ProtocolAsync(cancel);
+        if (protocol is null or < ProtocolFor.Collections)
+            throw CliFailure.Refused(AisStatus.NotSupported, "migrate needs host protocol 6", "upgrade every host, then run 'checkpoint upgrade'");
+        var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
+        var failure = report.IsToRedis ? "Redis cannot be written" : "Redis cannot be read";
+        ICheckpoint? checkpoint = null;
+        try
+        {
+            using var redis = Connect(cancel);
+            var source = new RedisSource(redis, address, report.IsToRedis ? NoLimits : new(protocol.Value, status.BytesMax), Clock);
+            report.MissingCommands = report.IsToRedis ? [] : source.FindMissingCommands();
+            checkpoint = report.IsToRedis
+                ? await OpenToReadAsync(link, name, overwrites ? 0 : source.CountKeys(), cancel)
+                : await OpenAsync(link, name, overwrites, report.Notes, cancel);
+            await CopyAndCompareAsync(redis, source, link, checkpoint, cancel);
+        }
+        catch (RedisSourceException failed) when (checkpoint is null)
+        {
+            throw new CliFailure(ExitCode.Unreachable, $"{failure}: {failed.Message}; 0 keys were copied", failed.Next);
+        }
+        catch (RedisSourceException failed)
+        {
+            var next = report.IsToRedis
+                ? "Redis may have a part of a key, so run this again with --overwrite before its clients start"
+                : "a restarted Redis may have lost writes. If it has the values that you want, run this again with --overwrite";
+            throw new CliFailure(ExitCode.Unreachable, $"{failure}: {failed.Message}; {report.Copied.Count} keys were copied, and not compared", next);
+        }
+        catch (CheckpointException refused) when (checkpoint is not null)
+        {
+            throw CliFailure.Refused(
+                refused.Status, $"{refused.Reason}; {report.Copied.Count} keys were copied", "remove the cause, and run this again with --overwrite");
+        }
+
+        await link.CloseAsync(checkpoint, cancel);
+    }
+
+    private RedisConnection Connect(CancellationToken cancel)
+    {
+        var milliseconds = Math.Clamp(invocation.Budget.Total / AisTime.NanosecondsPerMillisecond, 1, (long)TimeoutMax.TotalMilliseconds);
+        return RedisConnection.Open(address, security, TimeSpan.FromMilliseconds(milliseconds), Clock, cancel);
+    }
+
+    private SectionProgress BeginProgress()
+    {
+        var progress = new SectionProgress(invocation.Terminal, 1);
+        progress.BeginCheckpoint();
+        return progress;
+    }
+
+    private void Count(SourceKey key, SectionProgress progress)
+    {
+        if (key.Change is null)
+        {
+            report.NotCopied[key.Text] = key.Problem!;
+            return;
+        }
+
+        var isNew = report.Copied.Add(key.Change.Id);
+        var bytes = isNew ? key.Large?.Size ?? key.Change.DataBytes : 0;
+        report.Bytes += bytes;
+        progress.AddSection(bytes);
+    }
+
+    private async Task CopyAndCompareAsync(RedisConnection redis, RedisSource source, HostLink link, ICheckpoint checkpoint, CancellationToken cancel)
+    {
+        var stored = new StoredKeys(link, checkpoint);
+        using (var progress = BeginProgress())
+        {
+            if (report.IsToRedis)
+                await new RedisWriter(redis, report, progress, Clock).CopyAsync(stored, cancel);
+            else
+                await new KeyCopier(link, checkpoint, report, progress).CopyAsync(source, cancel);
+        }
+
+        using (var progress = BeginProgress())
+            await new KeyComparer(stored, source, report, Clock).CompareAsync(progress, cancel);
+        report.EvictedKeys = source.CountEvictedKeys();
+        report.OtherDatabases = source.OtherDatabases;
+        report.Notes.AddRange(source.Notes);
+    }
+
+    /// <param name="protectedKeys">The keys that Redis has, unless they may be overwritten.</param>
+    private static async Task<ICheckpoint> OpenToReadAsync(HostLink link, CheckpointName name, long protectedKeys, CancellationToken cancel)
+    {
+        if (protectedKeys > 0)
+            throw CliFailure.Refused(
+                AisStatus.Exist, $"Redis has {protectedKeys} keys; nothing was copied", $"add --overwrite to replace those that {name} has too");
+        return await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
+    }
+
+    private static async Task<ICheckpoint> OpenAsync(
+        HostLink link, CheckpointName name, bool overwrites, List<string> notes, CancellationToken cancel)
+    {
+        var existing = await link.CallAsync(client => client.TryShowAsync(name, cancel), cancel);
+        if (existing is { Attributes.Flags: not CreationFlags.WriteAllReplicas })
+            throw CliFailure.Refused(AisStatus.BadFlags, $"{name} is asynchronous or collocated, so Redis clients cannot use it", "choose another name");
+        if (existing is { NumSections: > 0 } && !overwrites)
+            throw CliFailure.Refused(AisStatus.Exist, $"{name} has {existing.NumSections} keys; nothing was copied", "add --overwrite to replace those that Redis has too");
+        var attributes = existing?.Attributes ?? RedisKeys.Attributes;
+        if (RedisKeys.WarningFor(name, attributes with { RetentionDuration = existing?.RetentionDuration ?? AisTime.End }) is { } warning)
+            notes.Add(warning);
+        return await link.CallAsync(client => client.OpenExactlyAsync(name, attributes, OpenFlags.Read | OpenFlags.Write, cancel), cancel);
+    }
+}
