@@ -18,7 +18,7 @@ public sealed class FolderRules
     ];
 
     /// <summary>Folders that list like things, and may have any number of them.</summary>
-    private static readonly string[] Lists = ["Checkpoint.Native/kit", "src/Checkpoint.Cli/Commands"];
+    private static readonly string[] Lists = ["Checkpoint.Native/kit", "src/Checkpoint.Cli/Commands", "src/Checkpoint.Redis/Commands"];
 
     /// <summary>Translations for earlier releases. They are parts of the types that they translate, so they cannot be ordered.</summary>
     private static readonly string[] Forwarders = ["Checkpoint.Client/Compatibility/", "src/Checkpoint.Protocol/Compatibility/"];
