@@ -185,7 +185,7 @@ internal sealed class LeaseWorld : IAsyncDisposable
         public override DateTimeOffset GetUtcNow() => time.GetUtcNow() + Offset;
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            time.CreateTimer(_ => Fire(() => callback(state)), null, dueTime, period);
+            new LockedTimer(time.CreateTimer(_ => Fire(() => callback(state)), null, dueTime, period));
 
         public void Pause() => IsPaused = true;
 
@@ -202,6 +202,33 @@ internal sealed class LeaseWorld : IAsyncDisposable
                 _due.Enqueue(callback);
             else
                 callback();
+        }
+    }
+
+    /// <summary>
+    /// A cancelled delay continues on the thread pool, so a timer can be changed while another thread disposes of it. One of
+    /// <see cref="FakeTimeProvider"/> would then fire without a callback.
+    /// </summary>
+    private sealed class LockedTimer(ITimer timer) : ITimer
+    {
+        private readonly Lock _gate = new();
+
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            lock (_gate)
+                return timer.Change(dueTime, period);
+        }
+
+        public void Dispose()
+        {
+            lock (_gate)
+                timer.Dispose();
+        }
+
+        public ValueTask DisposeAsync()
+        {
+            Dispose();
+            return ValueTask.CompletedTask;
         }
     }
 }
