@@ -176,6 +176,29 @@ public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
         Assert.Equal(arguments != "--check", (await host.OkAsync("list")).Out.Contains("copy"));
     }
 
+    [Fact(DisplayName = "migrate finds client-side caching in Redis 6, which counts all subcommands of CLIENT together")]
+    public async Task Tracking_clients()
+    {
+        _redis.Script = command => command == "INFO" ? FakeRedisSource.Bulk("tracking_clients:3") : null;
+
+        var run = await host.RunAsync(["migrate", _redis.Url, "--check"]);
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("missing command: CLIENT TRACKING", run.Error);
+    }
+
+    [Fact(DisplayName = "migrate --to-redis refuses a host of Checkpoint, where it could overwrite its own source")]
+    public async Task Back_to_itself()
+    {
+        await MigrateAsync();
+        _redis.Script = command => command == "INFO" ? FakeRedisSource.Bulk("server_name:checkpoint") : null;
+
+        var run = await MigrateAsync("--to-redis", "--overwrite");
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains("URL names a host of Checkpoint", run.Error);
+    }
+
     [Theory(DisplayName = "migrate says what to do with a dump, or with files for TLS that it cannot use")]
     [InlineData("dump.rdb", "redis-server --bind")]
     [InlineData("redis://127.0.0.1:1 --redis-certificate absent.pem", "write rediss://")]

@@ -1,4 +1,4 @@
-"""Kamailio keeps a telephone's registration with db_redis. A second Kamailio, at another host, finds it."""
+"""Kamailio keeps a telephone's registration with db_redis, and counts it with ndb_redis. A second one, at another host, finds both."""
 import contextlib
 import pathlib
 import socket
@@ -13,16 +13,20 @@ children=1
 disable_tcp=yes
 auto_aliases=no
 loadmodule "db_redis.so"
+loadmodule "ndb_redis.so"
 loadmodule "sl.so"
 loadmodule "pv.so"
 loadmodule "usrloc.so"
 loadmodule "registrar.so"
 modparam("db_redis", "schema_path", "/usr/share/kamailio/db_redis/kamailio")
 modparam("db_redis", "keys", "location=entry:ruid&usrdom:username&timer:partition,keepalive")
+modparam("ndb_redis", "server", "name=calls;addr=127.0.0.1;port={port};pass={password}")
 modparam("usrloc", "db_url", "redis://default:{password}@127.0.0.1:{port}/0")
 modparam("usrloc", "db_mode", 3)
 modparam("usrloc", "version_table", 0)
 request_route {{
+    if (method == "MESSAGE") {{ redis_cmd("calls", "INCRBY registrations 0", "r"); sl_send_reply("200", "Count $redis(r=>value)"); exit; }}
+    if (method == "REGISTER") {{ redis_cmd("calls", "INCR registrations", "r"); }}
     if (method == "REGISTER") {{ save("location"); exit; }}
     if (lookup("location")) {{ sl_send_reply("302", "Moved"); exit; }}
     sl_send_reply("404", "Not Found");
@@ -69,5 +73,6 @@ input("ready\n")
 with kamailio(second) as ask:
     assert "sip:alice@127.0.0.1:5099" in ask("OPTIONS", 3)
     assert ask("REGISTER", 4, "Contact: <sip:alice@127.0.0.1:5099>\r\nExpires: 0\r\n").startswith("SIP/2.0 200")
+    assert int(ask("MESSAGE", 6).split()[3]) >= 2
     assert ask("OPTIONS", 5).startswith("SIP/2.0 404")
 print("done")

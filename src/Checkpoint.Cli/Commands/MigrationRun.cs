@@ -51,6 +51,11 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
         {
             using var redis = Connect(cancel);
             var source = new RedisSource(redis, address, report.IsToRedis ? NoLimits : new(protocol.Value, status.BytesMax), Clock);
+            if (report.IsToRedis && source.IsCheckpoint)
+                throw new CliFailure(
+                    ExitCode.Usage,
+                    $"URL names a host of Checkpoint, which may have {name} itself; nothing was copied",
+                    "name a Redis or a Valkey. Between clusters of Checkpoint, use 'checkpoint export' and 'import'");
             report.MissingCommands = report.IsToRedis ? [] : source.FindMissingCommands();
             checkpoint = report.IsToRedis
                 ? await OpenToReadAsync(link, name, overwrites ? 0 : source.CountKeys(), cancel)

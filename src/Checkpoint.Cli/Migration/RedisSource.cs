@@ -42,6 +42,9 @@ internal sealed class RedisSource
     /// <inheritdoc cref="KeyReader.ExpirationError"/>
     public long ExpirationError => _reader.ExpirationError;
 
+    /// <summary>The server is a host of Checkpoint.</summary>
+    public bool IsCheckpoint => _infoAtStart?.GetValueOrDefault("server_name") == "checkpoint";
+
     /// <summary>The other databases that have keys, by their numbers. Null if Redis refuses INFO.</summary>
     public List<string>? OtherDatabases => _infoAtStart?
         .Where(line => line.Key.StartsWith("db", StringComparison.Ordinal) && line.Value.StartsWith("keys=", StringComparison.Ordinal))
@@ -73,10 +76,15 @@ internal sealed class RedisSource
     public List<(string Name, long Calls)>? FindMissingCommands()
     {
         const string Prefix = "cmdstat_";
+
+        // Redis 6 counts all subcommands of CLIENT together, but each tracking client has sent this one.
+        var tracking = (Name: "client|tracking", Calls: NumberOf(_infoAtStart, "tracking_clients") ?? 0);
         return ReadInfo("commandstats")?
             .Where(line => line.Key.StartsWith(Prefix, StringComparison.Ordinal))
             .Select(line => (Name: line.Key[Prefix.Length..].ToLowerInvariant(), Calls: CallsOf(line.Value)))
+            .Append(tracking)
             .Where(command => command.Calls > 0 && IsMissing(command.Name))
+            .DistinctBy(command => command.Name)
             .OrderBy(command => command.Name, StringComparer.Ordinal)
             .ToList();
     }
