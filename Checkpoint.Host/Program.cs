@@ -65,8 +65,12 @@ command.SetAction(async (parsed, _) =>
 
         if (parsed.GetValue(shared))
         {
-            foreach (var limit in HostConfiguration.Load(parts, process: null).Node.ComparedLimits())
+            var loaded = HostConfiguration.Load(parts, process: null);
+            foreach (var limit in loaded.Node.ComparedLimits())
                 StandardLines.Output.Write($"{limit.Key} = {limit.Value}", urgent: true);
+            StandardLines.Output.Write($"checkpoint.journal.kind = {loaded.Node.Journal}", urgent: true);
+            if (loaded.Options.Journal.Etcd is { } etcd)
+                StandardLines.Output.Write($"checkpoint.journal.etcd.prefix = {etcd.Prefix}", urgent: true);
             StandardLines.Output.Flush(StandardLines.Patience);
             return ExitCode.Left;
         }

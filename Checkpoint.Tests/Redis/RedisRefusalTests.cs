@@ -21,6 +21,17 @@ public sealed class RedisRefusalTests : IAsyncLifetime
         return Task.CompletedTask;
     }
 
+    [Fact(DisplayName = "A flush is logged even if its outcome is unknown")]
+    public async Task Failed_flush()
+    {
+        await _client.SayAsync("SET k v");
+        Host.CommitFailure = AisStatus.Timeout;
+
+        Assert.Contains("outcome unknown", await _client.SayAsync("FLUSHDB"));
+
+        Assert.Contains(Host.Notices, notice => notice.Contains("has sent FLUSHDB", StringComparison.Ordinal));
+    }
+
     [Theory(DisplayName = "A refusal is counted for its user and command, and logged with its reason")]
     [InlineData("GEOADD k secret", "geoadd", "unknown command")]
     [InlineData("CLIENT TRACKING on", "client|tracking", "unknown command")]

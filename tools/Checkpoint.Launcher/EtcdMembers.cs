@@ -24,7 +24,8 @@ public sealed class EtcdMembers(string directory, IReadOnlyList<EtcdMembers.Plac
     public IReadOnlyList<string> Settings =>
         ["checkpoint.journal.kind=etcd", "checkpoint.journal.file=", $"checkpoint.journal.etcd.endpoints=[{string.Join(',', places.Select(place => $"\"{place.ClientUrl}\""))}]"];
 
-    private string Cluster => string.Join(',', places.Select((place, index) => $"{NameOf(index)}={place.PeerUrl}"));
+    /// <summary>The value of etcd's option <c>--initial-cluster</c>.</summary>
+    public string Cluster => string.Join(',', places.Select((place, index) => $"{NameOf(index)}={place.PeerUrl}"));
 
     private string Snapshot => Path.Combine(directory, "snapshot.db");
 

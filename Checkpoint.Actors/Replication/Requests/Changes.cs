@@ -9,7 +9,7 @@ namespace Checkpoint.Actors.Replication;
 /// <code>
 ///   Held --orderer is here--> Taken (log) --stable--> Answered
 ///    ^ '--orderer elsewhere--> Sent --answer--> Answered
-///    |                          '--new view--> Asked --it is in a log--> Taken
+///    |                          '--new view--> Asked --it is in a log, answer--> Answered
 ///    '-- moved, or not executed ---------------'  '--unknown--> TIMEOUT
 /// </code>
 /// Asked is the host that it was sent to. Where that is gone this host's own log says what became of it, when it has all that START rolls forward.

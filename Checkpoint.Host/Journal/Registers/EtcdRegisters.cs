@@ -17,6 +17,7 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
 {
     private const int QuickRepeats = 20;
     private const string Stray = "it belongs to another etcd cluster";
+    private const string Learner = "it is a learner, which has no vote until 'checkpoint cluster install' or 'etcdctl member promote' succeeds";
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan QuickRepeat = TimeSpan.FromMilliseconds(50);
@@ -202,9 +203,12 @@ public sealed class EtcdRegisters(EtcdOptions options, TimeProvider clock) : IVi
         try
         {
             var status = await new Maintenance.MaintenanceClient(channel).StatusAsync(new(), cancellationToken: late).ConfigureAwait(false);
-            return status.Leader == 0
-                ? new(channel.Target, "it has no leader", status.Header.ClusterId, [])
-                : new(channel.Target, null, status.Header.ClusterId, status.Errors);
+            return status switch
+            {
+                { Leader: 0 } => new(channel.Target, "it has no leader", status.Header.ClusterId, []),
+                { IsLearner: true } => new(channel.Target, Learner, status.Header.ClusterId, []),
+                _ => new(channel.Target, null, status.Header.ClusterId, status.Errors),
+            };
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.PermissionDenied or StatusCode.Unknown)
         {

@@ -85,7 +85,7 @@ internal sealed class FakeMachine : ILocalSystem
     public Task<(int ExitCode, string Output)> RunAsync(params string[] command) => Task.FromResult(command switch
     {
         _ when command.Contains(FailingArgument) => (1, "it failed"),
-        [_, "--config", var file, "--shared-settings"] => (0, SharedSettingsOf(file.StartsWith("/etc/", StringComparison.Ordinal) ? Root + file : file)),
+        [_, "--config", var file, "--shared-settings"] => SharedSettingsOf(file.StartsWith("/etc/", StringComparison.Ordinal) ? Root + file : file),
         [.., "--property=LoadState", var unit] => (0, Units.ContainsKey(unit) ? "loaded" : "not-found"),
         [.., "--property=ActiveState", var unit] => (0, Units[unit]),
         [.., "--property=UnitFileState", _] => (0, UnitFileState),
@@ -118,8 +118,9 @@ internal sealed class FakeMachine : ILocalSystem
         return Task.CompletedTask;
     }
 
-    private static string SharedSettingsOf(string file) =>
-        string.Join('\n', File.ReadLines(file).Where(line => line.Contains("memory-max", StringComparison.Ordinal)));
+    private static (int ExitCode, string Output) SharedSettingsOf(string file) => File.Exists(file)
+        ? (0, string.Join('\n', File.ReadLines(file).Where(line => line.Contains("memory-max", StringComparison.Ordinal))))
+        : (2, "no such file");
 
     private EtcdAnswer Answer(string call, JsonObject request)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Checkpoint.Cli;
 using Checkpoint.Cli.Clusters;
 
@@ -238,6 +239,35 @@ public sealed class InstallTests : IAsyncLifetime, IDisposable
         await InstallAsync();
 
         Assert.Contains("start checkpointd", _machine.Changes);
+    }
+
+    [Fact(DisplayName = "A running host is not restarted with settings that cannot be compared with its own")]
+    public async Task Settings_moved_away()
+    {
+        await InstallAsync();
+        File.Delete($"{_machine.Root}/etc/checkpoint/node.conf");
+        await RefusesAsync("the new ones cannot be compared");
+        _machine.Units["checkpointd"] = "inactive";
+
+        await InstallAsync();
+
+        Assert.Contains("start checkpointd", _machine.Changes);
+    }
+
+    [Fact(DisplayName = "A directory of 0.7 is renewed although one of its old bundles is damaged")]
+    public async Task Damaged_old_bundle()
+    {
+        await InstallAsync();
+        var plan = JsonNode.Parse(await File.ReadAllTextAsync(_folder.PathOf("cluster.json")))!.AsObject();
+        Assert.True(plan.Remove("issued"));
+        await File.WriteAllTextAsync(_folder.PathOf("cluster.json"), plan.ToJsonString());
+        await File.WriteAllTextAsync(_folder.PathOf("a.example.bundle"), "");
+
+        await _folder.RunAsync("renew");
+        await InstallAsync();
+
+        Assert.Equal("c.example", _folder.BundleOf("c").Machine.Name);
+        Assert.Equal("a.example", _folder.BundleOf("a").Machine.Name);
     }
 
     [Fact(DisplayName = "While a host is missing, another is restarted only at the operator's wish")]

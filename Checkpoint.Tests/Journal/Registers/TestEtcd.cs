@@ -36,6 +36,20 @@ public sealed class TestEtcd : IAsyncLifetime
         return (stray, new(place.ClientUrl));
     }
 
+    /// <summary>A fourth member, which has joined as a learner. The caller disposes of it.</summary>
+    public async Task<(EtcdMembers Members, Uri Endpoint)> StartLearnerAsync()
+    {
+        var place = new EtcdMembers.Place("127.0.0.1", HostCluster.FreePorts(3), FileOf("127.0.0.1.pem"), FileOf("127.0.0.1.key"));
+        await Members.ControlAsync(["member", "add", "learner", "--learner", $"--peer-urls={place.PeerUrl}"], default);
+        var learner = new EtcdMembers(Path.Combine(_directory, "learner"), [place], FileOf("authority.pem"))
+        {
+            OnStarted = StartedProcesses.Add,
+            Options = ["--name=learner", $"--initial-cluster={Members.Cluster},learner={place.PeerUrl}", "--initial-cluster-state=existing"],
+        };
+        await learner.StartAsync(default);
+        return (learner, new(place.ClientUrl));
+    }
+
     public Task DisposeAsync()
     {
         Members?.Dispose();

@@ -127,7 +127,20 @@ internal sealed class ClusterDirectory : IDisposable
     private static IEnumerable<string> ChecksumsOf(IEnumerable<Bundle> bundles) =>
         bundles.SelectMany(bundle => ClusterFiles.Tracked.Select(bundle.Manifest.Checksums.GetValueOrDefault)).OfType<string>();
 
-    private IEnumerable<Bundle> PresentBundles() => Directory.GetFiles(_path, "*.bundle").Select(Bundle.Read);
+    /// <returns>Null for a file that no machine would install. It is about to be written again.</returns>
+    private static Bundle? TryReadBundle(string path)
+    {
+        try
+        {
+            return Bundle.Read(path);
+        }
+        catch (CliFailure)
+        {
+            return null;
+        }
+    }
+
+    private IEnumerable<Bundle> PresentBundles() => Directory.GetFiles(_path, "*.bundle").Select(TryReadBundle).OfType<Bundle>();
 
     private string Read(string name) => File.ReadAllText(PathOf(name));
 

@@ -111,10 +111,10 @@ internal sealed class HostSetup(InstallPlan plan, string tool, bool allowsMissin
         const string Option = "--shared-settings";
         var installed = await plan.Local.RunAsync(InstallPlan.HostProgram, "--config", $"{ClusterFiles.Folder}/{ClusterFiles.Settings}", Option);
         if (installed.ExitCode != 0)
-        {
-            plan.Warnings.Add("the installed settings cannot be read, so the new ones were not compared with those that all hosts must share");
-            return;
-        }
+            throw InstallPlan.Refusal(
+                "the running host's settings are gone or cannot be read, so the new ones cannot be compared with those that all hosts must share",
+                $"check that they are those of the other machines, which '{InstallPlan.HostProgram} --config FILE {Option}' prints. "
+                + $"When 'checkpoint status --expect {ClusterPlan.MachinesMin}' succeeds, run 'systemctl stop {Unit}', and repeat this command");
 
         var wanted = await plan.AskHostOfBundleAsync(Option);
         if (wanted.Output.Split('\n').Except(installed.Output.Split('\n')).ToList() is [_, ..] changed)

@@ -59,9 +59,9 @@ internal sealed class MachineChecks(InstallPlan plan)
             throw InstallPlan.Refusal(
                 $"the bundle is for {Machine.Name}, and this machine does not have its address {addresses[0]}",
                 $"use this machine's own bundle, or {NameAdvice}");
-        if (plan.Previous is null && addresses.All(address => address.AddressFamily == AddressFamily.InterNetworkV6))
-            plan.Warnings.Add($"{Machine.Name} has no IPv4 address: set the endpoints of HTTP and Redis to \"[::]:PORT\" in {ClusterFiles.Settings}, "
-                + "and write ipv6@ for ipv4@ in HAProxy's file");
+        if (addresses.All(address => address.AddressFamily == AddressFamily.InterNetworkV6))
+            plan.Warnings.Add($"{Machine.Name} has no IPv4 address, so the endpoints of HTTP and Redis must be \"[::]:PORT\" in {ClusterFiles.Settings}, "
+                + "and each new file for HAProxy needs ipv6@ for ipv4@");
     }
 
     private void CheckOtherNames()

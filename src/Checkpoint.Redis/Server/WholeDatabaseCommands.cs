@@ -26,10 +26,11 @@ internal static class WholeDatabaseCommands
         var selected = AdmittedDatabase(client);
         var databases = isAll ? user.Grants.Where(grant => grant.MayWrite).Distinct().Select(server.DatabaseOf) : [selected];
         var began = server.Host.Clock.GetTimestamp();
-        var reply = await DatabaseCommands.FlushAsync(databases, arguments, client.Source, client.ArrivedAt);
         var names = isAll ? "all its databases" : user.Grants[client.Selection.Number].Name;
-        if (reply is not Reply.Error { Kind: ErrorKind.Ordinary })
-            server.Host.Inform($"The Redis user {user.Name} at {client.Address} has sent {command} for {names}.");
+
+        // A flush that fails, or whose host dies, may have deleted keys too.
+        server.Host.Inform($"The Redis user {user.Name} at {client.Address} has sent {command} for {names}.");
+        var reply = await DatabaseCommands.FlushAsync(databases, arguments, client.Source, client.ArrivedAt);
         client.Statistics.OnRun(arguments, server.Host.Clock.GetElapsedTime(began));
         return reply;
     }
