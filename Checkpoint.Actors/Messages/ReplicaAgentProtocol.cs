@@ -359,6 +359,9 @@ public static class ReplicaAgentProtocol
 
         /// <summary>Null unless they were raised.</summary>
         internal LimitSet? LimitsAtCreation { get; init; }
+
+        /// <inheritdoc cref="Replica.WrittenAt"/>
+        internal long WrittenAt { get; init; }
     }
 
     /// <summary>Hands every orderer of this host over (graceful leave). Answered by <see cref="Done"/> when none is left, or at the deadline.</summary>

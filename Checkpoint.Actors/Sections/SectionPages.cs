@@ -40,6 +40,10 @@ internal static class SectionPages
         }
     }
 
+    /// <summary>An upper limit of <see cref="FootprintOf"/> for the sections that these records hold, not counting gaps.</summary>
+    internal static long FootprintOfRecords(long count, long bytes) =>
+        bytes + (count * IndexBytes) + Math.Min(bytes / TablePart.SlackDivisor, count * SlackBytesMax);
+
     /// <summary>Bytes of memory that a section costs a host. Gaps count, since a write into them is never refused.</summary>
     public static long FootprintOf(int idLength, long size)
     {

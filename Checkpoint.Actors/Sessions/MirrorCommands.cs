@@ -23,11 +23,8 @@ internal sealed class MirrorCommands(SessionSetup setup, AgentStatus status, lon
 
     private NodeServices Node => setup.Node;
 
-    private IEnumerable<IncarnationStatus> OfUsers =>
-        status.Incarnations.Where(held => !held.Unlinked && !held.Name.Equals(ActiveNames.Checkpoint) && !held.Name.Equals(MirrorReport.Checkpoint));
-
     /// <exception cref="CheckpointException">It is refused.</exception>
-    public async Task<MirrorResult?> RunAsync(MirrorCommand command)
+    public async Task<MirrorResult> RunAsync(MirrorCommand command)
     {
         switch (command)
         {
@@ -35,14 +32,21 @@ internal sealed class MirrorCommands(SessionSetup setup, AgentStatus status, lon
                 return await Node.MirrorJoins.AcceptAsync(join).ConfigureAwait(false);
             case GetMirrors:
                 var cluster = Node.Machine?.LastStartedView?.Cluster ?? Guid.Empty;
-                return new NodeMirrors(cluster, AisTime.Now(Node.Clock), OfUsers.Count(held => held.Level == SaveLevel.Memory), status.Mirrors);
+                return new NodeMirrors(cluster, AisTime.Now(Node.Clock), CountNotMirrored(status), status.Mirrors);
             case PreparePromotion:
                 await PreparePromotionAsync().ConfigureAwait(false);
-                return null;
+                return await DescribeWritesAsync().ConfigureAwait(false);
             default:
                 throw new CheckpointException(AisStatus.NotSupported, $"{Node.NodeName} is a host, and no mirror");
         }
     }
+
+    private static IEnumerable<IncarnationStatus> OfUsers(AgentStatus all) =>
+        all.Incarnations.Where(held => !held.Unlinked && !held.Name.Equals(ActiveNames.Checkpoint) && !held.Name.Equals(MirrorReport.Checkpoint));
+
+    private static List<IncarnationStatus> Mirrored(AgentStatus all) => [.. OfUsers(all).Where(held => held.Level != SaveLevel.Memory)];
+
+    private static int CountNotMirrored(AgentStatus all) => OfUsers(all).Count(held => held.Level == SaveLevel.Memory);
 
     /// <summary>A checkpoint may have gone meanwhile, or may lack an active replica; neither has a write left to wait for.</summary>
     private static void Require(AisStatus answer, string? reason)
@@ -55,7 +59,7 @@ internal sealed class MirrorCommands(SessionSetup setup, AgentStatus status, lon
     {
         if (!status.Serving)
             throw new CheckpointException(AisStatus.TryAgain, $"{Node.NodeName} does not serve");
-        var mirrored = OfUsers.Where(held => held.Level != SaveLevel.Memory).ToList();
+        var mirrored = Mirrored(status);
         var open = await OpenOnesAsync(mirrored).ConfigureAwait(false);
         var began = Node.Clock.GetTimestamp();
         while (open.Count > 0 && Node.Clock.GetElapsedTime(began) < CloseTime)
@@ -78,6 +82,14 @@ internal sealed class MirrorCommands(SessionSetup setup, AgentStatus status, lon
             var answer = await Node.Agent.Ask<IReply>(new Query(0, held.Incarnation, new QueryBody.Synchronize(), deadline), AskLimit).ConfigureAwait(false);
             Require(answer.Status, answer.Reason);
         }
+    }
+
+    /// <summary>The first status lacks the writes that have arrived during the preparation.</summary>
+    private async Task<PromotionPrepared> DescribeWritesAsync()
+    {
+        var present = await Node.Agent.Ask<AgentStatus>(new GetAgentStatus(0, true, null), AskLimit).ConfigureAwait(false);
+        var writtenAt = Mirrored(present).Select(held => held.WrittenAt).DefaultIfEmpty().Max();
+        return new(Node.Self, writtenAt, CountNotMirrored(present));
     }
 
     private async Task<List<IncarnationStatus>> OpenOnesAsync(List<IncarnationStatus> candidates)

@@ -14,10 +14,11 @@ public sealed record CliRun(int ExitCode, byte[] Bytes, string Error)
         OfAsync(arguments, "", CancellationToken.None, clock: clock);
 
     public static async Task<CliRun> OfAsync(
-        string[] arguments, string input, CancellationToken cancel, Dictionary<string, string>? environment = null, TimeProvider? clock = null)
+        string[] arguments, string input, CancellationToken cancel, Dictionary<string, string>? environment = null, TimeProvider? clock = null,
+        StringWriter? error = null)
     {
         var output = new MemoryStream();
-        var error = new StringWriter { NewLine = "\n" };
+        error ??= new StringWriter { NewLine = "\n" };
         var terminal = new Terminal(
             output, error, new MemoryStream(Encoding.UTF8.GetBytes(input)), false, false, name => environment?.GetValueOrDefault(name),
             clock ?? TimeProvider.System);

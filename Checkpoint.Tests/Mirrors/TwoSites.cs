@@ -22,11 +22,11 @@ internal sealed class TwoSites : IAsyncDisposable
 
     public HostUnderTest Mirror { get; private set; } = null!;
 
-    public static Task<CliRun> PromoteAsync(RedisCluster from, RedisCluster to, params string[] options) => CliRun.OfAsync(
-    [
-        "mirror", "promote", "--data", from.Hosts.MirrorSocket, "--socket", to.Hosts.SocketPath(0), "--timeout", "60s",
-        "--backup", Path.Combine(to.Hosts.Directory, $"{Guid.NewGuid():N}.export"), .. options,
-    ]);
+    public static string[] Promotion(RedisCluster from, RedisCluster to) =>
+        ["mirror", "promote", "--data", from.Hosts.MirrorSocket, "--socket", to.Hosts.SocketPath(0), "--timeout", "60s"];
+
+    public static Task<CliRun> PromoteAsync(RedisCluster from, RedisCluster to, params string[] options) =>
+        CliRun.OfAsync([.. Promotion(from, to), "--backup", Path.Combine(to.Hosts.Directory, $"{Guid.NewGuid():N}.export"), .. options]);
 
     public static Task<CliRun> AtMirrorAsync(RedisCluster of, params string[] arguments) =>
         CliRun.OfAsync([.. arguments, "--socket", of.Hosts.MirrorSocket, "--timeout", "60s"]);

@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Memory;
 using Checkpoint.Actors.Store;
 using Checkpoint.Protocol;
@@ -13,7 +14,7 @@ internal sealed class SavedContent : IDisposable
 
     public int Count { get; private set; }
 
-    /// <summary>The size of all records.</summary>
+    /// <summary>The memory that a host counts for them.</summary>
     public long Bytes { get; private set; }
 
     public List<IncarnationState> States
@@ -57,6 +58,8 @@ internal sealed class SavedContent : IDisposable
 
     public void Dispose() => Apply([], [.. _checkpoints.Keys]);
 
+    private static long FootprintOf(PartSnapshot part) => SectionPages.FootprintOfRecords(part.Count, part.LiveBytes);
+
     private void Put(CheckpointDelta delta)
     {
         var state = delta.State;
@@ -65,7 +68,7 @@ internal sealed class SavedContent : IDisposable
         foreach (var part in delta.Parts)
         {
             parts[part.Number] = part;
-            Bytes += part.LiveBytes;
+            Bytes += FootprintOf(part);
         }
 
         foreach (var part in old)
@@ -100,7 +103,7 @@ internal sealed class SavedContent : IDisposable
 
     private void Release(PartSnapshot part)
     {
-        Bytes -= part.LiveBytes;
+        Bytes -= FootprintOf(part);
         part.Dispose();
     }
 }

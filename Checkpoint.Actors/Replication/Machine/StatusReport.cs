@@ -84,6 +84,7 @@ internal static class StatusReport
             replica.IsSetAside)
         {
             Level = state.Level,
+            WrittenAt = replica.WrittenAt,
             LimitsAtCreation = state.Raised is null ? null : LimitSet.Of(state.Attributes),
             HasHadTags = replica.Table?.HasHadTags() == true,
             NeedsExportVersion3 = replica.Table?.ExportVersion3Count > 0,

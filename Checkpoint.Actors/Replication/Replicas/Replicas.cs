@@ -142,6 +142,8 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
     {
         replica.Append(entry);
         Changed?.Add(replica.Id);
+        if (entry.Body is LogBody.Content { Writer: var writer } && writer != default)
+            replica.WrittenAt = context.Now;
         if (replica.Mark < replica.StableTo)
             context.Jobs.KeepPace(WorkOf(replica, entry));
         if (entry.Body is LogBody.Noted noted)

@@ -156,5 +156,6 @@ internal static class SessionSamples
         new MirrorProtocol.JoinAccepted("a"),
         new MirrorProtocol.NodeMirrors(Guid.AllBitsSet, 5, 6, [new("far", MirrorState.Copying, "d", "a", true, 7, 8)]),
         new MirrorProtocol.MirrorStatus(new("far", MirrorState.Promoted, "d", "a", true, 7, 8), Guid.AllBitsSet, 1, 2, 3, 4, ["f"]),
+        new MirrorProtocol.PromotionPrepared(new("a:1", 1), 2, 3),
     ];
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Files;
 
@@ -6,16 +7,30 @@ namespace Checkpoint.Cli.Export;
 /// <summary>Saves the checkpoints that an import or a promotion is about to replace.</summary>
 internal static class ReplacedBackup
 {
-    /// <summary>Whether their successors can be made is known when they are gone.</summary>
-    /// <returns>Notes for the user.</returns>
-    public static async Task<List<string>> KeepAsync(
-        HostLink link, IReadOnlySet<CheckpointName> replaced, string? kept, Terminal terminal, CancellationToken cancel)
+    /// <exception cref="CliFailure">The file exists, or cannot be made.</exception>
+    public static void Check([NotNull] string? kept)
     {
         if (kept is null or "" or "-")
             throw new CliFailure(ExitCode.Usage, "--replace saves what it deletes, and has no file name for that; nothing was changed", "add --backup FILE");
         if (Path.Exists(kept))
             throw new CliFailure(ExitCode.LocalFile,
                 $"{kept} exists, with what an earlier --replace has deleted; nothing was changed", "move it away first, or name another with --backup");
+        try
+        {
+            new AtomicFile(kept, AtomicFile.OwnerOnly).Dispose();
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            throw Unwritable(kept, fault);
+        }
+    }
+
+    /// <summary>Whether their successors can be made is known when they are gone.</summary>
+    /// <returns>Notes for the user.</returns>
+    public static async Task<List<string>> KeepAsync(
+        HostLink link, IReadOnlySet<CheckpointName> replaced, string? kept, Terminal terminal, CancellationToken cancel)
+    {
+        Check(kept);
         List<string> notes = [$"what was there before is in {kept}"];
         try
         {
@@ -33,9 +48,12 @@ internal static class ReplacedBackup
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            throw new CliFailure(ExitCode.LocalFile, $"{kept} cannot be written: {fault.Message}; nothing was changed");
+            throw Unwritable(kept, fault);
         }
     }
+
+    private static CliFailure Unwritable(string kept, Exception fault) =>
+        new(ExitCode.LocalFile, $"{kept} cannot be written: {fault.Message}; nothing was changed");
 
     /// <summary>Content that is lost already is no reason to refuse a restore.</summary>
     private static async Task KeepAsync(SnapshotExporter exporter, List<string> notes, CancellationToken cancel)

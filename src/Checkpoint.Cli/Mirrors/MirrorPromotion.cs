@@ -17,22 +17,14 @@ internal sealed record PromotionChoices(bool IsForced, bool IsSure, bool Replace
 /// <summary>
 /// Moves a mirror's copy into a running cluster.
 /// <code>
-///   check the target --> unless forced: no openers, a last round --> the mirror stops for good --> import --> done
-///                                                                       an interruption resumes here --^
+///   check the target --> unless forced: a last round --> the mirror stops for good --> import --> unless forced: no later write
+///                                                           an interruption resumes here --^
 /// </code>
 /// </summary>
 internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, HostLink target, PromotionChoices choices)
 {
     /// <summary>In nanoseconds. The first cluster asks each checkpoint's entity for its openers.</summary>
     public const long CallLimit = 300 * AisTime.NanosecondsPerSecond;
-
-    private const string ForceAdvice = "if that site is lost and stays off, add --force";
-
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
-
-    /// <summary>Enough for a change of sender.</summary>
-    private static readonly TimeSpan TroubleMax = TimeSpan.FromSeconds(30);
 
     private readonly PromotionTarget _target = new(target, invocation.Terminal.Clock);
 
@@ -50,15 +42,40 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
         if (status.Report.State == MirrorState.Promoted)
             throw CliFailure.Refused(
                 AisStatus.BadOperation, $"the mirror {mirror.HostName} has been promoted already", "'checkpoint export' can still read its copy");
+        var backup = ChooseBackup(isResumed);
+        var source = choices.IsForced || isResumed ? null : new PromotionSource(mirror, Clock, Say);
         if (!isResumed)
-            status = await BeginAsync(status, cancel);
+            status = await BeginAsync(status, source, backup, cancel);
 
+        var (importer, notes) = await FinishAsync(status, backup, cancel);
+        var writes = source is null ? LaterWrites.Unknown : await source.FindLaterWritesAsync(notes, cancel);
+        var notMirrored = source?.NotMirrored ?? 0;
+        if (!IsSilent)
+            Report(status, importer, notes, writes, notMirrored);
+        if (writes == LaterWrites.Found)
+            throw CliFailure.Refused(
+                AisStatus.Busy,
+                "the copy is promoted, but programs have used the first site during the promotion",
+                "stop them. The first cluster still has what they wrote, and 'checkpoint export' reads it there");
+    }
+
+    /// <summary>The backup of an interrupted promotion may be the only copy of what that has replaced, so it stays.</summary>
+    private string ChooseBackup(bool isResumed)
+    {
+        var wanted = choices.Backup ?? Path.GetFullPath(string.Create(CultureInfo.InvariantCulture, $"replaced-{Clock.GetUtcNow():yyyyMMdd-HHmmss}.export"));
+        var backup = wanted;
+        for (var number = 2; isResumed && Path.Exists(backup); number++)
+            backup = $"{wanted}.{number}";
+        return backup;
+    }
+
+    private async Task<(CheckpointImporter Importer, List<string> Notes)> FinishAsync(MirrorStatus status, string backup, CancellationToken cancel)
+    {
         try
         {
-            var (importer, notes) = await ImportAsync(status, cancel);
+            var imported = await ImportAsync(status, backup, cancel);
             await mirror.AskAsync<MirrorStatus>(new RecordPromotion(IsDone: true), CancellationToken.None);
-            if (!IsSilent)
-                Report(status, importer, notes, isLossless: !choices.IsForced && !isResumed);
+            return imported;
         }
         catch
         {
@@ -67,71 +84,28 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
         }
     }
 
-    private async Task<MirrorStatus> BeginAsync(MirrorStatus status, CancellationToken cancel)
+    private async Task<MirrorStatus> BeginAsync(MirrorStatus status, PromotionSource? source, string backup, CancellationToken cancel)
     {
-        await CheckTargetAsync(status, cancel);
+        var replaced = await CheckTargetAsync(status, cancel);
+        if (replaced.Count > 0)
+            ReplacedBackup.Check(backup);
         if (choices is { IsForced: true, IsSure: false })
             throw new CliFailure(
                 ExitCode.Usage,
                 $"nothing was done. The writes after {MirrorView.TimeOf(status)} would be lost; {status.Report.Text}",
                 "make sure that the first site is switched off and stays so, and add --yes");
-        if (!choices.IsForced)
-        {
-            await PrepareFirstSiteAsync(cancel);
-            await WaitForLastRoundAsync(cancel);
-        }
-
+        if (source is not null)
+            await source.DrainAsync(cancel);
         return await mirror.AskAsync<MirrorStatus>(new RecordPromotion(IsDone: false), cancel);
     }
 
     private async Task<List<SessionProtocol.CheckpointRow>> CheckTargetAsync(MirrorStatus status, CancellationToken cancel) =>
         await _target.CheckAsync(status, await mirror.ListCurrentAsync(cancel), choices.Replaces, cancel);
 
-    private async Task PrepareFirstSiteAsync(CancellationToken cancel)
-    {
-        try
-        {
-            await mirror.CallAsync(client => client.Calls.CallAsync(new PreparePromotion(), cancel), cancel);
-        }
-        catch (CheckpointException refused)
-        {
-            throw refused.Status == AisStatus.Busy
-                ? CliFailure.Refused(refused.Status, $"nothing was done. At the first site, {refused.Reason}", "stop them, and the Redis clients")
-                : CliFailure.Refused(AisStatus.Unavailable, $"nothing was done. The first cluster does not answer: {refused.Reason}", ForceAdvice);
-        }
-    }
-
-    /// <summary>A lag below the time of this wait shows a saved round that began after it.</summary>
-    private async Task WaitForLastRoundAsync(CancellationToken cancel)
-    {
-        var began = Clock.GetTimestamp();
-        var workedAt = TimeSpan.Zero;
-        var shownAt = TimeSpan.Zero;
-        while (true)
-        {
-            var waited = Clock.GetElapsedTime(began);
-            var report = (await mirror.AskAsync<MirrorStatus>(new GetMirrors(), cancel)).Report;
-            if (report.State == MirrorState.Following && report.Lag < AisTime.FromTimeSpan(waited))
-                return;
-            if (report.State is MirrorState.Following or MirrorState.Copying)
-                workedAt = waited;
-            if (waited - workedAt > TroubleMax)
-                throw CliFailure.Refused(AisStatus.Unavailable, $"nothing was done, because the last writes do not arrive; {report.Text}", report.Advice);
-            if (waited - shownAt > ProgressInterval)
-            {
-                Say($"waiting for the last writes; {report.Text}");
-                shownAt = waited;
-            }
-
-            await Task.Delay(LookInterval, Clock, cancel);
-        }
-    }
-
-    private async Task<(CheckpointImporter Importer, List<string> Notes)> ImportAsync(MirrorStatus status, CancellationToken cancel)
+    private async Task<(CheckpointImporter Importer, List<string> Notes)> ImportAsync(MirrorStatus status, string backup, CancellationToken cancel)
     {
         // The last round may have brought further names.
         var replaced = (await CheckTargetAsync(status, cancel)).Select(row => row.Name).ToHashSet();
-        var backup = choices.Backup ?? Path.GetFullPath(string.Create(CultureInfo.InvariantCulture, $"replaced-{Clock.GetUtcNow():yyyyMMdd-HHmmss}.export"));
         var notes = replaced.Count > 0 ? await ReplacedBackup.KeepAsync(target, replaced, backup, invocation.Terminal, cancel) : [];
         Say($"importing {status.Checkpoints} checkpoints, {SizeText.Of(status.Bytes)}, through {target.HostName}");
         var export = new MirrorExport(mirror);
@@ -152,14 +126,22 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
         return (importer, notes);
     }
 
-    private void Report(MirrorStatus status, CheckpointImporter importer, List<string> notes, bool isLossless)
+    private void Report(MirrorStatus status, CheckpointImporter importer, List<string> notes, LaterWrites writes, int notMirrored)
     {
+        if (notMirrored > 0)
+            notes.Add($"{notMirrored} checkpoints have the level memory, and stay at the first site: move them with 'checkpoint export' and 'import'");
+        var isLossless = writes == LaterWrites.None && notMirrored == 0;
+        var loss = (writes, notMirrored) switch
+        {
+            (LaterWrites.None, 0) => "nothing is lost",
+            (LaterWrites.None, _) => "no mirrored write is lost",
+            _ => $"any writes after {MirrorView.TimeOf(status)} are lost",
+        };
         if (!invocation.Json)
         {
             notes.ForEach(note => Say($"note: {note}"));
             invocation.Terminal.Out.WriteLine(
-                $"promoted {mirror.HostName}: {status.Checkpoints} checkpoints with {importer.Sections} sections, {SizeText.Of(importer.Bytes)}; "
-                + (isLossless ? "nothing is lost" : $"any writes after {MirrorView.TimeOf(status)} are lost"));
+                $"promoted {mirror.HostName}: {status.Checkpoints} checkpoints with {importer.Sections} sections, {SizeText.Of(importer.Bytes)}; {loss}");
             return;
         }
 

@@ -59,6 +59,12 @@ internal static class MirrorCodec
                 to.I32(mirrors.NotMirrored);
                 to.List(mirrors.Rows, WriteReport);
                 break;
+            case PromotionPrepared prepared:
+                to.U8(4);
+                to.Host(prepared.Host);
+                to.I64(prepared.WrittenAt);
+                to.I32(prepared.NotMirrored);
+                break;
             default:
                 var status = (MirrorStatus)result;
                 to.U8(3);
@@ -79,6 +85,7 @@ internal static class MirrorCodec
         2 => new NodeMirrors(from.Guid(), from.I64(), from.I32(), from.List(sizeof(long), ReadReport)),
         3 => new MirrorStatus(
             ReadReport(ref from), from.Guid(), from.I64(), from.I32(), from.I64(), from.I64(), from.List(sizeof(int), static (ref from) => from.Text())),
+        4 => new PromotionPrepared(from.Host(), from.I64(), from.I32()),
         var kind => throw new WireFormatException($"mirror result {kind} is unknown"),
     };
 

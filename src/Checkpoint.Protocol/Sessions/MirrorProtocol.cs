@@ -33,7 +33,7 @@ internal static class MirrorProtocol
 
     /// <param name="Cluster">Empty before the first saved round.</param>
     /// <param name="RoundTime">When the saved round began, by its sender's wall clock; 0 if that is not known.</param>
-    /// <param name="Bytes">The memory that the saved round takes.</param>
+    /// <param name="Bytes">The memory that a host needs for the saved round.</param>
     /// <param name="PromotedAt">When the promotion began, by the mirror's wall clock; 0 if none has.</param>
     /// <param name="KeptFiles">The exports of checkpoints that the cluster has lost or restored.</param>
     public sealed record MirrorStatus(
@@ -41,10 +41,14 @@ internal static class MirrorProtocol
         : MirrorResult;
 
     /// <summary>
-    /// Ok once every acknowledged write of a mirrored checkpoint is committed; BUSY if a program has one open. A mirror passes it on to a
-    /// host.
+    /// Ok with <see cref="PromotionPrepared"/> once every acknowledged write of a mirrored checkpoint is committed; BUSY if a program has
+    /// one open. A mirror passes it on to a host.
     /// </summary>
     public sealed record PreparePromotion : MirrorCommand;
+
+    /// <param name="WrittenAt">When a program last wrote a mirrored checkpoint. It is comparable only between answers of one host.</param>
+    /// <param name="NotMirrored">The number of checkpoints with the level memory.</param>
+    public sealed record PromotionPrepared(HostId Host, long WrittenAt, int NotMirrored) : MirrorResult;
 
     /// <summary>Makes a mirror record on disk that its promotion has begun, or has ended.</summary>
     public sealed record RecordPromotion(bool IsDone) : MirrorCommand;

@@ -1,0 +1,103 @@
+using Checkpoint.Cli.Connection;
+using static Checkpoint.Protocol.MirrorProtocol;
+
+namespace Checkpoint.Cli.Mirrors;
+
+/// <summary>Whether the first site has writes that the promoted copy lacks.</summary>
+internal enum LaterWrites
+{
+    None,
+    Unknown,
+
+    /// <summary>A program has written, or has a mirrored checkpoint open.</summary>
+    Found,
+}
+
+/// <summary>The first site in a planned promotion. It is reached through the mirror, and goes on serving.</summary>
+/// <param name="say">Shows the progress.</param>
+internal sealed class PromotionSource(HostLink mirror, TimeProvider clock, Action<string> say)
+{
+    private const string ForceAdvice = "if that site is lost and stays off, add --force";
+
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>Enough for a change of sender.</summary>
+    private static readonly TimeSpan TroubleMax = TimeSpan.FromSeconds(30);
+
+    private PromotionPrepared? _prepared;
+
+    /// <summary>The number of checkpoints with the level memory, after <see cref="DrainAsync"/>.</summary>
+    public int NotMirrored => _prepared!.NotMirrored;
+
+    /// <summary>Ends when the mirror has saved every write that was acknowledged before this call.</summary>
+    /// <exception cref="CliFailure">A program has a mirrored checkpoint open, or the site does not answer.</exception>
+    public async Task DrainAsync(CancellationToken cancel)
+    {
+        try
+        {
+            _prepared = await PrepareAsync(cancel);
+        }
+        catch (CheckpointException refused)
+        {
+            throw refused.Status == AisStatus.Busy
+                ? CliFailure.Refused(refused.Status, $"nothing was done. At the first site, {refused.Reason}", "stop them, and the Redis clients")
+                : CliFailure.Refused(AisStatus.Unavailable, $"nothing was done. The first cluster does not answer: {refused.Reason}", ForceAdvice);
+        }
+
+        await WaitForLastRoundAsync(cancel);
+    }
+
+    /// <summary>Nothing keeps a program from starting at the first site after <see cref="DrainAsync"/>, so it is asked again.</summary>
+    /// <param name="notes">Gets what the user should know of the answer.</param>
+    public async Task<LaterWrites> FindLaterWritesAsync(List<string> notes, CancellationToken cancel)
+    {
+        try
+        {
+            var present = await PrepareAsync(cancel);
+            if (present.Host == _prepared!.Host)
+                return present.WrittenAt > _prepared.WrittenAt ? LaterWrites.Found : LaterWrites.None;
+            notes.Add("a host of the first site has stopped or restarted meanwhile, so it is unknown whether programs have written there");
+            return LaterWrites.Unknown;
+        }
+        catch (CheckpointException refused) when (refused.Status == AisStatus.Busy)
+        {
+            notes.Add($"at the first site, {refused.Reason}");
+            return LaterWrites.Found;
+        }
+        catch (CheckpointException refused)
+        {
+            notes.Add($"the first cluster no longer answers, so it is unknown whether programs have written there: {refused.Reason}");
+            return LaterWrites.Unknown;
+        }
+    }
+
+    private Task<PromotionPrepared> PrepareAsync(CancellationToken cancel) =>
+        mirror.CallAsync(client => client.Calls.CallAsync<PromotionPrepared>(new PreparePromotion(), cancel), cancel);
+
+    /// <summary>A lag below the time of this wait shows a saved round that began after it.</summary>
+    private async Task WaitForLastRoundAsync(CancellationToken cancel)
+    {
+        var began = clock.GetTimestamp();
+        var workedAt = TimeSpan.Zero;
+        var shownAt = TimeSpan.Zero;
+        while (true)
+        {
+            var waited = clock.GetElapsedTime(began);
+            var report = (await mirror.AskAsync<MirrorStatus>(new GetMirrors(), cancel)).Report;
+            if (report.State == MirrorState.Following && report.Lag < AisTime.FromTimeSpan(waited))
+                return;
+            if (report.State is MirrorState.Following or MirrorState.Copying)
+                workedAt = waited;
+            if (waited - workedAt > TroubleMax)
+                throw CliFailure.Refused(AisStatus.Unavailable, $"nothing was done, because the last writes do not arrive; {report.Text}", report.Advice);
+            if (waited - shownAt > ProgressInterval)
+            {
+                say($"waiting for the last writes; {report.Text}");
+                shownAt = waited;
+            }
+
+            await Task.Delay(LookInterval, clock, cancel);
+        }
+    }
+}
