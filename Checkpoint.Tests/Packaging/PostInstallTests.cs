@@ -21,7 +21,7 @@ public sealed class PostInstallTests : IDisposable
         Script("adduser", "true");
         Script("deb-systemd-helper", "true");
         Script("deb-systemd-invoke", start);
-        Script("systemctl", $"echo '{Waiting}'");
+        Script("systemctl", $"case $* in *is-enabled*) exit 1 ;; show*) echo '{Waiting}' ;; esac");
         Script("timeout", "shift; exec /usr/bin/timeout 3 \"$@\"");
         var text = Repository.Read("packaging/debian/checkpointd/postinst")
             .Replace("/run/systemd/system", "/", StringComparison.Ordinal)

@@ -35,7 +35,7 @@ internal sealed partial class ReplyRules(bool isOld)
             ["SMEMBERS" or "SUNION" or "SINTER" or "SDIFF" or "SPOP" or "HKEYS" or "HVALS" or "KEYS", ..] or ["PUBSUB", "CHANNELS", ..] =>
                 Sorted(ours, width: 1).SequenceEqual(Sorted(theirs, width: 1)),
             ["XINFO" or "XPENDING", ..] => AreSameInfo(ours, theirs, hasIdleTimes: command is ["XPENDING", _, _, _, ..]),
-            ["GET", ['h', 'l', 'l', _]] => RegistersOf(ours) == RegistersOf(theirs),
+            ["GET", ['h', 'l', 'l', ..]] when IsCounter(ours) && IsCounter(theirs) => RegistersOf(ours) == RegistersOf(theirs),
             ["HGETALL", ..] => Sorted(ours, width: 2).SequenceEqual(Sorted(theirs, width: 2)),
             ["TTL" or "PTTL" or "EXPIRETIME" or "PEXPIRETIME", ..] => AreSameTime(ours.Number, theirs.Number, command[0][0] == 'P' ? 1000 : 1),
 
@@ -56,6 +56,8 @@ internal sealed partial class ReplyRules(bool isOld)
 
     /// <summary>For ZSCAN, in which Redis prints the scores of a large set in another format than elsewhere.</summary>
     public static bool AreSameNumber(string ours, string theirs) => ours == theirs || (NumberOf(ours) is { } number && number == NumberOf(theirs));
+
+    private static bool IsCounter(RespValue value) => value.Text.Length >= 16 && value.Text.StartsWith("HYLL", StringComparison.Ordinal);
 
     /// <summary>The cached count of a HyperLogLog differs, and so may the cuts in a run of equal registers.</summary>
     private static string RegistersOf(RespValue counter) => counter.Text[4] == 0
