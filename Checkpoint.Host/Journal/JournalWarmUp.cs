@@ -23,7 +23,7 @@ public static class JournalWarmUp
     /// <param name="address">This host's, so that no two live hosts write the same id.</param>
     /// <param name="oneTry">A try that has not ended by then is given up for the next one.</param>
     /// <param name="failed">Told of each try that came to nothing.</param>
-    /// <exception cref="OperationCanceledException">It has not worked by then.</exception>
+    /// <exception cref="OperationCanceledException">It has not worked by then, or the actor system has ended.</exception>
     public static async Task RunAsync(
         ActorSystem system, string pluginId, string address, TimeSpan oneTry, TimeProvider clock, Action<string> failed, CancellationToken cancel)
     {
@@ -31,6 +31,8 @@ public static class JournalWarmUp
         {
             if (await TryAsync(system, pluginId, address, oneTry, clock, cancel, installsFence: true) is not { } why)
                 return;
+            if (system.WhenTerminated.IsCompleted)
+                throw new OperationCanceledException("the actor system has ended");
             failed(why);
             await Task.Delay(Pause, clock, cancel);
         }

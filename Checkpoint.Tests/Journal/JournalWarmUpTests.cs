@@ -55,6 +55,17 @@ public sealed class JournalWarmUpTests : TestKit
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => warm.WaitAsync(Patience));
     }
 
+    [Fact(DisplayName = "The tries end with the actor system, as after a start that was refused")]
+    public async Task Ended_system()
+    {
+        var system = Akka.Actor.ActorSystem.Create("ended", Sys.Settings.Config);
+        await system.Terminate();
+
+        var warm = JournalWarmUp.RunAsync(system, Plugin, "127.0.0.1:1", Patience, TimeProvider.System, Assert.Fail, CancellationToken.None);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => warm.WaitAsync(Patience));
+    }
+
     [Fact(DisplayName = "A row that another process holds up beyond busy-timeout fails, and it is sure that the journal has nothing of it")]
     public async Task Locked_too_long()
     {
