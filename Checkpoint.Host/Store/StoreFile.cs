@@ -287,6 +287,10 @@ public sealed class StoreFile : IDisposable
         if (code is raw.SQLITE_OK or raw.SQLITE_ROW or raw.SQLITE_DONE)
             return;
         var text = raw.sqlite3_errmsg(_connection.Handle).utf8_to_string();
+
+        // SQLite reports a page that is missing from a truncated file as corrupt, unless it belongs to a large row.
+        if (raw.sqlite3_extended_errcode(_connection.Handle) == raw.SQLITE_IOERR_SHORT_READ)
+            throw new StoreDamagedException($"{Name} is truncated");
         throw (code & 0xff) switch
         {
             raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR => new StoreDamagedException(text),
