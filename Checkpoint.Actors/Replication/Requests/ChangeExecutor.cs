@@ -244,6 +244,7 @@ internal sealed class ChangeExecutor(
             Peer = from,
             Id = change.Id,
             AnswerKeeper = change.Window is null ? null : numbers,
+            AwaitsLeaseUntil = context.Now + Math.Min(context.Options.Detection, Saturating.Subtract(command.Deadline, context.Now) / 2),
         });
     }
 
@@ -285,7 +286,7 @@ internal sealed class ChangeExecutor(
             return true;
         }
 
-        if (MustWait(replica, op))
+        if (MustWait(replica, op) || AwaitsLease(change))
             return false;
         if (IsLong(replica, op) && WhyNot(replica, orderer, change) is null)
         {
@@ -299,9 +300,15 @@ internal sealed class ChangeExecutor(
 
     private void Check(Replica replica, ChangeRequest change) => Check(replica, change.Command, verdict =>
     {
-        if (replica.Incoming.TryPeek(out var first) && first == change && replica.Orderer is { IsClosing: false } orderer)
+        if (replica.Incoming.TryPeek(out var first) && first == change && replica.Orderer is { IsClosing: false } orderer && !AwaitsLease(change))
             Execute(replica, orderer, change, verdict);
     });
+
+    /// <summary>
+    /// A reset connection costs the lease for a moment. If the change were refused, the next one of its session could arrive after that
+    /// moment, and overtake it.
+    /// </summary>
+    private bool AwaitsLease(ChangeRequest change) => !keeper.HasLease && context.Now < change.AwaitsLeaseUntil;
 
     /// <summary>The incarnation is deleted; who asks again finds that out.</summary>
     public void OnGone(Replica replica)

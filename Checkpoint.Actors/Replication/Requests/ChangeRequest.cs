@@ -51,6 +51,9 @@ internal sealed class ChangeRequest(
     /// <summary>At the primary: where its answer stays, in case it gets lost.</summary>
     public SessionChanges? AnswerKeeper { get; init; }
 
+    /// <summary>At the primary: from this time on, a missing lease refuses it. That leaves time for the refusal to reach its sender.</summary>
+    public long AwaitsLeaseUntil { get; init; }
+
     public override bool MayTakeEffect => Stage is RequestStage.Taken or RequestStage.Sent or RequestStage.Asked;
 
     public override void Go() => changes!.Go(this);
