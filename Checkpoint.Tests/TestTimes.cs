@@ -23,7 +23,8 @@ public static class TestTimes
     }
 
     /// <summary>Starts one host inside this process.</summary>
-    public static Task<CheckpointHost> StartHostAsync() => CheckpointHost.StartAsync(new CheckpointHostOptions { Hocon = Hocon });
+    public static Task<CheckpointHost> StartHostAsync() =>
+        CheckpointHost.StartAsync(new CheckpointHostOptions { Hocon = Hocon, Port = LoopbackPorts.Free(1)[0] });
 
     private static string[] SettingsOf(TimeSpan lease, TimeSpan detection) =>
     [
