@@ -45,6 +45,22 @@ public sealed class ConfigCheckTests : IDisposable
         Assert.Equal((ExitCode.Ok, $"{File}: nothing is wrong\n", ""), (right.ExitCode, right.Out, right.Error));
     }
 
+    [Fact(DisplayName = "The settings that all hosts share include the journal's kind and prefix")]
+    [Trait("Category", "Long")]
+    public async Task Shared_settings()
+    {
+        await System.IO.File.WriteAllTextAsync(File, $$"""
+            include "{{Tidy.Repository.PathOf("hocon/node1.conf")}}"
+            checkpoint.replication.memory-max = 64MiB
+            checkpoint.journal { kind = etcd, file = "", etcd { endpoints = ["http://127.0.0.1:1"], prefix = "/shop/" } }
+            """);
+
+        var run = await Native.NativeRun.OfAsync(HostUnderTest.Program(Program), ["--config", File, "--shared-settings"], socket: "", HostUnderTest.Patience);
+
+        Assert.True(run.ExitCode == 0, run.Error);
+        Assert.Matches("(?si)memory-max = .*journal.kind = etcd\n.*prefix = /shop/\n", run.Out);
+    }
+
     [Fact(DisplayName = "Without a checkpointd, config check says where it has looked")]
     public async Task No_program()
     {

@@ -40,6 +40,24 @@ public sealed class ExpectTests
         Assert.Contains("the journal cannot record a view", run.Error, StringComparison.Ordinal);
     }
 
+    [Theory(DisplayName = "There is no signal during a danger, unless that very one is ignored")]
+    [InlineData(Alarm.CertificateExpired)]
+    [InlineData(Alarm.ClocksDiffer)]
+    [InlineData(Alarm.UsersDiffer)]
+    [InlineData(Alarm.JournalDegraded)]
+    public async Task Danger(string kind)
+    {
+        await using var host = FakeGateway.Answering(command =>
+            command is GetNodeAlarms ? new NodeAlarms([new(kind, "the danger", "the advice", [])]) : Whole(command));
+        string[] status = ["status", "--expect", "2", "--socket", host.Path];
+
+        var refused = await CliRun.OfAsync([.. status, "--ignore", "missing"]);
+        var ignored = await CliRun.OfAsync([.. status, "--ignore", kind]);
+
+        Assert.Equal((ExitCode.HostsMissing, ExitCode.Ok), (refused.ExitCode, ignored.ExitCode));
+        Assert.Contains($"({kind}): the danger", refused.Error, StringComparison.Ordinal);
+    }
+
     [Theory(DisplayName = "Through a host of release 0.3, hosts are judged by a comparison of replicas and by the lag of the store")]
     [InlineData("node1 node2", null, "2", ExitCode.Ok)]
     [InlineData("node1", null, "2", ExitCode.HostsMissing)]

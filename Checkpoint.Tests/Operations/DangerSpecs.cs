@@ -29,6 +29,24 @@ public sealed class DangerSpecs
         await cluster.RunAsync("status", "--expect", "1", "--ignore", "clocks-differ");
     }
 
+    [Fact(DisplayName = "Hosts with different Redis users are a finding of doctor, and no rolling restart may begin")]
+    public async Task Users()
+    {
+        await using var cluster = new RedisCluster(2);
+        var first = await cluster.StartAsync(0);
+        var otherUsers = $"{cluster.Users}-2";
+        await RedisUsers.SetAsync(otherUsers, "default", "another-password", ["write:zero"]);
+        await cluster.StartAsync(1, $"checkpoint.redis.users-file={otherUsers}");
+        await first.LineAsync("the warning", line => line.Contains("differ from those of", StringComparison.Ordinal));
+
+        var doctor = await CliRun.OfAsync("doctor", "--socket", cluster.Hosts.SocketPath(0));
+        var status = await CliRun.OfAsync("status", "--expect", "2", "--socket", cluster.Hosts.SocketPath(0));
+
+        Assert.Contains("differ from those of", doctor.Out);
+        Assert.Equal(ExitCode.HostsMissing, status.ExitCode);
+        Assert.Contains("users-differ", status.Error);
+    }
+
     [Fact(DisplayName = "A certificate in the last third of its life is a finding of doctor, and keeps no host from being stopped")]
     public async Task Certificate()
     {

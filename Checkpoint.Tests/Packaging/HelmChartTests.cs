@@ -68,6 +68,16 @@ public sealed class HelmChartTests
         Assert.Contains("--set=checkpoint.redis.endpoint=\"[::]:6379\"\n", manifest, StringComparison.Ordinal);
     }
 
+    [NeedsFact(Helm, DisplayName = "Every image names its registry, because CRI-O can refuse a short name")]
+    [Trait("Category", "Long")]
+    public async Task Registries()
+    {
+        var manifest = await RenderAsync(WithProxy);
+
+        Assert.Contains("/haproxy:", manifest, StringComparison.Ordinal);
+        Assert.DoesNotMatch("""image: (?!"?(localhost|\w+\.[\w.]+)/)""", manifest);
+    }
+
     [NeedsFact(Helm, DisplayName = "The user and the CPU limit apply to the hosts, the proxy and the Job")]
     [Trait("Category", "Long")]
     public async Task UserAndLimit()

@@ -26,7 +26,9 @@ public sealed class LivePageSpecs
          "hosts": [{"address": "a:1", "name": "own", "inView": true}, {"address": "b:2", "name": "old", "inView": true, "linked": true},
                    {"address": "c:3", "name": "sick"}],
          "summaries": [{"address": "a:1", "time": 1, "programs": 4, "redis": {"connections": 0}, "users": [], "refusals": [], "views": [],
-                        "alarms": [{"kind": "probation", "subject": "c:3", "text": "c:3 is on probation: it was evicted repeatedly"}]}]}
+                        "alarms": [{"kind": "probation", "subject": "c:3", "text": "c:3 is on probation: it was evicted repeatedly"},
+                                   {"kind": "store-failing", "subject": "a:1", "text": "at a:1, the disk is full"},
+                                   {"kind": "store-failing", "subject": "b:2", "text": "at b:2, the disk hangs"}]}]}
         """;
 
     [Fact(DisplayName = "The live page shows a host, says when it does not serve and when it is gone, goes on when it is back, and fits a telephone")]
@@ -71,6 +73,8 @@ public sealed class LivePageSpecs
             cluster = Incomplete;
             await page.Locator("#nodes", new() { HasText = "sick on probation" }).WaitForAsync();
             await page.Locator("#troubles", new() { HasText = "sick is on probation: it was evicted repeatedly." }).WaitForAsync();
+            await page.Locator("#troubles", new() { HasText = "own, the disk is full." }).WaitForAsync();
+            await page.Locator("#troubles", new() { HasText = "old, the disk hangs." }).WaitForAsync();
             await page.Locator("#lacking", new() { HasText = "of old. Hosts exchange them only after" }).WaitForAsync();
 
             reason = "it leaves: SIGTERM received\n";

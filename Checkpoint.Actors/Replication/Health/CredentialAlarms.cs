@@ -11,13 +11,13 @@ namespace Checkpoint.Actors.Replication;
 internal sealed class CredentialAlarms(MachineContext context)
 {
     /// <summary>A new users file takes a few seconds to reach all hosts.</summary>
-    private const int PeriodsOfDifference = 10;
+    private const long DifferenceMax = 10 * AisTime.NanosecondsPerSecond;
 
     private const string RenewalAdvice =
         "renew it, as with 'checkpoint cluster renew' and 'cluster install', and stop no host meanwhile: hosts read the new files by themselves";
 
     private readonly SortedDictionary<HostId, HostMessage.Credentials> _reports = [];
-    private int _differingPeriods;
+    private long? _differingSince;
 
     public void OnOwn(MachineInput.Credentials own) => _reports[context.Self] = new(0, own.RenewAt, own.ExpiresAt, own.Users);
 
@@ -27,7 +27,7 @@ internal sealed class CredentialAlarms(MachineContext context)
     {
         foreach (var gone in _reports.Keys.Except(view.Hosts).ToList())
             _reports.Remove(gone);
-        _differingPeriods = HostsByUsers().Count > 1 ? _differingPeriods + 1 : 0;
+        _differingSince = HostsByUsers().Count > 1 ? _differingSince ?? context.Now : null;
         if (view.Protocol < ProtocolFor.CredentialReports || _reports.GetValueOrDefault(context.Self) is not { } own)
             return;
         foreach (var host in view.Hosts.Where(host => host != context.Self))
@@ -38,7 +38,7 @@ internal sealed class CredentialAlarms(MachineContext context)
     {
         foreach (var (host, report) in _reports.Where(pair => context.Wall >= pair.Value.RenewAt))
             yield return CertificateAlarm(host.Address, report.ExpiresAt) with { Subject = host.Address };
-        if (_differingPeriods >= PeriodsOfDifference && HostsByUsers() is { Count: > 1 } groups)
+        if (context.Now - _differingSince >= DifferenceMax && HostsByUsers() is { Count: > 1 } groups)
             yield return new(
                 Alarm.UsersDiffer,
                 $"the Redis users of {string.Join(" differ from those of ", groups)}, so a client may be refused after a failover",

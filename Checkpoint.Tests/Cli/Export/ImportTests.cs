@@ -1,6 +1,7 @@
 using Checkpoint.Cli;
 using Checkpoint.Cli.Export;
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Tests.Cli.Export;
 
@@ -48,6 +49,29 @@ public sealed class ImportTests : IDisposable
         Assert.StartsWith($"checkpoint: {message}", run.Error);
         Assert.All(host.Received, command => Assert.True(
             command is SessionProtocol.GetNodeStatus or SessionProtocol.GetNodeHosts or SessionProtocol.ListCheckpoints or SessionProtocol.ShowCheckpoint));
+    }
+
+    [Fact(DisplayName = "A key that the cluster's protocol cannot store is named, and nothing is created")]
+    public async Task Key_of_a_later_protocol()
+    {
+        using (var stream = File.Create(_file.Path))
+        using (var writer = new ExportWriter(stream) { HasRedisKeys = true })
+        {
+            var list = (ElementList)CollectionValue.Empty(KeyType.List, TreeVersion.Second);
+            list.Insert(0, "job"u8.ToArray());
+            var (type, data) = list.Encode(mayPage: false);
+            writer.Checkpoint(Samples.Words, Samples.Attributes, Samples.Attributes.RetentionDuration);
+            writer.Section(new SectionId("jobs"), AisTime.End, data.Span, new(type, Fencing: 1));
+            writer.Finish();
+        }
+
+        await using var host = Empty(_ => AisStatus.Ok);
+
+        var run = await CliRun.OfAsync("import", _file.Path, "--socket", host.Path);
+
+        Assert.Equal(ExitCode.Refused, run.ExitCode);
+        Assert.Contains("words has Redis keys, such as jobs,", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(host.Received, command => command is SessionProtocol.Open);
     }
 
     [Fact(DisplayName = "When a section is refused, the checkpoint that was begun is deleted again")]

@@ -46,6 +46,21 @@ public sealed partial class HostMetricsTests
         Assert.All(Names(text), name => Assert.Matches("^(process_.*|checkpoint_build_info|checkpoint_serving)$", name));
     }
 
+    [Theory(DisplayName = "A danger's metric is 1 exactly while its alarm is raised")]
+    [InlineData(Checkpoint.Protocol.Alarm.CertificateExpiring, "checkpoint_certificate_expiring")]
+    [InlineData(Checkpoint.Protocol.Alarm.CertificateExpired, "checkpoint_certificate_expiring")]
+    [InlineData(Checkpoint.Protocol.Alarm.ClocksDiffer, "checkpoint_clocks_differ")]
+    [InlineData(Checkpoint.Protocol.Alarm.UsersDiffer, "checkpoint_users_differ")]
+    [InlineData(Checkpoint.Protocol.Alarm.JournalDegraded, "checkpoint_journal_degraded")]
+    public void Dangers(string kind, string metric)
+    {
+        var quiet = Reading();
+        var alarmed = quiet with { Agent = quiet.Agent! with { Alarms = [new(kind, "", "", [])] } };
+
+        Assert.Contains($"\n{metric} 0\n", PrometheusText.Of(HostMetrics.All, quiet), StringComparison.Ordinal);
+        Assert.Contains($"\n{metric} 1\n", PrometheusText.Of(HostMetrics.All, alarmed), StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "The Meter Checkpoint has the same series")]
     public void Instruments()
     {

@@ -94,6 +94,27 @@ public sealed class RedisInternalErrorTests : IDisposable
         Assert.Equal("+OK", await client.SayAsync("SET k w"));
     }
 
+    [Fact(DisplayName = "Scripts that throw on the thread pool give their threads back")]
+    public async Task Script_threads()
+    {
+        const string Long = "EVAL return(#string.rep('x',1000000)) 0";
+        using var client = await _cluster.ConnectAsync();
+        await client.SayAsync("SET k v");
+        Host.OnClockRead = ThrowOnThePool;
+
+        for (var count = 0; count < 5; count++)
+            Assert.Contains("InvalidOperationException", await client.SayAsync(Long));
+
+        Host.OnClockRead = () => { };
+        Assert.Equal(":1000000", await client.SayAsync(Long));
+
+        static void ThrowOnThePool()
+        {
+            if (Thread.CurrentThread.IsThreadPoolThread)
+                Throw();
+        }
+    }
+
     [Fact(DisplayName = "An exception for another host's message is logged, and does not reach the host's actor")]
     public async Task Peer_message()
     {

@@ -66,6 +66,9 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
     /// <summary>Called before each call of a session, on the caller's thread.</summary>
     public Action OnAsk { get; set; } = () => { };
 
+    /// <summary>Called before each read of the primary's clock, with which every run of a batch begins.</summary>
+    public Action OnClockRead { get; set; } = () => { };
+
     public bool HasLease { get; set; } = true;
 
     bool IRedisHost.HasLease
@@ -107,7 +110,11 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     public ContentUsage? UsageOf(CheckpointName name) => content.Find(name)?.Usage;
 
-    public long? PrimaryClockOffset(CheckpointName name) => 0;
+    public long? PrimaryClockOffset(CheckpointName name)
+    {
+        OnClockRead();
+        return 0;
+    }
 
     public System.Collections.Concurrent.ConcurrentQueue<string> Notices { get; } = new();
 

@@ -334,3 +334,34 @@ tests:
           - { labels: '{alertname="CheckpointCommitsStuck", host="c"}', value: 1 }
           - { labels: '{alertname="CheckpointLinkSlow"}', value: 1 }
           - { labels: '{alertname="CheckpointHostSlow"}', value: 1 }
+
+  - name: Clocks and users differ, but the users only while a new file is copied to the host b
+    interval: 1m
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x10" }
+      - { series: 'checkpoint_clocks_differ{job="checkpoint", instance="a"}', values: "0 1x9" }
+      - { series: 'checkpoint_users_differ{job="checkpoint", instance="a"}', values: "0 1x9" }
+      - { series: 'checkpoint_users_differ{job="checkpoint", instance="b"}', values: "0x5 1x2 0x2" }
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing", alertname=~".*Differ"})'
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="CheckpointClocksDiffer", instance="a"}', value: 1 }
+          - { labels: '{alertname="CheckpointUsersDiffer", instance="a"}', value: 1 }
+
+  - name: Two hosts report a mirror that lags and is then promoted, and each alert fires once
+    interval: 1m
+    input_series:
+      - { series: 'checkpoint_mirror_behind{job="checkpoint", instance="a", mirror="far"}', values: "1x9" }
+      - { series: 'checkpoint_mirror_behind{job="checkpoint", instance="b", mirror="far"}', values: "1x9" }
+      - { series: 'checkpoint_mirror_promoted{job="checkpoint", instance="a", mirror="far"}', values: "0x4 1x4" }
+      - { series: 'checkpoint_mirror_promoted{job="checkpoint", instance="b", mirror="far"}', values: "0x4 1x4" }
+    promql_expr_test:
+      - expr: 'count by (alertname, mirror) (ALERTS{alertstate="firing", mirror="far"})'
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="CheckpointMirrorBehind", mirror="far"}', value: 1 }
+      - expr: 'count by (mirror) (ALERTS{alertstate="firing", alertname="CheckpointMirrorPromoted"})'
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{mirror="far"}', value: 1 }
