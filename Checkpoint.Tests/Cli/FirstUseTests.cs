@@ -27,6 +27,17 @@ public sealed class FirstUseTests
         Assert.Contains(text, run.Error + run.Out, StringComparison.Ordinal);
     }
 
+    [Theory(DisplayName = "A command that is given its hosts uses the credentials, and does not warn of them")]
+    [InlineData("relay a.example")]
+    [InlineData("mirror run a.example --data /nonexistent/copy")]
+    public async Task Credentials_in_use(string line)
+    {
+        var run = await CliRun.OfAsync([.. line.Split(' '), "--secret-file", "/nonexistent/secret", "--host-program", "/nonexistent/host"]);
+
+        Assert.Contains("/nonexistent/", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("has no effect", run.Error, StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "The README's first put asks to be kept")]
     public void Readme() => Assert.Matches("checkpoint put .* --retention forever", Repository.Read("README.md"));
 

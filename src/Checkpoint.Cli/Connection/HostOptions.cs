@@ -37,9 +37,10 @@ internal sealed class HostOptions(Func<string, string?> environment)
     private static Command Outermost(Command command) =>
         command.Parents.OfType<Command>().FirstOrDefault() is { } parent and not RootCommand ? Outermost(parent) : command;
 
-    /// <summary>The credentials on the line that nothing uses. <c>bench</c> and <c>relay</c> use them for the hosts that they are given.</summary>
+    /// <summary>The credentials on the line that nothing uses. Some commands use them for the hosts that they are given.</summary>
     public IEnumerable<string> Unused(ParseResult parsed) =>
-        parsed.GetValue(_host) is not null || parsed.CommandResult.Command.Name is "bench" or "relay" || (parsed.GetValue(_socket) is null && environment(HostVariable) is { Length: > 0 })
+        parsed.GetValue(_host) is not null || IsGivenHosts(parsed.CommandResult.Command)
+        || (parsed.GetValue(_socket) is null && environment(HostVariable) is { Length: > 0 })
             ? []
             : new[] { _secret, _certificate, _serverName }.Where(option => parsed.GetValue(option) is not null).Select(option => option.Name);
 
@@ -50,6 +51,8 @@ internal sealed class HostOptions(Func<string, string?> environment)
             new(parsed.GetValue(_secret) ?? "", parsed.GetValue(_certificate) ?? "", parsed.GetValue(_serverName) ?? ""),
             new(Inherited(parsed, _secret, SecretVariable), Inherited(parsed, _certificate, CertificateVariable), Inherited(parsed, _serverName, ServerNameVariable))),
         environment);
+
+    private static bool IsGivenHosts(Command command) => command.Name == "bench" || command.Arguments.Any(argument => argument.Name == "HOSTS");
 
     /// <summary>An option that is given, even as an empty text, hides its variable.</summary>
     private string Inherited(ParseResult parsed, Option<string?> option, string variable) => parsed.GetValue(option) is null ? environment(variable) ?? "" : "";
