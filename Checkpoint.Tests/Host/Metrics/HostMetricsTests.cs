@@ -61,6 +61,24 @@ public sealed partial class HostMetricsTests
         Assert.Contains($"\n{metric} 1\n", PrometheusText.Of(HostMetrics.All, alarmed), StringComparison.Ordinal);
     }
 
+    [Fact(DisplayName = "Each mirror has its lag, and is behind or promoted, but never both")]
+    public void Mirrors()
+    {
+        const long Second = AisTime.NanosecondsPerSecond;
+        var late = new MirrorReport("late", MirrorState.Following, "", "node1", HasRound: true, Lag: 31 * Second, LagMax: 30 * Second);
+        var reading = Reading();
+        reading = reading with { Agent = reading.Agent! with { Mirrors = [late, late with { Name = "done", State = MirrorState.Promoted }] } };
+
+        var lines = PrometheusText.Of(HostMetrics.All, reading).Split('\n');
+
+        string[] expected =
+        [
+            """lag_seconds{mirror="late"} 31""", """lag_seconds{mirror="done"} 31""", """behind{mirror="late"} 1""",
+            """behind{mirror="done"} 0""", """promoted{mirror="late"} 0""", """promoted{mirror="done"} 1""",
+        ];
+        Assert.All(expected, series => Assert.Contains($"checkpoint_mirror_{series}", lines));
+    }
+
     [Fact(DisplayName = "The Meter Checkpoint has the same series")]
     public void Instruments()
     {
