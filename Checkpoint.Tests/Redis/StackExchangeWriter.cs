@@ -14,7 +14,9 @@ internal static class StackExchangeWriter
         // It sends no commands, so only its own pings can show it that the host hangs.
         using var subscriber = await ConnectionMultiplexer.ConnectAsync(configuration);
         var channel = RedisChannel.Literal("stackexchange");
-        await subscriber.GetSubscriber().SubscribeAsync(channel, (_, began) => Console.WriteLine($"heard {began}"));
+
+        // On a busy machine the first reply can take longer than the manual's timeout. The library subscribes when it has connected.
+        subscriber.GetSubscriber().Subscribe(channel, (_, began) => Console.WriteLine($"heard {began}"), CommandFlags.FireAndForget);
         while (true)
         {
             var began = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
