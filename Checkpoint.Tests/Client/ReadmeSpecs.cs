@@ -39,6 +39,25 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
         Assert.Equal("Alice\n", await project.StartAsync("embedded"));
     }
 
+    [Fact(DisplayName = "The client page's programs for conditional writes, transactions and tracking build without a warning; a second run of the first two finds its condition false")]
+    [Trait("Category", "Release")]
+    [Trait("Runs", "Alone")] // Its programs have the default times.
+    public async Task Examples_of_the_client_page()
+    {
+        project.Add("conditional", ClientExample("Conditional writes"), ["Checkpoint.Client"]);
+        project.Add("transaction", ClientExample("Transactions"), ["Checkpoint.Client"]);
+        project.Add("tracking", ClientExample("Tracking changes"), ["Checkpoint.Client"]); // It never ends, so it is only built.
+        await project.PackAsync();
+        await project.BuildAsync("conditional", "transaction", "tracking");
+
+        await using var host = await TestTimes.StartHostAsync();
+        project.Socket = host.SocketPath;
+        Assert.Equal("12A is booked for Alice\n", await project.StartAsync("conditional"));
+        Assert.Equal("12A is taken\n", await project.StartAsync("conditional"));
+        Assert.Equal("order 17 is paid\n", await project.StartAsync("transaction"));
+        Assert.Equal("nothing was changed\n", await project.StartAsync("transaction"));
+    }
+
     [Fact(DisplayName = "A program builds and runs with each package alone and with all together; no package brings names, usings or analyzers that get in its way")]
     [Trait("Category", "Release")]
     [Trait("Runs", "Alone")] // Its programs have the default times.
@@ -92,6 +111,9 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
     }
 
     private static string Program(string page) => Block().Matches(Repository.Read(page))[0].Groups["code"].Value;
+
+    private static string ClientExample(string heading) =>
+        Block().Matches(Repository.Read("Checkpoint.Client/README.md").Split($"\n## {heading}\n")[1])[0].Groups["code"].Value;
 
     [GeneratedRegex("```csharp\n(?<code>.*?)```", RegexOptions.Singleline)]
     private static partial Regex Block();
