@@ -14,9 +14,9 @@ public sealed class LivePageSpecs
 {
     private const string Further = """
         checkpoint_call_seconds_count{call="write",code="NO_SPACE"} 1
-        checkpoint_redis_user_connections{user="shop"} 7
-        checkpoint_redis_database_bytes{user="shop",db="0"} 1024
-        checkpoint_redis_database_bytes{user="shop",db="1"} 2048
+        checkpoint_redis_user_connections{user="shopfrontend"} 7
+        checkpoint_redis_database_bytes{user="shopfrontend",db="0"} 1024
+        checkpoint_redis_database_bytes{user="shopfrontend",db="1"} 2048
 
         """;
 

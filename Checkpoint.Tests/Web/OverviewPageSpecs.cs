@@ -13,6 +13,7 @@ namespace Checkpoint.Tests.Host.Http;
 public sealed class OverviewPageSpecs
 {
     private const string Markup = "<img/src=x/onerror=alert(1)>";
+    private const string Job = """{"class":"App\\Jobs\\Mail","text":"\"hello\"","no escape":"\x41"}""";
 
     [Fact(DisplayName = "A restarted host's page shows the others' clients, rates and refusals, its own failure, Redis keys, and a host that hangs")]
     public async Task Restarted_host()
@@ -25,6 +26,7 @@ public sealed class OverviewPageSpecs
         using var worker = await cluster.ConnectAsync(1);
         await producer.CallAsync(["RPUSH", "jobs", .. Enumerable.Range(0, 1234).Select(number => $"job-{number}")]);
         await producer.SayAsync($"EXPIRE jobs 9000; HSET {Markup} {Markup} \u00ff; SET greeting hello; GEOADD visitors a");
+        await producer.CallAsync("RPUSH", @"App\Jobs", Job);
         await worker.SendAsync(RespClient.Encode("BLPOP", "empty", "0"));
         killed.Kill();
         await other.LineAsync("line about the failover", line => line.Contains("after the last message from", StringComparison.Ordinal));
@@ -79,6 +81,12 @@ public sealed class OverviewPageSpecs
         await page.ClickAsync("button:text-is('greeting')");
         await ShowsAsync(page, "#dump", "hello");
         await ShowsAsync(page, "#key-facts", "unlimited");
+        await page.FillAsync("#section-filter", @"p\J");
+        await page.Locator("#section-count:text-is('1 section.')").WaitForAsync();
+        await page.ClickAsync("#section-rows button");
+        await ShowsAsync(page, "#section-name", @"App\Jobs");
+        await ShowsAsync(page, "#elements", Job.Replace(@"\x41", @"\x5cx41", StringComparison.Ordinal));
+        await page.FillAsync("#section-filter", "");
         await page.ClickAsync($"button:text-is('{Markup}')");
         await ShowsAsync(page, "#elements", $"{Markup} \\xff");
         Assert.Equal(0, await page.Locator("img").CountAsync());

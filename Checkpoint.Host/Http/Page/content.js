@@ -19,6 +19,10 @@ class Refusal extends Error {
 const fromHex = digits => Uint8Array.from(digits.match(/../g) ?? [], pair => parseInt(pair, 16));
 const toHex = data => [...data].map(one => one.toString(16).padStart(2, "0"));
 
+/** The host writes a backslash as \x5c. The page does so only where the backslash would seem to begin such an escape. */
+const readable = text => text.replace(/\\x5c(?!x[0-9a-fA-F]{2})/g, "\\");
+const filterOf = what => $(`${what}-filter`).value.replace(/\\(?!x[0-9a-fA-F]{2})/g, "\\x5c");
+
 /** A name could lead to another program than the host, localhost too. */
 const isOnLoopback = () => isSecureContext && /^(127(\.\d+){3}|\[::1\])$/.test(new URL(source).hostname);
 
@@ -56,7 +60,7 @@ async function browse() {
 }
 
 async function showChosen() {
-  const all = await askContent("checkpoints", { filter: $("checkpoint-filter").value });
+  const all = await askContent("checkpoints", { filter: filterOf("checkpoint") });
   showList("checkpoint", all, chooseCheckpoint, row => ({ note: row.unlinked ? "unlinked" : "", more: number(row.sections) }));
   const wasAtLock = $("lock").contains(document.activeElement);
   [$("lock").hidden, $("browser").hidden] = [true, false];
@@ -67,7 +71,7 @@ async function showChosen() {
   $("again").hidden = !(chosen.sections > FOLLOWED_MAX);
   if (checkpoint && !(chosen.isListed && chosen.sections > FOLLOWED_MAX)) {
     showChanges(await askContent("changes", { checkpoint, after: chosen.position ?? "" }));
-    const listed = await askContent("sections", { checkpoint, filter: $("section-filter").value });
+    const listed = await askContent("sections", { checkpoint, filter: filterOf("section") });
     chosen.isKey ||= listed.rows.some(row => row.id === section && row.type); // A busy host may have listed it without its type before.
     showList("section", listed, chooseSection, row => ({ note: row.corrupted ? "corrupted" : row.type ?? "", more: moment(row.updated) }));
     [$("sections-part").hidden, chosen.isListed] = [false, true];
@@ -106,7 +110,7 @@ function showList(what, { count, rows: found }, choose, columns) {
     button.disabled = one.id === null;
     button.setAttribute("aria-pressed", id === chosen[what]);
     button.onclick = () => choose(one);
-    return { name: one.name, size: bytes(one.bytes), ...columns(one) };
+    return { name: readable(one.name), size: bytes(one.bytes), ...columns(one) };
   });
   put($(`${what}-count`), count > found.length ? `The first ${found.length} of ${counted(count, what)}.` : `${counted(count, what)}.`);
 }
@@ -116,21 +120,21 @@ function chooseCheckpoint({ id, name, sections }) {
   $("sections-part").hidden = $("changes-part").hidden = $("bytes-part").hidden = true;
   $("section-filter").value = "";
   $("changes").replaceChildren();
-  put($("checkpoint-name"), name);
+  put($("checkpoint-name"), readable(name));
   browse();
 }
 
 function chooseSection({ id, name, type }) {
   Object.assign(chosen, { section: id, isKey: Boolean(type), offset: 0, first: 0 });
   $("bytes-part").hidden = $("key-facts").hidden = true;
-  put($("section-name"), name);
+  put($("section-name"), readable(name));
   browse();
 }
 
 function showChanges({ position, gap, rows: changes }) {
   if (chosen.position === undefined) tell(Date.now(), `Watching from update ${position} on.`, $("changes"));
   else if (gap) tell(Date.now(), "More has changed than is listed.", $("changes"));
-  for (const change of changes) tell(Date.now(), `${change.name}: ${{ Deleted: "deleted", Expired: "expired", OwnerEnded: "its owner has ended" }[change.kind] ?? "changed"}, update ${change.position}`, $("changes"));
+  for (const change of changes) tell(Date.now(), `${readable(change.name)}: ${{ Deleted: "deleted", Expired: "expired", OwnerEnded: "its owner has ended" }[change.kind] ?? "changed"}, update ${change.position}`, $("changes"));
   [$("changes-part").hidden, chosen.position] = [false, position];
 }
 

@@ -59,7 +59,8 @@ function showElements({ length, first, columns, rows: elements }, step) {
   $("elements-part").classList.toggle("has-pairs", columns.length > 1);
   put($("first-column"), columns[0]);
   put($("second-column"), columns[1] ?? "");
-  rows($("elements"), "element", [...elements.keys()], at => ({ index: number(first + at), first: elements[at][0], second: elements[at][1] ?? "" }));
+  const cellsOf = at => ({ index: number(first + at), first: readable(elements[at][0]), second: readable(elements[at][1] ?? "") });
+  rows($("elements"), "element", [...elements.keys()], cellsOf);
   put($("element-range"), length ? `${number(first)} to ${number(first + elements.length - 1)}` : "It is empty.");
 
   // The last page is asked for by an index behind the end, so that it follows a list that grows.
