@@ -217,7 +217,7 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
     [Trait("Category", "Release")]
     public Task Soak() => RunAsync(
         "run.sh soak --minutes 1 --every 30",
-        $"minute 1: memory {Positive}(?s:.*)never restarted(?s:.*)kill 1(?s:.*)lack 0 of {Positive} ",
+        $"minute 1: memory {Positive}(?s:.*)never restarted(?s:.*)kill 1(?s:.*)lack 0 of {Positive} (?s:.*)nothing is lost",
         "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
 
     [Fact(DisplayName = "run.sh times the failover after a pause")]

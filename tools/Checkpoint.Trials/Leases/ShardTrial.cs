@@ -88,8 +88,7 @@ public sealed class ShardTrial(TrialOptions options) : AkkaTrial(options)
         ? ["--socket", host.Socket]
         : ["--contacts", string.Join(',', Hosts.Select(one => one.Address)), "--secret", host.ClientOptions.SecretFile];
 
-    private Task<int[]> CountAsync(string what) =>
-        Task.WhenAll(_nodes.Select(async node => int.Parse(await AskAsync(node, what), CultureInfo.InvariantCulture)));
+    private Task<int[]> CountAsync(string what) => AkkaNode.CountAsync(_nodes, what);
 
     private async Task ExpectAllAsync(string fault)
     {

@@ -15,7 +15,6 @@ public abstract class TwoSiteTrial(TrialOptions options) : RedisTrial(options)
 
     private CheckpointClient? _mirrorClient;
     private BadLinks.Repair? _widen;
-    private int _targets;
 
     protected override IReadOnlyList<int> Ports { get; } = [6379, 6379, 6379];
 
@@ -64,19 +63,7 @@ public abstract class TwoSiteTrial(TrialOptions options) : RedisTrial(options)
         _mirrorClient = await ConnectAsync(Mirror.QuietOptions);
     }
 
-    /// <summary>A new cluster for a promotion, which lasts until the end of the scope.</summary>
-    /// <param name="redisPorts">One for each host.</param>
-    protected async Task<TrialHost> StartSecondSiteAsync(IReadOnlyList<int> redisPorts)
-    {
-        _targets++;
-        var site = Site.In($"second{_targets}").With("checkpoint.store.level=background", $"checkpoint.redis.users-file={UsersPath}");
-        var hosts = TrialHost.Of(site, TrialPlace.WithEndpoints("redis", redisPorts)).Select(Own).ToList();
-        await StartAsync(hosts);
-        return hosts[0];
-    }
-
-    protected Task<string> PromoteAsync(TrialHost target, params string[] choices) =>
-        ProgramRun.TextOfAsync(target.Socket, [Tool, "mirror", "promote", "--data", Mirror.Socket, "--timeout", "1m", .. choices], Cancel);
+    protected Task<string> PromoteAsync(TrialHost target, params string[] choices) => PromoteAsync(Mirror, target, choices);
 
     /// <summary>Waits for a saved round that began after this call, and for a lag of at most so many seconds.</summary>
     protected Task CaughtUpAsync(double lagMax = double.MaxValue)

@@ -9,6 +9,7 @@ namespace Checkpoint.Trials.Redis;
 public abstract class RedisTrial(TrialOptions options) : Trial(options)
 {
     private IReadOnlyList<TrialPlace> _places = [];
+    private int _targets;
 
     protected string Password { get; } = RedisUser.NewPassword();
 
@@ -35,6 +36,20 @@ public abstract class RedisTrial(TrialOptions options) : Trial(options)
         _places = Places;
         return CreateHosts(site, _places);
     }
+
+    /// <summary>A new cluster for a promotion, which lasts until the end of the scope.</summary>
+    /// <param name="redisPorts">One for each host.</param>
+    protected async Task<TrialHost> StartSecondSiteAsync(IReadOnlyList<int> redisPorts)
+    {
+        _targets++;
+        var site = Site.In($"second{_targets}").With("checkpoint.store.level=background", $"checkpoint.redis.users-file={UsersPath}");
+        var hosts = TrialHost.Of(site, TrialPlace.WithEndpoints("redis", redisPorts)).Select(Own).ToList();
+        await StartAsync(hosts);
+        return hosts[0];
+    }
+
+    protected Task<string> PromoteAsync(TrialHost mirror, TrialHost target, params string[] choices) =>
+        ProgramRun.TextOfAsync(target.Socket, [Tool, "mirror", "promote", "--data", mirror.Socket, "--timeout", "1m", .. choices], Cancel);
 
     /// <exception cref="IOException">The host does not take the connection, or refuses the login.</exception>
     protected async Task<RespClient> ConnectAsync(int host, string user = RedisUser.DefaultName, string? password = null)

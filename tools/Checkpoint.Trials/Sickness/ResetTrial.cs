@@ -1,4 +1,3 @@
-using Checkpoint.Trials.Partitions;
 using Checkpoint.Trials.Writers;
 
 namespace Checkpoint.Trials.Sickness;
@@ -55,8 +54,7 @@ public sealed class ResetTrial(TrialOptions options) : SupervisedTrial(options)
         for (var count = 0; count < Options.Number("resets"); count++)
         {
             int[] ports = count % 2 == 0 ? [LinkPort] : [LinkPort, LinkPort + 1];
-            var filter = string.Join(" or ", ports.Select(port => $"sport = :{port} or dport = :{port}"));
-            await BadLinks.DropAndResetAsync(1 + Random.Next(Hosts.Count), $"( {filter} )");
+            await ResetAsync(1 + Random.Next(Hosts.Count), ports);
             await PauseAsync(1 + Random.NextDouble());
         }
     }

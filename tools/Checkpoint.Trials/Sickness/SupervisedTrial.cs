@@ -49,6 +49,15 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
     /// <summary>The runs that were evicted or have left.</summary>
     protected List<string> Departed => [.. Views.SelectMany(view => view).Except(Views[^1])];
 
+    protected List<string> AcknowledgedKeys => [.. Probe.Acknowledged.Select(number => $"key{number}")];
+
+    protected static async Task<long> CountMissingAsync(Task<RespClient> connecting, List<string> keys)
+    {
+        using var client = await connecting;
+        var counts = await client.PipelineAsync([.. keys.Chunk(100).Select(some => (string[])["EXISTS", .. some])]);
+        return keys.Count - counts.Sum(count => count.Number);
+    }
+
     protected override async Task RunScenarioAsync()
     {
         foreach (var chosen in Options.Choice("cases", Cases, one => one.Name))
@@ -73,6 +82,13 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
     }
 
     protected Task AllReturnAsync() => Wait.ForAsync("the return of all hosts", AreAllWholeAsync, ReturnPatience, Cancel);
+
+    /// <summary>Drops the packets of a machine's connections at these ports for a moment, and resets them.</summary>
+    protected static Task ResetAsync(int machine, params int[] ports)
+    {
+        var filter = string.Join(" or ", ports.Select(port => $"sport = :{port} or dport = :{port}"));
+        return BadLinks.DropAndResetAsync(machine, $"( {filter} )");
+    }
 
     protected void ExpectNobodyLeft() => Check(Departed.Count == 0, $"{Departed.Count} hosts have left");
 
@@ -102,6 +118,15 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
     {
         await StartClusterAsync(chosen);
         ClientAt = chosen.ClientAt;
+        await chosen.BeforeWrites();
+        await ScopeAsync(() => RunUnderWritesAsync(chosen));
+        _client?.Dispose();
+        _client = null;
+        await chosen.AfterWrites();
+    }
+
+    private async Task RunUnderWritesAsync(Scenario chosen)
+    {
         Probe = Own(new WriteProbe(TrySetAsync));
         await PauseAsync(6); // The delays of the start leave the hosts' means.
         try
@@ -114,8 +139,8 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
         }
 
         var seconds = await SecondsOfAsync(AllReturnAsync);
-        var acknowledged = Probe.Acknowledged.Select(number => $"key{number}").ToList();
-        var lost = await Task.WhenAll(Hosts.Select((_, index) => CountMissingAsync(index, acknowledged)));
+        var acknowledged = AcknowledgedKeys;
+        var lost = await Task.WhenAll(Hosts.Select((_, index) => CountMissingAsync(ConnectAsync(index), acknowledged)));
         Check(lost.Sum() == 0, $"all hosts serve {seconds:0} s after the repair, and lack {lost.Sum()} of {acknowledged.Count} writes");
     }
 
@@ -160,19 +185,16 @@ public abstract class SupervisedTrial(TrialOptions options) : RedisTrial(options
     private async Task<bool> AreAllWholeAsync() =>
         Hosts.All(host => host.IsReady) && (await ClusterView.WholeAsync(Hosts, Cancel)).Count == Hosts.Count;
 
-    private async Task<long> CountMissingAsync(int host, List<string> keys)
-    {
-        using var client = await ConnectAsync(host);
-        var counts = await client.PipelineAsync([.. keys.Chunk(100).Select(some => (string[])["EXISTS", .. some])]);
-        return keys.Count - counts.Sum(count => count.Number);
-    }
-
     protected sealed record Scenario(string Name, Func<Task> Run)
     {
         public int Hosts { get; init; } = 3;
 
         /// <inheritdoc cref="SupervisedTrial.ClientAt"/>
         public int ClientAt { get; init; }
+
+        public Func<Task> BeforeWrites { get; init; } = () => Task.CompletedTask;
+
+        public Func<Task> AfterWrites { get; init; } = () => Task.CompletedTask;
 
         /// <summary>Of the youngest host.</summary>
         public bool HasFaultyDisk { get; init; }

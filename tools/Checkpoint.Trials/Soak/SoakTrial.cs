@@ -1,4 +1,5 @@
 using Checkpoint.Trials.Faults;
+using Checkpoint.Trials.Leases;
 using Checkpoint.Trials.Partitions;
 using Checkpoint.Trials.Redis;
 using Checkpoint.Trials.Sickness;
@@ -12,6 +13,9 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
     private const int A = 1;
     private const int B = 2;
     private const int C = 3;
+    private const int FarMachine = 4;
+    private const int Shards = 100;
+    private const int ResetsPerRound = 5;
     private const int JobsPerSecond = 100;
     private const int JobBytes = 700;
     private const int StepsPerConnection = 50;
@@ -21,8 +25,10 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
     private const int BacklogCycles = 12;
 
     private readonly Stopwatch _clock = new();
+    private TrialHost _mirror = null!;
 
-    protected override IReadOnlyList<Scenario> Cases => [new("soak", () => ScopeAsync(OperateAsync)) { ClientAt = C - 1 }];
+    protected override IReadOnlyList<Scenario> Cases =>
+        [new("soak", () => ScopeAsync(OperateAsync)) { ClientAt = C - 1, BeforeWrites = StartMirrorAsync, AfterWrites = MoveAsync }];
 
     private TrialHost Spared => Hosts[C - 1];
 
@@ -38,13 +44,16 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         var leaders = Own(new Leaders(Report.Fault));
         await leaders.StartAsync(Hosts, Options.Number("seed"), Cancel);
         await StartWritersAsync();
+        var nodes = await StartShardsAsync();
         var sessions = new ExpiringSessions();
+        var group = new GroupJobs();
 
         _clock.Start();
         await Task.WhenAll(
             ReportFailureAsync(WatchUsageAsync(sparedEnd)),
             ReportFailureAsync(InjectFaultsAsync(leaders)),
             ReportFailureAsync(RepeatAsync(sessions.StepAsync, () => IsOver)),
+            ReportFailureAsync(RepeatAsync(group.StepAsync, () => IsOver)),
             ReportFailureAsync(CycleBacklogAsync("list")),
             ReportFailureAsync(CycleBacklogAsync("zset")));
 
@@ -52,9 +61,62 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         Report.Say($"{Departed.Count} hosts have left in {Report.Total("faults")} faults: {Report.Kinds("faults")}");
         Check(sessions.Found > 0 && sessions.Expired > 0, $"{sessions.Found} sessions were read back, and a sample of {sessions.Expired} has expired");
         Check(leaders.Turns > 0, $"{leaders.Turns} leaders, with an overlap of at most {leaders.LongestOverlap.TotalMilliseconds:0} ms");
+        Check(group.Done > 0, $"{group.Done} jobs have passed a consumer group, and none came again after its acknowledgement");
+        var started = (await AkkaNode.CountAsync(nodes, "started")).Sum();
+        var stopped = (await AkkaNode.CountAsync(nodes, "stopped")).Sum();
+        Check(started == Shards + 1 && stopped == 0, $"leased shards and their singleton: {started} starts, {stopped} stops");
         var gaps = await TakeGapsAsync(Load);
         await EndAsync(Load);
         Report.Say($"{Report.Total("writes")} writes in C; errors during failovers: [{Report.Kinds("allowed errors")}]; longest gaps: {TextOf(Load, gaps)}");
+    }
+
+    private Task StartMirrorAsync()
+    {
+        _mirror = Own(Hosts[0].Mirror(PartitionNetwork.Places(FarMachine, Options.Certificates)[^1]));
+        return StartAsync(_mirror);
+    }
+
+    private async Task MoveAsync()
+    {
+        var ports = LoopbackPorts.Free(1);
+        var target = await StartSecondSiteAsync(ports);
+        await Wait.ForAsync("a planned promotion", () => TryPromoteAsync(target), Patience, Cancel);
+        var keys = AcknowledgedKeys;
+        var lost = await CountMissingAsync(RespClient.ConnectAsync(ports[0], RedisUser.DefaultName, Password), keys);
+        Check(lost == 0, $"the second site lacks {lost} of {keys.Count} writes");
+    }
+
+    /// <summary>The command refuses until the hosts have closed the handles of the programs that have just ended.</summary>
+    private async Task<bool> TryPromoteAsync(TrialHost target)
+    {
+        try
+        {
+            Report.Say(await PromoteAsync(_mirror, target));
+            return true;
+        }
+        catch (TrialException refused) when (refused.Message.Contains("SA_AIS_ERR_BUSY", StringComparison.Ordinal))
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The leases outlast the longest stall that a fault may cause, so no shard has a reason to stop.</summary>
+    private async Task<ChildProgram[]> StartShardsAsync()
+    {
+        var ports = LoopbackPorts.Free(TrialSite.Hosts);
+        string[] shared =
+        [
+            "--shards", $"{Shards}", "--remember", "ddata", "--lease", "heartbeat-timeout = 60s", "--socket", Spared.Socket,
+            "--first-port", $"{ports[0]}",
+        ];
+        var nodes = ports.Select(port => Own(AkkaNode.Start(AppContext.BaseDirectory, LogOf(port), [.. shared, "--port", $"{port}"]))).ToArray();
+        await Task.WhenAll(nodes.Select(node => node.ReadLineAsync(Patience)));
+        await Wait.ForAsync("the Akka cluster", async () => (await AkkaNode.CountAsync(nodes, "members")).Min() == nodes.Length, Patience, Cancel);
+        await AkkaNode.AskAsync(nodes[0], "start");
+        await Wait.ForAsync("the shards", async () => (await AkkaNode.CountAsync(nodes, "started")).Sum() > Shards, Patience, Cancel);
+        return nodes;
+
+        string LogOf(int port) => Path.Combine(Site.Directory, $"akka{port}.log");
     }
 
     /// <summary>A failure is printed at once, and the other parts of the trial go on.</summary>
@@ -108,6 +170,17 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
             await (round % 2 == 0 ? KillAsync(round) : MakeSickAsync(round));
             await leaders.NextAsync(Cancel);
             Report.Say($"  all serve after {Probe.Now - began:0} s; {Departed.Count - departed} had left; longest gap {Probe.LongestGap(began):0.00} s");
+            await ResetLinksAsync();
+        }
+    }
+
+    private async Task ResetLinksAsync()
+    {
+        for (var count = 0; count < ResetsPerRound; count++)
+        {
+            Report.Count("faults", "reset");
+            await ResetAsync(count % 2 == 0 ? A : B, LinkPort);
+            await PauseAsync(1 + Random.NextDouble());
         }
     }
 
