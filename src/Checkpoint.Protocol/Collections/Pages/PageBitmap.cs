@@ -7,7 +7,7 @@ namespace Checkpoint.Protocol.Collections;
 internal sealed class PageBitmap : IPageSpace
 {
     /// <summary>A host moves several times the bytes that it frees, so one commit truncates no more than these pages.</summary>
-    private const int TruncatedMax = 512;
+    private const int TruncatedMax = 128;
 
     private const int UnitPages = ContentOp.Patch.TruncationUnitBytes / PagedTree.PageBytes;
 

@@ -7,7 +7,7 @@ namespace Checkpoint.Protocol.Collections;
 public sealed partial class PagedTree
 {
     /// <summary>One step of a compaction reads about this much, and writes no more.</summary>
-    private const int StepBytes = 1 << 20;
+    private const int StepBytes = 256 * 1024;
 
     /// <summary>A shorter range is removed entry by entry, which keeps the tree's version.</summary>
     private const int LongRangeMin = 256;
