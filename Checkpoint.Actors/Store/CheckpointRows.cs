@@ -126,14 +126,8 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         _parts.RemoveRange(parts, _parts.Count - parts);
     }
 
-    public void OnSliceLoaded(int part, int slice, ulong rowChecksum)
-    {
-        var slices = _parts[part].Slices;
-        if (slice >= slices.Length)
-            Array.Resize(ref slices, (int)System.Numerics.BitOperations.RoundUpToPowerOf2((uint)slice + 1));
-        slices[slice] = rowChecksum;
-        _parts[part].Slices = slices;
-    }
+    public void OnSliceLoaded(int part, int slice, ulong rowChecksum) =>
+        _parts[part].Slices = SliceRows.With(_parts[part].Slices, slice, rowChecksum);
 
     /// <summary>A whole part was loaded or committed.</summary>
     public void OnWhole(int part, ulong rowChecksum, long appliesFrom)
@@ -186,18 +180,18 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         }
     }
 
+    public static void RequireInMap(PartSnapshot part, bool wasRead)
+    {
+        if (!wasRead)
+            throw new IOException($"part {part.Number} of a checkpoint has left the section map");
+    }
+
     /// <summary>A part's digest is the sum over its records, because their order differs between hosts.</summary>
     private static ulong DigestOf(PageRecord record, WireWriter buffer)
     {
         buffer.Clear();
         record.WriteTo(buffer);
         return XxHash3.HashToUInt64(buffer.Written.Span);
-    }
-
-    private static void RequireInMap(PartSnapshot part, bool wasRead)
-    {
-        if (!wasRead)
-            throw new IOException($"part {part.Number} of a checkpoint has left the section map");
     }
 
     private bool IsAsLoaded(PartSnapshot part, WireWriter buffer)
@@ -301,17 +295,9 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         return firstNeeded;
     }
 
-    /// <summary>Before format 3, a small change rewrites one small row of its part.</summary>
     private void WriteSlices(StoreTransaction to, PartSnapshot part)
     {
-        var count = StoreFormat.SlicesFor(part.LiveBytes);
-        var before = _parts.ElementAtOrDefault(part.Number)?.Slices ?? [];
-        var after = new ulong[Math.Max(count, before.Length)];
-        foreach (var slice in to.Slices.AsSpan(0, after.Length))
-            slice.Clear();
-        RequireInMap(part, part.TryVisit(record => record.WriteTo(to.Slices[StoreFormat.SliceOf(record.Hash, count)])));
-        for (var slice = 0; slice < after.Length; slice++)
-            after[slice] = to.Replace(StoreFormat.KeyOf(number, part.Number, slice), before.ElementAtOrDefault(slice), to.Slices[slice]);
+        var after = SliceRows.Write(to, number, part, _parts.ElementAtOrDefault(part.Number)?.Slices ?? []);
         to.OnCommit(() => _parts[part.Number].Slices = after);
     }
 
