@@ -1,27 +1,12 @@
 using Checkpoint.Protocol;
 using Checkpoint.Redis;
-using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>What long queues need of the limits, and what their operator sees.</summary>
-public sealed class RedisBacklogTests : IAsyncLifetime
+public sealed class RedisBacklogTests() : ConnectedRedisTests(size: 2)
 {
     private static readonly string Mebibyte = new('j', (1 << 20) - 100);
-
-    private readonly FakeRedisCluster _cluster = new(size: 2);
-    private RespClient _client = null!;
-
-    private FakeRedisHost Host => _cluster.Hosts[0];
-
-    public async Task InitializeAsync() => _client = await _cluster.ConnectAsync();
-
-    public Task DisposeAsync()
-    {
-        _client.Dispose();
-        _cluster.Dispose();
-        return Task.CompletedTask;
-    }
 
     [Fact(DisplayName = "A list ends at 64 MiB before the upgrade and at three quarters of the memory after it, with an alarm while it is nearly full")]
     [Trait("Category", "Long")]
@@ -35,22 +20,22 @@ public sealed class RedisBacklogTests : IAsyncLifetime
         Host.Protocol = ProtocolFor.LargeCollections;
         Assert.StartsWith("OOM a key may take 75 MiB", await PushUntilRefusedAsync());
         Assert.StartsWith("one key of the Redis database zero takes 74 of 75 MiB", Assert.Single(await AlarmsAsync()).What);
-        Assert.Matches("^-OOM a key may take 64 MiB .*-OOM .*; :1; :74$", await _client.SayAsync("RENAME q r; COPY q r; EXPIRE q 99; LLEN q"));
+        Assert.Matches("^-OOM a key may take 64 MiB .*-OOM .*; :1; :74$", await Client.SayAsync("RENAME q r; COPY q r; EXPIRE q 99; LLEN q"));
 
-        Assert.Equal("+OK", await _client.SayAsync("LTRIM q 20 -1"));
+        Assert.Equal("+OK", await Client.SayAsync("LTRIM q 20 -1"));
         Assert.Empty(await AlarmsAsync());
-        Assert.Equal(":55; :1", await _client.SayAsync($"RPUSH q {Mebibyte}; DEL q"));
+        Assert.Equal(":55; :1", await Client.SayAsync($"RPUSH q {Mebibyte}; DEL q"));
     }
 
     [Fact(DisplayName = "A database and the hosts raise an alarm at 80% of their memory, and a cache does not")]
     public async Task Alarms()
     {
-        await _cluster.LimitAsync("zero", "1MiB");
-        await _cluster.LimitAsync("one", "1MiB", "--cache");
-        await _client.SayAsync("SELECT 1; SETRANGE k 1000000 x; SELECT 0; SETRANGE k 820000 x");
+        await Cluster.LimitAsync("zero", "1MiB");
+        await Cluster.LimitAsync("one", "1MiB", "--cache");
+        await Client.SayAsync("SELECT 1; SETRANGE k 1000000 x; SELECT 0; SETRANGE k 820000 x");
         Assert.Empty(await AlarmsAsync());
 
-        await _client.SayAsync("SETRANGE l 20000 x");
+        await Client.SayAsync("SETRANGE l 20000 x");
         Host.MemoryBytes = Host.MemoryMaxBytes / 100 * 81;
 
         Assert.Collection(
@@ -69,12 +54,12 @@ public sealed class RedisBacklogTests : IAsyncLifetime
         Host.CommitMaxBytes = 50_000;
 
         for (var pop = 0; pop < 47; pop++)
-            Assert.Equal(100, (await _client.CallAsync("LPOP", "q", "100")).Items?.Count);
+            Assert.Equal(100, (await Client.CallAsync("LPOP", "q", "100")).Items?.Count);
 
         Assert.Single(Host.Commits, commit => commit.DataBytes > Host.CommitMaxBytes);
-        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(10));
-        await _client.SayAsync("LPOP q 200");
-        Assert.InRange(_cluster.Content["zero"].Usage.Bytes, 30_000, 50_000);
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(10));
+        await Client.SayAsync("LPOP q 200");
+        Assert.InRange(Cluster.Content["zero"].Usage.Bytes, 30_000, 50_000);
     }
 
     [Fact(DisplayName = "A host without its own replica looks up a chain of free pages, and a long range")]
@@ -82,26 +67,26 @@ public sealed class RedisBacklogTests : IAsyncLifetime
     {
         Host.Protocol = ProtocolFor.Compaction - 1;
         await PushAsync(2000, bytes: 4000);
-        await _client.SayAsync("LTRIM q 800 -1");
-        var size = await _client.SayAsync("MEMORY USAGE q");
+        await Client.SayAsync("LTRIM q 800 -1");
+        var size = await Client.SayAsync("MEMORY USAGE q");
         Host.IsQuarantined = true;
 
         await PushAsync(700, bytes: 4000);
 
-        Assert.Equal($"{size}; :1900", await _client.SayAsync("MEMORY USAGE q; LLEN q"));
-        Assert.Equal(200, (await _client.CallAsync("LRANGE", "q", "0", "199")).Items?.Count);
+        Assert.Equal($"{size}; :1900", await Client.SayAsync("MEMORY USAGE q; LLEN q"));
+        Assert.Equal(200, (await Client.CallAsync("LRANGE", "q", "0", "199")).Items?.Count);
     }
 
     [Fact(DisplayName = "A long read ends after a few lookups, although another host writes the key before each step")]
     public async Task Long_read_under_writes()
     {
         await PushAsync(2000, bytes: 1000);
-        using var other = await _cluster.ConnectAsync(1);
+        using var other = await Cluster.ConnectAsync(1);
         var writes = 0;
         Host.OnPeek = Write;
         Host.OnLookup = Write;
 
-        var jobs = await _client.CallAsync("LRANGE", "q", "0", "-1");
+        var jobs = await Client.CallAsync("LRANGE", "q", "0", "-1");
 
         Assert.InRange(writes, 2, 20);
         Assert.Equal(2000 + writes, jobs.Items!.Count);
@@ -126,8 +111,8 @@ public sealed class RedisBacklogTests : IAsyncLifetime
             """;
         await PushAsync(8000, bytes: 1000);
 
-        Assert.Equal(8000, (await _client.CallAsync("EVAL", Move, "0")).Items?.Count);
-        Assert.StartsWith("-OOM the script needs more", await _client.SayAsync("EVAL return(('x'):rep(5e6)) 0"));
+        Assert.Equal(8000, (await Client.CallAsync("EVAL", Move, "0")).Items?.Count);
+        Assert.StartsWith("-OOM the script needs more", await Client.SayAsync("EVAL return(('x'):rep(5e6)) 0"));
     }
 
     [Fact(DisplayName = "A command may name more than 262,144 keys after the upgrade, also if it needs a lookup")]
@@ -136,10 +121,10 @@ public sealed class RedisBacklogTests : IAsyncLifetime
     {
         string[] drain = ["EVAL", "for job = 1, 270000 do redis.call('exists', job) end return 1", "0"];
         Host.IsAlwaysPending = true;
-        Assert.Equal(":1", $"{await _client.CallAsync(drain)}");
+        Assert.Equal(":1", $"{await Client.CallAsync(drain)}");
 
         Host.Protocol = ProtocolFor.LongTransactions - 1;
-        Assert.StartsWith("OOM a command, script or transaction may use 262144 keys", (await _client.CallAsync(drain)).Text);
+        Assert.StartsWith("OOM a command, script or transaction may use 262144 keys", (await Client.CallAsync(drain)).Text);
     }
 
     [Fact(DisplayName = "A read that passes the limit on bytes with a key that it has not looked up gets OOM")]
@@ -158,23 +143,23 @@ public sealed class RedisBacklogTests : IAsyncLifetime
     [Fact(DisplayName = "A cache evicts nothing for a value that replaces one of its size")]
     public async Task Replacement_in_a_cache()
     {
-        await _cluster.LimitAsync("zero", "2MiB", "--cache");
-        await _client.PipelineAsync([.. Enumerable.Range(0, 500).Select(number => new[] { "SET", $"{number}", new('v', 1000) })]);
+        await Cluster.LimitAsync("zero", "2MiB", "--cache");
+        await Client.PipelineAsync([.. Enumerable.Range(0, 500).Select(number => new[] { "SET", $"{number}", new('v', 1000) })]);
 
-        Assert.Equal("+OK; +OK; :501", await _client.SayAsync($"SET large {Mebibyte}; SET large {Mebibyte}; DBSIZE"));
+        Assert.Equal("+OK; +OK; :501", await Client.SayAsync($"SET large {Mebibyte}; SET large {Mebibyte}; DBSIZE"));
     }
 
     [Fact(DisplayName = "What monitors ask counts as no refusal")]
     public async Task Monitors()
     {
-        await _client.SayAsync("SET text 1; XADD log 1 f v");
+        await Client.SayAsync("SET text 1; XADD log 1 f v");
 
-        Assert.StartsWith("-WRONGTYPE", await _client.SayAsync("PFCOUNT text"));
-        Assert.Matches(@"^\*\[\$length, :1, .*; \*\[\]$", await _client.SayAsync("XINFO STREAM log; XINFO GROUPS log"));
-        Assert.Matches("(?s)used_memory_peak:[1-9].*total_system_memory:2147483648", await _client.SayAsync("INFO memory"));
-        Assert.Empty(_cluster.Refusals);
-        await _client.SayAsync("COMMAND DOCS; CLIENT CAPA redirect; CLIENT NO-EVICT on; LATENCY HISTOGRAM; MODULE LIST; CLIENT TRACKING on");
-        Assert.Equal(["default client|tracking 1"], _cluster.Refusals);
+        Assert.StartsWith("-WRONGTYPE", await Client.SayAsync("PFCOUNT text"));
+        Assert.Matches(@"^\*\[\$length, :1, .*; \*\[\]$", await Client.SayAsync("XINFO STREAM log; XINFO GROUPS log"));
+        Assert.Matches("(?s)used_memory_peak:[1-9].*total_system_memory:2147483648", await Client.SayAsync("INFO memory"));
+        Assert.Empty(Cluster.Refusals);
+        await Client.SayAsync("COMMAND DOCS; CLIENT CAPA redirect; CLIENT NO-EVICT on; LATENCY HISTOGRAM; MODULE LIST; CLIENT TRACKING on");
+        Assert.Equal(["default client|tracking 1"], Cluster.Refusals);
     }
 
     [Fact(DisplayName = "A script can call every command on keys")]
@@ -183,26 +168,26 @@ public sealed class RedisBacklogTests : IAsyncLifetime
         foreach (var command in KeyCommand.All.Values.Where(command => command.Effect != Effect.Script))
         {
             var words = command.Name.Split('|').Concat(Enumerable.Repeat("1", 9)).Take(Math.Abs(command.Arity));
-            var reply = await _client.CallAsync(["EVAL", "return redis.pcall(unpack(ARGV))", "0", .. words]);
+            var reply = await Client.CallAsync(["EVAL", "return redis.pcall(unpack(ARGV))", "0", .. words]);
             Assert.DoesNotMatch("from script|nothing was applied", $"{command.Name}: {reply}");
         }
     }
 
     private async Task<List<Alarm>> AlarmsAsync()
     {
-        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
-        return [.. _cluster.Servers[0].Alarms()];
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
+        return [.. Cluster.Servers[0].Alarms()];
     }
 
     private async Task PushAsync(int count, int bytes)
     {
         foreach (var numbers in Enumerable.Range(0, count).Chunk(100))
-            Assert.Equal(':', (await _client.CallAsync(["RPUSH", "q", .. numbers.Select(number => $"{number}".PadRight(bytes))])).Kind);
+            Assert.Equal(':', (await Client.CallAsync(["RPUSH", "q", .. numbers.Select(number => $"{number}".PadRight(bytes))])).Kind);
     }
 
     private async Task<string> PushUntilRefusedAsync()
     {
-        var reply = await _client.CallAsync("RPUSH", "q", Mebibyte);
+        var reply = await Client.CallAsync("RPUSH", "q", Mebibyte);
         return reply.Kind == '-' || reply.Number > 100 ? reply.Text : await PushUntilRefusedAsync();
     }
 }

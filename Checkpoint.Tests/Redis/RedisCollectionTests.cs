@@ -3,26 +3,13 @@ using Checkpoint.Protocol;
 using Checkpoint.Protocol.Collections;
 using Checkpoint.Redis;
 using Checkpoint.Tests.Tidy;
-using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>What the comparison with a real Redis cannot show of collections: their cost, other writers, older protocols and limits.</summary>
-public sealed class RedisCollectionTests : IAsyncLifetime
+public sealed class RedisCollectionTests() : ConnectedRedisTests(size: 2)
 {
     private const int Large = 20_000;
-
-    private readonly FakeRedisCluster _cluster = new(size: 2);
-    private RespClient _client = null!;
-
-    public async Task InitializeAsync() => _client = await _cluster.ConnectAsync();
-
-    public Task DisposeAsync()
-    {
-        _client.Dispose();
-        _cluster.Dispose();
-        return Task.CompletedTask;
-    }
 
     [Fact(DisplayName = "The comparison with Redis makes every command that an ordinary Redis has too, except those that log in and out")]
     public void Compared() => Assert.Equal(
@@ -37,11 +24,11 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     public async Task Combined(int count, string format)
     {
         var members = string.Join(' ', Enumerable.Range(1, count).Select(number => number.ToString(format)));
-        await _client.SayAsync($"SADD a {members}; SADD b {members}");
+        await Client.SayAsync($"SADD a {members}; SADD b {members}");
 
         foreach (var command in new[] { "SINTERSTORE c a b", "SINTERSTORE c a a", "ZINTERSTORE c 2 a b", "SDIFFSTORE c a absent" })
-            Assert.Equal($":{count}", await _client.SayAsync(command));
-        Assert.Equal("*[]", await _client.SayAsync("SDIFF a a"));
+            Assert.Equal($":{count}", await Client.SayAsync(command));
+        Assert.Equal("*[]", await Client.SayAsync("SDIFF a a"));
     }
 
     [Theory(DisplayName = "HKEYS and HVALS have one order, whatever is read or committed between them")]
@@ -51,8 +38,8 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     {
         var fields = string.Join(' ', Enumerable.Range(0, count).Select(number => $"{number}".PadLeft(length, '0')).Select(name => $"{name} {name}"));
 
-        var keys = (await _client.PipelineAsync(["MULTI"], $"HSET h {fields}".Split(' '), ["HKEYS", "h"], ["EXEC"]))[^1].Items![1];
-        var values = (await _client.PipelineAsync(["MULTI"], ["HGET", "h", "0"], ["HVALS", "h"], ["EXEC"]))[^1].Items![1];
+        var keys = (await Client.PipelineAsync(["MULTI"], $"HSET h {fields}".Split(' '), ["HKEYS", "h"], ["EXEC"]))[^1].Items![1];
+        var values = (await Client.PipelineAsync(["MULTI"], ["HGET", "h", "0"], ["HVALS", "h"], ["EXEC"]))[^1].Items![1];
 
         Assert.Equal($"{keys}", $"{values}");
     }
@@ -61,14 +48,14 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     public async Task Several_paged_collections()
     {
         var lookups = 0;
-        _cluster.Hosts[0].OnLookup = () => Assert.InRange(Interlocked.Increment(ref lookups), 1, 20);
+        Cluster.Hosts[0].OnLookup = () => Assert.InRange(Interlocked.Increment(ref lookups), 1, 20);
 
         foreach (var line in File.ReadLines(Repository.PathOf("Checkpoint.Tests/Redis/testdata/paged-transactions.jsonl")))
         {
             // <2048*p> stands for 2,048 times the letter p.
             var command = line.Replace("<2048*p>", new('p', 2048)).Replace("<33000*p>", new('p', 33_000));
             lookups = 0;
-            Assert.NotEqual('-', (await _client.CallAsync(JsonSerializer.Deserialize<string[]>(command)!)).Kind);
+            Assert.NotEqual('-', (await Client.CallAsync(JsonSerializer.Deserialize<string[]>(command)!)).Kind);
         }
     }
 
@@ -76,11 +63,11 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     public async Task Bug_in_a_command()
     {
         await FillAsync("SADD", Large);
-        _cluster.Hosts[0].OnPeek = () => throw new InvalidOperationException("planted");
+        Cluster.Hosts[0].OnPeek = () => throw new InvalidOperationException("planted");
 
-        Assert.Matches("^:1; -ERR [^:]*nothing was applied; :2$", await _client.SayAsync("INCR n; SADD key new; INCR n"));
-        Assert.Matches("^-ERR .*; \\$2$", await _client.SayAsync("SISMEMBER key 7; GET n"));
-        Assert.Contains("SetCommands", await _cluster.Hosts[0].WarningWithAsync("planted"));
+        Assert.Matches("^:1; -ERR [^:]*nothing was applied; :2$", await Client.SayAsync("INCR n; SADD key new; INCR n"));
+        Assert.Matches("^-ERR .*; \\$2$", await Client.SayAsync("SISMEMBER key 7; GET n"));
+        Assert.Contains("SetCommands", await Cluster.Hosts[0].WarningWithAsync("planted"));
     }
 
     [Theory(DisplayName = "Replies that are random, or newer than Debian's Redis")]
@@ -92,7 +79,7 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     [InlineData("SET a 1; MULTI; SET b 1; DEL a; KEYS *; EXEC", "+OK; +OK; +QUEUED; +QUEUED; +QUEUED; *[+OK, :1, *[$b]]")]
     [InlineData("ZADD z 1 a 2 b 3 c 4 d; ZRANGE z [b [c BYLEX; ZLEXCOUNT z (a +", ":4; *[$b, $c]; :3")]
     [InlineData("EVAL return{pcall(redis.sha1hex)} 0", "*[$(nil), $ERR wrong number of arguments]")]
-    public async Task Replies(string commands, string replies) => Assert.Equal(replies, await _client.SayAsync(commands));
+    public async Task Replies(string commands, string replies) => Assert.Equal(replies, await Client.SayAsync(commands));
 
     [Theory(DisplayName = "RANDOMKEY finds the last key after its own transaction has deleted all others")]
     [InlineData("a")]
@@ -101,15 +88,15 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     public async Task Random_key_after_deletions(string last)
     {
         var keys = Enumerable.Range(0, 5000).Select(number => $"k{number}").ToList();
-        await _client.CallAsync(["MSET", last, "1", .. keys.SelectMany(key => new[] { key, "1" })]);
+        await Client.CallAsync(["MSET", last, "1", .. keys.SelectMany(key => new[] { key, "1" })]);
 
-        var replies = await _client.PipelineAsync(["MULTI"], ["DEL", .. keys], ["RANDOMKEY"], ["RANDOMKEY"], ["EXEC"]);
+        var replies = await Client.PipelineAsync(["MULTI"], ["DEL", .. keys], ["RANDOMKEY"], ["RANDOMKEY"], ["EXEC"]);
 
         Assert.Equal($"*[:5000, ${last}, ${last}]", $"{replies[^1]}");
     }
 
     [Fact(DisplayName = "The error of a script names the command that is unknown")]
-    public async Task Unknown_in_script() => Assert.Contains("geoadd", await _client.SayAsync("EVAL redis.call('geoadd') 0"));
+    public async Task Unknown_in_script() => Assert.Contains("geoadd", await Client.SayAsync("EVAL redis.call('geoadd') 0"));
 
     [Theory(DisplayName = "A command on one element of a large collection reads and replicates only a few pages")]
     [InlineData("HSET", "HSET key 7 new", ":0")]
@@ -123,12 +110,12 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     public async Task Few_pages(string fill, string command, string reply)
     {
         await FillAsync(fill, Large);
-        var host = _cluster.Hosts[0];
+        var host = Cluster.Hosts[0];
         host.Commits.Clear();
         var reads = 0;
         host.OnPeek = () => reads++;
 
-        Assert.Equal(reply, await _client.SayAsync(command));
+        Assert.Equal(reply, await Client.SayAsync(command));
 
         Assert.InRange(reads, 1, 10);
         Assert.InRange(host.Commits.Sum(commit => commit.DataBytes), 0, 6 * PagedTree.PageBytes);
@@ -138,14 +125,14 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     public async Task Under_writes()
     {
         await FillAsync("ZADD", Large);
-        using var other = await _cluster.ConnectAsync(1);
+        using var other = await Cluster.ConnectAsync(1);
         var writes = 0;
-        var host = _cluster.Hosts[0];
+        var host = Cluster.Hosts[0];
         host.IsAlwaysPending = true;
         host.OnPeek = Write;
         host.OnLookup = Write;
 
-        var reply = (await _client.PipelineAsync(["MULTI"], ["ZCARD", "key"], ["ZRANK", "key", "12345"], ["EXEC"]))[^1].Items!;
+        var reply = (await Client.PipelineAsync(["MULTI"], ["ZCARD", "key"], ["ZRANK", "key", "12345"], ["EXEC"]))[^1].Items!;
 
         Assert.InRange(writes, 2, 50);
         Assert.Equal(Large - 12345, reply[0].Number - reply[1].Number);
@@ -165,10 +152,10 @@ public sealed class RedisCollectionTests : IAsyncLifetime
         var cursor = "0";
         do
         {
-            var page = (await _client.CallAsync("SSCAN", "key", cursor, "COUNT", "100")).Items!;
+            var page = (await Client.CallAsync("SSCAN", "key", cursor, "COUNT", "100")).Items!;
             cursor = page[0].Text;
             seen.AddRange(page[1].Items!.Select(member => member.Text).Where(member => !member.StartsWith('n')));
-            await _client.CallAsync(["SADD", "key", .. Enumerable.Range(0, 50).Select(number => $"n{cursor}.{number}")]);
+            await Client.CallAsync(["SADD", "key", .. Enumerable.Range(0, 50).Select(number => $"n{cursor}.{number}")]);
         }
         while (cursor != "0");
 
@@ -178,38 +165,38 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     [Fact(DisplayName = "A collection keeps its expiration and its fencing number as it grows, and gives its pages back as it shrinks")]
     public async Task Grows_and_shrinks()
     {
-        await _client.SayAsync("RPUSH key first; EXPIRE key 1000");
-        var facts = await _client.SayAsync("TTL key; CHECKPOINT.FENCE key");
+        await Client.SayAsync("RPUSH key first; EXPIRE key 1000");
+        var facts = await Client.SayAsync("TTL key; CHECKPOINT.FENCE key");
         await FillAsync("RPUSH", Large);
-        Assert.InRange(_cluster.Content["zero"].Usage.Bytes, 400_000, 2_000_000);
+        Assert.InRange(Cluster.Content["zero"].Usage.Bytes, 400_000, 2_000_000);
 
-        Assert.Equal("+OK; *[$first, $0]", await _client.SayAsync("LTRIM key 0 1; LRANGE key 0 -1"));
+        Assert.Equal("+OK; *[$first, $0]", await Client.SayAsync("LTRIM key 0 1; LRANGE key 0 -1"));
 
-        Assert.InRange(_cluster.Content["zero"].Usage.Bytes, 1, 1000);
-        Assert.Equal(facts, await _client.SayAsync("TTL key; CHECKPOINT.FENCE key"));
+        Assert.InRange(Cluster.Content["zero"].Usage.Bytes, 1, 1000);
+        Assert.Equal(facts, await Client.SayAsync("TTL key; CHECKPOINT.FENCE key"));
     }
 
     [Fact(DisplayName = "At protocol 5 a large hash stays as release 0.4 stores it, and what is new is refused; afterwards that hash gets pages")]
     public async Task Protocol_5()
     {
-        _cluster.Hosts[0].Protocol = 5;
+        Cluster.Hosts[0].Protocol = 5;
         await FillAsync("HSET", 5000);
         var expected = new WireWriter();
         foreach (var text in new[] { "f", "v" })
             expected.Bytes(System.Text.Encoding.ASCII.GetBytes(text));
-        await _client.SayAsync("HSET small f v");
+        await Client.SayAsync("HSET small f v");
 
         Assert.All(
-            await _client.PipelineAsync(["SADD", "s", "m"], ["ZADD", "z", "1", "m"], ["LPUSH", "l", "m"], ["PUBLISH", "c", "m"]),
+            await Client.PipelineAsync(["SADD", "s", "m"], ["ZADD", "z", "1", "m"], ["LPUSH", "l", "m"], ["PUBLISH", "c", "m"]),
             reply => Assert.Contains("checkpoint upgrade", reply.Text));
-        var changes = _cluster.Hosts[0].Commits.SelectMany(commit => commit.Changes).Select(Assert.IsType<ContentOp.Set>).ToList();
+        var changes = Cluster.Hosts[0].Commits.SelectMany(commit => commit.Changes).Select(Assert.IsType<ContentOp.Set>).ToList();
         Assert.All(changes, change => Assert.Equal((byte)KeyType.Hash, change.Tag.Type));
         Assert.Equal(expected.Written.ToArray(), changes[^1].Data.ToArray());
 
-        _cluster.Hosts[0].Protocol = 6;
-        Assert.Equal(":1; :5001; $4999", await _client.SayAsync("HSET key new 1; HLEN key; HGET key 4999"));
-        await _client.SayAsync("HSET key newer 1");
-        Assert.IsType<ContentOp.Patch>(_cluster.Hosts[0].Commits.Last().Changes.Single());
+        Cluster.Hosts[0].Protocol = 6;
+        Assert.Equal(":1; :5001; $4999", await Client.SayAsync("HSET key new 1; HLEN key; HGET key 4999"));
+        await Client.SayAsync("HSET key newer 1");
+        Assert.IsType<ContentOp.Patch>(Cluster.Hosts[0].Commits.Last().Changes.Single());
     }
 
     [Theory(DisplayName = "A command that would need too much is refused, and changes nothing")]
@@ -218,16 +205,16 @@ public sealed class RedisCollectionTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task Too_much(string command)
     {
-        await _client.SayAsync("SADD key m");
+        await Client.SayAsync("SADD key m");
 
-        Assert.StartsWith("-OOM ", await _client.SayAsync(command));
+        Assert.StartsWith("-OOM ", await Client.SayAsync(command));
 
-        Assert.Equal(":1", await _client.SayAsync("DBSIZE"));
+        Assert.Equal(":1", await Client.SayAsync("DBSIZE"));
     }
 
     private async Task FillAsync(string command, int count)
     {
         foreach (var numbers in Enumerable.Range(0, count).Chunk(5000))
-            Assert.Equal(':', (await _client.CallAsync([command, "key", .. numbers.SelectMany(number => new[] { $"{number}", $"{number}" })])).Kind);
+            Assert.Equal(':', (await Client.CallAsync([command, "key", .. numbers.SelectMany(number => new[] { $"{number}", $"{number}" })])).Kind);
     }
 }

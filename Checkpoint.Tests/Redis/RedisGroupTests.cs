@@ -1,51 +1,38 @@
 using Checkpoint.Protocol;
 using Checkpoint.Protocol.Collections;
 using Checkpoint.Redis;
-using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>What the comparison with Redis cannot show about consumer groups.</summary>
-public sealed class RedisGroupTests : IAsyncLifetime
+public sealed class RedisGroupTests : ConnectedRedisTests
 {
-    private readonly FakeRedisCluster _cluster = new();
-    private RespClient _client = null!;
-
-    public async Task InitializeAsync() => _client = await _cluster.ConnectAsync();
-
-    public Task DisposeAsync()
-    {
-        _client.Dispose();
-        _cluster.Dispose();
-        return Task.CompletedTask;
-    }
-
     [Fact(DisplayName = "Before the upgrade, groups are refused and a stream keeps its format")]
     public async Task Upgrade()
     {
-        _cluster.Hosts[0].Protocol = ProtocolFor.ConsumerGroups - 1;
-        Assert.Contains("checkpoint upgrade", await _client.SayAsync("XADD s 1 f v; XADD s 2 f v; XDEL s 1; XGROUP CREATE s g 0"));
+        Cluster.Hosts[0].Protocol = ProtocolFor.ConsumerGroups - 1;
+        Assert.Contains("checkpoint upgrade", await Client.SayAsync("XADD s 1 f v; XADD s 2 f v; XDEL s 1; XGROUP CREATE s g 0"));
         Assert.Equal(ProtocolFor.Streams, RedisKeys.ProtocolOf((byte)KeyType.Stream, Stored().Span));
 
-        _cluster.Hosts[0].Protocol = ProtocolFor.ConsumerGroups;
+        Cluster.Hosts[0].Protocol = ProtocolFor.ConsumerGroups;
 
-        Assert.Contains("2-0", await _client.SayAsync("XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s >"));
+        Assert.Contains("2-0", await Client.SayAsync("XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s >"));
         Assert.Equal(ProtocolFor.ConsumerGroups, RedisKeys.ProtocolOf((byte)KeyType.Stream, Stored().Span));
         var preview = CollectionPreview.Of((byte)KeyType.Stream, Stored().Length, (offset, length) => Stored().Slice((int)offset, length), 0);
         Assert.Equal(["2-0", "f: v"], Assert.Single(preview.Rows));
 
-        ReadOnlyMemory<byte> Stored() => _cluster.Content["zero"].TryPeek("s", 0, 4096)!.Value.Data;
+        ReadOnlyMemory<byte> Stored() => Cluster.Content["zero"].TryPeek("s", 0, 4096)!.Value.Data;
     }
 
     [Fact(DisplayName = "Workers get the entries of a stream that has filled its database")]
     public async Task Full_database()
     {
-        await _cluster.LimitAsync("zero", "1MiB");
-        await _client.SayAsync("XGROUP CREATE s g 0 MKSTREAM");
-        var added = await _client.PipelineAsync([.. Enumerable.Repeat<string[]>(["XADD", "s", "*", "f", new('j', 4000)], 260)]);
+        await Cluster.LimitAsync("zero", "1MiB");
+        await Client.SayAsync("XGROUP CREATE s g 0 MKSTREAM");
+        var added = await Client.PipelineAsync([.. Enumerable.Repeat<string[]>(["XADD", "s", "*", "f", new('j', 4000)], 260)]);
         Assert.StartsWith("OOM", added[^1].Text);
 
-        var delivered = await _client.CallAsync("XREADGROUP", "GROUP", "g", "c", "COUNT", "200", "STREAMS", "s", ">");
+        var delivered = await Client.CallAsync("XREADGROUP", "GROUP", "g", "c", "COUNT", "200", "STREAMS", "s", ">");
 
         Assert.Equal(200, delivered.Items?[0].Items![1].Items!.Count);
     }
@@ -54,15 +41,15 @@ public sealed class RedisGroupTests : IAsyncLifetime
     public async Task Polling()
     {
         const string Poll = "XREADGROUP GROUP g c STREAMS s >";
-        await _client.SayAsync($"XGROUP CREATE s g 0 MKSTREAM; {Poll}");
-        _cluster.Hosts[0].Commits.Clear();
+        await Client.SayAsync($"XGROUP CREATE s g 0 MKSTREAM; {Poll}");
+        Cluster.Hosts[0].Commits.Clear();
 
-        await _client.SayAsync(Poll);
-        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
-        await _client.SayAsync(Poll);
-        await _client.SayAsync(Poll);
+        await Client.SayAsync(Poll);
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
+        await Client.SayAsync(Poll);
+        await Client.SayAsync(Poll);
 
-        Assert.Single(_cluster.Hosts[0].Commits);
+        Assert.Single(Cluster.Hosts[0].Commits);
     }
 
     [Fact(DisplayName = "migrate knows just the commands that the server has")]

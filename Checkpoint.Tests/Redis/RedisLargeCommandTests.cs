@@ -6,7 +6,8 @@ namespace Checkpoint.Tests.Redis;
 
 /// <summary>Commands on very many keys, with the default limits.</summary>
 [Trait("Category", "Long")]
-public sealed class RedisLargeCommandTests : IAsyncLifetime
+public sealed class RedisLargeCommandTests() : ConnectedRedisTests(
+    1, "checkpoint.redis.request-max=16MiB", "checkpoint.redis.script-memory-max=16MiB", "checkpoint.redis.script-instructions-max=10000000")
 {
     /// <summary>It deletes the members of a set as keys, in the way that tagged caches do.</summary>
     public const string Invalidate = """
@@ -25,11 +26,6 @@ public sealed class RedisLargeCommandTests : IAsyncLifetime
     /// <summary>With it a key has 70 bytes.</summary>
     public static readonly string Prefix = new('c', 64);
 
-    private readonly FakeRedisCluster _cluster = new(
-        1, "checkpoint.redis.request-max=16MiB", "checkpoint.redis.script-memory-max=16MiB", "checkpoint.redis.script-instructions-max=10000000");
-
-    private RespClient _client = null!;
-
     /// <summary>Sets the keys, and adds their names to the set "tag".</summary>
     /// <returns>The keys.</returns>
     public static async Task<List<string>> FillAsync(RespClient client, int count)
@@ -44,56 +40,47 @@ public sealed class RedisLargeCommandTests : IAsyncLifetime
         return names.ConvertAll(name => Prefix + name);
     }
 
-    public async Task InitializeAsync() => _client = await _cluster.ConnectAsync();
-
-    public Task DisposeAsync()
-    {
-        _client.Dispose();
-        _cluster.Dispose();
-        return Task.CompletedTask;
-    }
-
     [Theory(DisplayName = "A script or one DEL deletes 200,000 keys in one commit")]
     [InlineData(true)]
     [InlineData(false)]
     [Trait("Category", "Release")]
     public async Task Deleted(bool byScript)
     {
-        var keys = await FillAsync(_client, 200_000);
-        _cluster.Hosts[0].Commits.Clear();
+        var keys = await FillAsync(Client, 200_000);
+        Cluster.Hosts[0].Commits.Clear();
 
-        var reply = await _client.CallAsync(byScript ? ["EVAL", Invalidate, "1", "tag", Prefix] : ["DEL", "tag", .. keys]);
+        var reply = await Client.CallAsync(byScript ? ["EVAL", Invalidate, "1", "tag", Prefix] : ["DEL", "tag", .. keys]);
 
         Assert.Equal(byScript ? "$(nil)" : ":200001", $"{reply}");
-        Assert.Equal(200_001, Assert.Single(_cluster.Hosts[0].Commits).Changes.Count);
-        Assert.Equal(":0", await _client.SayAsync("DBSIZE"));
+        Assert.Equal(200_001, Assert.Single(Cluster.Hosts[0].Commits).Changes.Count);
+        Assert.Equal(":0", await Client.SayAsync("DBSIZE"));
     }
 
     [Fact(DisplayName = "A large command asks for priority at once, and marks its retry as such even if nothing is left to change")]
     public async Task Priority()
     {
-        await FillAsync(_client, 10_241);
-        _cluster.Hosts[0].Commits.Clear();
+        await FillAsync(Client, 10_241);
+        Cluster.Hosts[0].Commits.Clear();
         var release = new TaskCompletionSource();
-        _cluster.Hosts[0].CommitDelay = release.Task;
-        var invalidating = _client.CallAsync("EVAL", Invalidate, "1", "tag", Prefix);
-        await Eventually.TrueAsync("the commit begins", () => Task.FromResult(!_cluster.Hosts[0].Commits.IsEmpty));
+        Cluster.Hosts[0].CommitDelay = release.Task;
+        var invalidating = Client.CallAsync("EVAL", Invalidate, "1", "tag", Prefix);
+        await Eventually.TrueAsync("the commit begins", () => Task.FromResult(!Cluster.Hosts[0].Commits.IsEmpty));
 
-        _cluster.Content["zero"].Execute(new SessionProtocol.Change(0, new ContentOp.DeleteSection("tag")));
+        Cluster.Content["zero"].Execute(new SessionProtocol.Change(0, new ContentOp.DeleteSection("tag")));
         release.SetResult();
 
         Assert.True((await invalidating).IsNil);
-        Assert.Equal([(true, false), (true, true)], _cluster.Hosts[0].Commits.Select(commit => (commit.AsksPriority, commit.IsEmpty)));
+        Assert.Equal([(true, false), (true, true)], Cluster.Hosts[0].Commits.Select(commit => (commit.AsksPriority, commit.IsEmpty)));
     }
 
     [Fact(DisplayName = "Before protocol 7 a command on more than 10,240 keys is refused, with the advice to upgrade")]
     public async Task Before_the_upgrade()
     {
-        _cluster.Hosts[0].Protocol = ProtocolFor.LargeTransactions - 1;
-        var keys = await FillAsync(_client, 10_241);
+        Cluster.Hosts[0].Protocol = ProtocolFor.LargeTransactions - 1;
+        var keys = await FillAsync(Client, 10_241);
 
-        Assert.Matches("10240 keys.*checkpoint upgrade.*nothing was applied", (await _client.CallAsync(["DEL", .. keys])).Text);
+        Assert.Matches("10240 keys.*checkpoint upgrade.*nothing was applied", (await Client.CallAsync(["DEL", .. keys])).Text);
 
-        Assert.Equal(10_240, (await _client.CallAsync(["DEL", .. keys[1..]])).Number);
+        Assert.Equal(10_240, (await Client.CallAsync(["DEL", .. keys[1..]])).Number);
     }
 }

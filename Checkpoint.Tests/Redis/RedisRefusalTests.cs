@@ -1,33 +1,18 @@
 using Checkpoint.Protocol;
 using Checkpoint.Redis;
-using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>The operator sees each error that Redis would not give, since a library may swallow it.</summary>
-public sealed class RedisRefusalTests : IAsyncLifetime
+public sealed class RedisRefusalTests : ConnectedRedisTests
 {
-    private readonly FakeRedisCluster _cluster = new();
-    private RespClient _client = null!;
-
-    private FakeRedisHost Host => _cluster.Hosts[0];
-
-    public async Task InitializeAsync() => _client = await _cluster.ConnectAsync();
-
-    public Task DisposeAsync()
-    {
-        _client.Dispose();
-        _cluster.Dispose();
-        return Task.CompletedTask;
-    }
-
     [Fact(DisplayName = "A flush is logged even if its outcome is unknown")]
     public async Task Failed_flush()
     {
-        await _client.SayAsync("SET k v");
+        await Client.SayAsync("SET k v");
         Host.CommitFailure = AisStatus.Timeout;
 
-        Assert.Contains("outcome unknown", await _client.SayAsync("FLUSHDB"));
+        Assert.Contains("outcome unknown", await Client.SayAsync("FLUSHDB"));
 
         Assert.Contains(Host.Notices, notice => notice.Contains("has sent FLUSHDB", StringComparison.Ordinal));
     }
@@ -52,9 +37,9 @@ public sealed class RedisRefusalTests : IAsyncLifetime
     [InlineData("SUBSCRIBE __keyevent@0__:expire", "subscribe", "only keyspace events")]
     public async Task Counted(string commands, string command, string reason)
     {
-        await _client.SayAsync(commands);
+        await Client.SayAsync(commands);
 
-        Assert.Equal([$"default {command} 1"], _cluster.Refusals);
+        Assert.Equal([$"default {command} 1"], Cluster.Refusals);
         var line = await Host.NextWarningAsync();
         Assert.Contains($"{command} of the Redis user default was refused", line);
         Assert.Contains(reason, line);
@@ -68,9 +53,9 @@ public sealed class RedisRefusalTests : IAsyncLifetime
     {
         Host.CommitFailure = status;
 
-        await _client.SayAsync("SET k v");
+        await Client.SayAsync("SET k v");
 
-        Assert.Equal(["default set 1"], _cluster.Refusals);
+        Assert.Equal(["default set 1"], Cluster.Refusals);
     }
 
     [Theory(DisplayName = "A request that is too large is counted, although it is never read whole")]
@@ -78,31 +63,31 @@ public sealed class RedisRefusalTests : IAsyncLifetime
     [InlineData(65_536, 1)]
     public async Task Too_large(int arguments, int length)
     {
-        var reply = await _client.CallAsync(["DEL", .. Enumerable.Repeat(new string('k', length), arguments)]);
+        var reply = await Client.CallAsync(["DEL", .. Enumerable.Repeat(new string('k', length), arguments)]);
 
         Assert.StartsWith("OOM Protocol error", reply.Text);
-        Assert.Equal(["default del 1"], _cluster.Refusals);
+        Assert.Equal(["default del 1"], Cluster.Refusals);
     }
 
     [Fact(DisplayName = "Errors that Redis gives too are not counted")]
     public async Task Ordinary()
     {
-        var replies = await _client.SayAsync(
+        var replies = await Client.SayAsync(
             "SET k v; INCR k; LPUSH k x; GET; SELECT 16; EVALSHA x 0; EVAL return(typo) 0; EVAL table.unpack() 0; CONFIG SET notify-keyspace-events Ex");
 
         Assert.Matches(@"^\+OK(; -[^;]*){7}; \+OK$", replies);
-        Assert.Empty(_cluster.Refusals);
+        Assert.Empty(Cluster.Refusals);
     }
 
     [Fact(DisplayName = "A script that runs again after a conflict counts its refusal once")]
     public async Task Run_again()
     {
-        var release = await _cluster.HoldCommitAsync(_client, "EVAL redis.pcall([[geoadd]])redis.call([[incr]],[[n]]) 0");
-        _cluster.Content["zero"].Put(new("n"), "10"u8.ToArray());
+        var release = await Cluster.HoldCommitAsync(Client, "EVAL redis.pcall([[geoadd]])redis.call([[incr]],[[n]]) 0");
+        Cluster.Content["zero"].Put(new("n"), "10"u8.ToArray());
         release.SetResult();
-        await _client.ReadAsync();
+        await Client.ReadAsync();
 
-        Assert.Equal(["default geoadd 1"], _cluster.Refusals);
+        Assert.Equal(["default geoadd 1"], Cluster.Refusals);
     }
 
     [Fact(DisplayName = "Invented names make no more than a bounded number of counts, and each is logged once in a minute")]
@@ -113,13 +98,13 @@ public sealed class RedisRefusalTests : IAsyncLifetime
 
         var first = LinesOf(names);
         var again = LinesOf(names);
-        _cluster.Content.Clock.Advance(TimeSpan.FromMinutes(1));
+        Cluster.Content.Clock.Advance(TimeSpan.FromMinutes(1));
         var later = LinesOf(names);
 
         Assert.Equal((Refusals.CommandsMax + 1, 0, Refusals.CommandsMax + 1), (first, again, later));
         Assert.Equal((Refusals.CommandsMax + 1, 3003), (refusals.Rows().Count, refusals.Rows().Sum(row => row.Count)));
 
         int LinesOf(IEnumerable<string> commands) =>
-            commands.Count(name => refusals.Add("user", name, new("ERR no", ErrorKind.Refusal), _cluster.Content.Clock) is not null);
+            commands.Count(name => refusals.Add("user", name, new("ERR no", ErrorKind.Refusal), Cluster.Content.Clock) is not null);
     }
 }

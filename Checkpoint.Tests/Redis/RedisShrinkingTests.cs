@@ -1,37 +1,24 @@
 using Checkpoint.Protocol;
 using Checkpoint.Redis;
 using Checkpoint.Tests.Cluster;
-using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>A collection's memory follows its content.</summary>
 [Trait("Category", "Long")]
-public sealed class RedisShrinkingTests : IAsyncLifetime
+public sealed class RedisShrinkingTests() : ConnectedRedisTests(1, "checkpoint.sessions.in-flight-max=16MiB", "checkpoint.redis.unread-max=1MiB")
 {
-    private readonly FakeRedisCluster _cluster = new(1, "checkpoint.sessions.in-flight-max=16MiB", "checkpoint.redis.unread-max=1MiB");
-    private RespClient _client = null!;
-
-    public async Task InitializeAsync() => _client = await _cluster.ConnectAsync();
-
-    public Task DisposeAsync()
-    {
-        _client.Dispose();
-        _cluster.Dispose();
-        return Task.CompletedTask;
-    }
-
     [Fact(DisplayName = "A queue that takes most of its database can be moved to another list")]
     public async Task Move()
     {
-        await _cluster.LimitAsync("zero", "32MiB");
+        await Cluster.LimitAsync("zero", "32MiB");
         await FillAsync("RPUSH q JOB", 24_000);
 
         for (var moved = 1000; moved <= 24_000; moved += 1000)
         {
-            var jobs = (await _client.CallAsync("LPOP", "q", "1000")).Items!.Select(job => job.Text).ToList();
+            var jobs = (await Client.CallAsync("LPOP", "q", "1000")).Items!.Select(job => job.Text).ToList();
             Assert.Equal(Enumerable.Range(moved - 999, 1000).Select(JobOf), jobs);
-            Assert.Equal($":{moved}", $"{await _client.CallAsync(["RPUSH", "r", .. jobs])}");
+            Assert.Equal($":{moved}", $"{await Client.CallAsync(["RPUSH", "r", .. jobs])}");
         }
     }
 
@@ -42,15 +29,15 @@ public sealed class RedisShrinkingTests : IAsyncLifetime
     public async Task Trim(string add, string trim, string read)
     {
         await FillAsync(add, 2000, first: 18_001);
-        var content = await _client.SayAsync(read);
+        var content = await Client.SayAsync(read);
         var fresh = await UsageAsync();
-        await _client.SayAsync("DEL q");
+        await Client.SayAsync("DEL q");
         await FillAsync(add, 20_000);
 
-        Assert.Matches(@"^(\+OK|:18000)$", await _client.SayAsync(trim));
+        Assert.Matches(@"^(\+OK|:18000)$", await Client.SayAsync(trim));
 
         await Eventually.TrueAsync("the key shrinks", async () => await UsageAsync() < 1.5 * fresh);
-        Assert.True(content == await _client.SayAsync(read));
+        Assert.True(content == await Client.SayAsync(read));
     }
 
     [Fact(DisplayName = "RENAME judges a list by its content, even before its pages are given back")]
@@ -58,7 +45,7 @@ public sealed class RedisShrinkingTests : IAsyncLifetime
     {
         await FillAsync("RPUSH q JOB", 70_000);
 
-        Assert.EndsWith("*[+OK, +OK]; :3000", await _client.SayAsync("MULTI; LTRIM q 0 2999; RENAME q r; EXEC; LLEN r"));
+        Assert.EndsWith("*[+OK, +OK]; :3000", await Client.SayAsync("MULTI; LTRIM q 0 2999; RENAME q r; EXEC; LLEN r"));
     }
 
     [Fact(DisplayName = "A client that reads gets replies above unread-max, and an error above the limit of a command")]
@@ -66,7 +53,7 @@ public sealed class RedisShrinkingTests : IAsyncLifetime
     {
         await FillAsync("RPUSH q JOB", 20_000);
 
-        var replies = await _client.PipelineAsync(["LRANGE", "q", "0", "13999"], ["LRANGE", "q", "0", "13999"], ["LRANGE", "q", "0", "-1"]);
+        var replies = await Client.PipelineAsync(["LRANGE", "q", "0", "13999"], ["LRANGE", "q", "0", "13999"], ["LRANGE", "q", "0", "-1"]);
 
         Assert.Equal([14_000, 14_000, null], replies.Select(reply => reply.Items?.Count));
         Assert.StartsWith("OOM", replies[2].Text);
@@ -74,12 +61,12 @@ public sealed class RedisShrinkingTests : IAsyncLifetime
 
     private static string JobOf(int number) => $"{number}".PadRight(980, 'j');
 
-    private async Task<long> UsageAsync() => (await _client.CallAsync("MEMORY", "USAGE", "q")).Number;
+    private async Task<long> UsageAsync() => (await Client.CallAsync("MEMORY", "USAGE", "q")).Number;
 
     private async Task FillAsync(string shape, int count, int first = 1)
     {
         var commands = Enumerable.Range(first, count).Select(number => shape.Replace("JOB", JobOf(number)).Replace("N", $"{number}").Split(' '));
         foreach (var some in commands.Chunk(1000))
-            Assert.DoesNotContain(await _client.PipelineAsync(some), reply => reply.Kind == '-');
+            Assert.DoesNotContain(await Client.PipelineAsync(some), reply => reply.Kind == '-');
     }
 }
