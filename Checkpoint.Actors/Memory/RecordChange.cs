@@ -29,7 +29,7 @@ internal readonly record struct RecordChange(ulong Bits)
         return new((AllBlocks >> (LastBlock - last)) & (ulong.MaxValue << first));
     }
 
-    public RecordChange And(RecordChange other) => new(Bits | other.Bits);
+    public RecordChange Union(RecordChange other) => new(Bits | other.Bits);
 
     /// <summary>The first changed range of a value from an offset on. It is empty if there is none.</summary>
     /// <param name="from">0, or the end of the last range.</param>

@@ -65,7 +65,7 @@ internal sealed class RecordHashTable(ContentMemory memory)
         var value = part.Edit(key, length, isKept: front.Length + data.Length < length);
         front.CopyTo(value);
         data.CopyTo(value[at..]);
-        part.Note(key.Hash, RecordChange.Of(0, front.Length).And(RecordChange.Of(at, data.Length)));
+        part.Note(key.Hash, RecordChange.Of(0, front.Length).Union(RecordChange.Of(at, data.Length)));
         Rebalance(part, before);
     }
 

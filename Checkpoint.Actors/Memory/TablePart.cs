@@ -155,7 +155,7 @@ internal sealed class TablePart(ContentMemory memory, int number)
             return;
         _changes ??= [];
         ref var noted = ref CollectionsMarshal.GetValueRefOrAddDefault(_changes, hash, out _);
-        noted = noted.And(change);
+        noted = noted.Union(change);
         if (_changes.Count > ChangesMin + (LiveBytes / BytesPerChange))
             ForgetChanges();
     }

@@ -150,7 +150,7 @@ internal sealed class BucketChanges
         {
             var end = Math.Min(start + BlockBytes, value.Length);
             if (end > old.Length || !value[start..end].SequenceEqual(old[start..end]))
-                change = change.And(RecordChange.Of(start, end - start));
+                change = change.Union(RecordChange.Of(start, end - start));
         }
     }
 }

@@ -67,7 +67,12 @@ internal static class CombiningCommands
     {
         var limit = 0L;
         foreach (var pair in options.Chunk(2))
-            limit = pair.Length == 2 && pair[0].Keyword() == "limit" ? pair[1].Unsigned("ERR LIMIT can't be negative") : throw ReplyException.Syntax;
+        {
+            if (pair.Length != 2 || pair[0].Keyword() != "limit")
+                throw ReplyException.Syntax;
+            limit = pair[1].Unsigned("ERR LIMIT can't be negative");
+        }
+
         return limit == 0 ? int.MaxValue : int.CreateSaturating(limit);
     }
 
