@@ -178,11 +178,16 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
     private async Task CompareSnapshotStoresAsync()
     {
         var actors = Options.Number("entries");
+        List<(Target, SnapshotApplication)> applications = [];
         foreach (var target in _targets.Where(target => target.Hosts.Count > 0))
         {
             var client = await ConnectAsync(target.Hosts[0].LocalOptions);
-            var application = Own(await SnapshotApplication.StartAsync(client, Cancel));
-            foreach (var round in Enumerable.Range(1, Options.Number("warm") + Options.Number("rounds")))
+            applications.Add((target, Own(await SnapshotApplication.StartAsync(client, Cancel))));
+        }
+
+        foreach (var round in Enumerable.Range(1, Options.Number("warm") + Options.Number("rounds")))
+        {
+            foreach (var (target, application) in applications)
             {
                 var saves = Enumerable.Range(0, actors).Select(actor => application.ReplaceAsync(actor, round, Cancel).AsTask());
                 var saving = await SecondsOfAsync(() => Task.WhenAll(saves));
