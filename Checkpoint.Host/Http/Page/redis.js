@@ -1,5 +1,5 @@
 // Redis on the page: the users and refusals of all hosts, and the elements of a key.
-/* global $, put, rows, number, bytes, moment, counted, nameOf, sumOf, rateOf, perSecond, chosen, browse */
+/* global $, put, rows, number, bytes, moment, counted, nameOf, sumOf, rateOf, perSecond, chosen, browse, readable */
 
 const REFUSALS_MAX = 50;
 const UNITS = { string: "byte", hash: "field", set: "member", zset: "member", list: "element", stream: "element" };
