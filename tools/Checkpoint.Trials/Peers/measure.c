@@ -5,6 +5,7 @@
  * Prints "ELAPSED RETRIES HISTOGRAM" (nanoseconds; HISTOGRAM is MAX VALUE:COUNT...), or "error CODE WHAT" and ends with 1. What each client
  * wrote last is read back and compared before anything is printed. */
 #include <inttypes.h>
+#include <malloc.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -103,11 +104,20 @@ static void check_and_disconnect(struct client *c) {
     peer->disconnect(c->connection);
 }
 
+/* hiredis allocates and frees buffers for each command. By default glibc returns large ones to the kernel, and the page faults of the
+ * next ones would halve the rate of large writes to Redis. */
+static void keep_freed_memory(void) {
+    const int kept_bytes = 32 << 20;
+    if (mallopt(M_MMAP_THRESHOLD, kept_bytes) != 1 || mallopt(M_TRIM_THRESHOLD, kept_bytes) != 1)
+        service_give_up(0, "mallopt has refused its thresholds");
+}
+
 int main(int argc, char **argv) {
     if (argc != 8 && argc != 9) {
         fprintf(stderr, "measure: this program is run by ./checkpoint bench --peers\n");
         return 2;
     }
+    keep_freed_memory();
     const char *operation = argv[4];
     clients = (unsigned)atoi(argv[6]);
     peer = strcmp(argv[1], "redis") == 0 ? &redis_peer : &checkpoint_peer;
