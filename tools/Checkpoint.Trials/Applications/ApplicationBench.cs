@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Checkpoint.Caching;
 using Checkpoint.Trials.Peers;
 using Checkpoint.Trials.Redis;
@@ -28,32 +27,18 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
     protected override async Task RunScenarioAsync()
     {
         var rows = RowsOf(Options);
-        var version = await PeerVersionAsync();
-        Report.Say($"the peer is {version}");
+        var server = Options.Program("redis-server");
         await AddHostsAsync("this build", Site.In("new"));
         if (Options.Has("against"))
             await AddHostsAsync(Options.Text("against"), Site.In("old") with { HostCommand = [Options.Text("other-host")] });
-        var redis = Own(await RedisServers.StartAsync(Options.Text("server"), $"{Site.Directory}/redis", Cancel, syncs: "everysec"));
-        _targets.Add(new(version.Split(' ')[0], redis.Port, Password: "", () => redis.Cpu, Hosts: []));
+        var redis = Own(await RedisServers.StartAsync(server, $"{Site.Directory}/redis", Cancel, syncs: "everysec"));
+        _targets.Add(new(await RedisServers.NameOfAsync(server, Cancel), redis.Port, Password: "", () => redis.Cpu, Hosts: []));
 
         foreach (var row in rows)
             await StepAsync(row, () => RunRowAsync(row, isFirst: row == rows[0]));
     }
 
     private static List<string> RowsOf(TrialOptions options) => options.Choice("rows", Rows.Split(','), row => row);
-
-    private async Task<string> PeerVersionAsync()
-    {
-        var server = Options.Text("server");
-        try
-        {
-            return await ProgramRun.TextOfAsync("", [server, "--version"], Cancel);
-        }
-        catch (Win32Exception failure)
-        {
-            throw new FormatException($"{failure.Message}\nInstall redis-server, or give --server the full path of a server.", failure);
-        }
-    }
 
     private Task RunRowAsync(string row, bool isFirst) => row switch
     {

@@ -82,6 +82,7 @@ internal static class FailoverCommands
             [
                 Cases, Number("sections", 200_000, "Of the case figures"), Number("seconds", 30, "How long each measurement and trouble lasts"),
                 Number("cut", 60, "Seconds for which the case figures cuts the link"), Number("joins", 200, "Of the case joins", min: 4),
+                Number("periods", 3, "Measurements of the case figures at the hosts' full rate"),
             ],
             _ => [NeedEtcd, NeedDelay, BuildHostAndTool, "use_machines_with_tls 4"],
             options => new MirrorTrial(options)),

@@ -20,12 +20,12 @@ internal static class FigureCommands
             "peers",
             """
             Compares three hosts with a Redis primary and two replicas, by turns.
-            Valkey takes part if valkey-server is on the PATH. Three values of --row choose another comparison:
+            Without --server, a valkey-server on the PATH takes part too. Three values of --row choose another comparison:
             disk has the levels background and fsync, beside etcd and a Redis that syncs;
             cold has the first 5 s of new hosts, beside warm ones;
             resp has our Redis endpoint, without and with stores.
             """,
-            [Rounds(5), Text("row", "", "Only the rows whose names have this prefix"), Switch("json", "Print JSON")],
+            [Rounds(5), Text("row", "", "Only the rows whose names have this prefix"), Server(), Switch("json", "Print JSON")],
             SetUpPeers,
             CreatePeers),
         new(
@@ -53,8 +53,9 @@ internal static class FigureCommands
                 Number("minutes", 10, "How long they are overwritten", min: 0),
                 Number("lease", null, "The lease and the detection time of all hosts, in milliseconds"),
                 Text("only", null, "Some of hosts,embedded,full-small,full-large"),
+                Server(),
             ],
-            _ => [BuildHostAndTool, "link_redis"],
+            options => [BuildHostAndTool, LinkServer(options)],
             options => new MillionsTrial(options)),
         new(
             "restore",
@@ -62,8 +63,9 @@ internal static class FigureCommands
             [
                 Number("sections", 1_000_000, "Sections of 200 bytes"),
                 Number("minutes", 60, "How long they are then overwritten", min: 0),
+                Server(),
             ],
-            _ => [BuildHost, "link_redis"],
+            options => [BuildHost, LinkServer(options)],
             options => new RestoreTrial(options)),
         new(
             "unlink",
@@ -83,8 +85,9 @@ internal static class FigureCommands
                 Rounds(3),
                 WarmUp(45),
                 Number("synchronous", 10, "The percentage of writes that wait for all hosts", max: 100),
+                Server(),
             ],
-            _ => [BuildHostAndTool, "link_redis"],
+            options => [BuildHostAndTool, LinkServer(options)],
             options => new BackupTrial(options)),
         new(
             "container",
@@ -119,7 +122,8 @@ internal static class FigureCommands
             throw new FormatException($"--row {row} has no --json");
         return
         [
-            BuildHost, "build_measure", "link_redis", "link_valkey",
+            BuildHost, "build_measure", LinkServer(options),
+            .. If(!options.Has("server"), "link_valkey"),
             .. If(row != "resp", HostCertificate, ClientCertificate),
             .. If(row == "disk", NeedEtcd),
             .. If(row == "resp", NeedRedisBenchmark),

@@ -32,6 +32,8 @@ internal static class OptionKinds
 
     public static Option Rounds(int byDefault) => Number("rounds", byDefault, "How often it is repeated");
 
+    public static Option Server() => Text("server", null, "The full path of a server that takes the place of Redis, such as valkey-server");
+
     public static Option WarmUp(int byDefault) => Number("warm", byDefault, "Seconds before the measurement", min: 0);
 
     private static bool IsWithin(string text, int min, int max) =>

@@ -101,7 +101,7 @@ internal static class RedisCommands
             [
                 Text("rows", ApplicationBench.Rows, "Which of them, with commas"),
                 Text("against", null, "Also run the hosts of this revision"),
-                Text("server", "redis-server", "The program of the peer, such as the full path of a valkey-server"),
+                Server(),
                 Number("entries", 20_000, "Sessions in the rows save and refresh, and actors in the row snapshots"),
                 Number("sections", 40_000, "Of each of the five AIS programs", min: 2),
                 Number("warm", 2, "Rounds of each library that do not count; the first one has ten times as many", min: 0),
@@ -109,7 +109,8 @@ internal static class RedisCommands
             ],
             options =>
             [
-                BuildHost, "build_c Applications/standby.c", .. If(ApplicationBench.NeedsLibraries(options), "copy_redis_libraries"),
+                BuildHost, "build_c Applications/standby.c", LinkServer(options),
+                .. If(ApplicationBench.NeedsLibraries(options), "copy_redis_libraries"),
                 .. options.Has("against") ? [$"add_hosts_of {options.Text("against")}"] : Array.Empty<string>(),
             ],
             options => new ApplicationBench(options)),

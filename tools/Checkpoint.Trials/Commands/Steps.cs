@@ -15,5 +15,7 @@ internal static class Steps
     public const string NeedRedisBenchmark = "need redis-tools redis-benchmark";
     public const string RunTrial = "run_trial";
 
+    public static string LinkServer(TrialOptions options) => options.Has("server") ? $"link_redis {options.Text("server")}" : "link_redis";
+
     public static string[] If(bool condition, params string[] steps) => condition ? steps : [];
 }

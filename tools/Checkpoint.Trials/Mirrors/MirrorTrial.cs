@@ -56,8 +56,8 @@ public sealed class MirrorTrial(TrialOptions options) : TwoSiteTrial(options)
             Report.Figure("the mirror's CPU, % of a core", with[Mirror]);
             await MeasureCutAsync();
             _isAtFullRate = true;
-            foreach (var third in (string[])["first", "second", "last"])
-                await MeasureAsync($"at the full rate, {third} third");
+            for (var period = 1; period <= Options.Number("periods"); period++)
+                await MeasureAsync($"at the full rate, period {period}");
             _isAtFullRate = false;
         });
 

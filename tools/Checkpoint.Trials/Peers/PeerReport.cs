@@ -36,7 +36,7 @@ public sealed class PeerReport(IReadOnlyList<PeerRow> rows)
             to.WriteLine($"| {string.Join(" | ", line.Select((cell, column) => column == 0 ? cell.PadRight(widths[0]) : cell.PadLeft(widths[column])))} |");
         to.WriteLine();
         to.WriteLine("Medians of the rounds. Ratio: how many times as fast as Redis over one TCP connection a client; above 1 this service is faster.");
-        to.WriteLine("CPU: of the three servers together, for one operation. Valkey is measured where valkey-server is on the PATH.");
+        to.WriteLine("CPU: of the three servers together, for one operation. Without --server, Valkey is measured too if it is on the PATH.");
         foreach (var row in _memory.GroupBy(one => one.Row))
             to.WriteLine($"{row.Key.Name}, resident bytes of one server for a section: {string.Join(", ", row.Select(one => $"{one.Service} {Text(one.Bytes, "0")}"))}");
     }

@@ -7,9 +7,11 @@ public sealed class PeerTrial(TrialOptions options) : Trial(options)
     private const int WarmRounds = 3;
 
     private readonly PeerOptions _peers = PeerOptions.Of(options.Number("rounds"), options.Text("row"), options.Program(""), options.Site);
+    private bool _isPeerValkey;
 
     protected override async Task RunScenarioAsync()
     {
+        _isPeerValkey = await RedisServers.NameOfAsync(_peers.RedisServer, Cancel) == "Valkey";
         var report = new PeerReport([.. _peers.Rows.Where(row => row.Operation != PeerOperation.Memory)]);
         foreach (var rows in _peers.Rows.GroupBy(row => row.Setup))
             await ScopeAsync(() => CompareAsync(rows.Key, [.. rows], report));
@@ -33,11 +35,12 @@ public sealed class PeerTrial(TrialOptions options) : Trial(options)
     }
 
     /// <summary>Not Valkey where many WAITs stand on one connection: it takes more than a minute to answer them.</summary>
-    private IEnumerable<PeerService> ServicesOf(PeerRow row) =>
-        _peers.ValkeyServer is not null && row.Services.Contains(PeerService.Redis)
-            && row is not { Client: PeerClient.DotNet, Clients: > 1, Operation: not PeerOperation.Memory }
-            ? row.Services.Append(PeerService.Valkey)
-            : row.Services;
+    private IEnumerable<PeerService> ServicesOf(PeerRow row)
+    {
+        if (row is { Client: PeerClient.DotNet, Clients: > 1, Operation: PeerOperation.SyncWrite })
+            return _isPeerValkey ? row.Services.Except([PeerService.Redis]) : row.Services;
+        return _peers.ValkeyServer is not null && row.Services.Contains(PeerService.Redis) ? row.Services.Append(PeerService.Valkey) : row.Services;
+    }
 
     private async Task MeasureAsync(List<PeerRow> rows, PeerReport report, Func<PeerService, RedisServers> serversOf)
     {

@@ -65,6 +65,10 @@ public sealed class RedisServers : IAsyncDisposable
         }
     }
 
+    /// <summary>Asks the program, because Valkey also installs itself as redis-server.</summary>
+    public static async Task<string> NameOfAsync(string program, CancellationToken cancel) =>
+        (await ProgramRun.TextOfAsync("", [program, "--version"], cancel)).Split(' ')[0];
+
     /// <summary>Sets keys by their numbers, and waits until the replicas have them.</summary>
     public async Task FillAsync(int keys, Func<int, string> keyOf, Func<int, byte[]> valueOf, CancellationToken cancel)
     {

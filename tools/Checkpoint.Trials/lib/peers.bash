@@ -12,16 +12,26 @@ install_package() {
   fi
 }
 
-# As $run/programs/redis-server. Debian's redis-tools has the server under the name redis-check-rdb; the package redis-server adds no program,
-# but a service that would run from then on.
+# [PROGRAM]: that server, or else the installed Redis, as $run/programs/redis-server. Debian's redis-tools has the server under the name
+# redis-check-rdb; the package redis-server adds no program, but a service that would run from then on.
 link_redis() {
-  command -v redis-server redis-check-rdb >/dev/null || install_package redis-tools
-  ln -s "$(command -v redis-server || command -v redis-check-rdb)" "$run/programs/redis-server"
+  local server version
+  if [ -n "$*" ]; then
+    server=$(type -P "$*") || usage_error "--server: '$*' is no program. Give its full path"
+  else
+    command -v redis-server redis-check-rdb >/dev/null || install_package redis-tools
+    server=$(command -v redis-server || command -v redis-check-rdb)
+  fi
+  ln -s "$(realpath "$server")" "$run/programs/redis-server"
+  version=$("$run/programs/redis-server" --version)
+  echo "the figures for Redis are those of: $version"
 }
 
 # As $run/programs/valkey-server, if it is on the PATH.
 link_valkey() {
-  ! command -v valkey-server >/dev/null || ln -s "$(command -v valkey-server)" "$run/programs/valkey-server"
+  command -v valkey-server >/dev/null || return 0
+  ln -s "$(command -v valkey-server)" "$run/programs/valkey-server"
+  echo "the figures for Valkey are those of: $(valkey-server --version)"
 }
 
 # As $run/programs/measure.
