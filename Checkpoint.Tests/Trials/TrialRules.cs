@@ -18,7 +18,6 @@ public sealed partial class TrialRules
         ["run.sh etcd"] = "needs root, and is too slow for the suite",
         ["run.sh relay-cost"] = "is too slow for the suite, and shares its parts with run.sh relays",
         ["run.sh waiters"] = "is too slow for the suite, because each round waits for the hosts to be idle",
-        ["mutants.sh"] = "compiles a copy of the sources; ./test.sh --mutants runs it",
         ["pacemaker.sh"] = "boots machines with systemd",
         ["packages.sh"] = "boots a machine with systemd",
         ["three-machines.sh"] = "boots five machines with systemd, and builds the packages",

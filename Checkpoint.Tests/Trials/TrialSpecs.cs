@@ -47,6 +47,11 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
     [Trait("Category", "Release")]
     public Task Disasters() => RunAsync("run.sh disasters --kills 2 --checkpoints 20 --queue 4", "ok: kill 2, .* all 22 checkpoints are whole");
 
+    [Fact(DisplayName = "mutants.sh compiles all mutants, and a transcript finds one")]
+    [Trait("Category", "Release")]
+    [Trait("Runs", "Alone")] // Its build takes all cores.
+    public Task Mutants() => RunAsync("mutants.sh --only judge-right-after-a-pause", "\n0 of 1 faults were found by nothing");
+
     [Fact(DisplayName = "run.sh times the failover after a kill")]
     [Trait("Category", "Release")]
     public Task Kill() => RunAsync("run.sh kill --rounds 1", "kill 1, .* ms without a write(?s:.*) 0 faults");
@@ -130,7 +135,7 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
 
     [NeedsFact("redis-server", "openssl", Hiredis, DisplayName = "run.sh peers compares a row with Redis")]
     [Trait("Category", "Release")]
-    public Task Peers() => RunAsync("run.sh peers --rounds 1 --row net-sync-1k-1 --json", $"\"operationsPerSecond\": ?{Positive}");
+    public Task Peers() => RunAsync("run.sh peers --rounds 1 --row net-sync-1k-1 --server redis-server --json", $"\"operationsPerSecond\": ?{Positive}");
 
     [Fact(DisplayName = "run.sh limits reaches a limit and fails over")]
     [Trait("Category", "Release")]

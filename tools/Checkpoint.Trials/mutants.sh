@@ -24,6 +24,7 @@ build_player() {
   </PropertyGroup>
   <ItemGroup>
     <Compile Include="../Checkpoint.Tests/Transcripts/*.cs;../Checkpoint.Tests/Actors/Map/MapParts.cs" Exclude="../Checkpoint.Tests/Transcripts/*Tests.cs" />
+    <Compile Include="../Checkpoint.Host/Overview/PublicAlarms.cs" />
     <ProjectReference Include="../tools/Checkpoint.Simulation/Checkpoint.Simulation.csproj" />
   </ItemGroup>
 </Project>
