@@ -3,20 +3,22 @@
 # is compared with what the page shows. A comment "<!-- trial: COMMAND -->" in a page causes a failure, or repeats a section. Meanwhile a witness
 # writes through each host, for the second page at the level fsync; at each heading it checks its history, and that "status" agreed with what it saw.
 # A machine is a Debian 12 with systemd, SSH and the installed packages, which boots in namespaces on a bridge.
-# usage: tools/Checkpoint.Trials/three-machines.sh [--folder FOLDER] [--packages FOLDER] [--until WORDS] [--replace N] [--mirror] [--keep]
+# usage: tools/Checkpoint.Trials/three-machines.sh [--folder FOLDER] [--packages FOLDER] [--until WORDS] [--replace N] [--mirror] [--from FOLDER] [--keep]
 #   (some 10 minutes; root; debootstrap and systemd-container installed)
 #   --folder FOLDER     where the Debian is made, once, and kept for the next time (.run/debian)
 #   --packages FOLDER   what packaging/deb.sh has made there, instead of making them
 #   --until WORDS       stops at the first page's heading that begins so; from "Connect" on there are hosts on all three
 #   --replace N         then ckpt-c is replaced N times more, each time after refusals, a dry run, and an installation that is killed
 #   --mirror            runs docs/MIRROR.md instead, on two sites of three machines
+#   --from FOLDER       instead sets the cluster up with the last release's packages in FOLDER, and upgrades it under the witness
 #   --keep              then runs commands that are typed: ckpt-a checkpoint status
 # The page's text is the test: "..." stands for anything, alone for any lines; a number stands for any number. What only shows something is asked again
 # for 60 s until it shows that. Exit code 0 when everything was as on the page.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 
-folder=.run/debian packages="" until="" keep="" mirror="" replace=0 texts="folder packages until"
+folder=.run/debian packages="" until="" keep="" mirror="" from="" replace=0 texts="folder packages until from"
 read_options replace "keep mirror" "$@"
+[[ -z $from || $until$mirror$replace = 0 ]] || usage_error "--from does not go with --until, --mirror or --replace"
 need_root "a namespace"
 prepare checkpoint Checkpoint.Trials
 . tools/Checkpoint.Trials/lib/debian.bash
@@ -40,7 +42,7 @@ install_packages() {
   local root=$folder/machines/installed/all name
   make_layer guide etcd-server etcd-client redis-tools openssh-server openssh-client
   mount_disk installed "$folder/guide:$folder/base"
-  cp "$packages"/{checkpointd,checkpoint-tools}_*.deb "$root/srv"
+  cp "${from:-$packages}"/{checkpointd,checkpoint-tools}_*.deb "$root/srv"
   run_on_disk installed 'dpkg -i /srv/*.deb; rm /srv/*.deb
     mkdir -p ~root/.ssh; cd ~root/.ssh; ssh-keygen -t ed25519 -N "" -f id_ed25519; cp id_ed25519.pub authorized_keys
     sed "s/^/* /" /etc/ssh/ssh_host_ed25519_key.pub >known_hosts' >"$run/dpkg" 2>&1
@@ -219,6 +221,34 @@ run_two_sites() {
   run_page docs/MIRROR.md
 }
 
+change_packages() { # machine, folder
+  cp "$2"/{checkpointd,checkpoint-tools}_*.deb "$folder/machines/$1/all/srv"
+  run_step "$1" "apt-get install -y --allow-downgrades /srv/*.deb && rm /srv/*.deb"
+}
+
+change_host() { # machine, folder
+  change_packages "$1" "$2"
+  run_step "$1" "checkpoint status --expect 3"
+  tell_witness check
+}
+
+# The renewal in the end shows that the new command line can use the directory of the old one.
+run_upgrade() {
+  local name
+  run_section "Set up" ""
+  run_section "Connect" ""
+  start_witness
+  change_host ckpt-a "$packages"
+  change_host ckpt-a "$from"
+  for name in ckpt-a ckpt-b ckpt-c; do change_host "$name" "$packages"; done
+  run_step ckpt-a "checkpoint upgrade"
+  change_packages admin "$packages"
+  run_section "Renew certificates.*" ""
+  run_step ckpt-a "checkpoint status --expect 3"
+  run_step ckpt-b "checkpoint get shop greeting | grep hello"
+  tell_witness check
+}
+
 run_page() { # file
   local line command="" machine="" block="" one words
   finish_step() {
@@ -259,9 +289,15 @@ ip netns add "$network-bridge"
 ip -n "$network-bridge" link add bridge up type bridge
 for name in admin ckpt-a ckpt-b ckpt-c; do power_on "$name"; done
 inside admin 'systemctl stop checkpointd etcd'
-if [ -n "$mirror" ]; then run_two_sites; else run_page docs/THREE-MACHINES.md; fi
+if [ -n "$mirror" ]; then
+  run_two_sites
+elif [ -n "$from" ]; then
+  run_upgrade
+else
+  run_page docs/THREE-MACHINES.md
+fi
 # The standby began with the number after the last that was written; that one need not have been said.
-if [ -z "$until$mirror" ]; then
+if [ -z "$until$mirror$from" ]; then
   said=$(inside ckpt-a "sed '/lost leadership/,\$d' /var/log/count | grep '^ckpt-a ' | tail -n 1") said=${said#* }
   next=$(inside ckpt-b "grep -m 1 '^ckpt-b ' /var/log/count") next=${next#* } # Before it stands that it waits for its turn.
   echo "ckpt-a counted to $said, ckpt-b went on with $next"
