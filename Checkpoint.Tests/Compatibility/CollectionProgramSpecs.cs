@@ -17,6 +17,7 @@ public abstract class CollectionProgramSpecs(OldFileCluster cluster, string rele
 
         await OldRedisKeys.AssertKeptAsync(release, "sqlite", cluster.RedisPort);
         await recorded.AssertRoutesAsync();
+        await recorded.WaitForMetricAsync("checkpoint_redis_database_fill_ratio"); // A host computes it once per second.
         await recorded.AssertMetricsAsync();
         await recorded.AssertCommandsAsync();
     }

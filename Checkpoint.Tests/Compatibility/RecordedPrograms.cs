@@ -68,14 +68,22 @@ internal sealed partial class RecordedPrograms(OldFileCluster cluster, string re
         }
     }
 
+    public Task WaitForMetricAsync(string name) =>
+        Eventually.TrueAsync($"/metrics has {name}", async () => (await ReadMetricsAsync()).Contains(name, StringComparison.Ordinal));
+
     public async Task AssertMetricsAsync()
     {
-        using var http = new HttpClient();
-        var live = await http.GetStringAsync(new Uri($"http://{Page}/metrics"));
+        var live = await ReadMetricsAsync();
         var withMissingHost = PrometheusText.Of(HostMetrics.All, HostMetricsTests.Reading());
 
         var lines = (live + withMissingHost).Split('\n');
         Release.AssertKept(release, "metrics.txt", lines.Select(line => line.StartsWith('#') ? line : Values().Replace(line, "")));
+    }
+
+    private async Task<string> ReadMetricsAsync()
+    {
+        using var http = new HttpClient();
+        return await http.GetStringAsync(new Uri($"http://{Page}/metrics"));
     }
 
     [GeneratedRegex(@" uid=(\S+)")]
