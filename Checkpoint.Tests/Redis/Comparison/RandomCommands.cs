@@ -76,8 +76,15 @@ internal sealed class RandomCommands
         "LATENCY LATEST", "CLUSTER NODES", "CLUSTER SLOTS", "READONLY", "READWRITE", "WAIT 0 pause", "WAIT x 0",
     ];
 
-    /// <summary>Redis also aborts a transaction after some commands that have changed nothing, so these always change their key.</summary>
-    private static readonly string[] AfterWatch = ["GET k", "SET k v", "DEL k", "RPUSH lk f", "HSET hk f v", "EXPIRE k 1000000"];
+    /// <summary>
+    /// These avoid two documented differences. They always change their key, because Redis also aborts a transaction after some commands
+    /// that have changed nothing. They never shrink a collection, because a host also aborts one when it compacts a watched key.
+    /// </summary>
+    private static readonly string[] AfterWatch =
+    [
+        "GET watched", "SET watched v", "DEL watched", "RPUSH watched 1", $"RPUSH watched {string.Join(' ', Enumerable.Range(0, 300))}",
+        "HINCRBY watched 1 1", "EXPIRE watched 1000000",
+    ];
 
     /// <summary>Commands that wait for the keys w1 and w2, each with a write that ends its wait.</summary>
     private static readonly (string Wait, string Write)[] Waits =
@@ -99,6 +106,7 @@ internal sealed class RandomCommands
         ["sk"] = ["s1", "s1", "s1", "s2", "s2", "s2", "s3", "k"],
         ["zk"] = ["z1", "z1", "z1", "z2", "z2", "z2", "k"],
         ["lk"] = ["l1", "l1", "l1", "l2", "l2", "l2", "k"],
+        ["watched"] = ["watched1", "watched2", "watched3"],
         ["fk"] = ["float", "float", "lex"],
         ["fh"] = ["floats", "floats", "lex"],
         ["source"] = ["zk", "zk", "sk"],
@@ -233,7 +241,7 @@ internal sealed class RandomCommands
         3 => [["MULTI"], .. Several(), Script("pcall"), ["EXEC"]],
         4 => [["MULTI"], .. Several(), ["EXEC"]],
         5 => [["MULTI"], OnKeys(), Draw(["MULTI", "WATCH k", "UNWATCH", "NOSUCH"]), OnKeys(), [Pick(["EXEC", "DISCARD"])]],
-        6 => [Draw(["WATCH k|k"]), Draw(AfterWatch), ["MULTI"], OnKeys(), ["EXEC"]],
+        6 => [Draw(["WATCH watched|watched"]), Draw(AfterWatch), ["MULTI"], OnKeys(), ["EXEC"]],
         7 when _random.Next(4) == 0 => Additions(),
         8 => [.. Enumerable.Range(0, 12).Select(_ => Draw(GroupShapes))],
         9 when _random.Next(8) == 0 => [["DEL", Pick(["hll1", "hll2"])], ["SET", "hll-text", "HYLL"], ["LPUSH", "hll-list", "1"]],
