@@ -12,7 +12,8 @@ public sealed class ManagedMeter(TrialHost host, Func<PeerService, RedisServers>
         {
             await using var connection = await ConnectAsync(row, service, name, cancel);
             var contents = Enumerable.Range(0, row.Clients).Select(section => Content(section, row.Bytes)).ToList();
-            await Task.WhenAll(contents.Select((content, section) => connection.OverwriteAsync(section, content)));
+            foreach (var (section, content) in contents.Index()) // Valkey is very slow with many WAITs on one connection.
+                await connection.OverwriteAsync(section, content);
             await LoopsAsync(row, connection, contents, PeerOptions.WarmUp, cancel);
             var sample = await LoopsAsync(row, connection, contents, PeerOptions.Duration, cancel);
             for (var section = 0; section < row.Clients; section++)
