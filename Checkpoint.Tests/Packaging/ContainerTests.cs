@@ -42,7 +42,18 @@ public sealed partial class ContainerTests : IDisposable
     [InlineData("kubernetes.yaml")]
     [InlineData("kubernetes-journal.yaml")]
     public void Journal(string manifest) =>
-        Assert.Matches(@"\n  name: checkpoint-views\n(  .*\n)*  finalizers: ", Repository.Read($"packaging/container/{manifest}"));
+        Assert.Matches(@"\n +name: checkpoint-views\n(  .*\n)* +finalizers: ", Repository.Read($"packaging/container/{manifest}"));
+
+    [Fact(DisplayName = "A kustomization can have both manifests, because no object is at the top level of both")]
+    public void Both_manifests()
+    {
+        var journal = Repository.Read("packaging/container/kubernetes-journal.yaml").Split('\n');
+
+        var name = Assert.Single(journal, line => line.StartsWith("  name: ", StringComparison.Ordinal));
+
+        Assert.DoesNotContain(name, Repository.Read("packaging/container/kubernetes.yaml").Split('\n'));
+        Assert.Contains("    config.kubernetes.io/local-config: \"true\"", journal);
+    }
 
     /// <summary>What stands in a manifest as a file.</summary>
     [GeneratedRegex(@"^  cluster\.conf: \|\n((?:    .*\n)+)", RegexOptions.Multiline)]

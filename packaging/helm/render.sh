@@ -23,9 +23,27 @@ render() { # heading, options of Helm
   template --no-hooks "${@:2}" | sed '/^# Source: /d; /^$/d'
 }
 
-update() { # file, heading, options of Helm
+# The other manifest has the journal too, and Kustomize refuses an object that comes twice.
+render_journal() {
+  local journal
+  journal=$(render "Only the journal of kubernetes.yaml." --set protectJournal=true --show-only templates/journal.yaml)
+  sed '/^---$/q' <<<"$journal"
+  cat <<'END'
+# kubectl applies only the items of this object. Kustomize skips it, and takes the journal from kubernetes.yaml.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: checkpoint-journal-items
+  annotations:
+    config.kubernetes.io/local-config: "true"
+items:
+END
+  sed '1,/^---$/d; s/^/    /; s/^    apiVersion/  - apiVersion/; s/^    # The hosts/  # The hosts/' <<<"$journal"
+}
+
+update() { # file, the command that prints it
   local manifest=packaging/container/$1 rendered
-  rendered=$(render "${@:2}")
+  rendered=$("${@:2}")
   if [[ $mode != --check ]]; then
     echo "$rendered" >"$manifest"
   elif ! diff --unified "$manifest" - <<<"$rendered"; then
@@ -51,7 +69,6 @@ helm lint --quiet --strict "$chart"
 helm lint --quiet --strict "$chart" --set redis.usersSecret=users,redis.proxy.replicas=2,tls.issuerRef.name=issuer,metrics.podMonitor=true
 
 # A manifest cannot look up which tag an installation runs, so it keeps the one that `podman build --tag checkpointd` gives.
-update kubernetes.yaml "Three hosts in Kubernetes. They need the image, and the secret tls in the namespace checkpoint." \
+update kubernetes.yaml render "Three hosts in Kubernetes. They need the image, and the secret tls in the namespace checkpoint." \
   --set protectJournal=true,image.tag=latest
-update kubernetes-journal.yaml "Only the journal of kubernetes.yaml." \
-  --set protectJournal=true --show-only templates/journal.yaml
+update kubernetes-journal.yaml render_journal
