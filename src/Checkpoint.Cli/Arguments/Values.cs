@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using System.Numerics;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli;
@@ -26,6 +27,11 @@ public static class Values
     /// <param name="standardText">Null when the number itself says it.</param>
     public static ValueOption<int> Count(string name, string description, int standard, string? standardText = null) =>
         new(name, description, "COUNT", standard, standardText ?? standard.ToString(CultureInfo.InvariantCulture), result => Parse<int>(result, TryCount));
+
+    /// <summary>A whole number, whose range the command checks unless its type is the limit. Null if the option is not given.</summary>
+    public static Option<T?> Number<T>(string name, string description, string helpName)
+        where T : struct, IBinaryInteger<T>, IMinMaxValue<T> =>
+        new(name) { Description = description, HelpName = helpName, CustomParser = result => Parse<T>(result, TryNumber) };
 
     /// <inheritdoc cref="Duration"/>
     public static Argument<long> DurationArgument(string description) =>
@@ -72,6 +78,14 @@ public static class Values
     {
         var good = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count) && count >= 1;
         fault = good ? "" : $"'{text}' is not a number from 1 to {int.MaxValue}.";
+        return good;
+    }
+
+    private static bool TryNumber<T>(string text, out T number, out string fault)
+        where T : struct, IBinaryInteger<T>, IMinMaxValue<T>
+    {
+        var good = T.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out number);
+        fault = good ? "" : $"'{text}' is not a number from 0 to {T.MaxValue}, written in digits.";
         return good;
     }
 

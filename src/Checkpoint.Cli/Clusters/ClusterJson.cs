@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -30,15 +31,28 @@ internal sealed partial class ClusterJson : JsonSerializerContext
     {
         try
         {
-            var json = JsonNode.Parse(text) as JsonObject;
-            var format = json?["format"]?.ToString() ?? throw new JsonException("it names no format");
-            return format == $"{Format}" || format == $"{FormatWithMirrors}"
-                ? json.Deserialize(type)!
-                : throw new CliFailure(ExitCode.LocalFile, $"{source} has format {format}, and this release reads up to {FormatWithMirrors}", "use a later release");
+            var json = JsonNode.Parse(text, documentOptions: new() { AllowDuplicateProperties = false }) as JsonObject;
+            var written = json?["format"]?.ToString() ?? throw new JsonException("it names no format");
+            if (!int.TryParse(written, NumberStyles.None, CultureInfo.InvariantCulture, out var format) || format < Format)
+                throw new JsonException($"its format must be a whole number, such as {Format} or {FormatWithMirrors}");
+            if (format > FormatWithMirrors)
+                throw new CliFailure(
+                    ExitCode.LocalFile, $"{source} has format {format}, and this release reads up to {FormatWithMirrors}", "use a later release");
+            var value = json.Deserialize(type)!;
+            var plan = value as ClusterPlan ?? (value as BundleManifest)!.Cluster;
+            return plan.FindFault() is { } fault ? throw new JsonException(fault) : value;
         }
         catch (JsonException fault)
         {
-            throw new CliFailure(ExitCode.LocalFile, $"{source} is damaged: {fault.Message}");
+            throw new CliFailure(ExitCode.LocalFile, $"{source} is damaged: {ReasonOf(fault)}");
         }
     }
+
+    /// <summary>The serializer's own messages name types of .NET.</summary>
+    private static string ReasonOf(JsonException fault) => fault.Path switch
+    {
+        null => fault.Message,
+        var path when fault.Message.Split("missing required properties including: ") is [_, var names] => $"{path} lacks {names}",
+        var path => $"{path} has a value of the wrong kind",
+    };
 }

@@ -25,6 +25,8 @@ internal sealed record ClusterPlan(
     /// <summary>A host accepts no more endpoints of etcd.</summary>
     private const int MachinesMax = 9;
 
+    private const int CounterMax = 1_000_000_000;
+
     /// <summary>The checksums of all <see cref="ClusterFiles.Tracked"/> files that the directory has written. Release 0.7 kept none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Issued { get; init; }
@@ -44,6 +46,26 @@ internal sealed record ClusterPlan(
         foreach (var (index, name) in names.Index())
             plan = plan.Add(name, hasEtcd: index < members, isFounder: true);
         return plan;
+    }
+
+    /// <summary>Checks a plan that was read from a file. Its names become those of files, and go into settings and certificates.</summary>
+    /// <returns>Null if the commands can have made it.</returns>
+    public string? FindFault()
+    {
+        var machines = WithMirrors();
+        if (machines.Any(machine => machine is null) || Retired.Concat(Issued ?? []).Any(text => text is null))
+            return "a list has a null";
+        if (machines.FirstOrDefault(machine => !HostNames.IsHostName(machine.Name) || !HostNames.IsNodeName(machine.Node)) is { } wrong)
+            return $"'{wrong.Name}' and '{wrong.Node}' cannot name a machine and its node";
+        if (machines.DistinctBy(machine => machine.Name).Count() + machines.DistinctBy(machine => machine.Node).Count() < 2 * machines.Count)
+            return "two machines have the same name";
+        if (EtcdMachines().Count == 0 || Machines.Count > MachinesMax)
+            return $"it must have machines with etcd, and at most {MachinesMax} machines";
+        if (RedisPort is < 1 or > IPEndPoint.MaxPort)
+            return $"redisPort must be from 1 to {IPEndPoint.MaxPort}";
+        return Revision is < 0 or > CounterMax || AuthoritySteps is < 0 or > CounterMax
+            ? $"revision and authoritySteps must be from 0 to {CounterMax}"
+            : null;
     }
 
     public IReadOnlyList<ClusterMachine> WithMirrors() => [.. Machines, .. Mirrors ?? []];

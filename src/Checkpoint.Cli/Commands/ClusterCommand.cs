@@ -21,7 +21,7 @@ public static class ClusterCommand
         var path = new Argument<string>("DIR") { Description = "A new directory for the bundles and the certificate authority" };
         var names = new Argument<string[]>("MACHINE") { Description = "The DNS names or IPv4 addresses of 3 to 9 machines", Arity = ArgumentArity.OneOrMore };
         var user = new Option<string?>("--redis-user") { Description = "Serve Redis clients, and make this user with 16 databases", HelpName = "NAME" };
-        var port = new Option<int?>("--redis-port") { Description = $"The port for them [default: {ClusterFiles.DefaultRedisPort}]", HelpName = "PORT" };
+        var port = Values.Number<int>("--redis-port", $"The port for them [default: {ClusterFiles.DefaultRedisPort}]", "PORT");
         var proxy = new Option<bool>("--haproxy") { Description = "Also write HAProxy's file, for Redis clients that need one address" };
         var settings = new Option<string[]>("--set") { Description = "A line of HOCON for all hosts; repeatable", HelpName = "KEY=VALUE" };
         var command = new Command("init", "Write a bundle of certificates and settings for each machine") { path, names, user, port, proxy, settings };
@@ -118,11 +118,10 @@ public static class ClusterCommand
 
     private static Command Renew(CommandTree tree)
     {
-        var step = new Option<int?>("--authority-step")
-        {
-            Description = "Replace the certificate authority: 1 adds a new one, 2 lets it issue the certificates, and 3 removes the old one",
-            HelpName = "N",
-        };
+        var step = Values.Number<int>(
+            "--authority-step",
+            "Replace the certificate authority: 1 adds a new one, 2 lets it issue the certificates, and 3 removes the old one",
+            "N");
         var found = new Option<bool>("--found") { Description = "The bundles found the cluster again, after the loss of all machines" };
         var command = new Command("renew", "Write all bundles again, with new certificates and the directory's settings and users") { step, found };
         return WithDirectory(tree, command, (parsed, directory, report) =>

@@ -11,7 +11,7 @@ public static class RaiseCommand
     public static Command Build(CommandTree tree)
     {
         var name = Values.Name();
-        var sections = new Option<uint>("--max-sections") { Description = "The most sections", HelpName = "COUNT" };
+        var sections = Values.Number<uint>("--max-sections", "The most sections", "COUNT");
         var sectionSize = Values.OptionalSize("--max-section-size", "The largest section");
         var idSize = Values.OptionalSize("--max-section-id-size", "The longest section id");
         var size = Values.OptionalSize("--size", "The declared size, which is not enforced, but which an open compares");
@@ -23,7 +23,7 @@ public static class RaiseCommand
         {
             var wanted = new CheckpointLimits
             {
-                MaxSections = parsed.GetValue(sections),
+                MaxSections = parsed.GetValue(sections) ?? 0,
                 MaxSectionSize = sectionSize.Of(parsed) ?? 0,
                 MaxSectionIdSize = idSize.Of(parsed) ?? 0,
                 CheckpointSize = size.Of(parsed) ?? 0,
@@ -37,6 +37,8 @@ public static class RaiseCommand
     {
         if (wanted == new CheckpointLimits())
             throw new CliFailure(ExitCode.Usage, "raise got no limit above 0", "name one, such as --max-sections 1000000");
+        if (wanted.MaxSectionIdSize > SectionId.LengthMaxBytes)
+            throw new CliFailure(ExitCode.Usage, $"--max-section-id-size is too high: a section id has at most {SectionId.LengthMaxBytes} bytes");
         await using var link = await invocation.ConnectAsync(cancel);
         var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Write, cancel), cancel);
         await link.CallAsync(_ => opened.RaiseLimitsAsync(wanted, cancel), cancel);

@@ -29,11 +29,8 @@ public static class UsersCommand
         };
         var renews = new Option<bool>("--new-password") { Description = "Make and print a random password, as for a new user" };
         var reads = new Option<bool>("--password-stdin") { Description = "Read the password from standard input" };
-        var databases = new Option<int?>("--databases")
-        {
-            Description = "Give the user N databases in all. The added ones have the right of database 0, to CHECKPOINT.1 and so on",
-            HelpName = "N",
-        };
+        var databases = Values.Number<int>(
+            "--databases", "Give the user N databases in all. The added ones have the right of database 0, to CHECKPOINT.1 and so on", "N");
         var keeps = new Option<bool>("--keep-old-password") { Description = "With a new password: the present one works too" };
         var drops = new Option<bool>("--drop-old-password") { Description = "End a change that began with --keep-old-password" };
         var force = new Option<bool>("--force") { Description = "Accept a name that looks like a mistake, and ask no host for the protocol" };
