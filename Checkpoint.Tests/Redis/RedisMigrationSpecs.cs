@@ -105,7 +105,10 @@ public sealed class RedisMigrationSpecs
         Assert.Contains("Redis has 13 keys; nothing was copied", (await BackAsync()).Error);
         await theirs.SayAsync("SET other 1; RPUSH list more");
         var again = await BackAsync("--overwrite");
-        Assert.Equal((0, "checkpoint: note: Redis also has 1 keys that zero does not have\n"), (again.ExitCode, again.Error));
+        Assert.Equal(1, again.ExitCode);
+        Assert.Contains("checkpoint: Redis also has 1 keys that zero does not have, such as other\n", again.Error);
+        await theirs.SayAsync("DEL other");
+        Assert.Equal(0, (await BackAsync("--overwrite")).ExitCode);
         await theirs.SayAsync("CONFIG SET maxmemory 1");
         var full = await BackAsync("--overwrite");
         Assert.Equal(1, full.ExitCode);

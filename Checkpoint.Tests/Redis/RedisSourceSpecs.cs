@@ -58,6 +58,17 @@ public sealed class RedisSourceSpecs(SharedRedisHost shared) : IClassFixture<Sha
         Assert.Contains("note: Redis refuses INFO", run.Error);
     }
 
+    [NeedsFact("redis-server", DisplayName = "migrate only notes the commands that tools have run")]
+    public async Task Tools()
+    {
+        await _theirs.SayAsync("SELECT 2; DUMP two; OBJECT IDLETIME two");
+
+        var run = await MigrateAsync("", "/2", "inspected");
+
+        Assert.True(run.ExitCode == 0, run.Error);
+        Assert.Contains("note: Redis has run commands that Checkpoint lacks, and that usually come from tools: DUMP, OBJECT IDLETIME", run.Error);
+    }
+
     [NeedsFact("redis-server", DisplayName = "migrate reads many large values and large collections without making a full Redis evict")]
     public async Task Full()
     {

@@ -56,6 +56,8 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
                     ExitCode.Usage,
                     $"URL names a host of Checkpoint, which may have {name} itself; nothing was copied",
                     "name a Redis or a Valkey. Between clusters of Checkpoint, use 'checkpoint export' and 'import'");
+            if (report.IsToRedis && source.IsReplica)
+                throw new CliFailure(ExitCode.Refused, "Redis is a replica, which would not keep the keys; nothing was copied", "name its master");
             report.MissingCommands = report.IsToRedis ? [] : source.FindMissingCommands();
             checkpoint = report.IsToRedis
                 ? await OpenToReadAsync(link, name, overwrites ? 0 : source.CountKeys(), cancel)
@@ -122,6 +124,7 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
 
         using (var progress = BeginProgress())
             await new KeyComparer(stored, source, report, Clock).CompareAsync(progress, cancel);
+        report.WhyNotKept = report.IsToRedis ? source.WhyNotKept() : null;
         report.EvictedKeys = source.CountEvictedKeys();
         report.OtherDatabases = source.OtherDatabases;
         report.Notes.AddRange(source.Notes);
@@ -132,7 +135,10 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
     {
         if (protectedKeys > 0)
             throw CliFailure.Refused(
-                AisStatus.Exist, $"Redis has {protectedKeys} keys; nothing was copied", $"add --overwrite to replace those that {name} has too");
+                AisStatus.Exist,
+                $"Redis has {protectedKeys} keys; nothing was copied",
+                "name an empty database, because old keys would bring back what the application has deleted since. "
+                + "To repeat an interrupted copy, add --overwrite");
         return await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
     }
 

@@ -5,14 +5,14 @@ namespace Checkpoint.Cli.Migration;
 /// <summary>The commands that make a collection in a Redis that does not have the key.</summary>
 internal static class KeyCommands
 {
-    /// <param name="clock">Gives the idle times of pending entries, which do not depend on the clock of Redis.</param>
-    public static IEnumerable<object[]> Of(byte[] key, CollectionValue collection, TimeProvider clock) => collection switch
+    /// <param name="clockOffset">The milliseconds by which the clock of Redis is ahead.</param>
+    public static IEnumerable<object[]> Of(byte[] key, CollectionValue collection, long clockOffset) => collection switch
     {
         FieldMap { Type: KeyType.Hash } hash => Batched("HSET", key, hash.All, entry => [entry.Key.ToArray(), entry.Value.ToArray()]),
         FieldMap set => Batched("SADD", key, set.All, entry => [entry.Key.ToArray()]),
         ScoredMembers sorted => Batched("ZADD", key, sorted.Range(0, sorted.Count), one => [one.Score, one.Member.ToArray()]),
         ElementList list => Batched("RPUSH", key, list.Range(0, list.Count), element => [element.ToArray()]),
-        _ => OfStream(key, (StreamEntries)collection, clock),
+        _ => OfStream(key, (StreamEntries)collection, clockOffset),
     };
 
     public static long BytesOf(object[] words) => words.OfType<byte[]>().Sum(word => (long)word.Length);
@@ -21,7 +21,7 @@ internal static class KeyCommands
         KeyBatches.Of(elements.Select(wordsOf), BytesOf).Select(object[] (batch) => [name, key, .. batch.SelectMany(words => words)]);
 
     /// <summary>Redis makes only an existing entry pending, so a deleted one is added for that and then deleted again.</summary>
-    private static IEnumerable<object[]> OfStream(byte[] key, StreamEntries stream, TimeProvider clock)
+    private static IEnumerable<object[]> OfStream(byte[] key, StreamEntries stream, long clockOffset)
     {
         var groups = stream.Groups.All.ToList();
         var pendingIds = groups.SelectMany(group => group.PendingFrom(default)).Select(pending => pending.Id);
@@ -33,7 +33,7 @@ internal static class KeyCommands
         var entries = stream.Range(0, stream.Count).Concat(deleted.Select(id => new StreamEntry(id, [default, default])));
         foreach (var entry in entries.OrderBy(entry => entry.Id.Value))
             yield return ["XADD", key, entry.Id, .. entry.Fields.Select(field => field.ToArray())];
-        foreach (var command in groups.SelectMany(group => OfGroup(key, group, clock)))
+        foreach (var command in groups.SelectMany(group => OfGroup(key, group, clockOffset)))
             yield return command;
 
         // Unlike XDEL, a trim leaves no trace in the counters.
@@ -46,15 +46,15 @@ internal static class KeyCommands
             yield return ["XGROUP", "SETID", key, group.Name, group.Position.LastId, "ENTRIESREAD", group.Position.EntriesRead ?? -1];
     }
 
-    private static IEnumerable<object[]> OfGroup(byte[] key, ConsumerGroup group, TimeProvider clock)
+    private static IEnumerable<object[]> OfGroup(byte[] key, ConsumerGroup group, long clockOffset)
     {
         yield return ["XGROUP", "CREATE", key, group.Name, 0];
         foreach (var consumer in group.Consumers)
             yield return ["XGROUP", "CREATECONSUMER", key, group.Name, consumer.Name];
         foreach (var entry in group.PendingFrom(default))
         {
-            var idle = clock.GetUtcNow().ToUnixTimeMilliseconds() - entry.DeliveredAt;
-            yield return ["XCLAIM", key, group.Name, entry.Consumer, 0, entry.Id, "IDLE", idle, "RETRYCOUNT", entry.Deliveries, "FORCE", "JUSTID"];
+            var time = entry.DeliveredAt + clockOffset;
+            yield return ["XCLAIM", key, group.Name, entry.Consumer, 0, entry.Id, "TIME", time, "RETRYCOUNT", entry.Deliveries, "FORCE", "JUSTID"];
         }
     }
 }

@@ -6,6 +6,8 @@ namespace Checkpoint.Cli.Migration;
 /// <summary>Reads Redis and the checkpoint again after a copy, and reports each key that is not the same in both.</summary>
 internal sealed class KeyComparer(StoredKeys stored, RedisSource source, MigrationReport report, TimeProvider clock)
 {
+    private const int ExamplesMax = 5;
+
     private readonly HashSet<SectionId> _inRedis = [];
 
     /// <summary>Expiration times count as equal within this many nanoseconds. The second allows for the clocks of the hosts.</summary>
@@ -37,12 +39,19 @@ internal sealed class KeyComparer(StoredKeys stored, RedisSource source, Migrati
             if (report.NotCopied.ContainsKey(key.Text))
                 continue;
             if (isForeign)
-                report.OtherKeys++;
+                CountForeign(key);
             else if (key.Change is null)
                 report.Differences[key.Text] = key.Problem!;
             else
                 yield return key;
         }
+    }
+
+    private void CountForeign(SourceKey key)
+    {
+        report.OtherKeys++;
+        if (report.SomeOtherKeys.Count < ExamplesMax)
+            report.SomeOtherKeys.Add(key.Text);
     }
 
     private async Task CompareAsync(List<SourceKey> batch, CancellationToken cancel)

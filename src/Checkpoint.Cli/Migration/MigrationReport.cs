@@ -30,6 +30,12 @@ internal sealed class MigrationReport(CheckpointName? name)
     /// <summary>How many keys of the target neither are in the source nor were copied.</summary>
     public long OtherKeys { get; set; }
 
+    /// <summary>The first few of <see cref="OtherKeys"/> in a Redis that is the target.</summary>
+    public List<string> SomeOtherKeys { get; } = [];
+
+    /// <inheritdoc cref="RedisSource.WhyNotKept"/>
+    public string? WhyNotKept { get; set; }
+
     /// <inheritdoc cref="RedisSource.CountEvictedKeys"/>
     public long? EvictedKeys { get; set; }
 
@@ -39,10 +45,24 @@ internal sealed class MigrationReport(CheckpointName? name)
     public List<string> Notes { get; } = [];
 
     /// <summary>Every key of the source is in the target. A key that was evicted before the copy reached it is on neither side.</summary>
-    public bool IsComplete => NotCopied.Count == 0 && Differences.Count == 0 && EvictedKeys is not > 0;
+    public bool IsComplete => NotCopied.Count == 0 && Differences.Count == 0 && EvictedKeys is not > 0 && !TargetFaults.Any();
 
     /// <summary>A check that cannot see the commands has not shown that the application fits.</summary>
     public bool HasAllCommands => IgnoresMissingCommands || MissingCommands is [] || (MissingCommands is null && !IsCheck);
+
+    /// <summary>Why the application must not move to a Redis that has got the keys, each with its advice.</summary>
+    private IEnumerable<(string What, string Next)> TargetFaults
+    {
+        get
+        {
+            if (IsToRedis && OtherKeys > 0)
+                yield return (
+                    $"Redis also has {OtherKeys} keys that {name} does not have, such as {string.Join(", ", SomeOtherKeys.Select(EscapedText.Quoted))}",
+                    "if they are the application's, they would bring back done jobs and ended sessions: copy into an empty database instead");
+            if (WhyNotKept is not null)
+                yield return ($"Redis may not keep the keys: {WhyNotKept}", "remove the cause, and run this again with --overwrite");
+        }
+    }
 
     private IEnumerable<string> AllNotes
     {
@@ -56,10 +76,8 @@ internal sealed class MigrationReport(CheckpointName? name)
                 yield return "Redis refuses INFO commandstats, so it is unknown whether its clients use a command that Checkpoint lacks";
             foreach (var number in IsToRedis ? [] : OtherDatabases ?? [])
                 yield return $"Redis also has keys in database {number}, which needs a run and a checkpoint of its own";
-            if (OtherKeys > 0)
-                yield return IsToRedis
-                    ? $"Redis also has {OtherKeys} keys that {name} does not have"
-                    : $"{name} also has {OtherKeys} keys that Redis does not have";
+            if (OtherKeys > 0 && !IsToRedis)
+                yield return $"{name} also has {OtherKeys} keys that Redis does not have";
         }
     }
 
@@ -74,6 +92,8 @@ internal sealed class MigrationReport(CheckpointName? name)
                 $"  next: stop the writers of both sides. If {(IsToRedis ? $"{name}" : "Redis")} has the values that you want, run this again with --overwrite");
         if (EvictedKeys > 0)
             terminal.Error.WriteLine($"checkpoint: Redis has evicted {EvictedKeys} keys during the copy, so keys may be missing on both sides");
+        foreach (var (what, next) in TargetFaults)
+            terminal.Error.WriteLine($"checkpoint: {what}\n  next: {next}");
         WriteMissingCommands(terminal);
         foreach (var note in AllNotes)
             terminal.Error.WriteLine($"checkpoint: note: {note}");
@@ -98,7 +118,7 @@ internal sealed class MigrationReport(CheckpointName? name)
         else
             json.WriteNull("evicted");
         WriteTexts(json, "otherDatabases", OtherDatabases ?? []);
-        WriteTexts(json, "notes", AllNotes);
+        WriteTexts(json, "notes", AllNotes.Concat(TargetFaults.Select(fault => fault.What)));
         WriteTexts(json, "missingCommands", (MissingCommands ?? []).Select(command => command.Name));
         json.WriteEndObject();
     }

@@ -1,3 +1,4 @@
+using System.Text;
 using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Cli.Migration;
@@ -24,7 +25,7 @@ internal sealed class RedisSource
         if (address.Login.Length > 0)
             LogIn(address.Login);
         _infoAtStart = ReadInfo();
-        var mode = AskMode();
+        var mode = AskHello("mode", "redis_mode");
         if (mode is "cluster" or "sentinel")
             throw new CliFailure(ExitCode.Usage, "URL names a Sentinel or a Redis Cluster", "name one Redis that has all keys");
         CheckReplica();
@@ -44,6 +45,8 @@ internal sealed class RedisSource
 
     /// <summary>The server is a host of Checkpoint.</summary>
     public bool IsCheckpoint => _infoAtStart?.GetValueOrDefault("server_name") == "checkpoint";
+
+    public bool IsReplica => AskHello("role", "role") is "replica" or "slave";
 
     /// <summary>The other databases that have keys, by their numbers. Null if Redis refuses INFO.</summary>
     public List<string>? OtherDatabases => _infoAtStart?
@@ -74,6 +77,32 @@ internal sealed class RedisSource
     /// <summary>The commands of applications that we lack, with their calls in all databases since Redis has started.</summary>
     /// <returns>Null if Redis does not tell.</returns>
     public List<(string Name, long Calls)>? FindMissingCommands()
+    {
+        var missing = FindUnsupportedCommands();
+        var ofTools = missing?.FindAll(command => RedisCommandNames.IsOfTools(command.Name)) ?? [];
+        if (ofTools.Count > 0)
+        {
+            var names = string.Join(", ", ofTools.Select(command => command.Name.Replace('|', ' ').ToUpperInvariant()));
+            Notes.Add($"Redis has run commands that Checkpoint lacks, and that usually come from tools: {ByteText.Of(Encoding.UTF8.GetBytes(names))}");
+        }
+
+        return missing?.Except(ofTools).ToList();
+    }
+
+    /// <summary>Why a Redis may lose the keys that it has just been given; null if it keeps them.</summary>
+    public string? WhyNotKept()
+    {
+        var info = ReadInfo();
+        if (IsReplica)
+            return "it is a replica, so its next synchronization replaces its keys";
+        if (IsNearlyFull(info))
+            return "it is within 1 MiB of its maxmemory, so its next writes evict keys";
+        if (info?.GetValueOrDefault("aof_enabled") == "0")
+            Notes.Add("Redis has no append-only file, so a restart loses the copy until a snapshot is saved; BGSAVE saves one");
+        return null;
+    }
+
+    private List<(string Name, long Calls)>? FindUnsupportedCommands()
     {
         const string Prefix = "cmdstat_";
 
@@ -136,12 +165,12 @@ internal sealed class RedisSource
     }
 
     /// <summary>Every user may run HELLO, and releases before Redis 6 have only INFO.</summary>
-    private string? AskMode()
+    private string? AskHello(string field, string inInfo)
     {
         var hello = _redis.Call("HELLO", 2);
         if (hello.Error is not null)
-            return _infoAtStart?.GetValueOrDefault("redis_mode");
-        return hello.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == "mode")?[^1].Text;
+            return _infoAtStart?.GetValueOrDefault(inInfo);
+        return hello.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == field)?[^1].Text;
     }
 
     /// <returns>Null if Redis refuses.</returns>

@@ -6,6 +6,24 @@ namespace Checkpoint.Cli.Migration;
 /// <summary>Writes the keys of a checkpoint into a Redis. It ends at the first refusal, which would hit the other keys too.</summary>
 internal sealed class RedisWriter(RedisConnection redis, MigrationReport report, SectionProgress progress, TimeProvider clock)
 {
+    /// <summary>No Redis can be set to refuse a shorter argument.</summary>
+    private const int AcceptedBytes = 1 << 20;
+
+    /// <summary>Redis closes the connection at an argument above one of these.</summary>
+    private static readonly string[] SizeSettings = ["proto-max-bulk-len", "client-query-buffer-limit"];
+
+    /// <summary>Times are sent as points on the clock of Redis, because a duration would grow by the time of the transfer.</summary>
+    private readonly long _clockOffset = ClockOffsetOf(redis, clock);
+
+    /// <summary>Those that Redis has told.</summary>
+    private readonly List<(string Setting, long Bytes)> _sizeLimits =
+    [
+        .. from setting in SizeSettings
+           let reply = redis.Call("CONFIG", "GET", setting)
+           where reply.Error is null && reply.Items.Count == 2
+           select (setting, reply.Items[1].Number),
+    ];
+
     public async Task CopyAsync(StoredKeys stored, CancellationToken cancel)
     {
         await foreach (var page in stored.ScanAsync(cancel))
@@ -16,7 +34,21 @@ internal sealed class RedisWriter(RedisConnection redis, MigrationReport report,
         }
     }
 
-    private static string? ProblemOf(StoredKey key)
+    /// <returns>The milliseconds by which the clock of Redis is ahead; 0 if Redis refuses TIME, and the comparison then finds out.</returns>
+    private static long ClockOffsetOf(RedisConnection redis, TimeProvider clock)
+    {
+        var before = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        var time = redis.Call("TIME");
+        var after = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        if (time.Error is not null || time.Items is not [var seconds, var microseconds])
+            return 0;
+        return (seconds.Number * 1000) + (microseconds.Number / 1000) - ((before + after) / 2);
+    }
+
+    private static long LongestOf(IEnumerable<object[]> commands) =>
+        commands.SelectMany(command => command.OfType<byte[]>()).Select(word => (long)word.Length).DefaultIfEmpty().Max();
+
+    private string? ProblemOf(StoredKey key)
     {
         if (key.Id.IsDefault)
             return "the default section has no name";
@@ -24,12 +56,24 @@ internal sealed class RedisWriter(RedisConnection redis, MigrationReport report,
             return "it was written during the copy";
         try
         {
-            return key.Type == KeyType.Text || key.Open().Exists ? null : "it has no elements";
+            return key.Type == KeyType.Text || key.Open().Exists ? SizeProblemOf(key) : "it has no elements";
         }
         catch (WireFormatException damage)
         {
             return $"it is damaged: {damage.Message}";
         }
+    }
+
+    private string? SizeProblemOf(StoredKey key)
+    {
+        foreach (var (setting, bytes) in _sizeLimits.Where(limit => limit.Bytes < key.Facts.Size))
+        {
+            var longest = LongestOf(CommandsOf(key));
+            if (longest > bytes)
+                return $"it has a value of {longest} bytes, and the {setting} of Redis is {bytes}";
+        }
+
+        return null;
     }
 
     private List<StoredKey> Readable(List<StoredKey> keys)
@@ -73,15 +117,15 @@ internal sealed class RedisWriter(RedisConnection redis, MigrationReport report,
     private IEnumerable<object[]> CommandsOf(StoredKey key)
     {
         var name = key.Id.Bytes.ToArray();
-        foreach (var command in key.Type == KeyType.Text ? [["SET", name, key.Whole.ToArray()]] : KeyCommands.Of(name, key.Open(), clock))
+        foreach (var command in key.Type == KeyType.Text ? [["SET", name, key.Whole.ToArray()]] : KeyCommands.Of(name, key.Open(), _clockOffset))
             yield return command;
         if (key.Facts.ExpirationTime != AisTime.End)
-            yield return ["PEXPIRE", name, (key.Facts.ExpirationTime - AisTime.Now(clock)) / AisTime.NanosecondsPerMillisecond];
+            yield return ["PEXPIREAT", name, (key.Facts.ExpirationTime / AisTime.NanosecondsPerMillisecond) + _clockOffset];
     }
 
     private void Send(List<object[]> commands)
     {
-        var replies = redis.Pipeline(commands);
+        var replies = Pipeline(commands);
         var refused = replies.FindIndex(reply => reply.Error is not null);
         if (refused >= 0)
             throw new CliFailure(
@@ -89,5 +133,21 @@ internal sealed class RedisWriter(RedisConnection redis, MigrationReport report,
                 $"Redis has refused {commands[refused][0]} after {report.Copied.Count} keys: {replies[refused].Error}",
                 "remove the cause, and run this again with --overwrite. Streams need Redis 7 or Valkey");
         progress.AddBytes(commands.Sum(KeyCommands.BytesOf));
+    }
+
+    /// <summary>Many services refuse CONFIG, so their limits show only as the end of the connection.</summary>
+    private List<RedisReply> Pipeline(List<object[]> commands)
+    {
+        try
+        {
+            var replies = redis.Pipeline(commands);
+            var closing = replies.Find(reply => reply.Error?.StartsWith("ERR Protocol error", StringComparison.Ordinal) == true);
+            return closing is null ? replies : throw new RedisSourceException($"it answers {closing.Error}");
+        }
+        catch (RedisSourceException failed) when (LongestOf(commands) > AcceptedBytes)
+        {
+            throw new RedisSourceException(
+                $"{failed.Message} at a value of {LongestOf(commands)} bytes, which may be above its {string.Join(" or ", SizeSettings)}");
+        }
     }
 }

@@ -36,6 +36,14 @@ internal static class RedisCommandNames
         replconf replicaof save script|kill shutdown slaveof sync
         """);
 
+    private static readonly FrozenSet<string> Tools = SetOf("""
+        client|getredir client|trackinginfo client|unblock dump function|dump function|stats migrate object pfdebug pfselftest restore
+        restore-asking script|debug
+        """);
+
+    /// <summary>Whether tools send this command to inspect or to copy keys. Few applications do.</summary>
+    public static bool IsOfTools(string name) => Covers(Tools, name);
+
     /// <summary>Whether common clients and tools merely try this command, and do without it after an error.</summary>
     public static bool IsProbe(string name) => Covers(Probes, name) || name.EndsWith("|help", StringComparison.Ordinal);
 
