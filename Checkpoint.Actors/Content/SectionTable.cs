@@ -73,6 +73,11 @@ public sealed class SectionTable
 
     internal RecordHashTable Records { get; }
 
+    internal BookkeepingRanges Bookkeeping => field ??= new();
+
+    /// <summary>The last update that has deleted a Redis stream, or has given its key another type.</summary>
+    internal long StreamEndedAt { get; private set; } = -1;
+
     internal EphemeralSections Ephemeral => _ephemeral ?? EphemeralSections.None;
 
     /// <summary>The oldest first.</summary>
@@ -325,6 +330,8 @@ public sealed class SectionTable
         CorruptCount += (after is { IsCorrupted: true } ? 1 : 0) - (before is { IsCorrupted: true } ? 1 : 0);
         ExpiringCount += (after is { ExpirationTime: not AisTime.End } ? 1 : 0) - (before is { ExpirationTime: not AisTime.End } ? 1 : 0);
         ExportVersion3Count += (NeedsExportVersion3(after) ? 1 : 0) - (NeedsExportVersion3(before) ? 1 : 0);
+        if (IsStream(before) && !IsStream(after))
+            StreamEndedAt = Sequence;
         if (IsWatched(after) && !IsWatched(before))
             (_watched ??= []).Add(new(id.ToArray()));
         else if (IsWatched(before) && !IsWatched(after))
@@ -337,7 +344,9 @@ public sealed class SectionTable
     }
 
     internal static bool NeedsExportVersion3(SectionOutline? section) =>
-        section is { } known && (known.Size > ContentLimits.SectionSizeMaxBytes || RedisKeys.TypeOf(known.Tag.Type) == KeyType.Stream);
+        section?.Size > ContentLimits.SectionSizeMaxBytes || IsStream(section);
+
+    private static bool IsStream(SectionOutline? section) => section is { } known && RedisKeys.TypeOf(known.Tag.Type) == KeyType.Stream;
 
     private static bool IsWatched(SectionOutline? section) => section is { Size: >= WatchedMinBytes } known && RedisKeys.IsPaged(known.Tag.Type);
 

@@ -16,6 +16,9 @@ internal sealed class TableUpdate
     private readonly IEnumerator<long> _steps;
     private readonly List<SectionChange> _changes = new(1);
 
+    /// <summary>The change that is being applied is no write for WATCH.</summary>
+    private bool _isBookkeeping;
+
     public TableUpdate(SectionTable table, ContentOp op, long sequence, long wallTime)
     {
         (_table, Sequence, _wallTime) = (table, sequence, wallTime);
@@ -105,9 +108,14 @@ internal sealed class TableUpdate
 
     private IEnumerable<long> Transaction(ContentOp.Transaction transaction)
     {
+        var marked = 0;
         foreach (var change in transaction.Changes)
         {
             var id = SectionOps.IdOf(change);
+            _isBookkeeping = marked < transaction.Bookkeeping.Count && transaction.Bookkeeping[marked] == id;
+            marked += _isBookkeeping ? 1 : 0;
+            if (_isBookkeeping && _table.Outline(id) is { } before)
+                _table.Bookkeeping.Add(id, before.Sequence, Sequence);
             foreach (var work in change is ContentOp.Patch patch ? Patch(patch) : Change(change, id))
                 yield return work;
             yield return WorkOf(id);
@@ -187,7 +195,7 @@ internal sealed class TableUpdate
     {
         if (SectionOps.KindOf(op) is not { } kind)
             return;
-        var change = new SectionChange(kind, id, 0, after?.Size ?? 0);
+        var change = new SectionChange(kind, id, 0, after?.Size ?? 0) { IsBookkeeping = _isBookkeeping };
         _changes.Add(change);
         if (after is null)
             _table.RememberDeletion(change);

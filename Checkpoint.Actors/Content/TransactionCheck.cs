@@ -89,7 +89,7 @@ internal sealed class TransactionCheck
             yield return passes ? null : Refused(result, index);
         }
 
-        var concrete = new ContentOp.Transaction([], changes) { Messages = _transaction.Messages };
+        var concrete = new ContentOp.Transaction([], changes) { Messages = _transaction.Messages, Bookkeeping = _transaction.Bookkeeping };
         yield return new(ContentResult.Ok, concrete.IsEmpty ? null : concrete, _check.GrowthBytes);
     }
 

@@ -55,6 +55,7 @@ public static class ReplicaAgentProtocol
 
         private static int ProtocolOf(ContentOp change) => change switch
         {
+            ContentOp.Transaction { Bookkeeping.Count: > 0 } => ProtocolFor.Bookkeeping,
             ContentOp.Transaction { Count: > ContentOp.Transaction.LargeCountMax } => ProtocolFor.LongTransactions,
             ContentOp.Transaction { RetryTime: > 0 } => ProtocolFor.LongTransactions,
             ContentOp.Transaction { Count: > ContentOp.Transaction.CountMax } => ProtocolFor.LargeTransactions,

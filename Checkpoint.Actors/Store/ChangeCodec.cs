@@ -80,6 +80,8 @@ internal static class ChangeCodec
         {
             var start = from.U16();
             var bytes = from.Raw(length);
+            if (start + length > valueLength)
+                throw new WireFormatException("a change lies beyond the end of its record");
             if (part is null)
                 continue;
             bytes.Span.CopyTo(value[start..]);

@@ -29,14 +29,17 @@ internal sealed class MirrorFiles(string directory, TimeProvider clock, Action<s
     /// <summary>The monotonic clock plus this is the wall clock, which alone outlives a restart.</summary>
     private long WallOffset => AisTime.Now(clock) - clock.GetTimestamp();
 
-    public SavedRound? ReadRound()
+    /// <param name="wallOffset">As <see cref="WallOffset"/>.</param>
+    /// <returns>Null if the text is no record of a round.</returns>
+    public static SavedRound? RoundOf(string text, long wallOffset, long now)
     {
-        var words = File.Exists(RoundFile) ? File.ReadAllText(RoundFile).Split(' ') : [];
-        var numbers = Array.ConvertAll(words, word => long.TryParse(word, CultureInfo.InvariantCulture, out var number) ? number : -1);
+        var numbers = Array.ConvertAll(text.Split(' '), word => long.TryParse(word, CultureInfo.InvariantCulture, out var number) ? number : -1);
         return numbers is [RoundFormat, > 0 and var time, > 0 and var askedAt, .. var restores]
-            ? new(time, Math.Min(askedAt - WallOffset, clock.GetTimestamp()), restores.ToHashSet())
+            ? new(time, Math.Min(askedAt - wallOffset, now), restores.ToHashSet())
             : null;
     }
+
+    public SavedRound? ReadRound() => File.Exists(RoundFile) ? RoundOf(File.ReadAllText(RoundFile), WallOffset, clock.GetTimestamp()) : null;
 
     /// <summary>For a store that lacks its last commits, of which the record would promise too much.</summary>
     public void ForgetRound() => File.Delete(RoundFile);
@@ -82,13 +85,7 @@ internal sealed class MirrorFiles(string directory, TimeProvider clock, Action<s
 
     private static void Write(IReadOnlyList<SavedCheckpoint> checkpoints, Stream file)
     {
-        var totals = checkpoints.Select(checkpoint => checkpoint.Count()).ToList();
-        using var writer = new ExportWriter(file)
-        {
-            HasRedisKeys = totals.Exists(total => total.HasHadTags),
-            NeedsExportVersion3 = totals.Exists(total => total.NeedsExportVersion3),
-            HasRaisedLimits = checkpoints.Any(checkpoint => checkpoint.State.Raised is not null),
-        };
+        using var writer = new ExportWriter(file) { Seekable = file };
         var copy = new DumpCopy(writer, _ => true);
         foreach (var checkpoint in checkpoints)
         {

@@ -54,6 +54,9 @@ internal sealed class InProcessSession : IClientLink, IHostSession
     public FoundSection? TryPeek(ulong handle, SectionId id, long offset, int bytes) =>
         Direct.TryFind(handle, OpenFlags.Read, out var incarnation) ? _machine.TryPeek(incarnation, id, offset, bytes) : null;
 
+    public bool? TryIsBookkeeping(ulong handle, SectionId id, long first, long last) =>
+        Direct.TryFind(handle, OpenFlags.Read, out var incarnation) ? _machine.TryIsBookkeeping(incarnation, id, first, last) : null;
+
     public ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId> ids) =>
         Direct.TryFind(handle, OpenFlags.Read, out var incarnation) ? _machine.TrySnapshot(incarnation, ids) : null;
 

@@ -62,6 +62,8 @@ internal sealed class QueueHost : TimeProvider, IQueueHost, IKeyReader
 
     public FoundSection? TryPeek(SectionId id, long offset, int bytes) => Find(id);
 
+    public bool? TryIsBookkeeping(SectionId id, long first, long last) => _table.Bookkeeping.Covers(id, first, last);
+
     public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids) => new SectionSnapshot(_table, ids);
 
     public FoundSection Find(SectionId id) =>

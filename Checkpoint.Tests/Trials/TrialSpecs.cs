@@ -195,16 +195,17 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
         "--set checkpoint.replication.detection=20s");
 
     // The machine may be noisy, so these allow any gap that a client survives. The earlier releases take no lease above 10 s.
-    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of the previous release one by one, at protocol 9, with SQLite")]
+    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of the previous release one by one, from protocol 9, with SQLite")]
     public Task Upgrade() => RunAsync(
         "run.sh upgrade --gap 10000 --lease 10000",
-        "already uses protocol 9(?s:.*)0.8 still joins at protocol 9(?s:.*)nothing lost",
+        "from 9 to 10(?s:.*)0.8 is refused with exit code 2(?s:.*)nothing lost",
         hostOptions: "");
 
-    [NeedsFact(History, DisplayName = "run.sh upgrade does the same with hosts of 0.7, which prevent the raise from protocol 8")]
+    [NeedsFact(History, DisplayName = "run.sh upgrade does the same with hosts of 0.7, from protocol 8")]
+    [Trait("Category", "Release")]
     public Task Upgrade_with_raise() => RunAsync(
         "run.sh upgrade --from 0.7 --gap 10000 --lease 10000",
-        "from 8 to 9(?s:.*)0.7 is refused with exit code 2(?s:.*)nothing lost",
+        "from 8 to 10(?s:.*)0.7 is refused with exit code 2(?s:.*)nothing lost",
         hostOptions: "");
 
     [NeedsFact(History, "etcd", "openssl", DisplayName = "run.sh upgrade does the same from protocol 4, with etcd and TLS")]

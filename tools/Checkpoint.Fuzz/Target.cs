@@ -23,7 +23,12 @@ public abstract class Target
         "link" => new LinkTarget(),
         "resp" => new RespTarget(),
         "host-message" => new HostMessageTarget(),
-        _ => throw new ArgumentException($"there is no target {name}: client, link, host-message, resp", nameof(name)),
+        "hyperloglog" => new HyperLogLogTarget(),
+        "streams" => new StreamTarget(),
+        "pages" => new PagesTarget(),
+        "export" => new ExportTarget(),
+        "mirror" => new MirrorTarget(),
+        _ => throw new ArgumentException($"there is no target {name}; run.sh lists them", nameof(name)),
     };
 
     /// <summary>The first corpus.</summary>

@@ -2,14 +2,17 @@
 # Fuzzes what a host decodes with AFL++ and SharpFuzz, starting from every golden message. Then reports how many lines of the decoder the corpus
 # reaches. Exits with 1 on a finding, or below 90 % of the lines. Installs AFL++ if it is missing.
 # usage: tools/Checkpoint.Fuzz/run.sh TARGET SECONDS [SEED]
-# TARGET is client (what a local client sends), resp (what a Redis client sends), link (what another host sends on a link) or host-message (each message between hosts by itself).
+# TARGET is client (what a local client sends), resp (what a Redis client sends), link (what another host sends on a link),
+# host-message (each message between hosts by itself), hyperloglog, streams or pages (stored Redis values), export (an export file),
+# or mirror (a mirror's messages and files). The process may take 1 GiB of memory.
 # Findings are saved in .run/fuzz/TARGET/found. The corpus grows from run to run in .run/fuzz/TARGET/corpus.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 
-if ! [[ ${1:-} =~ ^(client|link|host-message|resp)$ && ${2:-} =~ ^[1-9][0-9]{0,5}$ && ${3:-0} =~ ^[0-9]{1,9}$ ]]; then
-  sed -n '2,6s/^# \{0,1\}//p' tools/Checkpoint.Fuzz/run.sh >&2
+if ! [[ ${1:-} =~ ^(client|link|host-message|resp|hyperloglog|streams|pages|export|mirror)$ ]] ||
+  ! [[ ${2:-} =~ ^[1-9][0-9]{0,5}$ && ${3:-0} =~ ^[0-9]{1,9}$ ]]; then
+  sed -n '2,8s/^# \{0,1\}//p' tools/Checkpoint.Fuzz/run.sh >&2
   exit 2
 fi
 target=$1 seconds=$2 seed=${3:-$RANDOM}
@@ -43,11 +46,12 @@ dotnet build tools/Checkpoint.Fuzz -c Debug --artifacts-path "$build" -v quiet -
 fuzz seed "$target" Checkpoint.Tests/Protocol "$run/corpus"
 fuzz replay "$target" "$run/corpus" # afl-fuzz would only skip an initial input that crashes.
 cp -r "$bin" "$run/bin"
-fuzz instrument "$run"/bin/Checkpoint.{Protocol,Transport,Actors,Redis}.dll
+fuzz instrument "$run"/bin/Checkpoint.{Protocol,Transport,Actors,Redis}.dll "$run/bin/checkpoint.dll"
 
 echo "fuzzing for $seconds s with seed $seed; the log is $run/afl.log"
 # dotnet itself is not instrumented, and SharpFuzz reports crashes through a pipe, so AFL's checks of the program and of core dumps do not apply.
 AFL_SKIP_BIN_CHECK=1 AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES=1 AFL_SKIP_CPUFREQ=1 AFL_NO_AFFINITY=1 AFL_NO_UI=1 AFL_FAST_CAL=1 AFL_BENCH_UNTIL_CRASH=1 \
+  DOTNET_GCHeapHardLimit=0x20000000 prlimit --data=$((1 << 30)) \
   afl-fuzz -i "$run/corpus" -o "$run/afl" -V "$seconds" -s "$seed" -t 10000 -G 131072 -- dotnet "$run/bin/Checkpoint.Fuzz.dll" fuzz "$target" \
   >"$run/afl.log" 2>&1 || { tail -n 20 "$run/afl.log" >&2; exit 1; }
 echo "$(statistic execs_done) inputs run, $(statistic corpus_found) added to the corpus, $(statistic edges_found) edges reached"

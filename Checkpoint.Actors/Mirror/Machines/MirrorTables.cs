@@ -18,6 +18,8 @@ internal sealed class MirrorTables(ContentMemory memory) : IDisposable
     /// <summary>The checkpoints that have changed or gone since the last save.</summary>
     public List<IncarnationId> Unsaved => [.. _unsaved.Select(key => key.Incarnation).Distinct()];
 
+    private static WireFormatException MissingPart => new("a checkpoint does not have the parts that it names");
+
     /// <summary>It takes the table's parts over. They count as unsaved, because a store's first commit must be given all of them.</summary>
     public void Load(StoredCheckpoint stored)
     {
@@ -28,12 +30,17 @@ internal sealed class MirrorTables(ContentMemory memory) : IDisposable
     }
 
     /// <returns>Null if there is no such checkpoint. Call it only after a complete round.</returns>
-    public CheckpointDelta? Describe(IncarnationId id) => Find(new(id, 0))?.ReadDescription();
+    /// <exception cref="WireFormatException">The description is malformed.</exception>
+    public CheckpointDelta? Describe(IncarnationId id)
+    {
+        var delta = Find(new(id, 0))?.ReadDescription();
+        return delta?.PartCount < 1 || delta?.PartCount > _parts.Count ? throw MissingPart : delta;
+    }
 
     /// <summary>The checkpoint as it has arrived. The result owns nothing, and is valid until the next change.</summary>
     /// <inheritdoc cref="Describe" path="/returns"/>
     public SavedCheckpoint? Peek(IncarnationId id) => Describe(id) is { } delta
-        ? new(delta.State, [.. Enumerable.Range(0, delta.PartCount).Select(number => Find(new(id, number))!.Records)])
+        ? new(delta.State, [.. Enumerable.Range(0, delta.PartCount).Select(number => Find(new(id, number))?.Records ?? throw MissingPart)])
         : null;
 
     /// <exception cref="WireFormatException">The delta is malformed.</exception>
@@ -109,8 +116,9 @@ internal sealed class MirrorTables(ContentMemory memory) : IDisposable
         var part = _parts.GetValueOrDefault(change.Key) ?? new(memory, change.Key.Number);
         try
         {
+            // The announced sizes only save the copies of a growing part, so they count no higher than the entries can make them.
             if (part.Count == 0)
-                part.Reserve(change.Count, change.Bytes);
+                part.Reserve(Math.Min(change.Count, change.Entries.Length), Math.Clamp(change.Bytes, 0, 2 * change.Entries.Length));
             ChangeCodec.Apply(change.Entries, _ => part);
         }
         finally

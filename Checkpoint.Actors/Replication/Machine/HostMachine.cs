@@ -238,6 +238,10 @@ public sealed partial class HostMachine
     /// <inheritdoc cref="Queries.TryPeek"/>
     internal FoundSection? TryPeek(IncarnationId incarnation, SectionId id, long offset, int bytes) => _queries.TryPeek(incarnation, id, offset, bytes);
 
+    /// <inheritdoc cref="Queries.TryIsBookkeeping"/>
+    internal bool? TryIsBookkeeping(IncarnationId incarnation, SectionId id, long first, long last) =>
+        _queries.TryIsBookkeeping(incarnation, id, first, last);
+
     /// <inheritdoc cref="Queries.TrySnapshot"/>
     internal ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId> ids) => _queries.TrySnapshot(incarnation, ids);
 

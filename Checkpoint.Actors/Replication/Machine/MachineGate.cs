@@ -194,6 +194,21 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
         }
     }
 
+    /// <inheritdoc cref="Queries.TryIsBookkeeping"/>
+    public bool? TryIsBookkeeping(IncarnationId incarnation, SectionId id, long first, long last)
+    {
+        if (!_gate.TryEnter(ReadPatienceMilliseconds))
+            return null;
+        try
+        {
+            return _isWhole ? machine.TryIsBookkeeping(incarnation, id, first, last) : false;
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
     /// <inheritdoc cref="Queries.TrySnapshot"/>
     public ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId> ids)
     {

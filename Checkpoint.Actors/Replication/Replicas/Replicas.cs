@@ -390,7 +390,7 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         if (changes.Count == 0 && messages.Count == 0)
             return;
         foreach (var (tracker, track) in replica.Trackers)
-            if (!track.OnlyForWaiters || AwaitedCommits.ConcernsWaiters(content.Op))
+            if (!track.OnlyForWaiters || table.StreamEndedAt == entry.Sequence || AwaitedCommits.ConcernsWaiters(content.Op))
                 context.Out(new MachineOutput.Push(
                     tracker, new ReplicaAgentProtocol.Update(replica.Id, entry.Sequence, content.Writer, content.Handle, changes) { Messages = messages }));
     }

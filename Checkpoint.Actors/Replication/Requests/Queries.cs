@@ -99,6 +99,16 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         return new(section.Outline.Facts, data);
     }
 
+    /// <inheritdoc cref="BookkeepingRanges.Covers"/>
+    /// <returns>Null if this host has yet to apply the last one.</returns>
+    public bool? TryIsBookkeeping(IncarnationId incarnation, SectionId id, long first, long last)
+    {
+        if (replicas.Find(incarnation) is not { IsFull: true, IsSetAside: false, IsDeleted: false, Table: { } table } replica)
+            return false;
+        var applied = replica.IsPublishing ? table.Sequence - 1 : table.Sequence;
+        return applied < last ? null : table.Bookkeeping.Covers(id, first, last);
+    }
+
     /// <summary>Sections as they are committed here. After a lookup of them, that state is at least as new as the lookup's.</summary>
     public ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId> ids) =>
         replicas.Find(incarnation) is { IsFull: true, IsSetAside: false, IsPublishing: false, IsDeleted: false, Table: { } table }

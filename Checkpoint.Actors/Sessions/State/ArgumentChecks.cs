@@ -90,6 +90,8 @@ public static class ArgumentChecks
             return Refusal.Invalid($"a transaction of {transaction.Changes.Count} changes, at most {ContentOp.Transaction.LargeCountMax}");
         if (transaction.Conditions.Count > ContentOp.Transaction.ConditionsMax)
             return Refusal.Invalid($"a transaction of {transaction.Conditions.Count} conditions, at most {ContentOp.Transaction.ConditionsMax}");
+        if (transaction.Bookkeeping.Count > transaction.Changes.Count)
+            return Refusal.Invalid($"a transaction of {transaction.Changes.Count} changes names more of them as bookkeeping");
         for (var index = 0; index < transaction.Changes.Count; index++)
         {
             var change = transaction.Changes[index];

@@ -63,22 +63,37 @@ public sealed class ExportFileTests
         Assert.Equal(Old, Convert.ToHexStringLower(File.ReadAllBytes(file.Path)));
     }
 
-    [Theory(DisplayName = "A stream that appears after the header has a kind that older releases refuse, or else the user is warned")]
-    [InlineData(true, 6)]
-    [InlineData(false, 5)]
-    public void Late_stream(bool marksStreams, byte kind)
+    [Theory(DisplayName = "A file's version covers all its records, and other output has the newest version that its keys can need")]
+    [InlineData(KeyType.List, TreeVersion.First, 9, 2, 4)]
+    [InlineData(KeyType.List, TreeVersion.Second, 8, 3, 3)]
+    [InlineData(KeyType.List, TreeVersion.Third, 9, 4, 4)]
+    [InlineData(KeyType.Stream, TreeVersion.First, 8, 3, 3)]
+    [InlineData(KeyType.Stream, TreeVersion.First, 7, 2, 2)]
+    public void Version(KeyType type, TreeVersion pages, int protocol, int ofFile, int ofPipe)
     {
-        var tag = new SectionTag((byte)KeyType.Stream + RedisKeys.Paged, 1);
-        using var file = new MemoryStream();
-        using var writer = new ExportWriter(file) { HasRedisKeys = true, MarksStreams = marksStreams };
+        var tag = new SectionTag((byte)((byte)type + RedisKeys.Paged), 1);
+        foreach (var (isFile, version) in new[] { (true, ofFile), (false, ofPipe) })
+        {
+            using var file = new MemoryStream();
+            using var writer = new ExportWriter(file) { HasRedisKeys = true, Protocol = protocol, Seekable = isFile ? file : null };
 
-        writer.Section(new SectionId("events"), AisTime.End, [], tag);
-        writer.Finish();
+            writer.Section(new SectionId("events"), AisTime.End, [(byte)pages], tag);
+            writer.Finish();
 
-        Assert.Equal([.. "CKPTEXPT"u8, 2, 0, kind], file.ToArray()[..11].ToList());
-        Assert.Equal(marksStreams, writer.Warning is null);
-        using var reader = new ExportReader(new MemoryStream(file.ToArray()));
-        Assert.Equal(tag, Assert.IsType<ExportRecord.Section>(Assert.Single(reader.Records())).Tag);
+            Assert.Equal(version, file.ToArray()["CKPTEXPT".Length]);
+            Assert.Equal(protocol == 7, writer.Warning is not null);
+            using var reader = new ExportReader(new MemoryStream(file.ToArray()));
+            Assert.Equal(tag, Assert.IsType<ExportRecord.Section>(Assert.Single(reader.Records())).Tag);
+        }
+    }
+
+    [Fact(DisplayName = "An export to a pipe fails if its header has turned out too old")]
+    public void Late_key()
+    {
+        using var writer = new ExportWriter(Stream.Null);
+        writer.Section(new SectionId("first"), AisTime.End, [], new SectionTag((byte)KeyType.Text, 1));
+
+        Assert.Equal(AisStatus.TryAgain, Assert.Throws<CheckpointException>(writer.Finish).Status);
     }
 
     [Fact(DisplayName = "A file with a type of key that this release does not know is refused")]

@@ -76,14 +76,18 @@ internal sealed class RandomCommands
         "LATENCY LATEST", "CLUSTER NODES", "CLUSTER SLOTS", "READONLY", "READWRITE", "WAIT 0 pause", "WAIT x 0",
     ];
 
-    /// <summary>
-    /// These avoid two documented differences. They always change their key, because Redis also aborts a transaction after some commands
-    /// that have changed nothing. They never shrink a collection, because a host also aborts one when it compacts a watched key.
-    /// </summary>
-    private static readonly string[] AfterWatch =
+    /// <summary>Commands that leave a collection with many free pages, so that a host compacts it.</summary>
+    private static readonly (string Fill, string Shrink)[] Shrinkings =
     [
-        "GET watched", "SET watched v", "DEL watched", "RPUSH watched 1", $"RPUSH watched {string.Join(' ', Enumerable.Range(0, 300))}",
-        "HINCRBY watched 1 1", "EXPIRE watched 1000000",
+        ("RPUSH shrunk padded", "LTRIM shrunk -400 -1"), ("ZADD shrunk 1 padded", "ZREMRANGEBYRANK shrunk 0 -401"),
+        ("XADD shrunk rising 1 padded", "XTRIM shrunk MAXLEN 400"),
+    ];
+
+    /// <summary>Commands that end the wait of an XREADGROUP on the key w1 with an error.</summary>
+    private static readonly string[] GroupEnds =
+    [
+        "PEXPIRE w1 1", "SET w1 v", "DEL w1", "FLUSHDB", "RENAME w1 w2", "XGROUP DESTROY w1 g1", "RENAME w2 w1", "COPY w2 w1 REPLACE",
+        "SUNIONSTORE w1 w2",
     ];
 
     /// <summary>Commands that wait for the keys w1 and w2, each with a write that ends its wait.</summary>
@@ -106,7 +110,6 @@ internal sealed class RandomCommands
         ["sk"] = ["s1", "s1", "s1", "s2", "s2", "s2", "s3", "k"],
         ["zk"] = ["z1", "z1", "z1", "z2", "z2", "z2", "k"],
         ["lk"] = ["l1", "l1", "l1", "l2", "l2", "l2", "k"],
-        ["watched"] = ["watched1", "watched2", "watched3"],
         ["fk"] = ["float", "float", "lex"],
         ["fh"] = ["floats", "floats", "lex"],
         ["source"] = ["zk", "zk", "sk"],
@@ -241,7 +244,7 @@ internal sealed class RandomCommands
         3 => [["MULTI"], .. Several(), Script("pcall"), ["EXEC"]],
         4 => [["MULTI"], .. Several(), ["EXEC"]],
         5 => [["MULTI"], OnKeys(), Draw(["MULTI", "WATCH k", "UNWATCH", "NOSUCH"]), OnKeys(), [Pick(["EXEC", "DISCARD"])]],
-        6 => [Draw(["WATCH watched|watched"]), Draw(AfterWatch), ["MULTI"], OnKeys(), ["EXEC"]],
+        6 => [Draw(["WATCH k|k"]), ["MULTI"], OnKeys(), ["EXEC"]],
         7 when _random.Next(4) == 0 => Additions(),
         8 => [.. Enumerable.Range(0, 12).Select(_ => Draw(GroupShapes))],
         9 when _random.Next(8) == 0 => [["DEL", Pick(["hll1", "hll2"])], ["SET", "hll-text", "HYLL"], ["LPUSH", "hll-list", "1"]],
@@ -255,6 +258,30 @@ internal sealed class RandomCommands
         var (wait, write) = Pick(Waits);
         return (Fill(wait), [Fill("SET w1 v"), ["MULTI"], ["DEL", "w1"], Fill(write), ["DEL", "w1", "w2"], ["EXEC"], Fill(write)]);
     }
+
+    /// <summary>A command on keys, a script or a transaction, with the names that may be its keys.</summary>
+    public (string[][] Commands, string[] Keys) Watched()
+    {
+        string[][] commands = _random.Next(10) switch
+        {
+            0 => [["MULTI"], Draw(GroupShapes), OnKeys(), ["EXEC"]],
+            1 => [Draw(GroupShapes), Draw(GroupShapes), Draw(GroupShapes)],
+            2 or 3 => [Draw(GroupShapes)],
+            _ => [OnKeys()],
+        };
+        var words = commands.SelectMany(command => command.Skip(1).Take(8)).Distinct();
+        return (commands, [.. words.Where(word => word.Length is > 0 and < 2000)]);
+    }
+
+    /// <summary>Commands that fill the key "shrunk", and then one that removes most of it.</summary>
+    public string[][] Shrinking()
+    {
+        var (fill, shrink) = Pick(Shrinkings);
+        return [["DEL", "shrunk"], .. Enumerable.Repeat(fill, 3000).Select(Fill), Fill(shrink)];
+    }
+
+    /// <summary>Each way in which the stream w1 can lose the group g1.</summary>
+    public IEnumerable<string[]> EndsOfGroup() => GroupEnds.Select(Fill);
 
     public string[] Subscription() => Draw(Subscriptions);
 
@@ -321,6 +348,7 @@ internal sealed class RandomCommands
     private IEnumerable<string> Expand(string word) => word switch
     {
         "f" => [_data.Member()],
+        "padded" => [$"{_random.NextInt64()}".PadRight(900, 'x')],
         "long" => [_data.LongValue()],
         "bound" => [Pick(["(", "["]) + _data.Member()],
         "members" => _data.Members(),

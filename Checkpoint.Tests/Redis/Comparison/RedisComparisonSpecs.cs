@@ -20,6 +20,7 @@ public sealed class RedisComparisonSpecs(ITestOutputHelper output) : IAsyncLifet
     private const int SeedsMin = 7;
 
     private const int PipelinesPerSeed = 300;
+    private const int WatchesPerSeed = 600;
     private const int DifferencesMax = 40;
 
     private readonly RedisCluster _cluster = new(Hosts);
@@ -86,6 +87,40 @@ public sealed class RedisComparisonSpecs(ITestOutputHelper output) : IAsyncLifet
         await subscriber.CompareResetAsync();
     }
 
+    private static async Task CompareEndsOfGroupAsync(RandomCommands random, RedisPair[] pairs, RedisPair worker)
+    {
+        string[] wait = ["XREADGROUP", "GROUP", "g1", "w1", "BLOCK", "5000", "STREAMS", "w1", ">"];
+        foreach (var (round, end) in random.EndsOfGroup().Index())
+        {
+            var writer = pairs[round % Hosts];
+            await writer.CompareAsync(["SELECT", "0"], ["DEL", "w1", "w2"], ["SADD", "w2", "1"], ["XGROUP", "CREATE", "w1", "g1", "0", "MKSTREAM"]);
+            await worker.CompareWaitAsync(wait, pairs[0], writer, [end]);
+        }
+    }
+
+    /// <summary>The watcher is at another host than the writer.</summary>
+    private static async Task CompareWatchesAsync(RandomCommands random, RedisPair[] pairs)
+    {
+        for (var round = 0; round < WatchesPerSeed; round++)
+        {
+            var (commands, keys) = random.Watched();
+            var key = keys.ElementAtOrDefault(round % 4 == 0 ? round / 4 % 4 : 0) ?? "k1";
+            if (commands is [["XGROUP" or "XREADGROUP" or "XINFO", ..], ..])
+                key = round % 2 == 0 ? "x1" : "x2";
+            var writer = pairs[(round + 1) % Hosts];
+            var what = string.Join("; ", commands.Select(command => string.Join(' ', command.Take(12))));
+            await pairs[round % Hosts].CompareWatchAsync(key, () => writer.CompareAsync([["SELECT", "0"], .. commands]), what);
+        }
+    }
+
+    private static async Task CompareCompactionAsync(RandomCommands random, RedisPair[] pairs)
+    {
+        await pairs[0].CompareAsync([["SELECT", "0"], .. random.Shrinking()]);
+        await pairs[1].CompareWatchAsync("shrunk", AwaitCompactionAsync, "its compaction");
+
+        Task AwaitCompactionAsync() => Eventually.TrueAsync("the key shrinks", async () => await pairs[1].OurUsageAsync("shrunk") < 1_300_000);
+    }
+
     private async Task<string> StartRedisAsync()
     {
         var program = Environment.GetEnvironmentVariable("CHECKPOINT_REDIS_SERVER") ?? "redis-server";
@@ -104,11 +139,16 @@ public sealed class RedisComparisonSpecs(ITestOutputHelper output) : IAsyncLifet
         var pairs = await Task.WhenAll(Enumerable.Range(0, Hosts).Select(host => ConnectAsync(host, seed + host)));
         await pairs[0].CompareAsync(["FLUSHALL"]);
         var scripts = new RandomScripts(seed);
+        var random = new RandomCommands(seed) { Admits = _rules.Admits };
+        using var worker = await ConnectAsync(0, seed);
         List<Func<Task>> steps =
         [
             .. scripts.All().Where(_rules.Admits).Select(Func<Task> (script) => () => pairs[seed % Hosts].CompareAsync(script)),
             () => pairs[0].CompareAsync(["FLUSHALL"]),
-            () => CompareCommandsAsync(new(seed) { Admits = _rules.Admits }, pairs, subscriber),
+            () => CompareCommandsAsync(random, pairs, subscriber),
+            () => CompareWatchesAsync(random, pairs),
+            () => CompareCompactionAsync(random, pairs),
+            () => CompareEndsOfGroupAsync(random, pairs, worker),
         ];
         List<string> differences = [];
         foreach (var step in steps)

@@ -91,8 +91,29 @@ internal sealed partial class RedisPair(RespClient ours, RespClient theirs, Repl
         await theirs.SendAsync(RespClient.Encode(wait));
         await Eventually.TrueAsync("both sides wait", observer.HasBlockedClientsAsync);
         await writer.CompareAsync(writes);
-        Check(wait, await ours.ReadAsync(), await theirs.ReadAsync());
+        var our = await ours.ReadAsync();
+        var their = await theirs.ReadAsync();
+        Check(rules.AreSameEndOfWait(our, their), [.. wait, "and", .. writes[^1]], our, their);
     }
+
+    /// <summary>
+    /// This pair watches one key while the writer sends commands. A host may abort only if Redis does, and must abort if Redis shows a
+    /// change. Redis also aborts after some commands that have changed nothing.
+    /// </summary>
+    /// <param name="meanwhile">It ends before the EXEC.</param>
+    public async Task CompareWatchAsync(string key, Func<Task> meanwhile, string what)
+    {
+        await CompareAsync(["SELECT", "0"], ["WATCH", key]);
+        var before = await TheirValueAsync(key);
+        await meanwhile();
+        var isUnchanged = before == await TheirValueAsync(key);
+        var our = (await ours.PipelineAsync(["MULTI"], ["PING"], ["EXEC"]))[^1];
+        var their = (await theirs.PipelineAsync(["MULTI"], ["PING"], ["EXEC"]))[^1];
+        Check(our.IsNil == their.IsNil || (their.IsNil && isUnchanged), ["WATCH", key, "and", what], our, their);
+    }
+
+    /// <summary>What the key takes at the host.</summary>
+    public async Task<long> OurUsageAsync(string key) => (await ours.CallAsync("MEMORY", "USAGE", key)).Number;
 
     /// <summary>Only the hosts have a password.</summary>
     public async Task CompareResetAsync()
@@ -173,6 +194,18 @@ internal sealed partial class RedisPair(RespClient ours, RespClient theirs, Repl
 
     [GeneratedRegex(@"([kpxy])\1{9,}|\p{C}")]
     private static partial Regex Unreadable();
+
+    /// <summary>It leaves out consumer groups, and the count that PFCOUNT caches.</summary>
+    private async Task<string> TheirValueAsync(string key)
+    {
+        var type = (await theirs.CallAsync("TYPE", key)).Text;
+        var replies = await theirs.PipelineAsync(["PEXPIRETIME", key], ReadOf(key, type));
+        var value = replies[1];
+        var parts = type is "set" or "hash" ? value.Items!.Select(item => $"{item}").Order(StringComparer.Ordinal).ToList() : [$"{value}"];
+        if (type == "string" && ReplyRules.IsCounter(value))
+            parts = [ReplyRules.RegistersOf(value)];
+        return $"{type} {replies[0]} {string.Join(' ', parts)}";
+    }
 
     private async Task<bool> HasBlockedClientsAsync() =>
         (await Task.WhenAll(ours.SayAsync("INFO clients"), theirs.SayAsync("INFO clients"))).All(info => info.Contains("blocked_clients:1"));

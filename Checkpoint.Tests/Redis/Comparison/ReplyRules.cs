@@ -54,13 +54,17 @@ internal sealed partial class ReplyRules(bool isOld)
     public bool AreSame(List<string[]> commands, RespValue ours, RespValue theirs) =>
         ours.Items?.Count == theirs.Items?.Count && commands.Zip(ours.Items!, theirs.Items!).All(one => AreSame(one.First, one.Second, one.Third));
 
+    /// <summary>Redis 7.0 has another error for a stream that is gone.</summary>
+    public bool AreSameEndOfWait(RespValue ours, RespValue theirs) =>
+        $"{ours}" == $"{theirs}" || (isOld && ours.Kind == '-' && theirs.Kind == '-');
+
     /// <summary>For ZSCAN, in which Redis prints the scores of a large set in another format than elsewhere.</summary>
     public static bool AreSameNumber(string ours, string theirs) => ours == theirs || (NumberOf(ours) is { } number && number == NumberOf(theirs));
 
-    private static bool IsCounter(RespValue value) => value.Text.Length >= 16 && value.Text.StartsWith("HYLL", StringComparison.Ordinal);
+    public static bool IsCounter(RespValue value) => value.Text.Length >= 16 && value.Text.StartsWith("HYLL", StringComparison.Ordinal);
 
     /// <summary>The cached count of a HyperLogLog differs, and so may the cuts in a run of equal registers.</summary>
-    private static string RegistersOf(RespValue counter) => counter.Text[4] == 0
+    public static string RegistersOf(RespValue counter) => counter.Text[4] == 0
         ? counter.Text.Remove(8, 8)
         : SparseCode().Replace(counter.Text[16..], code => code.Value[0] < 0x80 ? code.Value : new((char)(code.Value[0] & ~3), 1 + (code.Value[0] & 3)));
 

@@ -77,6 +77,12 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
         }
     }
 
+    public bool IsBookkeeping(SectionId id, long first, long last)
+    {
+        lock (_gate)
+            return _table.Bookkeeping.Covers(id, first, last);
+    }
+
     public ISectionSnapshot Snapshot(IReadOnlyCollection<SectionId> ids)
     {
         lock (_gate)

@@ -41,6 +41,9 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
         return host.IsQuarantined ? null : _open?.Checkpoint.TryPeek(id, offset, bytes);
     }
 
+    public bool? TryIsBookkeeping(ulong handle, SectionId id, long first, long last) =>
+        host.IsQuarantined ? false : _open?.Checkpoint.IsBookkeeping(id, first, last);
+
     public ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId> ids) => host.IsQuarantined ? null : _open?.Checkpoint.Snapshot(ids);
 
     public void Dispose()

@@ -42,9 +42,11 @@ public static class DumpCommand
         var corrupted = sections.Where(section => section.State == SectionState.Corrupted).Select(section => section.Id).ToHashSet();
         var large = sections.Where(section => section.Size > RedisKeys.ValueMaxBytes).ToList();
         var types = raw ? new() : await KeyTypes.ReadAsync(link, opened, cancel);
+        List<SectionId> undecoded;
         using (var output = SectionOutput.Create(invocation, name, raw))
         {
             output.Types = types;
+            undecoded = output.Undecoded;
             await foreach (var (section, data) in link.ReadAllAsync(opened, [.. sections.Except(large)], cancel))
             {
                 output.Write(section, data, isDescribed: true);
@@ -52,7 +54,15 @@ public static class DumpCommand
             }
         }
 
+        // A key that has got another type meanwhile is no failure.
+        var present = undecoded.Count == 0 ? types : await KeyTypes.ReadAsync(link, opened, cancel);
+        undecoded.RemoveAll(id => present.StoredTypeOf(id) != types.StoredTypeOf(id));
         await link.CloseAsync(opened, cancel);
+        if (undecoded.Count > 0)
+            throw CliFailure.Refused(
+                AisStatus.NotSupported,
+                $"{name} has collections that are damaged or of a later release, and are shown as bytes: {string.Join(", ", undecoded)}",
+                "use the command line of the hosts' release");
         if (corrupted.Count > 0)
             throw CliFailure.Refused(AisStatus.NotExist, $"{name} also has corrupted sections, whose content is lost: {string.Join(", ", corrupted)}", "overwrite or delete them");
         if (large.Count > 0)

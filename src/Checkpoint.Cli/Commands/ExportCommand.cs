@@ -52,7 +52,7 @@ public static class ExportCommand
             {
                 using var output = new ExportOutput(invocation.Terminal, path, replaces, cancel);
                 isStandardOutput = output.IsStandardOutput;
-                await (Store is var (directory, program) ? WriteStoreAsync(directory, program, output.Stream, cancel) : WriteAsync(output.Stream, cancel));
+                await (Store is var (directory, program) ? WriteStoreAsync(directory, program, output, cancel) : WriteAsync(output, cancel));
                 output.Finish();
                 if (!forces && output.Replacement is var (old, successor))
                     Protect(old, successor);
@@ -89,9 +89,9 @@ public static class ExportCommand
                 _report.Notes.Add($"the hosts have lost checkpoints since the previous export: it is kept as {kept}");
         }
 
-        private async Task WriteStoreAsync(string directory, string program, Stream output, CancellationToken cancel)
+        private async Task WriteStoreAsync(string directory, string program, ExportOutput output, CancellationToken cancel)
         {
-            using var writer = new ExportWriter(output);
+            using var writer = new ExportWriter(output.Stream) { Seekable = output.Seekable };
             await new StoreExporter(writer, patterns, _report, invocation.Terminal.Error).RunAsync(program, directory, cancel);
             foreach (var checkpoint in _report.Checkpoints.Where(checkpoint => checkpoint.Corrupted > 0))
                 LeaveOut(AisStatus.NotExist, $"{checkpoint.Name} has {checkpoint.Corrupted} corrupted sections");
@@ -99,7 +99,7 @@ public static class ExportCommand
             writer.Finish();
         }
 
-        private async Task WriteAsync(Stream output, CancellationToken cancel)
+        private async Task WriteAsync(ExportOutput output, CancellationToken cancel)
         {
             await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
             var all = await link.ListCurrentAsync(cancel);
@@ -114,7 +114,7 @@ public static class ExportCommand
                 _report.Leaders = await link.CallAsync(client => CountLeadersAsync(client, cancel), cancel);
             rows.RemoveAll(row => row.Name.Equals(ActiveNames.Checkpoint) || row.Name.Equals(MirrorReport.Checkpoint));
             using var progress = new SectionProgress(invocation.Terminal, rows.Count);
-            using var writer = new ExportWriter(output) { Progress = progress };
+            using var writer = new ExportWriter(output.Stream) { Seekable = output.Seekable, Progress = progress };
             await SnapshotExporter.ChooseFormatAsync(link, writer, patterns.Match, cancel);
             foreach (var row in rows)
             {

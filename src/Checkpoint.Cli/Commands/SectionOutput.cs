@@ -11,6 +11,9 @@ public abstract class SectionOutput : IDisposable
 {
     public KeyTypes Types { get; set; } = new();
 
+    /// <summary>The collections that were written as plain bytes, because they could not be decoded.</summary>
+    public List<SectionId> Undecoded { get; } = [];
+
     public static SectionOutput Create(Invocation invocation, CheckpointName name, bool raw) =>
         invocation.Json ? new Json(invocation.Terminal, name) : raw ? new Raw(invocation.Terminal) : new Readable(invocation.Terminal);
 
@@ -18,6 +21,15 @@ public abstract class SectionOutput : IDisposable
     public abstract void Write(SectionDescriptor section, ReadOnlyMemory<byte> data, bool isDescribed);
 
     public abstract void Dispose();
+
+    private ElementsView? ElementsOf(SectionId id, ReadOnlyMemory<byte> data)
+    {
+        var type = Types.StoredTypeOf(id);
+        var elements = ElementsView.TryOf(type, data);
+        if (elements is null && type != (byte)Protocol.Collections.KeyType.Text)
+            Undecoded.Add(id);
+        return elements;
+    }
 
     private sealed class Raw(Terminal terminal) : SectionOutput
     {
@@ -36,7 +48,7 @@ public abstract class SectionOutput : IDisposable
         {
             if (_count++ > 0)
                 terminal.Out.WriteLine();
-            var elements = ElementsView.TryOf(Types.StoredTypeOf(section.Id), data);
+            var elements = ElementsOf(section.Id, data);
             var type = elements is null ? "" : $"  {Types.NameOf(section.Id)}";
             terminal.Out.WriteLine(terminal.Style.Bold(SectionsView.Heading(section) + type));
             if (elements is null)
@@ -80,7 +92,7 @@ public abstract class SectionOutput : IDisposable
             }
 
             _json.WriteBase64String("data", data.Span);
-            if (ElementsView.TryOf(Types.StoredTypeOf(section.Id), data) is { } elements)
+            if (ElementsOf(section.Id, data) is { } elements)
             {
                 _json.WriteString("type", Types.NameOf(section.Id));
                 elements.WriteJson(_json);

@@ -17,6 +17,10 @@ public sealed class KeyTypes
         var hasKeys = await link.HasRedisKeysAsync(opened.Name.Equals, cancel);
         if (!hasKeys)
             return types;
+
+        // Without this question a host takes us for an older release, and gives us collections in their oldest encoding.
+        if (await link.ProtocolAsync(cancel) >= ProtocolFor.StreamExports)
+            await link.AskAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListVersion3Checkpoints(), cancel);
         var cursor = 0u;
         do
         {

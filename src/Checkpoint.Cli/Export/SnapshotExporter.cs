@@ -15,8 +15,8 @@ internal sealed class SnapshotExporter(HostLink link, ExportWriter file, Checkpo
     {
         file.HasRaisedLimits = (await link.ListRaisedAsync(name: null, cancel)).Any(raised => isChosen(raised.Name));
         file.HasRedisKeys = await link.HasRedisKeysAsync(isChosen, cancel);
-        file.MarksStreams = await link.ProtocolAsync(cancel) >= ProtocolFor.StreamExports;
-        if (!file.HasRedisKeys || !file.MarksStreams)
+        file.Protocol = await link.ProtocolAsync(cancel) ?? HostProtocol.Implied;
+        if (!file.HasRedisKeys || file.Protocol < ProtocolFor.StreamExports)
             return;
         var newer = await link.AskAsync<CheckpointList>(new ListVersion3Checkpoints(), cancel);
         file.NeedsExportVersion3 = newer.Rows.Any(listed => !listed.Unlinked && isChosen(listed.Name));

@@ -36,7 +36,7 @@ internal static class ReplacedBackup
         {
             using var progress = new SectionProgress(terminal, replaced.Count);
             using var file = new AtomicFile(kept, AtomicFile.OwnerOnly, cancel);
-            using var writer = new ExportWriter(file.Stream) { Progress = progress };
+            using var writer = new ExportWriter(file.Stream) { Seekable = file.Seekable, Progress = progress };
             await SnapshotExporter.ChooseFormatAsync(link, writer, replaced.Contains, cancel);
             foreach (var row in (await link.ListCurrentAsync(cancel)).Where(row => replaced.Contains(row.Name)))
                 await KeepAsync(new SnapshotExporter(link, writer, row), notes, cancel);

@@ -79,7 +79,9 @@ public abstract class CollectionValue
     /// <param name="stored">The type in the section's tag.</param>
     public static CollectionValue Open(byte stored, ReadOnlyMemory<byte> whole, TreeVersion newest)
     {
-        return RedisKeys.IsPaged(stored) ? Open(stored, Read, newest) : Of(RedisKeys.TypeOf(stored), new(EntriesOf(whole), newest));
+        if (RedisKeys.IsPaged(stored))
+            return Open(stored, Read, newest).Within(whole.Length);
+        return Of(RedisKeys.TypeOf(stored), new(EntriesOf(whole), newest));
 
         ReadOnlyMemory<byte> Read(long offset, int length) =>
             offset + length <= whole.Length ? whole.Slice((int)offset, length) : throw new WireFormatException("a page lies beyond its end");
@@ -108,6 +110,10 @@ public abstract class CollectionValue
 
     /// <summary>The whole section in pages, of any size.</summary>
     public PagedImage ToImage() => new(Type, Rebuilt(Tree.Newest));
+
+    /// <summary>Checks a paged one against the size of its section, because its header decides how much memory a change takes.</summary>
+    internal CollectionValue Within(long sectionBytes) =>
+        Size <= sectionBytes ? this : throw new WireFormatException("its header names more pages than it has");
 
     /// <summary>The same elements, for hosts that know no later version than this.</summary>
     internal virtual PagedImage ToImage(TreeVersion newest) => new(Type, Rebuilt(newest));
@@ -163,10 +169,11 @@ public abstract class CollectionValue
         var last = 0u;
         foreach (var entry in Tree.Range(first, end - first))
         {
+            var name = entry.KeyAfter(prefix.Length + HashBytes);
             var hash = BinaryPrimitives.ReadUInt32BigEndian(entry.Key.Span[prefix.Length..]);
             if (entries.Count >= count && hash != last)
                 return (hash, entries);
-            entries.Add(entry with { Key = entry.Key[(prefix.Length + HashBytes)..] });
+            entries.Add(entry with { Key = name });
             last = hash;
         }
 

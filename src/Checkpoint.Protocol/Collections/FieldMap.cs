@@ -76,7 +76,7 @@ public sealed class FieldMap : CollectionValue
         _isHashed = true;
     }
 
-    private TreeEntry Plain(TreeEntry entry) => _isHashed ? entry with { Key = entry.Key[HashBytes..] } : entry;
+    private TreeEntry Plain(TreeEntry entry) => _isHashed ? entry with { Key = entry.KeyAfter(HashBytes) } : entry;
 
     private (int Rank, ReadOnlyMemory<byte>? Value) Find(ReadOnlyMemory<byte> field)
     {

@@ -50,7 +50,7 @@ internal sealed class GroupRecords(PagedTree tree, Action changed)
     public IEnumerable<TreeEntry> List(byte[] prefix, byte[] lowest, bool isReversed = false)
     {
         var first = tree.Find((byte[])[.. prefix, .. lowest]).Rank;
-        return tree.Range(first, EndOf(prefix) - first, isReversed).Select(entry => entry with { Key = entry.Key[prefix.Length..] });
+        return tree.Range(first, EndOf(prefix) - first, isReversed).Select(entry => entry with { Key = entry.KeyAfter(prefix.Length) });
     }
 
     private int EndOf(byte[] prefix)

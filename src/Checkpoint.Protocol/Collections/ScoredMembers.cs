@@ -35,7 +35,7 @@ public sealed class ScoredMembers : CollectionValue
     internal override bool NeedsCompaction => HasManyStale || base.NeedsCompaction;
 
     private protected override IEnumerable<TreeEntry> FlatEntries =>
-        Tree.ExtraCount == 0 ? base.FlatEntries : base.FlatEntries.Where(entry => entry.Key.Span[0] == ByScore || !IsStale(entry));
+        Tree.ExtraCount == 0 ? base.FlatEntries : base.FlatEntries.Where(entry => entry.Key.Span is [ByScore, ..] || !IsStale(entry));
 
     /// <summary>The rank at which the second half begins.</summary>
     private int Middle => Tree.Count - Count;
@@ -66,7 +66,7 @@ public sealed class ScoredMembers : CollectionValue
 
     /// <inheritdoc cref="PagedTree.Range"/>
     public IEnumerable<ScoredMember> Range(int first, int count, bool isReversed = false) => Tree.Range(Middle + first, count, isReversed)
-        .Select(entry => new ScoredMember(entry.Key[(1 + sizeof(double))..], Decode(entry.Key.Span[1..])));
+        .Select(entry => new ScoredMember(entry.KeyAfter(1 + sizeof(double)), Decode(entry.Key.Span[1..])));
 
     public void Put(ReadOnlyMemory<byte> member, double score)
     {
@@ -154,7 +154,7 @@ public sealed class ScoredMembers : CollectionValue
         Version++;
     }
 
-    private bool IsStale(TreeEntry entry) => IsStale(entry.Key[(ByMember.Length + HashBytes)..], entry.Value);
+    private bool IsStale(TreeEntry entry) => IsStale(entry.KeyAfter(ByMember.Length + HashBytes), entry.Value);
 
     private bool IsStale(ReadOnlyMemory<byte> member, ReadOnlyMemory<byte> score) =>
         Tree.ExtraCount > 0 && Tree.Find(OrderKeyOf(Decode(score.Span), member.Span)).Value is null;

@@ -57,6 +57,12 @@ public abstract record ContentOp
         /// <summary>Every host passes them on to its Redis subscribers when it applies the update. They need host protocol 6.</summary>
         public IReadOnlyList<ChannelMessage> Messages { get; init; } = [];
 
+        /// <summary>
+        /// The changed sections whose changes are no writes for WATCH, such as a step of compaction or the acknowledgement of a stream's
+        /// entry, in the order of the changes. They need <see cref="ProtocolFor.Bookkeeping"/>.
+        /// </summary>
+        internal IReadOnlyList<SectionId> Bookkeeping { get; init; } = [];
+
         /// <summary>It only checks its conditions.</summary>
         public bool IsEmpty => Changes.Count == 0 && Messages.Count == 0;
 

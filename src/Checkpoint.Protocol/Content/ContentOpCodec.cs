@@ -22,6 +22,7 @@ public static class ContentOpCodec
     private const byte PublishingTransaction = 14;
     private const byte SlowTransaction = 15;
     private const byte TruncatingPatch = 16;
+    private const byte BookkeepingTransaction = 17;
 
     /// <summary>An id's length, an offset, a data length.</summary>
     private const int WriteElementSizeMinBytes = 2 + 8 + 4;
@@ -37,7 +38,8 @@ public static class ContentOpCodec
         ContentOp.Overwrite overwrite => (long)overwrite.Id.Length + overwrite.Data.Length,
         ContentOp.CreateSection create => (long)create.Id.Length + create.Data.Length,
         ContentOp.Transaction all => all.Conditions.Sum(condition => (long)ConditionSizeMinBytes + condition.Id.Length)
-            + all.Changes.Sum(change => 1 + WriteElementSizeMinBytes + SectionTag.SizeBytes + SizeHint(change)) + all.MessageBytes,
+            + all.Changes.Sum(change => 1 + WriteElementSizeMinBytes + SectionTag.SizeBytes + SizeHint(change)) + all.MessageBytes
+            + all.Bookkeeping.Sum(id => (long)IdSizeMinBytes + id.Length),
         ContentOp.Patch patch => patch.Id.Length + ((long)WriteElementSizeMinBytes * patch.Elements.Count) + patch.DataBytes,
         ContentOp.DeleteSection delete => delete.Id.Length,
         ContentOp.SetExpiration set => set.Id.Length,
@@ -72,11 +74,14 @@ public static class ContentOpCodec
                 if (create.Owner is not null)
                     writer.Owner(create.Owner);
                 break;
+            case ContentOp.Transaction { Bookkeeping.Count: > 0 } marked:
+                writer.U8(BookkeepingTransaction);
+                WriteSlowTransaction(writer, marked);
+                writer.List(marked.Bookkeeping, static (writer, id) => writer.Section(id));
+                break;
             case ContentOp.Transaction { RetryTime: > 0 } slow:
                 writer.U8(SlowTransaction);
-                WriteTransaction(writer, slow);
-                writer.List(slow.Messages, WriteMessage);
-                writer.I64(slow.RetryTime);
+                WriteSlowTransaction(writer, slow);
                 break;
             case ContentOp.Transaction transaction:
                 writer.U8(transaction.Messages.Count == 0 ? Transaction : PublishingTransaction);
@@ -152,7 +157,8 @@ public static class ContentOpCodec
         IfUnchanged => new ContentOp.IfUnchanged(reader.I64(), ReadPlain(reader.U8(), ref reader)),
         Transaction => ReadTransaction(ref reader),
         PublishingTransaction => ReadTransaction(ref reader) with { Messages = ReadMessages(ref reader) },
-        SlowTransaction => ReadTransaction(ref reader) with { Messages = ReadMessages(ref reader), RetryTime = reader.I64() },
+        SlowTransaction => ReadSlowTransaction(ref reader),
+        BookkeepingTransaction => ReadSlowTransaction(ref reader) with { Bookkeeping = ReadIds(ref reader) },
         var kind => ReadPlain(kind, ref reader),
     };
 
@@ -200,6 +206,16 @@ public static class ContentOpCodec
         });
         return new(conditions, changes) { NeedsLink = reader.Bool(), AsksPriority = reader.Bool() };
     }
+
+    private static void WriteSlowTransaction(WireWriter writer, ContentOp.Transaction transaction)
+    {
+        WriteTransaction(writer, transaction);
+        writer.List(transaction.Messages, WriteMessage);
+        writer.I64(transaction.RetryTime);
+    }
+
+    private static ContentOp.Transaction ReadSlowTransaction(ref WireReader reader) =>
+        ReadTransaction(ref reader) with { Messages = ReadMessages(ref reader), RetryTime = reader.I64() };
 
     private static IReadOnlyList<ChannelMessage> ReadMessages(ref WireReader reader) =>
         reader.List(2 * sizeof(uint), static (ref reader) => new ChannelMessage(reader.Bytes(), reader.Bytes()));

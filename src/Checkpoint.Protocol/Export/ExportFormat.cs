@@ -11,10 +11,10 @@ internal static class ExportFormat
     /// </summary>
     public const ushort RedisVersion = 2;
 
-    /// <summary>It marks a file with a stream or a <see cref="LargeSection"/>.</summary>
+    /// <summary>It marks a file with a <see cref="NewerSection"/> or a <see cref="LargeSection"/>.</summary>
     public const ushort StreamVersion = 3;
 
-    /// <summary>The newest version. It marks a file with a <see cref="RaisedCheckpoint"/>.</summary>
+    /// <summary>The newest version. It marks a file with a <see cref="RaisedCheckpoint"/> or a <see cref="Protocol9Section"/>.</summary>
     public const ushort Version = 4;
 
     public const byte Checkpoint = 1;
@@ -26,8 +26,7 @@ internal static class ExportFormat
     public const byte TaggedSection = 5;
 
     /// <summary>
-    /// A tagged section that is a Redis stream, or has pages of version 2. It can be in a file of an older version, and its own kind makes
-    /// older releases refuse that file too.
+    /// A tagged section that is a Redis stream, or has pages of version 2. Releases 0.7 and 0.8 also wrote it in files of older versions.
     /// </summary>
     public const byte NewerSection = 6;
 

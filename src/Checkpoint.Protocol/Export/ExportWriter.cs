@@ -5,6 +5,11 @@ using Checkpoint.Protocol.Collections;
 namespace Checkpoint.Protocol;
 
 /// <summary>Writes an export. One without its <see cref="Finish"/> is refused by every reader.</summary>
+/// <remarks>
+/// The version in the header must cover every record, because an older release takes a record that it does not know for damage, and
+/// replaces such a file. The header comes first, so its version is an estimate. A file's header is corrected at the end. Any other
+/// output with Redis keys gets the newest version that such keys can need in its cluster.
+/// </remarks>
 internal sealed class ExportWriter : IDisposable
 {
     private const int BufferBytes = 256 * 1024;
@@ -13,7 +18,10 @@ internal sealed class ExportWriter : IDisposable
     private readonly WireWriter _buffer = new(BufferBytes);
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly WireWriter _body = new();
-    private bool _hasHeader;
+
+    /// <summary>That of the header; 0 until it is written.</summary>
+    private ushort _version;
+    private ushort _neededVersion;
 
     /// <param name="output">Stays open.</param>
     public ExportWriter(Stream output) => _stream = output;
@@ -27,8 +35,11 @@ internal sealed class ExportWriter : IDisposable
     /// <inheritdoc cref="HasRedisKeys"/>
     public bool HasRaisedLimits { get; set; }
 
-    /// <summary>It is false while the cluster can go back to release 0.6, which must then be able to restore the file.</summary>
-    public bool MarksStreams { get; set; } = true;
+    /// <summary>The cluster's host protocol. The oldest release that speaks it must be able to restore the file.</summary>
+    public int Protocol { get; set; } = HostProtocol.Version;
+
+    /// <summary>Reads and writes the bytes of the output, if that is a plain file.</summary>
+    public Stream? Seekable { get; init; }
 
     /// <summary>What the user must know about the file, if anything.</summary>
     public string? Warning { get; private set; }
@@ -61,7 +72,7 @@ internal sealed class ExportWriter : IDisposable
         var protocol = RedisKeys.ProtocolOf(tag.Type, data);
         if (protocol >= ProtocolFor.Compaction)
             kind = ExportFormat.Protocol9Section;
-        else if ((isStream && MarksStreams) || protocol >= ProtocolFor.LargeCollections)
+        else if ((isStream && Protocol >= ProtocolFor.StreamExports) || protocol >= ProtocolFor.LargeCollections)
             kind = ExportFormat.NewerSection;
         else if (isStream)
             Warning = "the export has Redis streams: do not import it with release 0.5, which would make unreadable strings of them";
@@ -91,10 +102,13 @@ internal sealed class ExportWriter : IDisposable
     }
 
     /// <summary>Writes the checksum, and all that is buffered.</summary>
+    /// <exception cref="CheckpointException">The header's version is too old, and cannot be corrected.</exception>
     public void Finish()
     {
         PutHead(ExportFormat.End, SHA256.HashSizeInBytes);
         Flush();
+        if (_neededVersion > _version)
+            CorrectVersion();
         _stream.Write(_hash.GetHashAndReset());
         _stream.Flush();
     }
@@ -103,6 +117,7 @@ internal sealed class ExportWriter : IDisposable
 
     private void Record(byte kind, ReadOnlySpan<byte> data)
     {
+        _neededVersion = Math.Max(_neededVersion, VersionOf(kind));
         PutHead(kind, _body.Length + data.Length);
         PutBody();
         Put(data);
@@ -110,7 +125,7 @@ internal sealed class ExportWriter : IDisposable
 
     private void PutHead(byte kind, int length)
     {
-        if (!_hasHeader)
+        if (_version == 0)
             PutHeader();
         Span<byte> head = stackalloc byte[ExportFormat.HeadBytes];
         head[0] = kind;
@@ -118,16 +133,45 @@ internal sealed class ExportWriter : IDisposable
         Put(head);
     }
 
+    private ushort VersionOf(byte kind) => kind switch
+    {
+        ExportFormat.RaisedCheckpoint or ExportFormat.Protocol9Section => ExportFormat.Version,
+        ExportFormat.NewerSection or ExportFormat.LargeSection => ExportFormat.StreamVersion,
+        ExportFormat.TaggedSection when Protocol >= ProtocolFor.RedisExports => ExportFormat.RedisVersion,
+        _ => ExportFormat.FirstVersion,
+    };
+
+    private ushort EstimateVersion()
+    {
+        var mayHaveAnyKey = HasRedisKeys && Seekable is null;
+        if (HasRaisedLimits || (mayHaveAnyKey && Protocol >= ProtocolFor.Compaction))
+            return ExportFormat.Version;
+        if (NeedsExportVersion3 || (mayHaveAnyKey && Protocol >= ProtocolFor.StreamExports))
+            return ExportFormat.StreamVersion;
+        return HasRedisKeys ? ExportFormat.RedisVersion : ExportFormat.FirstVersion;
+    }
+
     private void PutHeader()
     {
-        _hasHeader = true;
+        _version = EstimateVersion();
         _buffer.Raw(ExportFormat.Magic);
-        if (HasRaisedLimits)
-            _buffer.U16(ExportFormat.Version);
-        else if (NeedsExportVersion3)
-            _buffer.U16(ExportFormat.StreamVersion);
-        else
-            _buffer.U16(HasRedisKeys ? ExportFormat.RedisVersion : ExportFormat.FirstVersion);
+        _buffer.U16(_version);
+    }
+
+    /// <summary>The checksum covers the header, so all is read again.</summary>
+    private void CorrectVersion()
+    {
+        var file = Seekable ?? throw new CheckpointException(
+            AisStatus.TryAgain, "a checkpoint has got its first Redis key or a raised limit during the export, which needs a newer format");
+        _stream.Flush();
+        var buffer = new byte[BufferBytes];
+        BinaryPrimitives.WriteUInt16LittleEndian(buffer, _neededVersion);
+        file.Position = ExportFormat.Magic.Length;
+        file.Write(buffer, 0, sizeof(ushort));
+        file.Position = 0;
+        _hash.GetHashAndReset();
+        while (file.Read(buffer) is > 0 and var read)
+            _hash.AppendData(buffer, 0, read);
     }
 
     private void PutBody()

@@ -95,4 +95,7 @@ public static class ProtocolFor
 
     /// <summary>Consumer groups, and the counters of a stream.</summary>
     internal const int ConsumerGroups = 9;
+
+    /// <summary>A transaction names those of its changes that are no writes for a Redis client.</summary>
+    internal const int Bookkeeping = 10;
 }

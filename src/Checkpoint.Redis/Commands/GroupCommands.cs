@@ -11,11 +11,11 @@ internal static class GroupCommands
 
     public static KeyCommand[] All =>
     [
-        new("xgroup|create", -5, Effect.Writes, Create),
-        new("xgroup|setid", -5, Effect.Writes, SetId),
-        new("xgroup|destroy", 4, Effect.Writes, Destroy),
-        new("xgroup|createconsumer", 5, Effect.Writes, CreateConsumer),
-        new("xgroup|delconsumer", 5, Effect.Writes, DeleteConsumer),
+        new("xgroup|create", -5, Effect.Writes, Create) { IsBookkeeping = true },
+        new("xgroup|setid", -5, Effect.Writes, SetId) { IsBookkeeping = true },
+        new("xgroup|destroy", 4, Effect.Writes, Destroy) { IsBookkeeping = true },
+        new("xgroup|createconsumer", 5, Effect.Writes, CreateConsumer) { IsBookkeeping = true },
+        new("xgroup|delconsumer", 5, Effect.Writes, DeleteConsumer) { IsBookkeeping = true },
     ];
 
     public static ReplyException NoKeyOrGroup(byte[] key, byte[] group, string where = "") =>

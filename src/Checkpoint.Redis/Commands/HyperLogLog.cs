@@ -17,12 +17,17 @@ internal sealed class HyperLogLog
     /// <summary>A counter that has been stored densely stays so.</summary>
     public bool IsDense { get; set; }
 
+    /// <summary>The register of an element, and the least value that the element gives it.</summary>
+    public static (int Index, int Rank) RegisterOf(ReadOnlySpan<byte> element)
+    {
+        var hash = HashOf(element);
+        return ((int)(hash % RegisterCount), 1 + Math.Min(RankBits, BitOperations.TrailingZeroCount(hash >> IndexBits)));
+    }
+
     /// <returns>Whether a register has changed.</returns>
     public bool Add(ReadOnlySpan<byte> element)
     {
-        var hash = HashOf(element);
-        var index = (int)(hash % RegisterCount);
-        var rank = 1 + Math.Min(RankBits, BitOperations.TrailingZeroCount(hash >> IndexBits));
+        var (index, rank) = RegisterOf(element);
         var rises = rank > Registers[index];
         Raise(index, rank);
         return rises;

@@ -13,6 +13,8 @@ internal static class HyperLogLogCodec
     private const int HeaderBytes = 16;
     private const int EncodingOffset = 4;
     private const int RegisterBits = 6;
+    private const int RegisterMask = 0b11_1111;
+    private const byte InvalidCount = 0x80;
     private const int DenseBytes = HeaderBytes + (HyperLogLog.RegisterCount * RegisterBits / 8);
 
     /// <summary>The default of hll-sparse-max-bytes in Redis.</summary>
@@ -27,9 +29,22 @@ internal static class HyperLogLogCodec
 
     public static bool HasValidLength(ReadOnlySpan<byte> bytes) => bytes[EncodingOffset] == 1 || bytes.Length == DenseBytes;
 
+    public static bool IsDense(ReadOnlySpan<byte> bytes) => bytes[EncodingOffset] == 0;
+
+    public static int DenseRegister(ReadOnlySpan<byte> bytes, int index) => (GroupOf(bytes[GroupAt(index)..]) >> ShiftOf(index)) & RegisterMask;
+
+    /// <summary>It also marks the cached count as invalid, which a string from Redis may have.</summary>
+    public static void SetDenseRegister(Span<byte> bytes, int index, int rank)
+    {
+        var group = bytes[GroupAt(index)..];
+        var others = GroupOf(group) & ~(RegisterMask << ShiftOf(index));
+        WriteGroup(group, others | (rank << ShiftOf(index)));
+        bytes[HeaderBytes - 1] |= InvalidCount;
+    }
+
     public static void MergeInto(HyperLogLog counter, ReadOnlySpan<byte> bytes)
     {
-        if (bytes[EncodingOffset] == 0)
+        if (IsDense(bytes))
             MergeDense(counter, bytes[HeaderBytes..]);
         else
             MergeSparse(counter, bytes[HeaderBytes..]);
@@ -37,17 +52,29 @@ internal static class HyperLogLogCodec
 
     public static byte[] Encode(HyperLogLog counter) => (counter.IsDense ? null : TrySparse(counter.Registers)) ?? Dense(counter.Registers);
 
-    private static byte[] Header(byte encoding) => [.. "HYLL"u8, encoding, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x80];
+    private static byte[] Header(byte encoding) => [.. "HYLL"u8, encoding, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, InvalidCount];
 
-    /// <summary>Three bytes hold four registers.</summary>
+    /// <summary>A group is three bytes, which hold four registers.</summary>
+    private static int GroupAt(int index) => HeaderBytes + (index / 4 * 3);
+
+    private static int ShiftOf(int index) => index % 4 * RegisterBits;
+
+    private static int GroupOf(ReadOnlySpan<byte> bytes) => bytes[0] | (bytes[1] << 8) | (bytes[2] << 16);
+
+    private static void WriteGroup(Span<byte> bytes, int bits)
+    {
+        for (var index = 0; index < 3; index++)
+            bytes[index] = byte.CreateTruncating(bits >> (8 * index));
+    }
+
     private static void MergeDense(HyperLogLog counter, ReadOnlySpan<byte> bytes)
     {
         counter.IsDense = true;
         for (var first = 0; !bytes.IsEmpty; first += 4)
         {
-            var bits = bytes[0] | (bytes[1] << 8) | (bytes[2] << 16);
+            var bits = GroupOf(bytes);
             for (var index = 0; index < 4; index++)
-                counter.Raise(first + index, (bits >> (RegisterBits * index)) & 0b11_1111);
+                counter.Raise(first + index, (bits >> ShiftOf(index)) & RegisterMask);
             bytes = bytes[3..];
         }
     }
@@ -82,9 +109,7 @@ internal static class HyperLogLogCodec
         Header(0).CopyTo(bytes, 0);
         for (var offset = HeaderBytes; !registers.IsEmpty; offset += 3)
         {
-            var bits = registers[0] | (registers[1] << 6) | (registers[2] << 12) | (registers[3] << 18);
-            for (var index = 0; index < 3; index++)
-                bytes[offset + index] = byte.CreateTruncating(bits >> (8 * index));
+            WriteGroup(bytes.AsSpan(offset), registers[0] | (registers[1] << 6) | (registers[2] << 12) | (registers[3] << 18));
             registers = registers[4..];
         }
 

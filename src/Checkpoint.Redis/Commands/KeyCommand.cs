@@ -53,6 +53,11 @@ internal sealed record KeyCommand(string Name, int Arity, Effect Effect, Func<Ca
     /// <summary>For a command that can block outside transactions and scripts: what it waits for with these arguments, if anything.</summary>
     public Func<byte[][], Blocking?>? BlockingOf { get; init; }
 
+    /// <summary>
+    /// It changes only the consumer groups or the counters of a stream. As in Redis, that aborts no transaction which watches the stream.
+    /// </summary>
+    public bool IsBookkeeping { get; init; }
+
     /// <summary>By a name of any case, without making a string of it. It finds no subcommand.</summary>
     public static KeyCommand? Find(ReadOnlySpan<byte> name)
     {
@@ -78,7 +83,7 @@ internal sealed record KeyCommand(string Name, int Arity, Effect Effect, Func<Ca
         try
         {
             var reply = Body(call);
-            call.Keys.SaveElements();
+            call.Keys.SaveElements(IsBookkeeping);
             return reply;
         }
         catch (ReplyException error)

@@ -11,10 +11,10 @@ internal static class PendingCommands
 
     public static KeyCommand[] All =>
     [
-        new("xack", -4, Effect.Writes, Acknowledge),
+        new("xack", -4, Effect.Writes, Acknowledge) { IsBookkeeping = true },
         new("xpending", -3, Effect.Reads, call => call.Count == 3 ? Summary(call) : List(call)),
-        new("xclaim", -6, Effect.Writes, Claim),
-        new("xautoclaim", -6, Effect.Writes, AutoClaim),
+        new("xclaim", -6, Effect.Writes, Claim) { IsBookkeeping = true },
+        new("xautoclaim", -6, Effect.Writes, AutoClaim) { IsBookkeeping = true },
     ];
 
     private static ConsumerGroup GroupOf(Call call) =>

@@ -8,11 +8,11 @@ internal static class StreamCommands
         new("xtrim", -4, Effect.Writes, Trim),
         new("xdel", -3, Effect.Writes, Delete),
         new("xlen", 2, Effect.Reads, call => StreamOf(call).Count),
-        new("xsetid", -3, Effect.Writes, SetId),
+        new("xsetid", -3, Effect.Writes, SetId) { IsBookkeeping = true },
         new("xrange", -4, Effect.Reads, call => Range(call, call[2], call[3], isReversed: false)),
         new("xrevrange", -4, Effect.Reads, call => Range(call, call[3], call[2], isReversed: true)),
         Reads("xread", -4, Effect.Reads),
-        Reads("xreadgroup", -7, Effect.Writes),
+        Reads("xreadgroup", -7, Effect.Writes) with { IsBookkeeping = true },
     ];
 
     /// <inheritdoc cref="StreamId.TryParse" path="/param"/>

@@ -45,6 +45,8 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
 
     public FoundSection? TryPeek(SectionId id, long offset, int bytes) => session.TryPeek(opened.Handle, id, offset, bytes);
 
+    public bool? TryIsBookkeeping(SectionId id, long first, long last) => session.TryIsBookkeeping(opened.Handle, id, first, last);
+
     public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids) => session.TrySnapshot(opened.Handle, ids);
 
     /// <summary>Only a lookup that prepares a snapshot has more elements than one call takes, and it need not see one state.</summary>

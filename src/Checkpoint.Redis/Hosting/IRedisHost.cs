@@ -100,6 +100,12 @@ public interface IHostSession : IDisposable
     /// </summary>
     FoundSection? TryPeek(ulong handle, SectionId id, long offset, int bytes);
 
+    /// <summary>
+    /// Whether this host knows that all updates of a section after the first sequence, up to the last one, were no writes for WATCH.
+    /// </summary>
+    /// <returns>Null if it cannot tell without waiting.</returns>
+    bool? TryIsBookkeeping(ulong handle, SectionId id, long first, long last);
+
     /// <summary>Sections as this host has committed them. That state is recent enough only after a lookup of them.</summary>
     ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId> ids);
 }

@@ -22,6 +22,9 @@ internal interface IKeyReader
     /// <inheritdoc cref="IHostSession.TryPeek"/>
     FoundSection? TryPeek(SectionId id, long offset, int bytes);
 
+    /// <inheritdoc cref="IHostSession.TryIsBookkeeping"/>
+    bool? TryIsBookkeeping(SectionId id, long first, long last);
+
     /// <inheritdoc cref="IHostSession.TrySnapshot"/>
     ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids);
 }

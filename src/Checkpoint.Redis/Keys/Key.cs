@@ -57,6 +57,9 @@ internal sealed class Key(SectionId id)
 
     public bool IsChanged { get; private set; }
 
+    /// <summary>It is changed, and by more than <see cref="KeyCommand.IsBookkeeping"/>.</summary>
+    public bool IsWritten { get; private set; }
+
     /// <summary>Set once a command has opened the key as a collection.</summary>
     public CollectionValue? Elements { get; private set; }
 
@@ -128,12 +131,12 @@ internal sealed class Key(SectionId id)
     {
         Elements = null;
         Exists = true;
-        IsChanged = true;
+        OnWritten();
         _isReplaced = true;
     }
 
     /// <summary>Called after each command that has opened <see cref="Elements"/>.</summary>
-    public void SaveElements()
+    public void SaveElements(bool isBookkeeping)
     {
         if (Elements is not { } elements || elements.Version == _savedVersion)
             return;
@@ -145,6 +148,7 @@ internal sealed class Key(SectionId id)
 
         _savedVersion = elements.Version;
         StoredType = Exists ? StoredType : (byte)elements.Type;
+        IsWritten |= !isBookkeeping || !Exists;
         Exists = true;
         IsChanged = true;
     }
@@ -161,7 +165,7 @@ internal sealed class Key(SectionId id)
     public void SetExpiration(long time)
     {
         ExpirationTime = time;
-        IsChanged = true;
+        OnWritten();
     }
 
     public void Delete()
@@ -171,7 +175,7 @@ internal sealed class Key(SectionId id)
         StoredType = (byte)KeyType.Text;
         ExpirationTime = AisTime.End;
         Exists = false;
-        IsChanged = true;
+        OnWritten();
         _isNew = true;
     }
 
@@ -215,5 +219,11 @@ internal sealed class Key(SectionId id)
         if (size > RedisKeys.ValueMaxBytes)
             throw new LimitException(
                 $"a key may take {RedisKeys.ValueMaxBytes >> 20} MiB if one command creates, copies or renames it: {LimitException.SmallerSteps}");
+    }
+
+    private void OnWritten()
+    {
+        IsChanged = true;
+        IsWritten = true;
     }
 }

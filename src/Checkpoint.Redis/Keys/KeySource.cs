@@ -57,6 +57,14 @@ internal sealed class KeySource(IKeyReader reader, Fetched? fetched, ISectionSna
         return null;
     }
 
+    /// <inheritdoc cref="IHostSession.TryIsBookkeeping" path="/summary"/>
+    public bool IsBookkeeping(SectionId id, long first, long last)
+    {
+        var isBookkeeping = reader.TryIsBookkeeping(id, first, last);
+        HasMissed |= isBookkeeping is null;
+        return isBookkeeping ?? true;
+    }
+
     private FoundSection? TryPeek(SectionId id, long offset, int length)
     {
         if (IsInSnapshot(id))

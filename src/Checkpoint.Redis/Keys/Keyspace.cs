@@ -202,10 +202,14 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         Current.Work.HasWaited && Load(name, PagedTree.PageBytes).Type != type ? (T)CollectionValue.Empty(type) : Open<T>(name, type);
 
     /// <summary>Called after each command.</summary>
-    public void SaveElements()
+    /// <param name="isBookkeeping">As <see cref="KeyCommand.IsBookkeeping"/>.</param>
+    public void SaveElements(bool isBookkeeping)
     {
-        _opened?.ForEach(key => key.SaveElements());
-        _opened?.Clear();
+        if (_opened is null)
+            return;
+        foreach (var key in _opened)
+            key.SaveElements(isBookkeeping);
+        _opened.Clear();
     }
 
     /// <summary>For a change that does not depend on what is there, and so cannot conflict.</summary>
@@ -215,10 +219,20 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         return _keys.GetValueOrDefault(id) ?? Add(new(id));
     }
 
-    /// <summary>What WATCH compares. Null if the run has changed the key.</summary>
-    public SectionPosition? PositionOf(byte[] name) => Find(name) is { IsChanged: false, Stored: { } stored }
+    /// <summary>What WATCH remembers. Null if the run has written the key.</summary>
+    public SectionPosition? PositionOf(byte[] name) => Find(name) is { IsWritten: false, Stored: { } stored }
         ? new(reader.Incarnation, stored.Sequence)
         : null;
+
+    /// <param name="watched">An earlier result of <see cref="PositionOf"/>.</param>
+    public bool IsWrittenSince(byte[] name, SectionPosition? watched)
+    {
+        if (PositionOf(name) is not { } present || watched is not { } earlier || present.Incarnation != earlier.Incarnation)
+            return true;
+        if (present.Sequence == earlier.Sequence)
+            return false;
+        return present.Sequence < earlier.Sequence || !Source.IsBookkeeping(IdOf(name), earlier.Sequence, present.Sequence);
+    }
 
     /// <summary>Keys of the database, with the changes of this run. The listing is made outside the run, so it is not atomic.</summary>
     /// <exception cref="ListingException">It has yet to be made.</exception>
@@ -321,6 +335,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     {
         List<SectionCondition> conditions = [];
         List<ContentOp> changes = [];
+        List<SectionId> bookkeeping = [];
         foreach (var (id, key) in _keys)
         {
             if (key.Stored is { } stored)
@@ -334,6 +349,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
                 (_sparse ??= []).Add(id);
             if (change is not null)
                 changes.Add(change);
+            if (change is not null && !key.IsWritten && reader.Protocol >= ProtocolFor.Bookkeeping)
+                bookkeeping.Add(id);
             if (change is ContentOp.Patch && !key.Elements!.HasShrunk)
                 FootprintWritten += Math.Max(0, key.Size - key.Stored!.Value.Size);
             if (!key.Exists)
@@ -346,7 +363,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         if (changes.Count > ContentOp.Transaction.LargeCountMax)
             throw new LimitException(
                 $"a command, script or transaction may change {ContentOp.Transaction.LargeCountMax} keys: {LimitException.SmallerSteps}");
-        return new(conditions, changes) { Messages = _messages ?? [] };
+        return new(conditions, changes) { Messages = _messages ?? [], Bookkeeping = bookkeeping };
     }
 
     private static bool HasManyRanges(Key key, int earlierLookups) => key.WantedRanges.Count > (earlierLookups < LookupsMax ? RangesMax : 0);
@@ -436,7 +453,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         var newest = RedisKeys.TreeVersionOf(reader.Protocol);
         if (RedisKeys.IsPaged(key.StoredType))
             return key.IsPartial
-                ? CollectionValue.Open(key.StoredType, (offset, length) => ReadRange(key, offset, length), newest)
+                ? CollectionValue.Open(key.StoredType, (offset, length) => ReadRange(key, offset, length), newest).Within(key.Size)
                 : CollectionValue.Open(key.StoredType, key.Data, newest);
         if (key.Exists)
             Complete(key);

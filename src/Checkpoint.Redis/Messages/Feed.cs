@@ -148,8 +148,9 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
 
     private void Deliver(SessionProtocol.Changed update)
     {
+        var writes = update.Changes.Where(change => !change.IsBookkeeping).DistinctBy(change => change.Id);
         foreach (var (number, subscriptions) in _keyEvents)
-            foreach (var message in update.Changes.DistinctBy(change => change.Id).SelectMany(change => KeyEvents.MessagesOf(change, number)))
+            foreach (var message in writes.SelectMany(change => KeyEvents.MessagesOf(change, number)))
                 Deliver(message, subscriptions);
         foreach (var message in update.Messages)
             Deliver(message, Channels);

@@ -89,7 +89,7 @@ internal sealed class Compactions(WorkQueue queue)
         var collection = keys.TryOpenPaged(name);
         var next = collection?.Compact(cursor);
         _outcome = (next, collection is { NeedsCompaction: true });
-        keys.SaveElements();
+        keys.SaveElements(isBookkeeping: true);
         return Reply.Ok;
     }
 }

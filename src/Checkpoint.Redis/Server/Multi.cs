@@ -18,9 +18,19 @@ internal sealed class Multi(Client client, int maxBytes)
 
     public long Bytes { get; private set; }
 
-    /// <summary>One run of an EXEC whose watched keys are unchanged.</summary>
-    public static Reply.List Run(Keyspace keys, List<(KeyCommand Command, byte[][] Arguments)> queued, Caller caller) =>
-        new(queued.ConvertAll(one => one.Command.Run(new(keys, one.Arguments, caller))));
+    /// <summary>One run of an EXEC.</summary>
+    public static Reply Run(
+        Keyspace keys,
+        List<(byte[] Key, SectionPosition? Position)> watched,
+        List<(KeyCommand Command, byte[][] Arguments)> queued,
+        Caller caller)
+    {
+        // All watched keys are read, so that one lookup suffices.
+        var written = watched.FindAll(one => keys.IsWrittenSince(one.Key, one.Position));
+        if (written.Count > 0)
+            return Reply.NilList;
+        return new Reply.List(queued.ConvertAll(one => one.Command.Run(new(keys, one.Arguments, caller))));
+    }
 
     public Reply Begin()
     {
@@ -86,9 +96,7 @@ internal sealed class Multi(Client client, int maxBytes)
             return new Reply.Error("EXECABORT Transaction discarded because of previous errors.");
         return await client.Runner.RunAsync(
             queued.Select(one => one.Command.Effect).DefaultIfEmpty().Max(),
-            keys => watched.FindAll(one => keys.PositionOf(one.Key) != one.Position).Count > 0 // Reads all, so that one lookup suffices.
-                ? new Reply.Null(IsList: true)
-                : Run(keys, queued, caller));
+            keys => Run(keys, watched, queued, caller));
     }
 
     private void Charge(byte[][] arguments)

@@ -28,6 +28,12 @@ public sealed class SimRedis(SimWorld world)
     /// <summary>The name of each blocking command that got an element after it had waited.</summary>
     public List<string> Woken { get; } = [];
 
+    /// <summary>Transactions that were aborted because of a watched key.</summary>
+    public int Aborted { get; private set; }
+
+    /// <summary>Transactions that succeeded although bookkeeping had changed their watched key.</summary>
+    public int PassedBookkeeping { get; private set; }
+
     /// <inheritdoc cref="SimRedisChecker.Expired"/>
     public int Expired => _checkers.Values.Sum(checker => checker.Expired);
 
@@ -58,7 +64,7 @@ public sealed class SimRedis(SimWorld world)
     public void OnApplied(IncarnationId incarnation, LogEntry entry)
     {
         if (entry.Body is LogBody.Content update)
-            _checkers.GetValueOrDefault(incarnation)?.OnApplied(update);
+            _checkers.GetValueOrDefault(incarnation)?.OnApplied(entry.Sequence, update);
     }
 
     /// <summary>L1: every command is answered.</summary>
@@ -96,10 +102,36 @@ public sealed class SimRedis(SimWorld world)
     {
         if (!world.IsFaulty)
             return;
-        if (DatabaseAt(host) is { } database)
-            Send(host, database, NewPipeline(host));
-        else
+        if (DatabaseAt(host) is not { } database)
             SendLater(host);
+        else if (world.Random.Chance(0.15))
+            Watch(host, database);
+        else
+            Send(host, database, NewPipeline(host));
+    }
+
+    /// <summary>The transaction follows a little later, so that other clients can change the key in between.</summary>
+    private void Watch(SimHost host, SimRedisDatabase database)
+    {
+        var key = Workload.NextWatched();
+        var read = new SimRedisCommand(world, host, [$"pexpiretime {key}"], previous: null) { KeyToWatch = key };
+        database.Add(read, new(host.Clock, NewBuffers(), () => false), host.ClockAt(world.Time), done =>
+        {
+            if (done.LastRun is null)
+            {
+                SendLater(host);
+                return;
+            }
+
+            var watch = _checkers[database.Incarnation].WatchOf(key, read.LastRun!.Position!.Value);
+            world.At(world.Random.Between(0, 100) * Millisecond, () => world.Do(host, () => Execute(watch)));
+        });
+
+        void Execute(SimRedisWatch watch)
+        {
+            if (world.IsFaulty)
+                Send(host, database, [new(world, host, Workload.NextTransaction(mayPush: true), previous: null) { Watch = watch }]);
+        }
     }
 
     private void Wait(SimHost host)
@@ -190,6 +222,10 @@ public sealed class SimRedis(SimWorld world)
         Answered++;
         if (done.LastRun is null)
             return;
+        if (command.Watch is not null && done.Reply is Reply.Null)
+            Aborted++;
+        else if (command.Watch is not null && command.LastRun!.Position != command.Watch.Position)
+            PassedBookkeeping++;
         Written += command.IsWrite ? 1 : 0;
         Succeeded.Add(command.Name);
         if (command.Name == "xreadgroup" && command.LastRun!.Text.Split(' ') is [_, var id, _, ..])

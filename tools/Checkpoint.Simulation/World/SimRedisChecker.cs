@@ -18,6 +18,9 @@ internal sealed class SimRedisChecker(SimWorld world)
     /// <summary>Of the commands that have changed a key through a host, the one that was sent last.</summary>
     private readonly Dictionary<(SimHost Host, string Key), SimRedisCommand> _newestWriters = [];
 
+    /// <summary>The state after each update.</summary>
+    private readonly Dictionary<long, RedisState> _bySequence = [];
+
     /// <summary>The index of the newest state that a reply has shown.</summary>
     private int _known;
 
@@ -29,7 +32,7 @@ internal sealed class SimRedisChecker(SimWorld world)
     public void OnCommit(SessionId session, ulong number, List<SimRedisRun> runs) => _commits.Add((session, number), runs);
 
     /// <summary>The first time that an update is applied anywhere.</summary>
-    public void OnApplied(LogBody.Content update)
+    public void OnApplied(long sequence, LogBody.Content update)
     {
         if (update.Op is ContentOp.ExpireSections expiry)
         {
@@ -41,7 +44,12 @@ internal sealed class SimRedisChecker(SimWorld world)
             runs.ForEach(Apply);
             CheckStrings((ContentOp.Transaction)update.Op);
         }
+
+        _bySequence[sequence] = _states[^1];
     }
+
+    public SimRedisWatch WatchOf(string key, SectionPosition position) =>
+        new(key, position, position.Sequence == SectionCondition.Absent ? null : _bySequence[position.Sequence][key]);
 
     /// <summary>No host applies a commit that changes nothing, such as one whose pops take all that it pushes onto empty lists.</summary>
     public void OnAcknowledged(SessionId session, ulong number)
@@ -73,6 +81,7 @@ internal sealed class SimRedisChecker(SimWorld world)
     /// <summary>The guarantee that a wrong result of this command breaks.</summary>
     private static string PropertyOf(SimRedisCommand command) => command switch
     {
+        { Watch: not null } => "X14",
         { IsWrite: false } => "X7",
         { Blocking: null } => "X6",
         _ => "X11",

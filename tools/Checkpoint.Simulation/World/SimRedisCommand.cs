@@ -3,6 +3,10 @@ using Checkpoint.Redis;
 
 namespace Checkpoint.Simulation;
 
+/// <param name="Position">What the product remembers of the key.</param>
+/// <param name="Value">What the model had at that position. Each write of the key makes another object.</param>
+internal sealed record SimRedisWatch(string Key, SectionPosition? Position, SimRedisValue? Value);
+
 /// <summary>One command or transaction of a simulated Redis connection, and what became of it.</summary>
 /// <param name="lines">Commands that <see cref="SimRedisModel"/> knows. Several stand between MULTI and EXEC.</param>
 /// <param name="previous">The one before it in its pipeline.</param>
@@ -24,6 +28,12 @@ internal sealed class SimRedisCommand(SimWorld world, SimHost host, string[] lin
     public bool IsWrite => _calls.Exists(call => call.Command.Effect != Effect.Reads);
 
     public Blocking? Blocking => IsTransaction ? null : _calls[0].Command.BlockingOf?.Invoke(_calls[0].Arguments);
+
+    /// <summary>The key that this read watches, as WATCH does.</summary>
+    public string? KeyToWatch { get; init; }
+
+    /// <summary>What an earlier command has watched for this transaction.</summary>
+    public SimRedisWatch? Watch { get; init; }
 
     public long SentAt { get; } = world.Time;
 
@@ -55,8 +65,11 @@ internal sealed class SimRedisCommand(SimWorld world, SimHost host, string[] lin
     /// <summary>Runs the product's code.</summary>
     public Reply Run(Keyspace keys)
     {
-        var reply = IsTransaction ? Multi.Run(keys, _calls, User) : _calls[0].Command.Run(new(keys, _calls[0].Arguments, User));
-        LastRun = new(this, keys.NowMilliseconds, reply);
+        List<(byte[], SectionPosition?)> watched = Watch is null ? [] : [(Encoding.ASCII.GetBytes(Watch.Key), Watch.Position)];
+        var key = KeyToWatch ?? Watch?.Key;
+        var position = key is null ? null : keys.PositionOf(Encoding.ASCII.GetBytes(key));
+        var reply = IsTransaction ? Multi.Run(keys, watched, _calls, User) : _calls[0].Command.Run(new(keys, _calls[0].Arguments, User));
+        LastRun = new(this, keys.NowMilliseconds, reply) { Position = position };
         return reply;
     }
 

@@ -56,6 +56,10 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
 
     public FoundSection? TryPeek(SectionId id, long offset, int bytes) => host.Gate.TryPeek(incarnation, id, offset, bytes);
 
+    /// <summary>Now and then the host is too busy to answer.</summary>
+    public bool? TryIsBookkeeping(SectionId id, long first, long last) =>
+        world.Random.Chance(0.1) ? null : host.Gate.TryIsBookkeeping(incarnation, id, first, last);
+
     public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids) => host.Gate.TrySnapshot(incarnation, ids);
 
     /// <param name="arrivedAt">By the host's clock.</param>

@@ -32,6 +32,9 @@ internal sealed class SimRedisModel(ImmutableDictionary<string, SimRedisValue> b
     /// <returns>The reply that the run must have.</returns>
     public string Execute()
     {
+        // A host that has caught up knows nothing of the updates before that, so an abort is always allowed.
+        if (run.Command.Watch is { } watch && (run.Text == Nil || !ReferenceEquals(Keys.GetValueOrDefault(watch.Key), watch.Value)))
+            return Nil;
         List<string> replies = [];
         foreach (var line in run.Command.Lines)
             replies.Add(Execute(line.Split(' ')));

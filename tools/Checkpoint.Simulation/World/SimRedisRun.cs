@@ -14,6 +14,9 @@ internal sealed class SimRedisRun(SimRedisCommand command, long now, Reply reply
     /// <summary>Its reply, as <see cref="SimRedisModel"/> writes one.</summary>
     public string Text => field ??= TextOf(reply);
 
+    /// <summary>That of the watched key, if there is one.</summary>
+    public SectionPosition? Position { get; init; }
+
     /// <summary>The index of the state of the database that it has made or seen; null while that is not known.</summary>
     public int? State { get; set; }
 

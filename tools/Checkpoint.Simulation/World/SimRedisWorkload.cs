@@ -36,12 +36,14 @@ internal sealed class SimRedisWorkload(SimWorld world)
     {
         if (HasGroups && mayPush && Random.Chance(0.2))
             return NextOfGroup();
-        if (Random.Chance(0.85))
-            return [NextCommand(mayPush)];
-
-        // In a transaction, a blocking command only looks once.
-        return [NextCommand(mayPush), HasLists && Random.Chance(0.2) ? NextWait() : NextCommand(mayPush), NextCommand(mayPush)];
+        return Random.Chance(0.85) ? [NextCommand(mayPush)] : NextTransaction(mayPush);
     }
+
+    /// <summary>In a transaction, a blocking command only looks once.</summary>
+    public string[] NextTransaction(bool mayPush) =>
+        [NextCommand(mayPush), HasLists && Random.Chance(0.2) ? NextWait() : NextCommand(mayPush), NextCommand(mayPush)];
+
+    public string NextWatched() => HasGroups && Random.Chance(0.6) ? Jobs : Random.Pick(Keys);
 
     public string NextWait()
     {

@@ -105,7 +105,7 @@ public sealed partial class UpgradeTrial
 
         foreach (var release in OldReleases.Where(release => release.NewestProtocol < ProtocolFor.StreamExports))
         {
-            await ExpectAsync(host, [release.Tool, "import", file], 5, "has format 3");
+            await ExpectAsync(host, [release.Tool, "import", file], 5, "has format ");
             await ExpectAsync(host, [release.Tool, "export", file, UpgradeKeys.Database, "--replace"], 5, "written by a later release");
             var kept = await File.ReadAllBytesAsync(file, Cancel);
             if (!kept.SequenceEqual(written))

@@ -35,6 +35,29 @@ public sealed class AwaitedCommitTests
         Assert.Single(_pump.Pushed);
     }
 
+    [Theory(DisplayName = "Waiters are told when a stream ends, whatever ends it, because its consumers then get an error")]
+    [InlineData("string")]
+    [InlineData("expiry")]
+    [InlineData("overwrite")]
+    [InlineData("delete")]
+    public void End_of_stream(string cause)
+    {
+        var checkpoint = _pump.Create(0, RedisKeys.Attributes);
+        Write(checkpoint, KeyType.Stream);
+        _pump.Ask<Done>(0, (number, _) => new Track(number, checkpoint) { OnlyForWaiters = true });
+
+        _pump.Change(0, checkpoint, cause switch
+        {
+            "string" => new ContentOp.Transaction([], [new ContentOp.Set(new("k"), new byte[1], AisTime.End)]),
+            "expiry" => new ContentOp.SetExpiration(new("k"), 1),
+            "overwrite" => new ContentOp.Overwrite(new("k"), new byte[1]),
+            _ => new ContentOp.DeleteSection(new("k")),
+        });
+        _pump.Change(0, checkpoint, new ContentOp.Transaction([new(new("k"), SectionCondition.Absent)], []));
+
+        Assert.Single(_pump.Pushed);
+    }
+
     [Fact(DisplayName = "A lookup of a key that another host has just written does not wait for the delay")]
     public void Lookup()
     {

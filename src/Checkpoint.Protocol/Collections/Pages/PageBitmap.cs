@@ -129,6 +129,7 @@ internal sealed class PageBitmap : IPageSpace
     private byte[] Load()
     {
         var place = _place!.Value;
+        PagedTree.Require(place.Page <= Pages - place.Pages, "a page lies beyond the end");
         var stored = new byte[place.Length];
         for (var start = 0; start < place.Length; start += PagedTree.PageBytes)
             _read!(place.Offset + start, PagedTree.PageBytes).CopyTo(stored.AsMemory(start));

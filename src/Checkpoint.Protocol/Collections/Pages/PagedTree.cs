@@ -28,6 +28,7 @@ public sealed partial class PagedTree
     private readonly ReadOnlyMemory<byte> _header;
     private readonly int _storedPages = 1;
     private long _storedBytes;
+    private long _loadedPages;
     private IPageSpace _space = new PageSpace();
     private TreeLink _root;
 
@@ -64,6 +65,7 @@ public sealed partial class PagedTree
         var total = from.I64();
         _root = TreeLink.Read(ref from);
         _space = version == TreeVersion.Third ? PageBitmap.Read(ref from, read) : PageSpace.Read(ref from, version, read);
+        Require(_space.UsedPages > 0 && _space.UsedPages <= _space.Pages, "its header has a wrong number of pages");
         _storedPages = _space.Pages;
         _storedBytes = HasThirdVersion ? UsedBytes : total;
         Bytes = _storedBytes;
@@ -295,6 +297,10 @@ public sealed partial class PagedTree
         if (node.Count != link.Count || node.Count <= 0 || (parent is not null && node.Level != parent.Level - 1))
             throw new WireFormatException("a page does not fit the link to it");
         _readBytes += link.Place.Value.Length;
+
+        // Links that share their pages could make a small value stand for a huge tree.
+        _loadedPages += link.Place.Value.Pages;
+        Require(_loadedPages < _storedPages, "a page is used twice");
         link.Node = node;
         return node;
     }

@@ -9,6 +9,9 @@ public readonly record struct TreeEntry(ReadOnlyMemory<byte> Key, ReadOnlyMemory
 
     internal static TreeEntry Read(ref WireReader from) => new(from.Bytes(), from.Bytes());
 
+    /// <summary>The key without a prefix that it must have.</summary>
+    internal ReadOnlyMemory<byte> KeyAfter(int bytes) => bytes <= Key.Length ? Key[bytes..] : throw new WireFormatException("a key is cut short");
+
     internal void Write(WireWriter to)
     {
         to.Bytes(Key.Span);
@@ -102,6 +105,9 @@ internal sealed class TreeNode(int level)
                 node.Links.Add(TreeLink.Read(ref from));
         }
 
+        var hasSoundCounts = node.Links.TrueForAll(static link => link.Count > 0)
+            && node.Links.Sum(static link => (long)link.Count) <= CollectionValue.EntriesMax;
+        PagedTree.Require(hasSoundCounts, "a link has a wrong count");
         node._storedBytes = bytes.Length - from.Remaining;
         return node;
     }
