@@ -14,6 +14,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   clog c                 large messages to and from it are stuck in their links                  unclog: they are lost
 ///   narrow a to c          that link holds its messages, and makes progress                        sent KIND: how many so far
 ///   disk c full            disk c freed                                                            explain a: its alarms in words
+///   advice of a            what its alarms advise
 ///   page of a              its alarms as the live page shows them without the secret
 ///   joining hosts get 10000        milliseconds of silence                                         client at a awaits c
 ///   stutter c for 3000     it stops for 150 of every 250 ms                                        arrived c: its start is over
@@ -77,6 +78,9 @@ internal sealed partial class HostLanguage
                 break;
             case ["explain", var name]:
                 _said.AddRange(_hosts.Running(name).Machine.Status().Alarms.Select(alarm => $"{name}: {alarm.What}").DefaultIfEmpty($"{name}: no alarm"));
+                break;
+            case ["advice", "of", var name]:
+                _said.AddRange(_hosts.Running(name).Machine.Status().Alarms.Select(alarm => $"{name}: {alarm.Advice}"));
                 break;
             case ["page", "of", var name]:
                 var shown = _hosts.Running(name).Machine.Status().Alarms.Select(alarm => PublicAlarms.Of(alarm, name));

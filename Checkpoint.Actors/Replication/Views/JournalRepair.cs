@@ -16,6 +16,8 @@ namespace Checkpoint.Actors.Views;
 /// </summary>
 internal sealed class JournalRepair(MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, ViewJournalGate journal)
 {
+    private const string Repairing = "the hosts write their view again; if this persists, check the database server";
+
     private JournalStatus _status;
     private View? _newest;
 
@@ -29,21 +31,25 @@ internal sealed class JournalRepair(MachineContext context, ViewKeeper keeper, H
     public Alarm? Alarm => _status switch
     {
         JournalStatus.Current => null,
-        JournalStatus.Behind => new(Alarm.JournalBehind, Behind, "the hosts write their view again; if this persists, check the database server", []),
-        JournalStatus.FarBehind => new(Alarm.JournalBehind, $"{Behind}, and names hosts that may still run", Advice, keeper.Rivals),
+        JournalStatus.FarBehind when Unsettled.Count > 0 =>
+            new(Alarm.JournalBehind, $"{Behind}, and names hosts that may still run", Advice, [.. Unsettled]),
+        JournalStatus.Behind or JournalStatus.FarBehind => new(Alarm.JournalBehind, Behind, Repairing, []),
         _ => new(
             Alarm.JournalDiverged,
-            $"the journal has lost view {keeper.Latest!.Number}, and has view {_newest!.Number} of {Addresses} instead; this host does not serve",
-            $"to keep their content, restart this host. To keep this host's content: {Advice}",
-            keeper.Rivals),
+            $"the journal has lost view {keeper.Latest!.Number}, and has view {_newest!.Number} of {AddressesOf(keeper.Rivals)} instead; "
+            + "this host does not serve",
+            Unsettled.Count == 0 ? Repairing : $"to keep their content, restart this host. To keep this host's content: {Advice}",
+            [.. Unsettled]),
     };
+
+    /// <summary>The advice must name no host that is known to be dead, because a sound successor may run at its address.</summary>
+    private List<HostId> Unsettled => [.. keeper.Rivals.Where(host => !heartbeats.IsDead(host))];
 
     private string Behind => $"the journal is behind the hosts: it {(_newest is null ? "has no view" : $"ends at view {_newest.Number}")}, and they are at view {keeper.Latest!.Number}";
 
-    private string Addresses => string.Join(' ', keeper.Rivals.Select(host => host.Address).Distinct());
-
     private string Advice =>
-        $"export what the hosts at {Addresses} have, since it will be lost; stop them, then run: checkpoint force {Addresses} --yes";
+        $"export what the hosts at {AddressesOf(Unsettled)} have, since it will be lost; stop them, then run: "
+        + $"checkpoint force {AddressesOf(Unsettled)} --yes";
 
     /// <param name="rows">What the journal keeps, oldest first.</param>
     public void OnRows(IReadOnlyList<View> rows)
@@ -77,6 +83,8 @@ internal sealed class JournalRepair(MachineContext context, ViewKeeper keeper, H
             after < latest.Number ? latest : keeper.NextRow([.. latest.Hosts.Where(host => !heartbeats.IsDead(host))], after + 1),
             after);
     }
+
+    private static string AddressesOf(IEnumerable<HostId> hosts) => string.Join(' ', hosts.Select(host => host.Address).Distinct());
 
     private void Report(JournalStatus before)
     {
