@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes an export file of a cluster whose release has no `checkpoint export` (docs/UPGRADING-FROM-0.1-AND-0.2.md).
+"""Writes an export file of a cluster whose release has no `checkpoint export` (docs/OLDER-RELEASES.md).
 
 It reads the content with that release's own command line. `checkpoint import` restores the file. docs/WIRE.md has the format.
 """

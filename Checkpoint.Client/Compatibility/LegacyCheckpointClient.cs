@@ -9,7 +9,7 @@ namespace Checkpoint.Client.Compatibility;
 /// C# cannot overload on the result, so in an old program MovedTypes.targets makes the name <c>CheckpointClient</c> an alias of this type.
 /// </summary>
 [Obsolete(
-    "This project is compiled against the former API. Add 'global using Checkpoint;' to use the current one (docs/UPGRADING-FROM-0.1-AND-0.2.md).",
+    "This project is compiled against the former API. Add 'global using Checkpoint;' to use the current one (docs/OLDER-RELEASES.md).",
     DiagnosticId = Obsoletions.Id)]
 public sealed class LegacyCheckpointClient : IAsyncDisposable
 {

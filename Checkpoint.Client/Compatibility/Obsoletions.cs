@@ -1,7 +1,7 @@
 namespace Checkpoint.Client.Compatibility;
 
 /// <summary>
-/// This folder keeps programs compiling that were written for the first release; docs/UPGRADING-FROM-0.1-AND-0.2.md describes it for users.
+/// This folder keeps programs compiling that were written for the first release; docs/OLDER-RELEASES.md describes it for users.
 /// Everything public in it is obsolete and forwards to the current API.
 /// </summary>
 internal static class Obsoletions

@@ -6,7 +6,7 @@ using Checkpoint.Actors.Configuration;
 namespace Checkpoint.Host.Compatibility;
 
 /// <summary>
-/// Makes a host file of the first release work (docs/UPGRADING-FROM-0.1-AND-0.2.md). Old keys stay in the configuration, where nothing
+/// Makes a host file of the first release work (docs/OLDER-RELEASES.md). Old keys stay in the configuration, where nothing
 /// reads them. Their translation is put above it, and the defaults that such a file lacks below it.
 /// </summary>
 internal static class OldHostFile

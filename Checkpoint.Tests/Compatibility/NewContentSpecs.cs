@@ -135,11 +135,11 @@ public sealed class NewContentSpecs : IAsyncLifetime
     {
         var program = Path.Combine(_cluster.Hosts.Directory, "read_all");
         var source = Repository.PathOf("Checkpoint.Tests/Compatibility/read_all.c");
-        string[] compile = [source, "-o", program, $"-I{folder}/../include", $"-L{folder}", $"-Wl,-rpath,{folder}", "-l:libSaCkpt.so.2"];
+        string[] compile = [source, "-o", program, $"-I{folder}/../include", $"-L{folder}", $"-Wl,-rpath,{folder}", "-lSaCkpt"];
         var build = await NativeRun.OfAsync("gcc", compile, socket: "", TimeSpan.FromMinutes(2));
         Assert.True(build.ExitCode == 0, build.Error);
 
-        var run = await NativeRun.OfAsync(program, ["zero", "raised"], Socket, TimeSpan.FromMinutes(2));
+        var run = await NativeRun.OfAsync(program, ["zero", "raised"], Socket, TimeSpan.FromMinutes(2), ("CHECKPOINT_PROFILE", "strict"));
 
         Assert.True(run.ExitCode == 0, run.Error);
         string[] keys = [.. (await DumpAsync("zero")).Keys, "a", "b", "c"];
