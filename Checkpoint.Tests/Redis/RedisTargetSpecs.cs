@@ -68,17 +68,19 @@ public sealed class RedisTargetSpecs(SharedRedisHost shared) : IClassFixture<Sha
         Assert.Contains("Redis is a replica", run.Error);
     }
 
-    [NeedsFact("redis-server", DisplayName = "A Redis that is about to evict keys is no success")]
+    [NeedsFact("redis-server", DisplayName = "A copy that does not fit stops before Redis evicts the keys of another database")]
     public async Task Nearly_full()
     {
-        await _ours.SayAsync("DEL large");
+        await _ours.CallAsync("EVAL", "for key = 1, 5000 do redis.call('set', key, string.rep('x', 1000)) end", "0");
+        await _theirs.SayAsync("SELECT 1; SET other 1; WAIT 2 0");
         var used = (await _theirs.CallAsync("INFO", "memory")).Text.Split("\r\n")[1]["used_memory:".Length..];
-        await _theirs.SayAsync($"CONFIG SET maxmemory-policy allkeys-lru; CONFIG SET maxmemory {long.Parse(used) + 600_000}");
+        await _theirs.SayAsync($"CONFIG SET maxmemory-policy allkeys-lru; CONFIG SET maxmemory {long.Parse(used) + 4_000_000}");
 
         var run = await MigrateAsync();
 
         Assert.Equal(1, run.ExitCode);
-        Assert.Contains("Redis may not keep the keys: it is within 1 MiB of its maxmemory", run.Error);
+        Assert.Contains("Redis is too close to its maxmemory", run.Error);
+        Assert.Contains("evicted_keys:0", await _theirs.SayAsync("INFO stats"));
     }
 
     private Task<CliRun> MigrateAsync(params string[] options) => MigrateToAsync($"{_redis.Port}", options);

@@ -117,14 +117,15 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
         using (var progress = BeginProgress())
         {
             if (report.IsToRedis)
-                await new RedisWriter(redis, report, progress, Clock).CopyAsync(stored, cancel);
+                await new RedisWriter(redis, source, report, progress, Clock).CopyAsync(stored, cancel);
             else
                 await new KeyCopier(link, checkpoint, report, progress).CopyAsync(source, cancel);
         }
 
         using (var progress = BeginProgress())
             await new KeyComparer(stored, source, report, Clock).CompareAsync(progress, cancel);
-        report.WhyNotKept = report.IsToRedis ? source.WhyNotKept() : null;
+        if (report.IsToRedis && source.LacksAppendOnlyFile)
+            report.Notes.Add("Redis has no append-only file, so a restart loses the copy until a snapshot is saved; BGSAVE saves one");
         report.EvictedKeys = source.CountEvictedKeys();
         report.OtherDatabases = source.OtherDatabases;
         report.Notes.AddRange(source.Notes);
@@ -149,7 +150,10 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
         if (existing is { Attributes.Flags: not CreationFlags.WriteAllReplicas })
             throw CliFailure.Refused(AisStatus.BadFlags, $"{name} is asynchronous or collocated, so Redis clients cannot use it", "choose another name");
         if (existing is { NumSections: > 0 } && !overwrites)
-            throw CliFailure.Refused(AisStatus.Exist, $"{name} has {existing.NumSections} keys; nothing was copied", "add --overwrite to replace those that Redis has too");
+            throw CliFailure.Refused(
+                AisStatus.Exist,
+                $"{name} has {existing.NumSections} keys; nothing was copied",
+                "name a new checkpoint, or add --overwrite. That deletes no keys, so those that Redis has deleted since an earlier copy stay");
         var attributes = existing?.Attributes ?? RedisKeys.Attributes;
         if (RedisKeys.WarningFor(name, attributes with { RetentionDuration = existing?.RetentionDuration ?? AisTime.End }) is { } warning)
             notes.Add(warning);

@@ -33,9 +33,6 @@ internal sealed class MigrationReport(CheckpointName? name)
     /// <summary>The first few of <see cref="OtherKeys"/> in a Redis that is the target.</summary>
     public List<string> SomeOtherKeys { get; } = [];
 
-    /// <inheritdoc cref="RedisSource.WhyNotKept"/>
-    public string? WhyNotKept { get; set; }
-
     /// <inheritdoc cref="RedisSource.CountEvictedKeys"/>
     public long? EvictedKeys { get; set; }
 
@@ -45,24 +42,15 @@ internal sealed class MigrationReport(CheckpointName? name)
     public List<string> Notes { get; } = [];
 
     /// <summary>Every key of the source is in the target. A key that was evicted before the copy reached it is on neither side.</summary>
-    public bool IsComplete => NotCopied.Count == 0 && Differences.Count == 0 && EvictedKeys is not > 0 && !TargetFaults.Any();
+    public bool IsComplete => NotCopied.Count == 0 && Differences.Count == 0 && EvictedKeys is not > 0 && OldKeys is null;
 
     /// <summary>A check that cannot see the commands has not shown that the application fits.</summary>
     public bool HasAllCommands => IgnoresMissingCommands || MissingCommands is [] || (MissingCommands is null && !IsCheck);
 
-    /// <summary>Why the application must not move to a Redis that has got the keys, each with its advice.</summary>
-    private IEnumerable<(string What, string Next)> TargetFaults
-    {
-        get
-        {
-            if (IsToRedis && OtherKeys > 0)
-                yield return (
-                    $"Redis also has {OtherKeys} keys that {name} does not have, such as {string.Join(", ", SomeOtherKeys.Select(EscapedText.Quoted))}",
-                    "if they are the application's, they would bring back done jobs and ended sessions: copy into an empty database instead");
-            if (WhyNotKept is not null)
-                yield return ($"Redis may not keep the keys: {WhyNotKept}", "remove the cause, and run this again with --overwrite");
-        }
-    }
+    /// <summary>Null unless Redis is the target, and has keys that the checkpoint lacks.</summary>
+    private string? OldKeys => IsToRedis && OtherKeys > 0
+        ? $"Redis also has {OtherKeys} keys that {name} does not have, such as {string.Join(", ", SomeOtherKeys.Select(EscapedText.Quoted))}"
+        : null;
 
     private IEnumerable<string> AllNotes
     {
@@ -91,9 +79,11 @@ internal sealed class MigrationReport(CheckpointName? name)
             terminal.Error.WriteLine(
                 $"  next: stop the writers of both sides. If {(IsToRedis ? $"{name}" : "Redis")} has the values that you want, run this again with --overwrite");
         if (EvictedKeys > 0)
-            terminal.Error.WriteLine($"checkpoint: Redis has evicted {EvictedKeys} keys during the copy, so keys may be missing on both sides");
-        foreach (var (what, next) in TargetFaults)
-            terminal.Error.WriteLine($"checkpoint: {what}\n  next: {next}");
+            terminal.Error.WriteLine($"checkpoint: Redis has evicted {EvictedKeys} keys during the copy, so keys may be missing "
+                + (IsToRedis ? "in any of its databases" : "on both sides"));
+        if (OldKeys is not null)
+            terminal.Error.WriteLine($"checkpoint: {OldKeys}\n  next: if they are the application's, they would bring back done jobs and "
+                + "ended sessions: copy into an empty database instead");
         WriteMissingCommands(terminal);
         foreach (var note in AllNotes)
             terminal.Error.WriteLine($"checkpoint: note: {note}");
@@ -118,7 +108,7 @@ internal sealed class MigrationReport(CheckpointName? name)
         else
             json.WriteNull("evicted");
         WriteTexts(json, "otherDatabases", OtherDatabases ?? []);
-        WriteTexts(json, "notes", AllNotes.Concat(TargetFaults.Select(fault => fault.What)));
+        WriteTexts(json, "notes", OldKeys is null ? AllNotes : AllNotes.Append(OldKeys));
         WriteTexts(json, "missingCommands", (MissingCommands ?? []).Select(command => command.Name));
         json.WriteEndObject();
     }

@@ -46,6 +46,8 @@ internal sealed class RedisSource
     /// <summary>The server is a host of Checkpoint.</summary>
     public bool IsCheckpoint => _infoAtStart?.GetValueOrDefault("server_name") == "checkpoint";
 
+    public bool LacksAppendOnlyFile => _infoAtStart?.GetValueOrDefault("aof_enabled") == "0";
+
     public bool IsReplica => AskHello("role", "role") is "replica" or "slave";
 
     /// <summary>The other databases that have keys, by their numbers. Null if Redis refuses INFO.</summary>
@@ -89,18 +91,8 @@ internal sealed class RedisSource
         return missing?.Except(ofTools).ToList();
     }
 
-    /// <summary>Why a Redis may lose the keys that it has just been given; null if it keeps them.</summary>
-    public string? WhyNotKept()
-    {
-        var info = ReadInfo();
-        if (IsReplica)
-            return "it is a replica, so its next synchronization replaces its keys";
-        if (IsNearlyFull(info))
-            return "it is within 1 MiB of its maxmemory, so its next writes evict keys";
-        if (info?.GetValueOrDefault("aof_enabled") == "0")
-            Notes.Add("Redis has no append-only file, so a restart loses the copy until a snapshot is saved; BGSAVE saves one");
-        return null;
-    }
+    /// <summary>Whether Redis would come so close to its maxmemory that it evicts keys, which may be those of other databases.</summary>
+    public bool WouldEvict(long addedBytes) => MayEvict(_infoAtStart) && IsNearlyFull(ReadInfo("memory"), addedBytes);
 
     private List<(string Name, long Calls)>? FindUnsupportedCommands()
     {
@@ -127,11 +119,12 @@ internal sealed class RedisSource
     private static long? NumberOf(Dictionary<string, string>? info, string name) =>
         long.TryParse(info?.GetValueOrDefault(name), out var number) ? number : null;
 
+    private static bool MayEvict(Dictionary<string, string>? info) =>
+        info?.GetValueOrDefault("maxmemory_policy") is not (null or "noeviction") && NumberOf(info, "maxmemory") > 0;
+
     /// <summary>Redis evicts before it answers the first INFO, so no count shows those keys.</summary>
-    private static bool IsNearlyFull(Dictionary<string, string>? info) =>
-        info?.GetValueOrDefault("maxmemory_policy") is not (null or "noeviction")
-        && NumberOf(info, "maxmemory") is > 0 and var limit
-        && limit - NumberOf(info, "used_memory") < HeadroomBytes;
+    private static bool IsNearlyFull(Dictionary<string, string>? info, long addedBytes = 0) =>
+        MayEvict(info) && NumberOf(info, "maxmemory") - NumberOf(info, "used_memory") < HeadroomBytes + addedBytes;
 
     /// <summary>A replica whose master has died may be the last copy, so only one that has never had the data is refused.</summary>
     private void CheckReplica()

@@ -4,10 +4,14 @@ using Checkpoint.Protocol.Collections;
 namespace Checkpoint.Cli.Migration;
 
 /// <summary>Writes the keys of a checkpoint into a Redis. It ends at the first refusal, which would hit the other keys too.</summary>
-internal sealed class RedisWriter(RedisConnection redis, MigrationReport report, SectionProgress progress, TimeProvider clock)
+internal sealed class RedisWriter(
+    RedisConnection redis, RedisSource target, MigrationReport report, SectionProgress progress, TimeProvider clock)
 {
     /// <summary>No Redis can be set to refuse a shorter argument.</summary>
     private const int AcceptedBytes = 1 << 20;
+
+    /// <summary>About what Redis needs for a key or an element beside its bytes.</summary>
+    private const int WordOverheadBytes = 64;
 
     /// <summary>Redis closes the connection at an argument above one of these.</summary>
     private static readonly string[] SizeSettings = ["proto-max-bulk-len", "client-query-buffer-limit"];
@@ -98,7 +102,10 @@ internal sealed class RedisWriter(RedisConnection redis, MigrationReport report,
         try
         {
             foreach (var commands in KeyBatches.Of(keys.SelectMany(CommandsOf), KeyCommands.BytesOf))
+            {
+                RequireRoom(commands);
                 Send(commands);
+            }
         }
         catch (Exception failed) when (failed is CliFailure or WireFormatException)
         {
@@ -112,6 +119,17 @@ internal sealed class RedisWriter(RedisConnection redis, MigrationReport report,
             report.Bytes += key.Facts.Size;
             progress.AddSection(0);
         }
+    }
+
+    /// <summary>Redis holds the request and the values at the same time.</summary>
+    private void RequireRoom(List<object[]> commands)
+    {
+        var bytes = commands.Sum(command => (2 * KeyCommands.BytesOf(command)) + (WordOverheadBytes * command.Length));
+        if (target.WouldEvict(bytes))
+            throw new CliFailure(
+                ExitCode.Refused,
+                $"Redis is too close to its maxmemory after {report.Copied.Count} keys, and would evict keys of any database for the next ones",
+                "raise its maxmemory, and run this again with --overwrite");
     }
 
     private IEnumerable<object[]> CommandsOf(StoredKey key)
@@ -131,7 +149,8 @@ internal sealed class RedisWriter(RedisConnection redis, MigrationReport report,
             throw new CliFailure(
                 ExitCode.Refused,
                 $"Redis has refused {commands[refused][0]} after {report.Copied.Count} keys: {replies[refused].Error}",
-                "remove the cause, and run this again with --overwrite. Streams need Redis 7 or Valkey");
+                "remove the cause, and run this again with --overwrite"
+                + (commands[refused][0] is "XSETID" or "XGROUP" ? ". Streams need Redis 7 or Valkey" : ""));
         progress.AddBytes(commands.Sum(KeyCommands.BytesOf));
     }
 
