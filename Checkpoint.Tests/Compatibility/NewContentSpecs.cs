@@ -84,6 +84,12 @@ public sealed class NewContentSpecs : IAsyncLifetime
         await _cluster.RunAsync("raise", "raised", "--max-sections", "10");
         foreach (var id in (string[])["b", "c"])
             await _cluster.RunAsync("put", "raised", id, "2");
+
+        // A C program opens only names of this form.
+        var file = Path.Combine(_cluster.Hosts.Directory, "all");
+        await _cluster.RunAsync("export", file);
+        foreach (var name in (string[])["zero", "raised"])
+            await _cluster.RunAsync("import", file, name, "--as", $"safCkpt={name}");
     }
 
     private async Task CheckReadsAsync(int release)
@@ -139,7 +145,7 @@ public sealed class NewContentSpecs : IAsyncLifetime
         var build = await NativeRun.OfAsync("gcc", compile, socket: "", TimeSpan.FromMinutes(2));
         Assert.True(build.ExitCode == 0, build.Error);
 
-        var run = await NativeRun.OfAsync(program, ["zero", "raised"], Socket, TimeSpan.FromMinutes(2), ("CHECKPOINT_PROFILE", "strict"));
+        var run = await NativeRun.OfAsync(program, ["safCkpt=zero", "safCkpt=raised"], Socket, TimeSpan.FromMinutes(2));
 
         Assert.True(run.ExitCode == 0, run.Error);
         string[] keys = [.. (await DumpAsync("zero")).Keys, "a", "b", "c"];
