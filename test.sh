@@ -117,6 +117,7 @@ install_missing() {
   [ -e /usr/share/kamailio/db_redis ] || install_packages "Kamailio keeps registrations in the hosts" kamailio-redis-modules
   command -v rtpengine >/dev/null || install_server rtpengine-daemon
   { command -v nft >/dev/null && [ -e /usr/share/doc/libjemalloc2 ]; } || install_packages "tests of Redis clients" nftables libjemalloc2
+  [ "$suite" != release ] || [ -e /usr/sbin/nutcracker ] || install_server nutcracker
   command -v prometheus >/dev/null || install_server prometheus
   command -v prometheus-redis-exporter >/dev/null || install_server prometheus-redis-exporter
   { hash curl ip jq openssl sqlite3 2>/dev/null && [ -e /usr/include/hiredis ]; } || install_packages "the trials" curl iproute2 jq openssl sqlite3 libhiredis-dev

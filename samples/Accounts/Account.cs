@@ -8,12 +8,12 @@ namespace Accounts;
 internal sealed class Account : ReceiveActor
 {
     private readonly SectionId _section;
-    private readonly ICheckpoint _accounts;
+    private readonly Task<ICheckpoint> _part;
 
-    public Account(string name, ICheckpoint accounts)
+    public Account(string name, Parts parts)
     {
         _section = new SectionId(name);
-        _accounts = accounts;
+        _part = parts.OfAsync(name);
         ReceiveAsync<GetBalance>(_ => ReplyAsync(ReadAsync()));
         ReceiveAsync<Deposit>(deposit => ReplyAsync(DepositAsync(deposit)));
     }
@@ -33,15 +33,18 @@ internal sealed class Account : ReceiveActor
 
     private async Task<IAccountReply> ReadAsync()
     {
-        var balance = await _accounts.TryReadAsync(_section, BalanceJson.Default.Balance);
+        var accounts = await _part;
+        var balance = await accounts.TryReadAsync(_section, BalanceJson.Default.Balance);
         return new Statement(balance ?? Balance.Empty, Environment.ProcessId);
     }
 
     private async Task<IAccountReply> DepositAsync(Deposit deposit)
     {
+        var accounts = await _part;
+
         // UpdateAsync writes only if the section is unchanged since it read it, and otherwise starts over.
         // So an old owner that wakes from a pause cannot overwrite what the new owner has saved.
-        var balance = await _accounts.UpdateAsync(_section, saved => (saved ?? Balance.Empty).After(deposit), BalanceJson.Default.Balance);
+        var balance = await accounts.UpdateAsync(_section, saved => (saved ?? Balance.Empty).After(deposit), BalanceJson.Default.Balance);
         return balance.Deposits >= deposit.Number ? new Statement(balance, Environment.ProcessId) : new OutOfOrder(balance.Deposits + 1);
     }
 }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Hosting;
+using Checkpoint;
 using Checkpoint.Client;
 
 var builder = WebApplication.CreateBuilder(args);
@@ -20,20 +21,57 @@ builder.Services.AddAkka("bank", akka => akka
     .WithShardRegion<Account>(
         "accounts",
         (_, _, services) => name => services.Props<Account>(name),
-        HashCodeMessageExtractor.Create(maxNumberOfShards: 20, message => (message as IAccountCommand)?.Name),
+        Parts.Shards,
         new ShardOptions { StateStoreMode = StateStoreMode.DData }));
 
 // The client runs in that actor system, and reaches the hosts' receptionists with a ClusterClient.
 builder.AddCheckpointClient((services, options) => options with { ActorSystem = services.GetRequiredService<ActorSystem>() });
 
-// Each account is a section, and the default allows only 65,536. Sections that do not exist cost nothing.
-builder.Services.AddCheckpoint("accounts", new() { Retention = Timeout.InfiniteTimeSpan, MaxSections = 10_000_000 });
+// Further parts of the accounts have the connection strings checkpoint-2, checkpoint-3 and so on.
+var further = builder.Configuration.GetSection("ConnectionStrings").GetChildren().Count(one => one.Key.StartsWith("checkpoint-", StringComparison.Ordinal));
+var keys = Enumerable.Range(2, further).Select(number => $"{number}").ToList();
+foreach (var key in keys)
+{
+    _ = builder.Configuration.GetConnectionString($"checkpoint-{key}") ?? throw new WrongPartsException($"checkpoint-{key} is missing");
+    builder.AddKeyedCheckpointClient(key);
+}
 
-var app = builder.Build();
+builder.Services.AddSingleton(services => new Parts(
+    [services.GetRequiredService<ICheckpointClient>(), .. keys.Select(key => services.GetRequiredKeyedService<ICheckpointClient>(key))]));
+
+await using var app = builder.Build();
 var account = app.MapGroup("/{name:alpha:maxlength(32)}");
 account.MapGet("", (string name) => AskAsync(new GetBalance(name)));
 account.MapPut("/{number:min(1)}", (string name, long number, int amount) => AskAsync(new Deposit(name, number, amount)));
-await app.RunAsync();
+await app.StartAsync();
+var exitCode = await OpenPartsAsync(app.Lifetime.ApplicationStopping);
+await app.WaitForShutdownAsync();
+return exitCode;
+
+async Task<int> OpenPartsAsync(CancellationToken stopping)
+{
+    while (!stopping.IsCancellationRequested)
+    {
+        try
+        {
+            await app.Services.GetRequiredService<Parts>().OpenAsync(CancellationToken.None);
+            break;
+        }
+        catch (CheckpointException away) when (away.Status is AisStatus.TryAgain or AisStatus.Timeout)
+        {
+            // Each call has waited for its timeout, so this loop needs no pause.
+            await Console.Error.WriteLineAsync($"Accounts waits for its clusters: {away.Message}");
+        }
+        catch (WrongPartsException wrong)
+        {
+            await Console.Error.WriteLineAsync($"Accounts cannot start: {wrong.Message}");
+            app.Lifetime.StopApplication();
+            return 1;
+        }
+    }
+
+    return 0;
+}
 
 async Task<IResult> AskAsync(IAccountCommand command)
 {
