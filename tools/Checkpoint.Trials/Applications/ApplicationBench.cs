@@ -46,11 +46,8 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
         "snapshots" => CompareSnapshotStoresAsync(),
         "save" or "refresh" => CompareCachesAsync(row, isFirst),
         "cache" => CompareAsync(row, isFirst, [.. _targets.Select(target => new Workload(target.Name, target, StartCache(target)))]),
-        _ => CompareAsync(row, isFirst, [.. TargetsOf(row).Select(target => new Workload(target.Name, target, StartProgram(row, target)))]),
+        _ => CompareAsync(row, isFirst, [.. _targets.Select(target => new Workload(target.Name, target, StartProgram(row, target)))]),
     };
-
-    /// <summary>The other revision may lack consumer groups.</summary>
-    private List<Target> TargetsOf(string row) => row == "group" ? [_targets[0], _targets[^1]] : _targets;
 
     private async Task AddHostsAsync(string name, TrialSite site)
     {
