@@ -51,7 +51,9 @@ public sealed class Session : ReceiveActor
     /// <summary>Only a client that can read export format 3 asks which checkpoints need it.</summary>
     private bool _knowsExportVersion3;
 
-    /// <summary>Null unless the client has asked for the checkpoints with Redis keys, and not for those that need export format 3.</summary>
+    /// <summary>
+    /// Null unless the client has asked for the checkpoints with Redis keys, and not for those that need export format 3.
+    /// </summary>
     private OlderDump? _olderDump;
 
     public Session(SessionSetup setup)

@@ -33,13 +33,15 @@ internal sealed class MirrorFiles(string directory, TimeProvider clock, Action<s
     /// <returns>Null if the text is no record of a round.</returns>
     public static SavedRound? RoundOf(string text, long wallOffset, long now)
     {
-        var numbers = Array.ConvertAll(text.Split(' '), word => long.TryParse(word, CultureInfo.InvariantCulture, out var number) ? number : -1);
+        var numbers =
+            Array.ConvertAll(text.Split(' '), word => long.TryParse(word, CultureInfo.InvariantCulture, out var number) ? number : -1);
         return numbers is [RoundFormat, > 0 and var time, > 0 and var askedAt, .. var restores]
             ? new(time, Math.Min(askedAt - wallOffset, now), restores.ToHashSet())
             : null;
     }
 
-    public SavedRound? ReadRound() => File.Exists(RoundFile) ? RoundOf(File.ReadAllText(RoundFile), WallOffset, clock.GetTimestamp()) : null;
+    public SavedRound? ReadRound() =>
+        File.Exists(RoundFile) ? RoundOf(File.ReadAllText(RoundFile), WallOffset, clock.GetTimestamp()) : null;
 
     /// <summary>For a store that lacks its last commits, of which the record would promise too much.</summary>
     public void ForgetRound() => File.Delete(RoundFile);

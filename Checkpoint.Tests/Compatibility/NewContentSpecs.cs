@@ -45,7 +45,8 @@ public sealed class NewContentSpecs : IAsyncLifetime
     }
 
     private static Dictionary<string, string?> ElementsOf(string dump) =>
-        JsonNode.Parse(dump)!["sections"]!.AsArray().ToDictionary(section => $"{section!["id"]}", section => section!["elements"]?.ToJsonString());
+        JsonNode.Parse(
+            dump)!["sections"]!.AsArray().ToDictionary(section => $"{section!["id"]}", section => section!["elements"]?.ToJsonString());
 
     private async Task CheckAsync(params int[] releases)
     {
@@ -79,7 +80,8 @@ public sealed class NewContentSpecs : IAsyncLifetime
             + "STREAMS jobs >; XADD flat 1 f v; XADD flat 2 f v; XDEL flat 1; XGROUP CREATE empty g $ MKSTREAM; PFADD visitors a b; "
             + "SET text t EX 5000; HSET small f v; SELECT 1");
         Assert.DoesNotContain("; -", replies);
-        await client.PipelineAsync([.. numbers.Select(number => new[] { "RPUSH", "list", $"{number}{Padding}" }), ["LTRIM", "list", "300", "-1"]]);
+        await client.PipelineAsync(
+            [.. numbers.Select(number => new[] { "RPUSH", "list", $"{number}{Padding}" }), ["LTRIM", "list", "300", "-1"]]);
         await _cluster.RunAsync("put", "raised", "a", "1", "--max-sections", "2", "--retention", "forever");
         await _cluster.RunAsync("raise", "raised", "--max-sections", "10");
         foreach (var id in (string[])["b", "c"])

@@ -2,7 +2,10 @@ using Checkpoint.Fuzz;
 
 namespace Checkpoint.Tests.Inputs;
 
-/// <summary>The short form of <c>tools/Checkpoint.Fuzz</c>. It mutates the first inputs at random, without the guidance of coverage.</summary>
+/// <summary>
+/// The short form of <c>tools/Checkpoint.Fuzz</c>. It mutates the first inputs at random, without the guidance of coverage.
+/// CHECKPOINT_FUZZ_FACTOR multiplies their number.
+/// </summary>
 public sealed class FuzzTests
 {
     private static readonly byte[] Edges = [0, 0, 1, 2, 3, 0x10, 0x7F, 0x80, 0xFF];
@@ -21,7 +24,8 @@ public sealed class FuzzTests
         var factor = int.Parse(Environment.GetEnvironmentVariable("CHECKPOINT_FUZZ_FACTOR") ?? "1");
         Dictionary<string, string> findings = [];
 
-        foreach (var input in seeds.Concat(Enumerable.Range(0, factor * count).Select(index => Mutated(seeds[index % seeds.Count], random))))
+        var mutated = Enumerable.Range(0, factor * count).Select(index => Mutated(seeds[index % seeds.Count], random));
+        foreach (var input in seeds.Concat(mutated))
         {
             var failure = (await Record.ExceptionAsync(() => target.RunAsync(input)))?.GetBaseException();
             if (failure is not null)
@@ -38,7 +42,8 @@ public sealed class FuzzTests
     {
         byte[] input = [.. seed, .. random.GetItems(Edges, random.Next(3) == 0 ? 8 : 0)];
         for (var count = 1 + random.Next(6); count > 0; count--)
-            input[random.Next(Math.Min(input.Length, 400))] = random.Next(2) == 0 ? Edges[random.Next(Edges.Length)] : (byte)random.Next(256);
+            input[random.Next(Math.Min(input.Length, 400))] =
+                random.Next(2) == 0 ? Edges[random.Next(Edges.Length)] : (byte)random.Next(256);
         return random.Next(10) == 0 ? input[..random.Next(input.Length)] : input;
     }
 }

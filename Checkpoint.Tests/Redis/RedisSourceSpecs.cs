@@ -66,7 +66,8 @@ public sealed class RedisSourceSpecs(SharedRedisHost shared) : IClassFixture<Sha
         var run = await MigrateAsync("", "/2", "inspected");
 
         Assert.True(run.ExitCode == 0, run.Error);
-        Assert.Contains("note: Redis has run commands that Checkpoint lacks, and that usually come from tools: DUMP, OBJECT IDLETIME", run.Error);
+        Assert.Contains(
+            "note: Redis has run commands that Checkpoint lacks, and that usually come from tools: DUMP, OBJECT IDLETIME", run.Error);
     }
 
     [NeedsFact("redis-server", DisplayName = "migrate reads many large values and large collections without making a full Redis evict")]

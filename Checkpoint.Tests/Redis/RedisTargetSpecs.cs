@@ -86,5 +86,6 @@ public sealed class RedisTargetSpecs(SharedRedisHost shared) : IClassFixture<Sha
     private Task<CliRun> MigrateAsync(params string[] options) => MigrateToAsync($"{_redis.Port}", options);
 
     private Task<CliRun> MigrateToAsync(string port, params string[] options) => CliRun.OfAsync(
-        ["migrate", $"redis://127.0.0.1:{port}", "zero", "--to-redis", .. options, "--socket", shared.Cluster.Hosts.SocketPath(0), "--timeout", "60s"]);
+        ["migrate", $"redis://127.0.0.1:{port}",
+            "zero", "--to-redis", .. options, "--socket", shared.Cluster.Hosts.SocketPath(0), "--timeout", "60s"]);
 }

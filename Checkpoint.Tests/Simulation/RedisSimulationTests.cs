@@ -4,7 +4,7 @@ namespace Checkpoint.Tests.Simulation;
 
 public sealed class RedisSimulationTests
 {
-    [Fact(DisplayName = "X4 to X7, X10 to X12, X14: Redis commands keep their order, count once, show only committed data and miss no element, in every schedule of faults")]
+    [Fact(DisplayName = "X4 to X7, X10 to X12, X14: Redis commands keep their guarantees in every schedule of faults")]
     public void Pipelines()
     {
         var schedules = Enumerable.Range(1, 20).Select(seed => new SimSchedule((ulong)seed, SimProfile.Of(ScheduleKind.Redis, (ulong)seed))).ToList();

@@ -157,7 +157,8 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     [Trait("Category", "Release")]
     public Task Restore() => RunAsync("run.sh restore --sections 1000 --minutes 0", "ok: 1000 sections: .* 0 wrong");
 
-    [NeedsFact(Root, "nutcracker", "redis-cli", "curl", "jq", DisplayName = "several-clusters.sh runs the page, and three clusters hold more")]
+    [NeedsFact(
+        Root, "nutcracker", "redis-cli", "curl", "jq", DisplayName = "several-clusters.sh runs the page, and three clusters hold more")]
     [Trait("Category", "Release")]
     public Task Several_clusters() => RunAsync("several-clusters.sh --seed 1", @"ok: one cluster holds \d+ accounts");
 

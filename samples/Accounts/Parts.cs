@@ -72,6 +72,7 @@ internal sealed class Parts(IReadOnlyList<ICheckpointClient> clients)
         var saved = part is null ? null : await part.TryReadAsync(Place, cancel);
         var found = saved is { } bytes ? Encoding.UTF8.GetString(bytes.Span) : null;
         if (found != PlaceOf(index) && (found is not null || !mayLackIt))
-            throw new WrongPartsException($"connection string {index + 1} must lead to {PlaceOf(index)}, but leads to {found ?? "no part"}");
+            throw new WrongPartsException(
+                $"connection string {index + 1} must lead to {PlaceOf(index)}, but leads to {found ?? "no part"}");
     }
 }

@@ -28,7 +28,8 @@ builder.Services.AddAkka("bank", akka => akka
 builder.AddCheckpointClient((services, options) => options with { ActorSystem = services.GetRequiredService<ActorSystem>() });
 
 // Further parts of the accounts have the connection strings checkpoint-2, checkpoint-3 and so on.
-var further = builder.Configuration.GetSection("ConnectionStrings").GetChildren().Count(one => one.Key.StartsWith("checkpoint-", StringComparison.Ordinal));
+var connections = builder.Configuration.GetSection("ConnectionStrings").GetChildren();
+var further = connections.Count(one => one.Key.StartsWith("checkpoint-", StringComparison.Ordinal));
 var keys = Enumerable.Range(2, further).Select(number => $"{number}").ToList();
 foreach (var key in keys)
 {

@@ -2,7 +2,9 @@ using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Fuzz;
 
-/// <summary>A string that a client has SET and then uses as a HyperLogLog. An input is repeated to the length of a dense one, too.</summary>
+/// <summary>
+/// A string that a client has SET and then uses as a HyperLogLog. An input is repeated to the length of a dense one, too.
+/// </summary>
 public sealed class HyperLogLogTarget : Target
 {
     private const int DenseBytes = 12_304;

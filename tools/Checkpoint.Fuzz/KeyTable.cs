@@ -6,7 +6,9 @@ using Checkpoint.Redis;
 
 namespace Checkpoint.Fuzz;
 
-/// <summary>A Redis database without a host. The product's own batches run the commands, and its own table checks and applies them.</summary>
+/// <summary>
+/// A Redis database without a host. The product's own batches run the commands, and its own table checks and applies them.
+/// </summary>
 internal sealed class KeyTable : IKeyReader, IDisposable
 {
     private const long Now = 1_800_000_000 * AisTime.NanosecondsPerSecond;

@@ -17,7 +17,8 @@ public sealed class PagesTarget : ValueTarget
     [
         (
             [.. Repeat(1400, number => $"rpush k {number}{Padding}"), "ltrim k 700 -1"],
-            [.. Common, "lpop k 20", "rpop k", $"lpush k {new('y', 9000)}", "lrange k 0 30", "ltrim k 300 -50", "lset k 9 v", "lrem k 1 v"]),
+            [.. Common, "lpop k 20", "rpop k", $"lpush k {new('y', 9000)}", "lrange k 0 30", "ltrim k 300 -50",
+                "lset k 9 v", "lrem k 1 v"]),
         (
             [.. Repeat(700, number => $"zadd k {number} {number}{Padding}"), "zremrangebyrank k 0 299"],
             [.. Common, "zadd k 5 m", "zpopmin k 9", "zrange k 0 20", "zremrangebyrank k 9 300", "zscan k 0", $"zrank k 400{Padding}"]),

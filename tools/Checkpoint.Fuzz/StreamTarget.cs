@@ -19,7 +19,8 @@ public sealed class StreamTarget : ValueTarget
 
     public override IReadOnlySet<string> Elsewhere { get; } = new HashSet<string> { "Verify" };
 
-    protected override IEnumerable<(IEnumerable<string> Setup, string[] Commands)> Values => [(StreamOf(6), Commands), (StreamOf(300), Commands)];
+    protected override IEnumerable<(IEnumerable<string> Setup, string[] Commands)> Values =>
+        [(StreamOf(6), Commands), (StreamOf(300), Commands)];
 
     private static IEnumerable<string> StreamOf(int entries) =>
     [

@@ -23,7 +23,8 @@ public abstract class ValueTarget : Target
     /// <summary>For each sound value, the commands that make it as the key "k", and the commands that an input can choose.</summary>
     protected abstract IEnumerable<(IEnumerable<string> Setup, string[] Commands)> Values { get; }
 
-    private List<(FoundSection Section, string[] Commands)> Sound => field ??= [.. Values.Select(value => (Make(value.Setup), value.Commands))];
+    private List<(FoundSection Section, string[] Commands)> Sound =>
+        field ??= [.. Values.Select(value => (Make(value.Setup), value.Commands))];
 
     public override IEnumerable<byte[]> Seeds(string goldenFiles) =>
         from value in Sound.Index()

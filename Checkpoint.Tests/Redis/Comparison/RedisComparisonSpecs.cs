@@ -93,7 +93,8 @@ public sealed class RedisComparisonSpecs(ITestOutputHelper output) : IAsyncLifet
         foreach (var (round, end) in random.EndsOfGroup().Index())
         {
             var writer = pairs[round % Hosts];
-            await writer.CompareAsync(["SELECT", "0"], ["DEL", "w1", "w2"], ["SADD", "w2", "1"], ["XGROUP", "CREATE", "w1", "g1", "0", "MKSTREAM"]);
+            await writer.CompareAsync(
+                ["SELECT", "0"], ["DEL", "w1", "w2"], ["SADD", "w2", "1"], ["XGROUP", "CREATE", "w1", "g1", "0", "MKSTREAM"]);
             await worker.CompareWaitAsync(wait, pairs[0], writer, [end]);
         }
     }
@@ -118,7 +119,8 @@ public sealed class RedisComparisonSpecs(ITestOutputHelper output) : IAsyncLifet
         await pairs[0].CompareAsync([["SELECT", "0"], .. random.Shrinking()]);
         await pairs[1].CompareWatchAsync("shrunk", AwaitCompactionAsync, "its compaction");
 
-        Task AwaitCompactionAsync() => Eventually.TrueAsync("the key shrinks", async () => await pairs[1].OurUsageAsync("shrunk") < 1_300_000);
+        Task AwaitCompactionAsync() =>
+            Eventually.TrueAsync("the key shrinks", async () => await pairs[1].OurUsageAsync("shrunk") < 1_300_000);
     }
 
     private async Task<string> StartRedisAsync()

@@ -37,7 +37,9 @@ internal sealed partial class ClusterJson : JsonSerializerContext
                 throw new JsonException($"its format must be a whole number, such as {Format} or {FormatWithMirrors}");
             if (format > FormatWithMirrors)
                 throw new CliFailure(
-                    ExitCode.LocalFile, $"{source} has format {format}, and this release reads up to {FormatWithMirrors}", "use a later release");
+                    ExitCode.LocalFile,
+                    $"{source} has format {format}, and this release reads up to {FormatWithMirrors}",
+                    "use a later release");
             var value = json.Deserialize(type)!;
             var plan = value as ClusterPlan ?? (value as BundleManifest)!.Cluster;
             return plan.FindFault() is { } fault ? throw new JsonException(fault) : value;

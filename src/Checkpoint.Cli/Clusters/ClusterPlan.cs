@@ -57,7 +57,7 @@ internal sealed record ClusterPlan(
             return "a list has a null";
         if (machines.FirstOrDefault(machine => !HostNames.IsHostName(machine.Name) || !HostNames.IsNodeName(machine.Node)) is { } wrong)
             return $"'{wrong.Name}' and '{wrong.Node}' cannot name a machine and its node";
-        if (machines.DistinctBy(machine => machine.Name).Count() + machines.DistinctBy(machine => machine.Node).Count() < 2 * machines.Count)
+        if (machines.Any(one => machines.Count(other => other.Name == one.Name || other.Node == one.Node) > 1))
             return "two machines have the same name";
         if (EtcdMachines().Count == 0 || Machines.Count > MachinesMax)
             return $"it must have machines with etcd, and at most {MachinesMax} machines";

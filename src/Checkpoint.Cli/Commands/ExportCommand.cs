@@ -52,7 +52,10 @@ public static class ExportCommand
             {
                 using var output = new ExportOutput(invocation.Terminal, path, replaces, cancel);
                 isStandardOutput = output.IsStandardOutput;
-                await (Store is var (directory, program) ? WriteStoreAsync(directory, program, output, cancel) : WriteAsync(output, cancel));
+                if (Store is var (directory, program))
+                    await WriteStoreAsync(directory, program, output, cancel);
+                else
+                    await WriteAsync(output, cancel);
                 output.Finish();
                 if (!forces && output.Replacement is var (old, successor))
                     Protect(old, successor);

@@ -59,7 +59,8 @@ public static class ImportCommand
         // Only programs with OpenSAF's profile can open a longer name, so such a name may only replace another one.
         const int NameMaxBytes = CheckpointName.PlainLengthMaxBytes;
         if (rename.Bytes.Length > NameMaxBytes && chosen.Exists(planned => planned.Checkpoint.Name.Bytes.Length <= NameMaxBytes))
-            throw new CliFailure(ExitCode.Usage, $"--as: a checkpoint's name has 1 to {NameMaxBytes} bytes, this one has {rename.Bytes.Length}");
+            throw new CliFailure(
+                ExitCode.Usage, $"--as: a checkpoint's name has 1 to {NameMaxBytes} bytes, this one has {rename.Bytes.Length}");
         return chosen is [var only]
             ? [only with { Checkpoint = only.Checkpoint with { Name = rename } }]
             : throw new CliFailure(ExitCode.Usage, $"--as takes one checkpoint, and not {chosen.Count}", "name it after the file; --list shows the names");

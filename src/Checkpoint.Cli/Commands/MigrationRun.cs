@@ -57,7 +57,8 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
                     $"URL names a host of Checkpoint, which may have {name} itself; nothing was copied",
                     "name a Redis or a Valkey. Between clusters of Checkpoint, use 'checkpoint export' and 'import'");
             if (report.IsToRedis && source.IsReplica)
-                throw new CliFailure(ExitCode.Refused, "Redis is a replica, which would not keep the keys; nothing was copied", "name its master");
+                throw new CliFailure(
+                    ExitCode.Refused, "Redis is a replica, which would not keep the keys; nothing was copied", "name its master");
             report.MissingCommands = report.IsToRedis ? [] : source.FindMissingCommands();
             checkpoint = report.IsToRedis
                 ? await OpenToReadAsync(link, name, overwrites ? 0 : source.CountKeys(), cancel)
@@ -153,7 +154,7 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
             throw CliFailure.Refused(
                 AisStatus.Exist,
                 $"{name} has {existing.NumSections} keys; nothing was copied",
-                "name a new checkpoint, or add --overwrite. That deletes no keys, so those that Redis has deleted since an earlier copy stay");
+                "name a new checkpoint, or add --overwrite. That keeps the keys that Redis has deleted since an earlier copy");
         var attributes = existing?.Attributes ?? RedisKeys.Attributes;
         if (RedisKeys.WarningFor(name, attributes with { RetentionDuration = existing?.RetentionDuration ?? AisTime.End }) is { } warning)
             notes.Add(warning);

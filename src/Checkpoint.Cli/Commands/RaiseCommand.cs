@@ -38,7 +38,8 @@ public static class RaiseCommand
         if (wanted == new CheckpointLimits())
             throw new CliFailure(ExitCode.Usage, "raise got no limit above 0", "name one, such as --max-sections 1000000");
         if (wanted.MaxSectionIdSize > SectionId.LengthMaxBytes)
-            throw new CliFailure(ExitCode.Usage, $"--max-section-id-size is too high: a section id has at most {SectionId.LengthMaxBytes} bytes");
+            throw new CliFailure(
+                ExitCode.Usage, $"--max-section-id-size is too high: a section id has at most {SectionId.LengthMaxBytes} bytes");
         await using var link = await invocation.ConnectAsync(cancel);
         var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Write, cancel), cancel);
         await link.CallAsync(_ => opened.RaiseLimitsAsync(wanted, cancel), cancel);

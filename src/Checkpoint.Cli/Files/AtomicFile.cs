@@ -24,7 +24,8 @@ internal sealed class AtomicFile : IDisposable
         (_path, _cancel) = (Path.GetFullPath(path), cancel);
         _directory = Path.GetDirectoryName(_path)!;
         PartialPath = Path.Combine(_directory, $"checkpoint-{Guid.NewGuid():N}.partial");
-        _file = new FileStream(PartialPath, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0, UnixCreateMode = mode });
+        var how = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0, UnixCreateMode = mode };
+        _file = new FileStream(PartialPath, how);
         _onCancel = cancel.Register(DeletePartial);
         Stream = new DescriptorStream(FileCalls.DescriptorOf(_file));
     }

@@ -54,7 +54,8 @@ internal static class KeyCommands
         foreach (var entry in group.PendingFrom(default))
         {
             var time = entry.DeliveredAt + clockOffset;
-            yield return ["XCLAIM", key, group.Name, entry.Consumer, 0, entry.Id, "TIME", time, "RETRYCOUNT", entry.Deliveries, "FORCE", "JUSTID"];
+            object[] options = ["TIME", time, "RETRYCOUNT", entry.Deliveries, "FORCE", "JUSTID"];
+            yield return ["XCLAIM", key, group.Name, entry.Consumer, 0, entry.Id, .. options];
         }
     }
 }

@@ -49,7 +49,8 @@ internal sealed class MigrationReport(CheckpointName? name)
 
     /// <summary>Null unless Redis is the target, and has keys that the checkpoint lacks.</summary>
     private string? OldKeys => IsToRedis && OtherKeys > 0
-        ? $"Redis also has {OtherKeys} keys that {name} does not have, such as {string.Join(", ", SomeOtherKeys.Select(EscapedText.Quoted))}"
+        ? $"Redis also has {OtherKeys} keys that {name} does not have, such as "
+            + string.Join(", ", SomeOtherKeys.Select(EscapedText.Quoted))
         : null;
 
     private IEnumerable<string> AllNotes

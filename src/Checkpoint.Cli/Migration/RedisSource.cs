@@ -85,7 +85,8 @@ internal sealed class RedisSource
         if (ofTools.Count > 0)
         {
             var names = string.Join(", ", ofTools.Select(command => command.Name.Replace('|', ' ').ToUpperInvariant()));
-            Notes.Add($"Redis has run commands that Checkpoint lacks, and that usually come from tools: {ByteText.Of(Encoding.UTF8.GetBytes(names))}");
+            var printable = ByteText.Of(Encoding.UTF8.GetBytes(names));
+            Notes.Add($"Redis has run commands that Checkpoint lacks, and that usually come from tools: {printable}");
         }
 
         return missing?.Except(ofTools).ToList();

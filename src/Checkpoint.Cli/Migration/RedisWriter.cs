@@ -38,7 +38,9 @@ internal sealed class RedisWriter(
         }
     }
 
-    /// <returns>The milliseconds by which the clock of Redis is ahead; 0 if Redis refuses TIME, and the comparison then finds out.</returns>
+    /// <returns>
+    /// The milliseconds by which the clock of Redis is ahead; 0 if Redis refuses TIME, and the comparison then finds out.
+    /// </returns>
     private static long ClockOffsetOf(RedisConnection redis, TimeProvider clock)
     {
         var before = clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -128,14 +130,15 @@ internal sealed class RedisWriter(
         if (target.WouldEvict(bytes))
             throw new CliFailure(
                 ExitCode.Refused,
-                $"Redis is too close to its maxmemory after {report.Copied.Count} keys, and would evict keys of any database for the next ones",
+                $"Redis is too close to its maxmemory after {report.Copied.Count} keys, and would evict keys of any database",
                 "raise its maxmemory, and run this again with --overwrite");
     }
 
     private IEnumerable<object[]> CommandsOf(StoredKey key)
     {
         var name = key.Id.Bytes.ToArray();
-        foreach (var command in key.Type == KeyType.Text ? [["SET", name, key.Whole.ToArray()]] : KeyCommands.Of(name, key.Open(), _clockOffset))
+        var commands = key.Type == KeyType.Text ? [["SET", name, key.Whole.ToArray()]] : KeyCommands.Of(name, key.Open(), _clockOffset);
+        foreach (var command in commands)
             yield return command;
         if (key.Facts.ExpirationTime != AisTime.End)
             yield return ["PEXPIREAT", name, (key.Facts.ExpirationTime / AisTime.NanosecondsPerMillisecond) + _clockOffset];

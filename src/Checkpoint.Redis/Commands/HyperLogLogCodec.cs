@@ -31,7 +31,8 @@ internal static class HyperLogLogCodec
 
     public static bool IsDense(ReadOnlySpan<byte> bytes) => bytes[EncodingOffset] == 0;
 
-    public static int DenseRegister(ReadOnlySpan<byte> bytes, int index) => (GroupOf(bytes[GroupAt(index)..]) >> ShiftOf(index)) & RegisterMask;
+    public static int DenseRegister(ReadOnlySpan<byte> bytes, int index) =>
+        (GroupOf(bytes[GroupAt(index)..]) >> ShiftOf(index)) & RegisterMask;
 
     /// <summary>It also marks the cached count as invalid, which a string from Redis may have.</summary>
     public static void SetDenseRegister(Span<byte> bytes, int index, int rank)

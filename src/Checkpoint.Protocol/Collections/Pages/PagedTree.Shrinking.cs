@@ -28,7 +28,7 @@ public sealed partial class PagedTree
     /// <summary>Whether <see cref="RemoveRange"/> would remove so many entries without reading them.</summary>
     internal bool IsLongRange(int count) => MayShrink && (count >= LongRangeMin || (count > 1 && HasReadOneStep));
 
-    /// <summary>The change of version reads all inner nodes.</summary>
+    /// <summary>Converts the free list to a bitmap, for which it reads all inner nodes.</summary>
     internal PageBitmap UseThirdVersion()
     {
         if (_space is PageBitmap present)
@@ -60,22 +60,32 @@ public sealed partial class PagedTree
         ShortenRoot();
     }
 
-    /// <summary>One step of a compaction. Others may change the tree between two steps, which at worst costs a further pass.</summary>
+    /// <summary>
+    /// One step of a compaction, which has two phases in turn: it truncates a free end, and then moves nodes into gaps in a pass over the
+    /// tree. Others may change the tree between two steps, which at worst costs a further pass.
+    /// </summary>
     /// <returns>Null if there is nothing more to gain.</returns>
     internal CompactionCursor? Compact(CompactionCursor cursor)
     {
         var bitmap = UseThirdVersion();
         bitmap.PlaceItself();
-        if (bitmap.HasFreeEnd && cursor.MovedRank == 0)
+        var isInPass = cursor.MovedRank > 0;
+
+        // The flush of this step truncates.
+        if (!isInPass && bitmap.HasFreeEnd)
             return cursor;
-        if (!HasManyFreePages && cursor.MovedRank == 0)
-            return null;
+        return isInPass || HasManyFreePages ? MoveNodes(cursor, bitmap) : null;
+    }
+
+    private CompactionCursor? MoveNodes(CompactionCursor cursor, PageBitmap bitmap)
+    {
         _readBytes = 0;
         var next = MoveBelow(_root, parent: null, cursor.MovedRank, bitmap);
         var hasMoved = cursor.HasMoved || _root.Node is { IsChanged: true };
         if (next < Count)
             return cursor with { MovedRank = next, HasMoved = hasMoved };
-        return hasMoved || bitmap.HasFreeEnd ? default(CompactionCursor) : null;
+        var mayGainMore = hasMoved || bitmap.HasFreeEnd;
+        return mayGainMore ? default(CompactionCursor) : null;
     }
 
     /// <summary>It reads no leaf but the root.</summary>

@@ -10,7 +10,8 @@ public readonly record struct TreeEntry(ReadOnlyMemory<byte> Key, ReadOnlyMemory
     internal static TreeEntry Read(ref WireReader from) => new(from.Bytes(), from.Bytes());
 
     /// <summary>The key without a prefix that it must have.</summary>
-    internal ReadOnlyMemory<byte> KeyAfter(int bytes) => bytes <= Key.Length ? Key[bytes..] : throw new WireFormatException("a key is cut short");
+    internal ReadOnlyMemory<byte> KeyAfter(int bytes) =>
+        bytes <= Key.Length ? Key[bytes..] : throw new WireFormatException("a key is cut short");
 
     internal void Write(WireWriter to)
     {
