@@ -161,7 +161,7 @@ fill_accounts() {
 
 # WHAT ONE THREE
 compare() {
-  [ "$2" -gt 0 ] && [ $((10 * $3)) -ge $((25 * $2)) ] || wrong "one cluster holds $2 $1, and three hold $3"
+  (($2 > 0 && 10 * $3 >= 25 * $2)) || wrong "one cluster holds $2 $1, and three hold $3"
   echo "ok: one cluster holds $2 $1, and three hold $3"
 }
 

@@ -30,6 +30,8 @@ public static class ClusterCommand
             var redisUser = parsed.GetValue(user);
             if (redisUser is null && (parsed.GetValue(proxy) || parsed.GetValue(port) is not null))
                 throw new CliFailure(ExitCode.Usage, "--haproxy and --redis-port need --redis-user");
+            if (!Array.TrueForAll(parsed.GetValue(settings) ?? [], MayBeSetting))
+                throw new CliFailure(ExitCode.Usage, "--set takes KEY=VALUE, and one has no '='");
             var plan = ClusterPlan.Of(Guid.NewGuid(), parsed.GetRequiredValue(names), RedisPortOf(parsed.GetValue(port)), parsed.GetValue(proxy));
             using var directory = ClusterDirectory.Create(parsed.GetRequiredValue(path), parsed.GetValue(settings) ?? [], redisUser, invocation.Terminal.Clock);
             directory.Save(plan);
@@ -146,6 +148,9 @@ public static class ClusterCommand
             report.Renewed(plan, validUntil);
         });
     }
+
+    /// <summary>Only a host knows the keys, so <c>cluster install</c> checks the rest.</summary>
+    private static bool MayBeSetting(string line) => string.IsNullOrWhiteSpace(line) || line.AsSpan().ContainsAny("=:{}#/\"");
 
     private static int RedisPortOf(int? port) => port switch
     {

@@ -17,6 +17,8 @@ internal sealed record RedisTls(string? Certificate, string? Key, string? Author
             throw new CliFailure(ExitCode.Usage, "files for TLS are given, and URL has no TLS", "write rediss://");
         if (Key is not null && Certificate is null)
             throw new CliFailure(ExitCode.Usage, "--redis-key is given without its certificate", "add --redis-certificate");
+        if (Certificate is "" || Key is "" || Authority is "")
+            throw new CliFailure(ExitCode.Usage, "the name of a file for TLS with Redis is empty");
         if (!address.UsesTls)
             return null;
 
