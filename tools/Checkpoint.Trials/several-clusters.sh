@@ -12,7 +12,8 @@ need_root "a network namespace"
 # The page names fixed ports, and its processes must end with the trial.
 if [ -z "${CHECKPOINT_TRIAL_INSIDE-}" ]; then
   prepare checkpointd checkpoint
-  dotnet build samples/Accounts -v quiet -nologo "-clp:ErrorsOnly;NoSummary" -p:RunAnalyzers=false >&2
+  env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 \
+    dotnet build samples/Accounts -v quiet -nologo "-clp:ErrorsOnly;NoSummary" -p:RunAnalyzers=false >&2
   "$native/build.sh" library >&2
   gcc samples/c/hello.c -I"$native/include" -L"$native/build/library" -Wl,-rpath,"$native/build/library" -lSaCkpt -o "$run/hello-checkpoint"
   CHECKPOINT_TRIAL_INSIDE=1 exec unshare --net --pid --fork --kill-child --mount-proc "$0" "$@"
