@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
@@ -10,6 +11,7 @@ namespace Checkpoint.Cli.Commands;
 public static class ClusterCommand
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+    private static readonly SearchValues<char> HoconPunctuation = SearchValues.Create("=:{}#/\"");
 
     public static Command Build(CommandTree tree) => new("cluster", "Set up and change a cluster of several machines, with TLS and etcd")
     {
@@ -150,7 +152,7 @@ public static class ClusterCommand
     }
 
     /// <summary>Only a host knows the keys, so <c>cluster install</c> checks the rest.</summary>
-    private static bool MayBeSetting(string line) => string.IsNullOrWhiteSpace(line) || line.AsSpan().ContainsAny("=:{}#/\"");
+    private static bool MayBeSetting(string line) => string.IsNullOrWhiteSpace(line) || line.AsSpan().ContainsAny(HoconPunctuation);
 
     private static int RedisPortOf(int? port) => port switch
     {
