@@ -50,6 +50,10 @@ public sealed class UpgradeSpecs
         Assert.Equal("+OK", await client.SayAsync("SET events text"));
         Assert.Equal(2, await ExportVersionAsync(cluster));
 
+        // The head of a pipe cannot be corrected afterwards, so it has to allow for any encoding of a key.
+        var piped = await cluster.CommandAsync(0, "export", "-", "--skip-unreadable");
+        Assert.Equal(4, piped.Bytes["CKPTEXPT".Length]);
+
         first.Term();
         await first.ExitCodeAsync();
         SetProtocolOfViews(cluster, Newest + 1);
@@ -58,8 +62,14 @@ public sealed class UpgradeSpecs
         Assert.Contains($"the cluster uses host protocol {Newest + 1}", tooOld.Tail(), StringComparison.Ordinal);
     }
 
-    private static async Task<byte> ExportVersionAsync(HostCluster cluster) =>
-        (await cluster.CommandAsync(0, "export", "-", "--skip-unreadable")).Bytes["CKPTEXPT".Length];
+    private static async Task<byte> ExportVersionAsync(HostCluster cluster)
+    {
+        var path = Path.Combine(cluster.Directory, "backup.ckpt");
+        File.Delete(path);
+        await cluster.CommandAsync(0, "export", path, "--skip-unreadable");
+        var bytes = await File.ReadAllBytesAsync(path);
+        return bytes["CKPTEXPT".Length];
+    }
 
     private static async Task AssertCanRiseAsync(HostCluster cluster, int port)
     {

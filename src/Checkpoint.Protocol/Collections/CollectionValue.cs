@@ -11,7 +11,7 @@ namespace Checkpoint.Protocol.Collections;
 public abstract class CollectionValue
 {
     /// <summary>A member of a sorted set has two entries.</summary>
-    public const int EntriesMax = 1 << 30;
+    public const int EntriesMax = PagedTree.EntriesMax;
 
     internal const int HashBytes = sizeof(uint);
 

@@ -18,6 +18,8 @@ public sealed partial class PagedTree
     /// <summary>The beginning of the header that <see cref="UsedBytesOf"/> needs. It ends with the number of used pages.</summary>
     public const int SummaryBytes = sizeof(byte) + sizeof(long) + TreeLink.OverheadBytes + (2 * sizeof(int));
 
+    internal const int EntriesMax = 1 << 30;
+
     /// <summary>A tree is sparse if its section is this many times as large as its entries. No new tree is, however long its keys are.</summary>
     private const int SparseFactor = 8;
 

@@ -107,7 +107,7 @@ internal sealed class TreeNode(int level)
         }
 
         var hasSoundCounts = node.Links.TrueForAll(static link => link.Count > 0)
-            && node.Links.Sum(static link => (long)link.Count) <= CollectionValue.EntriesMax;
+            && node.Links.Sum(static link => (long)link.Count) <= PagedTree.EntriesMax;
         PagedTree.Require(hasSoundCounts, "a link has a wrong count");
         node._storedBytes = bytes.Length - from.Remaining;
         return node;
