@@ -217,7 +217,8 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     [Trait("Category", "Release")]
     public Task Upgrade_with_etcd() => RunAsync(
         "run.sh upgrade --protocol 4 --etcd --gap 10000 --lease 10000",
-        "from 4 to 9(?s:.*)0.3 is refused with exit code 4(?s:.*)0.8 still joins(?s:.*)0.3 neither imports nor replaces(?s:.*)nothing lost",
+        "from 4 to 10(?s:.*)0.3 is refused with exit code 4(?s:.*)0.8 is refused with exit code 2"
+        + "(?s:.*)0.3 neither imports nor replaces(?s:.*)nothing lost",
         hostOptions: "");
 }
 
