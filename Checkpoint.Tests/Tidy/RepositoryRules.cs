@@ -53,6 +53,24 @@ public sealed partial class RepositoryRules
         Assert.All(installs, line => Assert.Contains("-o DPkg::Lock::Timeout=", line, StringComparison.Ordinal));
     }
 
+    // Checkpoint.Client passes these on in a build, but not to a pack, which only the release suite runs.
+    [Theory(DisplayName = "A library references the assemblies that it uses from inside the client's package")]
+    [InlineData("Checkpoint.AkkaHosting")]
+    [InlineData("Checkpoint.AspireHosting")]
+    [InlineData("Checkpoint.Caching")]
+    [InlineData("Checkpoint.MemoryPack")]
+    [InlineData("Checkpoint.Testing")]
+    public void Libraries_can_be_packed(string library)
+    {
+        var project = Repository.Read($"src/{library}/{library}.csproj");
+        var sources = Repository.Files.Where(file => file.StartsWith($"src/{library}/", StringComparison.Ordinal)).Select(Repository.Read);
+        string[] inner = ["Checkpoint.Protocol", "Checkpoint.Transport"];
+
+        var used = inner.Where(assembly => sources.Any(source => source.Contains($"using {assembly}", StringComparison.Ordinal)));
+
+        Assert.All(used, assembly => Assert.Contains($"{assembly}.csproj", project, StringComparison.Ordinal));
+    }
+
     private static bool IsText(string file) => Path.GetExtension(file) is not (".bin" or ".png" or ".db" or ".p12");
 
     // Written so that this file does not match itself.
