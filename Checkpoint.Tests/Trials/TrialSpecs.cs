@@ -268,7 +268,8 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
     [Trait("Category", "Release")]
     public Task Soak() => RunAsync(
         "run.sh soak --minutes 1 --every 30",
-        $"minute 1: memory {Positive}(?s:.*)never restarted(?s:.*)kill 1(?s:.*)lack 0 of {Positive} (?s:.*)nothing is lost",
+        $"the standby's copy(?s:.*)0 of {Positive} changes of deployed actors"
+        + $"(?s:.*)never restarted(?s:.*)kill 1(?s:.*)lack 0 of {Positive} (?s:.*)nothing is lost",
         "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
 
     [Fact(DisplayName = "run.sh times the failover after a pause")]

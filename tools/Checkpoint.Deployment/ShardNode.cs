@@ -27,12 +27,15 @@ internal static class ShardNode
         akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 30s
         """;
 
+    /// <summary>It is part of the names of the leases, so it differs from that of the other Akka cluster in the trial "soak".</summary>
+    private const string SystemName = "deployed";
+
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
 
-    public static void Add(WebApplicationBuilder builder) => builder.Services.AddAkka("trial", akka =>
+    public static void Add(WebApplicationBuilder builder) => builder.Services.AddAkka(SystemName, akka =>
     {
         var lease = builder.Configuration.GetValue<bool>("Leases") ? new CheckpointLeaseOption() : null;
-        var seeds = builder.Configuration["Seeds"]!.Split(',').Select(port => $"akka.tcp://trial@127.0.0.1:{port}");
+        var seeds = builder.Configuration["Seeds"]!.Split(',').Select(port => $"akka.tcp://{SystemName}@127.0.0.1:{port}");
         if (lease is not null)
             akka.WithCheckpointLease();
         akka.WithCheckpointSnapshotStore()

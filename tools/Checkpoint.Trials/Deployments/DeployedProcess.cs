@@ -14,6 +14,15 @@ internal sealed class DeployedProcess(string name, int port, string[] command, s
     /// <summary>A load balancer sends no new request to a process that starts or stops.</summary>
     public bool TakesRequests => _takesRequests;
 
+    /// <param name="connection">Its connection string.</param>
+    public static DeployedProcess Of(TrialOptions options, string name, string connection, string[] settings, Action<string[]> onEvent)
+    {
+        var program = Path.Combine(Path.GetDirectoryName(options.Text("tool"))!, "Checkpoint.Deployment");
+        string[] command = [program, $"--ConnectionStrings:checkpoint={connection}", .. settings];
+        var log = Path.Combine(options.Site.Directory, $"{name}.log");
+        return new DeployedProcess(name, LoopbackPorts.Free(1)[0], command, log, onEvent);
+    }
+
     public Uri UriOf(string path) => new($"http://127.0.0.1:{port}/{path}");
 
     public async Task StartAsync(TimeSpan patience)
@@ -32,11 +41,18 @@ internal sealed class DeployedProcess(string name, int port, string[] command, s
     /// <summary>After SIGTERM, an Akka node says when it has no shard left.</summary>
     public Task HandedOffAsync(TimeSpan patience) => _process!.ReadLineAsync(patience);
 
-    /// <returns>The exit code.</returns>
-    public async Task<int> EndedAsync(TimeSpan patience)
+    /// <summary>Waits for the end of the process that got SIGTERM, and starts the next one.</summary>
+    public async Task RestartAsync(TrialReport report, TimeSpan patience)
     {
-        using var ended = _process!;
-        return await ended.EndAsync(patience);
+        using (var ended = _process!)
+        {
+            var code = await ended.EndAsync(patience);
+            if (code != 0)
+                report.Fault($"{name} has exited with {code}");
+        }
+
+        await StartAsync(patience);
+        report.Count("replaced");
     }
 
     public void Dispose() => _process?.Dispose();

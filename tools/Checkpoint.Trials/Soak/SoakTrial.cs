@@ -1,3 +1,6 @@
+using System.Collections.Concurrent;
+using Checkpoint.Trials.Carrier;
+using Checkpoint.Trials.Deployments;
 using Checkpoint.Trials.Faults;
 using Checkpoint.Trials.Leases;
 using Checkpoint.Trials.Partitions;
@@ -15,6 +18,8 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
     private const int C = 3;
     private const int FarMachine = 4;
     private const int Shards = 100;
+    private const int CallsPerActive = 2000;
+    private const int CallWritesPerSecond = 50;
     private const int ResetsPerRound = 5;
     private const int JobsPerSecond = 100;
     private const int JobBytes = 700;
@@ -43,15 +48,20 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         var sparedEnd = Spared.EndedAsync(Cancel);
         var leaders = Own(new Leaders(Report.Fault));
         await leaders.StartAsync(Hosts, Options.Number("seed"), Cancel);
-        await StartWritersAsync();
+        var relay = await StartRelayAsync();
+        await StartWritersAsync(relay);
+        var calls = await StartCallsAsync(relay);
         var nodes = await StartShardsAsync();
+        var events = new ConcurrentQueue<string[]>();
+        var application = await StartApplicationAsync(events);
         var sessions = new ExpiringSessions();
         var group = new GroupJobs();
 
         _clock.Start();
         await Task.WhenAll(
             ReportFailureAsync(WatchUsageAsync(sparedEnd)),
-            ReportFailureAsync(InjectFaultsAsync(leaders)),
+            ReportFailureAsync(InjectFaultsAsync(leaders, calls)),
+            ReportFailureAsync(DeployAsync(application, events)),
             ReportFailureAsync(RepeatAsync(sessions.StepAsync, () => IsOver)),
             ReportFailureAsync(RepeatAsync(group.StepAsync, () => IsOver)),
             ReportFailureAsync(CycleBacklogAsync("list")),
@@ -62,6 +72,7 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         Check(sessions.Found > 0 && sessions.Expired > 0, $"{sessions.Found} sessions were read back, and a sample of {sessions.Expired} has expired");
         Check(leaders.Turns > 0, $"{leaders.Turns} leaders, with an overlap of at most {leaders.LongestOverlap.TotalMilliseconds:0} ms");
         Check(group.Done > 0, $"{group.Done} jobs have passed a consumer group, and none came again after its acknowledgement");
+        calls.CheckMemory();
         var started = (await AkkaNode.CountAsync(nodes, "started")).Sum();
         var stopped = (await AkkaNode.CountAsync(nodes, "stopped")).Sum();
         Check(started == Shards + 1 && stopped == 0, $"leased shards and their singleton: {started} starts, {stopped} stops");
@@ -132,11 +143,60 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         }
     }
 
-    private async Task StartWritersAsync()
+    private async Task<TrialHost> StartRelayAsync()
     {
         var contacts = $"checkpoint.relay.hosts=[\"{Hosts[A - 1].Address}\",\"{Hosts[B - 1].Address}\"]";
         var relay = Own(Spared.Relay(0, Options.Certificates.SettingOf("peer"), contacts));
         await StartAsync(relay);
+        return relay;
+    }
+
+    /// <summary>No active has its host killed, so no write may be lost. The standby's host is killed, hangs and is cut off.</summary>
+    private async Task<CallLoad> StartCallsAsync(TrialHost relay)
+    {
+        var calls = Own(new CallLoad(Options, Report, [Spared, relay], Hosts[A - 1])
+        {
+            Sections = CallsPerActive,
+            Rate = CallWritesPerSecond,
+        });
+        await calls.StartAsync();
+        return calls;
+    }
+
+    private async Task<AkkaApplication> StartApplicationAsync(ConcurrentQueue<string[]> events)
+    {
+        var connection = $"Transport=Socket;SocketPath={Spared.Socket}";
+        var application = Own(new AkkaApplication(Options, Report, connection, hasLeases: true, events)
+        {
+            Shards = Shards,
+            Pause = TimeSpan.FromSeconds(1),
+        });
+        await application.StartAsync();
+        return application;
+    }
+
+    /// <summary>The period differs from that of the faults, so that deployments meet them in different phases.</summary>
+    private async Task DeployAsync(AkkaApplication application, ConcurrentQueue<string[]> events)
+    {
+        var period = Options.Number("every") * 0.9;
+        for (var round = 0; round * period < Minutes * 60 && !IsOver; round++)
+        {
+            await PauseUntilAsync(round * period);
+            var node = application.Nodes[round % AkkaApplication.Size];
+            var (shards, seconds) = await application.ReplaceAsync(node);
+            Report.Say($"{TimeProvider.System.GetUtcNow():HH:mm:ss} {node.Name} has handed off {shards} shards in {seconds:0.0} s");
+        }
+
+        await PauseUntilAsync(Minutes * 60);
+        await application.CheckActorsAsync();
+        await application.CheckSingletonAsync();
+        var unreachable = events.Count(words => words[0] == "unreachable");
+        Check(unreachable == 0, $"{unreachable} Akka nodes were marked unreachable in {Report.Total("replaced")} deployments");
+        Check(Report.Total("lost") == 0, $"{Report.Total("lost")} of {Report.Total("acknowledged")} changes of deployed actors are lost");
+    }
+
+    private async Task StartWritersAsync(TrialHost relay)
+    {
         foreach (var host in new[] { Spared, relay })
         {
             var writer = Own(new NativeWriter($"c-{host.Name}", host, Report) { Allows = IsExplainedByFailover });
@@ -159,7 +219,7 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         usage.Judge();
     }
 
-    private async Task InjectFaultsAsync(Leaders leaders)
+    private async Task InjectFaultsAsync(Leaders leaders, CallLoad calls)
     {
         var every = Options.Number("every");
         for (var round = 0; round < Minutes * 60 / every && !IsOver; round++)
@@ -171,6 +231,9 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
             await leaders.NextAsync(Cancel);
             Report.Say($"  all serve after {Probe.Now - began:0} s; {Departed.Count - departed} had left; longest gap {Probe.LongestGap(began):0.00} s");
             await ResetLinksAsync();
+            await calls.CheckCheckpointsAsync();
+            await calls.CheckCopyAsync();
+            await calls.ResumeAsync();
         }
     }
 
