@@ -48,7 +48,7 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         var sparedEnd = Spared.EndedAsync(Cancel);
         var leaders = Own(new Leaders(Report.Fault));
         await leaders.StartAsync(Hosts, Options.Number("seed"), Cancel);
-        var relay = await StartRelayAsync();
+        var relay = await StartRelayAsync(0);
         await StartWritersAsync(relay);
         var calls = await StartCallsAsync(relay);
         var nodes = await StartShardsAsync();
@@ -143,18 +143,22 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         }
     }
 
-    private async Task<TrialHost> StartRelayAsync()
+    private async Task<TrialHost> StartRelayAsync(int index)
     {
         var contacts = $"checkpoint.relay.hosts=[\"{Hosts[A - 1].Address}\",\"{Hosts[B - 1].Address}\"]";
-        var relay = Own(Spared.Relay(0, Options.Certificates.SettingOf("peer"), contacts));
+        var relay = Own(Spared.Relay(index, Options.Certificates.SettingOf("peer"), contacts));
         await StartAsync(relay);
         return relay;
     }
 
-    /// <summary>No active has its host killed, so no write may be lost. The standby's host is killed, hangs and is cut off.</summary>
+    /// <summary>
+    /// No active has its own host killed, so no write may be lost. The standby uses the faulty hosts through a relay, because a program
+    /// at an evicted host gets UNAVAILABLE and has to begin again.
+    /// </summary>
     private async Task<CallLoad> StartCallsAsync(TrialHost relay)
     {
-        var calls = Own(new CallLoad(Options, Report, [Spared, relay], Hosts[A - 1])
+        var standbyRelay = await StartRelayAsync(1);
+        var calls = Own(new CallLoad(Options, Report, [Spared, relay], standbyRelay)
         {
             Sections = CallsPerActive,
             Rate = CallWritesPerSecond,

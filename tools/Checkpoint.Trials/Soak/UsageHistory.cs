@@ -5,11 +5,21 @@ public sealed record Usage(double Memory, int Descriptors, int Threads, double S
 {
     private const double Mebibyte = 1 << 20;
 
+    /// <summary>The part of the memory that holds objects, content and stacks. A leak would be here.</summary>
+    public double Anonymous { get; init; }
+
+    /// <summary>The part that holds compiled code, and the cache that the host shares with its programs.</summary>
+    public double Shared { get; init; }
+
     public static Usage Of(TrialHost host) => new(
         host.Usage.ResidentBytes / Mebibyte,
         Directory.GetFileSystemEntries($"/proc/{host.Pid}/fd").Length,
         Directory.GetFileSystemEntries($"/proc/{host.Pid}/task").Length,
-        new DirectoryInfo(host.StoreDirectory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length) / Mebibyte);
+        new DirectoryInfo(host.StoreDirectory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length) / Mebibyte)
+    {
+        Anonymous = host.StatusBytes("RssAnon:") / Mebibyte,
+        Shared = host.StatusBytes("RssShmem:") / Mebibyte,
+    };
 }
 
 /// <summary>Prints a host's usage of each minute, and compares the means of the last two quarters of the run.</summary>
@@ -23,8 +33,8 @@ public sealed class UsageHistory(TrialReport report)
     public void Add(Usage usage)
     {
         _minutes.Add(usage);
-        report.Say($"minute {_minutes.Count}: memory {usage.Memory:0.0} MiB, {usage.Descriptors} descriptors, {usage.Threads} threads, "
-            + $"store {usage.Store:0.0} MiB");
+        report.Say($"minute {_minutes.Count}: memory {usage.Memory:0.0} MiB ({usage.Anonymous:0.0} anonymous, {usage.Shared:0.0} shared), "
+            + $"{usage.Descriptors} descriptors, {usage.Threads} threads, store {usage.Store:0.0} MiB");
     }
 
     public void Judge()
