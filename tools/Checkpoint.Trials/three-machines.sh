@@ -10,7 +10,7 @@
 #   --until WORDS       stops at the first page's heading that begins so; from "Connect" on there are hosts on all three
 #   --replace N         then ckpt-c is replaced N times more, each time after refusals, a dry run, and an installation that is killed
 #   --mirror            runs docs/MIRROR.md instead, on two sites of three machines
-#   --from FOLDER       instead sets the cluster up with the last release's packages in FOLDER, and upgrades it under the witness
+#   --from FOLDER       instead sets up the cluster and a mirror with the last release's packages in FOLDER, and upgrades both
 #   --keep              then runs commands that are typed: ckpt-a checkpoint status
 # The page's text is the test: "..." stands for anything, alone for any lines; a number stands for any number. What only shows something is asked again
 # for 60 s until it shows that. Exit code 0 when everything was as on the page.
@@ -157,7 +157,7 @@ tell_witness() { # a command of Procedures/Witness.cs
 }
 
 run_section() { # heading, a script of sed that adapts the section
-  run_page <(sed -n "/^## $1\$/,/^## /{/^## \|^<!--/!p}" docs/THREE-MACHINES.md docs/RECOVERY.md | sed "$2")
+  run_page <(sed -n "/^## $1\$/,/^## /{/^## \|^<!--/!p}" docs/{THREE-MACHINES,RECOVERY,MIRROR}.md | sed "$2")
 }
 
 bring_back() { # machines
@@ -232,21 +232,52 @@ change_host() { # machine, folder
   tell_witness check
 }
 
+# The mirror's copy is read through the single host of its own machine. The witness must have stopped.
+compare_mirror() {
+  local ids="checkpoint dump history --json | grep '\"id\"' | sort" since=$SECONDS
+  inside ckpt-a "$ids" >"$run/at-hosts"
+  until
+    inside far-a "checkpoint export copy.export --replace --socket /run/checkpoint-mirror/socket" >"$run/printed" &&
+      inside far-a "checkpoint import copy.export --replace" >"$run/printed" &&
+      inside far-a "$ids" >"$run/at-mirror" &&
+      cmp -s "$run/at-hosts" "$run/at-mirror"
+  do
+    ((SECONDS - since < 60)) || break
+  done
+  echo "the hosts have $(wc -l <"$run/at-hosts") of the witness's writes, and the mirror has $(wc -l <"$run/at-mirror")"
+  cmp -s "$run/at-hosts" "$run/at-mirror" || faults=$((faults + 1))
+}
+
+expect_mirror_follows() {
+  echo "mirror far-a: 0.4 s behind, sent by ..." >"$run/shown"
+  run_step far-a "checkpoint mirror status"
+  : >"$run/shown"
+}
+
 # The renewal in the end shows that the new command line can use the directory of the old one.
 run_upgrade() {
   local name
   run_section "Set up" ""
   run_section "Connect" ""
+  power_on far-a
+  run_section "Add a mirror" ""
   start_witness
+  expect_mirror_follows
   change_host ckpt-a "$packages"
   change_host ckpt-a "$from"
   for name in ckpt-a ckpt-b ckpt-c; do change_host "$name" "$packages"; done
+  expect_mirror_follows
+  change_packages far-a "$packages"
+  expect_mirror_follows
   run_step ckpt-a "checkpoint upgrade"
   change_packages admin "$packages"
   run_section "Renew certificates.*" ""
   run_step ckpt-a "checkpoint status --expect 3"
   run_step ckpt-b "checkpoint get shop greeting | grep hello"
+  tell_witness stop
   tell_witness check
+  expect_mirror_follows
+  compare_mirror
 }
 
 run_page() { # file
