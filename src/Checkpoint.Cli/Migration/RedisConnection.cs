@@ -107,7 +107,9 @@ internal sealed class RedisConnection : IDisposable
             $"the TLS handshake has failed: {cause.Message}",
             "check the port, that this machine or --redis-authority trusts the certificate of that name, and whether Redis needs --redis-certificate"),
         EndOfStreamException or SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown } =>
-            new("it has closed the connection", "check that Redis runs, and whether it needs rediss:// and --redis-certificate"),
+            new(
+                "it has closed the connection",
+                "check that Redis runs at this address, and not a proxy, and whether it needs rediss:// and --redis-certificate"),
         SocketException { SocketErrorCode: SocketError.TimedOut } => new("it does not answer within --timeout", "check the port, and whether it has TLS"),
         var cause => new(cause.Message),
     };
