@@ -184,6 +184,9 @@ fill_clusters() {
   at a unlink accounts >/dev/null
   fill_accounts "$a" "$b" "$c"
   compare accounts "$one" "$filled"
+  start_bank "$a" "$b" "$c"
+  await curl -sf "$url/aaaa"
+  echo "ok: Accounts starts at full hosts"
 }
 
 run_page
