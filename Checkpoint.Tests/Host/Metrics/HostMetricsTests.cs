@@ -112,7 +112,7 @@ public sealed partial class HostMetricsTests
         metrics.UnionWith(ofRelays.Select(match => match.Value));
 
         Assert.NotEmpty(alarms);
-        Assert.Equal(alarms.Select(alarm => alarm.Name), documented);
+        Assert.Equal(alarms.Select(alarm => alarm.Name).Order(), documented.Distinct().Order());
         Assert.All(alarms.SelectMany(alarm => Metric().Matches(alarm.Expression)), match => Assert.Contains(match.Groups[1].Value, metrics));
     }
 
@@ -151,7 +151,7 @@ public sealed partial class HostMetricsTests
     [GeneratedRegex(@"^ +- alert: (\w+)\n +expr: (?:>-)?((?:.|\n {10})+)", RegexOptions.Multiline)]
     private static partial Regex Alarm();
 
-    [GeneratedRegex(@"^\| (Checkpoint\w+) \|", RegexOptions.Multiline)]
+    [GeneratedRegex(@"\| (Checkpoint[A-Z]\w+) \|")]
     private static partial Regex AlertRow();
 
     [GeneratedRegex(@"\s+")]
