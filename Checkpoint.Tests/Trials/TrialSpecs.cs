@@ -160,6 +160,7 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     [NeedsFact(
         Root, "nutcracker", "redis-cli", "curl", "jq", DisplayName = "several-clusters.sh runs the page, and three clusters hold more")]
     [Trait("Category", "Release")]
+    [Trait("Runs", "Alone")] // It makes 20,000 calls one after another, and each would wait for a core.
     public Task Several_clusters() => RunAsync("several-clusters.sh --seed 1", @"ok: one cluster holds \d+ accounts");
 
     [NeedsFact("prometheus", "promtool", "curl", "jq", DisplayName = "prometheus.sh tests the alerts and scrapes three hosts")]
