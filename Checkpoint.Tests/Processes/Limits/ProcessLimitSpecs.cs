@@ -140,7 +140,9 @@ public sealed class ProcessLimitSpecs(ITestOutputHelper output)
         foreach (var greed in names)
             await first.OpenAsync(greed);
         var opened = await Task.WhenAll(greedy.Select((client, i) => OpenUntilRefusedAsync(client, names[(10 * i)..(10 * (i + 1))])));
-        output.WriteLine($"{opened.Sum()} handles");
+        output.WriteLine($"{opened.Sum(client => client.Handles)} handles");
+        // The host admits opens again once it has collected its garbage, so a client may miss the refusals that stop the others.
+        Assert.Contains(opened, client => client.WasRefused);
         await first.OkAsync(new Change(handle, new ContentOp.Overwrite(Section(1), new byte[100])));
         Assert.Equal(100, await first.ReadLengthAsync(handle, 1));
         foreach (var client in greedy)
@@ -150,8 +152,8 @@ public sealed class ProcessLimitSpecs(ITestOutputHelper output)
         await LeaveAsync(host);
     }
 
-    /// <returns>How many it got before the host had no memory for more.</returns>
-    private static async Task<int> OpenUntilRefusedAsync(SocketClient client, CheckpointName[] names)
+    /// <returns>How many it got before the host had no memory for more, or its checkpoints were full.</returns>
+    private static async Task<(int Handles, bool WasRefused)> OpenUntilRefusedAsync(SocketClient client, CheckpointName[] names)
     {
         var count = 0;
         foreach (var name in names)
@@ -162,11 +164,11 @@ public sealed class ProcessLimitSpecs(ITestOutputHelper output)
                 Assert.All(answers, answer => Assert.Contains(answer.Status, new[] { AisStatus.Ok, AisStatus.NoMemory }));
                 count += answers.Count(answer => answer.Status == AisStatus.Ok);
                 if (answers.Any(answer => answer.Status != AisStatus.Ok))
-                    return count;
+                    return (count, true);
             }
         }
 
-        throw new Xunit.Sdk.XunitException($"{count} handles and no end");
+        return (count, false);
     }
 
     private async Task GrowAsync(HostCluster cluster, int step)
