@@ -55,6 +55,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     private IActorRef _addressee = ActorRefs.Nobody;
     private Metronome? _ticks;
     private readonly IdleMemory? _idleMemory;
+    private readonly HeapCompactor? _compactor;
     private bool _isResting;
     private bool _isStirred;
     private long _stirredAt;
@@ -80,6 +81,7 @@ public sealed partial class ReplicaAgent : UntypedActor
         var agent = Self;
         (_machine, _self, _clock, _options, _neighbours, _faults, _memory) = (machine, self, clock, options, neighbours, faults, memory);
         _idleMemory = options.OwnsProcess ? IdleMemory.OfProcess(memory.ContentBytes) : null;
+        _compactor = options.OwnsProcess ? HeapCompactor.OfProcess(machine.Machine.Detection, LogCompaction) : null;
         machine.Takeovers.Told = line => _log.Info("{0}", line);
         _pace = new JobPace(options.Tick.Ticks * 100);
         _members = new ClusterWatch(Cluster.Get(Context.System));
@@ -218,11 +220,15 @@ public sealed partial class ReplicaAgent : UntypedActor
         }
     }
 
+    private void LogCompaction(TimeSpan pause) =>
+        _log.Info("This host has paused for {0} ms to compact its managed heap.", (long)pause.TotalMilliseconds);
+
     private void OnTick()
     {
         var now = _clock.GetTimestamp();
         _memory.Tick(now);
         _idleMemory?.Tick(now, wasAtRest: _isResting && _served == _machine.Served);
+        _compactor?.Tick(now);
         _served = _machine.Served;
         while (_stalled.TryTake(now, out var frame))
             Handle(frame);

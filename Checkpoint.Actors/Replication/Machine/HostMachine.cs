@@ -54,6 +54,9 @@ public sealed partial class HostMachine
     /// <summary>Filled in by the machine, and with the first calls after each by whoever answers clients.</summary>
     public TakeoverLog Takeovers => _context.Takeovers;
 
+    /// <summary>The detection time in nanoseconds.</summary>
+    internal long Detection => _context.Options.Detection;
+
     /// <param name="seed">For ids that the machine makes up.</param>
     /// <param name="memory">Where the tables are; null for one with the default settings.</param>
     /// <param name="clocks">Is told what heartbeats say of the other hosts' clocks; null when nobody wants to know.</param>
