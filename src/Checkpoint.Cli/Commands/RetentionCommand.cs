@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 
@@ -24,13 +25,7 @@ public static class RetentionCommand
         await link.CloseAsync(opened, cancel);
         if (invocation.Json)
         {
-            JsonOutput.Document(invocation.Terminal, json =>
-            {
-                json.WriteStartObject();
-                json.WriteString("safCkpt", name.ToString());
-                json.WriteNumber("RetDuration", duration);
-                json.WriteEndObject();
-            });
+            JsonOutput.Document(invocation.Terminal, new(name.ToString(), duration), CommandShapes.Default.RetentionJson);
             return;
         }
 
@@ -42,3 +37,5 @@ public static class RetentionCommand
         });
     }
 }
+
+internal sealed record RetentionJson(string SafCkpt, [property: JsonPropertyName("RetDuration")] long RetDuration);

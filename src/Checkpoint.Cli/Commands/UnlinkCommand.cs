@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 
@@ -22,16 +23,12 @@ public static class UnlinkCommand
         await link.CallAsync(client => client.UnlinkAsync(name, cancel), cancel);
         if (invocation.Json)
         {
-            JsonOutput.Document(invocation.Terminal, json =>
-            {
-                json.WriteStartObject();
-                json.WriteString("safCkpt", name.ToString());
-                json.WriteNumber("NumOpeners", openers);
-                json.WriteEndObject();
-            });
+            JsonOutput.Document(invocation.Terminal, new(name.ToString(), openers), CommandShapes.Default.UnlinkJson);
             return;
         }
 
         invocation.Terminal.Out.WriteLine(openers == 0 ? $"{name} unlinked" : $"{name} unlinked; its content stays until the last of {openers} openers has closed it");
     }
 }
+
+internal sealed record UnlinkJson(string SafCkpt, [property: JsonPropertyName("NumOpeners")] long NumOpeners);

@@ -1,5 +1,7 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Output;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace Checkpoint.Cli;
 
@@ -8,13 +10,15 @@ public static class FailureReport
 {
     public static void Write(Terminal terminal, CliFailure failure, bool json)
     {
+        var status = failure.Status is { } known ? StatusText.NameOf(known) : null;
         if (json)
         {
-            terminal.Error.WriteLine(JsonOutput.ToText(writer => WriteJson(writer, failure)));
+            var error = new ErrorJson(failure.ExitCode, status, (int?)failure.Status, failure.Message, failure.Next);
+            terminal.Error.WriteLine(JsonOutput.ToText(new(error), FailureShapes.Default.FailureJson));
             return;
         }
 
-        var code = failure.Status is { } status ? StatusText.NameOf(status) + ": " : "";
+        var code = status is null ? "" : $"{status}: ";
         terminal.Error.WriteLine($"checkpoint: {code}{failure.Message}");
         if (failure.Next is not null)
             terminal.Error.WriteLine($"  next: {failure.Next}");
@@ -23,24 +27,26 @@ public static class FailureReport
     public static void Warn(Terminal terminal, IEnumerable<string> warnings, bool json)
     {
         foreach (var warning in warnings)
-            terminal.Error.WriteLine(json ? $"{{\"warning\":\"{JsonEncodedText.Encode(warning)}\"}}" : $"checkpoint: warning: {warning}");
-    }
-
-    private static void WriteJson(Utf8JsonWriter json, CliFailure failure)
-    {
-        json.WriteStartObject();
-        json.WriteStartObject("error");
-        json.WriteNumber("exitCode", failure.ExitCode);
-        if (failure.Status is { } status)
         {
-            json.WriteString("status", StatusText.NameOf(status));
-            json.WriteNumber("code", (int)status);
+            var line = json ? JsonSerializer.Serialize(new(warning), FailureShapes.Default.WarningJson) : $"checkpoint: warning: {warning}";
+            terminal.Error.WriteLine(line);
         }
-
-        json.WriteString("message", failure.Message);
-        if (failure.Next is not null)
-            json.WriteString("next", failure.Next);
-        json.WriteEndObject();
-        json.WriteEndObject();
     }
 }
+
+internal sealed record FailureJson(ErrorJson Error);
+
+internal sealed record ErrorJson(
+    int ExitCode,
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? Status,
+    [property: JsonIgnore(Condition = WhenWritingNull)] int? Code,
+    string Message,
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? Next);
+
+internal sealed record WarningJson(string Warning);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Serialization)]
+[JsonSerializable(typeof(FailureJson))]
+[JsonSerializable(typeof(WarningJson))]
+internal sealed partial class FailureShapes : JsonSerializerContext;

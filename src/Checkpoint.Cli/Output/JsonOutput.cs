@@ -1,5 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Checkpoint.Cli.Output;
 
@@ -10,6 +11,14 @@ namespace Checkpoint.Cli.Output;
 public static class JsonOutput
 {
     private static readonly JavaScriptEncoder Plain = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
+
+    public static void Document<T>(Terminal terminal, T value, JsonTypeInfo<T> shape) =>
+        Document(terminal, json => JsonSerializer.Serialize(json, value, shape));
+
+    public static void Line<T>(Terminal terminal, T value, JsonTypeInfo<T> shape) =>
+        Line(terminal, json => JsonSerializer.Serialize(json, value, shape));
+
+    public static string ToText<T>(T value, JsonTypeInfo<T> shape) => ToText(json => JsonSerializer.Serialize(json, value, shape));
 
     /// <summary>Indented, ends with a newline.</summary>
     public static void Document(Terminal terminal, Action<Utf8JsonWriter> write) => Write(terminal, write, indented: true);
