@@ -106,7 +106,7 @@ public sealed class BenchRunnerTests
         var measurement = new Measurement("write", "all-replicas", 1000, 8, Of(2_000, 2_000, 4_000), TimeSpan.FromSeconds(1.5), 2);
         var report = new BenchReport(true, "node1", ["127.0.0.1:4711"], TimeSpan.FromSeconds(2), [measurement], Flatness.Of([(Of(100), Of(120))]));
 
-        var json = JsonOutput.ToText(report.WriteJson);
+        var json = JsonOutput.ToText(report.ToJson(), BenchShapes.Default.BenchJson);
 
         Assert.Equal(
             """

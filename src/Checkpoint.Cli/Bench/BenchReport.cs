@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Bench;
@@ -38,45 +38,28 @@ public sealed record BenchReport(
             + $"(rounds {string.Join(", ", Flatness.Rounds.Select(round => Text(round, "0.00")))})");
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        json.WriteStartObject();
-        json.WriteBoolean("quick", IsQuick);
-        json.WriteString("node", Node);
-        json.WriteStartArray("contacts");
-        foreach (var contact in Contacts)
-            json.WriteStringValue(contact);
-        json.WriteEndArray();
-        json.WriteNumber("seconds", Math.Round(Elapsed.TotalSeconds, 3));
-        json.WriteNumber("flatness", Math.Round(Flatness.Ratio, 3));
-        json.WriteStartArray("flatnessRounds");
-        foreach (var round in Flatness.Rounds)
-            json.WriteNumberValue(Math.Round(round, 3));
-        json.WriteEndArray();
-        json.WriteStartArray("results");
-        foreach (var one in Measurements)
-            Write(json, one);
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    internal BenchJson ToJson() => new(
+        IsQuick,
+        Node,
+        Contacts,
+        Math.Round(Elapsed.TotalSeconds, 3),
+        Math.Round(Flatness.Ratio, 3),
+        Flatness.Rounds.Select(round => Math.Round(round, 3)),
+        Measurements.Select(JsonOf));
 
-    private static void Write(Utf8JsonWriter json, Measurement one)
-    {
-        json.WriteStartObject();
-        json.WriteString("operation", one.Operation);
-        json.WriteString("kind", one.Kind);
-        json.WriteNumber("sizeBytes", one.SizeBytes);
-        json.WriteNumber("outstanding", one.Outstanding);
-        json.WriteNumber("operations", one.Operations);
-        json.WriteNumber("retries", one.Retries);
-        json.WriteNumber("seconds", Math.Round(one.Elapsed.TotalSeconds, 3));
-        json.WriteNumber("operationsPerSecond", Math.Round(one.OperationsPerSecond, 1));
-        json.WriteNumber("megabytesPerSecond", Math.Round(one.MegabytesPerSecond, 3));
-        json.WriteNumber("p50Microseconds", Microseconds(one.Latencies.Percentile(50)));
-        json.WriteNumber("p99Microseconds", Microseconds(one.Latencies.Percentile(99)));
-        json.WriteNumber("maxMicroseconds", Microseconds(one.Latencies.Max));
-        json.WriteEndObject();
-    }
+    private static MeasurementJson JsonOf(Measurement one) => new(
+        one.Operation,
+        one.Kind,
+        one.SizeBytes,
+        one.Outstanding,
+        one.Operations,
+        one.Retries,
+        Math.Round(one.Elapsed.TotalSeconds, 3),
+        Math.Round(one.OperationsPerSecond, 1),
+        Math.Round(one.MegabytesPerSecond, 3),
+        Microseconds(one.Latencies.Percentile(50)),
+        Microseconds(one.Latencies.Percentile(99)),
+        Microseconds(one.Latencies.Max));
 
     private static double Microseconds(long nanoseconds) => Math.Round(nanoseconds / 1000.0, 1);
 
@@ -84,3 +67,16 @@ public sealed record BenchReport(
 
     private static string Text(double value, string format) => value.ToString(format, CultureInfo.InvariantCulture);
 }
+
+internal sealed record BenchJson(
+    bool Quick, string Node, IEnumerable<string> Contacts, double Seconds, double Flatness, IEnumerable<double> FlatnessRounds,
+    IEnumerable<MeasurementJson> Results);
+
+internal sealed record MeasurementJson(
+    string Operation, string Kind, int SizeBytes, int Outstanding, long Operations, long Retries, double Seconds,
+    double OperationsPerSecond, double MegabytesPerSecond, double P50Microseconds, double P99Microseconds, double MaxMicroseconds);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Serialization)]
+[JsonSerializable(typeof(BenchJson))]
+internal sealed partial class BenchShapes : JsonSerializerContext;

@@ -82,7 +82,7 @@ public static class BenchCommand
     private static void Write(Invocation invocation, BenchReport report)
     {
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, report.WriteJson);
+            JsonOutput.Document(invocation.Terminal, report.ToJson(), BenchShapes.Default.BenchJson);
         else
             report.WriteText(invocation.Terminal.Out, invocation.Terminal.Style);
     }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Security.Cryptography;
-using System.Text.Json;
 using Checkpoint.Cli.Certificates;
 using Checkpoint.Cli.Output;
 
@@ -54,7 +53,9 @@ public static class CertsCommand
         var authority = CertificateAuthority.CertificateOf(directory, CertificateAuthority.Name);
         if (invocation.Json)
         {
-            JsonOutput.Document(terminal, json => WriteJson(json, directory, authority, hosts));
+            var issued = hosts.Select(host => new CertificateJson(
+                host, CertificateAuthority.CertificateOf(directory, host), CertificateAuthority.KeyOf(directory, host)));
+            JsonOutput.Document(terminal, new(authority, issued), CommandShapes.Default.CertsJson);
             return;
         }
 
@@ -75,22 +76,8 @@ public static class CertsCommand
         terminal.Error.WriteLine("Each host needs its own .pem and .key, readable for its user, and authority.pem; addresses of seeds begin with akka.ssl.tcp.");
         terminal.Error.WriteLine($"Keep {CertificateAuthority.KeyOf(directory, CertificateAuthority.Name)} to yourself: anyone who has it can join the cluster.");
     }
-
-    private static void WriteJson(Utf8JsonWriter json, string directory, string authority, IReadOnlyList<string> hosts)
-    {
-        json.WriteStartObject();
-        json.WriteString("authority", authority);
-        json.WriteStartArray("hosts");
-        foreach (var host in hosts)
-        {
-            json.WriteStartObject();
-            json.WriteString("host", host);
-            json.WriteString("certificate", CertificateAuthority.CertificateOf(directory, host));
-            json.WriteString("key", CertificateAuthority.KeyOf(directory, host));
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
 }
+
+internal sealed record CertsJson(string Authority, IEnumerable<CertificateJson> Hosts);
+
+internal sealed record CertificateJson(string Host, string Certificate, string Key);

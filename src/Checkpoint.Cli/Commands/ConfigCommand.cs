@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using Checkpoint.Cli.Hosts;
 using Checkpoint.Cli.Output;
 
@@ -22,7 +21,7 @@ public static class ConfigCommand
         var (faults, warnings) = await HostProgram.AskAsync(invocation.Terminal, program, ["--config", file, "--check"], cancel);
         if (invocation.Json)
         {
-            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, file, faults, warnings));
+            JsonOutput.Document(invocation.Terminal, new(file, faults, warnings), CommandShapes.Default.ConfigJson);
         }
         else
         {
@@ -35,19 +34,6 @@ public static class ConfigCommand
 
         return faults.Count == 0 ? ExitCode.Ok : ExitCode.LocalFile;
     }
-
-    private static void WriteJson(Utf8JsonWriter json, string file, IReadOnlyList<string> faults, IReadOnlyList<string> warnings)
-    {
-        json.WriteStartObject();
-        json.WriteString("file", file);
-        json.WriteStartArray("faults");
-        foreach (var fault in faults)
-            json.WriteStringValue(fault);
-        json.WriteEndArray();
-        json.WriteStartArray("warnings");
-        foreach (var warning in warnings)
-            json.WriteStringValue(warning);
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
 }
+
+internal sealed record ConfigJson(string File, IEnumerable<string> Faults, IEnumerable<string> Warnings);

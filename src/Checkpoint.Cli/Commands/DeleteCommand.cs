@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 using Checkpoint.Cli.Views;
 
@@ -45,22 +44,14 @@ public static class DeleteCommand
     {
         if (invocation.Json)
         {
-            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, name, deleted));
+            var ids = deleted.Select(SectionsView.IdText);
+            JsonOutput.Document(invocation.Terminal, new(name.ToString(), ids), CommandShapes.Default.DeleteJson);
             return;
         }
 
         foreach (var id in deleted)
             invocation.Terminal.Out.WriteLine($"section {id} deleted");
     }
-
-    private static void WriteJson(Utf8JsonWriter json, CheckpointName name, List<SectionId> deleted)
-    {
-        json.WriteStartObject();
-        json.WriteString("safCkpt", name.ToString());
-        json.WriteStartArray("deleted");
-        foreach (var id in deleted)
-            json.WriteStringValue(SectionsView.IdText(id));
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
 }
+
+internal sealed record DeleteJson(string SafCkpt, IEnumerable<string> Deleted);

@@ -99,18 +99,11 @@ public static class DemoCommand
 
     private static void Report(Invocation invocation, int different, long all)
     {
-        if (!invocation.Json)
-        {
+        if (invocation.Json)
+            JsonOutput.Document(invocation.Terminal, new(different, all), CommandShapes.Default.DemoJson);
+        else
             invocation.Terminal.Out.WriteLine($"counts match: {different} different words, {all} in all");
-            return;
-        }
-
-        JsonOutput.Document(invocation.Terminal, json =>
-        {
-            json.WriteStartObject();
-            json.WriteNumber("differentWords", different);
-            json.WriteNumber("words", all);
-            json.WriteEndObject();
-        });
     }
 }
+
+internal sealed record DemoJson(int DifferentWords, long Words);

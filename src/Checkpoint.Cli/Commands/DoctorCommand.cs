@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using Checkpoint.Cli.Clusters;
 using Checkpoint.Cli.Hosts;
 using Checkpoint.Cli.Libraries;
@@ -42,7 +41,7 @@ public static class DoctorCommand
             findings.AddRange((await LookAtInstalledMirrorAsync(invocation, cancel)).ExceptBy(findings.ConvertAll(known => known.Next), found => found.Next));
         findings.AddRange(ofLibraries);
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, findings, notes, libraries));
+            JsonOutput.Document(invocation.Terminal, new(findings, notes, libraries.Select(JsonOf)), CommandShapes.Default.DoctorJson);
         else
             WriteText(invocation.Terminal.Out, findings, notes, libraries, client);
         return isAway && ofLibraries.Count == 0 ? ExitCode.Unreachable : findings.Count == 0 ? ExitCode.Ok : ExitCode.Refused;
@@ -76,36 +75,9 @@ public static class DoctorCommand
             to.WriteLine($"{client ?? "a C program"} will load {library.Path} (vendor: {library.ReadVendor()})");
     }
 
-    private static void WriteJson(Utf8JsonWriter json, string name, List<Finding> findings)
-    {
-        json.WriteStartArray(name);
-        foreach (var finding in findings)
-        {
-            json.WriteStartObject();
-            json.WriteString("what", finding.What);
-            json.WriteString("next", finding.Next);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
-    private static void WriteJson(Utf8JsonWriter json, List<Finding> findings, List<Finding> notes, IReadOnlyList<LoadedLibrary> libraries)
-    {
-        json.WriteStartObject();
-        WriteJson(json, "findings", findings);
-        WriteJson(json, "notes", notes);
-        json.WriteStartArray("libraries");
-        foreach (var library in libraries)
-        {
-            json.WriteStartObject();
-            json.WriteString("name", library.Name);
-            json.WriteString("path", library.Path);
-            json.WriteString("vendor", library.ReadVendor());
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    private static LibraryJson JsonOf(LoadedLibrary library) => new(library.Name, library.Path, library.ReadVendor());
 }
+
+internal sealed record DoctorJson(IEnumerable<Finding> Findings, IEnumerable<Finding> Notes, IEnumerable<LibraryJson> Libraries);
+
+internal sealed record LibraryJson(string Name, string? Path, string? Vendor);

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text.Json;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
@@ -48,9 +47,13 @@ public static class DrainCommand
 
         var took = invocation.Terminal.Clock.GetElapsedTime(startedAt);
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, node, took));
-        else
-            invocation.Terminal.Out.WriteLine($"{node} has left after {took.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)} s");
+        {
+            var drained = new DrainJson(node, Left: true, Math.Round(took.TotalSeconds, 3));
+            JsonOutput.Document(invocation.Terminal, drained, CommandShapes.Default.DrainJson);
+            return;
+        }
+
+        invocation.Terminal.Out.WriteLine($"{node} has left after {took.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)} s");
     }
 
     private static async Task DrainAsync(HostLink link, string node, bool isSure, TextWriter notes, CancellationToken cancel)
@@ -75,13 +78,6 @@ public static class DrainCommand
             await link.CallAsync(client => client.Calls.CallAsync(new SessionProtocol.Drain(node, IsForced: true), cancel), cancel);
         }
     }
-
-    private static void WriteJson(Utf8JsonWriter json, string node, TimeSpan took)
-    {
-        json.WriteStartObject();
-        json.WriteString("node", node);
-        json.WriteBoolean("left", true);
-        json.WriteNumber("seconds", Math.Round(took.TotalSeconds, 3));
-        json.WriteEndObject();
-    }
 }
+
+internal sealed record DrainJson(string Node, bool Left, double Seconds);

@@ -38,17 +38,10 @@ public static class FaultCommand
         }
 
         if (invocation.Json)
-        {
-            JsonOutput.Document(invocation.Terminal, json =>
-            {
-                json.WriteStartObject();
-                json.WriteString("node", link.HostName);
-                json.WriteString("fault", fault);
-                json.WriteString("value", value);
-                json.WriteEndObject();
-            });
-        }
+            JsonOutput.Document(invocation.Terminal, new(link.HostName, fault, value), CommandShapes.Default.FaultJson);
         else
             invocation.Terminal.Out.WriteLine($"{link.HostName}: {fault} {value}".TrimEnd());
     }
 }
+
+internal sealed record FaultJson(string Node, string Fault, string Value);

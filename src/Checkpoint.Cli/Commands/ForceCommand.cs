@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 
@@ -24,7 +23,7 @@ public static class ForceCommand
         await using var link = await invocation.ConnectAsync(cancel);
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
         var known = status.Nodes.Where(node => node.InView).Select(node => (Name: node.NodeName, node.Host)).ToList();
-        var alarms = (await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel))?.Rows ?? [];
+        var alarms = (await link.AskAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel)).Rows;
 
         // A node whose store is missing may run with an empty one. Then its store is meant.
         var stores = alarms.Where(alarm => alarm.Kind == Alarm.StoreMissing).SelectMany(alarm => alarm.Hosts).Select(host => host.Address).Intersect(names).ToList();
@@ -46,9 +45,14 @@ public static class ForceCommand
         status = await UntilServingAsync(link, cancel);
         var took = invocation.Terminal.Clock.GetElapsedTime(startedAt);
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, status, took));
-        else
-            invocation.Terminal.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{status.NodeName} serves again in view {status.ViewNumber}, after {took.TotalSeconds:0.0} s"));
+        {
+            var forced = new ForceJson(status.NodeName, status.ViewNumber, Math.Round(took.TotalSeconds, 3));
+            JsonOutput.Document(invocation.Terminal, forced, CommandShapes.Default.ForceJson);
+            return;
+        }
+
+        invocation.Terminal.Out.WriteLine(string.Create(
+            CultureInfo.InvariantCulture, $"{status.NodeName} serves again in view {status.ViewNumber}, after {took.TotalSeconds:0.0} s"));
     }
 
     /// <summary>The host has accepted the command by now, so no failure may look like a refusal.</summary>
@@ -74,13 +78,6 @@ public static class ForceCommand
             AisStatus.TryAgain,
             status.JournalAway ? "it resumes by itself when the journal is back" : "it is restoring, or waits for another host or store");
     }
-
-    private static void WriteJson(Utf8JsonWriter json, SessionProtocol.NodeStatus status, TimeSpan took)
-    {
-        json.WriteStartObject();
-        json.WriteString("node", status.NodeName);
-        json.WriteNumber("view", status.ViewNumber);
-        json.WriteNumber("seconds", Math.Round(took.TotalSeconds, 3));
-        json.WriteEndObject();
-    }
 }
+
+internal sealed record ForceJson(string Node, long View, double Seconds);

@@ -19,7 +19,7 @@ public static class ListCommand
         await using var link = await invocation.ConnectAsync(cancel);
         var view = new ListView(await link.CallAsync(client => client.ListRowsAsync(cancel), cancel));
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, view.WriteJson);
+            JsonOutput.Document(invocation.Terminal, view.ToJson(), ViewShapes.Default.ListJson);
         else
             view.WriteText(invocation.Terminal.Out, invocation.Terminal.Style);
     }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using Checkpoint.Cli.Clusters;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Hosts;
@@ -25,7 +24,7 @@ public static class MirrorCommand
     {
         var status = await mirror.AskAsync<MirrorStatus>(new GetMirrors(), cancel);
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, json => MirrorView.WriteJson(json, status));
+            JsonOutput.Document(invocation.Terminal, MirrorView.ToJson(status), ViewShapes.Default.MirrorJson);
         else
             MirrorView.WriteText(invocation.Terminal.Out, status);
         if (status.Report.AlarmsAtMirror.FirstOrDefault() is not { } alarm)
@@ -109,18 +108,11 @@ public static class MirrorCommand
             await using var link = await invocation.ConnectAsync(cancel);
             await MirrorRecord.DeleteAsync(link, mirror, invocation.Terminal.Clock, cancel);
             if (invocation.Json)
-                JsonOutput.Document(invocation.Terminal, json => WriteForgotten(json, mirror));
+                JsonOutput.Document(invocation.Terminal, new(mirror), CommandShapes.Default.ForgetJson);
             else
                 invocation.Terminal.Out.WriteLine($"the hosts have forgotten the mirror {mirror}");
         });
         return command;
-    }
-
-    private static void WriteForgotten(Utf8JsonWriter json, string mirror)
-    {
-        json.WriteStartObject();
-        json.WriteString("mirror", mirror);
-        json.WriteEndObject();
     }
 
     private static Option<string?> DataOption() =>
@@ -147,3 +139,5 @@ public static class MirrorCommand
         throw new CliFailure(ExitCode.Usage, $"{socket} is the socket of a host", "'checkpoint status' shows the mirrors of a host");
     }
 }
+
+internal sealed record ForgetJson(string Mirror);

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using Checkpoint.Cli.Arguments;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
@@ -68,18 +67,17 @@ public static class PutCommand
             await link.CloseAsync(opened, cancel);
             FailureReport.Warn(invocation.Terminal, await WarningsAsync(link, cancel), invocation.Json);
             if (invocation.Json)
-                JsonOutput.Document(invocation.Terminal, WriteJson);
+                JsonOutput.Document(invocation.Terminal, ToJson(), CommandShapes.Default.PutJson);
             else
                 invocation.Terminal.Out.WriteLine(Sentence());
         }
 
-        /// <summary>The write has succeeded, so a failure here must not fail the command.</summary>
         private async Task<List<string>> WarningsAsync(HostLink link, CancellationToken cancel)
         {
             List<string> warnings = [];
             if (!_checkpointCreated && Unused is not null)
             {
-                var existing = await link.AskNewerAsync<SessionProtocol.CheckpointDetail>(new SessionProtocol.ShowCheckpoint(name), cancel);
+                var existing = await TryShowAsync(link, cancel);
                 warnings.AddRange(existing is null ? ["the options for a new checkpoint have no effect, because it exists"] : Unused(existing));
             }
 
@@ -89,6 +87,19 @@ public static class PutCommand
                     : "--expires has no effect, because the section exists. For a new lifetime, run this before the put: "
                         + $"checkpoint delete {EscapedText.Quoted(name.ToString())} {EscapedText.Quoted(section.ToString())}");
             return warnings;
+        }
+
+        /// <summary>The write has succeeded, so a failure here must not fail the command.</summary>
+        private async Task<SessionProtocol.CheckpointDetail?> TryShowAsync(HostLink link, CancellationToken cancel)
+        {
+            try
+            {
+                return await link.TryAskAsync<SessionProtocol.CheckpointDetail>(new SessionProtocol.ShowCheckpoint(name), cancel);
+            }
+            catch (CliFailure closed) when (closed.ExitCode == ExitCode.Unreachable)
+            {
+                return null;
+            }
         }
 
         private async Task<ICheckpoint> OpenAsync(HostLink link, CancellationToken cancel)
@@ -139,16 +150,7 @@ public static class PutCommand
             return lifetime >= AisTime.End - now ? null : AisTime.ToUtc(now + lifetime);
         }
 
-        private void WriteJson(Utf8JsonWriter json)
-        {
-            json.WriteStartObject();
-            json.WriteString("safCkpt", name.ToString());
-            json.WriteString("id", SectionsView.IdText(section));
-            json.WriteNumber("size", data.Length);
-            json.WriteBoolean("checkpointCreated", _checkpointCreated);
-            json.WriteBoolean("sectionCreated", _sectionCreated);
-            json.WriteEndObject();
-        }
+        private PutJson ToJson() => new(name.ToString(), SectionsView.IdText(section), data.Length, _checkpointCreated, _sectionCreated);
 
         private string Sentence()
         {
@@ -160,3 +162,5 @@ public static class PutCommand
         }
     }
 }
+
+internal sealed record PutJson(string SafCkpt, string Id, int Size, bool CheckpointCreated, bool SectionCreated);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 using Checkpoint.Protocol.Collections;
@@ -66,15 +67,15 @@ public static class RaiseCommand
             return;
         }
 
-        JsonOutput.Document(invocation.Terminal, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("safCkpt", name.ToString());
-            json.WriteNumber("MaxSections", limits.MaxSections);
-            json.WriteNumber("MaxSectionSize", limits.MaxSectionSize);
-            json.WriteNumber("MaxSectionIdSize", limits.MaxSectionIdSize);
-            json.WriteNumber("Size", limits.CheckpointSize);
-            json.WriteEndObject();
-        });
+        var raised = new RaiseJson(
+            name.ToString(), limits.MaxSections, limits.MaxSectionSize, limits.MaxSectionIdSize, limits.CheckpointSize);
+        JsonOutput.Document(invocation.Terminal, raised, CommandShapes.Default.RaiseJson);
     }
 }
+
+internal sealed record RaiseJson(
+    string SafCkpt,
+    [property: JsonPropertyName("MaxSections")] uint MaxSections,
+    [property: JsonPropertyName("MaxSectionSize")] ulong MaxSectionSize,
+    [property: JsonPropertyName("MaxSectionIdSize")] ulong MaxSectionIdSize,
+    [property: JsonPropertyName("Size")] ulong Size);

@@ -1,4 +1,3 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
@@ -64,6 +63,7 @@ public abstract class SectionOutput : IDisposable
         }
     }
 
+    /// <summary>The frame around the sections is written by hand, so that no more than one section is in memory.</summary>
     private sealed class Json : SectionOutput
     {
         private readonly Terminal _terminal;
@@ -72,7 +72,7 @@ public abstract class SectionOutput : IDisposable
         public Json(Terminal terminal, CheckpointName name)
         {
             _terminal = terminal;
-            _json = new(terminal.Output, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, Indented = true, NewLine = "\n" });
+            _json = new(terminal.Output, JsonOutput.Indented);
             _json.WriteStartObject();
             _json.WriteString("safCkpt", name.ToString());
             _json.WriteStartArray("sections");
@@ -80,26 +80,10 @@ public abstract class SectionOutput : IDisposable
 
         public override void Write(SectionDescriptor section, ReadOnlyMemory<byte> data, bool isDescribed)
         {
-            _json.WriteStartObject();
-            if (isDescribed)
-            {
-                SectionsView.WriteMembers(_json, section);
-            }
-            else
-            {
-                _json.WriteString("id", SectionsView.IdText(section.Id));
-                _json.WriteNumber("size", section.Size);
-            }
-
-            _json.WriteBase64String("data", data.Span);
-            if (ElementsOf(section.Id, data) is { } elements)
-            {
-                _json.WriteString("type", Types.NameOf(section.Id));
-                elements.WriteJson(_json);
-            }
-
-            _json.WriteEndObject();
-            _json.Flush();
+            var head = isDescribed ? SectionsView.ToJson(section) : new(SectionsView.IdText(section.Id), section.Size);
+            var elements = ElementsOf(section.Id, data)?.Elements;
+            var whole = head with { Data = data, Type = elements is null ? null : Types.NameOf(section.Id), Elements = elements };
+            JsonSerializer.Serialize(_json, whole, ViewShapes.Default.SectionJson);
         }
 
         /// <summary>After a failure too: standard output then holds whole JSON, and the exit code says that it is not all.</summary>

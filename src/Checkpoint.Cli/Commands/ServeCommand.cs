@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Hosts;
 using Checkpoint.Cli.Output;
 using Checkpoint.Cli.Serving;
 using Checkpoint.Client;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace Checkpoint.Cli.Commands;
 
@@ -55,20 +57,16 @@ public static class ServeCommand
             : $"Programs need the connection string or the socket, because {whyNotFound}";
         if (invocation.Json)
         {
-            JsonOutput.Line(terminal, json =>
-            {
-                json.WriteStartObject();
-                json.WriteNumber("hosts", directory.Hosts);
-                json.WriteString("data", directory.Path);
-                json.WriteString("livePage", directory.LivePage);
-                json.WriteString("contentPage", directory.ContentPage);
-                json.WriteString("connectionString", directory.ConnectionString);
-                json.WriteString("socket", socket);
-                if (directory.RedisAddress is { } redis)
-                    json.WriteString("redis", redis);
-                json.WriteBoolean("isDefault", fits && whyNotFound is null);
-                json.WriteEndObject();
-            });
+            var ready = new ServeJson(
+                directory.Hosts,
+                directory.Path,
+                directory.LivePage,
+                directory.ContentPage,
+                directory.ConnectionString,
+                socket,
+                directory.RedisAddress,
+                IsDefault: fits && whyNotFound is null);
+            JsonOutput.Line(terminal, ready, CommandShapes.Default.ServeJson);
         }
         else
         {
@@ -89,3 +87,13 @@ public static class ServeCommand
         Array.Find([SocketCandidates.Variable, HostOptions.HostVariable], name => terminal.Variable(name) is { Length: > 0 }) is { } variable ? $"{variable} is set"
         : DefaultSocket.IsHostInstalled() ? "this machine has an installed host" : null;
 }
+
+internal sealed record ServeJson(
+    int Hosts,
+    string Data,
+    string LivePage,
+    string ContentPage,
+    string ConnectionString,
+    string Socket,
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? Redis,
+    bool IsDefault);

@@ -23,10 +23,10 @@ public static class ShowCommand
         await using var link = await invocation.ConnectAsync(cancel);
         var detail = await link.CallAsync(client => client.ShowAsync(name, cancel), cancel);
         var (sections, types) = withSections ? await SectionsAsync(link, name, cancel) : (null, new());
-        var store = await link.AskNewerAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(name), cancel);
-        var view = new DetailView(detail, sections) { Level = store?.Figures is null ? null : store.Level, Types = types };
+        var store = await link.AskAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(name), cancel);
+        var view = new DetailView(detail, sections) { Level = store.Figures is null ? null : store.Level, Types = types };
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, view.WriteJson);
+            JsonOutput.Document(invocation.Terminal, view.ToJson(), ViewShapes.Default.DetailJson);
         else
             view.WriteText(invocation.Terminal.Out, invocation.Terminal.Style);
     }

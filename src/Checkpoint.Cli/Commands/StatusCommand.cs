@@ -91,7 +91,7 @@ public static class StatusCommand
         if (mayWait && view.Hosts.Ready < expected && view.Hosts.Ready + view.Hosts.Settling >= expected)
             return false;
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, view.WriteJson);
+            JsonOutput.Document(invocation.Terminal, view.ToJson(), ViewShapes.Default.StatusJson);
         else
             view.WriteText(invocation.Terminal.Out, invocation.Terminal.Style);
         if (!status.Serving)
@@ -121,7 +121,7 @@ public static class StatusCommand
         var takeovers = await link.AskAsync<SessionProtocol.Takeovers>(new SessionProtocol.GetTakeovers(), cancel);
         var view = new TakeoversView(takeovers.Rows);
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, view.WriteJson);
+            JsonOutput.Document(invocation.Terminal, view.ToJson(), ViewShapes.Default.TakeoversJson);
         else
             view.WriteText(invocation.Terminal.Out, invocation.Terminal.Style);
     }

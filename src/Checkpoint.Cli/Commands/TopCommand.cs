@@ -94,7 +94,7 @@ public static class TopCommand
     private static void Show(Terminal terminal, TopView view, bool json, bool isLive)
     {
         if (json)
-            JsonOutput.Line(terminal, view.WriteJson);
+            JsonOutput.Line(terminal, view.ToJson(), TopShapes.Default.TopJson);
         else if (isLive)
         {
             var frame = new StringWriter { NewLine = "\n" };

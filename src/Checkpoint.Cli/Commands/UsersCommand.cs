@@ -171,7 +171,7 @@ public static class UsersCommand
             invocation.Terminal.Error.WriteLine($"checkpoint: note: {warning}");
         var view = new UsersView([.. file.Users.Where(isShown)], file.Limits, password);
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, view.WriteJson);
+            JsonOutput.Document(invocation.Terminal, view.ToJson(), ViewShapes.Default.UsersJson);
         else
             view.WriteText(invocation.Terminal.Out);
     }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Checkpoint.Cli.Hosts;
 
 /// <summary>What <c>doctor</c> has found.</summary>
@@ -6,5 +8,6 @@ namespace Checkpoint.Cli.Hosts;
 public sealed record Finding(string What, string Next)
 {
     /// <summary>The host works as it is, so it does not fail the command.</summary>
+    [JsonIgnore]
     public bool IsNote { get; init; }
 }

@@ -63,16 +63,18 @@ public static class RunningHost
         {
             IsNote = true,
         }));
-        var missing = await link.AskNewerAsync<SessionProtocol.NodeMissing>(new SessionProtocol.GetNodeMissing(), cancel);
-        findings.AddRange((missing?.Rows ?? []).Select(host => new Finding(
+        var missing = await link.AskAsync<SessionProtocol.NodeMissing>(new SessionProtocol.GetNodeMissing(), cancel);
+        findings.AddRange(missing.Rows.Select(host => new Finding(
             $"{host.NodeName} at {host.Host.Address} is missing since {DurationText.OfTime(host.Since)}",
             status.Serving
                 ? $"start it again; if it is gone for good: checkpoint drain {host.NodeName}"
                 : "start it again; if it is gone for good, 'checkpoint status' says what to do")));
-        var losses = missing is null ? null : await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel);
-        var alarms = losses is null ? null : await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
-        findings.AddRange((alarms?.Rows ?? []).Where(alarm => alarm.Kind != Alarm.ClocksDiffer).Select(alarm => new Finding(alarm.What, alarm.Advice)));
-        if (losses?.Last is { } loss && AisTime.Now(clock) - loss.FoundAt < LossIsNewsFor)
+        var losses = await link.AskAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel);
+        var alarms = await link.AskAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
+        findings.AddRange(alarms.Rows
+            .Where(alarm => alarm.Kind != Alarm.ClocksDiffer)
+            .Select(alarm => new Finding(alarm.What, alarm.Advice)));
+        if (losses.Last is { } loss && AisTime.Now(clock) - loss.FoundAt < LossIsNewsFor)
             findings.Add(new($"lost {LossView.TextOf(loss)}", LossAdvice));
         return findings;
     }

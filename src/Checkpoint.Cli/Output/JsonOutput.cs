@@ -12,6 +12,8 @@ public static class JsonOutput
 {
     private static readonly JavaScriptEncoder Plain = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
 
+    public static JsonWriterOptions Indented => new() { Encoder = Plain, Indented = true, NewLine = "\n" };
+
     public static void Document<T>(Terminal terminal, T value, JsonTypeInfo<T> shape) =>
         Document(terminal, json => JsonSerializer.Serialize(json, value, shape));
 

@@ -14,7 +14,7 @@ public sealed record TopSample(
     IReadOnlyList<SessionProtocol.MissingRow> Missing,
     IReadOnlyList<SessionProtocol.TakeoverRow> Takeovers)
 {
-    /// <exception cref="CliFailure">The host is gone, or is older than these questions.</exception>
+    /// <exception cref="CliFailure">The host is gone.</exception>
     public static async Task<TopSample> TakeAsync(HostLink link, TimeProvider clock, CancellationToken cancel)
     {
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Output;
 using Checkpoint.Cli.Views;
 
@@ -32,39 +32,13 @@ public sealed class TopView(TopSample before, TopSample now)
         WriteCheckpoints(to, style);
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        json.WriteStartObject();
-        json.WriteString("node", Status.NodeName);
-        json.WriteNumber("view", Status.ViewNumber);
-        json.WriteBoolean("serving", Status.Serving);
-        json.WriteStartArray("hosts");
-        foreach (var host in Status.Nodes)
-        {
-            json.WriteStartObject();
-            json.WriteString("node", host.NodeName);
-            json.WriteString("reachability", host.Reachability);
-            json.WriteNumber("updatesPerSecond", Math.Round(UpdatesOf(host), 1));
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteStartArray("calls");
-        foreach (var call in _rates.Calls)
-            WriteCall(json, call);
-        json.WriteEndArray();
-        json.WriteStartArray("checkpoints");
-        foreach (var checkpoint in Busiest())
-        {
-            json.WriteStartObject();
-            json.WriteString("name", checkpoint.Name.ToString());
-            json.WriteNumber("updatesPerSecond", Math.Round(_rates.UpdatesOf(checkpoint.Incarnation), 1));
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    internal TopJson ToJson() => new(
+        Status.NodeName,
+        Status.ViewNumber,
+        Status.Serving,
+        Status.Nodes.Select(host => new HostRateJson(host.NodeName, host.Reachability, Math.Round(UpdatesOf(host), 1))),
+        _rates.Calls.Select(Rounded),
+        Busiest().Select(row => new CheckpointRateJson(row.Name.ToString(), Math.Round(_rates.UpdatesOf(row.Incarnation), 1))));
 
     private void WriteHosts(TextWriter to, Style style)
     {
@@ -124,22 +98,8 @@ public sealed class TopView(TopSample before, TopSample now)
     private double UpdatesOf(SessionProtocol.NodeRow host) =>
         now.Checkpoints.Where(row => row.Orderer == host.NodeName).Sum(row => _rates.UpdatesOf(row.Incarnation));
 
-    private static void WriteCall(Utf8JsonWriter json, CallRate call)
-    {
-        json.WriteStartObject();
-        json.WriteString("call", call.Call);
-        json.WriteNumber("perSecond", Math.Round(call.PerSecond, 1));
-        json.WriteNumber("failedPerSecond", Math.Round(call.FailedPerSecond, 1));
-        foreach (var (name, value) in (IEnumerable<(string, long?)>)[("p50", call.P50), ("p99", call.P99)])
-        {
-            if (value is { } time)
-                json.WriteNumber(name, time);
-            else
-                json.WriteNull(name);
-        }
-
-        json.WriteEndObject();
-    }
+    private static CallRate Rounded(CallRate call) =>
+        call with { PerSecond = Math.Round(call.PerSecond, 1), FailedPerSecond = Math.Round(call.FailedPerSecond, 1) };
 
     private static string Rate(double perSecond) => perSecond.ToString(perSecond is > 0 and < 10 ? "0.0" : "#,0", CultureInfo.InvariantCulture);
 
@@ -148,3 +108,16 @@ public sealed class TopView(TopSample before, TopSample now)
     private static string Time(long? nanoseconds) =>
         nanoseconds is { } time ? string.Create(CultureInfo.InvariantCulture, $"{time / (double)AisTime.NanosecondsPerMillisecond:0.###} ms") : "?";
 }
+
+internal sealed record TopJson(
+    string Node, long View, bool Serving,
+    IEnumerable<HostRateJson> Hosts, IEnumerable<CallRate> Calls, IEnumerable<CheckpointRateJson> Checkpoints);
+
+internal sealed record HostRateJson(string Node, string Reachability, double UpdatesPerSecond);
+
+internal sealed record CheckpointRateJson(string Name, double UpdatesPerSecond);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Serialization)]
+[JsonSerializable(typeof(TopJson))]
+internal sealed partial class TopShapes : JsonSerializerContext;

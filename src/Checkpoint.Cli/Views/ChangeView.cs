@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Views;
@@ -11,7 +10,7 @@ public static class ChangeView
         foreach (var change in changed.Changes)
         {
             if (json)
-                JsonOutput.Line(terminal, writer => WriteJson(writer, changed.Position, change));
+                JsonOutput.Line(terminal, JsonOf(changed.Position, change), ViewShapes.Default.ChangeJson);
             else
                 terminal.Out.WriteLine($"{changed.Position,8}  {WordOf(change.Kind),-11}  {change.Id}{Extent(change)}");
         }
@@ -20,29 +19,13 @@ public static class ChangeView
     public static void Write(Terminal terminal, SessionProtocol.Gap gap, bool json)
     {
         if (json)
-            JsonOutput.Line(terminal, writer => WriteJson(writer, gap));
+            JsonOutput.Line(terminal, new(gap.Position, "gap"), ViewShapes.Default.GapJson);
         else
             terminal.Out.WriteLine($"{gap.Position,8}  {terminal.Style.Bad("gap")}          changes up to here were skipped: this reader was too slow");
     }
 
-    private static void WriteJson(Utf8JsonWriter json, long position, SectionChange change)
-    {
-        json.WriteStartObject();
-        json.WriteNumber("position", position);
-        json.WriteString("change", WordOf(change.Kind));
-        json.WriteString("id", SectionsView.IdText(change.Id));
-        json.WriteNumber("offset", change.Offset);
-        json.WriteNumber("size", change.Size);
-        json.WriteEndObject();
-    }
-
-    private static void WriteJson(Utf8JsonWriter json, SessionProtocol.Gap gap)
-    {
-        json.WriteStartObject();
-        json.WriteNumber("position", gap.Position);
-        json.WriteString("change", "gap");
-        json.WriteEndObject();
-    }
+    private static ChangeJson JsonOf(long position, SectionChange change) =>
+        new(position, WordOf(change.Kind), SectionsView.IdText(change.Id), change.Offset, change.Size);
 
     private static string Extent(SectionChange change) => change.Kind is SectionChangeKind.Deleted or SectionChangeKind.Expired or SectionChangeKind.OwnerEnded
         ? ""
@@ -59,3 +42,7 @@ public static class ChangeView
         _ => $"kind {(byte)kind}",
     };
 }
+
+internal sealed record ChangeJson(long Position, string Change, string Id, long Offset, long Size);
+
+internal sealed record GapJson(long Position, string Change);

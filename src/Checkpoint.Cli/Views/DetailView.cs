@@ -1,7 +1,7 @@
-using System.Globalization;
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace Checkpoint.Cli.Views;
 
@@ -40,71 +40,48 @@ public sealed class DetailView(SessionProtocol.CheckpointDetail detail, IReadOnl
         SectionsView.WriteText(to, sections, Types, style);
     }
 
-    public void WriteJson(Utf8JsonWriter json)
+    internal DetailJson ToJson() => new(
+        detail.Name.ToString(),
+        detail.Incarnation.ToString(),
+        KindText.Of(detail.Attributes.Flags),
+        detail.CreationTimestamp,
+        (uint)detail.Attributes.Flags,
+        detail.Attributes.CheckpointSize,
+        detail.UsedSize,
+        detail.RetentionDuration,
+        detail.Attributes.MaxSections,
+        detail.Attributes.MaxSectionSize,
+        detail.Attributes.MaxSectionIdSize,
+        detail.NumOpeners,
+        detail.NumReaders,
+        detail.NumWriters,
+        detail.NumReplicas,
+        detail.NumSections,
+        detail.NumCorruptSections,
+        detail.Position,
+        LevelText,
+        detail.Orderer,
+        detail.SetAside,
+        detail.Replicas.Select(replica => new ReplicaJson(replica.NodeName, replica.IsActive, replica.IsFull)),
+        sections is null ? null : SectionsView.ToJson(sections, Types));
+
+    private IEnumerable<(string Name, object Value)> Attributes()
     {
-        json.WriteStartObject();
-        json.WriteString("safCkpt", detail.Name.ToString());
-        json.WriteString("incarnation", detail.Incarnation.ToString());
-        json.WriteString("kind", KindText.Of(detail.Attributes.Flags));
-        foreach (var (name, value) in Numbers())
-            json.WriteNumber(name, value);
-        if (LevelText is { } level)
-            json.WriteString("level", level);
-        json.WriteString("orderer", detail.Orderer);
-        json.WriteBoolean("setAside", detail.SetAside);
-        json.WriteStartArray("replicas");
-        foreach (var replica in detail.Replicas)
-        {
-            json.WriteStartObject();
-            json.WriteString("safReplica", replica.NodeName);
-            json.WriteBoolean("IsActive", replica.IsActive);
-            json.WriteBoolean("isFull", replica.IsFull);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        if (sections is not null)
-        {
-            json.WritePropertyName("sections");
-            SectionsView.WriteJson(json, sections, Types);
-        }
-
-        json.WriteEndObject();
-    }
-
-    /// <summary>Times in nanoseconds, sizes in bytes, as SaTimeT and SaSizeT.</summary>
-    private IEnumerable<(string Name, decimal Value)> Numbers() =>
-    [
-        ("CreationTimestamp", detail.CreationTimestamp),
-        ("CreationFlags", (uint)detail.Attributes.Flags),
-        ("Size", detail.Attributes.CheckpointSize),
-        ("UsedSize", detail.UsedSize),
-        ("RetDuration", detail.RetentionDuration),
-        ("MaxSections", detail.Attributes.MaxSections),
-        ("MaxSectionSize", detail.Attributes.MaxSectionSize),
-        ("MaxSectionIdSize", detail.Attributes.MaxSectionIdSize),
-        ("NumOpeners", detail.NumOpeners),
-        ("NumReaders", detail.NumReaders),
-        ("NumWriters", detail.NumWriters),
-        ("NumReplicas", detail.NumReplicas),
-        ("NumSections", detail.NumSections),
-        ("NumCorruptSections", detail.NumCorruptSections),
-        ("position", detail.Position),
-    ];
-
-    private IEnumerable<(string Name, string Value)> Attributes()
-    {
-        foreach (var (name, value) in Numbers())
-        {
-            yield return (name, name switch
-            {
-                "CreationTimestamp" => DurationText.OfTime(detail.CreationTimestamp),
-                "CreationFlags" => $"{value} ({KindText.Of(detail.Attributes.Flags)})",
-                "RetDuration" => DurationText.Of(detail.RetentionDuration),
-                _ => value.ToString(CultureInfo.InvariantCulture),
-            });
-        }
-
+        yield return ("CreationTimestamp", DurationText.OfTime(detail.CreationTimestamp));
+        yield return ("CreationFlags", $"{(uint)detail.Attributes.Flags} ({KindText.Of(detail.Attributes.Flags)})");
+        yield return ("Size", detail.Attributes.CheckpointSize);
+        yield return ("UsedSize", detail.UsedSize);
+        yield return ("RetDuration", DurationText.Of(detail.RetentionDuration));
+        yield return ("MaxSections", detail.Attributes.MaxSections);
+        yield return ("MaxSectionSize", detail.Attributes.MaxSectionSize);
+        yield return ("MaxSectionIdSize", detail.Attributes.MaxSectionIdSize);
+        yield return ("NumOpeners", detail.NumOpeners);
+        yield return ("NumReaders", detail.NumReaders);
+        yield return ("NumWriters", detail.NumWriters);
+        yield return ("NumReplicas", detail.NumReplicas);
+        yield return ("NumSections", detail.NumSections);
+        yield return ("NumCorruptSections", detail.NumCorruptSections);
+        yield return ("position", detail.Position);
         if (LevelText is { } level)
             yield return ("level", level);
         yield return ("primary", detail.Orderer);
@@ -115,3 +92,31 @@ public sealed class DetailView(SessionProtocol.CheckpointDetail detail, IReadOnl
             yield return ("state", "no active replica: reads and writes get NOT_EXIST until a program sets one, or the last one returns");
     }
 }
+
+/// <summary>Times are nanoseconds and sizes are bytes, as in SaTimeT and SaSizeT.</summary>
+internal sealed record DetailJson(
+    string SafCkpt,
+    string Incarnation,
+    string Kind,
+    [property: JsonPropertyName("CreationTimestamp")] long CreationTimestamp,
+    [property: JsonPropertyName("CreationFlags")] uint CreationFlags,
+    [property: JsonPropertyName("Size")] ulong Size,
+    [property: JsonPropertyName("UsedSize")] long UsedSize,
+    [property: JsonPropertyName("RetDuration")] long RetDuration,
+    [property: JsonPropertyName("MaxSections")] uint MaxSections,
+    [property: JsonPropertyName("MaxSectionSize")] ulong MaxSectionSize,
+    [property: JsonPropertyName("MaxSectionIdSize")] ulong MaxSectionIdSize,
+    [property: JsonPropertyName("NumOpeners")] int NumOpeners,
+    [property: JsonPropertyName("NumReaders")] int NumReaders,
+    [property: JsonPropertyName("NumWriters")] int NumWriters,
+    [property: JsonPropertyName("NumReplicas")] int NumReplicas,
+    [property: JsonPropertyName("NumSections")] int NumSections,
+    [property: JsonPropertyName("NumCorruptSections")] int NumCorruptSections,
+    long Position,
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? Level,
+    string Orderer,
+    bool SetAside,
+    IEnumerable<ReplicaJson> Replicas,
+    [property: JsonIgnore(Condition = WhenWritingNull)] IEnumerable<SectionJson>? Sections);
+
+internal sealed record ReplicaJson(string SafReplica, [property: JsonPropertyName("IsActive")] bool IsActive, bool IsFull);

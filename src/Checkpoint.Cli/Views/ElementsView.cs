@@ -1,20 +1,16 @@
 using System.Globalization;
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using Checkpoint.Protocol.Collections;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace Checkpoint.Cli.Views;
 
 /// <summary>The elements of a Redis collection, as <c>dump</c> prints them.</summary>
 public sealed class ElementsView
 {
-    private readonly string[] _columns;
-    private readonly List<string[]> _rows;
+    private ElementsView(IEnumerable<ElementJson> elements) => Elements = [.. elements];
 
-    private ElementsView(string[] columns, IEnumerable<string[]> rows)
-    {
-        _columns = columns;
-        _rows = [.. rows];
-    }
+    internal IReadOnlyList<ElementJson> Elements { get; }
 
     /// <returns>Null if the bytes are no collection of that type. A key can have been replaced since its type was read.</returns>
     public static ElementsView? TryOf(byte storedType, ReadOnlyMemory<byte> data)
@@ -23,7 +19,7 @@ public sealed class ElementsView
             return null;
         try
         {
-            return Of(CollectionValue.Open(storedType, data));
+            return new(ElementsOf(CollectionValue.Open(storedType, data)));
         }
         catch (WireFormatException)
         {
@@ -33,38 +29,30 @@ public sealed class ElementsView
 
     public void WriteText(TextWriter to)
     {
-        foreach (var row in _rows)
-            to.WriteLine($"  {string.Join('\t', row)}");
+        foreach (var (id, field, member, score, value) in Elements)
+            to.WriteLine($"  {string.Join('\t', new[] { id, field, member, score, value }.OfType<string>())}");
     }
 
-    public void WriteJson(Utf8JsonWriter json)
+    private static IEnumerable<ElementJson> ElementsOf(CollectionValue collection) => collection switch
     {
-        json.WriteStartArray("elements");
-        foreach (var row in _rows)
-        {
-            json.WriteStartObject();
-            foreach (var (column, text) in _columns.Zip(row))
-                json.WriteString(column, text);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
-    private static ElementsView Of(CollectionValue collection) => collection switch
-    {
-        FieldMap { Type: KeyType.Hash } hash => new(["field", "value"], hash.All.Select(entry => new[] { TextOf(entry.Key), TextOf(entry.Value) })),
-        FieldMap set => new(["member"], set.All.Select(entry => new[] { TextOf(entry.Key) })),
-        ScoredMembers sorted => new(
-            ["member", "score"],
-            sorted.Range(0, sorted.Count).Select(one => new[] { TextOf(one.Member), one.Score.ToString(CultureInfo.InvariantCulture) })),
-        StreamEntries stream => new(
-            ["id", "field", "value"],
+        FieldMap { Type: KeyType.Hash } hash => hash.All.Select(one => new ElementJson(Field: TextOf(one.Key), Value: TextOf(one.Value))),
+        FieldMap set => set.All.Select(one => new ElementJson(Member: TextOf(one.Key))),
+        ScoredMembers sorted => sorted.Range(0, sorted.Count)
+            .Select(one => new ElementJson(Member: TextOf(one.Member), Score: one.Score.ToString(CultureInfo.InvariantCulture))),
+        StreamEntries stream =>
             from entry in stream.Range(0, stream.Count)
-            from pair in entry.Fields.Chunk(2)
-            select (string[])[$"{entry.Id}", .. pair.Select(TextOf)]),
-        _ => new(["value"], ((ElementList)collection).Range(0, collection.Count).Select(value => new[] { TextOf(value) })),
+            from pair in entry.Fields.Select(TextOf).Chunk(2)
+            select new ElementJson(Id: $"{entry.Id}", Field: pair[0], Value: pair.ElementAtOrDefault(1)),
+        _ => ((ElementList)collection).Range(0, collection.Count).Select(value => new ElementJson(Value: TextOf(value))),
     };
 
     private static string TextOf(ReadOnlyMemory<byte> bytes) => ByteText.Of(bytes.Span);
 }
+
+/// <summary>An element has only the members of its collection's type.</summary>
+internal sealed record ElementJson(
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? Id = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? Field = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? Member = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? Score = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? Value = null);

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 using static Checkpoint.Protocol.SessionProtocol;
 
@@ -10,6 +9,11 @@ public sealed class HostsView(NodeStatus status, NodeHosts? hosts, int missing)
 {
     private const int CommitDigits = 8;
 
+    /// <summary>Null while the host has no view.</summary>
+    public int? Protocol => hosts is { Protocol: > 0 } ? hosts.Protocol : null;
+
+    public int? PossibleProtocol => Protocol is null ? null : hosts?.PossibleProtocol(missing);
+
     public int Ready => status.Nodes.Count(node => ReportOf(node).Readiness == HostReadiness.Ready);
 
     /// <summary>How many hosts are not ready, but have no known content left to copy.</summary>
@@ -20,6 +24,9 @@ public sealed class HostsView(NodeStatus status, NodeHosts? hosts, int missing)
     public IEnumerable<string> NotReady => status.Nodes
         .Where(node => node.InView && ReportOf(node).Readiness != HostReadiness.Ready)
         .Select(node => $"{node.NodeName} ({ReportOf(node).Text})");
+
+    public HostReport ReportOf(NodeRow node) =>
+        hosts?.Rows.FirstOrDefault(row => row.Host == node.Host) ?? new(node.Host, null, HostReadiness.Unknown);
 
     public string ReleaseOf(NodeRow node) => ReportOf(node).Release?.Version.Split('+', 2) switch
     {
@@ -37,33 +44,6 @@ public sealed class HostsView(NodeStatus status, NodeHosts? hosts, int missing)
             to.WriteLine($"{style.Bad("not ready")} {host}");
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        if (hosts is not { Protocol: > 0 })
-            return;
-        json.WriteNumber("protocol", hosts.Protocol);
-        json.WriteNumber("possibleProtocol", hosts.PossibleProtocol(missing));
-    }
-
-    public void WriteJson(Utf8JsonWriter json, NodeRow node)
-    {
-        var report = ReportOf(node);
-        json.WriteString("release", report.Release?.Version);
-        json.WriteString("readiness", report.Readiness switch
-        {
-            HostReadiness.Ready => "ready",
-            HostReadiness.CatchingUp => "catching-up",
-            HostReadiness.Saving => "saving",
-            HostReadiness.StoreFailing => "store-failing",
-            HostReadiness.Quarantined => "quarantined",
-            _ => "unknown",
-        });
-        if (report.Readiness != HostReadiness.CatchingUp)
-            return;
-        json.WriteNumber("checkpointsLeft", report.CheckpointsLeft);
-        json.WriteNumber("bytesCopied", report.BytesCopied);
-    }
-
     private string UpgradeText(NodeHosts known)
     {
         if (known.PossibleProtocol(missing) is var possible && possible > known.Protocol)
@@ -73,7 +53,4 @@ public sealed class HostsView(NodeStatus status, NodeHosts? hosts, int missing)
         var older = status.Nodes.Where(node => ReportOf(node).Release?.NewestProtocol < newest).Select(node => node.NodeName).ToList();
         return $"; it can rise to {newest} {(older.Count > 0 ? $"after the upgrade of {string.Join(", ", older)}" : "when all hosts are back")}";
     }
-
-    private HostReport ReportOf(NodeRow node) =>
-        hosts?.Rows.FirstOrDefault(row => row.Host == node.Host) ?? new(node.Host, null, HostReadiness.Unknown);
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Views;
@@ -38,46 +37,16 @@ public sealed class LinksView(IReadOnlyList<SessionProtocol.LinkRow>? rows, Func
         links.Write(to, style);
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        if (rows is null)
-        {
-            json.WriteNull("links");
-            return;
-        }
-
-        json.WriteStartArray("links");
-        foreach (var row in rows)
-            Write(json, row);
-        json.WriteEndArray();
-    }
-
-    private void Write(Utf8JsonWriter json, SessionProtocol.LinkRow row)
-    {
-        json.WriteStartObject();
-        json.WriteString("node", nameOf(row.Host));
-        json.WriteString("host", row.Host.ToString());
-        json.WriteString("control", Text(row.Control));
-        json.WriteString("bulk", Text(row.Bulk));
-        json.WriteNumber("bytesSent", row.BytesSent);
-        json.WriteNumber("bytesReceived", row.BytesReceived);
-        if (row.RoundTrip is { } roundTrip)
-            json.WriteNumber("roundTrip", roundTrip);
-        else
-            json.WriteNull("roundTrip");
-        if (DelayOf(row) is { } delay)
-            json.WriteNumber("delay", delay);
-        else
-            json.WriteNull("delay");
-        json.WriteStartObject("heartbeatGaps");
-        json.WriteNumber("count", row.Gaps.Count);
-        json.WriteNumber("p50", row.Gaps.P50);
-        json.WriteNumber("p99", row.Gaps.P99);
-        json.WriteNumber("p999", row.Gaps.P999);
-        json.WriteNumber("max", row.Gaps.Max);
-        json.WriteEndObject();
-        json.WriteEndObject();
-    }
+    internal IEnumerable<LinkJson>? ToJson() => rows?.Select(row => new LinkJson(
+        nameOf(row.Host),
+        row.Host.ToString(),
+        Text(row.Control),
+        Text(row.Bulk),
+        row.BytesSent,
+        row.BytesReceived,
+        row.RoundTrip,
+        DelayOf(row),
+        row.Gaps));
 
     private long? DelayOf(SessionProtocol.LinkRow row) => Delays.FirstOrDefault(link => link.Has(row.Host))?.Delay;
 
@@ -91,3 +60,7 @@ public sealed class LinksView(IReadOnlyList<SessionProtocol.LinkRow>? rows, Func
 
     private static string Milliseconds(long nanoseconds) => string.Create(CultureInfo.InvariantCulture, $"{nanoseconds / 1e6:0.0} ms");
 }
+
+internal sealed record LinkJson(
+    string Node, string Host, string Control, string Bulk, long BytesSent, long BytesReceived, long? RoundTrip, long? Delay,
+    SessionProtocol.HeartbeatGaps HeartbeatGaps);

@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Views;
@@ -29,24 +29,25 @@ public sealed class ListView(IReadOnlyList<SessionProtocol.CheckpointRow> rows)
         table.Write(to, style);
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        json.WriteStartArray();
-        foreach (var row in rows)
-        {
-            json.WriteStartObject();
-            json.WriteString("name", row.Name.ToString());
-            json.WriteString("incarnation", row.Incarnation.ToString());
-            json.WriteBoolean("unlinked", row.Unlinked);
-            json.WriteString("kind", KindText.Of(row.Flags));
-            json.WriteNumber("CreationFlags", (uint)row.Flags);
-            json.WriteNumber("NumSections", row.Sections);
-            json.WriteNumber("UsedSize", row.UsedSize);
-            json.WriteString("orderer", row.Orderer);
-            json.WriteBoolean("setAside", row.SetAside);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
+    internal IEnumerable<ListRowJson> ToJson() => rows.Select(row => new ListRowJson(
+        row.Name.ToString(),
+        row.Incarnation.ToString(),
+        row.Unlinked,
+        KindText.Of(row.Flags),
+        (uint)row.Flags,
+        row.Sections,
+        row.UsedSize,
+        row.Orderer,
+        row.SetAside));
 }
+
+internal sealed record ListRowJson(
+    string Name,
+    string Incarnation,
+    bool Unlinked,
+    string Kind,
+    [property: JsonPropertyName("CreationFlags")] uint CreationFlags,
+    [property: JsonPropertyName("NumSections")] int NumSections,
+    [property: JsonPropertyName("UsedSize")] long UsedSize,
+    string Orderer,
+    bool SetAside);

@@ -1,5 +1,6 @@
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Output;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 using static Checkpoint.Protocol.MirrorProtocol;
 
 namespace Checkpoint.Cli.Views;
@@ -20,22 +21,6 @@ internal static class MirrorView
             to.WriteLine($"not mirrored: {mirrors.NotMirrored} checkpoints with the store level memory");
     }
 
-    public static void WriteJson(Utf8JsonWriter json, NodeMirrors? mirrors)
-    {
-        if (mirrors is null)
-            return;
-        json.WriteNumber("notMirrored", mirrors.NotMirrored);
-        json.WriteStartArray("mirrors");
-        foreach (var report in mirrors.Rows)
-        {
-            json.WriteStartObject();
-            WriteFields(json, report);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
     public static void WriteText(TextWriter to, MirrorStatus status)
     {
         to.WriteLine(status.Report.Text);
@@ -45,27 +30,27 @@ internal static class MirrorView
             to.WriteLine($"kept {file}: checkpoints that the cluster has lost, deleted or restored");
     }
 
-    public static void WriteJson(Utf8JsonWriter json, MirrorStatus status)
+    public static MirrorJson ToJson(MirrorStatus status) => ToJson(status.Report) with
     {
-        json.WriteStartObject();
-        WriteFields(json, status.Report);
-        json.WriteNumber("roundTime", status.RoundTime);
-        json.WriteNumber("checkpoints", status.Checkpoints);
-        json.WriteNumber("bytes", status.Bytes);
-        json.WriteStartArray("keptFiles");
-        foreach (var file in status.KeptFiles)
-            json.WriteStringValue(file);
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+        RoundTime = status.RoundTime,
+        Checkpoints = status.Checkpoints,
+        Bytes = status.Bytes,
+        KeptFiles = status.KeptFiles,
+    };
 
-    private static void WriteFields(Utf8JsonWriter json, MirrorReport report)
-    {
-        json.WriteString("name", report.Name);
-        json.WriteString("state", report.StateName);
-        json.WriteString("detail", report.Detail);
-        json.WriteString("sender", report.Sender);
-        json.WriteBoolean("hasCopy", report.HasRound);
-        json.WriteNumber("lagSeconds", Math.Round(report.LagSeconds, 3));
-    }
+    public static MirrorJson ToJson(MirrorReport report) =>
+        new(report.Name, report.StateName, report.Detail, report.Sender, report.HasRound, Math.Round(report.LagSeconds, 3));
 }
+
+/// <summary>Only the mirror itself knows the optional members.</summary>
+internal sealed record MirrorJson(
+    string Name,
+    string State,
+    string Detail,
+    string Sender,
+    bool HasCopy,
+    double LagSeconds,
+    [property: JsonIgnore(Condition = WhenWritingNull)] long? RoundTime = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] int? Checkpoints = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] long? Bytes = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] IEnumerable<string>? KeptFiles = null);

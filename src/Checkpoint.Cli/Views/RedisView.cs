@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Views;
@@ -40,56 +39,20 @@ public sealed class RedisView(SessionProtocol.NodeRedis? redis)
         databases.Write(to, style);
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        if (redis is null)
-            return;
-        json.WriteStartArray("redisUsers");
-        foreach (var user in redis.Users)
-        {
-            json.WriteStartObject();
-            json.WriteString("user", user.Name);
-            json.WriteNumber("connections", user.Connections);
-            json.WriteNumber("bytesBuffered", user.BufferedBytes);
-            json.WriteNumber("commands", user.Commands);
-            json.WriteNumber("p50", user.Median);
-            json.WriteNumber("p99", user.P99);
-            json.WriteStartArray("databases");
-            foreach (var database in redis.Databases.Where(database => database.User == user.Name))
-                WriteDatabase(json, database);
-            json.WriteEndArray();
-            json.WriteStartArray("refusals");
-            foreach (var refusal in Refusals.Where(refusal => refusal.User == user.Name))
-                WriteRefusal(json, refusal);
-            json.WriteEndArray();
-            json.WriteEndObject();
-        }
+    internal IEnumerable<RedisUserJson>? ToJson() => redis?.Users.Select(user => new RedisUserJson(
+        user.Name,
+        user.Connections,
+        user.BufferedBytes,
+        user.Commands,
+        user.Median,
+        user.P99,
+        redis.Databases.Where(database => database.User == user.Name).Select(JsonOf),
+        Refusals.Where(refusal => refusal.User == user.Name).Select(JsonOf)));
 
-        json.WriteEndArray();
-    }
+    private static DatabaseJson JsonOf(SessionProtocol.RedisDatabaseRow row) =>
+        new(row.Number, row.Name, row.Usage.Sections, row.Usage.Bytes, row.MaxBytes, row.IsCache, row.Evicted);
 
-    private static void WriteDatabase(Utf8JsonWriter json, SessionProtocol.RedisDatabaseRow database)
-    {
-        json.WriteStartObject();
-        json.WriteNumber("number", database.Number);
-        json.WriteString("checkpoint", database.Name);
-        json.WriteNumber("keys", database.Usage.Sections);
-        json.WriteNumber("bytesUsed", database.Usage.Bytes);
-        json.WriteNumber("bytesMax", database.MaxBytes);
-        json.WriteBoolean("cache", database.IsCache);
-        json.WriteNumber("evicted", database.Evicted);
-        json.WriteEndObject();
-    }
-
-    private static void WriteRefusal(Utf8JsonWriter json, SessionProtocol.RedisRefusalRow refusal)
-    {
-        json.WriteStartObject();
-        json.WriteString("command", refusal.Command);
-        json.WriteNumber("count", refusal.Count);
-        json.WriteNumber("lastTime", refusal.LastTime);
-        json.WriteString("lastReason", refusal.LastReason);
-        json.WriteEndObject();
-    }
+    private static RefusalJson JsonOf(SessionProtocol.RedisRefusalRow row) => new(row.Command, row.Count, row.LastTime, row.LastReason);
 
     private static string TimeOf(SessionProtocol.RedisRefusalRow refusal) =>
         DateTimeOffset.FromUnixTimeSeconds(refusal.LastTime / AisTime.NanosecondsPerSecond).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
@@ -112,3 +75,11 @@ public sealed class RedisView(SessionProtocol.NodeRedis? redis)
         }
     }
 }
+
+internal sealed record RedisUserJson(
+    string User, int Connections, long BytesBuffered, long Commands, long P50, long P99,
+    IEnumerable<DatabaseJson> Databases, IEnumerable<RefusalJson> Refusals);
+
+internal sealed record DatabaseJson(int Number, string Checkpoint, int Keys, long BytesUsed, long BytesMax, bool Cache, long Evicted);
+
+internal sealed record RefusalJson(string Command, long Count, long LastTime, string LastReason);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 using Checkpoint.Protocol;
 
@@ -23,21 +22,5 @@ public sealed class RelaysView(SessionProtocol.NodeRelays? relays)
         table.Write(to, style);
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        if (relays is null)
-            return;
-        json.WriteString("relay", relays.Through);
-        json.WriteStartArray("relays");
-        foreach (var relay in relays.Rows)
-        {
-            json.WriteStartObject();
-            json.WriteString("name", relay.Name);
-            json.WriteString("address", relay.Address);
-            json.WriteNumber("clients", relay.Clients);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
+    internal SessionProtocol.NodeRelays? Relays => relays;
 }

@@ -1,6 +1,7 @@
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Output;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace Checkpoint.Cli.Views;
 
@@ -27,36 +28,29 @@ public static class SectionsView
         table.Write(to, style);
     }
 
-    public static void WriteJson(Utf8JsonWriter json, IReadOnlyList<SectionDescriptor> sections, KeyTypes types)
-    {
-        json.WriteStartArray();
-        foreach (var section in sections)
-        {
-            json.WriteStartObject();
-            WriteMembers(json, section);
-            if (types.StoredTypeOf(section.Id) != 0)
-                json.WriteString("type", types.NameOf(section.Id));
-            json.WriteEndObject();
-        }
+    internal static IEnumerable<SectionJson> ToJson(IReadOnlyList<SectionDescriptor> sections, KeyTypes types) =>
+        sections.Select(section => ToJson(section) with { Type = types.StoredTypeOf(section.Id) == 0 ? null : types.NameOf(section.Id) });
 
-        json.WriteEndArray();
-    }
-
-    /// <summary>The default section's id is the empty text: what <c>get NAME ""</c> takes.</summary>
-    public static void WriteMembers(Utf8JsonWriter json, SectionDescriptor section)
-    {
-        json.WriteString("id", IdText(section.Id));
-        json.WriteNumber("size", section.Size);
-        json.WriteString("state", StateOf(section));
-        json.WriteNumber("lastUpdate", section.LastUpdate);
-        json.WriteNumber("expirationTime", section.ExpirationTime);
-    }
+    internal static SectionJson ToJson(SectionDescriptor section) =>
+        new(IdText(section.Id), section.Size, StateOf(section), section.LastUpdate, section.ExpirationTime);
 
     public static string Heading(SectionDescriptor section) =>
         $"section {section.Id}  {section.Size} bytes  {StateOf(section)}  updated {DurationText.OfTime(section.LastUpdate)}"
         + (section.ExpirationTime == AisTime.End ? "" : $"  expires {DurationText.OfTime(section.ExpirationTime)}");
 
+    /// <summary>The default section's id is the empty text: what <c>get NAME ""</c> takes.</summary>
     public static string IdText(SectionId id) => id.IsDefault ? "" : id.ToString();
 
     private static string StateOf(SectionDescriptor section) => section.State == SectionState.Valid ? "valid" : "corrupted";
 }
+
+/// <summary><c>show</c> prints no content, and <c>get</c> knows no state or times.</summary>
+internal sealed record SectionJson(
+    string Id,
+    long Size,
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? State = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] long? LastUpdate = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] long? ExpirationTime = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] ReadOnlyMemory<byte>? Data = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] string? Type = null,
+    [property: JsonIgnore(Condition = WhenWritingNull)] IEnumerable<ElementJson>? Elements = null);

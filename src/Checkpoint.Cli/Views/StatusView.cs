@@ -1,5 +1,6 @@
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using Checkpoint.Cli.Output;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace Checkpoint.Cli.Views;
 
@@ -85,61 +86,32 @@ public sealed class StatusView(
         clients.Write(to, style);
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        json.WriteStartObject();
-        json.WriteString("node", status.NodeName);
-        json.WriteString("host", status.Host.ToString());
-        json.WriteNumber("view", status.ViewNumber);
-        json.WriteBoolean("serving", status.Serving);
-        json.WriteString("journal", status.Journal);
-        json.WriteBoolean("journalAway", status.JournalAway);
-        Hosts.WriteJson(json);
-        WriteStore(json);
-        WriteAlarms(json);
-        json.WriteNumber("checkpoints", status.Checkpoints);
-        json.WriteNumber("bytesUsed", status.BytesUsed);
-        json.WriteNumber("bytesMax", status.BytesMax);
-        json.WriteStartArray("setAside");
-        foreach (var name in SetAside())
-            json.WriteStringValue(name);
-
-        json.WriteEndArray();
-        json.WriteStartArray("limits");
-        foreach (var limit in limits)
-        {
-            json.WriteStartObject();
-            json.WriteString("key", limit.Key);
-            json.WriteNumber("configured", limit.Configured);
-            json.WriteNumber("effective", limit.Effective);
-            json.WriteString("bound", limit.Bound);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteStartArray("nodes");
-        foreach (var node in status.Nodes)
-            WriteNode(json, node);
-        json.WriteEndArray();
-        WriteMissing(json);
-        LossView.WriteJson(json, LastLoss);
-        Links.WriteJson(json);
-        Relays.WriteJson(json);
-        MirrorView.WriteJson(json, Mirrors);
-        Redis.WriteJson(json);
-        json.WriteStartArray("sessions");
-        foreach (var session in status.Sessions)
-        {
-            json.WriteStartObject();
-            json.WriteString("session", session.Session.ToString());
-            json.WriteString("client", session.ClientName);
-            json.WriteNumber("handles", session.Handles);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    internal StatusJson ToJson() => new(
+        status.NodeName,
+        status.Host.ToString(),
+        status.ViewNumber,
+        status.Serving,
+        status.Journal,
+        status.JournalAway,
+        Hosts.Protocol,
+        Hosts.PossibleProtocol,
+        Store?.Figures is { } store ? new(Store.Directory, store.Checkpoints, store.Bytes, store.Lag, store.IsFailing) : null,
+        Alarms.Select(alarm => new AlarmJson(alarm.Kind, alarm.What, alarm.Advice)),
+        status.Checkpoints,
+        status.BytesUsed,
+        status.BytesMax,
+        SetAside(),
+        limits,
+        status.Nodes.Select(JsonOf),
+        missing?.Select(host => new MissingJson(host.NodeName, host.Host.ToString(), host.Since, host.HasLeft)),
+        LastLoss is null ? null : LossView.ToJson(LastLoss),
+        Links.ToJson(),
+        Relays.Relays?.Through,
+        Relays.Relays?.Rows,
+        Mirrors?.NotMirrored,
+        Mirrors?.Rows.Select(MirrorView.ToJson),
+        Redis.ToJson(),
+        status.Sessions.Select(session => new SessionJson(session.Session.ToString(), session.ClientName, session.Handles)));
 
     /// <summary>What counts clients; the others are bytes.</summary>
     private static readonly string[] CountKeys = ["clients-max", "connections-max", "sessions-max"];
@@ -177,77 +149,35 @@ public sealed class StatusView(
         nodes.Write(to, style);
     }
 
-    private void WriteNode(Utf8JsonWriter json, SessionProtocol.NodeRow node)
+    private NodeJson JsonOf(SessionProtocol.NodeRow node)
     {
-        json.WriteStartObject();
-        json.WriteString("node", node.NodeName);
-        json.WriteString("host", node.Host.ToString());
-        json.WriteString("address", node.Host.Address);
-        json.WriteString("memberStatus", node.MemberStatus);
-        json.WriteString("reachability", node.Reachability);
-        json.WriteBoolean("inView", node.InView);
-        Hosts.WriteJson(json, node);
-        if (clocks.OffsetOf(node.Host) is { } offset)
-            json.WriteNumber("clockOffset", offset);
-        else
-            json.WriteNull("clockOffset");
-        json.WriteNumber("orders", node.Orders);
-        json.WriteStartArray("orderedCheckpoints");
-        foreach (var checkpoint in OrderedBy(node))
-            json.WriteStringValue(checkpoint.Name.ToString());
-        json.WriteEndArray();
-        json.WriteEndObject();
+        var report = Hosts.ReportOf(node);
+        var isCatchingUp = report.Readiness == HostReadiness.CatchingUp;
+        return new(
+            node.NodeName,
+            node.Host.ToString(),
+            node.Host.Address,
+            node.MemberStatus,
+            node.Reachability,
+            node.InView,
+            report.Release?.Version,
+            WordOf(report.Readiness),
+            isCatchingUp ? report.CheckpointsLeft : null,
+            isCatchingUp ? report.BytesCopied : null,
+            clocks.OffsetOf(node.Host),
+            node.Orders,
+            OrderedBy(node).Select(row => row.Name.ToString()));
     }
 
-    private void WriteStore(Utf8JsonWriter json)
+    private static string WordOf(HostReadiness readiness) => readiness switch
     {
-        if (Store?.Figures is not { } store)
-            return;
-        json.WriteStartObject("store");
-        json.WriteString("directory", Store.Directory);
-        json.WriteNumber("checkpoints", store.Checkpoints);
-        json.WriteNumber("bytes", store.Bytes);
-        json.WriteNumber("lag", store.Lag);
-        json.WriteBoolean("failing", store.IsFailing);
-        json.WriteEndObject();
-    }
-
-    private void WriteAlarms(Utf8JsonWriter json)
-    {
-        json.WriteStartArray("alarms");
-        foreach (var alarm in Alarms)
-        {
-            json.WriteStartObject();
-            json.WriteString("kind", alarm.Kind);
-            json.WriteString("what", alarm.What);
-            json.WriteString("next", alarm.Advice);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
-    private void WriteMissing(Utf8JsonWriter json)
-    {
-        if (missing is null)
-        {
-            json.WriteNull("missing");
-            return;
-        }
-
-        json.WriteStartArray("missing");
-        foreach (var host in missing)
-        {
-            json.WriteStartObject();
-            json.WriteString("node", host.NodeName);
-            json.WriteString("host", host.Host.ToString());
-            json.WriteNumber("since", host.Since);
-            json.WriteBoolean("hasLeft", host.HasLeft);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
+        HostReadiness.Ready => "ready",
+        HostReadiness.CatchingUp => "catching-up",
+        HostReadiness.Saving => "saving",
+        HostReadiness.StoreFailing => "store-failing",
+        HostReadiness.Quarantined => "quarantined",
+        _ => "unknown",
+    };
 
     /// <summary>Checkpoints whose content this host could not keep up with.</summary>
     private IEnumerable<string> SetAside() => checkpoints.Where(row => row.SetAside).Select(row => row.Name.ToString());
@@ -263,3 +193,53 @@ public sealed class StatusView(
     private IEnumerable<SessionProtocol.CheckpointRow> OrderedBy(SessionProtocol.NodeRow node) =>
         checkpoints.Where(row => row.Orderer == node.NodeName);
 }
+
+internal sealed record StatusJson(
+    string Node,
+    string Host,
+    long View,
+    bool Serving,
+    string Journal,
+    bool JournalAway,
+    [property: JsonIgnore(Condition = WhenWritingNull)] int? Protocol,
+    [property: JsonIgnore(Condition = WhenWritingNull)] int? PossibleProtocol,
+    [property: JsonIgnore(Condition = WhenWritingNull)] StoreJson? Store,
+    IEnumerable<AlarmJson> Alarms,
+    int Checkpoints,
+    long BytesUsed,
+    long BytesMax,
+    IEnumerable<string> SetAside,
+    IEnumerable<SessionProtocol.LimitRow> Limits,
+    IEnumerable<NodeJson> Nodes,
+    IEnumerable<MissingJson>? Missing,
+    LossJson? LastLoss,
+    IEnumerable<LinkJson>? Links,
+    string? Relay,
+    [property: JsonIgnore(Condition = WhenWritingNull)] IEnumerable<SessionProtocol.RelayRow>? Relays,
+    [property: JsonIgnore(Condition = WhenWritingNull)] int? NotMirrored,
+    [property: JsonIgnore(Condition = WhenWritingNull)] IEnumerable<MirrorJson>? Mirrors,
+    [property: JsonIgnore(Condition = WhenWritingNull)] IEnumerable<RedisUserJson>? RedisUsers,
+    IEnumerable<SessionJson> Sessions);
+
+internal sealed record StoreJson(string Directory, int Checkpoints, long Bytes, long Lag, bool Failing);
+
+internal sealed record AlarmJson(string Kind, string What, string Next);
+
+internal sealed record NodeJson(
+    string Node,
+    string Host,
+    string Address,
+    string MemberStatus,
+    string Reachability,
+    bool InView,
+    string? Release,
+    string Readiness,
+    [property: JsonIgnore(Condition = WhenWritingNull)] int? CheckpointsLeft,
+    [property: JsonIgnore(Condition = WhenWritingNull)] long? BytesCopied,
+    long? ClockOffset,
+    int Orders,
+    IEnumerable<string> OrderedCheckpoints);
+
+internal sealed record MissingJson(string Node, string Host, long Since, bool HasLeft);
+
+internal sealed record SessionJson(string Session, string Client, int Handles);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Views;
@@ -33,35 +32,12 @@ public sealed class TakeoversView(IReadOnlyList<SessionProtocol.TakeoverRow> row
         table.Write(to, style);
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        json.WriteStartArray();
-        foreach (var row in rows)
-        {
-            json.WriteStartObject();
-            json.WriteNumber("view", row.View);
-            json.WriteString("without", row.Without.ToString());
-            json.WriteNumber("lastWord", row.At);
-            json.WriteNumber("found", row.Found);
-            json.WriteNumber("decided", row.Decided);
-            WriteTime(json, "leased", row.Leased);
-            json.WriteNumber("served", row.Served);
-            WriteTime(json, "firstWrite", row.Written);
-            WriteTime(json, "firstOpen", row.Opened);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
+    internal IEnumerable<TakeoverJson> ToJson() => rows.Select(row => new TakeoverJson(
+        row.View, row.Without.ToString(), row.At, row.Found, row.Decided, row.Leased, row.Served, row.Written, row.Opened));
 
     private static string After(long? nanoseconds) =>
         nanoseconds is { } time ? string.Create(CultureInfo.InvariantCulture, $"{time / (double)AisTime.NanosecondsPerMillisecond:0} ms") : "-";
-
-    private static void WriteTime(Utf8JsonWriter json, string name, long? nanoseconds)
-    {
-        if (nanoseconds is { } time)
-            json.WriteNumber(name, time);
-        else
-            json.WriteNull(name);
-    }
 }
+
+internal sealed record TakeoverJson(
+    long View, string Without, long LastWord, long Found, long Decided, long? Leased, long Served, long? FirstWrite, long? FirstOpen);

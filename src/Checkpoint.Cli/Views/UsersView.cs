@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Views;
@@ -21,40 +20,17 @@ internal sealed class UsersView(IReadOnlyList<RedisUser> users, IReadOnlyList<Da
             to.WriteLine($"password (shown only now): {password}");
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        json.WriteStartArray();
-        foreach (var user in users)
-        {
-            json.WriteStartObject();
-            json.WriteString("user", user.Name);
-            json.WriteString("password", password);
-            json.WriteBoolean("hasOldPassword", user.OldPasswordHash is not null);
-            json.WriteStartArray("rights");
-            foreach (var grant in user.Grants)
-                json.WriteStringValue($"{grant}");
-            json.WriteEndArray();
-            WriteLimits(json, user);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
-    private void WriteLimits(Utf8JsonWriter json, RedisUser user)
-    {
-        json.WriteStartArray("limits");
-        foreach (var limit in LimitsOf(user))
-        {
-            json.WriteStartObject();
-            json.WriteString("checkpoint", limit.Name);
-            json.WriteNumber("bytesMax", limit.MaxBytes);
-            json.WriteBoolean("cache", limit.IsCache);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
+    public IEnumerable<UserJson> ToJson() => users.Select(user => new UserJson(
+        user.Name,
+        password,
+        user.OldPasswordHash is not null,
+        user.Grants.Select(grant => $"{grant}"),
+        LimitsOf(user).Select(limit => new DatabaseLimitJson(limit.Name, limit.MaxBytes, limit.IsCache))));
 
     private IEnumerable<DatabaseLimit> LimitsOf(RedisUser user) => limits.Where(limit => user.Grants.Any(grant => grant.Name == limit.Name));
 }
+
+internal sealed record UserJson(
+    string User, string? Password, bool HasOldPassword, IEnumerable<string> Rights, IEnumerable<DatabaseLimitJson> Limits);
+
+internal sealed record DatabaseLimitJson(string Checkpoint, long BytesMax, bool Cache);
