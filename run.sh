@@ -13,7 +13,7 @@
 #   ./run.sh --stop          end what --keep left running
 #
 # Everything it writes is in .run/ and .build/. Exit code 0 exactly when the counts match.
-# For busy machines its hosts have longer limits than the defaults (tools/Checkpoint.Demonstration/HostGroup.cs), and are restarted when they end.
+# For busy machines its hosts have longer limits than the defaults (src/Checkpoint.Demonstration/HostGroup.cs), and are restarted when they end.
 set -euo pipefail
 # Relative paths: a Unix socket's path is limited to 107 bytes, wherever this checkout lies.
 start_directory=$PWD
@@ -148,7 +148,7 @@ progress() {
 
 step "building (the first time takes some minutes)"
 mkdir -p "$build"
-for project in Checkpoint.Host tools/Checkpoint.Demonstration; do
+for project in Checkpoint.Host src/Checkpoint.Demonstration; do
   echo "$project ..."
   if ! dotnet build "$project" -c Release --artifacts-path "$build" -p:RunAnalyzers=false -v minimal -nologo 2>&1 | tee "$build/log" | progress; then
     cat "$build/log" >&2
